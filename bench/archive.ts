@@ -18,7 +18,7 @@ import { buildSync } from 'esbuild';
 import { crc32 } from '../src/raft/archive/crc32.ts';
 import { sha256 } from '../src/raft/archive/sha256.ts';
 
-type Room = typeof import('../src/raft/archive/index.ts');
+type Shamir = typeof import('../src/raft/archive/index.ts');
 type Flavor = 'openbao-2.7' | 'vault-1.21';
 
 interface Job {
@@ -45,12 +45,12 @@ function* entries(mebibytes: number): Generator<{ key: string; value: Uint8Array
   }
 }
 
-const jobs: Readonly<Record<string, (job: Job, room: Room) => Promise<void>>> = {
-  async write({ file, flavor, mebibytes }, room) {
+const jobs: Readonly<Record<string, (job: Job, shamir: Shamir) => Promise<void>>> = {
+  async write({ file, flavor, mebibytes }, shamir) {
     const meta = { index: 1, term: 1, configurationIndex: 1, servers: [] };
     const list = { [Symbol.iterator]: () => entries(mebibytes) };
     const unsealKey = new Uint8Array(32);
-    const stream = room.writeSnapshot({ flavor, meta, entries: list, unsealKey, modifiedAtMs: 0 });
+    const stream = shamir.writeSnapshot({ flavor, meta, entries: list, unsealKey, modifiedAtMs: 0 });
     await pipeline(Readable.fromWeb(stream as never), createWriteStream(file));
   },
   async 'read the file only'({ file }) {
@@ -62,22 +62,22 @@ const jobs: Readonly<Record<string, (job: Job, room: Room) => Promise<void>>> = 
       for await (const piece of source) hash.update(piece as Uint8Array);
     });
   },
-  async 'verify, checksums of browsers'({ file }, room) {
-    expectOk(await room.verifySnapshot(reading(file), { hasher: sha256, crc32 }));
+  async 'verify, checksums of browsers'({ file }, shamir) {
+    expectOk(await shamir.verifySnapshot(reading(file), { hasher: sha256, crc32 }));
   },
-  async verify({ file }, room) {
-    expectOk(await room.verifySnapshot(reading(file)));
+  async verify({ file }, shamir) {
+    expectOk(await shamir.verifySnapshot(reading(file)));
   },
-  async inspect({ file }, room) {
-    expectOk((await room.inspectSnapshot(reading(file))).verdict);
+  async inspect({ file }, shamir) {
+    expectOk((await shamir.inspectSnapshot(reading(file))).verdict);
   },
   async 'http to disk'({ url, file }) {
     await save(url, file, async function* (source) {
       yield* source;
     });
   },
-  async 'http to disk, verified'({ url, file }, room) {
-    const verifier = room.snapshotVerifier();
+  async 'http to disk, verified'({ url, file }, shamir) {
+    const verifier = shamir.snapshotVerifier();
     await save(url, file, async function* (source) {
       for await (const piece of source) {
         verifier.write(piece);
@@ -142,10 +142,10 @@ async function save(
 }
 
 async function runJob(job: Job): Promise<void> {
-  const room = (await import(job.room)) as Room;
+  const shamir = (await import(job.room)) as Shamir;
   const before = process.cpuUsage();
   const start = performance.now();
-  await jobs[job.name]?.(job, room);
+  await jobs[job.name]?.(job, shamir);
   const ms = performance.now() - start;
   const { user, system } = process.cpuUsage(before);
   process.send?.({ ms, cpuMs: (user + system) / 1000, rssMiB: process.resourceUsage().maxRSS / 1024 });

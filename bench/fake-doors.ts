@@ -85,7 +85,7 @@ const bareUrl = `http://127.0.0.1:${(bare.address() as AddressInfo).port}`;
 const inMemory = vault.agent({ keepAlive: true });
 const sockets = new Agent({ keepAlive: true });
 
-const doors: Readonly<Record<string, () => Promise<unknown>>> = {
+const adapters: Readonly<Record<string, () => Promise<unknown>>> = {
   'fetch, audited KV read': async () => (await vault.fetch(path, { headers })).arrayBuffer(),
   'transport, audited KV read': async () =>
     (
@@ -105,9 +105,9 @@ const doors: Readonly<Record<string, () => Promise<unknown>>> = {
   'node:http, a constant': () => ask(plainUrl + path, { agent: sockets, headers }),
   'listen, sys/seal-status': () => ask(`${url}/v1/sys/seal-status`, { agent: sockets }),
 };
-const results = new Map<string, number[]>(Object.keys(doors).map(name => [name, []]));
+const results = new Map<string, number[]>(Object.keys(adapters).map(name => [name, []]));
 for (let round = 0; round < rounds; round++) {
-  for (const [name, work] of Object.entries(doors)) results.get(name)?.push(await perSecond(work));
+  for (const [name, work] of Object.entries(adapters)) results.get(name)?.push(await perSecond(work));
   if (vault.audit.lines().length < perRound * 2) throw new Error('the reads were not audited');
   for (const fake of [vault, silent]) {
     fake.requests.clear();

@@ -2,7 +2,7 @@
 // Every round measures all of them in turn, so that a busy machine slows all; ratios are medians over the rounds.
 import { randomBytes } from 'node:crypto';
 import { cpus } from 'node:os';
-import { buildRoom } from './shamir/build-room.ts';
+import { buildModule } from './shamir/build-room.ts';
 import { interleave, median, type Work } from './shamir/measure.ts';
 import { type Contestant, peers } from './shamir/peers.ts';
 
@@ -47,12 +47,12 @@ const cells: readonly Cell[] = [
   },
 ];
 
-const room = await buildRoom();
+const shamir = await buildModule();
 const ours: Contestant = {
   name: 'this library',
   longest: { split: 1 << 20, combine: 1 << 20 },
-  split: (secret, shares, threshold) => room.split(secret, { shares, threshold }),
-  combine: shares => room.combine(shares as Uint8Array[]),
+  split: (secret, shares, threshold) => shamir.split(secret, { shares, threshold }),
+  combine: shares => shamir.combine(shares as Uint8Array[]),
   read: secret => secret as Uint8Array,
 };
 const contestants = [ours, ...peers()];
@@ -110,10 +110,10 @@ async function naming(): Promise<void> {
     [few, 3, 1, 0.1],
     [many, 128, 63, 60],
   ] as const) {
-    const { status, bad } = room.diagnose(given, { threshold });
+    const { status, bad } = shamir.diagnose(given, { threshold });
     if (status !== 'unique' || bad.length !== wrong) throw new Error('the wrong shares are not named');
     const [diagnose, recover] = await interleave(
-      [() => room.diagnose(given, { threshold }), () => room.recover(given, { threshold })],
+      [() => shamir.diagnose(given, { threshold }), () => shamir.recover(given, { threshold })],
       41,
       30,
     );
@@ -133,7 +133,7 @@ async function naming(): Promise<void> {
 }
 
 function damaged(shares: number, threshold: number, wrong: number): Uint8Array[] {
-  const made = room.split(new Uint8Array(randomBytes(32)), { shares, threshold });
+  const made = shamir.split(new Uint8Array(randomBytes(32)), { shares, threshold });
   for (let index = 0; index < wrong; index++) made[index * 4]?.set(randomBytes(32));
   if (wrong === 1) made[0]?.set(randomBytes(32));
   return made;

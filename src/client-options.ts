@@ -78,7 +78,7 @@ export interface Scope {
 }
 
 /** Validates the options of a new client, and creates its scope. */
-export function openScope(options: VaultClientOptions): Scope {
+export function createScope(options: VaultClientOptions): Scope {
   if (typeof options !== 'object' || options === null)
     throw new InvalidInputError('options', 'must be an object with an address');
   checkOptions(options, { argument: 'options', misplaced: ['wrapTtl'] });

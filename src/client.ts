@@ -2,7 +2,13 @@ import { callPath } from './api/any-path.ts';
 import type { Keys } from './api/operation.ts';
 import { type ServerInfo, serverInfo } from './api/server-info.ts';
 import { Auth } from './auth/auth.ts';
-import { checkReads, fixedToken, openScope, type Scope, type VaultClientOptions } from './client-options.ts';
+import {
+  checkReads,
+  createScope,
+  fixedToken,
+  type Scope,
+  type VaultClientOptions,
+} from './client-options.ts';
 import type { Clock, Random } from './core/clock.ts';
 import type { Envelope } from './core/envelope.ts';
 import { InvalidInputError } from './core/errors.ts';
@@ -13,7 +19,7 @@ import type { Call, Reads, Reply, TokenAuthority } from './http/request/call.ts'
 import { afterLastArgument, checkOptions } from './http/request/check-options.ts';
 import { checkNamespace } from './http/request/headers.ts';
 import type { CallOptions, RequestOptions } from './http/request/route.ts';
-import { hasPages, type ListResponse, paginate } from './http/response/paginate.ts';
+import { isPaginated, type ListResponse, paginate } from './http/response/paginate.ts';
 import { Raft } from './raft/raft.ts';
 import type {
   ArgumentsOutsideContract,
@@ -63,7 +69,7 @@ export class VaultClient implements Requester {
 
   constructor(options: VaultClientOptions);
   constructor(options: VaultClientOptions | Derived) {
-    this.#scope = options instanceof Derived ? options.scope : openScope(options);
+    this.#scope = options instanceof Derived ? options.scope : createScope(options);
     shareKvVersions(this, this.#scope);
   }
 
@@ -110,8 +116,8 @@ export class VaultClient implements Requester {
    * @param mount - The path of the engine, for example `secret`.
    */
   kv(mount: string): Kv2;
-  kv(mount: string, surplus?: unknown): Kv2 {
-    checkOptions(surplus, afterLastArgument);
+  kv(mount: string, extraArgument?: unknown): Kv2 {
+    checkOptions(extraArgument, afterLastArgument);
     return new Kv2(this, mount);
   }
 
@@ -126,8 +132,8 @@ export class VaultClient implements Requester {
    * ```
    */
   kv1(mount: string): Kv1;
-  kv1(mount: string, surplus?: unknown): Kv1 {
-    checkOptions(surplus, afterLastArgument);
+  kv1(mount: string, extraArgument?: unknown): Kv1 {
+    checkOptions(extraArgument, afterLastArgument);
     return new Kv1(this, mount);
   }
 
@@ -141,8 +147,8 @@ export class VaultClient implements Requester {
    * ```
    */
   secrets(mount: string): AnyKv;
-  secrets(mount: string, surplus?: unknown): AnyKv {
-    checkOptions(surplus, afterLastArgument);
+  secrets(mount: string, extraArgument?: unknown): AnyKv {
+    checkOptions(extraArgument, afterLastArgument);
     return new AnyKv(this, mount);
   }
 
@@ -274,7 +280,7 @@ export class VaultClient implements Requester {
     ...call: CallArguments<Route>
   ): Promise<ReplyOf<Route>> {
     const options = call[0] as Omit<Call, 'route'> | undefined;
-    if (hasPages(route) && options?.query === undefined && options?.wrapTtl === undefined) {
+    if (isPaginated(route) && options?.query === undefined && options?.wrapTtl === undefined) {
       const all = await paginate(
         async query => (await this.send({ ...options, route, query })).body as ListResponse,
       );
@@ -296,8 +302,8 @@ export class VaultClient implements Requester {
    * ```
    */
   send(call: Call): Promise<Reply>;
-  send(call: Call, surplus?: unknown): Promise<Reply> {
-    checkOptions(surplus, afterLastArgument);
+  send(call: Call, extraArgument?: unknown): Promise<Reply> {
+    checkOptions(extraArgument, afterLastArgument);
     return this.#scope.pipeline.send(call, this.#scope);
   }
 

@@ -19,11 +19,11 @@ export type RouteName = Exclude<KnownRoute, keyof KeyRoutes>;
 export type CallOf<Route extends KnownRoute> = RouteCall<Routes, Route>;
 export type ReplyOf<Route extends KnownRoute> = RouteReply<Routes, Route>;
 
-type NoNeed<Type> = Record<never, never> extends Type ? true : false;
+type HasNoRequiredFields<Type> = Record<never, never> extends Type ? true : false;
 
 /** The arguments of a request after its route. Empty or optional if the route needs none. */
 export type CallArguments<Route extends KnownRoute> =
-  NoNeed<CallOf<Route>> extends true ? [call?: CallOf<Route>] : [call: CallOf<Route>];
+  HasNoRequiredFields<CallOf<Route>> extends true ? [call?: CallOf<Route>] : [call: CallOf<Route>];
 
 /**
  * Makes the compile error for an unknown route name the method that takes any route. For a known route these

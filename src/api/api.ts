@@ -28,7 +28,7 @@ export type EngineApi<Name extends EngineName> = {
  * The mount path of an engine, as a string or as an option. Some engines have a fixed mount, and KV has no
  * default.
  */
-type Place<Name> = Name extends 'sys' | 'identity' | 'cubbyhole' | 'auth/token'
+type MountArgument<Name> = Name extends 'sys' | 'identity' | 'cubbyhole' | 'auth/token'
   ? []
   : Name extends 'kv1' | 'kv2'
     ? [options: string | { readonly mount: string }]
@@ -56,7 +56,7 @@ type Place<Name> = Name extends 'sys' | 'identity' | 'cubbyhole' | 'auth/token'
 export function api<Name extends EngineName>(
   vault: ClientOrSession<Requester>,
   engine: Name,
-  ...[options]: Place<Name>
+  ...[options]: MountArgument<Name>
 ): EngineApi<Name> {
   const client = clientOf(vault);
   checkOptions(options, { argument: 'options', misplaced: ['wrapTtl'] });
@@ -64,7 +64,7 @@ export function api<Name extends EngineName>(
   const mount = typeof options === 'string' ? options : options?.mount;
   // The route of errors and events keeps a placeholder for the mount.
   const [type = ''] = /\w+$/.exec(engine) ?? [];
-  const place = mount === undefined ? `/${engine}` : `/${engine.slice(0, -type.length)}{+${type}}`;
+  const mountPath = mount === undefined ? `/${engine}` : `/${engine.slice(0, -type.length)}{+${type}}`;
   const on =
     (verb: Verb) =>
     async (path: string, fields: object = {}, options?: OperationOptions): Promise<unknown> => {
@@ -77,13 +77,13 @@ export function api<Name extends EngineName>(
       }
       return await callOperation(client, {
         verb,
-        path: path === '' ? place : `${place}/${path}`,
+        path: path === '' ? mountPath : `${mountPath}/${path}`,
         params,
         fields: rest,
         options,
       });
     };
-  const words: Readonly<Record<Verb, unknown>> = {
+  const verbs: Readonly<Record<Verb, unknown>> = {
     read: on('read'),
     list: on('list'),
     scan: on('scan'),
@@ -91,5 +91,5 @@ export function api<Name extends EngineName>(
     patch: on('patch'),
     delete: on('delete'),
   };
-  return words as unknown as EngineApi<Name>;
+  return verbs as unknown as EngineApi<Name>;
 }

@@ -37,15 +37,15 @@ export interface OperationCall {
  */
 export async function callOperation(vault: Requester, call: OperationCall): Promise<unknown> {
   const { verb, path, params, fields, options } = call;
-  const place = verb === 'write' || verb === 'patch' ? 'body' : 'query';
+  const fieldsIn = verb === 'write' || verb === 'patch' ? 'body' : 'query';
   const route = `${methods[verb]} ${path}`;
   // Vault does not support `scan` and treats it as a plain read, whose response has no `data.keys`.
   const needs = verb === 'scan' ? ['data.keys'] : undefined;
   const send = async (sent: object | undefined): Promise<unknown> => {
-    const { body, stream } = await vault.send({ ...options, route, params, [place]: sent, needs });
+    const { body, stream } = await vault.send({ ...options, route, params, [fieldsIn]: sent, needs });
     return stream ?? inEnvelope(body);
   };
-  if (place === 'body') refuseLooseCas(call);
+  if (fieldsIn === 'body') rejectMisplacedCas(call);
   // Servers ignore these options in the query, and would delete anyway.
   if (verb === 'delete') checkOptions(fields, { rejects: ['planOnly', 'cas'] });
   try {
@@ -65,7 +65,7 @@ function wantsAllNames({ verb, fields }: OperationCall): boolean {
 }
 
 /** KV version 2 ignores a `cas` beside `data`, and overwrites the secret. */
-function refuseLooseCas({ path, params, fields }: OperationCall): void {
+function rejectMisplacedCas({ path, params, fields }: OperationCall): void {
   const { data, cas, options } = Object(fields) as Readonly<Record<string, unknown>>;
   if (cas === undefined || typeof data !== 'object' || Object(options).cas !== undefined) return;
   if (String(path === '/{+path}' ? params['path'] : path).includes('/data/'))

@@ -19,19 +19,19 @@ export interface ServerInfo {
   };
 }
 
-const known = new WeakMap<Requester, Promise<ServerInfo>>();
+const cache = new WeakMap<Requester, Promise<ServerInfo>>();
 
 /** Returns the server's details, which are cached for each client. A failure is not cached. */
 export function serverInfo(vault: Requester): Promise<ServerInfo> {
-  const before = known.get(vault);
-  if (before !== undefined) return before;
-  const asked = ask(vault);
-  known.set(vault, asked);
-  asked.catch(() => known.delete(vault));
-  return asked;
+  const cached = cache.get(vault);
+  if (cached !== undefined) return cached;
+  const pending = fetchServerInfo(vault);
+  cache.set(vault, pending);
+  pending.catch(() => cache.delete(vault));
+  return pending;
 }
 
-async function ask(vault: Requester): Promise<ServerInfo> {
+async function fetchServerInfo(vault: Requester): Promise<ServerInfo> {
   const { body } = await vault.send({ route: 'GET /sys/health', accept: () => true, needs: ['version'] });
   const { version, enterprise } = body as HealthBody & { readonly version: string };
   const [major = 0, minor = 0] = version.split('.').map(Number);

@@ -1,10 +1,10 @@
 import type { AlertType } from './alert.ts';
 import type { AuditLogEntry } from './entry.ts';
-import type { EntryTest } from './path-filter.ts';
+import type { EntryPredicate } from './path-filter.ts';
 import { isLogin, isRead, isWrite, pathInMount } from './request-facts.ts';
 
 /** The alert type that a write to each of these paths triggers. */
-const writes: readonly (readonly [AlertType, RegExp])[] = [
+const writeRules: readonly (readonly [AlertType, RegExp])[] = [
   ['audit-change', /^sys\/(?:audit|config\/auditing)\//],
   ['rekey', /^sys\/(?:rekey|rotate)\b/],
   ['restore', /^sys\/storage\/raft\/snapshot(?:-force)?$/],
@@ -20,43 +20,44 @@ const writes: readonly (readonly [AlertType, RegExp])[] = [
  * The writes, other than logins, that use an auth method without reconfiguring it. Every other write counts
  * as a configuration change, so that the settings of unknown plugins are covered too.
  */
-const usesOfAuth =
+const authUsagePaths =
   /^(?:tidy|oidc\/(?:auth_url|callback|poll))(?:\/|$)|^role\/[^/]+\/(?:custom-)?secret-id(?:-accessor)?(?:\/|$)/;
 
 /** Returns the alert types that apply to a request that the server allowed, the most severe first. */
-export function actsOf(entry: AuditLogEntry, isSensitive: EntryTest): AlertType[] {
+export function alertTypesOf(entry: AuditLogEntry, isSensitive: EntryPredicate): AlertType[] {
   const { path } = entry.request;
-  const acts: AlertType[] = [];
-  if (isByRoot(entry) || handsOutRoot(entry) || generatesRoot(entry)) acts.push('root-token');
+  const types: AlertType[] = [];
+  if (usesRootToken(entry) || issuesRootToken(entry) || generatesRoot(entry)) types.push('root-token');
   if (isRead(entry)) {
-    if (path === 'sys/storage/raft/snapshot') acts.push('snapshot');
-    if (/^sys\/raw\b/.test(path) || isSensitive(entry)) acts.push('sensitive-read');
+    if (path === 'sys/storage/raft/snapshot') types.push('snapshot');
+    if (/^sys\/raw\b/.test(path) || isSensitive(entry)) types.push('sensitive-read');
   } else if (isWrite(entry) && !isDeviceProbe(entry)) {
-    if (tunesHashing(entry)) acts.push('audit-change');
-    for (const [act, paths] of writes) if (paths.test(path)) acts.push(act);
-    if (configuresAuth(entry)) acts.push('auth-change');
-    if (deletesNamespace(entry)) acts.push('policy-change', 'auth-change');
-    if (isSensitive(entry) && !isLogin(entry)) acts.push('sensitive-read');
+    if (tunesHashing(entry)) types.push('audit-change');
+    for (const [type, paths] of writeRules) if (paths.test(path)) types.push(type);
+    if (configuresAuth(entry)) types.push('auth-change');
+    if (deletesNamespace(entry)) types.push('policy-change', 'auth-change');
+    if (isSensitive(entry) && !isLogin(entry)) types.push('sensitive-read');
   }
-  return acts;
+  return types;
 }
 
 /**
  * Returns whether a response entry can trigger an alert that its request entry could not. Only the response
  * shows that a root token was issued, and a new audit device logs only the response to its own creation.
  */
-export function mayBeNews(entry: AuditLogEntry): boolean {
+export function mayAlertOnlyInResponse(entry: AuditLogEntry): boolean {
   const { path, operation } = entry.request;
   return (
-    (path.startsWith('sys/audit/') && operation !== 'delete') || (handsOutRoot(entry) && !isByRoot(entry))
+    (path.startsWith('sys/audit/') && operation !== 'delete') ||
+    (issuesRootToken(entry) && !usesRootToken(entry))
   );
 }
 
-function isByRoot({ auth }: AuditLogEntry): boolean {
+function usesRootToken({ auth }: AuditLogEntry): boolean {
   return hasRoot(auth?.policies);
 }
 
-function handsOutRoot({ response }: AuditLogEntry): boolean {
+function issuesRootToken({ response }: AuditLogEntry): boolean {
   return hasRoot(response?.auth?.policies);
 }
 
@@ -78,7 +79,9 @@ function isDeviceProbe({ request }: AuditLogEntry): boolean {
 
 function configuresAuth(entry: AuditLogEntry): boolean {
   return (
-    /^auth\/(?!token\/)/.test(entry.request.path) && !isLogin(entry) && !usesOfAuth.test(pathInMount(entry))
+    /^auth\/(?!token\/)/.test(entry.request.path) &&
+    !isLogin(entry) &&
+    !authUsagePaths.test(pathInMount(entry))
   );
 }
 

@@ -1,4 +1,4 @@
-import { type Caller, callerOf, printable, shownPathOf } from './caller.ts';
+import { type Caller, callerOf, printable, redactedPathOf } from './caller.ts';
 import type { AuditLogEntry } from './entry.ts';
 import { isWrite, timeMsOf } from './request-facts.ts';
 
@@ -51,18 +51,18 @@ export interface AuditAlertStatus {
   readonly alerts: readonly (Pick<AuditAlert, 'type' | 'severity'> & { readonly count: number })[];
 }
 
-export const kinds: Readonly<
-  Record<AlertType, { readonly severity: AuditAlert['severity']; readonly words: string }>
+export const alertTypeInfo: Readonly<
+  Record<AlertType, { readonly severity: AuditAlert['severity']; readonly label: string }>
 > = {
-  'root-token': { severity: 'critical', words: 'root token' },
-  'audit-change': { severity: 'critical', words: 'change of auditing' },
-  rekey: { severity: 'critical', words: 'change of keys' },
-  restore: { severity: 'critical', words: 'restore' },
-  snapshot: { severity: 'warning', words: 'snapshot' },
-  'policy-change': { severity: 'warning', words: 'change of policies' },
-  'auth-change': { severity: 'warning', words: 'change of an auth method' },
-  'sensitive-read': { severity: 'warning', words: 'sensitive read' },
-  'denial-burst': { severity: 'warning', words: 'burst of denials' },
+  'root-token': { severity: 'critical', label: 'root token' },
+  'audit-change': { severity: 'critical', label: 'change of auditing' },
+  rekey: { severity: 'critical', label: 'change of keys' },
+  restore: { severity: 'critical', label: 'restore' },
+  snapshot: { severity: 'warning', label: 'snapshot' },
+  'policy-change': { severity: 'warning', label: 'change of policies' },
+  'auth-change': { severity: 'warning', label: 'change of an auth method' },
+  'sensitive-read': { severity: 'warning', label: 'sensitive read' },
+  'denial-burst': { severity: 'warning', label: 'burst of denials' },
 };
 
 /**
@@ -76,12 +76,16 @@ export function alertOf(
 ): AuditAlert | undefined {
   const [type] = types;
   if (type === undefined) return undefined;
-  const [operation, path, caller] = [printable(entry.request.operation), shownPathOf(entry), callerOf(entry)];
+  const [operation, path, caller] = [
+    printable(entry.request.operation),
+    redactedPathOf(entry),
+    callerOf(entry),
+  ];
   return {
     format: 1,
     at: new Date(timeMsOf(entry)).toISOString(),
     clusterId,
-    severity: kinds[type].severity,
+    severity: alertTypeInfo[type].severity,
     phase: 'notice',
     type,
     types,
@@ -89,12 +93,12 @@ export function alertOf(
     operation,
     path,
     caller,
-    message: `${types.map(one => wordsOf(one, entry)).join(', ')}: ${operation} ${path} ${describeCaller(caller)}`,
+    message: `${types.map(one => labelOf(one, entry)).join(', ')}: ${operation} ${path} ${describeCaller(caller)}`,
   };
 }
 
-function wordsOf(type: AlertType, entry: AuditLogEntry): string {
-  return type === 'sensitive-read' && isWrite(entry) ? 'sensitive write' : kinds[type].words;
+function labelOf(type: AlertType, entry: AuditLogEntry): string {
+  return type === 'sensitive-read' && isWrite(entry) ? 'sensitive write' : alertTypeInfo[type].label;
 }
 
 function describeCaller({ display_name = 'an unnamed caller', role, remote_address }: Caller): string {

@@ -1,10 +1,10 @@
 import { InvalidInputError } from '../core/errors.ts';
-import { actsOf, mayBeNews } from './acts.ts';
-import { type AlertType, type AuditAlert, type AuditAlertStatus, alertOf, kinds } from './alert.ts';
-import { burstFinder, type DenialLimit } from './denial-bursts.ts';
+import { alertTypesOf, mayAlertOnlyInResponse } from './acts.ts';
+import { type AlertType, type AuditAlert, type AuditAlertStatus, alertOf, alertTypeInfo } from './alert.ts';
+import { burstDetector, type DenialLimit } from './denial-bursts.ts';
 import { type AuditLogEntry, checkEntries, checkEntry, type Entries } from './entry.ts';
 import { ForwardedRequests } from './forwarded-requests.ts';
-import { type EntryTest, pathFilter } from './path-filter.ts';
+import { type EntryPredicate, pathFilter } from './path-filter.ts';
 import { oncePerRequest } from './recent.ts';
 import { isAllowed, isDenied, isFailedLogin, timeMsOf } from './request-facts.ts';
 
@@ -49,42 +49,47 @@ export function auditAlerts(entries: Entries, options: AuditAlertOptions = {}): 
     throw new InvalidInputError('signal', 'has no effect here; pass it to readAuditLog or followAuditLog');
   const { sensitivePaths = [], denials, clusterId = null } = options;
   const isSensitive = anyOf(sensitivePaths);
-  const beginsBurst = burstFinder(denials);
+  const beginsBurst = burstDetector(denials);
   const isNew = oncePerRequest();
   const forwarded = new ForwardedRequests(entries, 'first');
-  const counts = new Map(Object.keys(kinds).map(type => [type as AlertType, 0]));
-  let seen = 0;
+  const counts = new Map(Object.keys(alertTypeInfo).map(type => [type as AlertType, 0]));
+  let entryCount = 0;
   let last: AuditLogEntry | undefined;
 
   async function* alerts(): AsyncGenerator<AuditAlert, void, undefined> {
     try {
       for await (const entry of entries) {
         checkEntry(entry);
-        seen += 1;
+        entryCount += 1;
         last = entry;
-        const lines = forwarded.overdueAt(entry);
-        if (isNotable(entry)) lines.push(...forwarded.push(entry));
+        const lines = forwarded.releaseOverdue(entry);
+        if (mayAlert(entry)) lines.push(...forwarded.push(entry));
         if (lines.length > 0) yield* alertsOf(lines);
         if ((isDenied(entry) || isFailedLogin(entry)) && isNew(entry) && beginsBurst(entry))
-          yield* counted(entry, ['denial-burst']);
+          yield* emitAlert(entry, ['denial-burst']);
       }
     } catch (error) {
       // The entries that were read before the failure are still valid, so their alerts are not dropped.
-      yield* alertsOf(forwarded.end());
+      yield* alertsOf(forwarded.flush());
       throw error;
     }
-    yield* alertsOf(forwarded.end());
+    yield* alertsOf(forwarded.flush());
   }
 
-  function isNotable(entry: AuditLogEntry): boolean {
+  function mayAlert(entry: AuditLogEntry): boolean {
     // After resuming from a saved position, the request entry of this response may have been reported already
     // by the previous process.
-    if (entry.type === 'response' && 'resumed' in entries && entries.resumed === true && !mayBeNews(entry))
+    if (
+      entry.type === 'response' &&
+      'resumed' in entries &&
+      entries.resumed === true &&
+      !mayAlertOnlyInResponse(entry)
+    )
       return false;
     // A backend can deny a request that a policy has allowed. Such a response must pass too, because it
     // releases the request entry that `ForwardedRequests` is holding back.
-    const wasLetIn = entry.auth?.policy_results?.allowed === true || isAllowed(entry);
-    return wasLetIn && actsOf(entry, isSensitive).length > 0;
+    const wasAllowed = entry.auth?.policy_results?.allowed === true || isAllowed(entry);
+    return wasAllowed && alertTypesOf(entry, isSensitive).length > 0;
   }
 
   /**
@@ -94,10 +99,10 @@ export function auditAlerts(entries: Entries, options: AuditAlertOptions = {}): 
   function* alertsOf(lines: readonly AuditLogEntry[]): Generator<AuditAlert> {
     for (const line of lines)
       if (isAllowed(line) && !isFailedLogin(line) && isNew(line))
-        yield* counted(line, actsOf(line, isSensitive));
+        yield* emitAlert(line, alertTypesOf(line, isSensitive));
   }
 
-  function* counted(entry: AuditLogEntry, types: readonly AlertType[]): Generator<AuditAlert> {
+  function* emitAlert(entry: AuditLogEntry, types: readonly AlertType[]): Generator<AuditAlert> {
     const alert = alertOf(entry, types, clusterId);
     if (alert === undefined) return;
     for (const type of alert.types) counts.set(type, (counts.get(type) ?? 0) + 1);
@@ -105,14 +110,14 @@ export function auditAlerts(entries: Entries, options: AuditAlertOptions = {}): 
   }
 
   const status = (): AuditAlertStatus => ({
-    entries: seen,
+    entries: entryCount,
     lastEntryAt: last && new Date(timeMsOf(last)).toISOString(),
-    alerts: [...counts].map(([type, count]) => ({ type, severity: kinds[type].severity, count })),
+    alerts: [...counts].map(([type, count]) => ({ type, severity: alertTypeInfo[type].severity, count })),
   });
   return Object.assign(alerts(), { status });
 }
 
-function anyOf(sensitivePaths: readonly string[]): EntryTest {
+function anyOf(sensitivePaths: readonly string[]): EntryPredicate {
   if (!Array.isArray(sensitivePaths))
     throw new InvalidInputError('sensitivePaths', 'must be an array of paths');
   const filters = sensitivePaths.map((path, index) => pathFilter(`sensitivePaths[${index}]`, path));

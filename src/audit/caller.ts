@@ -33,20 +33,20 @@ export function hasTokenInPath({ request: { path } }: AuditLogEntry): boolean {
   return path.startsWith('auth/token/') && tokenInPath.test(path);
 }
 
-export function shownPathOf(entry: AuditLogEntry): string {
+export function redactedPathOf(entry: AuditLogEntry): string {
   return printable(fullPath(entry).replace(tokenInPath, '[secret]'));
 }
 
-const longestText = 1024;
+const maxTextLength = 1024;
 
 /**
  * Truncates text and escapes the characters that would control a terminal or start a new line. Any client can
  * write arbitrary text into an audit log.
  */
 export function printable(text: string): string {
-  const short = text.length > longestText ? `${text.slice(0, longestText)}…` : String(text);
+  const short = text.length > maxTextLength ? `${text.slice(0, maxTextLength)}…` : String(text);
   return short.replace(
     /[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/gu,
-    sign => `\\u{${sign.codePointAt(0)?.toString(16)}}`,
+    character => `\\u{${character.codePointAt(0)?.toString(16)}}`,
   );
 }

@@ -1,6 +1,6 @@
 import { checkInteger, checkNumber } from '../core/check-number.ts';
 import { InvalidInputError } from '../core/errors.ts';
-import type { EntryTest } from './path-filter.ts';
+import type { EntryPredicate } from './path-filter.ts';
 import { RecentMap } from './recent.ts';
 import { timeMsOf } from './request-facts.ts';
 
@@ -16,7 +16,7 @@ export interface DenialLimit {
  * reaches the limit. The burst lasts until the address falls below half of the limit, so that a rate near the
  * limit is not reported repeatedly.
  */
-export function burstFinder(limit: DenialLimit = {}): EntryTest {
+export function burstDetector(limit: DenialLimit = {}): EntryPredicate {
   if (typeof limit !== 'object' || limit === null)
     throw new InvalidInputError('denials', 'must be an object such as { count: 20, withinMs: 60000 }');
   const count = checkInteger('denials.count', limit.count ?? 20, { min: 1, max: 10_000 });
@@ -27,10 +27,10 @@ export function burstFinder(limit: DenialLimit = {}): EntryTest {
     const before = byAddress.get(address);
     // Files may be read in any order, so time can run backwards.
     const recent = before?.timesMs.filter(timeMs => Math.abs(nowMs - timeMs) < withinMs) ?? [];
-    const goesOn = before?.isBurst === true && recent.length >= count / 2;
+    const continues = before?.isBurst === true && recent.length >= count / 2;
     const timesMs = [...recent, nowMs].slice(-count);
-    const begins = !goesOn && timesMs.length === count;
-    byAddress.set(address, { timesMs, isBurst: goesOn || begins });
+    const begins = !continues && timesMs.length === count;
+    byAddress.set(address, { timesMs, isBurst: continues || begins });
     return begins;
   };
 }

@@ -1,7 +1,7 @@
 import { type AuditLogEntry, isEntry } from './entry.ts';
 import { parseObject, tryParseJson } from './unwrap-line.ts';
 
-export interface Found {
+export interface FoundEntries {
   readonly entries: readonly AuditLogEntry[];
   /** Whether the line also contains a fragment of an entry. */
   readonly isDamaged: boolean;
@@ -10,14 +10,14 @@ export interface Found {
 /** Matches the start of an entry. OpenBao writes `time` first, whereas Vault sorts the fields. */
 const entryStart = /\{\s*"(?:time|type|auth|error|forwarded|forwarded_from|request)"\s*:/g;
 /** These two limits keep the work for a line proportional to its length. */
-const maxTries = 16;
+const maxCandidates = 16;
 const maxDepth = 16;
 
 const entrySyntax = /"(?:auth|request)": ?\{|"type": ?"re(?:quest|sponse)"/;
 /** Like `entrySyntax`, but it also matches an entry that is escaped inside a JSON string. */
 const quotedEntrySyntax = /"(?:auth|request)\\*": ?\{|"type\\*": ?\\*"re(?:quest|sponse)\b/;
 /** Matches an entry at the end of a text that was truncated too early for the patterns above to match. */
-const shortBeginning = /\{"(?:\w*"?\s*|(?:time|auth|error|forwarded\w*)":[^{}]*)$/;
+const truncatedEntryStart = /\{"(?:\w*"?\s*|(?:time|auth|error|forwarded\w*)":[^{}]*)$/;
 
 /** Returns a key that identifies an entry. */
 export function keyOf({ time, type, request }: AuditLogEntry): string {
@@ -30,21 +30,21 @@ export function keyOf({ time, type, request }: AuditLogEntry): string {
  *
  * @param record - The parsed line, if it is a JSON object.
  */
-export function findEntries(text: string, record?: object): Found {
+export function findEntries(text: string, record?: object): FoundEntries {
   const search = new Search();
   search.inValue(record ?? text, 0);
   const entries = [...search.entries.values()];
   // A hash without an entry indicates a damaged one. Next to a complete entry, it is just a field that a log
   // shipper has extracted.
-  const hasRemains = entries.length === 0 && (quotedEntrySyntax.test(text) || text.includes('hmac-sha256:'));
-  return { entries, isDamaged: search.isDamaged || hasRemains };
+  const hasFragment = entries.length === 0 && (quotedEntrySyntax.test(text) || text.includes('hmac-sha256:'));
+  return { entries, isDamaged: search.isDamaged || hasFragment };
 }
 
 /**
  * Returns whether this is a line of the server's operational log, or an entry that lacks a field. Both
  * contain text that clients control, so they must not be searched for entries.
  */
-function quotesClients(record: object): boolean {
+function containsClientText(record: object): boolean {
   const { type, request } = record as Partial<AuditLogEntry>;
   return '@level' in record || (request !== undefined && (type === 'request' || type === 'response'));
 }
@@ -63,7 +63,7 @@ class Search {
       const key = keyOf(value);
       if (!this.entries.has(key)) this.entries.set(key, value);
     } else if (typeof value === 'string') this.#inText(value, depth + 1);
-    else if (typeof value === 'object' && value !== null && !quotesClients(value))
+    else if (typeof value === 'object' && value !== null && !containsClientText(value))
       for (const inner of Object.values(value)) this.inValue(inner, depth + 1);
   }
 
@@ -72,11 +72,11 @@ class Search {
     // message terminator.
     this.isDamaged ||= text.includes('\0\0');
     if (!quotedEntrySyntax.test(text)) {
-      this.isDamaged ||= shortBeginning.test(text);
+      this.isDamaged ||= truncatedEntryStart.test(text);
       return;
     }
     const record =
-      parseObject(text) ?? this.#behindPrefix(text) ?? tryParseJson(text.trim().replace(/,$/, ''));
+      parseObject(text) ?? this.#parseAfterPrefix(text) ?? tryParseJson(text.trim().replace(/,$/, ''));
     if (record !== undefined) this.inValue(record, depth);
     // Clients control the strings inside a damaged entry, so these must not be searched for entries.
     else if (entrySyntax.test(text)) this.isDamaged = true;
@@ -89,18 +89,20 @@ class Search {
    * Parses an entry that follows a prefix. The text around it may be the remains of another entry whose
    * writer crashed.
    */
-  #behindPrefix(text: string): AuditLogEntry | undefined {
+  #parseAfterPrefix(text: string): AuditLogEntry | undefined {
     const end = text.lastIndexOf('}') + 1;
-    let tries = 0;
+    let candidates = 0;
     for (const { index } of text.matchAll(entryStart)) {
       const entry = parseObject(text.slice(index, end));
       if (isEntry(entry)) {
         const around = text.slice(0, index) + text.slice(end);
         this.isDamaged ||=
-          quotedEntrySyntax.test(around) || around.includes('hmac-sha256:') || shortBeginning.test(around);
+          quotedEntrySyntax.test(around) ||
+          around.includes('hmac-sha256:') ||
+          truncatedEntryStart.test(around);
         return entry;
       }
-      if (++tries === maxTries) break;
+      if (++candidates === maxCandidates) break;
     }
     return undefined;
   }

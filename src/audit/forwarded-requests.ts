@@ -3,11 +3,11 @@ import { RecentMap } from './recent.ts';
 import { fullPath, mayBeForwarded, timeMsOf } from './request-facts.ts';
 
 /** The entries that one node logged for one request. A forwarded request has two copies, one per node. */
-interface Copy {
+interface RequestCopy {
   readonly fingerprint: string;
   readonly timeMs: number;
   /** The entries that have been neither released nor dropped yet. */
-  readonly held: AuditLogEntry[];
+  readonly heldEntries: AuditLogEntry[];
   /**
    * - `open`: waiting for its response, which shows whether it is a standby's attempt.
    * - `parked`: an attempt that is waiting for the served copy.
@@ -21,18 +21,18 @@ interface Copy {
 /**
  * The copies with one fingerprint in one time window whose counterpart from the other node has not been seen.
  */
-interface Unpaired {
+interface UnpairedCopies {
   /** Served copies need no further action, so they are only counted. */
-  served: number;
-  readonly attempts: Copy[];
+  servedCount: number;
+  readonly standbyAttempts: RequestCopy[];
 }
 
 /**
  * How far apart two copies can be. It covers the time to forward a request and the clock skew between nodes.
  */
-const windowMs = 10_000;
+const pairingWindowMs = 10_000;
 /** Bounds memory if the active node's log is missing. Above it, the oldest attempt is kept unpaired. */
-const maxParked = 10_000;
+const maxParkedAttempts = 10_000;
 
 /**
  * Removes the duplicates of forwarded requests from the merged audit logs of a cluster.
@@ -50,87 +50,98 @@ const maxParked = 10_000;
  * Each of them returns the entries that can be passed on.
  */
 export class ForwardedRequests {
-  readonly #keeps: 'first' | 'served' | 'all';
-  readonly #byId = new RecentMap<Copy>();
+  readonly #mode: 'first' | 'served' | 'all';
+  readonly #copiesById = new RecentMap<RequestCopy>();
   /** Keyed by time window and fingerprint. */
-  readonly #unpaired = new RecentMap<Unpaired>();
+  readonly #unpaired = new RecentMap<UnpairedCopies>();
   /** The copies in the state `open`, the oldest first. */
-  readonly #open = new Set<Copy>();
+  readonly #awaitingResponse = new Set<RequestCopy>();
   /** The copies in the state `parked`, the oldest first. */
-  readonly #parked = new Set<Copy>();
+  readonly #awaitingServedCopy = new Set<RequestCopy>();
 
   /**
    * @param mode - Which copy of a pair to keep. `first` keeps the one that appears first, and only delays a
    *   request that looks like a duplicate of an earlier one. `served` keeps the active node's copy, and so
    *   has to delay requests until their response.
    */
-  constructor(entries: Entries, keeps: 'first' | 'served') {
+  constructor(entries: Entries, mode: 'first' | 'served') {
     // Only a log from `followAuditLog` has `resumed`. It covers a single node, so it contains no pairs. It
     // would also save its position past an entry that is held back here, and a crash would lose that entry.
-    this.#keeps = 'resumed' in entries ? 'all' : keeps;
+    this.#mode = 'resumed' in entries ? 'all' : mode;
   }
 
   /** Adds an entry, and returns the entries that are known to be kept as a result. */
   push(entry: AuditLogEntry): AuditLogEntry[] {
     const { id, remote_port: port } = entry.request;
-    if (this.#keeps === 'all' || !id || !port) return [entry];
-    const copy = this.#byId.get(id) ?? this.#add(id, entry);
-    copy.held.push(entry);
+    if (this.#mode === 'all' || !id || !port) return [entry];
+    const copy = this.#copiesById.get(id) ?? this.#addCopy(id, entry);
+    copy.heldEntries.push(entry);
     if (entry.type === 'response' && !copy.hasResponse) {
       copy.hasResponse = true;
-      if (mayBeForwarded(entry)) this.#attempted(copy);
-      else this.#served(copy);
-    } else if (!this.#needsResponse(copy, entry)) this.#served(copy);
-    const [oldest] = this.#parked;
-    return [...(oldest && this.#parked.size > maxParked ? this.#unpark(oldest) : []), ...release(copy)];
+      if (mayBeForwarded(entry)) this.#settleAsAttempt(copy);
+      else this.#settleAsServed(copy);
+    } else if (!this.#mustAwaitResponse(copy, entry)) this.#settleAsServed(copy);
+    const [oldest] = this.#awaitingServedCopy;
+    return [
+      ...(oldest && this.#awaitingServedCopy.size > maxParkedAttempts ? this.#releaseUnpaired(oldest) : []),
+      ...release(copy),
+    ];
   }
 
   /**
    * Releases the requests whose response is overdue at the time of this entry. Some requests never log a
    * response.
    */
-  overdueAt(entry: AuditLogEntry): AuditLogEntry[] {
-    const lines: AuditLogEntry[] = [];
-    for (const copy of this.#open) {
-      if (Math.abs(timeMsOf(entry) - copy.timeMs) < windowMs) break;
-      this.#served(copy);
-      lines.push(...release(copy));
+  releaseOverdue(entry: AuditLogEntry): AuditLogEntry[] {
+    const released: AuditLogEntry[] = [];
+    for (const copy of this.#awaitingResponse) {
+      if (Math.abs(timeMsOf(entry) - copy.timeMs) < pairingWindowMs) break;
+      this.#settleAsServed(copy);
+      released.push(...release(copy));
     }
-    return lines;
+    return released;
   }
 
   /** Releases all entries that are still held back. Call it at the end of the log. */
-  end(): AuditLogEntry[] {
-    const open = [...this.#open];
-    for (const copy of open) this.#served(copy);
-    return [...[...this.#parked].flatMap(copy => this.#unpark(copy)), ...open.flatMap(release)];
+  flush(): AuditLogEntry[] {
+    const awaitingResponse = [...this.#awaitingResponse];
+    for (const copy of awaitingResponse) this.#settleAsServed(copy);
+    return [
+      ...[...this.#awaitingServedCopy].flatMap(copy => this.#releaseUnpaired(copy)),
+      ...awaitingResponse.flatMap(release),
+    ];
   }
 
-  #add(id: string, entry: AuditLogEntry): Copy {
+  #addCopy(id: string, entry: AuditLogEntry): RequestCopy {
     const [fingerprint, timeMs] = [fingerprintOf(entry), timeMsOf(entry)];
-    const copy: Copy = { fingerprint, timeMs, held: [], state: 'open', hasResponse: false };
-    this.#byId.set(id, copy);
-    this.#open.add(copy);
+    const copy: RequestCopy = { fingerprint, timeMs, heldEntries: [], state: 'open', hasResponse: false };
+    this.#copiesById.set(id, copy);
+    this.#awaitingResponse.add(copy);
     return copy;
   }
 
   /** Returns whether a request entry must be held back until its response. */
-  #needsResponse(copy: Copy, { auth }: AuditLogEntry): boolean {
+  #mustAwaitResponse(copy: RequestCopy, { auth }: AuditLogEntry): boolean {
     // A standby only attempts requests that a policy has allowed, so any other request has no duplicate.
     if (auth?.policy_results?.allowed !== true) return false;
-    return this.#keeps === 'served' || this.#near(copy).some(one => one.served + one.attempts.length > 0);
+    return (
+      this.#mode === 'served' ||
+      this.#unpairedNearby(copy).some(unpaired => unpaired.servedCount + unpaired.standbyAttempts.length > 0)
+    );
   }
 
   /**
    * Settles an open copy as served, and pairs it with a standby's attempt if there is one. The attempt is
    * dropped, unless it has been passed on already; then this copy is dropped instead.
    */
-  #served(copy: Copy): void {
-    if (!this.#open.delete(copy)) return;
-    const attempts = this.#near(copy).find(one => one.attempts.length > 0)?.attempts;
+  #settleAsServed(copy: RequestCopy): void {
+    if (!this.#awaitingResponse.delete(copy)) return;
+    const attempts = this.#unpairedNearby(copy).find(
+      unpaired => unpaired.standbyAttempts.length > 0,
+    )?.standbyAttempts;
     const attempt = attempts?.shift();
-    if (attempt === undefined) this.#own(copy).served += 1;
-    else if (this.#parked.delete(attempt)) drop(attempt);
+    if (attempt === undefined) this.#unpairedInWindow(copy).servedCount += 1;
+    else if (this.#awaitingServedCopy.delete(attempt)) drop(attempt);
     copy.state = attempt?.state === 'kept' ? 'dropped' : 'kept';
   }
 
@@ -138,52 +149,53 @@ export class ForwardedRequests {
    * Settles a copy as a standby's attempt. It is dropped if the served copy has been seen. Otherwise it is
    * recorded for that copy to find, and is either kept or parked, depending on the mode.
    */
-  #attempted(copy: Copy): void {
+  #settleAsAttempt(copy: RequestCopy): void {
     if (copy.state === 'dropped') return;
-    const isOpen = this.#open.delete(copy);
+    const wasAwaitingResponse = this.#awaitingResponse.delete(copy);
     // This copy was counted as served before its response showed that it is an attempt, so that count is
     // undone.
-    if (!isOpen) this.#own(copy).served = Math.max(0, this.#own(copy).served - 1);
-    const twin = this.#near(copy).find(one => one.served > 0);
-    if (twin === undefined) this.#own(copy).attempts.push(copy);
-    else twin.served -= 1;
-    if (!isOpen) return;
-    copy.state = twin ? 'dropped' : this.#keeps === 'first' ? 'kept' : 'parked';
-    if (copy.state === 'parked') this.#parked.add(copy);
+    if (!wasAwaitingResponse)
+      this.#unpairedInWindow(copy).servedCount = Math.max(0, this.#unpairedInWindow(copy).servedCount - 1);
+    const withServedCopy = this.#unpairedNearby(copy).find(unpaired => unpaired.servedCount > 0);
+    if (withServedCopy === undefined) this.#unpairedInWindow(copy).standbyAttempts.push(copy);
+    else withServedCopy.servedCount -= 1;
+    if (!wasAwaitingResponse) return;
+    copy.state = withServedCopy ? 'dropped' : this.#mode === 'first' ? 'kept' : 'parked';
+    if (copy.state === 'parked') this.#awaitingServedCopy.add(copy);
   }
 
   /** Stops waiting for the served copy of an attempt, and releases the attempt instead. */
-  #unpark(copy: Copy): AuditLogEntry[] {
-    this.#parked.delete(copy);
+  #releaseUnpaired(copy: RequestCopy): AuditLogEntry[] {
+    this.#awaitingServedCopy.delete(copy);
     copy.state = 'kept';
     return release(copy);
   }
 
-  #own(copy: Copy): Unpaired {
-    const unpaired = this.#unpaired.get(windowKey(copy, 0)) ?? { served: 0, attempts: [] };
+  #unpairedInWindow(copy: RequestCopy): UnpairedCopies {
+    const unpaired = this.#unpaired.get(windowKey(copy, 0)) ?? { servedCount: 0, standbyAttempts: [] };
     this.#unpaired.set(windowKey(copy, 0), unpaired);
     return unpaired;
   }
 
   /** A pair can straddle the boundary of a time window, so the adjacent windows are searched too. */
-  #near(copy: Copy): Unpaired[] {
+  #unpairedNearby(copy: RequestCopy): UnpairedCopies[] {
     return [0, -1, 1].flatMap(shift => this.#unpaired.get(windowKey(copy, shift)) ?? []);
   }
 }
 
 /** Returns the held entries of a kept copy, and discards those of a dropped one. */
-function release(copy: Copy): AuditLogEntry[] {
+function release(copy: RequestCopy): AuditLogEntry[] {
   if (copy.state === 'dropped') drop(copy);
-  return copy.state === 'kept' ? copy.held.splice(0) : [];
+  return copy.state === 'kept' ? copy.heldEntries.splice(0) : [];
 }
 
-function drop(copy: Copy): void {
+function drop(copy: RequestCopy): void {
   copy.state = 'dropped';
-  copy.held.length = 0;
+  copy.heldEntries.length = 0;
 }
 
-function windowKey({ fingerprint, timeMs }: Copy, shift: number): string {
-  return `${Math.floor(timeMs / windowMs) + shift} ${fingerprint}`;
+function windowKey({ fingerprint, timeMs }: RequestCopy, shift: number): string {
+  return `${Math.floor(timeMs / pairingWindowMs) + shift} ${fingerprint}`;
 }
 
 function fingerprintOf(entry: AuditLogEntry): string {

@@ -6,15 +6,15 @@ const newline = 0x0a;
 export class LineSplitter {
   readonly #decoder = new TextDecoder();
   readonly #maxBytes: number;
-  #held: Uint8Array[] = [];
-  #heldBytes = 0;
+  #buffered: Uint8Array[] = [];
+  #bufferedBytes = 0;
 
   constructor(maxBytes: number) {
     this.#maxBytes = maxBytes;
   }
 
   get isInsideLine(): boolean {
-    return this.#heldBytes > 0;
+    return this.#bufferedBytes > 0;
   }
 
   /** Yields the lines that these bytes complete. */
@@ -27,26 +27,27 @@ export class LineSplitter {
       let start = 0;
       if (last >= 0 && this.isInsideLine) {
         start = block.indexOf(newline) + 1;
-        this.#hold(block.subarray(0, start - 1));
+        this.#buffer(block.subarray(0, start - 1));
         yield this.takeRest();
       }
       if (last >= start) yield* this.#decoder.decode(block.subarray(start, last)).split('\n');
-      this.#hold(block.subarray(last + 1));
+      this.#buffer(block.subarray(last + 1));
     }
   }
 
   /** Returns the incomplete last line, and clears it. */
   takeRest(): string | undefined {
-    const line = this.#heldBytes > this.#maxBytes ? undefined : this.#decoder.decode(concatBytes(this.#held));
-    this.#held = [];
-    this.#heldBytes = 0;
+    const line =
+      this.#bufferedBytes > this.#maxBytes ? undefined : this.#decoder.decode(concatBytes(this.#buffered));
+    this.#buffered = [];
+    this.#bufferedBytes = 0;
     return line;
   }
 
   /** Copies the bytes, because the source may reuse its buffer. */
-  #hold(bytes: Uint8Array): void {
-    this.#heldBytes += bytes.length;
-    if (this.#heldBytes > this.#maxBytes) this.#held = [];
-    else if (bytes.length > 0) this.#held.push(new Uint8Array(bytes));
+  #buffer(bytes: Uint8Array): void {
+    this.#bufferedBytes += bytes.length;
+    if (this.#bufferedBytes > this.#maxBytes) this.#buffered = [];
+    else if (bytes.length > 0) this.#buffered.push(new Uint8Array(bytes));
   }
 }

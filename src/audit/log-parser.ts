@@ -1,7 +1,7 @@
 import { checkInteger } from '../core/check-number.ts';
 import { InvalidInputError } from '../core/errors.ts';
 import { type AuditLogEntry, isEntry } from './entry.ts';
-import { type Found, findEntries, keyOf } from './find-entries.ts';
+import { type FoundEntries, findEntries, keyOf } from './find-entries.ts';
 import { bracketBalance, isPartOfObject, opensDocument } from './json-pieces.ts';
 import { LineSplitter } from './line-splitter.ts';
 import { type LinePart, parseObject, partOfCriLine, partOfDockerRecord } from './unwrap-line.ts';
@@ -37,7 +37,7 @@ export class LogParser {
   readonly #maxLineBytes: number;
   readonly #onSkip: (skipped: SkippedLine) => void;
   /** The parts of a split line that have been read so far, for each output stream of a container. */
-  readonly #begun = new Map<string, { readonly text: string; readonly bytes: number }>();
+  readonly #partialLines = new Map<string, { readonly text: string; readonly bytes: number }>();
   /** The number of open brackets in a multi-line export. */
   #depth = 0;
   #lastKeyInExport = '';
@@ -51,7 +51,7 @@ export class LogParser {
 
   /** Whether no line is partly read, so that a new parser could resume from this position. */
   get isBetweenEntries(): boolean {
-    return !this.#lines.isInsideLine && this.#begun.size === 0;
+    return !this.#lines.isInsideLine && this.#partialLines.size === 0;
   }
 
   *push(bytes: Uint8Array): Generator<AuditLogEntry> {
@@ -62,7 +62,7 @@ export class LogParser {
   *end(): Generator<AuditLogEntry> {
     this.#hasEnded = true;
     if (this.#lines.isInsideLine) yield* this.#read(this.#lines.takeRest());
-    if (this.#begun.size > 0 || this.#depth > 0) this.#skip('cut');
+    if (this.#partialLines.size > 0 || this.#depth > 0) this.#skip('cut');
   }
 
   #read(line: string | undefined): readonly AuditLogEntry[] {
@@ -87,22 +87,23 @@ export class LogParser {
       return this.#find(new TextDecoder().decode(Uint8Array.from(record['MESSAGE'])));
     const found = findEntries(text, record);
     const part = partOfDockerRecord(record);
-    const isPart = part && (this.#begun.has(part.stream) || (!part.isLast && found.entries.length === 0));
+    const isPart =
+      part && (this.#partialLines.has(part.stream) || (!part.isLast && found.entries.length === 0));
     if (isPart) return this.#join(part);
     return part?.text.trim() === '' && found.entries.length === 0 ? [] : this.#take(found);
   }
 
   #join(part: LinePart): readonly AuditLogEntry[] {
-    const before = this.#begun.get(part.stream);
+    const before = this.#partialLines.get(part.stream);
     if (before === undefined && part.isLast) return this.#find(part.text);
     const bytes = (before?.bytes ?? 0) + new TextEncoder().encode(part.text).length;
     const fits = bytes <= this.#maxLineBytes;
     const text = fits ? (before?.text ?? '') + part.text : '';
     if (!part.isLast) {
-      this.#begun.set(part.stream, { text, bytes });
+      this.#partialLines.set(part.stream, { text, bytes });
       return [];
     }
-    this.#begun.delete(part.stream);
+    this.#partialLines.delete(part.stream);
     return fits ? this.#find(text) : this.#skip('too-long');
   }
 
@@ -118,8 +119,8 @@ export class LogParser {
     if (text.trim() === '') return [];
     this.#depth = Math.max(0, this.#depth + bracketBalance(text));
     // The line that closes an export is complete, even without a newline.
-    const isCut = this.#hasEnded && this.#depth > 0;
-    const entries = this.#take(findEntries(text), isCut);
+    const isTruncated = this.#hasEnded && this.#depth > 0;
+    const entries = this.#take(findEntries(text), isTruncated);
     // A record may have the same entry in several fields, each on a line of its own.
     const before = this.#lastKeyInExport;
     const keys = entries.map(keyOf);
@@ -127,8 +128,11 @@ export class LogParser {
     return entries.filter((_, n) => keys[n] !== before);
   }
 
-  #take({ entries, isDamaged }: Found, isCut: boolean = this.#hasEnded): readonly AuditLogEntry[] {
-    if (entries.length === 0 && isCut) this.#skip('cut');
+  #take(
+    { entries, isDamaged }: FoundEntries,
+    isTruncated: boolean = this.#hasEnded,
+  ): readonly AuditLogEntry[] {
+    if (entries.length === 0 && isTruncated) this.#skip('cut');
     else if (isDamaged) this.#skip('damaged');
     else if (entries.length === 0) this.#skip('not-an-entry');
     return entries;

@@ -19,7 +19,7 @@ const formats: readonly (readonly [RegExp, string, string])[] = [
  * Throws for an unsupported binary format. Some of them leave a few lines readable, which would otherwise
  * look like a short log.
  */
-export function rejectOtherFormat(head: Uint8Array, where: string): void {
+export function rejectUnsupportedFormat(head: Uint8Array, where: string): void {
   const hex = toHex(head.subarray(0, magicBytes));
   const [, name, command] = formats.find(([magic]) => magic.test(hex)) ?? [];
   if (name !== undefined) throw new InvalidInputError(where, `is ${name}; convert it with: ${command}`);

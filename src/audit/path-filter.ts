@@ -3,7 +3,7 @@ import { matches, wildcardsOf } from '../hcl/path-pattern.ts';
 import type { AuditLogEntry } from './entry.ts';
 import { fullPath, isWrite, pathInMount } from './request-facts.ts';
 
-export type EntryTest = (entry: AuditLogEntry) => boolean;
+export type EntryPredicate = (entry: AuditLogEntry) => boolean;
 
 /** The prefixes that KV v2 puts between the mount and the name of a secret. */
 const readPrefix = /^(?:data|subkeys|(?:detailed-)?metadata)\//;
@@ -14,7 +14,7 @@ const writePrefix = /^(?:data|metadata|(?:un)?delete|destroy)\//;
  * `data/` or `metadata/`, which is how the CLI spells it. Any write to a secret also matches its `data/`
  * path, because `destroy/` and `metadata/` remove the same values.
  */
-export function pathFilter(where: string, pattern: string): EntryTest {
+export function pathFilter(where: string, pattern: string): EntryPredicate {
   if (typeof pattern !== 'string' || /^\/?$|^\/?v1\/|:\/\/|^\s|\s$|\*.|\+\*/.test(pattern)) {
     throw new InvalidInputError(
       where,

@@ -1,15 +1,15 @@
 import { concatBytes } from '../core/bytes.ts';
 import { encodingOf } from '../core/text-encoding.ts';
 import { gunzip, isGzip } from './gunzip.ts';
-import { magicBytes, rejectOtherFormat } from './other-formats.ts';
+import { magicBytes, rejectUnsupportedFormat } from './other-formats.ts';
 
-type Pieces = AsyncIterable<Uint8Array>;
+type Chunks = AsyncIterable<Uint8Array>;
 
 /** Returns the bytes of a log as UTF-8. It decompresses gzip and converts UTF-16 as needed. */
-export function plainBytes(pieces: Pieces, where: string): Pieces {
-  const unpacked = byHead(pieces, (head, all) => (isGzip(head) ? gunzip(all, where) : all));
-  return byHead(unpacked, (head, all) => {
-    rejectOtherFormat(head, where);
+export function decodeLog(chunks: Chunks, where: string): Chunks {
+  const unpacked = decodeByMagicBytes(chunks, (head, all) => (isGzip(head) ? gunzip(all, where) : all));
+  return decodeByMagicBytes(unpacked, (head, all) => {
+    rejectUnsupportedFormat(head, where);
     return encodingOf(head) === 'utf-8' ? all : toUtf8(all, encodingOf(head));
   });
 }
@@ -17,10 +17,13 @@ export function plainBytes(pieces: Pieces, where: string): Pieces {
 /**
  * Reads the first bytes of a stream, and lets `choose` pick a decoder for the entire stream based on them.
  */
-async function* byHead(pieces: Pieces, choose: (head: Uint8Array, all: Pieces) => Pieces): Pieces {
-  const rest = pieces[Symbol.asyncIterator]();
+async function* decodeByMagicBytes(
+  chunks: Chunks,
+  choose: (head: Uint8Array, all: Chunks) => Chunks,
+): Chunks {
+  const rest = chunks[Symbol.asyncIterator]();
   let head: Uint8Array = new Uint8Array(0);
-  async function* all(): Pieces {
+  async function* all(): Chunks {
     yield head;
     yield* { [Symbol.asyncIterator]: () => rest };
   }
@@ -36,7 +39,7 @@ async function* byHead(pieces: Pieces, choose: (head: Uint8Array, all: Pieces) =
   }
 }
 
-async function* toUtf8(pieces: Pieces, encoding: string): Pieces {
+async function* toUtf8(chunks: Chunks, encoding: string): Chunks {
   const [decoder, encoder] = [new TextDecoder(encoding), new TextEncoder()];
-  for await (const piece of pieces) yield encoder.encode(decoder.decode(piece, { stream: true }));
+  for await (const chunk of chunks) yield encoder.encode(decoder.decode(chunk, { stream: true }));
 }

@@ -2,11 +2,11 @@ import { warn } from '#platform';
 import { type Clock, systemClock } from '../core/clock.ts';
 import { notify } from '../core/notify.ts';
 import { abortedError } from '../core/on-abort.ts';
-import { type ByteSource, piecesOf } from '../raft/archive/byte-source.ts';
+import { type ByteSource, chunksOf } from '../raft/archive/byte-source.ts';
 import { isIncomplete, markIncomplete, mayLoseEntry } from './data-loss.ts';
 import type { AuditLogEntry } from './entry.ts';
 import { LogParser, lineLimit, noEntryError, type SkippedLine } from './log-parser.ts';
-import { plainBytes } from './plain-bytes.ts';
+import { decodeLog } from './plain-bytes.ts';
 
 export interface AuditLogOptions {
   /** The maximum length of a line. Longer lines are skipped. Default 32 MiB, at most 256 MiB. */
@@ -63,7 +63,8 @@ export function readAuditLog(source: ByteSource, options: AuditLogOptions = {}):
   });
 
   async function* batches(): AsyncGenerator<Iterable<AuditLogEntry>> {
-    for await (const bytes of plainBytes(countedPieces(source, options), 'source')) yield parser.push(bytes);
+    for await (const bytes of decodeLog(chunksWithProgress(source, options), 'source'))
+      yield parser.push(bytes);
     yield parser.end();
   }
 
@@ -82,14 +83,14 @@ export function readAuditLog(source: ByteSource, options: AuditLogOptions = {}):
   return log;
 }
 
-async function* countedPieces(
+async function* chunksWithProgress(
   source: ByteSource,
   { signal, onProgress }: AuditLogOptions,
 ): AsyncGenerator<Uint8Array> {
   let done = 0;
-  for await (const piece of piecesOf(source, { signal, where })) {
-    yield piece;
-    done += piece.length;
+  for await (const chunk of chunksOf(source, { signal, where })) {
+    yield chunk;
+    done += chunk.length;
     notify(onProgress, { done });
   }
 }

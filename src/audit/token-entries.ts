@@ -58,8 +58,8 @@ export async function* tokenEntries(
       // The hashes are not requested before the loop, because a stream that fails before it has a reader
       // crashes the process.
       known ??= new Set([...formsOf(token), ...(await hashesOf(client, token, options))]);
-      for (const line of forwarded.overdueAt(entry)) yield line;
-      const names = namesOfToken(entry);
+      for (const line of forwarded.releaseOverdue(entry)) yield line;
+      const names = tokenIdentifiers(entry);
       if (!names.some(name => known?.has(name))) continue;
       // Requests with a revoked token are logged with only one of its identifiers, so all of them are
       // remembered.
@@ -68,10 +68,10 @@ export async function* tokenEntries(
     }
   } catch (error) {
     // The entries that were read before the failure are still valid, so they are not dropped.
-    if (!options.signal?.aborted) yield* forwarded.end();
+    if (!options.signal?.aborted) yield* forwarded.flush();
     throw error;
   }
-  yield* forwarded.end();
+  yield* forwarded.flush();
 }
 
 async function hashesOf(
@@ -102,7 +102,7 @@ function formsOf(token: string): string[] {
   return [token, ...(/hvs\.[\w.]{24,}/.exec(message) ?? [])];
 }
 
-function namesOfToken({ auth, request, response }: AuditLogEntry): string[] {
+function tokenIdentifiers({ auth, request, response }: AuditLogEntry): string[] {
   // In the response to a login, `auth` is the new token.
   const sender = response?.auth && !auth?.policy_results ? undefined : auth;
   const names = [sender?.client_token, sender?.accessor, request.client_token, request.client_token_accessor];

@@ -1,4 +1,4 @@
-import { type Caller, callerOf, shownPathOf } from './caller.ts';
+import { type Caller, callerOf, redactedPathOf } from './caller.ts';
 import { type AuditLogEntry, checkEntries, checkEntry, type Entries } from './entry.ts';
 import { pathFilter } from './path-filter.ts';
 import { RecentMap } from './recent.ts';
@@ -76,7 +76,7 @@ function withRequest(
 ): PathReader {
   const at = new Date(timeMsOf(entry)).toISOString();
   const row = before ?? {
-    path: shownPathOf(entry),
+    path: redactedPathOf(entry),
     caller: callerOf(entry),
     reads: 0,
     denied: 0,

@@ -76,7 +76,7 @@ export class AppRoleApi {
       const reply = await this.#requester.send(uncached({ ...call, route, needs, body, repeat: 'unsent' }));
       auth = (reply.body as { auth: AuthInfo }).auth;
     } catch (error) {
-      if (!isVaultError(error, 'PERMISSION_DENIED') || !(await this.#isMissing(call))) throw error;
+      if (!isVaultError(error, 'PERMISSION_DENIED') || !(await this.#isMountMissing(call))) throw error;
       throw new AuthMountMissingError(error as unknown as ResponseErrorFields);
     }
     return auth.client_token === ''
@@ -89,9 +89,9 @@ export class AppRoleApi {
    * the same way as one to a locked role. A request without a role_id, which cannot lock a role, is denied
    * only if the mount is missing.
    */
-  async #isMissing(call: Omit<Call, 'route'>): Promise<boolean> {
-    const asking = this.#requester.send({ ...call, route: 'GET /auth/{+approle}/login', repeat: 'never' });
-    return await asking.then(
+  async #isMountMissing(call: Omit<Call, 'route'>): Promise<boolean> {
+    const probe = this.#requester.send({ ...call, route: 'GET /auth/{+approle}/login', repeat: 'never' });
+    return await probe.then(
       () => false,
       error => isVaultError(error, 'PERMISSION_DENIED'),
     );
@@ -117,7 +117,7 @@ export class AppRoleApi {
   async readRole(role: string, options?: CallOptions): Promise<AppRole> {
     return (
       await this.#requester.request('GET /auth/{+approle}/role/{role}', {
-        ...this.#at(role, options),
+        ...this.#callFor(role, options),
         needs: ['data'],
       })
     ).data;
@@ -129,7 +129,7 @@ export class AppRoleApi {
    * Wire: `POST /auth/{approle}/role/{role}`. Token: create or update. Retried: yes.
    */
   async writeRole(role: string, request: AppRoleRequest, options?: CallOptions): Promise<void> {
-    const call = { ...this.#at(role, options), body: request, repeat: 'safe' } as const;
+    const call = { ...this.#callFor(role, options), body: request, repeat: 'safe' } as const;
     await this.#requester.request('POST /auth/{+approle}/role/{role}', call);
   }
 
@@ -139,7 +139,7 @@ export class AppRoleApi {
    */
   async deleteRole(role: string, options?: CallOptions): Promise<void> {
     await this.#requester.request('DELETE /auth/{+approle}/role/{role}', {
-      ...this.#at(role, options),
+      ...this.#callFor(role, options),
       repeat: 'safe',
     });
   }
@@ -151,7 +151,7 @@ export class AppRoleApi {
   async readRoleId(role: string, options?: CallOptions): Promise<string> {
     return (
       await this.#requester.request('GET /auth/{+approle}/role/{role}/role-id', {
-        ...this.#at(role, options),
+        ...this.#callFor(role, options),
         needs: ['data.role_id'],
       })
     ).data.role_id;
@@ -162,7 +162,7 @@ export class AppRoleApi {
    * yes.
    */
   async writeRoleId(role: string, roleId: string, options?: CallOptions): Promise<void> {
-    const call = { ...this.#at(role, options), body: { role_id: roleId }, repeat: 'safe' } as const;
+    const call = { ...this.#callFor(role, options), body: { role_id: roleId }, repeat: 'safe' } as const;
     await this.#requester.request('POST /auth/{+approle}/role/{role}/role-id', call);
   }
 
@@ -176,7 +176,7 @@ export class AppRoleApi {
     request: SecretIdRequest = {},
     options?: CallOptions,
   ): Promise<SecretId> {
-    const call = { ...this.#at(role, options), needs: ['data.secret_id'], body: request };
+    const call = { ...this.#callFor(role, options), needs: ['data.secret_id'], body: request };
     return (await this.#requester.request('POST /auth/{+approle}/role/{role}/secret-id', call)).data;
   }
 
@@ -191,7 +191,7 @@ export class AppRoleApi {
     request: SecretIdRequest,
     options: CallOptions & { readonly ttl: string },
   ): Promise<WrapInfo> {
-    const call = { ...this.#at(role, wrapping(options)), body: request };
+    const call = { ...this.#callFor(role, wrapping(options)), body: request };
     return wrapInfo(await this.#requester.request('POST /auth/{+approle}/role/{role}/secret-id', call));
   }
 
@@ -206,7 +206,7 @@ export class AppRoleApi {
     request: SecretIdRequest & { readonly secret_id: string },
     options?: CallOptions,
   ): Promise<SecretId> {
-    const call = { ...this.#at(role, options), needs: ['data'], body: request };
+    const call = { ...this.#callFor(role, options), needs: ['data'], body: request };
     return (await this.#requester.request('POST /auth/{+approle}/role/{role}/custom-secret-id', call)).data;
   }
 
@@ -220,7 +220,7 @@ export class AppRoleApi {
    */
   async listSecretIdAccessors(role: string, options?: CallOptions): Promise<readonly string[]> {
     checkOptions(options, { rejects: ['wrapTtl'] });
-    const call = this.#at(role, options);
+    const call = this.#callFor(role, options);
     return await listPages(
       this.#requester,
       query => this.#requester.request('LIST /auth/{+approle}/role/{role}/secret-id', { ...call, query }),
@@ -241,7 +241,7 @@ export class AppRoleApi {
   ): Promise<SecretIdInfo | undefined> {
     checkOptions(options, { rejects: ['wrapTtl'] });
     const body = { secret_id: credentialText('secret_id', secretId) };
-    const call = { ...this.#at(role, options), body, repeat: 'safe' } as const;
+    const call = { ...this.#callFor(role, options), body, repeat: 'safe' } as const;
     return (await this.#requester.request('POST /auth/{+approle}/role/{role}/secret-id/lookup', call))?.data;
   }
 
@@ -252,7 +252,7 @@ export class AppRoleApi {
    */
   async destroySecretId(role: string, secretId: string | Secret, options?: CallOptions): Promise<void> {
     const body = { secret_id: credentialText('secret_id', secretId) };
-    const call = { ...this.#at(role, options), body, repeat: 'safe' } as const;
+    const call = { ...this.#callFor(role, options), body, repeat: 'safe' } as const;
     await this.#requester.request('POST /auth/{+approle}/role/{role}/secret-id/destroy', call);
   }
 
@@ -270,7 +270,7 @@ export class AppRoleApi {
     checkOptions(options, { rejects: ['wrapTtl'] });
     const route = 'POST /auth/{+approle}/role/{role}/secret-id-accessor/lookup';
     const call = {
-      ...this.#at(role, options),
+      ...this.#callFor(role, options),
       body: { secret_id_accessor: accessor },
       repeat: 'safe',
     } as const;
@@ -291,11 +291,11 @@ export class AppRoleApi {
    * @throws {@link ServerError} for an unknown accessor.
    */
   async destroySecretIdAccessor(role: string, accessor: string, options?: CallOptions): Promise<void> {
-    const call = { ...this.#at(role, options), body: { secret_id_accessor: accessor } };
+    const call = { ...this.#callFor(role, options), body: { secret_id_accessor: accessor } };
     await this.#requester.request('POST /auth/{+approle}/role/{role}/secret-id-accessor/destroy', call);
   }
 
-  #at<Options extends CallOptions>(
+  #callFor<Options extends CallOptions>(
     role: string,
     options: Options | undefined,
   ): Options & { params: { approle: string; role: string } } {

@@ -111,8 +111,8 @@ export async function completeLogin<Auth extends Partial<AuthInfo>>(
   const { signal } = options;
   let codes: MfaCodes;
   try {
-    const asking = (async () => await mfa(requirement, { signal }))();
-    codes = await waitFor(asking, { signal, where });
+    const pendingCodes = (async () => await mfa(requirement, { signal }))();
+    codes = await waitFor(pendingCodes, { signal, where });
   } catch (cause) {
     if (signal?.aborted) throw cause;
     // The code is not CREDENTIALS_REJECTED, because the credentials are correct.

@@ -1,6 +1,6 @@
 import type { VaultClient } from '../client.ts';
 import { sleep } from '../core/wait.ts';
-import { leaderWentAway } from './find-leader.ts';
+import { isLeaderUnavailable } from './find-leader.ts';
 import { searchLeader } from './leader-search.ts';
 
 /** The options that all key ceremonies (rekey, rehearsal, root token generation) have in common. */
@@ -13,7 +13,7 @@ export interface CeremonyCall {
 }
 
 /** Long enough for an election. A single-node client gives up sooner, because its node may be a standby. */
-const patienceMs = (vault: VaultClient): number => (vault.nodes.length > 1 ? 60_000 : 10_000);
+const defaultTimeoutMs = (vault: VaultClient): number => (vault.nodes.length > 1 ? 60_000 : 10_000);
 
 /**
  * Waits for the active node, and returns a client that is pinned to it. Ceremonies must never talk to a
@@ -24,7 +24,7 @@ const patienceMs = (vault: VaultClient): number => (vault.nodes.length > 1 ? 60_
  *   respond are sealed.
  */
 export async function activeNode(vault: VaultClient, call: CeremonyCall): Promise<VaultClient> {
-  const { where, signal, timeoutMs = patienceMs(vault) } = call;
+  const { where, signal, timeoutMs = defaultTimeoutMs(vault) } = call;
   const missing = (): string =>
     `no node is active among ${vault.nodes.join(', ')}; give the client all nodes of the cluster`;
   const search = { nodes: () => vault, clock: vault.clock, where, timeoutMs, signal, missing };
@@ -45,15 +45,18 @@ export async function onActiveNode<Result>(
   call: CeremonyCall,
   work: (leader: VaultClient) => Promise<Result>,
 ): Promise<Result> {
-  const { where, signal, timeoutMs = patienceMs(vault) } = call;
+  const { where, signal, timeoutMs = defaultTimeoutMs(vault) } = call;
   const { clock } = vault;
-  const endsMs = clock.monotonicMs() + timeoutMs;
+  const deadlineMs = clock.monotonicMs() + timeoutMs;
   for (;;) {
-    const leader = await activeNode(vault, { ...call, timeoutMs: Math.max(endsMs - clock.monotonicMs(), 1) });
+    const leader = await activeNode(vault, {
+      ...call,
+      timeoutMs: Math.max(deadlineMs - clock.monotonicMs(), 1),
+    });
     try {
       return await work(leader);
     } catch (error) {
-      if (!leaderWentAway(error) || clock.monotonicMs() >= endsMs) throw error;
+      if (!isLeaderUnavailable(error) || clock.monotonicMs() >= deadlineMs) throw error;
       await sleep(clock, 200, { signal, where });
     }
   }

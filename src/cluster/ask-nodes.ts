@@ -3,11 +3,11 @@ import { isVaultError, VaultError } from '../core/errors.ts';
 import { runAtMost } from '../core/wait.ts';
 
 /** The response of one node, or the error that its request failed with. */
-export type NodeAnswer<Answer> =
-  | { readonly address: string; readonly answer: Answer; readonly error?: undefined }
-  | { readonly address: string; readonly answer?: undefined; readonly error: VaultError };
+export type NodeResult<Value> =
+  | { readonly address: string; readonly response: Value; readonly error?: undefined }
+  | { readonly address: string; readonly response?: undefined; readonly error: VaultError };
 
-export interface AskNodesOptions {
+export interface QueryNodesOptions {
   readonly signal?: AbortSignal | undefined;
   /** The time limit for all requests to one node. Default 1500. */
   readonly nodeTimeoutMs?: number | undefined;
@@ -29,7 +29,7 @@ export const defaultNodeTimeoutMs = 1500;
  * The time limit for a one-off check, in which a slow node must not be mistaken for a dead one. A new TLS
  * connection takes three round trips, and this allows over 2 s for each.
  */
-export const patientNodeTimeoutMs = 8000;
+export const slowNodeTimeoutMs = 8000;
 
 /**
  * Returns the time limit for the next poll after a node has timed out. The limit grows because a node behind
@@ -49,26 +49,26 @@ export function longerNodeTimeoutMs(nodeTimeoutMs: number): number {
  * @throws {@link VaultError} `ABORTED` when the signal fires. Errors that say nothing about the node are
  *   rethrown too: `INVALID_INPUT`, and anything from `query` that is not a {@link VaultError}.
  */
-export async function askNodes<Answer>(
+export async function queryNodes<Value>(
   nodes: VaultClient | readonly VaultClient[],
-  ask: (node: VaultClient, call: NodeCall) => Promise<Answer>,
-  options: AskNodesOptions = {},
-): Promise<readonly NodeAnswer<Answer>[]> {
-  return await Promise.all(eachNode(nodes).map(node => askNode(node, ask, options)));
+  query: (node: VaultClient, call: NodeCall) => Promise<Value>,
+  options: QueryNodesOptions = {},
+): Promise<readonly NodeResult<Value>[]> {
+  return await Promise.all(eachNode(nodes).map(node => queryNode(node, query, options)));
 }
 
-/** Like {@link askNodes}, for a single node. */
-export async function askNode<Answer>(
+/** Like {@link queryNodes}, for a single node. */
+export async function queryNode<Value>(
   node: VaultClient,
-  ask: (node: VaultClient, call: NodeCall) => Promise<Answer>,
-  { signal, nodeTimeoutMs: timeoutMs = defaultNodeTimeoutMs }: AskNodesOptions = {},
-): Promise<NodeAnswer<Answer>> {
+  query: (node: VaultClient, call: NodeCall) => Promise<Value>,
+  { signal, nodeTimeoutMs: timeoutMs = defaultNodeTimeoutMs }: QueryNodesOptions = {},
+): Promise<NodeResult<Value>> {
   const address = node.nodes[0] as string;
   try {
-    const asking = (during: AbortSignal): Promise<Answer> =>
-      ask(node, { signal: during, timeoutMs, repeat: 'never' });
-    const done = await runAtMost(timeoutMs, asking, { signal, where: address });
-    if (done !== undefined) return { address, answer: done.value };
+    const runQuery = (querySignal: AbortSignal): Promise<Value> =>
+      query(node, { signal: querySignal, timeoutMs, repeat: 'never' });
+    const done = await runAtMost(timeoutMs, runQuery, { signal, where: address });
+    if (done !== undefined) return { address, response: done.value };
     const message = `${address}: no complete response within ${timeoutMs} ms`;
     return { address, error: new VaultError('TIMEOUT', message, { retryable: true }) };
   } catch (error) {

@@ -1,7 +1,7 @@
 import { checkNumber } from '../core/check-number.ts';
 
 /** Checks that each named option, if present, is a valid duration: 0 or more milliseconds, or `Infinity`. */
-export function checkWaits<Options extends object>(
+export function checkDurations<Options extends object>(
   options: Options,
   ...names: (keyof Options & `${string}Ms`)[]
 ): void {

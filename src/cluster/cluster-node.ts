@@ -1,6 +1,6 @@
 import type { VaultClient } from '../client.ts';
 import { InvalidInputError } from '../core/errors.ts';
-import { oneNode } from './one-node.ts';
+import { singleNodeAddress } from './one-node.ts';
 
 /** One node of a cluster: its ID, and a client that connects only to that node. */
 export interface ClusterNode {
@@ -28,7 +28,7 @@ export function checkNodes(nodes: readonly ClusterNode[]): void {
     if (typeof node.id !== 'string' || node.id === '') {
       throw new InvalidInputError(`nodes[${index}].id`, "must be the node_id of the server's configuration");
     }
-    const address = oneNode(node.vault, `nodes[${index}]`);
+    const address = singleNodeAddress(node.vault, `nodes[${index}]`);
     if (ids.has(node.id)) throw new InvalidInputError(`nodes[${index}].id`, `${node.id} is listed twice`);
     if (addresses.has(address))
       throw new InvalidInputError(`nodes[${index}].vault`, `${address} is listed twice`);

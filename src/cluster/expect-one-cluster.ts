@@ -2,7 +2,7 @@ import type { VaultClient } from '../client.ts';
 import { systemClock } from '../core/clock.ts';
 import { VaultError } from '../core/errors.ts';
 import type { SealStatus } from '../sys/routes.ts';
-import { askNodes } from './ask-nodes.ts';
+import { queryNodes } from './ask-nodes.ts';
 
 /** The seal status of one node, or the code of the error that its request failed with. */
 export interface NodeStatus {
@@ -28,7 +28,7 @@ export async function expectOneCluster(
 ): Promise<readonly NodeStatus[]> {
   const { signal, nodeTimeoutMs = 3000 } = options;
   const sentMs = systemClock.monotonicMs();
-  const answers = await askNodes(
+  const results = await queryNodes(
     vault,
     async (node, call) => ({
       status: await node.request('GET /sys/seal-status', call),
@@ -36,8 +36,8 @@ export async function expectOneCluster(
     }),
     { signal, nodeTimeoutMs },
   );
-  const nodes = answers.map(({ address, answer, error }): NodeStatus => {
-    return { address, status: answer?.status, problem: error?.code, tookMs: answer?.tookMs ?? 0 };
+  const nodes = results.map(({ address, response, error }): NodeStatus => {
+    return { address, status: response?.status, problem: error?.code, tookMs: response?.tookMs ?? 0 };
   });
   const clusters = new Map<string, string[]>();
   for (const { address, status } of nodes) {
@@ -45,9 +45,9 @@ export async function expectOneCluster(
     if (id !== '') clusters.set(id, [...(clusters.get(id) ?? []), address]);
   }
   if (clusters.size < 2) return nodes;
-  const told = [...clusters].map(([id, addresses]) => `${addresses.join(', ')} to ${id}`).join('; ');
+  const details = [...clusters].map(([id, addresses]) => `${addresses.join(', ')} to ${id}`).join('; ');
   throw new VaultError(
     'CLUSTER_MISMATCH',
-    `${where}: the nodes of this client belong to ${clusters.size} clusters: ${told}; nothing was done. Give it the nodes of one cluster`,
+    `${where}: the nodes of this client belong to ${clusters.size} clusters: ${details}; nothing was done. Give it the nodes of one cluster`,
   );
 }

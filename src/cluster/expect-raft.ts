@@ -1,7 +1,7 @@
 import type { VaultClient } from '../client.ts';
 import { VaultError } from '../core/errors.ts';
 import type { SealStatus } from '../sys/routes.ts';
-import { type AskNodesOptions, askNodes } from './ask-nodes.ts';
+import { type QueryNodesOptions, queryNodes } from './ask-nodes.ts';
 
 /** Returns whether a node uses integrated storage. A node that reports no storage type is assumed to. */
 export function storesInRaft({ storage_type }: SealStatus): boolean {
@@ -38,16 +38,21 @@ export function expectRaftStorage(
 export async function expectRaft(
   nodes: VaultClient | readonly VaultClient[],
   where: string,
-  options: AskNodesOptions = {},
+  options: QueryNodesOptions = {},
 ): Promise<void> {
-  const answers = await askNodes(nodes, (node, call) => node.request('GET /sys/seal-status', call), options);
-  const others = answers.flatMap(({ address, answer: status }) =>
+  const results = await queryNodes(
+    nodes,
+    (node, call) => node.request('GET /sys/seal-status', call),
+    options,
+  );
+  const others = results.flatMap(({ address, response: status }) =>
     status === undefined || storesInRaft(status) ? [] : [{ address, status }],
   );
   if (others.length === 0) return;
-  const leaders = await askNodes(nodes, (node, call) => node.request('GET /sys/leader', call), options);
+  const leaders = await queryNodes(nodes, (node, call) => node.request('GET /sys/leader', call), options);
   const electsByRaft = leaders.some(
-    ({ address, answer }) => answer?.raft_committed_index && others.some(other => other.address === address),
+    ({ address, response }) =>
+      response?.raft_committed_index && others.some(other => other.address === address),
   );
   if (!electsByRaft)
     expectRaftStorage(

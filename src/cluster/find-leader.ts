@@ -1,9 +1,9 @@
 import type { VaultClient } from '../client.ts';
 import { type ClientOrSession, clientOf } from '../core/client-of.ts';
 import { isVaultError } from '../core/errors.ts';
-import { checkWaits } from './check-waits.ts';
+import { checkDurations } from './check-waits.ts';
 import { searchLeader } from './leader-search.ts';
-import { type LeaderView, noLeader } from './no-leader.ts';
+import { type LeaderView, noLeaderError } from './no-leader.ts';
 import { type SealedCluster, sealedCluster } from './sealed-cluster.ts';
 
 export interface FindLeaderOptions {
@@ -59,7 +59,7 @@ export async function findLeader(
   options: FindLeaderOptions = {},
 ): Promise<VaultClient> {
   const client = clientOf(vault);
-  checkWaits(options, 'timeoutMs', 'nodeTimeoutMs');
+  checkDurations(options, 'timeoutMs', 'nodeTimeoutMs');
   return await waitForLeader(client, 'findLeader', options);
 }
 
@@ -106,7 +106,7 @@ async function waitForLeader(
   try {
     return await searchLeader(search, async ({ leader, views, limits }) => {
       if (leader !== undefined) return known.withNode(leader);
-      if (leadsElsewhere?.(views)) throw noLeader(where, views);
+      if (leadsElsewhere?.(views)) throw noLeaderError(where, views);
       last = views;
       if (views.some(({ problem }) => problem !== 'SEALED')) {
         sealed = sealedSinceMs = undefined;
@@ -122,7 +122,7 @@ async function waitForLeader(
     });
   } catch (error) {
     if (!isVaultError(error, 'NOT_CONVERGED')) throw error;
-    throw sealed?.error ?? noLeader(where, last);
+    throw sealed?.error ?? noLeaderError(where, last);
   }
 }
 
@@ -130,7 +130,7 @@ async function waitForLeader(
  * Returns whether a request failed because the leader died, stepped down, was sealed or hangs. Such a request
  * may succeed on the next leader.
  */
-export function leaderWentAway(error: unknown): boolean {
+export function isLeaderUnavailable(error: unknown): boolean {
   return (
     isVaultError(error, 'NO_ACTIVE_NODE') ||
     isVaultError(error, 'NETWORK') ||

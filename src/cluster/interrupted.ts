@@ -5,13 +5,13 @@ import { isVaultError, VaultError } from '../core/errors.ts';
  * interrupted and how to resume it. The original error describes only one request. Other errors are returned
  * unchanged.
  */
-export function asInterrupted(error: unknown, what: string, again: string): unknown {
+export function asInterrupted(error: unknown, what: string, howToResume: string): unknown {
   const lostLeader = isVaultError(error, 'NO_ACTIVE_NODE') && 'status' in error;
   if (!isVaultError(error) || !(lostLeader || error.code === 'NETWORK' || error.code === 'TIMEOUT'))
     return error;
   return new VaultError(
     error.code,
-    `${what}: interrupted, perhaps in the middle; ${again}, and it continues from there (${error.message})`,
+    `${what}: interrupted, perhaps in the middle; ${howToResume}, and it continues from there (${error.message})`,
     { cause: error, retryable: true },
   );
 }

@@ -2,17 +2,17 @@ import type { VaultClient } from '../client.ts';
 import { type PollOptions, pollUntil } from '../core/poll.ts';
 import type { Leader } from '../sys/routes.ts';
 import {
-  type AskNodesOptions,
-  askNodes,
   defaultNodeTimeoutMs,
   longerNodeTimeoutMs,
-  patientNodeTimeoutMs,
+  type QueryNodesOptions,
+  queryNodes,
+  slowNodeTimeoutMs,
 } from './ask-nodes.ts';
 import type { LeaderView } from './no-leader.ts';
 
 type Nodes = VaultClient | readonly VaultClient[];
 
-export interface LeaderSearch extends Omit<PollOptions<unknown>, 'intervalMs' | 'onLook'> {
+export interface LeaderSearch extends Omit<PollOptions<unknown>, 'intervalMs' | 'onPoll'> {
   /** Returns the nodes to query. Called before each poll. */
   readonly nodes: () => Nodes | Promise<Nodes>;
   /** Default: 1500 at first, and more while nodes time out. */
@@ -43,15 +43,15 @@ export async function searchLeader<Found>(
   const { clock, timeoutMs, nodeTimeoutMs: fixedMs } = search;
   let growingMs = defaultNodeTimeoutMs;
   const poll = async (signal: AbortSignal, limitMs: number): Promise<Found | undefined> => {
-    const endsMs = clock.monotonicMs() + limitMs;
+    const deadlineMs = clock.monotonicMs() + limitMs;
     const nodes = await search.nodes();
     // A node that hangs must not use up the time of the whole poll: the other responses would be lost.
-    const mostMs = (endsMs - clock.monotonicMs()) * 0.8;
-    const limits = { signal, nodeTimeoutMs: Math.max(1, Math.min(fixedMs ?? growingMs, mostMs)) };
-    let views = await askForLeader(nodes, limits);
+    const maxMs = (deadlineMs - clock.monotonicMs()) * 0.8;
+    const limits = { signal, nodeTimeoutMs: Math.max(1, Math.min(fixedMs ?? growingMs, maxMs)) };
+    let views = await queryLeaderViews(nodes, limits);
     // With `timeoutMs: 0` there is no second poll, so a slow leader gets its longer time limit here.
     if (timeoutMs === 0 && fixedMs === undefined && !views.some(leads) && views.some(timedOut))
-      views = await askForLeader(nodes, { signal, nodeTimeoutMs: patientNodeTimeoutMs });
+      views = await queryLeaderViews(nodes, { signal, nodeTimeoutMs: slowNodeTimeoutMs });
     if (views.some(timedOut)) growingMs = longerNodeTimeoutMs(growingMs);
     const [first, second] = views.filter(leads);
     return await choose({ leader: second === undefined ? first?.address : undefined, views, limits });
@@ -60,14 +60,14 @@ export async function searchLeader<Found>(
 }
 
 /** Queries `sys/leader` on every node. A node whose request fails yields a view with the error. */
-export async function askForLeader(
+export async function queryLeaderViews(
   nodes: Nodes,
-  options: AskNodesOptions = {},
+  options: QueryNodesOptions = {},
 ): Promise<readonly LeaderView[]> {
-  const answers = await askNodes(nodes, (node, call) => node.request('GET /sys/leader', call), options);
-  return answers.map(({ address, answer, error }) => ({
+  const results = await queryNodes(nodes, (node, call) => node.request('GET /sys/leader', call), options);
+  return results.map(({ address, response, error }) => ({
     address,
-    leader: answer,
+    leader: response,
     problem: error?.code,
     error,
   }));

@@ -9,16 +9,16 @@ export interface LeaderView {
   readonly error?: VaultError | undefined;
 }
 
-export function noLeader(where: string, views: readonly LeaderView[]): VaultError {
+export function noLeaderError(where: string, views: readonly LeaderView[]): VaultError {
   // The leader may be a node that the client does not know, such as one that joined later.
   const unknown = views.some(({ leader }) => {
     const named = (leader?.leader_address ?? '').replace(/\/+$/, '');
     return named !== '' && views.every(({ address }) => address !== named);
   });
   const sealed = views.some(({ problem }) => problem === 'SEALED');
-  const away = views.some(({ problem }) => problem !== undefined && problem !== 'SEALED');
+  const unreachable = views.some(({ problem }) => problem !== undefined && problem !== 'SEALED');
   const missing = [
-    ...(away ? ['start those that do not respond'] : []),
+    ...(unreachable ? ['start those that do not respond'] : []),
     ...(sealed ? ['unseal the sealed ones'] : []),
   ];
   const advice = [
@@ -26,7 +26,7 @@ export function noLeader(where: string, views: readonly LeaderView[]): VaultErro
     ...(missing.length > 0 && !unknown
       ? [`more than half of the members must be up and unsealed: ${missing.join(' and ')}`]
       : []),
-    ...(away && views.length > 1 && !unknown
+    ...(unreachable && views.length > 1 && !unknown
       ? ['if they are lost for good, "planRecovery" says how to recover']
       : []),
   ];

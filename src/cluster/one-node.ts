@@ -5,7 +5,7 @@ import { InvalidInputError } from '../core/errors.ts';
  * Returns the address of a single-node client, and rejects any other client. Each node has its own seal, so a
  * client that can fail over might send some key shares to one node and the rest to another.
  */
-export function oneNode(vault: VaultClient, where: string): string {
+export function singleNodeAddress(vault: VaultClient, where: string): string {
   const [address, ...others] = vault.nodes;
   if (address !== undefined && others.length === 0) return address;
   throw new InvalidInputError(

@@ -7,7 +7,7 @@ import { isShamir } from './seal-type.ts';
 /**
  * How long to wait for auto-unseal when all nodes are sealed. After a restart, each node retries every 5 s.
  */
-const selfUnsealMs = 15_000;
+const autoUnsealMs = 15_000;
 
 /** The reason why no node can become active without an operator. */
 export interface SealedCluster {
@@ -44,10 +44,10 @@ export async function sealedCluster(
   const advice = byKms
     ? 'They unseal themselves when they start and reach their KMS: check the KMS and the logs, and restart nodes that were sealed by hand'
     : 'Unseal more than half of the members, then run this again';
-  const told = members.map(({ address, status }) => `${address}${progressOf(status)}`).join(', ');
+  const details = members.map(({ address, status }) => `${address}${progressOf(status)}`).join(', ');
   return {
-    error: new VaultError('SEALED', `${where}: ${subject}: ${told}. ${advice}`, { retryable: byKms }),
-    final: !byKms || options.sealedForMs >= selfUnsealMs,
+    error: new VaultError('SEALED', `${where}: ${subject}: ${details}. ${advice}`, { retryable: byKms }),
+    final: !byKms || options.sealedForMs >= autoUnsealMs,
   };
 }
 

@@ -16,11 +16,11 @@ export function checkStorable(where: string, value: unknown, doubles: boolean): 
 }
 
 function check(where: string, given: unknown, doubles: boolean, parents: readonly unknown[]): void {
-  const refuse = (problem: string): never => {
+  const reject = (problem: string): never => {
     throw new InvalidInputError(where, problem);
   };
-  if (isBytes(given)) refuse('is binary data, which JSON cannot hold; encode it, for example as base64');
-  if (given instanceof Date && Number.isNaN(given.getTime())) refuse('is an invalid date');
+  if (isBytes(given)) reject('is binary data, which JSON cannot hold; encode it, for example as base64');
+  if (given instanceof Date && Number.isNaN(given.getTime())) reject('is an invalid date');
   let value = given;
   if (given instanceof Secret) value = given.reveal();
   else if (hasToJson(given)) {
@@ -33,40 +33,40 @@ function check(where: string, given: unknown, doubles: boolean, parents: readonl
   switch (typeof value) {
     case 'string':
       if (/\p{Surrogate}/u.test(value))
-        refuse('is not well-formed Unicode; encode it, for example as base64');
+        reject('is not well-formed Unicode; encode it, for example as base64');
       return;
     case 'number':
-      if (!Number.isFinite(value)) refuse(`is ${value}, which JSON cannot hold; write null or a string`);
+      if (!Number.isFinite(value)) reject(`is ${value}, which JSON cannot hold; write null or a string`);
       // From 1e21 on, JSON uses an exponent, so the number is read back as the same double.
       if (Number.isInteger(value) && !Number.isSafeInteger(value) && Math.abs(value) < 1e21)
-        refuse(
+        reject(
           `is 2^53 or more, where numbers are not exact; write ${doubles ? '' : 'a bigint or '}a string`,
         );
       return;
     case 'bigint':
       if (doubles && !Number.isSafeInteger(Number(value)))
-        refuse('is 2^53 or more, which this engine rounds; write a string');
+        reject('is 2^53 or more, which this engine rounds; write a string');
       return;
     case 'undefined':
     case 'function':
     case 'symbol':
-      refuse(`is ${value === undefined ? 'undefined' : `a ${typeof value}`}, which JSON cannot hold`);
+      reject(`is ${value === undefined ? 'undefined' : `a ${typeof value}`}, which JSON cannot hold`);
   }
   if (typeof value !== 'object' || value === null) return;
-  if (parents.includes(value)) refuse('is an object that contains itself');
-  if (parents.length >= maxDepth) refuse(`is nested more than ${maxDepth} deep`);
-  const within = [...parents, value];
+  if (parents.includes(value)) reject('is an object that contains itself');
+  if (parents.length >= maxDepth) reject(`is nested more than ${maxDepth} deep`);
+  const ancestors = [...parents, value];
   if (Array.isArray(value)) {
-    for (let at = 0; at < value.length; at++) check(`${where}[${at}]`, value[at], doubles, within);
+    for (let at = 0; at < value.length; at++) check(`${where}[${at}]`, value[at], doubles, ancestors);
     return;
   }
   const kind = Object.prototype.toString.call(value).slice(8, -1);
   const fields = Object.entries(value);
-  if (kind === 'Error' || (fields.length === 0 && !writable.has(kind)))
-    refuse(`is a ${kind}, which JSON writes as {}; write a plain object or an array`);
+  if (kind === 'Error' || (fields.length === 0 && !serializableKinds.has(kind)))
+    reject(`is a ${kind}, which JSON writes as {}; write a plain object or an array`);
   for (const [name, item] of fields) {
-    if (/\p{Surrogate}/u.test(name)) refuse('has a field whose name is not well-formed Unicode');
-    if (item !== undefined) check(`${where}${fieldOf(name)}`, item, doubles, within);
+    if (/\p{Surrogate}/u.test(name)) reject('has a field whose name is not well-formed Unicode');
+    if (item !== undefined) check(`${where}${fieldOf(name)}`, item, doubles, ancestors);
   }
 }
 
@@ -81,7 +81,7 @@ function isBytes(value: unknown): boolean {
 }
 
 /** The kinds of object that may have no fields. Boxed primitives are serialized as their value. */
-const writable: ReadonlySet<string> = new Set(['Object', 'Number', 'String', 'Boolean', 'Module']);
+const serializableKinds: ReadonlySet<string> = new Set(['Object', 'Number', 'String', 'Boolean', 'Module']);
 
 function fieldOf(name: string): string {
   return /^[\p{L}_$][\p{L}\p{N}_$]*$/u.test(name) ? `.${name}` : `[${JSON.stringify(name)}]`;

@@ -14,7 +14,7 @@ export interface Clock {
  * `setTimeout` treats any longer delay as 1 ms. This is a literal, because bundlers do not remove an unused
  * `2 ** 31 - 1`.
  */
-export const longestTimerMs = 0x7fff_ffff;
+export const maxTimerMs = 0x7fff_ffff;
 
 /**
  * The real clock. A delay of more than 24.8 days, which `setTimeout` would treat as 1 ms, is split into
@@ -26,8 +26,8 @@ export const systemClock: Clock = {
   schedule(delayMs, callback) {
     let timer: ReturnType<typeof setTimeout>;
     const arm = (left: number): void => {
-      const piece = Math.min(Math.max(left, 0), longestTimerMs);
-      timer = setTimeout(() => (left > piece ? arm(left - piece) : callback()), piece);
+      const timerMs = Math.min(Math.max(left, 0), maxTimerMs);
+      timer = setTimeout(() => (left > timerMs ? arm(left - timerMs) : callback()), timerMs);
       if (typeof timer === 'object' && 'unref' in timer) timer.unref();
     };
     arm(delayMs);
@@ -41,7 +41,7 @@ export function dateOf(clock: Clock, atMs: number): Date | undefined {
 }
 
 /** If the wall clock moves ahead by less than this, it was only adjusted. */
-const shortestJumpMs = 2000;
+const minJumpMs = 2000;
 
 /**
  * Detects when the wall clock jumps ahead of the monotonic clock, which stops while the machine is suspended.
@@ -49,16 +49,16 @@ const shortestJumpMs = 2000;
  * clock has jumped since the previous call.
  */
 export function clockJumps(clock: Clock): () => { readonly nowMs: number; readonly jumpedMs: number } {
-  let steadyMs = clock.monotonicMs();
+  let lastMonotonicMs = clock.monotonicMs();
   let wallMs = clock.nowMs();
   return () => {
     const nowMs = clock.monotonicMs();
-    const passedMs = nowMs - steadyMs;
+    const passedMs = nowMs - lastMonotonicMs;
     const aheadMs = clock.nowMs() - wallMs - passedMs;
-    steadyMs = nowMs;
+    lastMonotonicMs = nowMs;
     wallMs += passedMs + aheadMs;
     // Time services adjust a clock by up to 0.05 percent. That is not a jump.
-    return { nowMs, jumpedMs: aheadMs > shortestJumpMs + passedMs / 1000 ? aheadMs : 0 };
+    return { nowMs, jumpedMs: aheadMs > minJumpMs + passedMs / 1000 ? aheadMs : 0 };
   };
 }
 

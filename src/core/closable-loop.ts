@@ -17,13 +17,13 @@ export function closableLoop<Item>(
 ): ClosableLoop<Item> {
   const closing = new AbortController();
   async function* untilClosed(): AsyncGenerator<Item, void, undefined> {
-    const { signal, forget } = eitherSignal(closing.signal, outer);
+    const { signal, unsubscribe } = eitherSignal(closing.signal, outer);
     try {
       yield* run(signal);
     } catch (error) {
       if (!isVaultError(error, 'ABORTED') || !signal.aborted) throw error;
     } finally {
-      forget();
+      unsubscribe();
     }
   }
   const items = untilClosed();

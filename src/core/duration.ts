@@ -13,7 +13,7 @@ const unitMs: Readonly<Record<string, number>> = {
 };
 
 const part = /(\d+(?:\.\d*)?|\.\d+)(ns|us|µs|μs|ms|s|m|h|d)/g;
-const goForm = /^(?:(?:\d+(?:\.\d*)?|\.\d+)(?:ns|us|µs|μs|ms|s|m|h|d))+$/;
+const goDuration = /^(?:(?:\d+(?:\.\d*)?|\.\d+)(?:ns|us|µs|μs|ms|s|m|h|d))+$/;
 
 /** A duration in Vault's format: a number of seconds, or a string such as `768h`, `1h30m`, `2.5s` or `90`. */
 export type Duration = number | string;
@@ -28,7 +28,7 @@ export function durationMs(value: Duration, where = 'duration'): number {
     if (/^-?\d+$/.test(value)) return Number(value) * 1000;
     const sign = value.startsWith('-') ? -1 : 1;
     const body = value.replace(/^[+-]/, '');
-    if (goForm.test(body)) {
+    if (goDuration.test(body)) {
       let ms = 0;
       for (const [, amount, unit] of body.matchAll(part)) ms += Number(amount) * (unitMs[unit ?? ''] ?? 0);
       // Rounding to nanoseconds removes floating-point error, which would make 4.35 hours 15659.999 seconds.

@@ -6,13 +6,13 @@ import { onAbort } from './on-abort.ts';
 export function eitherSignal(
   one: AbortSignal,
   other: AbortSignal | undefined,
-): { readonly signal: AbortSignal; readonly forget: () => void } {
-  if (other === undefined) return { signal: one, forget() {} };
-  const both = new AbortController();
-  const stops = [one, other].map(signal => {
-    const abort = (): void => both.abort(signal.reason);
+): { readonly signal: AbortSignal; readonly unsubscribe: () => void } {
+  if (other === undefined) return { signal: one, unsubscribe() {} };
+  const combined = new AbortController();
+  const unsubscribers = [one, other].map(signal => {
+    const abort = (): void => combined.abort(signal.reason);
     if (signal.aborted) abort();
     return onAbort(signal, abort);
   });
-  return { signal: both.signal, forget: () => stops.forEach(stop => void stop()) };
+  return { signal: combined.signal, unsubscribe: () => unsubscribers.forEach(stop => void stop()) };
 }

@@ -7,7 +7,7 @@ import { notify } from './notify.ts';
  */
 export class EventFeed<Event> implements AsyncIterable<Event> {
   readonly #listeners = new Set<(event: Event) => void>();
-  readonly #loops = new Set<Loop<Event>>();
+  readonly #subscribers = new Set<Subscriber<Event>>();
   readonly #limit: number;
   #closed = false;
 
@@ -18,7 +18,7 @@ export class EventFeed<Event> implements AsyncIterable<Event> {
   publish(event: Event): void {
     if (this.#closed) return;
     for (const listener of [...this.#listeners]) notify(listener, event);
-    for (const loop of this.#loops) loop.push(event);
+    for (const subscriber of this.#subscribers) subscriber.push(event);
   }
 
   /**
@@ -33,46 +33,46 @@ export class EventFeed<Event> implements AsyncIterable<Event> {
   /** Closes the feed. Iterators yield the events that were already published, and then end. */
   close(): void {
     this.#closed = true;
-    for (const loop of this.#loops) loop.close();
-    this.#loops.clear();
+    for (const subscriber of this.#subscribers) subscriber.close();
+    this.#subscribers.clear();
     this.#listeners.clear();
   }
 
   [Symbol.asyncIterator](): AsyncIterator<Event> {
-    const waiting: Event[] = [];
+    const buffered: Event[] = [];
     const readers: ((result: IteratorResult<Event>) => void)[] = [];
     const done = { done: true, value: undefined } as const;
     let closed = this.#closed;
-    const loop: Loop<Event> = {
+    const subscriber: Subscriber<Event> = {
       push: event => {
         const reader = readers.shift();
         if (reader !== undefined) reader({ done: false, value: event });
-        else if (waiting.push(event) > this.#limit) waiting.shift();
+        else if (buffered.push(event) > this.#limit) buffered.shift();
       },
       close: () => {
         closed = true;
         for (const reader of readers.splice(0)) reader(done);
       },
     };
-    if (!closed) this.#loops.add(loop);
+    if (!closed) this.#subscribers.add(subscriber);
     return {
       next: () =>
         new Promise(resolve => {
-          if (waiting.length > 0) resolve({ done: false, value: waiting.shift() as Event });
+          if (buffered.length > 0) resolve({ done: false, value: buffered.shift() as Event });
           else if (closed) resolve(done);
           else readers.push(resolve);
         }),
       return: async () => {
-        this.#loops.delete(loop);
-        waiting.length = 0;
-        loop.close();
+        this.#subscribers.delete(subscriber);
+        buffered.length = 0;
+        subscriber.close();
         return done;
       },
     };
   }
 }
 
-interface Loop<Event> {
+interface Subscriber<Event> {
   push(event: Event): void;
   close(): void;
 }

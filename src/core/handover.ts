@@ -1,7 +1,7 @@
 import type { Clock } from './clock.ts';
 import { notify } from './notify.ts';
 
-export interface HandoverOptions {
+export interface ChangeNotifierOptions {
   readonly clock: Clock;
   /** Called each time the listener throws or rejects. */
   readonly onError: (error: unknown) => void;
@@ -16,11 +16,11 @@ export interface HandoverOptions {
  * value that is superseded before it is delivered is skipped, so the listener always ends up with the latest
  * one.
  */
-export class Handover<Value> {
+export class ChangeNotifier<Value> {
   readonly #listener: (value: Value) => unknown;
-  readonly #options: HandoverOptions;
-  #taken: Value;
-  #newest: Value;
+  readonly #options: ChangeNotifierOptions;
+  #accepted: Value;
+  #latest: Value;
   #call: { readonly value: Value; readonly startedMs: number } | undefined;
   #failure: { readonly error: unknown; readonly value: Value; readonly count: number } | undefined;
   #running: Promise<void> | undefined;
@@ -28,16 +28,16 @@ export class Handover<Value> {
   #closed = false;
 
   /** @param first - The value that the listener already has. */
-  constructor(first: Value, listener: (value: Value) => unknown, options: HandoverOptions) {
-    this.#taken = first;
-    this.#newest = first;
+  constructor(first: Value, listener: (value: Value) => unknown, options: ChangeNotifierOptions) {
+    this.#accepted = first;
+    this.#latest = first;
     this.#listener = listener;
     this.#options = options;
   }
 
   /** The last value that the listener accepted. */
-  get taken(): Value {
-    return this.#taken;
+  get accepted(): Value {
+    return this.#accepted;
   }
 
   /** The error of the last call, until a call succeeds. */
@@ -46,7 +46,7 @@ export class Handover<Value> {
   }
 
   /** Whether the listener is failing, or its current call has taken more than a second. */
-  get lags(): boolean {
+  get isLagging(): boolean {
     const callMs = this.#call === undefined ? 0 : this.#options.clock.monotonicMs() - this.#call.startedMs;
     return this.#failure !== undefined || callMs > 1000;
   }
@@ -54,14 +54,14 @@ export class Handover<Value> {
   /** Whether the listener has this value, is changing to it, or may have changed to it before it failed. */
   uses(value: Value): boolean {
     return (
-      value === this.#taken ||
+      value === this.#accepted ||
       [this.#call, this.#failure].some(call => call !== undefined && call.value === value)
     );
   }
 
   /** Calls the listener now, or when its running call has ended. */
   offer(value: Value): void {
-    this.#newest = value;
+    this.#latest = value;
     this.#next();
   }
 
@@ -75,8 +75,8 @@ export class Handover<Value> {
 
   #next(): void {
     this.#cancelRetry?.();
-    if (this.#closed || this.#call !== undefined || this.#newest === this.#taken) return;
-    this.#running = this.#deliver(this.#newest);
+    if (this.#closed || this.#call !== undefined || this.#latest === this.#accepted) return;
+    this.#running = this.#deliver(this.#latest);
   }
 
   async #deliver(value: Value): Promise<void> {
@@ -85,14 +85,14 @@ export class Handover<Value> {
     this.#call = { value, startedMs: clock.monotonicMs() };
     try {
       await (async () => listener(value))();
-      this.#taken = value;
+      this.#accepted = value;
       this.#failure = undefined;
     } catch (error) {
       this.#failure = { error, value, count: (this.#failure?.count ?? 0) + 1 };
       notify(onError, error);
     }
     this.#call = undefined;
-    if (value !== this.#newest) {
+    if (value !== this.#latest) {
       this.#next();
     } else if (this.#failure !== undefined && !this.#closed) {
       const delayMs = retryMs ?? Math.min(250 * 2 ** (this.#failure.count - 1), 30_000);

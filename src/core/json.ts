@@ -16,7 +16,7 @@ const quotedNul = '"\\u0000';
 export function parseJson(text: string): unknown {
   if (!hasLongDigits(text)) return JSON.parse(text);
   let found = false;
-  const marked = rewrite(text, {
+  const tagged = rewrite(text, {
     outside: part =>
       part.replace(number, digits => {
         if (digits.length < 16 || !isInteger.test(digits) || Number.isSafeInteger(Number(digits)))
@@ -29,7 +29,7 @@ export function parseJson(text: string): unknown {
   // The original is parsed first, so that a syntax error refers to it and not to the rewritten text.
   const plain: unknown = JSON.parse(text);
   if (!found) return plain;
-  return JSON.parse(marked, (_key, value: unknown) => {
+  return JSON.parse(tagged, (_key, value: unknown) => {
     if (typeof value !== 'string' || !value.startsWith(nul)) return value;
     return value[1] === 'i' ? BigInt(value.slice(2)) : value.slice(2);
   });
@@ -41,9 +41,9 @@ export function parseJson(text: string): unknown {
  */
 export function stringifyJson(value: unknown): string {
   let found = false;
-  const text = JSON.stringify(value, function (this: Record<string, unknown>, key, shown: unknown) {
+  const text = JSON.stringify(value, function (this: Record<string, unknown>, key, serialized: unknown) {
     const value = this[key];
-    const item = value instanceof Secret ? value.reveal() : shown;
+    const item = value instanceof Secret ? value.reveal() : serialized;
     if (typeof item === 'string' && item.startsWith(nul)) return `${nul}s${item}`;
     if (typeof item !== 'bigint') return item;
     found = true;

@@ -1,6 +1,6 @@
 import { InvalidInputError } from './errors.ts';
 
-const shown = '[secret]';
+const placeholder = '[secret]';
 
 /**
  * A string that never appears in logs: it prints as `[secret]` in templates, JSON, `console.log` and
@@ -28,17 +28,17 @@ export class Secret {
 
   /** Returns `[secret]`, for templates and logs. */
   toString(): string {
-    return shown;
+    return placeholder;
   }
 
   /** Returns `[secret]`, so that JSON logs do not show it either. */
   toJSON(): string {
-    return shown;
+    return placeholder;
   }
 
   /** @internal */
   [Symbol.for('nodejs.util.inspect.custom')](): string {
-    return shown;
+    return placeholder;
   }
 }
 

@@ -1,4 +1,4 @@
-import { type Clock, longestTimerMs, systemClock } from './clock.ts';
+import { type Clock, maxTimerMs, systemClock } from './clock.ts';
 import { abortedError, onAbort } from './on-abort.ts';
 
 export interface WaitOptions {
@@ -26,10 +26,10 @@ export function abortable<Value>(
       if (settled) return;
       settled = true;
       cleanUp?.();
-      forget?.();
+      unsubscribe?.();
       finish();
     };
-    const forget = signal && onAbort(signal, () => settle(() => reject(abortedError(signal, where))));
+    const unsubscribe = signal && onAbort(signal, () => settle(() => reject(abortedError(signal, where))));
     cleanUp = start(
       value => settle(() => resolve(value)),
       error => settle(() => reject(error)),
@@ -107,7 +107,7 @@ export function sleep(clock: Clock, delayMs: number, options: WaitOptions = {}):
  * timers of a `Clock` alone would let the process exit.
  */
 function schedule(clock: Clock, delayMs: number, callback: () => void): () => void {
-  const keepAlive = setInterval(() => {}, longestTimerMs);
+  const keepAlive = setInterval(() => {}, maxTimerMs);
   const cancel = clock.schedule(delayMs, callback);
   return () => {
     clearInterval(keepAlive);

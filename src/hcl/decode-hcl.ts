@@ -1,4 +1,4 @@
-import { nowhere, type Position, type Token } from './hcl-token.ts';
+import { type Position, type Token, unknownPosition } from './hcl-token.ts';
 import { HclError, type HclItem, type HclObject, type HclValue, positionText } from './hcl-tree.ts';
 
 /**
@@ -109,13 +109,13 @@ export function goTypeOf(node: AnyNode): string {
 
 function positionOf(node: AnyNode): Position {
   if (node.kind === 'literal') return node.token.position;
-  if (node.kind === 'item') return node.keys[0]?.position ?? nowhere;
+  if (node.kind === 'item') return node.keys[0]?.position ?? unknownPosition;
   return node.position;
 }
 
 /** Returns the error for a node of the wrong type. A group of items with the same name has no position. */
 export function wrongNode(node: AnyNode | { readonly kind: 'objects' }, problem: string): HclError {
-  const position = node.kind === 'objects' ? nowhere : positionOf(node);
+  const position = node.kind === 'objects' ? unknownPosition : positionOf(node);
   return new HclError(`At ${positionText(position)}: ${problem}`);
 }
 

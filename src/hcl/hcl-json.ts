@@ -1,5 +1,5 @@
 import type { HclScanner } from './hcl-scanner.ts';
-import { nowhere, type Token, type TokenType } from './hcl-token.ts';
+import { type Token, type TokenType, unknownPosition } from './hcl-token.ts';
 import {
   endOfText,
   HclError,
@@ -13,7 +13,7 @@ import {
 /** Parses the JSON form. Like the server, accepts truncated input and trailing text. */
 export class JsonParser {
   readonly #scanner: HclScanner;
-  #token: Token = { type: 'EOF', text: '', position: nowhere };
+  #token: Token = { type: 'EOF', text: '', position: unknownPosition };
 
   constructor(scanner: HclScanner) {
     this.#scanner = scanner;
@@ -41,7 +41,7 @@ export class JsonParser {
     } catch (error) {
       if ((this.#token.type as TokenType) !== 'RBRACE') throw error;
     }
-    return { kind: 'object', position: nowhere, items };
+    return { kind: 'object', position: unknownPosition, items };
   }
 
   #item(): HclItem | typeof endOfText {
@@ -50,7 +50,7 @@ export class JsonParser {
       const { type, text, position } = this.#scan();
       if (type === 'EOF') return endOfText;
       if (type === 'STRING') {
-        keys.push({ type, text, position: nowhere, json: true });
+        keys.push({ type, text, position: unknownPosition, json: true });
       } else if (type === 'COLON' && keys.length > 0) {
         const value = this.#value();
         if (value === endOfText) return endOfText;
@@ -67,11 +67,11 @@ export class JsonParser {
       case 'NUMBER':
       case 'FLOAT':
       case 'BOOL':
-        return { kind: 'literal', token: { ...token, position: nowhere } };
+        return { kind: 'literal', token: { ...token, position: unknownPosition } };
       case 'NULL':
-        return { kind: 'literal', token: { type: 'STRING', text: '', position: nowhere } };
+        return { kind: 'literal', token: { type: 'STRING', text: '', position: unknownPosition } };
       case 'STRING':
-        return { kind: 'literal', token: { ...token, position: nowhere, json: true } };
+        return { kind: 'literal', token: { ...token, position: unknownPosition, json: true } };
       case 'LBRACE':
         return this.#object();
       case 'LBRACK':
@@ -92,10 +92,10 @@ export class JsonParser {
       switch (token.type) {
         case 'NUMBER':
         case 'FLOAT':
-          values.push({ kind: 'literal', token: { ...token, position: nowhere } });
+          values.push({ kind: 'literal', token: { ...token, position: unknownPosition } });
           break;
         case 'STRING':
-          values.push({ kind: 'literal', token: { ...token, position: nowhere, json: true } });
+          values.push({ kind: 'literal', token: { ...token, position: unknownPosition, json: true } });
           break;
         case 'COMMA':
         case 'BOOL':
@@ -105,7 +105,7 @@ export class JsonParser {
           values.push(this.#object());
           break;
         case 'RBRACK':
-          return { kind: 'list', position: nowhere, values };
+          return { kind: 'list', position: unknownPosition, values };
         default:
           throw new HclError(`unexpected token while parsing list: ${token.type}`);
       }

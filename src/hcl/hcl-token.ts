@@ -35,4 +35,4 @@ export interface Token {
   readonly json?: boolean;
 }
 
-export const nowhere: Position = { line: 0, column: 0 };
+export const unknownPosition: Position = { line: 0, column: 0 };

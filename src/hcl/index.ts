@@ -13,4 +13,4 @@ export {
 export { hclString } from './hcl-string.ts';
 export { HclError, type HclItem, type HclValue } from './hcl-tree.ts';
 export { parseHcl } from './parse-hcl.ts';
-export { isWeaker, matches, pathPattern, type Wildcards, wildcardsOf } from './path-pattern.ts';
+export { hasLowerPriority, matches, pathPattern, type Wildcards, wildcardsOf } from './path-pattern.ts';

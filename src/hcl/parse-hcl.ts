@@ -1,6 +1,6 @@
 import { flatten, JsonParser } from './hcl-json.ts';
 import { HclScanner } from './hcl-scanner.ts';
-import { nowhere, type Position, type Token } from './hcl-token.ts';
+import { type Position, type Token, unknownPosition } from './hcl-token.ts';
 import {
   endOfText,
   HclError,
@@ -19,11 +19,11 @@ function failAt(position: Position, message: string): HclError {
  * Parses HCL 1, or its JSON form if the first character is `{`. `rejectDuplicates` allows each argument only
  * once in a block, as Vault does; OpenBao accepts duplicates.
  */
-export function parseHcl(text: string, refuseDuplicates: boolean): HclItem[] {
+export function parseHcl(text: string, rejectDuplicates: boolean): HclItem[] {
   const json = /^\s*\{/.test(text);
   const scanner = new HclScanner(json ? text : text.replaceAll('\r\n', '\n'), json);
   const parse = (): HclItem[] =>
-    json ? flatten(new JsonParser(scanner).root()) : new HclParser(scanner, refuseDuplicates).root();
+    json ? flatten(new JsonParser(scanner).root()) : new HclParser(scanner, rejectDuplicates).root();
   let items: HclItem[] | undefined;
   let failure: unknown;
   try {
@@ -41,13 +41,13 @@ export function parseHcl(text: string, refuseDuplicates: boolean): HclItem[] {
 
 class HclParser {
   readonly #scanner: HclScanner;
-  readonly #refuseDuplicates: boolean;
-  #token: Token = { type: 'EOF', text: '', position: nowhere };
-  #held = false;
+  readonly #rejectDuplicates: boolean;
+  #token: Token = { type: 'EOF', text: '', position: unknownPosition };
+  #isPushedBack = false;
 
-  constructor(scanner: HclScanner, refuseDuplicates: boolean) {
+  constructor(scanner: HclScanner, rejectDuplicates: boolean) {
     this.#scanner = scanner;
-    this.#refuseDuplicates = refuseDuplicates;
+    this.#rejectDuplicates = rejectDuplicates;
   }
 
   root(): HclItem[] {
@@ -55,8 +55,8 @@ class HclParser {
   }
 
   #scan(): Token {
-    if (this.#held) {
-      this.#held = false;
+    if (this.#isPushedBack) {
+      this.#isPushedBack = false;
       return this.#token;
     }
     do this.#token = this.#scanner.scan();
@@ -70,12 +70,12 @@ class HclParser {
     for (;;) {
       if (inObject) {
         const type = this.#scan().type;
-        this.#held = true;
+        this.#isPushedBack = true;
         if (type === 'RBRACE') return items;
       }
       const item = this.#item();
       if (item === endOfText) return items;
-      if (this.#refuseDuplicates && item.assigned) {
+      if (this.#rejectDuplicates && item.assigned) {
         for (const key of item.keys) {
           if (seen.has(key.text)) {
             throw new HclError(
@@ -86,7 +86,7 @@ class HclParser {
         }
       }
       items.push(item);
-      if (this.#scan().type !== 'COMMA') this.#held = true;
+      if (this.#scan().type !== 'COMMA') this.#isPushedBack = true;
     }
   }
 

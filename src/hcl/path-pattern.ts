@@ -47,7 +47,7 @@ export function matches({ segments, isPrefix }: Wildcards, parts: readonly strin
 }
 
 /** Whether `b` takes precedence over `a`. */
-export function isWeaker(a: Wildcards, b: Wildcards): boolean {
+export function hasLowerPriority(a: Wildcards, b: Wildcards): boolean {
   if (a.firstWildcard !== b.firstWildcard) return a.firstWildcard < b.firstWildcard;
   if (a.isPrefix !== b.isPrefix) return a.isPrefix;
   if (a.wildcards !== b.wildcards) return a.wildcards > b.wildcards;

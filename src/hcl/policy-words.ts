@@ -29,7 +29,7 @@ export const capabilityNames: ByServer = {
 };
 
 /** The capabilities that each value of the legacy `policy = "…"` key grants. */
-export const oldStyle: Readonly<Record<string, readonly string[]>> = {
+export const legacyCapabilities: Readonly<Record<string, readonly string[]>> = {
   deny: ['deny'],
   read: ['read', 'list'],
   write: ['create', 'read', 'update', 'delete', 'list'],

@@ -71,7 +71,7 @@ function retryPolicy({ options, router }: Context, request: PreparedRequest): Re
     canVerify: call.findLost !== undefined,
     nodes: origins.length,
     mayBeBalancer: router.mayBeBalancer(request),
-    outlastsOutages: !request.namesNode && (router.hasResponded || retry.beforeContact === true),
+    outlastsOutages: !request.isPinned && (router.hasResponded || retry.beforeContact === true),
     backsOff: call.retryWaits !== false,
     random,
   };

@@ -1,5 +1,5 @@
 import { InvalidInputError } from '../core/errors.ts';
-import { pulledStream, watchedStream } from './pulled-stream.ts';
+import { pulledStream, streamWithTimeout } from './pulled-stream.ts';
 import { RequestTimer } from './request-timer.ts';
 import { RedirectRefusedError } from './routing/redirects.ts';
 import { type Transport, type TransportResponse, TransportTooLarge } from './transport.ts';
@@ -20,9 +20,9 @@ export function fetchTransport(fetch: typeof globalThis.fetch = globalThis.fetch
       timeoutMs: request.timeoutMs,
       totalTimeoutMs: request.totalTimeoutMs,
       signal,
-      breakOff: reason => controller.abort(reason),
+      abort: reason => controller.abort(reason),
     });
-    timer.again();
+    timer.refresh();
     const streaming = typeof body === 'object' && !(body instanceof Uint8Array);
     const init: RequestInit & { duplex?: 'half' } = {
       method,
@@ -34,7 +34,7 @@ export function fetchTransport(fetch: typeof globalThis.fetch = globalThis.fetch
     if (streaming) init.duplex = 'half';
     try {
       const response = await fetch(origin + path, init);
-      timer.again();
+      timer.refresh();
       return responseOf(response, timer, request.maxTextBytes);
     } catch (error) {
       timer.stop();
@@ -46,7 +46,7 @@ export function fetchTransport(fetch: typeof globalThis.fetch = globalThis.fetch
 function responseOf(
   response: Response,
   timer: RequestTimer,
-  most = Number.POSITIVE_INFINITY,
+  maxBytes = Number.POSITIVE_INFINITY,
 ): TransportResponse {
   if (response.type === 'opaqueredirect') {
     throw new RedirectRefusedError(
@@ -65,13 +65,13 @@ function responseOf(
       let text = '';
       try {
         // A `Content-Length` that is too large is rejected before the body is read.
-        if (reader !== undefined && Number(header('content-length')) > most) tooLarge(timer, most);
+        if (reader !== undefined && Number(header('content-length')) > maxBytes) tooLarge(timer, maxBytes);
         for (;;) {
           const { done, value } = await next();
           if (done) return text + decoder.decode();
-          timer.again();
+          timer.refresh();
           bytes += value.length;
-          if (bytes > most) tooLarge(timer, most);
+          if (bytes > maxBytes) tooLarge(timer, maxBytes);
           text += decoder.decode(value, { stream: true });
         }
       } catch (error) {
@@ -80,7 +80,7 @@ function responseOf(
         timer.stop();
       }
     },
-    stream: () => watchedStream(timer, next, reason => reader?.cancel(reason)),
+    stream: () => streamWithTimeout(timer, next, reason => reader?.cancel(reason)),
   };
 }
 
@@ -94,7 +94,7 @@ function toStream(body: AsyncIterable<Uint8Array>, timer: RequestTimer): Readabl
   const iterator = body[Symbol.asyncIterator]();
   const close = async (): Promise<unknown> => iterator.return?.();
   return pulledStream(async () => {
-    if (timer.again()) return await iterator.next();
+    if (timer.refresh()) return await iterator.next();
     // Otherwise `fetch` would read the body to its end.
     await close();
     throw timer.reason;

@@ -46,7 +46,7 @@ export class Pipeline implements Context {
   async #readStatus(route: string, origin: string): Promise<unknown> {
     const options = { ...this.options, onEvent: undefined };
     const timeoutMs = Math.min(statusTimeoutMs, options.timeoutMs);
-    const accept = route === 'GET /sys/health' ? isStateOfNode : undefined;
+    const accept = route === 'GET /sys/health' ? isNodeStateStatus : undefined;
     const call = { route, origins: [origin], repeat: 'never', timeoutMs, accept } as const;
     const { status, body } = await new Pipeline(options).send(call);
     if (status < 300 || 'version' in Object(body)) return body;
@@ -66,6 +66,6 @@ export class Pipeline implements Context {
 }
 
 /** The statuses of `sys/health` for a sealed node and the kinds of standby. */
-function isStateOfNode(status: number): boolean {
+function isNodeStateStatus(status: number): boolean {
   return status === 429 || status === 503 || (status >= 472 && status <= 474);
 }

@@ -24,7 +24,7 @@ export function warn(message: string): void {
 }
 
 /** Outside Node there are no native checksum functions, so the TypeScript implementations are used. */
-export const nativeSums: { readonly hasher: undefined; readonly crc32: undefined } = {
+export const nativeChecksums: { readonly hasher: undefined; readonly crc32: undefined } = {
   hasher: undefined,
   crc32: undefined,
 };

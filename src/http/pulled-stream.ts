@@ -18,21 +18,21 @@ export function pulledStream(next: Next, cancel: (reason: unknown) => void): Rea
 }
 
 /** Returns a response body as a stream. Timeouts count only while the reader waits for the server. */
-export function watchedStream(
+export function streamWithTimeout(
   timer: RequestTimer,
   next: Next,
   cancel: (reason: unknown) => void,
 ): ReadableStream<Uint8Array> {
-  timer.unlimited();
+  timer.clearDeadline();
   timer.pause();
   return pulledStream(
     async () => {
-      timer.again();
+      timer.refresh();
       try {
-        const piece = await next();
-        if (piece.done) timer.stop();
+        const chunk = await next();
+        if (chunk.done) timer.stop();
         else timer.pause();
-        return piece;
+        return chunk;
       } catch (error) {
         timer.stop();
         throw timer.reason ?? error;

@@ -1,4 +1,4 @@
-import { longestTimerMs } from '../core/clock.ts';
+import { maxTimerMs } from '../core/clock.ts';
 import { onAbort } from '../core/on-abort.ts';
 import { TransportTimeout } from './transport.ts';
 
@@ -9,7 +9,7 @@ export interface RequestTimerOptions {
   readonly totalTimeoutMs?: number | undefined;
   readonly signal: AbortSignal | undefined;
   /** Called once, after a timeout or when the caller aborts. */
-  readonly breakOff: (reason: unknown) => void;
+  readonly abort: (reason: unknown) => void;
   /** Returns whether nothing was sent yet. */
   readonly isUnsent?: () => boolean;
 }
@@ -21,26 +21,26 @@ export class RequestTimer {
   /** Why the request was aborted. */
   reason: unknown;
   readonly #options: RequestTimerOptions;
-  readonly #leave: (() => void) | undefined;
+  readonly #unsubscribe: (() => void) | undefined;
   #timer: ReturnType<typeof setTimeout> | undefined;
-  #lastSignMs = 0;
-  #endsMs: number | undefined;
+  #lastProgressMs = 0;
+  #deadlineMs: number | undefined;
   #stopped = false;
 
   constructor(options: RequestTimerOptions) {
     this.#options = options;
     const { signal } = options;
-    if (signal !== undefined) this.#leave = onAbort(signal, () => this.end(signal.reason));
+    if (signal !== undefined) this.#unsubscribe = onAbort(signal, () => this.end(signal.reason));
   }
 
   /**
    * Reports progress, which restarts the idle timeout. Returns false if the request has ended. The running
    * timer is not replaced: it checks the time when it fires.
    */
-  again(): boolean {
+  refresh(): boolean {
     if (!this.#stopped) {
-      this.#lastSignMs = performance.now();
-      if (this.#timer === undefined) this.#wait(this.#lastSignMs);
+      this.#lastProgressMs = performance.now();
+      if (this.#timer === undefined) this.#schedule(this.#lastProgressMs);
     }
     return !this.#stopped;
   }
@@ -55,14 +55,14 @@ export class RequestTimer {
   }
 
   /** Removes the overall timeout. */
-  unlimited(): void {
-    this.#endsMs = Number.POSITIVE_INFINITY;
+  clearDeadline(): void {
+    this.#deadlineMs = Number.POSITIVE_INFINITY;
   }
 
   stop(): void {
     this.pause();
     this.#stopped = true;
-    this.#leave?.();
+    this.#unsubscribe?.();
   }
 
   /** Aborts the request. */
@@ -70,25 +70,25 @@ export class RequestTimer {
     if (this.#stopped) return;
     this.reason = reason;
     this.stop();
-    this.#options.breakOff(reason);
+    this.#options.abort(reason);
   }
 
-  #wait(nowMs: number): void {
+  #schedule(nowMs: number): void {
     const { timeoutMs = Number.POSITIVE_INFINITY, totalTimeoutMs = Number.POSITIVE_INFINITY } = this.#options;
-    this.#endsMs ??= nowMs + totalTimeoutMs;
-    const atMs = Math.min(this.#lastSignMs + timeoutMs, this.#endsMs);
+    this.#deadlineMs ??= nowMs + totalTimeoutMs;
+    const atMs = Math.min(this.#lastProgressMs + timeoutMs, this.#deadlineMs);
     if (atMs === Number.POSITIVE_INFINITY) return;
     const leftMs = Math.ceil(atMs - nowMs);
-    this.#timer = setTimeout(() => this.#onTimer(), Math.min(leftMs, longestTimerMs));
+    this.#timer = setTimeout(() => this.#onTimer(), Math.min(leftMs, maxTimerMs));
   }
 
   #onTimer(): void {
     const { timeoutMs = Number.POSITIVE_INFINITY, totalTimeoutMs = 0, isUnsent } = this.#options;
     const nowMs = performance.now();
     // If both limits have passed, there was no progress at all.
-    if (nowMs >= this.#lastSignMs + timeoutMs) this.end(new TransportTimeout(timeoutMs, isUnsent?.()));
-    else if (nowMs >= (this.#endsMs as number))
+    if (nowMs >= this.#lastProgressMs + timeoutMs) this.end(new TransportTimeout(timeoutMs, isUnsent?.()));
+    else if (nowMs >= (this.#deadlineMs as number))
       this.end(new TransportTimeout(totalTimeoutMs, isUnsent?.(), 'complete response'));
-    else this.#wait(nowMs);
+    else this.#schedule(nowMs);
   }
 }

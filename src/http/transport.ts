@@ -90,10 +90,10 @@ export class TransportTooLarge extends Error {
 const neverSent = new Set(['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN', 'UND_ERR_CONNECT_TIMEOUT']);
 
 /** Codes of OpenSSL and Node for a TLS handshake that failed. Nothing was sent then. */
-const untrusted =
+const tlsFailureCodes =
   /CERT|SELF_SIGNED|ERR_OSSL|UNABLE_TO_VERIFY|HOSTNAME_MISMATCH|^CRL_|^INVALID_(?:CA|PURPOSE)|PATH_LENGTH|ERR_TLS|ALERT_UNKNOWN_CA|ALERT_ACCESS_DENIED|WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG/;
 
-interface Coded {
+interface ErrorWithCode {
   readonly code: string;
   readonly message?: unknown;
   readonly syscall?: unknown;
@@ -104,9 +104,9 @@ interface Coded {
 }
 
 /** Returns the error that has the code. `fetch` hides Node's error in `cause`. */
-function codedError(error: unknown): Coded | undefined {
+function codedError(error: unknown): ErrorWithCode | undefined {
   for (let at = error, depth = 0; typeof at === 'object' && at !== null && depth < 4; depth++) {
-    if ('code' in at && typeof at.code === 'string') return named(at as Coded);
+    if ('code' in at && typeof at.code === 'string') return withSpecificCode(at as ErrorWithCode);
     at = 'cause' in at ? at.cause : undefined;
   }
   return undefined;
@@ -116,7 +116,7 @@ function codedError(error: unknown): Coded | undefined {
  * Node 20 reports all OpenSSL errors as `EPROTO`. This returns the specific code that later versions have for
  * a server that does not use TLS.
  */
-function named(error: Coded): Coded {
+function withSpecificCode(error: ErrorWithCode): ErrorWithCode {
   const speaksNoTls = error.code === 'EPROTO' && String(error.message).includes('wrong version number');
   return speaksNoTls ? { code: 'ERR_SSL_WRONG_VERSION_NUMBER' } : error;
 }
@@ -133,8 +133,8 @@ export function transportErrorCode(error: unknown): string | undefined {
 }
 
 /** Returns whether the TLS handshake failed, for example because of the server's certificate. */
-export function isTrustFailure(error: unknown): boolean {
-  return untrusted.test(transportErrorCode(error) ?? '');
+export function isTlsFailure(error: unknown): boolean {
+  return tlsFailureCodes.test(transportErrorCode(error) ?? '');
 }
 
 /** Returns whether the request certainly did not reach a server, so that it can be sent again. */
@@ -144,5 +144,5 @@ export function provablyUnsent(error: unknown): boolean {
   const { code, syscall = coded.errors?.[0]?.syscall, unsent } = coded;
   // After the handshake, these mean a corrupted response.
   if (unsent === false && /WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG/.test(code)) return false;
-  return unsent === true || syscall === 'connect' || neverSent.has(code) || untrusted.test(code);
+  return unsent === true || syscall === 'connect' || neverSent.has(code) || tlsFailureCodes.test(code);
 }

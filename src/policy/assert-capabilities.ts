@@ -65,12 +65,12 @@ export async function assertCapabilities(
   const missing: Need[] = [];
   let node = '';
   for (let start = 0; start < all.length; start += pathsPerRequest) {
-    const some = all.slice(start, start + pathsPerRequest);
-    const body = { paths: some.map(need => need.path) };
+    const batch = all.slice(start, start + pathsPerRequest);
+    const body = { paths: batch.map(need => need.path) };
     const reply = await client.send({ ...options, route, body, repeat: 'safe', needs: ['data'] });
     const granted = new Map(Object.entries((reply.body as Envelope<Capabilities>).data));
     node = reply.node;
-    for (const { path, capabilities } of some) {
+    for (const { path, capabilities } of batch) {
       const held = granted.get(path) ?? [];
       const lacking = capabilities.filter(name => !held.includes(name) && !held.includes('root'));
       if (lacking.length > 0) missing.push({ path, capabilities: lacking });

@@ -1,4 +1,4 @@
-import { isWeaker, matches, type Wildcards, wildcardsOf } from '../hcl/index.ts';
+import { hasLowerPriority, matches, type Wildcards, wildcardsOf } from '../hcl/index.ts';
 import type { PolicyBlock } from './read-policy.ts';
 
 /** The blocks of one path, merged as the servers merge them. */
@@ -29,7 +29,7 @@ export class Grants {
     }
     this.patterns = [...this.#byPath.values()]
       .filter(({ pattern }) => pattern.isPrefix || pattern.wildcards > 0)
-      .sort((a, b) => (isWeaker(a.pattern, b.pattern) ? 1 : -1));
+      .sort((a, b) => (hasLowerPriority(a.pattern, b.pattern) ? 1 : -1));
   }
 
   /** The capabilities of the blocks with exactly this path. */

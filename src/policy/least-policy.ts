@@ -4,7 +4,7 @@ import { type AuditLogEntry, isEntry } from '../audit/entry.ts';
 import { InvalidInputError } from '../core/errors.ts';
 import { hclString } from '../hcl/index.ts';
 import { type Need, type Needs, readNeeds } from './needs.ts';
-import { UsedAccess, type WhoseRequests } from './used-access.ts';
+import { type CallerFilter, UsedAccess } from './used-access.ts';
 
 /**
  * Generates a least-privilege policy in HCL that allows exactly what a role did in an audit log. Denied
@@ -21,12 +21,12 @@ import { UsedAccess, type WhoseRequests } from './used-access.ts';
  * console.log(await leastPolicy(readAuditLog(createReadStream('audit.log')), { role: 'shop' }));
  * ```
  */
-export function leastPolicy(entries: AsyncIterable<AuditLogEntry>, options?: WhoseRequests): Promise<string>;
+export function leastPolicy(entries: AsyncIterable<AuditLogEntry>, options?: CallerFilter): Promise<string>;
 /**
  * Generates a least-privilege policy in HCL that allows exactly what a role did in an array of audit log
  * entries. It sends no requests.
  */
-export function leastPolicy(entries: readonly AuditLogEntry[], options?: WhoseRequests): string;
+export function leastPolicy(entries: readonly AuditLogEntry[], options?: CallerFilter): string;
 /**
  * Generates a least-privilege policy in HCL that allows exactly the given operations. It has one block for
  * each path, sorted and without wildcards. `create` implies `update`, because the same write is an update the
@@ -45,7 +45,7 @@ export function leastPolicy(entries: readonly AuditLogEntry[], options?: WhoseRe
 export function leastPolicy(needs: Needs): string;
 export function leastPolicy(
   input: Needs | readonly AuditLogEntry[] | AsyncIterable<AuditLogEntry>,
-  options?: WhoseRequests,
+  options?: CallerFilter,
 ): string | Promise<string> {
   if (Symbol.asyncIterator in Object(input)) return policyOfLog(input as AsyncIterable<unknown>, options);
   const choosesCallers = (options?.role ?? options?.policy) !== undefined;
@@ -55,7 +55,7 @@ export function leastPolicy(
   return writePolicy(used.needs());
 }
 
-async function policyOfLog(entries: AsyncIterable<unknown>, options?: WhoseRequests): Promise<string> {
+async function policyOfLog(entries: AsyncIterable<unknown>, options?: CallerFilter): Promise<string> {
   const used = new UsedAccess(options);
   for await (const entry of entries) used.add(entry);
   const warning =
@@ -64,13 +64,13 @@ async function policyOfLog(entries: AsyncIterable<unknown>, options?: WhoseReque
 }
 
 function writePolicy(needs: Needs): string {
-  const once = readNeeds(needs);
-  const again = once
+  const requested = readNeeds(needs);
+  const impliedUpdates = requested
     .filter(need => need.capabilities.includes('create'))
     .map(({ path }): Need => ({ path, capabilities: ['update'] }));
   // Servers reject an empty policy, but accept one that has only a comment.
   return (
-    readNeeds([...once, ...again])
+    readNeeds([...requested, ...impliedUpdates])
       .map(writeBlock)
       .join('\n') || '# Allows nothing.\n'
   );
@@ -87,7 +87,7 @@ function writeBlock({ path, capabilities }: Need): string {
   // a terminal.
   const quoted = hclString(path).replace(
     /[\p{Cc}\p{Cf}]/gu,
-    sign => `\\U${sign.codePointAt(0)?.toString(16).padStart(8, '0')}`,
+    character => `\\U${character.codePointAt(0)?.toString(16).padStart(8, '0')}`,
   );
   return `path ${quoted} {\n  capabilities = [${capabilities.map(hclString).join(', ')}]\n}\n`;
 }

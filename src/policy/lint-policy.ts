@@ -2,7 +2,7 @@ import { InvalidInputError } from '../core/errors.ts';
 import type { LintContext, LintRule, PolicyFinding, PolicyMount } from './finding.ts';
 import { Grants } from './grants.ts';
 import { readPolicy } from './read-policy.ts';
-import { findRefusals } from './refusals/find-refusals.ts';
+import { findRejections } from './refusals/find-refusals.ts';
 import { denyOverridden } from './rules/deny-overridden.ts';
 import { escalation } from './rules/escalation.ts';
 import { hiddenList } from './rules/hidden-list.ts';
@@ -58,8 +58,8 @@ export function lintPolicy(text: string, options: LintOptions = {}): readonly Po
       .flatMap(rule => rule(block, context) ?? [])
       .map(problem => ({ ...problem, path: block.path, line: block.line })),
   );
-  const refusals = findRefusals(text.replace(/^\uFEFF/, ''), blocks, product);
-  return [...refusals, ...findings].sort((one, other) => one.line - other.line);
+  const rejections = findRejections(text.replace(/^\uFEFF/, ''), blocks, product);
+  return [...rejections, ...findings].sort((one, other) => one.line - other.line);
 }
 
 function readMounts(mounts: LintOptions['mounts']): LintContext['mounts'] {

@@ -3,13 +3,13 @@ import type { Grants } from './grants.ts';
 import { anyName, overlap } from './patterns.ts';
 import type { PolicyBlock } from './read-policy.ts';
 
-interface Power {
+interface Privilege {
   /** With `+`, access to a single name is enough. With `anyName`, the block must allow every name. */
   readonly paths: readonly string[];
   /** One of these capabilities is enough. */
-  readonly by: readonly string[];
+  readonly capabilities: readonly string[];
   readonly needsSudo?: true;
-  readonly what: string;
+  readonly description: string;
   /**
    * The request parameters that assign permissions. A policy that constrains all of them does not grant the
    * privilege.
@@ -28,10 +28,10 @@ const endpoint = /^(?:roles?|users|groups|certs|crls|map|config|login|tidy)$/;
 
 const write = ['create', 'update'];
 
-const rewrite = (...names: readonly string[]): Power => ({
+const rewritePolicies = (...names: readonly string[]): Privilege => ({
   paths: names.flatMap(name => [`sys/policies/acl/${name}`, `sys/policy/${name}`]),
-  by: ['update', 'patch'],
-  what: 'rewrite its own policies',
+  capabilities: ['update', 'patch'],
+  description: 'rewrite its own policies',
   parameters: ['policy', 'rules'],
 });
 
@@ -44,64 +44,68 @@ const ofAuthMethods = (...paths: readonly string[]): string[] => paths.map(path 
  * The privileges that let a token escalate its own permissions. `lintPolicy` and `auditCluster` both use this
  * list.
  */
-const powers: readonly Power[] = [
-  rewrite('default', anyName),
-  { ...rewrite(anyName), by: ['create'], what: 'create any policy' },
+const privileges: readonly Privilege[] = [
+  rewritePolicies('default', anyName),
+  { ...rewritePolicies(anyName), capabilities: ['create'], description: 'create any policy' },
   {
     paths: ['auth/token/create', 'auth/token/create-orphan', 'auth/token/create/+'],
-    by: ['update'],
+    capabilities: ['update'],
     needsSudo: true,
-    what: 'create tokens with any policy but root',
+    description: 'create tokens with any policy but root',
     parameters: ['policies'],
   },
   {
     paths: ['auth/token/roles/+'],
-    by: write,
-    what: 'add any policy to a token role',
+    capabilities: write,
+    description: 'add any policy to a token role',
     // A role that lists only disallowed policies can issue tokens with all others.
     parameters: ['allowed', 'disallowed'].flatMap(list => [`${list}_policies`, `${list}_policies_glob`]),
   },
   {
     paths: [...identities('entity', '+'), ...identities('group', '+')],
-    by: ['update'],
-    what: 'add any policy to an entity or a group',
+    capabilities: ['update'],
+    description: 'add any policy to an entity or a group',
     parameters: ['policies'],
   },
   {
     paths: identities('group', anyName),
-    by: ['update'],
-    what: 'join any group',
+    capabilities: ['update'],
+    description: 'join any group',
     parameters: ['member_entity_ids', 'member_group_ids'],
   },
   {
     paths: ['entity-alias', 'group-alias'].flatMap(kind => [`identity/${kind}`, `identity/${kind}/id/+`]),
-    by: ['update'],
-    what: 'attach a login to any entity or group',
+    capabilities: ['update'],
+    description: 'attach a login to any entity or group',
     parameters: ['canonical_id', 'entity_id'],
   },
-  { paths: ['identity/entity/merge'], by: ['update'], what: 'merge its entity into any other' },
+  {
+    paths: ['identity/entity/merge'],
+    capabilities: ['update'],
+    description: 'merge its entity into any other',
+  },
   {
     paths: ofAuthMethods('role/+', 'role/+/policies', 'users/+', 'users/+/policies', 'groups/+', 'certs/+'),
-    by: write,
-    what: 'add any policy to a role or a user',
+    capabilities: write,
+    description: 'add any policy to a role or a user',
     parameters: ['token_policies', 'policies'],
   },
   {
     paths: ofAuthMethods('map/teams/+', 'map/users/+'),
-    by: write,
-    what: 'add any policy to a team or a user',
+    capabilities: write,
+    description: 'add any policy to a team or a user',
     parameters: ['value'],
   },
   {
     paths: ofAuthMethods(`users/${anyName}`, `users/${anyName}/password`),
-    by: ['update'],
-    what: "set any user's password",
+    capabilities: ['update'],
+    description: "set any user's password",
     parameters: ['password', 'password_hash'],
   },
-  { paths: ofAuthMethods('config'), by: write, what: 'change whom an auth method trusts' },
-  { paths: [`sys/auth/${anyName}`], by: write, what: 'write to the auth methods' },
-  { paths: [`sys/raw/${anyName}`], by: write, what: 'write to the raw storage' },
-  { paths: [`sys/${anyName}`], by: ['sudo'], what: 'use sudo on all of sys/' },
+  { paths: ofAuthMethods('config'), capabilities: write, description: 'change whom an auth method trusts' },
+  { paths: [`sys/auth/${anyName}`], capabilities: write, description: 'write to the auth methods' },
+  { paths: [`sys/raw/${anyName}`], capabilities: write, description: 'write to the raw storage' },
+  { paths: [`sys/${anyName}`], capabilities: ['sudo'], description: 'use sudo on all of sys/' },
 ];
 
 /**
@@ -111,47 +115,47 @@ const powers: readonly Power[] = [
  * @param grants - The grants of the block's policy, or of all policies of a token.
  * @param policy - The name of the block's policy, if it is known.
  */
-export function powerOf(block: PolicyBlock, grants: Grants, policy?: string): string | undefined {
+export function privilegeOf(block: PolicyBlock, grants: Grants, policy?: string): string | undefined {
   const held = grants.of(block.path);
-  return [...powers, ...(policy === undefined ? [] : [rewrite(policy)])].find(
-    ({ paths, by, needsSudo, parameters }) =>
-      block.capabilities.some(name => by.includes(name) || (needsSudo && name === 'sudo')) &&
-      by.some(name => held.has(name)) &&
+  return [...privileges, ...(policy === undefined ? [] : [rewritePolicies(policy)])].find(
+    ({ paths, capabilities, needsSudo, parameters }) =>
+      block.capabilities.some(name => capabilities.includes(name) || (needsSudo && name === 'sudo')) &&
+      capabilities.some(name => held.has(name)) &&
       (!needsSudo || held.has('sudo')) &&
-      !parameters?.every(name => limits(grants.blocksOf(block.path), name)) &&
+      !parameters?.every(name => constrainsParameter(grants.blocksOf(block.path), name)) &&
       paths.flatMap(path => requestsTo(path, block.path)).some(path => grants.at(path)?.path === block.path),
-  )?.what;
+  )?.description;
 }
 
 /** Returns request paths that match both the path of a privilege and the path of a block. */
-function requestsTo(power: string, block: string): string[] {
-  const patterns = power.startsWith(authMount)
-    ? mountsOf(block).map(mount => mount + power.slice(authMount.length))
-    : [power];
+function requestsTo(privilege: string, block: string): string[] {
+  const patterns = privilege.startsWith(authMount)
+    ? mountsOf(block).map(mount => mount + privilege.slice(authMount.length))
+    : [privilege];
   return patterns.flatMap(pattern => overlap(wildcardsOf(block), wildcardsOf(pattern)) ?? []);
 }
 
 /** Returns patterns for the auth mounts that a block can refer to: `auth/+`, `auth/+/+`, and so on. */
 function mountsOf(block: string): string[] {
   if (block.startsWith('auth/token/')) return [];
-  const further = wildcardsOf(block).segments.slice(2);
-  const end = further.findIndex(segment => segment === '' || endpoint.test(segment));
-  const length = 1 + (end === -1 ? further.length : end);
+  const segmentsAfterMount = wildcardsOf(block).segments.slice(2);
+  const end = segmentsAfterMount.findIndex(segment => segment === '' || endpoint.test(segment));
+  const length = 1 + (end === -1 ? segmentsAfterMount.length : end);
   return Array.from({ length }, (_, more) => `auth/+${'/+'.repeat(more)}`);
 }
 
 /** Returns whether the blocks of one path, which servers merge, constrain the values of a parameter. */
-function limits(blocks: readonly PolicyBlock[], parameter: string): boolean {
+function constrainsParameter(blocks: readonly PolicyBlock[], parameter: string): boolean {
   const denied = blocks.map(block => block.deniedParameters).filter(rules => rules !== undefined);
   if (denied.some(rules => '*' in rules)) return true;
   const deniedValues = denied.map(rules => rules[parameter]).filter(values => values !== undefined);
   if (deniedValues.length > 0 && deniedValues.every(values => values.length === 0)) return true;
   const allowed = blocks.map(block => block.allowedParameters).filter(rules => rules !== undefined);
-  const opens = (rules: (typeof allowed)[number]): boolean => {
+  const allowsAnyValue = (rules: (typeof allowed)[number]): boolean => {
     const values = rules[parameter];
     return values === undefined ? '*' in rules : values.length === 0 || values.some(isGlob);
   };
-  return allowed.length > 0 && !allowed.some(opens);
+  return allowed.length > 0 && !allowed.some(allowsAnyValue);
 }
 
 /**

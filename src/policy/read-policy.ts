@@ -12,7 +12,7 @@ import {
   pathPattern,
   valuesOf,
 } from '../hcl/index.ts';
-import { blockKeys, capabilityNames, oldStyle } from '../hcl/policy-words.ts';
+import { blockKeys, capabilityNames, legacyCapabilities } from '../hcl/policy-words.ts';
 import { lastValue, parameters } from './refusals/values.ts';
 
 /** One `path` block of a policy. */
@@ -52,11 +52,11 @@ export function readPolicy(text: string): readonly PolicyBlock[] {
 
 function readBlock(item: HclItem): PolicyBlock {
   const pattern = pathPattern(keyOf(item, 1));
-  if (pattern === undefined) throw mistake(item, '"+*" is not allowed in a path; write "+/*" or "*"');
+  if (pattern === undefined) throw syntaxError(item, '"+*" is not allowed in a path; write "+/*" or "*"');
   if (/\{\{|\}\}/.test(pattern.text.replace(/\{\{[^{}]*\}\}/g, '')))
-    throw mistake(item, 'the braces of a template do not match; write {{…}}');
+    throw syntaxError(item, 'the braces of a template do not match; write {{…}}');
   if (item.keys.length < 2 || !isObject(item.value))
-    throw mistake(item, 'write path "…" { capabilities = […] }');
+    throw syntaxError(item, 'write path "…" { capabilities = […] }');
   const { items } = item.value;
   checkKeys(items, Object.values(blockKeys).flat());
   const capabilities = valuesOf(items, 'capabilities').flatMap(value => decodeStrings('capabilities', value));
@@ -64,8 +64,8 @@ function readBlock(item: HclItem): PolicyBlock {
     .map(value => decodeString('policy', value))
     .at(-1);
   if (old) {
-    checkWord(item, 'policy', old, Object.keys(oldStyle));
-    capabilities.push(...(oldStyle[old] ?? []));
+    checkWord(item, 'policy', old, Object.keys(legacyCapabilities));
+    capabilities.push(...(legacyCapabilities[old] ?? []));
   }
   for (const name of capabilities) checkWord(item, 'capability', name, Object.values(capabilityNames).flat());
   return {
@@ -93,7 +93,7 @@ function checkKeys(items: readonly HclItem[], known: readonly string[]): void {
 
 function checkWord(item: HclItem, kind: string, word: string, known: readonly string[]): void {
   if (known.includes(word)) return;
-  throw mistake(
+  throw syntaxError(
     item,
     `unknown ${kind} ${JSON.stringify(word)}; use one of ${[...new Set(known)].join(', ')}`,
   );
@@ -103,6 +103,6 @@ function lineOf({ keys }: HclItem): number {
   return keys[0]?.position.line ?? 0;
 }
 
-function mistake(item: HclItem, problem: string): HclError {
+function syntaxError(item: HclItem, problem: string): HclError {
   return new HclError(lineOf(item) > 0 ? `line ${lineOf(item)}: ${problem}` : problem);
 }

@@ -14,10 +14,10 @@ import { InvalidInputError } from '../core/errors.ts';
 import { sudoPaths } from '../core/sudo-paths.ts';
 import type { Capability, Need } from './needs.ts';
 import { covers } from './patterns.ts';
-import { ofPki } from './rules/missing-sudo.ts';
+import { pkiSudoPaths } from './rules/missing-sudo.ts';
 
 /** Selects the callers whose requests are included. If neither option is set, all requests are included. */
-export interface WhoseRequests {
+export interface CallerFilter {
   /** Includes only tokens from a login with this role, in any auth method. */
   readonly role?: string | undefined;
   /** Includes only tokens that have this policy. */
@@ -29,23 +29,23 @@ export interface WhoseRequests {
  * paths, not of entries.
  */
 export class UsedAccess {
-  readonly #whose: WhoseRequests;
+  readonly #filter: CallerFilter;
   readonly #needs = new Map<string, Need>();
   #namespace: string | undefined;
 
-  constructor(whose: WhoseRequests = {}) {
+  constructor(filter: CallerFilter = {}) {
     // Silently ignoring a misspelled filter would put the permissions of all callers into the policy.
-    const isChoice = ([name, value]: [string, unknown]): boolean =>
+    const isValidFilter = ([name, value]: [string, unknown]): boolean =>
       value === undefined || ((name === 'role' || name === 'policy') && typeof value === 'string');
-    if (typeof whose !== 'object' || whose === null || !Object.entries(whose).every(isChoice))
+    if (typeof filter !== 'object' || filter === null || !Object.entries(filter).every(isValidFilter))
       throw new InvalidInputError('options', 'takes only "role" and "policy", each a string');
-    this.#whose = whose;
+    this.#filter = filter;
   }
 
   add(entry: unknown): void {
     checkEntry(entry);
     const grant = grantOf(entry);
-    if (grant === undefined || grant.name === 'response-wrapping' || !this.#counts(entry)) return;
+    if (grant === undefined || grant.name === 'response-wrapping' || !this.#isIncluded(entry)) return;
     const namespace = grant.namespace_path ?? '';
     this.#namespace ??= namespace;
     if (namespace !== this.#namespace)
@@ -72,8 +72,8 @@ export class UsedAccess {
     );
   }
 
-  #counts(entry: AuditLogEntry): boolean {
-    const { role, policy } = this.#whose;
+  #isIncluded(entry: AuditLogEntry): boolean {
+    const { role, policy } = this.#filter;
     if (role !== undefined && roleOf(entry)?.toLowerCase() !== role.toLowerCase()) return false;
     if (policy !== undefined && !entry.auth?.policies?.includes(policy.toLowerCase())) return false;
     // Current servers do not have these paths, and the policy would reveal the token.
@@ -105,8 +105,9 @@ interface Grant {
 
 function needsSudo(entry: AuditLogEntry): boolean {
   const { path, mount_type: type } = entry.request;
-  if (type === 'pki') return ofPki.includes(pathInMount(entry));
+  if (type === 'pki') return pkiSudoPaths.includes(pathInMount(entry));
   return (
-    sudoPaths.some(one => covers(one, path)) || (type === undefined && ofPki.includes(pathInMount(entry)))
+    sudoPaths.some(one => covers(one, path)) ||
+    (type === undefined && pkiSudoPaths.includes(pathInMount(entry)))
   );
 }

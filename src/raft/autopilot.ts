@@ -16,7 +16,7 @@ export class AutopilotApi {
    * Wire: `GET /sys/storage/raft/autopilot/state`. Token: read. Retried: yes.
    */
   async state(options?: CallOptions): Promise<AutopilotState | undefined> {
-    return await offAsUndefined(
+    return await undefinedIfDisabled(
       async () =>
         (
           await this.#requester.request('GET /sys/storage/raft/autopilot/state', {
@@ -34,7 +34,7 @@ export class AutopilotApi {
    * Wire: `GET /sys/storage/raft/autopilot/configuration`. Token: read. Retried: yes.
    */
   async configuration(options?: CallOptions): Promise<AutopilotConfiguration | undefined> {
-    return await offAsUndefined(
+    return await undefinedIfDisabled(
       async () =>
         (
           await this.#requester.request('GET /sys/storage/raft/autopilot/configuration', {
@@ -56,9 +56,9 @@ export class AutopilotApi {
   }
 }
 
-async function offAsUndefined<T>(ask: () => Promise<T>): Promise<T | undefined> {
+async function undefinedIfDisabled<T>(request: () => Promise<T>): Promise<T | undefined> {
   try {
-    return await ask();
+    return await request();
   } catch (error) {
     if (isVaultError(error, 'NOT_FOUND')) return undefined;
     throw error;

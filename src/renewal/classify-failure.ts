@@ -3,7 +3,7 @@ import type { PermissionDeniedError } from '../http/errors/error-from-response.t
 import type { Failure } from './state.ts';
 
 /** The codes with which a healthy server rejects a request. */
-const refusals: ReadonlySet<VaultErrorCode> = new Set<VaultErrorCode>([
+const rejectionCodes: ReadonlySet<VaultErrorCode> = new Set<VaultErrorCode>([
   'PERMISSION_DENIED',
   'INVALID_REQUEST',
   'NOT_FOUND',
@@ -20,7 +20,7 @@ export function classifyLogin(error: unknown): Failure {
   if (code === 'INVALID_INPUT') return { kind: 'unchanged', code };
   // Each attempt would create another request that people have to approve.
   if (code === 'APPROVAL_PENDING') return { kind: 'hopeless', code };
-  if (code === 'LOGIN_FAILED' || refusals.has(code))
+  if (code === 'LOGIN_FAILED' || rejectionCodes.has(code))
     return { kind: 'denied', code, ...('noLockout' in error && { noLockout: true }) };
   return { kind: 'transient', code, retryAfterMs: retryAfterOf(error) };
 }
@@ -29,7 +29,7 @@ export function classifyLogin(error: unknown): Failure {
 export function classifyRenewal(error: unknown): Failure {
   if (!isVaultError(error)) return { kind: 'transient', code: 'SERVER_ERROR' };
   const { code } = error;
-  if (code === 'APPROVAL_PENDING' || refusals.has(code)) return { kind: 'refused', code };
+  if (code === 'APPROVAL_PENDING' || rejectionCodes.has(code)) return { kind: 'refused', code };
   if (/failed to renew entry/.test(error.message)) return { kind: 'transient', code, declined: true };
   return { kind: 'transient', code, retryAfterMs: retryAfterOf(error) };
 }
@@ -39,7 +39,7 @@ export function classifyRenewal(error: unknown): Failure {
  * If a policy denies the path, the server responds with a list (`1 error occurred: ...`). For an invalid
  * token it responds with a bare `permission denied` or, from Vault 1.17 on, with `invalid token` in the list.
  */
-export function isDeadTokenError(error: unknown): boolean {
+export function isInvalidTokenError(error: unknown): boolean {
   if (!isVaultError(error, 'PERMISSION_DENIED')) return false;
   const { errors } = error as unknown as PermissionDeniedError;
   return errors.some(text => /^permission denied|invalid token/.test(text));

@@ -3,11 +3,11 @@ import type { Context } from './event.ts';
 import {
   type HeldToken,
   type LoginReason,
+  loginsSuspended,
   mayLookUp,
   never,
   noPlan,
   type RenewalState,
-  stuck,
   usable,
 } from './state.ts';
 
@@ -20,7 +20,7 @@ export function renewalFraction(phase: number): number {
 }
 
 /** Returns when to stop retrying a renewal and log in instead: after 85 percent of the token's TTL. */
-export function lastCallMs({ sentMs, ttlMs }: HeldToken): number {
+export function loginDeadlineMs({ sentMs, ttlMs }: HeldToken): number {
   return sentMs + ttlMs * 0.85;
 }
 
@@ -28,8 +28,8 @@ function dueMs({ config }: Context, token: HeldToken, earliestMs: number): numbe
   return Math.max(token.sentMs + token.ttlMs * renewalFraction(config.phase), earliestMs);
 }
 
-function mayRenew({ unrenewed }: RenewalState, token: HeldToken): boolean {
-  return token.renewable && mayLookUp(token) && !token.capped && !unrenewed;
+function mayRenew({ renewalNeedsApproval }: RenewalState, token: HeldToken): boolean {
+  return token.renewable && mayLookUp(token) && !token.capped && !renewalNeedsApproval;
 }
 
 /** Plans the next renewal of a token, or the login that replaces it if it cannot be renewed. */
@@ -47,16 +47,16 @@ export function planNext(context: Context, token: HeldToken, earliestMs = 0): vo
 export function planLogin(context: Context, atMs: number, reason: LoginReason): void {
   const { draft } = context;
   if (draft.work?.kind === 'login') return;
-  draft.plan = stuck(draft) ? noPlan : { atMs, action: 'login', reason };
+  draft.plan = loginsSuspended(draft) ? noPlan : { atMs, action: 'login', reason };
 }
 
 /** Schedules an interim renewal of the current token between failing logins, so that it does not expire. */
-export function planBeside(context: Context): void {
+export function planInterimRenewal(context: Context): void {
   const { draft, nowMs } = context;
   const { token, plan, work, renewAtMs } = draft;
   if (work !== undefined || plan.action === 'renew' || renewAtMs < never) return;
   if (!usable(token, nowMs) || token.expiresMs === never || !mayRenew(draft, token)) return;
-  draft.renewAtMs = dueMs(context, token, nowMs + besideDelayMs(context));
+  draft.renewAtMs = dueMs(context, token, nowMs + interimRenewalDelayMs(context));
 }
 
 const shortestDelayMs = 25;
@@ -83,15 +83,15 @@ export function nextDelayMs(context: Context): number {
 }
 
 /** Returns the delay before an interim renewal. It ignores a lockout, which affects only logins. */
-export function besideDelayMs(context: Context): number {
+export function interimRenewalDelayMs(context: Context): number {
   const { draft, config, event } = context;
-  return draft.trouble?.kind === 'denied'
+  return draft.lastFailure?.kind === 'denied'
     ? backoffMs(draft.failures, config.baseDelayMs, config.maxDelayMs, event.jitter)
     : nextDelayMs(context);
 }
 
 /** Returns how long a login or a renewal may take. */
-export function limitMsOf(
+export function timeoutMsOf(
   kind: 'login' | 'renew',
   { operationMs, loginMs = operationMs }: RenewalConfig,
 ): number {

@@ -28,10 +28,10 @@ export interface Grant {
  */
 export function lifetimeOf(
   where: string,
-  answer: { readonly lease_duration?: number | bigint; readonly renewable?: boolean },
+  response: { readonly lease_duration?: number | bigint; readonly renewable?: boolean },
   sentMs: number,
 ): Pick<Grant, 'sentMs' | 'ttlMs' | 'renewable'> {
-  const { lease_duration, renewable } = answer;
+  const { lease_duration, renewable } = response;
   const seconds = typeof lease_duration === 'bigint' ? Number(lease_duration) : lease_duration;
   if (typeof seconds !== 'number' || !Number.isFinite(seconds) || seconds < 0) {
     throw new VaultError('PROTOCOL', `${where}: the response has no lease_duration of 0 or more seconds`);
@@ -52,7 +52,7 @@ export interface HeldToken extends Grant {
    * For a token that cannot be replaced: how long the machine may have been suspended since the server last
    * confirmed the token.
    */
-  readonly doubtMs?: number;
+  readonly unconfirmedSuspendMs?: number;
   readonly firstUses: number;
   /**
    * Uses that no request may consume, because the server immediately revokes a lease created with the last
@@ -110,7 +110,7 @@ export interface RenewalState {
         readonly reason: LoginReason;
         readonly untilMs: number;
         /** Whether this is an interim renewal between failing logins. The next login stays scheduled. */
-        readonly beside: boolean;
+        readonly interim: boolean;
         /** How long the machine was suspended since the request was sent. The grant is that much older. */
         readonly sleptMs?: number;
       }
@@ -128,13 +128,13 @@ export interface RenewalState {
   readonly failures: number;
   readonly denials: number;
   /** How many tokens in a row became invalid soon after their login. */
-  readonly shortLives: number;
+  readonly earlyLosses: number;
   /** The last failure; `undefined` after a success. */
-  readonly trouble: Failure | undefined;
+  readonly lastFailure: Failure | undefined;
   /** True while logins are rejected. Requests then fail at once instead of waiting. */
-  readonly refused: boolean;
+  readonly loginsRejected: boolean;
   /** True once a renewal has required control group approval. No token is renewed after that. */
-  readonly unrenewed: boolean;
+  readonly renewalNeedsApproval: boolean;
   readonly lost: boolean;
   readonly condition: Condition;
   readonly sinceMs: number;
@@ -158,10 +158,10 @@ export const initialRenewal: RenewalState = {
   wantedAtMs: 0,
   failures: 0,
   denials: 0,
-  shortLives: 0,
-  trouble: undefined,
-  refused: false,
-  unrenewed: false,
+  earlyLosses: 0,
+  lastFailure: undefined,
+  loginsRejected: false,
+  renewalNeedsApproval: false,
   lost: false,
   condition: 'opening',
   sinceMs: 0,
@@ -176,8 +176,8 @@ export function usable(token: HeldToken | undefined, nowMs: number): token is He
 }
 
 /** Whether logins are suspended until there are new credentials or `login()` is called. */
-export function stuck({ refused, trouble }: RenewalState): boolean {
-  return refused && trouble?.kind === 'hopeless';
+export function loginsSuspended({ loginsRejected, lastFailure }: RenewalState): boolean {
+  return loginsRejected && lastFailure?.kind === 'hopeless';
 }
 
 /**
@@ -191,10 +191,10 @@ export function mayLookUp(token: HeldToken): boolean {
 export function conditionOf(state: RenewalState, nowMs: number): Condition {
   if (state.closed) return 'closed';
   if (usable(state.token, nowMs)) {
-    if (state.trouble !== undefined) return 'degraded';
+    if (state.lastFailure !== undefined) return 'degraded';
     return state.work === undefined ? 'fresh' : 'renewing';
   }
-  if (state.token !== undefined) return state.trouble === undefined ? 'renewing' : 'expired';
+  if (state.token !== undefined) return state.lastFailure === undefined ? 'renewing' : 'expired';
   if (state.lost) return 'revoked';
   return state.lastSerial === 0 ? 'opening' : 'expired';
 }

@@ -1,14 +1,14 @@
 import type { RenewalConfig } from './config.ts';
 import type { Context, EventOf, RenewalEvent, Step } from './event.ts';
-import { lastCallMs, limitMsOf, planBeside, planLogin } from './plan.ts';
+import { loginDeadlineMs, planInterimRenewal, planLogin, timeoutMsOf } from './plan.ts';
 import {
   conditionOf,
   type Failure,
   type HeldToken,
+  loginsSuspended,
   never,
   noPlan,
   type RenewalState,
-  stuck,
   usable,
 } from './state.ts';
 import {
@@ -44,7 +44,7 @@ export function step(state: RenewalState, event: RenewalEvent, config: RenewalCo
   }
   handlers[event.type](context, event as never);
   if (!draft.closed) decide(context);
-  noteCondition(context);
+  updateCondition(context);
   return { state: draft, effects: context.effects };
 }
 
@@ -67,7 +67,7 @@ const handlers: {
   ask: (context, event) => {
     // If a running renewal were allowed to finish, it would schedule the next renewal in place of this login.
     abortRenewal(context);
-    context.draft.refused = false;
+    context.draft.loginsRejected = false;
     context.draft.notBeforeMs = 0;
     planLogin(context, context.nowMs, event.reason ?? 'asked');
   },
@@ -91,21 +91,21 @@ function close(context: Context): void {
 /** Applies what depends on the time: expiry, timeouts, and the next login or renewal. */
 function decide(context: Context): void {
   const { draft, effects, nowMs } = context;
-  if (draft.work !== undefined && nowMs >= draft.work.untilMs) giveUpWork(context, draft.work);
+  if (draft.work !== undefined && nowMs >= draft.work.untilMs) timeOutWork(context, draft.work);
   if (draft.probe !== undefined && nowMs >= draft.probe.untilMs) endProbe(context, undefined);
   if (draft.token !== undefined && nowMs >= draft.token.expiresMs) {
     dropToken(context, draft.token);
-    draft.shortLives = 0;
+    draft.earlyLosses = 0;
     effects.push({ type: 'expired' });
-    draft.trouble ??= { kind: 'refused', code: 'SESSION_EXPIRED' };
+    draft.lastFailure ??= { kind: 'refused', code: 'SESSION_EXPIRED' };
     if (draft.plan.action === 'renew' || draft.plan.atMs === never) planLogin(context, nowMs, 'expired');
   }
   const idle = draft.work === undefined && draft.plan.atMs === never;
-  if (idle && !draft.refused && !usable(draft.token, nowMs)) {
+  if (idle && !draft.loginsRejected && !usable(draft.token, nowMs)) {
     planLogin(context, nowMs, draft.token === undefined ? 'expired' : 'uses');
   }
   if (draft.work === undefined && nowMs >= Math.min(draft.plan.atMs, draft.renewAtMs)) startWork(context);
-  planBeside(context);
+  planInterimRenewal(context);
   draft.wakeMs = Math.min(
     draft.token?.expiresMs ?? never,
     draft.work?.untilMs ?? Math.min(draft.plan.atMs, draft.renewAtMs),
@@ -113,7 +113,7 @@ function decide(context: Context): void {
   );
 }
 
-function giveUpWork(context: Context, work: NonNullable<RenewalState['work']>): void {
+function timeOutWork(context: Context, work: NonNullable<RenewalState['work']>): void {
   const { effects, event } = context;
   effects.push({ type: 'abort', work: work.id }, { type: 'timedOut', kind: work.kind, reason: work.reason });
   const failure: Failure = { kind: 'transient', code: 'TIMEOUT' };
@@ -124,13 +124,13 @@ function startWork(context: Context): void {
   const { draft, effects, config, nowMs } = context;
   const { token, plan } = draft;
   let { action, reason } = plan;
-  const beside = draft.renewAtMs <= Math.min(plan.atMs, nowMs);
-  if (beside) {
+  const interim = draft.renewAtMs <= Math.min(plan.atMs, nowMs);
+  if (interim) {
     draft.renewAtMs = never;
     action = 'renew';
   }
-  const late = token?.replaceable && nowMs >= lastCallMs(token);
-  if (action === 'renew' && late && !beside && !stuck(draft)) {
+  const late = token?.replaceable && nowMs >= loginDeadlineMs(token);
+  if (action === 'renew' && late && !interim && !loginsSuspended(draft)) {
     action = 'login';
     reason = 'renewal-failing';
   }
@@ -139,14 +139,14 @@ function startWork(context: Context): void {
     draft.plan = { ...plan, action, reason, atMs: draft.notBeforeMs };
     return;
   }
-  if (!beside) draft.plan = noPlan;
+  if (!interim) draft.plan = noPlan;
   const id = ++draft.lastWork;
-  draft.work = { id, kind: action, reason, untilMs: nowMs + limitMsOf(action, config), beside };
+  draft.work = { id, kind: action, reason, untilMs: nowMs + timeoutMsOf(action, config), interim };
   if (action === 'login') effects.push({ type: 'login', work: id, reason });
   else effects.push({ type: 'renew', work: id, serial: (token as HeldToken).serial });
 }
 
-function noteCondition(context: Context): void {
+function updateCondition(context: Context): void {
   const { draft, nowMs } = context;
   const condition = conditionOf(draft, nowMs);
   if (condition === draft.condition) return;

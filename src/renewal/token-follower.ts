@@ -20,7 +20,7 @@ export interface FollowedSession {
  * Binds a lease to the token that created it, because the server revokes the lease with that token. The
  * session does not revoke a token while it has a binding.
  */
-export interface TokenTie {
+export interface TokenBinding {
   /** Whether the token is currently valid. */
   works(): boolean;
   /** Whether the session no longer renews the token. */
@@ -28,16 +28,16 @@ export interface TokenTie {
   /** The time until the token expires: 0 if it is invalid, `Infinity` while the session renews it. */
   leftMs(): number;
   /** Call this when the request has finished. Until then, it may still be sent with any new token. */
-  answered(): void;
+  requestFinished(): void;
   release(): void;
 }
 
 /** The binding for a client without a session, about whose token nothing is known. */
-export const noTie: TokenTie = {
+export const noBinding: TokenBinding = {
   works: () => true,
   outdated: () => false,
   leftMs: () => never,
-  answered() {},
+  requestFinished() {},
   release() {},
 };
 
@@ -53,7 +53,7 @@ export class TokenFollower {
   #token: { endsMs: number };
   #tokenless: boolean;
   /** Counts lost tokens. When a token becomes invalid, the tokens that it replaced count as invalid too. */
-  #deaths = 0;
+  #losses = 0;
 
   /** @param onEvent - Called for each event of the session, after the bindings have been updated. */
   constructor(session: FollowedSession, clock: Clock, onEvent: (event: FollowedEvent) => void) {
@@ -63,7 +63,7 @@ export class TokenFollower {
     this.#tokenless = !this.check() && session.expiresAt === undefined;
     this.#token = { endsMs: this.#timeOf(session.expiresAt) };
     this.close = session.onEvent(event => {
-      this.#note(event);
+      this.#handleEvent(event);
       onEvent(event);
     });
   }
@@ -74,9 +74,9 @@ export class TokenFollower {
   }
 
   /** Returns a binding to the current token. Call it before the request that creates a lease. */
-  tie(): TokenTie {
+  bind(): TokenBinding {
     this.check();
-    const deaths = this.#deaths;
+    const losses = this.#losses;
     const tokens = new Set<{ readonly endsMs: number }>();
     const holds: (() => void)[] = [];
     const add = (): void => {
@@ -86,25 +86,25 @@ export class TokenFollower {
     const replaced = () => [...tokens].filter(token => token !== this.#token);
     add();
     this.#requests.add(add);
-    const tie: TokenTie = {
-      works: () => (this.check() || tie.outdated()) && tie.leftMs() > 0,
+    const binding: TokenBinding = {
+      works: () => (this.check() || binding.outdated()) && binding.leftMs() > 0,
       outdated: () => replaced().length > 0,
       leftMs: () => {
-        if (deaths !== this.#deaths) return 0;
+        if (losses !== this.#losses) return 0;
         return Math.max(0, Math.min(...replaced().map(token => token.endsMs)) - this.#time.nowMs());
       },
-      answered: () => this.#requests.delete(add),
+      requestFinished: () => this.#requests.delete(add),
       release() {
-        tie.answered();
+        binding.requestFinished();
         for (const release of holds.splice(0)) release();
       },
     };
-    return tie;
+    return binding;
   }
 
-  #note({ type, expiresAt }: FollowedEvent): void {
+  #handleEvent({ type, expiresAt }: FollowedEvent): void {
     if (type === 'token-lost' || type === 'token-expired' || type === 'closed') {
-      this.#deaths++;
+      this.#losses++;
       this.#tokenless = true;
       this.#token = { endsMs: never };
     }

@@ -1,23 +1,30 @@
 import type { Context, EventOf } from './event.ts';
-import { backoffMs, besideDelayMs, lastCallMs, nextDelayMs, planLogin, planNext } from './plan.ts';
+import {
+  backoffMs,
+  interimRenewalDelayMs,
+  loginDeadlineMs,
+  nextDelayMs,
+  planLogin,
+  planNext,
+} from './plan.ts';
 import {
   type Failure,
   type Grant,
   type HeldToken,
+  loginsSuspended,
   mayLookUp,
   never,
   noPlan,
-  stuck,
   usable,
 } from './state.ts';
 
 // The state transitions, with one function for each event of event.ts.
 
 /** While requests are waiting, the source of rejected credentials is read again at most this often. */
-const sourceGapMs = 1000;
+const sourceRereadMs = 1000;
 
 /** Logins are delayed from the second token in a row that becomes invalid within this time. */
-const shortLifeMs = 30_000;
+const earlyLossMs = 30_000;
 
 const longestRetryAfterMs = 15 * 60_000;
 
@@ -27,7 +34,7 @@ export function loginDone(context: Context, event: EventOf<'loginDone'>): void {
     effects.push({ type: 'discard' });
     return;
   }
-  const grant = aged(event.grant, draft.work.sleptMs);
+  const grant = adjustForSuspend(event.grant, draft.work.sleptMs);
   const { uses = 0 } = grant;
   const { reason } = draft.work;
   const replaced = draft.token;
@@ -43,16 +50,16 @@ export function loginDone(context: Context, event: EventOf<'loginDone'>): void {
     firstUses: uses,
     reserve: grant.replaceable && uses > 1 ? 1 : 0,
   };
-  draft.refused = false;
+  draft.loginsRejected = false;
   draft.notBeforeMs = 0;
-  wentWell(context);
+  recordSuccess(context);
   draft.denials = 0;
   draft.lost = false;
   endProbe(context, false); // Requests that got a 403 are retried with the new token.
   effects.push({ type: 'adopt', serial: draft.lastSerial, reason });
   if (replaced !== undefined) {
     // The old token lasted until it was replaced, which ends a series of early losses.
-    draft.shortLives = 0;
+    draft.earlyLosses = 0;
     effects.push({ type: 'retire', serial: replaced.serial, alive: replaced.uses !== 0 });
   }
   planNext(context, draft.token);
@@ -65,9 +72,9 @@ export function loginFailed(context: Context, event: EventOf<'loginFailed'>): vo
   const { failure } = event;
   draft.work = undefined;
   draft.renewAtMs = never;
-  failed(context, failure);
-  draft.refused = failure.kind !== 'transient' && failure.kind !== 'refused';
-  if (draft.refused) effects.push({ type: 'refuseCallers' });
+  recordFailure(context, failure);
+  draft.loginsRejected = failure.kind !== 'transient' && failure.kind !== 'refused';
+  if (draft.loginsRejected) effects.push({ type: 'refuseCallers' });
   const { maxDelayMs, baseDelayMs, deniedMinMs, deniedMaxMs } = config;
   switch (failure.kind) {
     case 'hopeless':
@@ -81,24 +88,24 @@ export function loginFailed(context: Context, event: EventOf<'loginFailed'>): vo
     case 'rejected':
     case 'unchanged':
       // The retry only reads the source of the credentials. The method sends nothing until they change.
-      draft.wantedAtMs = nowMs + sourceGapMs;
+      draft.wantedAtMs = nowMs + sourceRereadMs;
       planLogin(context, nowMs + backoffMs(draft.failures, baseDelayMs, maxDelayMs, event.jitter), reason);
       break;
     default:
       planLogin(context, nowMs + nextDelayMs(context), reason);
   }
   // Such a login is not retried, so the current token goes back to its normal renewal schedule.
-  const over = failure.kind === 'hopeless' || reason === 'asked';
-  if (over && usable(draft.token, nowMs)) planNext(context, draft.token, nowMs + nextDelayMs(context));
+  const noRetry = failure.kind === 'hopeless' || reason === 'asked';
+  if (noRetry && usable(draft.token, nowMs)) planNext(context, draft.token, nowMs + nextDelayMs(context));
 }
 
 export function renewDone(context: Context, event: EventOf<'renewDone'>): void {
   const { draft, config } = context;
   const { token, work } = draft;
   if (token === undefined || work?.id !== event.work || work.kind !== 'renew') return;
-  const grant = aged(event.grant, work.sleptMs);
+  const grant = adjustForSuspend(event.grant, work.sleptMs);
   draft.work = undefined;
-  draft.shortLives = 0;
+  draft.earlyLosses = 0;
   const expectedMs = Math.min(token.fullTtlMs, config.incrementMs ?? never);
   // A TTL of 0 means "never expires" after a login, but "the maximum TTL is reached" after a renewal.
   const capped = grant.ttlMs < expectedMs;
@@ -109,11 +116,11 @@ export function renewDone(context: Context, event: EventOf<'renewDone'>): void {
     renewable: grant.renewable,
     expiresMs: grant.sentMs + Math.max(grant.ttlMs, 1),
     capped,
-    doubtMs: 0,
+    unconfirmedSuspendMs: 0,
   };
   // An interim renewal must not cancel the scheduled login with the new credentials.
-  if (work.beside && draft.plan.reason === 'changed') return;
-  wentWell(context);
+  if (work.interim && draft.plan.reason === 'changed') return;
+  recordSuccess(context);
   planNext(context, draft.token);
 }
 
@@ -122,33 +129,33 @@ export function renewFailed(context: Context, event: EventOf<'renewFailed'>): vo
   const { token, work, plan } = draft;
   if (token === undefined || work?.id !== event.work || work.kind !== 'renew') return;
   const { failure } = event;
-  const { beside } = work;
+  const { interim } = work;
   draft.work = undefined;
   // A failed interim renewal must not overwrite `lastFailure`, which says why the logins fail. The next login
   // also runs before the renewal is retried.
-  if (!beside) failed(context, failure);
-  if (failure.declined && token.replaceable && !beside) {
+  if (!interim) recordFailure(context, failure);
+  if (failure.declined && token.replaceable && !interim) {
     planLogin(context, nowMs, 'renewal-refused'); // If the login fails too, interim renewals continue.
     return;
   }
   if (failure.kind !== 'refused') {
-    let atMs = nowMs + besideDelayMs(context);
-    const lateMs = lastCallMs(token);
+    let atMs = nowMs + interimRenewalDelayMs(context);
+    const lateMs = loginDeadlineMs(token);
     // Leave enough time for a login before the token expires.
     if (nowMs < lateMs) atMs = Math.min(atMs, Math.max(lateMs, draft.notBeforeMs));
-    draft.plan = beside
+    draft.plan = interim
       ? { ...plan, atMs: Math.max(plan.atMs, atMs) }
       : { atMs, action: 'renew', reason: 'renewal-failing' };
-    if (beside) draft.renewAtMs = atMs + 1;
+    if (interim) draft.renewAtMs = atMs + 1;
     return;
   }
   draft.token = { ...token, renewable: false };
-  if (failure.code === 'APPROVAL_PENDING') draft.unrenewed = true;
+  if (failure.code === 'APPROVAL_PENDING') draft.renewalNeedsApproval = true;
   if (token.replaceable) {
-    if (!beside) planLogin(context, nowMs, 'renewal-refused');
+    if (!interim) planLogin(context, nowMs, 'renewal-refused');
     return;
   }
-  if (!beside) draft.plan = noPlan;
+  if (!interim) draft.plan = noPlan;
   if (mayLookUp(token)) startProbe(context, token, false);
 }
 
@@ -176,7 +183,7 @@ export function probeDone(context: Context, event: EventOf<'probeDone'>): void {
     lose(context, event.serial);
   } else if (event.alive && probe.jumped && event.grant !== undefined && token?.serial === event.serial) {
     const { sentMs, ttlMs } = event.grant;
-    draft.token = { ...token, sentMs, ttlMs, expiresMs: sentMs + ttlMs, doubtMs: 0 };
+    draft.token = { ...token, sentMs, ttlMs, expiresMs: sentMs + ttlMs, unconfirmedSuspendMs: 0 };
     if (draft.work === undefined) planNext(context, draft.token);
   }
 }
@@ -194,7 +201,7 @@ export function spent(context: Context, event: EventOf<'spent'>): void {
 export function wanted(context: Context): void {
   const { draft, effects, nowMs } = context;
   if (usable(draft.token, nowMs)) return;
-  if (draft.refused) effects.push({ type: 'refuseCallers' });
+  if (draft.loginsRejected) effects.push({ type: 'refuseCallers' });
   if (draft.work === undefined && draft.plan.atMs < never) {
     const soonest = Math.max(draft.wantedAtMs, draft.notBeforeMs);
     if (soonest < draft.plan.atMs) draft.plan = { ...draft.plan, atMs: soonest };
@@ -204,11 +211,11 @@ export function wanted(context: Context): void {
 export function changed(context: Context): void {
   const { draft, nowMs } = context;
   const { token } = draft;
-  const healthy = usable(token, nowMs) && draft.trouble === undefined && token.replaceable;
+  const healthy = usable(token, nowMs) && draft.lastFailure === undefined && token.replaceable;
   if (healthy) return;
   abortRenewal(context);
-  draft.refused = false;
-  if (draft.trouble?.noLockout) draft.notBeforeMs = 0;
+  draft.loginsRejected = false;
+  if (draft.lastFailure?.noLockout) draft.notBeforeMs = 0;
   planLogin(context, Math.max(nowMs, draft.notBeforeMs), 'changed');
 }
 
@@ -221,7 +228,7 @@ export function jumped(context: Context, { byMs }: EventOf<'jumped'>): void {
   // cannot be replaced on that assumption alone.
   draft.token = token.replaceable
     ? { ...token, sentMs: token.sentMs - byMs, expiresMs: token.expiresMs - byMs }
-    : { ...token, doubtMs: (token.doubtMs ?? 0) + byMs };
+    : { ...token, unconfirmedSuspendMs: (token.unconfirmedSuspendMs ?? 0) + byMs };
   draft.plan = { ...draft.plan, atMs: draft.plan.atMs - byMs };
   draft.renewAtMs -= byMs;
   if (mayLookUp(token) && draft.token !== undefined && context.nowMs < draft.token.expiresMs) {
@@ -235,34 +242,34 @@ export function lose(context: Context, serial: number): void {
   if (token?.serial !== serial) return;
   dropToken(context, token);
   draft.lost = true;
-  draft.trouble ??= { kind: 'refused', code: 'PERMISSION_DENIED' };
+  draft.lastFailure ??= { kind: 'refused', code: 'PERMISSION_DENIED' };
   effects.push({ type: 'lost' });
-  draft.shortLives = nowMs - token.obtainedMs < shortLifeMs ? draft.shortLives + 1 : 0;
-  if (draft.shortLives > 1) {
-    const delayMs = backoffMs(draft.shortLives - 1, config.baseDelayMs, config.maxDelayMs, event.jitter);
+  draft.earlyLosses = nowMs - token.obtainedMs < earlyLossMs ? draft.earlyLosses + 1 : 0;
+  if (draft.earlyLosses > 1) {
+    const delayMs = backoffMs(draft.earlyLosses - 1, config.baseDelayMs, config.maxDelayMs, event.jitter);
     draft.notBeforeMs = Math.max(draft.notBeforeMs, nowMs + delayMs);
   }
   planLogin(context, Math.max(nowMs, draft.notBeforeMs), 'lost');
 }
 
-function aged(grant: Grant, sleptMs = 0): Grant {
+function adjustForSuspend(grant: Grant, sleptMs = 0): Grant {
   return { ...grant, sentMs: grant.sentMs - sleptMs };
 }
 
-function failed({ draft, nowMs }: Context, failure: Failure): void {
+function recordFailure({ draft, nowMs }: Context, failure: Failure): void {
   draft.failures++;
-  if (!stuck(draft)) draft.trouble = failure;
+  if (!loginsSuspended(draft)) draft.lastFailure = failure;
   if (failure.retryAfterMs !== undefined) {
     const waitMs = Math.min(failure.retryAfterMs, longestRetryAfterMs);
     draft.notBeforeMs = Math.max(draft.notBeforeMs, nowMs + waitMs);
   }
 }
 
-function wentWell({ draft }: Context): void {
+function recordSuccess({ draft }: Context): void {
   draft.failures = 0;
-  if (stuck(draft)) return;
-  draft.trouble = undefined;
-  draft.refused = false;
+  if (loginsSuspended(draft)) return;
+  draft.lastFailure = undefined;
+  draft.loginsRejected = false;
 }
 
 /** Drops an invalid token, and cancels its renewal and its lookup. */

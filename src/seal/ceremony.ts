@@ -32,7 +32,7 @@ export function isDenied(error: unknown): boolean {
  * @param findRoutes - The permission check that passed when the ceremony began.
  * @param state - Which shares are valid, and what to do.
  */
-export async function explainEndedToken(
+export async function explainExpiredToken(
   error: unknown,
   vault: VaultClient,
   {
@@ -45,12 +45,12 @@ export async function explainEndedToken(
     readonly state: string;
   },
 ): Promise<unknown> {
-  const isRefusal = (one: unknown): boolean => isDenied(one) || isVaultError(one, 'UNSUPPORTED_BY_SERVER');
-  if (!isRefusal(error)) return error;
-  const hasEnded = await activeNode(vault, { where })
+  const isRejection = (one: unknown): boolean => isDenied(one) || isVaultError(one, 'UNSUPPORTED_BY_SERVER');
+  if (!isRejection(error)) return error;
+  const hasExpired = await activeNode(vault, { where })
     .then(findRoutes)
-    .then(() => false, isRefusal);
-  if (!hasEnded) return error;
+    .then(() => false, isRejection);
+  if (!hasExpired) return error;
   const message = `${where}: the token expired, was revoked or lost its permissions during the ceremony. ${state}`;
   const code = isVaultError(error, 'SESSION_EXPIRED') ? error.code : 'PERMISSION_DENIED';
   return new VaultError(code, message, { cause: error });

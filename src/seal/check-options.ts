@@ -1,4 +1,4 @@
-import { checkWaits } from '../cluster/check-waits.ts';
+import { checkDurations } from '../cluster/check-waits.ts';
 import { checkOptions } from '../http/request/check-options.ts';
 
 /** Checks the options that all key procedures share. None supports a dry run or response wrapping. */
@@ -7,5 +7,5 @@ export function checkSealOptions(options: {
   readonly timeoutMs?: number | undefined;
 }): void {
   checkOptions(options, { rejects: ['planOnly', 'wrapTtl'] });
-  checkWaits(options, 'timeoutMs');
+  checkDurations(options, 'timeoutMs');
 }

@@ -11,12 +11,12 @@ interface Packet {
 }
 
 /** The properties of one key or subkey, taken from its packet and the signatures that follow it. */
-interface KeyFacts {
+interface PgpKeyInfo {
   readonly algorithm: number;
   readonly createdSeconds: number;
   flags: number | undefined;
   /** Seconds from creation to expiry. If it is 0 or absent, the key never expires. */
-  lifeSeconds: number | undefined;
+  lifetimeSeconds: number | undefined;
   signedSeconds: number;
   revoked: boolean;
 }
@@ -30,34 +30,34 @@ interface KeyFacts {
  * @param key - The binary (not armored) public key in standard base64, as the server expects it.
  */
 export function checkPgpKey(key: unknown, where: string, nowMs: number = Date.now()): void {
-  const refusal = (problem: string): InvalidInputError => new InvalidInputError(where, problem);
+  const invalid = (problem: string): InvalidInputError => new InvalidInputError(where, problem);
   if (typeof key !== 'string' || key === '')
-    throw refusal('must be the base64 text of a binary PGP public key');
+    throw invalid('must be the base64 text of a binary PGP public key');
   if (key.startsWith('keybase:'))
-    throw refusal('is a Keybase name, which only the CLI looks up; pass the key itself');
+    throw invalid('is a Keybase name, which only the CLI looks up; pass the key itself');
   if (key.includes('-----BEGIN'))
-    throw refusal('is armored; pass the base64 of the binary key (gpg --export ID | base64 -w0)');
+    throw invalid('is armored; pass the base64 of the binary key (gpg --export ID | base64 -w0)');
   let bytes: Uint8Array;
   try {
     bytes = fromBase64(key);
   } catch {
-    throw refusal('is not base64');
+    throw invalid('is not base64');
   }
   const packets = readPackets(bytes);
-  if (packets === undefined) throw refusal('is not a PGP key, or is truncated');
+  if (packets === undefined) throw invalid('is not a PGP key, or is truncated');
   if (packets.some(({ tag }) => tag === 5 || tag === 7))
-    throw refusal('is a secret key; never hand that out, export the public one');
-  if (packets[0]?.tag !== 6) throw refusal('does not begin with a public key');
+    throw invalid('is a secret key; never hand that out, export the public one');
+  if (packets[0]?.tag !== 6) throw invalid('does not begin with a public key');
 
   const [primary, ...subkeys] = readKeys(packets);
   const nowSeconds = Math.floor(nowMs / 1000);
-  if (primary === undefined) throw refusal('does not begin with a public key of a version this server knows');
-  if (primary.revoked) throw refusal('is revoked');
+  if (primary === undefined) throw invalid('does not begin with a public key of a version this server knows');
+  if (primary.revoked) throw invalid('is revoked');
   if (primary.createdSeconds > nowSeconds)
-    throw refusal(
+    throw invalid(
       'is dated in the future; compare the clocks of this machine and of the one that created it',
     );
-  if (expired(primary, nowSeconds)) throw refusal('has expired');
+  if (expired(primary, nowSeconds)) throw invalid('has expired');
   const usable = [primary, ...subkeys].some(
     candidate =>
       encrypting.has(candidate.algorithm) &&
@@ -67,17 +67,17 @@ export function checkPgpKey(key: unknown, where: string, nowMs: number = Date.no
       !expired(candidate, nowSeconds),
   );
   if (!usable) {
-    throw refusal(
+    throw invalid(
       'cannot encrypt: it has no valid encryption key (is it expired or revoked?). The server would notice only when ' +
         'it is too late, and all key shares would be lost',
     );
   }
 }
 
-function expired(key: KeyFacts, nowSeconds: number): boolean {
+function expired(key: PgpKeyInfo, nowSeconds: number): boolean {
   return (
     key.createdSeconds > nowSeconds ||
-    (!!key.lifeSeconds && key.createdSeconds + key.lifeSeconds <= nowSeconds)
+    (!!key.lifetimeSeconds && key.createdSeconds + key.lifetimeSeconds <= nowSeconds)
   );
 }
 
@@ -86,10 +86,10 @@ function readPackets(bytes: Uint8Array): Packet[] | undefined {
   for (let at = 0; at < bytes.length; ) {
     const head = bytes[at++] as number;
     if ((head & 0x80) === 0) return undefined;
-    const fresh = (head & 0x40) !== 0;
-    const tag = fresh ? head & 0x3f : (head >> 2) & 0x0f;
+    const isNewFormat = (head & 0x40) !== 0;
+    const tag = isNewFormat ? head & 0x3f : (head >> 2) & 0x0f;
     let length: number | undefined;
-    if (fresh) {
+    if (isNewFormat) {
       const first = bytes[at] ?? 224;
       if (first >= 224 && first < 255) return undefined; // Keys never use partial lengths.
       const size = first < 192 ? 1 : first < 224 ? 2 : 5;
@@ -108,8 +108,8 @@ function readPackets(bytes: Uint8Array): Packet[] | undefined {
   return packets.length > 0 ? packets : undefined;
 }
 
-function readKeys(packets: readonly Packet[]): KeyFacts[] {
-  const keys: KeyFacts[] = [];
+function readKeys(packets: readonly Packet[]): PgpKeyInfo[] {
+  const keys: PgpKeyInfo[] = [];
   for (const { tag, body } of packets) {
     // An export by name may hold several keys; the server takes the first and leaves the rest unread.
     if (tag === 6 && keys.length > 0) return keys;
@@ -125,7 +125,7 @@ function readKeys(packets: readonly Packet[]): KeyFacts[] {
         algorithm,
         createdSeconds,
         flags: undefined,
-        lifeSeconds: undefined,
+        lifetimeSeconds: undefined,
         signedSeconds: -1,
         revoked: false,
       });
@@ -138,7 +138,7 @@ function readKeys(packets: readonly Packet[]): KeyFacts[] {
 }
 
 /** Applies a signature packet to `key`. The newest self-signature determines the key's usage and expiry. */
-function readSignature(body: Uint8Array, key: KeyFacts): void {
+function readSignature(body: Uint8Array, key: PgpKeyInfo): void {
   const version = body[0];
   if (version !== 4 && version !== 6) return;
   const type = body[1] as number;
@@ -152,7 +152,7 @@ function readSignature(body: Uint8Array, key: KeyFacts): void {
   const subpackets = body.subarray(4 + width, 4 + width + length);
   let signedSeconds = 0;
   let flags: number | undefined;
-  let lifeSeconds: number | undefined;
+  let lifetimeSeconds: number | undefined;
   for (let at = 0; at < subpackets.length; ) {
     const first = subpackets[at] as number;
     const size = readLength(subpackets, at);
@@ -160,13 +160,13 @@ function readSignature(body: Uint8Array, key: KeyFacts): void {
     at += first < 192 ? 1 : first < 255 ? 2 : 5;
     const kind = (subpackets[at] as number) & 0x7f;
     if (kind === 2) signedSeconds = bigEndian(subpackets, at + 1, 4) ?? 0;
-    if (kind === 9) lifeSeconds = bigEndian(subpackets, at + 1, 4);
+    if (kind === 9) lifetimeSeconds = bigEndian(subpackets, at + 1, 4);
     if (kind === 27) flags = subpackets[at + 1];
     at += size;
   }
   // Signatures by others on the user id carry no key flags.
   if (flags === undefined || signedSeconds < key.signedSeconds) return;
-  Object.assign(key, { signedSeconds, flags, lifeSeconds });
+  Object.assign(key, { signedSeconds, flags, lifetimeSeconds });
 }
 
 /** Reads a length in the encoding of new-format packets and of subpackets. */

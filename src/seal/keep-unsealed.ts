@@ -1,7 +1,7 @@
 import type { VaultClient } from '../client.ts';
 import { eachNode } from '../cluster/ask-nodes.ts';
-import { checkWaits } from '../cluster/check-waits.ts';
-import { oneNode } from '../cluster/one-node.ts';
+import { checkDurations } from '../cluster/check-waits.ts';
+import { singleNodeAddress } from '../cluster/one-node.ts';
 import { type ClientOrSession, clientOf } from '../core/client-of.ts';
 import { eitherSignal } from '../core/either-signal.ts';
 import { InvalidInputError, isVaultError } from '../core/errors.ts';
@@ -11,7 +11,7 @@ import { sleep } from '../core/wait.ts';
 import { withOptions } from '../http/request/with-options.ts';
 import { checkSealOptions } from './check-options.ts';
 import { isShuttingDown } from './is-shutting-down.ts';
-import { RefusedSets } from './shares/refused-sets.ts';
+import { RejectedSets } from './shares/refused-sets.ts';
 import type { ShareSource } from './shares/share-source.ts';
 import { unsealOnce } from './unseal-node.ts';
 
@@ -132,9 +132,9 @@ async function keepAllUnsealed(
     );
   }
   checkSealOptions(options);
-  checkWaits(options, 'intervalMs');
-  const { signal, forget } = eitherSignal(closed, options.signal);
-  await Promise.all(clients.map(node => keepOneUnsealed(node, options, signal))).finally(forget);
+  checkDurations(options, 'intervalMs');
+  const { signal, unsubscribe } = eitherSignal(closed, options.signal);
+  await Promise.all(clients.map(node => keepOneUnsealed(node, options, signal))).finally(unsubscribe);
 }
 
 /**
@@ -147,15 +147,15 @@ const rebootMs = 10_000;
  * Rejected shares are retried after this time, because correct shares also fail if someone enters a wrong one
  * between them.
  */
-const retryRefusedMs = 300_000;
+const retryRejectedMs = 300_000;
 
 /**
  * These codes mean that no process listens, the host is down, or its name no longer resolves (a deleted pod).
  */
-const goneCodes: readonly unknown[] = ['ECONNREFUSED', 'EHOSTUNREACH', 'EHOSTDOWN', 'ENOTFOUND'];
+const downCodes: readonly unknown[] = ['ECONNREFUSED', 'EHOSTUNREACH', 'EHOSTDOWN', 'ENOTFOUND'];
 
 /** What is known of a node from earlier polls. */
-type Seen = 'nothing' | 'open' | 'away' | 'held';
+type NodeHistory = 'nothing' | 'open' | 'away' | 'held';
 
 async function keepOneUnsealed(
   vault: VaultClient,
@@ -163,11 +163,11 @@ async function keepOneUnsealed(
   signal: AbortSignal,
 ): Promise<void> {
   const { intervalMs = 1000, onEvent } = options;
-  const node = oneNode(vault, 'keepUnsealed');
-  const refused = new RefusedSets(vault.clock);
+  const node = singleNodeAddress(vault, 'keepUnsealed');
+  const rejected = new RejectedSets(vault.clock);
   const report = (event: KeepUnsealedEvent): void =>
     notify(onEvent, { ...event, at: new Date(vault.clock.nowMs()) });
-  let seen: Seen = 'nothing';
+  let history: NodeHistory = 'nothing';
   let heldFor: HoldReason | undefined;
   let silentSinceMs: number | undefined;
   // A process that is shutting down can respond to several polls, and must not get shares.
@@ -176,11 +176,11 @@ async function keepOneUnsealed(
     if (heldFor !== reason) report({ type: 'held', node, reason });
     heldFor = reason;
   };
-  const open = async (): Promise<boolean> => {
+  const unseal = async (): Promise<boolean> => {
     const { shares } = options;
     try {
       const source = typeof shares === 'function' ? await shares() : shares;
-      const { wrongShares } = await unsealOnce(vault, source, { signal }, refused);
+      const { wrongShares } = await unsealOnce(vault, source, { signal }, rejected);
       report({ type: 'opened', node, wrongShares });
       return true;
     } catch (error) {
@@ -189,28 +189,28 @@ async function keepOneUnsealed(
     }
   };
   while (!signal.aborted) {
-    const askedMs = vault.clock.monotonicMs();
-    let state = await lookAt(vault, signal, error => report({ type: 'failed', node, error }));
-    if (state === 'sealed' && (seen === 'open' || isStopping)) {
+    const polledAtMs = vault.clock.monotonicMs();
+    let state = await pollNode(vault, signal, error => report({ type: 'failed', node, error }));
+    if (state === 'sealed' && (history === 'open' || isStopping)) {
       isStopping = await isShuttingDown(vault, signal);
       if (isStopping) state = 'away';
       if (signal.aborted) return;
     }
-    silentSinceMs = state === 'silent' ? (silentSinceMs ?? askedMs) : undefined;
+    silentSinceMs = state === 'silent' ? (silentSinceMs ?? polledAtMs) : undefined;
     const silentMs = silentSinceMs === undefined ? 0 : vault.clock.monotonicMs() - silentSinceMs;
-    if (state === 'open' || state === 'away') refused.forget();
-    if (state === 'sealed') refused.forget(retryRefusedMs);
+    if (state === 'open' || state === 'away') rejected.forget();
+    if (state === 'sealed') rejected.forget(retryRejectedMs);
     if (state === 'open') {
-      seen = 'open';
+      history = 'open';
       heldFor = undefined;
     } else if (state === 'away' || silentMs >= rebootMs) {
       // A deliberately sealed node stays held, even across a restart.
-      if (seen === 'open') seen = 'away';
+      if (history === 'open') history = 'away';
     } else if (state === 'sealed' || state === 'unsealing') {
-      if (seen === 'open') seen = 'held';
-      if (seen === 'held') hold('sealed-while-running');
+      if (history === 'open') history = 'held';
+      if (history === 'held') hold('sealed-while-running');
       else if (await mustHold(options, node)) hold('hold');
-      else if (await open()) seen = 'open';
+      else if (await unseal()) history = 'open';
     }
     try {
       await sleep(vault.clock, intervalMs, { signal, where: 'keepUnsealed' });
@@ -224,7 +224,7 @@ async function keepOneUnsealed(
 /**
  * Polls one node. `away` means that its process is not running, while a `silent` one may still be running.
  */
-async function lookAt(
+async function pollNode(
   vault: VaultClient,
   signal: AbortSignal | undefined,
   onInvalidInput: (error: unknown) => void,
@@ -245,16 +245,16 @@ async function lookAt(
       onInvalidInput(error);
       return 'unclear';
     }
-    if (isGone(error)) return 'away';
+    if (isDown(error)) return 'away';
     // A status of 502 or higher comes from a proxy in front of the node.
     const { status } = error as { readonly status?: number };
     return status === undefined || status >= 502 ? 'silent' : 'unclear';
   }
 }
 
-function isGone(error: unknown): boolean {
+function isDown(error: unknown): boolean {
   for (let at = error; isError(at); at = at.cause)
-    if (goneCodes.includes((at as { code?: unknown }).code)) return true;
+    if (downCodes.includes((at as { code?: unknown }).code)) return true;
   return false;
 }
 

@@ -38,14 +38,14 @@ export async function offeredRoutes<Api extends { status(options?: CallOptions):
   options: CallOptions,
 ): Promise<OfferedRoutes<Api>> {
   const { withToken, withoutToken, policyPath, vaultPolicyPath, openbaoOption, vaultOption } = families;
-  const refused = await refusalOf(withToken, options);
-  if (refused === undefined) return { api: withToken, keptByNode: true };
-  const refusedToo = await refusalOf(withoutToken, options);
-  if (refusedToo === undefined) return { api: withoutToken, keptByNode: false };
+  const withTokenError = await rejectionOf(withToken, options);
+  if (withTokenError === undefined) return { api: withToken, keptByNode: true };
+  const withoutTokenError = await rejectionOf(withoutToken, options);
+  if (withoutTokenError === undefined) return { api: withoutToken, keptByNode: false };
   // A gateway's rejection says nothing about the token or the server's configuration.
-  const byGateway = [refused, refusedToo].find(({ code }) => !serverCodes.has(code));
+  const byGateway = [withTokenError, withoutTokenError].find(({ code }) => !serverCodes.has(code));
   if (byGateway !== undefined) throw byGateway;
-  const onOpenBao = refusedToo.code !== 'PERMISSION_DENIED';
+  const onOpenBao = withoutTokenError.code !== 'PERMISSION_DENIED';
   const token = `give the client a token that may create, read, update and delete ${onOpenBao ? policyPath : vaultPolicyPath}`;
   const option = onOpenBao
     ? `set ${openbaoOption} = false in the listener of the active node and restart it (a reload is not enough)`
@@ -54,7 +54,7 @@ export async function offeredRoutes<Api extends { status(options?: CallOptions):
     'UNSUPPORTED_BY_SERVER',
     `${where}: the token is missing, has expired or lacks permission: ${token}, or ${option}`,
     {
-      cause: refused,
+      cause: withTokenError,
     },
   );
 }
@@ -63,7 +63,7 @@ export async function offeredRoutes<Api extends { status(options?: CallOptions):
  * Returns the error with which these endpoints are rejected, or `undefined` if they work. Throws any other
  * error.
  */
-async function refusalOf(
+async function rejectionOf(
   api: { status(options?: CallOptions): Promise<unknown> },
   options: CallOptions,
 ): Promise<VaultError | undefined> {

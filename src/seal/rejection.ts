@@ -28,7 +28,7 @@ export const missedRekeyAdvice =
  * Returns whether the error can be the server's own rejection of the shares. OpenBao rejects them with 400
  * and Vault with 500, while proxies fail with other statuses.
  */
-export function isJudgement(error: VaultError & { readonly status?: number }): boolean {
+export function isServerVerdict(error: VaultError & { readonly status?: number }): boolean {
   const { status, code } = error;
   return (status === 400 || status === 500) && code !== 'SEALED' && code !== 'NO_ACTIVE_NODE';
 }

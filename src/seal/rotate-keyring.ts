@@ -45,12 +45,12 @@ export async function rotateKeyring(
  * node that returns later loads it only the next time it is unsealed.
  */
 export function stepsAfterRotation({ missed, isComplete }: Replication): string[] {
-  const cure =
+  const remedy =
     'Let such a node catch up. Then restart and unseal it, while the others have a quorum. Until then it looks healthy, but cannot read new data or lead.';
   return [
-    missed.length > 0 && `${missed.join(', ')} may have missed the new encryption key. ${cure}`,
+    missed.length > 0 && `${missed.join(', ')} may have missed the new encryption key. ${remedy}`,
     !isComplete &&
-      `Check that every raft member was running and unsealed, or it has missed the new encryption key. ${cure}`,
+      `Check that every raft member was running and unsealed, or it has missed the new encryption key. ${remedy}`,
   ].filter(step => step !== false);
 }
 
@@ -64,7 +64,7 @@ export async function addEncryptionKey(
   const { term } = await node.sys.keyStatus({ signal });
   await sysKeys(node).rotate.keyring({ signal });
   return await pollUntil(
-    async within => await node.sys.keyStatus({ signal: within }),
+    async pollSignal => await node.sys.keyStatus({ signal: pollSignal }),
     now => now.term > term,
     {
       clock: vault.clock,

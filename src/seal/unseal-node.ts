@@ -1,5 +1,5 @@
 import type { VaultClient } from '../client.ts';
-import { oneNode } from '../cluster/one-node.ts';
+import { singleNodeAddress } from '../cluster/one-node.ts';
 import { type ClientOrSession, clientOf } from '../core/client-of.ts';
 import { isVaultError, VaultError } from '../core/errors.ts';
 import { isError } from '../core/is-error.ts';
@@ -10,8 +10,8 @@ import type { SealStatus } from '../sys/routes.ts';
 import { checkSealOptions } from './check-options.ts';
 import { SharesRejectedError } from './errors.ts';
 import { explainRejection, missedRekeyAdvice } from './rejection.ts';
-import { findWorkingShares, type Tried } from './shares/find-working-shares.ts';
-import type { RefusedSets } from './shares/refused-sets.ts';
+import { findWorkingShares, type SubmitOutcome } from './shares/find-working-shares.ts';
+import type { RejectedSets } from './shares/refused-sets.ts';
 import { ShareIntake, type TakenShare } from './shares/share-intake.ts';
 import type { ShareSource } from './shares/share-source.ts';
 
@@ -102,15 +102,15 @@ export async function unsealOnce(
   vault: VaultClient,
   shares: ShareSource,
   options: UnsealOnceOptions,
-  known?: RefusedSets,
+  known?: RejectedSets,
 ): Promise<UnsealedNode> {
   const { signal, onProgress, timeoutMs = 60_000 } = options;
-  const node = oneNode(vault, 'unsealNode');
+  const node = singleNodeAddress(vault, 'unsealNode');
   // Reads are retried, so without a short timeout a hanging node would block the caller for minutes.
-  const look = { signal, timeoutMs: 5000 };
-  const before = await vault.sys.sealStatus(look);
+  const statusCall = { signal, timeoutMs: 5000 };
+  const before = await vault.sys.sealStatus(statusCall);
   if (!before.sealed) return { ...before, wrongShares: [] };
-  checkCanOpen(before, node);
+  checkCanUnseal(before, node);
   const { t: threshold } = before;
 
   const report = (progress: number, refused?: string): void =>
@@ -134,11 +134,11 @@ export async function unsealOnce(
       if ((await intake.next()) === undefined)
         throw intake.tooFew('A node that missed a rekey needs the previous shares once');
       report(intake.taken.length);
-      const now = await vault.sys.sealStatus(look);
+      const now = await vault.sys.sealStatus(statusCall);
       if (!now.sealed) return { ...now, wrongShares: [] };
     }
     const fromSource = !Array.isArray(shares);
-    const attempt = new UnsealAttempt(vault, fromSource ? await vault.sys.sealStatus(look) : before, {
+    const attempt = new UnsealAttempt(vault, fromSource ? await vault.sys.sealStatus(statusCall) : before, {
       ...options,
       // Shares from an async source were already reported as they arrived.
       onProgress: progress => (fromSource && progress.sealed ? undefined : onProgress?.(progress)),
@@ -154,16 +154,16 @@ export async function unsealOnce(
         node,
         `unsealNode: ${node} rejected the shares: ${why}. ${missedRekeyAdvice}`,
         {
-          cause: attempt.refusal,
+          cause: attempt.rejection,
         },
       );
     }
     const wrongShares = found.wrong.map(share => share.name);
     if (!attempt.status.sealed) return { ...attempt.status, wrongShares };
-    const opened = await pollUntil(
-      async within => {
-        const status = await vault.sys.sealStatus({ signal: within });
-        if (status.sealed) await options.whileSealed?.(within);
+    const unsealed = await pollUntil(
+      async pollSignal => {
+        const status = await vault.sys.sealStatus({ signal: pollSignal });
+        if (status.sealed) await options.whileSealed?.(pollSignal);
         return status;
       },
       seen => !seen.sealed,
@@ -172,19 +172,19 @@ export async function unsealOnce(
         where: 'unsealNode',
         timeoutMs,
         intervalMs: 100,
-        lookMs: 5000,
+        pollTimeoutMs: 5000,
         signal,
         missing: () =>
           `${node} accepted the shares and is still sealed; check its log. A node that joins after a rekey can try them before it has the new key: run this again`,
       },
     );
-    return { ...opened, wrongShares };
+    return { ...unsealed, wrongShares };
   } finally {
     await intake.close();
   }
 }
 
-function checkCanOpen(status: SealStatus, node: string): void {
+function checkCanUnseal(status: SealStatus, node: string): void {
   if (!status.initialized) {
     throw new VaultError(
       'NOT_INITIALIZED',
@@ -205,7 +205,7 @@ class UnsealAttempt {
   readonly #options: UnsealNodeOptions;
   status: SealStatus;
   /** The error with which the node rejected the last set of shares. */
-  refusal: unknown;
+  rejection: unknown;
 
   constructor(vault: VaultClient, status: SealStatus, options: UnsealNodeOptions) {
     this.#vault = vault;
@@ -213,9 +213,9 @@ class UnsealAttempt {
     this.#options = options;
   }
 
-  async submit(shares: readonly TakenShare[]): Promise<Tried> {
+  async submit(shares: readonly TakenShare[]): Promise<SubmitOutcome> {
     const { signal } = this.#options;
-    const look = { signal, timeoutMs: 5000 };
+    const statusCall = { signal, timeoutMs: 5000 };
     // If someone else's shares caused a rejection, the server has discarded them, so a second round sends
     // only ours.
     for (let round = 1; ; round++) {
@@ -225,9 +225,9 @@ class UnsealAttempt {
         return foreign ? 'done' : 'accepted';
       } catch (error) {
         if (!isRejection(error)) throw error;
-        this.status = await this.#vault.sys.sealStatus(look);
+        this.status = await this.#vault.sys.sealStatus(statusCall);
         if (waitsForData(error)) return 'done';
-        this.refusal = error;
+        this.rejection = error;
         if (!foreign || round > 1) return 'refused';
       }
     }

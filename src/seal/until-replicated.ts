@@ -1,6 +1,6 @@
 import type { VaultClient } from '../client.ts';
 import { appliedIndexOf } from '../cluster/applied-index.ts';
-import { askNodes, eachNode, patientNodeTimeoutMs } from '../cluster/ask-nodes.ts';
+import { eachNode, queryNodes, slowNodeTimeoutMs } from '../cluster/ask-nodes.ts';
 import { pollUntil } from '../core/poll.ts';
 import type { Leader } from '../sys/routes.ts';
 
@@ -28,12 +28,14 @@ export async function untilReplicated(vault: VaultClient, signal?: AbortSignal):
   let nodes = eachNode(vault);
   const indexes = async (indexOf: (status: Leader) => bigint) => {
     // An unreachable or sealed node is not waited for, and a node that times out is not queried again.
-    const answers = await askNodes(nodes, (node, call) => node.sys.leader(call), {
-      nodeTimeoutMs: patientNodeTimeoutMs,
+    const results = await queryNodes(nodes, (node, call) => node.sys.leader(call), {
+      nodeTimeoutMs: slowNodeTimeoutMs,
       signal,
     });
-    nodes = nodes.filter((_, index) => answers[index]?.error?.code !== 'TIMEOUT');
-    return answers.flatMap(({ address, answer }) => (answer ? [{ address, index: indexOf(answer) }] : []));
+    nodes = nodes.filter((_, index) => results[index]?.error?.code !== 'TIMEOUT');
+    return results.flatMap(({ address, response }) =>
+      response ? [{ address, index: indexOf(response) }] : [],
+    );
   };
   let written = 0n;
   const committed = await pollBriefly(
@@ -86,19 +88,19 @@ async function unknownMembersBehind(
  * Polls for at most 10 s, and returns the last result instead of throwing. The keys have already changed, and
  * no error may hide that from the caller.
  */
-async function pollBriefly<Seen>(
+async function pollBriefly<Value>(
   vault: VaultClient,
-  look: (signal: AbortSignal) => Promise<Seen>,
-  done: (seen: Seen) => boolean,
+  poll: (signal: AbortSignal) => Promise<Value>,
+  done: (seen: Value) => boolean,
   signal: AbortSignal | undefined,
-): Promise<Seen | undefined> {
-  let last: Seen | undefined;
-  const onLook = (seen: Seen): void => {
+): Promise<Value | undefined> {
+  let last: Value | undefined;
+  const onPoll = (seen: Value): void => {
     last = seen;
   };
   const limits = { clock: vault.clock, where: 'replication', timeoutMs: 10_000, intervalMs: 200, signal };
   try {
-    return await pollUntil(look, done, { ...limits, onLook, missing: () => 'a node is behind' });
+    return await pollUntil(poll, done, { ...limits, onPoll, missing: () => 'a node is behind' });
   } catch (error) {
     if (signal?.aborted) throw error;
     return last;

@@ -10,7 +10,7 @@ export async function* mapInOrder<Item, Result>(
   work: (item: Item, signal: AbortSignal) => Promise<Result>,
 ): AsyncGenerator<Result, void, undefined> {
   const ended = new AbortController();
-  const { signal, forget } = eitherSignal(ended.signal, options.signal);
+  const { signal, unsubscribe } = eitherSignal(ended.signal, options.signal);
   const running: Promise<Result>[] = [];
   try {
     for await (const item of items) {
@@ -22,7 +22,7 @@ export async function* mapInOrder<Item, Result>(
     for (const result of running) yield await result;
   } finally {
     ended.abort();
-    forget();
+    unsubscribe();
     await Promise.allSettled(running);
   }
 }

@@ -8,7 +8,7 @@ import { linkSession } from '../core/session-link.ts';
 import { waitAtMost, waitFor } from '../core/wait.ts';
 import type { ResponseError } from '../http/errors/error-from-response.ts';
 import type { TokenAuthority } from '../http/request/call.ts';
-import { isDeadTokenError } from '../renewal/classify-failure.ts';
+import { isInvalidTokenError } from '../renewal/classify-failure.ts';
 import { mayLookUp, never, usable } from '../renewal/state.ts';
 import type { Requester } from '../routes.ts';
 import type { AuthMethod } from './methods/auth-method.ts';
@@ -39,7 +39,7 @@ export class LiveSession<Client extends Requester> implements Session<Client> {
     this.#renewal = renewal;
     const authority: TokenAuthority = {
       current: signal => this.#current(signal),
-      refused: (token, error, signal) => this.#refused(token, error, signal),
+      refused: (token, error, signal) => this.#handleDenied(token, error, signal),
       settled: token => renewal.tokens.settle(token),
     };
     this.vault = linkSession(vault.withAuthority(linkSession(authority, this)), this);
@@ -212,7 +212,7 @@ export class LiveSession<Client extends Requester> implements Session<Client> {
   }
 
   /** Diagnoses a 403. Returns true if the token was invalid, so that the request should be retried. */
-  async #refused(text: string, error: ResponseError, signal: AbortSignal | undefined): Promise<boolean> {
+  async #handleDenied(text: string, error: ResponseError, signal: AbortSignal | undefined): Promise<boolean> {
     if (this.#closing !== undefined) return false;
     const renewal = this.#renewal;
     const token = renewal.tokens.find(text);
@@ -222,7 +222,7 @@ export class LiveSession<Client extends Requester> implements Session<Client> {
     const held = renewal.state.token;
     if (held?.serial !== serial) return true;
     if (!mayLookUp(held)) {
-      if (!isDeadTokenError(error)) return false;
+      if (!isInvalidTokenError(error)) return false;
       renewal.step({ type: 'lost', serial });
       return true;
     }

@@ -6,7 +6,7 @@ import type { RenewalState } from '../renewal/state.ts';
 /** Returns the error for a request that gets no token. `cause` is the last failure. */
 export function noTokenError(
   method: string,
-  { trouble, refused, plan, work, lastSerial }: RenewalState,
+  { lastFailure, loginsRejected, plan, work, lastSerial }: RenewalState,
   cause: unknown,
   dateOf: (atMs: number) => Date | undefined,
 ): VaultError {
@@ -15,16 +15,18 @@ export function noTokenError(
   // The scheduled action may be a renewal, because a failed `login()` is not retried while the old token
   // works.
   const next = plan.action === 'login' ? dateOf(plan.atMs)?.toISOString() : undefined;
-  if (!refused) {
+  if (!loginsRejected) {
     const code = lastSerial === 0 ? 'LOGIN_FAILED' : 'SESSION_EXPIRED';
     const message = `${where}: ${next === undefined && work === undefined ? '' : 'no token yet, still trying: '}${why}`;
     return new VaultError(code, message, { cause, retryable: true });
   }
   if (isVaultError(cause, 'APPROVAL_PENDING') || cause instanceof MfaRequiredError) return cause;
-  if (trouble?.kind === 'denied') {
+  if (lastFailure?.kind === 'denied') {
     // An invalid request, such as one with an expired JWT, does not indicate a lockout.
     const noLock =
-      trouble.code === 'INVALID_REQUEST' || cause instanceof AuthMountMissingError || trouble.noLockout;
+      lastFailure.code === 'INVALID_REQUEST' ||
+      cause instanceof AuthMountMissingError ||
+      lastFailure.noLockout;
     const lock = noLock ? '' : '; five rejected logins lock the role for 15 minutes';
     const then = next === undefined ? '' : `; the next attempt is at ${next}`;
     const message = `${where}: the server denies logins: ${why}${lock}${then}`;
@@ -32,7 +34,7 @@ export function noTokenError(
   }
   const wait =
     next === undefined ? 'the session does not try again by itself' : 'another login needs other credentials';
-  return new VaultError(trouble?.code ?? 'LOGIN_FAILED', `${where}: ${why}; ${wait}`, { cause });
+  return new VaultError(lastFailure?.code ?? 'LOGIN_FAILED', `${where}: ${why}; ${wait}`, { cause });
 }
 
 /**

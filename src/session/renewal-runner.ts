@@ -1,7 +1,7 @@
 import { completeLogin } from '../auth/mfa.ts';
 import { clockJumps } from '../core/clock.ts';
 import { isVaultError, type VaultError } from '../core/errors.ts';
-import { classifyLogin, classifyRenewal, isDeadTokenError } from '../renewal/classify-failure.ts';
+import { classifyLogin, classifyRenewal, isInvalidTokenError } from '../renewal/classify-failure.ts';
 import type { RenewalConfig } from '../renewal/config.ts';
 import type { PlainRenewalEvent, RenewalEffect, RenewalEvent } from '../renewal/event.ts';
 import { initialRenewal, type LoginReason, never, type RenewalState, usable } from '../renewal/state.ts';
@@ -93,7 +93,7 @@ export class RenewalRunner {
         const { state, effects } = step(this.state, full, this.#config);
         this.state = state;
         if (full.type === 'jumped') this.report.emit({ type: 'clock-jumped', byMs: Math.round(full.byMs) });
-        for (const effect of effects) this.#carryOut(effect, next.arrived);
+        for (const effect of effects) this.#applyEffect(effect, next.arrived);
         const { token, closed } = state;
         this.goodUntilMs = closed || token?.uses !== undefined ? 0 : (token?.expiresMs ?? 0);
         this.#serveWaiting(atMs);
@@ -123,7 +123,7 @@ export class RenewalRunner {
     this.#operation?.abort();
   }
 
-  #carryOut(effect: RenewalEffect, arrived: SessionToken | undefined): void {
+  #applyEffect(effect: RenewalEffect, arrived: SessionToken | undefined): void {
     switch (effect.type) {
       case 'login':
         this.login = this.#run('login', effect.work, effect.reason, signal =>
@@ -220,12 +220,12 @@ export class RenewalRunner {
     } catch (error) {
       if (signal.aborted || this.state.closed) return;
       const failure = kind === 'login' ? classifyLogin(error) : classifyRenewal(error);
-      this.report.note(kind, error);
+      this.report.recordError(kind, error);
       this.step({ type: `${kind}Failed`, work, failure });
       this.report.failed(kind, reason, error, failure);
-      if (kind === 'renew' && isDeadTokenError(error))
+      if (kind === 'renew' && isInvalidTokenError(error))
         this.step({ type: 'lost', serial: this.state.lastSerial });
-      if (this.state.lastSerial === 0 && isHopelessAtFirst(error)) this.waiting.reject(() => error);
+      if (this.state.lastSerial === 0 && isFatalAtFirstLogin(error)) this.waiting.reject(() => error);
     }
   }
 
@@ -294,7 +294,7 @@ export class RenewalRunner {
  * Whether an error shows a wrong configuration if no login has succeeded yet, such as a wrong server or an
  * untrusted certificate. Waiting does not fix those.
  */
-function isHopelessAtFirst(error: unknown): error is VaultError {
+function isFatalAtFirstLogin(error: unknown): error is VaultError {
   if (!isVaultError(error)) return false;
   const { code, retryable } = error;
   return code === 'PROTOCOL' || code === 'REDIRECT_REFUSED' || (code === 'NETWORK' && !retryable);

@@ -55,19 +55,21 @@ export function healthOf(
   dateOf: (atMs: number) => Date | undefined,
   lastError: unknown,
 ): SessionHealth {
-  const ready = usable(state.token, nowMs + (state.token?.doubtMs ?? 0));
+  const ready = usable(state.token, nowMs + (state.token?.unconfirmedSuspendMs ?? 0));
   const expiresAt = dateOf(state.token?.expiresMs ?? never);
   const nextAt = dateOf(state.plan.atMs);
   const since = dateOf(state.sinceMs) as Date;
   const opening = state.lastSerial === 0;
-  const silence = opening ? 'the first login is running' : 'the token expired before there was a new one';
+  const defaultMessage = opening
+    ? 'the first login is running'
+    : 'the token expired before there was a new one';
   const reason: HealthReason = {
-    code: state.trouble?.code ?? 'SESSION_EXPIRED',
-    message: lastError === undefined ? silence : messageOf(lastError),
+    code: state.lastFailure?.code ?? 'SESSION_EXPIRED',
+    message: lastError === undefined ? defaultMessage : messageOf(lastError),
   };
   // The token may have expired since the last event, so `ready` is used as well as the stored condition.
   if (state.closed) return { state: 'closed', ready: false, since, what: 'the session is closed' };
-  if (ready && state.trouble !== undefined) {
+  if (ready && state.lastFailure !== undefined) {
     const what = `the token works; the last renewal or login failed: ${reason.message}`;
     return { state: 'degraded', ready, since, what, expiresAt, reason, nextAt };
   }

@@ -5,8 +5,14 @@ import { eventCauses } from '../core/event-cause.ts';
 import { EventFeed } from '../core/event-feed.ts';
 import { approvalOf } from '../http/errors/approval-pending.ts';
 import type { RenewalConfig } from '../renewal/config.ts';
-import { limitMsOf } from '../renewal/plan.ts';
-import { type Failure, type LoginReason, never, type RenewalState, stuck } from '../renewal/state.ts';
+import { timeoutMsOf } from '../renewal/plan.ts';
+import {
+  type Failure,
+  type LoginReason,
+  loginsSuspended,
+  never,
+  type RenewalState,
+} from '../renewal/state.ts';
 import { messageOf, noTokenError } from './no-token-error.ts';
 import type { SessionEvent, UntimedSessionEvent } from './session-event.ts';
 import { healthOf, type SessionHealth } from './session-health.ts';
@@ -71,8 +77,8 @@ export class SessionReport {
   }
 
   renewed(accessor: string): void {
-    const { token, trouble } = this.#state();
-    if (trouble === undefined) this.#lastError = undefined;
+    const { token, lastFailure } = this.#state();
+    if (lastFailure === undefined) this.#lastError = undefined;
     this.emit({ type: 'renewed', accessor, expiresAt: this.expiresAt, capped: token?.capped ?? true });
   }
 
@@ -80,30 +86,30 @@ export class SessionReport {
    * Stores an error as the `cause` of later ones. While logins are suspended, a renewal error does not
    * replace the login's error, which is needed to unwrap the login after a control group has approved it.
    */
-  note(kind: Work, error: unknown): void {
-    if (kind === 'login' || !stuck(this.#state())) this.#lastError = error;
+  recordError(kind: Work, error: unknown): void {
+    if (kind === 'login' || !loginsSuspended(this.#state())) this.#lastError = error;
   }
 
   failed(kind: Work, reason: LoginReason, error: unknown, failure: Failure): void {
-    const { plan, refused } = this.#state();
+    const { plan, loginsRejected: refused } = this.#state();
     const nextAt = dateOf(this.#clock, plan.atMs);
-    const told = { code: failure.code, message: messageOf(error), nextAt };
+    const details = { code: failure.code, message: messageOf(error), nextAt };
     if (kind === 'login') {
       // The server's message does not mention a lockout, nor what to do.
-      if (refused) told.message = messageOf(this.noTokenError());
+      if (refused) details.message = messageOf(this.noTokenError());
       const approval = approvalOf(error);
-      this.emit({ type: 'login-failed', method: this.#method, reason, ...told, refused, approval }, error);
+      this.emit({ type: 'login-failed', method: this.#method, reason, ...details, refused, approval }, error);
     } else {
       const { accessor } = this;
-      this.emit({ type: 'renewal-failed', accessor, ...told, refused: failure.kind === 'refused' });
+      this.emit({ type: 'renewal-failed', accessor, ...details, refused: failure.kind === 'refused' });
     }
   }
 
   timedOut(kind: Work, reason: LoginReason): void {
     const what = kind === 'login' ? `the login by ${this.#method}` : 'the renewal';
-    const message = `session: ${what} did not finish within ${limitMsOf(kind, this.#limits)} ms`;
+    const message = `session: ${what} did not finish within ${timeoutMsOf(kind, this.#limits)} ms`;
     const error = new VaultError('TIMEOUT', message, { retryable: true });
-    this.note(kind, error);
+    this.recordError(kind, error);
     this.failed(kind, reason, error, { kind: 'transient', code: 'TIMEOUT' });
   }
 

@@ -1,6 +1,6 @@
 import { isVaultError } from '../core/errors.ts';
 import { checkToken } from '../http/request/headers.ts';
-import { isDeadTokenError } from '../renewal/classify-failure.ts';
+import { isInvalidTokenError } from '../renewal/classify-failure.ts';
 import type { Requester } from '../routes.ts';
 import type { GrantedToken } from './methods/auth-method.ts';
 import type { UntimedSessionEvent } from './session-event.ts';
@@ -128,7 +128,7 @@ export class SessionTokens {
       });
     } catch (error) {
       // The token may be invalid already, perhaps because of an earlier attempt whose response was lost.
-      if (!isDeadTokenError(error)) {
+      if (!isInvalidTokenError(error)) {
         const { code, message } = isVaultError(error)
           ? error
           : ({ code: 'SERVER_ERROR', message: 'the revocation failed' } as const);

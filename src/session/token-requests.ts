@@ -1,7 +1,7 @@
 import type { TokenInfo } from '../auth/routes.ts';
 import { isVaultError, VaultError } from '../core/errors.ts';
 import { uncached } from '../http/request/uncached.ts';
-import { isDeadTokenError } from '../renewal/classify-failure.ts';
+import { isInvalidTokenError } from '../renewal/classify-failure.ts';
 import type { RenewalConfig } from '../renewal/config.ts';
 import { type Grant, lifetimeOf } from '../renewal/state.ts';
 import type { Requester } from '../routes.ts';
@@ -18,12 +18,12 @@ interface Sent {
  * @throws {@link VaultError} `PROTOCOL`.
  */
 export function grantOf(where: string, granted: GrantedToken, sentMs: number): Grant {
-  const answer: Partial<GrantedToken> = granted ?? {};
-  const { client_token, num_uses, token_type, given = false } = answer;
+  const response: Partial<GrantedToken> = granted ?? {};
+  const { client_token, num_uses, token_type, given = false } = response;
   if (typeof client_token !== 'string' || !/^[\x21-\x7e]+$/.test(client_token))
     throw new VaultError('PROTOCOL', `${where}: the login returned no token that can be sent in a header`);
   return {
-    ...lifetimeOf(where, answer, sentMs),
+    ...lifetimeOf(where, response, sentMs),
     // The server reports -1 if the lookup itself consumed the last use.
     uses: num_uses ? Math.max(num_uses, 0) : undefined,
     batch: token_type === 'batch',
@@ -89,6 +89,6 @@ export async function lookUpSelf(
   } catch (error) {
     // If a policy denies the lookup, the token is valid.
     const denied = isVaultError(error, 'PERMISSION_DENIED');
-    return { alive: denied ? !isDeadTokenError(error) : undefined, grant: undefined };
+    return { alive: denied ? !isInvalidTokenError(error) : undefined, grant: undefined };
   }
 }

@@ -14,7 +14,7 @@ export interface Examination {
 }
 
 /** The shares grouped by x coordinate, before their values are checked for consistency. */
-interface Sorted {
+interface SharesByCoordinate {
   /** The positions of the shares whose x coordinate is unique. */
   readonly alone: number[];
   /** Positions of shares with different bytes for one x coordinate: at most one of them can be right. */
@@ -36,7 +36,11 @@ export function examineShares(
   return { rows, threshold, verdict: judge(rows, sorted, threshold) };
 }
 
-function judge(rows: readonly Uint8Array[], { alone, rivals, facts }: Sorted, threshold: number): Diagnosis {
+function judge(
+  rows: readonly Uint8Array[],
+  { alone, rivals, facts }: SharesByCoordinate,
+  threshold: number,
+): Diagnosis {
   const surplus = alone.length - threshold;
   const undecided = (why: UndecidedReason): Diagnosis => ({
     status: 'undecided',
@@ -61,8 +65,8 @@ function judge(rows: readonly Uint8Array[], { alone, rivals, facts }: Sorted, th
   const bad = [...facts, ...misfits].sort((a, b) => a.index - b.index);
   const proven = surplus > 0 && 2 * wrong.length <= surplus;
   const bound = proven ? (wrong.length === 0 ? surplus : Math.floor(surplus / 2)) : 0;
-  const spotless = bad.every(({ reason }) => reason === 'copy');
-  const status = !proven ? 'probable' : spotless ? 'consistent' : 'unique';
+  const onlyCopies = bad.every(({ reason }) => reason === 'copy');
+  const status = !proven ? 'probable' : onlyCopies ? 'consistent' : 'unique';
   return { status, good, bad, bound, summary: summarizeAgreement(status, good.length, bad, bound) };
 }
 
@@ -83,7 +87,7 @@ function findWrong(
   }
 }
 
-function sortByCoordinate(rows: readonly Uint8Array[]): Sorted {
+function sortByCoordinate(rows: readonly Uint8Array[]): SharesByCoordinate {
   const groups = new Map<number, number[]>();
   const facts: BadShare[] = [];
   for (let index = 0; index < rows.length; index++) {

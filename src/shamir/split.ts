@@ -24,7 +24,7 @@ export interface SplitOptions {
   readonly random?: Random | undefined;
 }
 
-const MOST_REFILLS = 16;
+const MAX_REFILLS = 16;
 const QUOTA = 65_536;
 const SHORT = 64;
 
@@ -134,7 +134,7 @@ function byteSource(pool: Uint8Array, start: number, random: Random): () => numb
   let refills = 0;
   return () => {
     if (at === pool.length) {
-      if (++refills > MOST_REFILLS) {
+      if (++refills > MAX_REFILLS) {
         throw new InvalidInputError('options.random', 'repeats itself; it is not a source of random bytes');
       }
       draw(random, pool.subarray(start));

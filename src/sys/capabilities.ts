@@ -20,7 +20,7 @@ export class CapabilitiesApi {
    */
   async self(paths: readonly string[], options?: CallOptions): Promise<Capabilities> {
     const call = { ...options, needs: ['data'], body: { paths }, repeat: 'safe' } as const;
-    return only(paths, (await this.#requester.request('POST /sys/capabilities-self', call)).data);
+    return pickPaths(paths, (await this.#requester.request('POST /sys/capabilities-self', call)).data);
   }
 
   /**
@@ -39,7 +39,7 @@ export class CapabilitiesApi {
       body: { token: reveal(token), paths },
       repeat: 'safe',
     } as const;
-    return only(paths, (await this.#requester.request('POST /sys/capabilities', call)).data);
+    return pickPaths(paths, (await this.#requester.request('POST /sys/capabilities', call)).data);
   }
 
   /**
@@ -49,11 +49,11 @@ export class CapabilitiesApi {
    */
   async ofAccessor(accessor: string, paths: readonly string[], options?: CallOptions): Promise<Capabilities> {
     const call = { ...options, needs: ['data'], body: { accessor, paths }, repeat: 'safe' } as const;
-    return only(paths, (await this.#requester.request('POST /sys/capabilities-accessor', call)).data);
+    return pickPaths(paths, (await this.#requester.request('POST /sys/capabilities-accessor', call)).data);
   }
 }
 
 /** For a single path, the server repeats the result as `capabilities`. */
-function only(paths: readonly string[], found: Capabilities): Capabilities {
+function pickPaths(paths: readonly string[], found: Capabilities): Capabilities {
   return Object.fromEntries(paths.map(path => [path, found[path] ?? []]));
 }

@@ -25,7 +25,7 @@ export class GenerateRootApi {
    * Wire: `GET /sys/generate-root/attempt`. Token: on OpenBao, read. Retried: yes.
    */
   async status(options?: CallOptions): Promise<GenerateRootStatus> {
-    return bare(await this.#requester.request(`GET ${this.#path}/attempt`, { ...options }));
+    return withoutEnvelope(await this.#requester.request(`GET ${this.#path}/attempt`, { ...options }));
   }
 
   /**
@@ -35,7 +35,7 @@ export class GenerateRootApi {
    */
   async start(request: GenerateRootRequest = {}, options?: CallOptions): Promise<GenerateRootStatus> {
     const call = { ...options, body: request, repeat: 'never' } as const;
-    return bare(await this.#requester.request(`POST ${this.#path}/attempt`, call));
+    return withoutEnvelope(await this.#requester.request(`POST ${this.#path}/attempt`, call));
   }
 
   /**
@@ -52,10 +52,10 @@ export class GenerateRootApi {
    */
   async update(request: KeyPartRequest, options?: CallOptions): Promise<GenerateRootStatus> {
     const call = { ...options, body: request, repeat: 'never' } as const;
-    return bare(await this.#requester.request(`POST ${this.#path}/update`, call));
+    return withoutEnvelope(await this.#requester.request(`POST ${this.#path}/update`, call));
   }
 }
 
-function bare(reply: GenerateRootStatus | Envelope<GenerateRootStatus>): GenerateRootStatus {
+function withoutEnvelope(reply: GenerateRootStatus | Envelope<GenerateRootStatus>): GenerateRootStatus {
   return 'data' in reply ? reply.data : reply;
 }

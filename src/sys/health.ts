@@ -68,7 +68,7 @@ function codesOf(query: HealthQuery | undefined): readonly number[] {
   const codes: number[] = [];
   for (const [name, code] of Object.entries(query ?? {}) as [string, unknown][]) {
     if (!name.endsWith('code') || code === undefined) continue;
-    if (!Number.isInteger(code) || !isAnswer(code as number))
+    if (!Number.isInteger(code) || !isFinalStatus(code as number))
       throw new InvalidInputError(`query.${name}`, 'must be a status from 200 to 299 or from 400 to 599');
     codes.push(code as number);
   }
@@ -76,7 +76,7 @@ function codesOf(query: HealthQuery | undefined): readonly number[] {
 }
 
 /** The other statuses are redirects (3xx) or informational (1xx). */
-function isAnswer(status: number): boolean {
+function isFinalStatus(status: number): boolean {
   return (status >= 200 && status < 300) || (status >= 400 && status < 600);
 }
 

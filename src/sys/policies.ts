@@ -70,7 +70,7 @@ export class PoliciesApi {
    */
   async write(name: string, request: PolicyRequest | string, options?: CallOptions): Promise<void> {
     const body = withoutBom(typeof request === 'string' ? { policy: request } : request);
-    await this.#expectObeyed(body, options);
+    await this.#checkFieldsSupported(body, options);
     const repeat = body.cas === undefined ? 'safe' : 'unsent';
     await this.#requester.request('POST /sys/policies/acl/{+name}', {
       ...options,
@@ -94,7 +94,7 @@ export class PoliciesApi {
     });
   }
 
-  async #expectObeyed(body: PolicyRequest, { signal, timeoutMs }: CallOptions = {}): Promise<void> {
+  async #checkFieldsSupported(body: PolicyRequest, { signal, timeoutMs }: CallOptions = {}): Promise<void> {
     const field =
       body.cas === undefined
         ? (['cas_required', 'expiration', 'ttl'] as const).find(name => body[name])

@@ -43,7 +43,7 @@ export class RekeyApi {
 
   /** Returns the state of the rekey. Wire: `GET /sys/rekey/init`. Token: on OpenBao, read. Retried: yes. */
   async status(options?: CallOptions): Promise<RekeyStatus> {
-    return bare(await this.#requester.request(`GET ${this.#path}/init`, { ...options }));
+    return withoutEnvelope(await this.#requester.request(`GET ${this.#path}/init`, { ...options }));
   }
 
   /**
@@ -57,7 +57,9 @@ export class RekeyApi {
    */
   async start(request: RekeyRequest, options?: CallOptions): Promise<RekeyStatus> {
     checkInit(request);
-    return bare(await this.#requester.request(`POST ${this.#path}/init`, { ...options, body: request }));
+    return withoutEnvelope(
+      await this.#requester.request(`POST ${this.#path}/init`, { ...options, body: request }),
+    );
   }
 
   /**
@@ -80,9 +82,9 @@ export class RekeyApi {
    * Wire: `POST /sys/rekey/update`. Token: on OpenBao, update. Retried: never.
    */
   async update(request: KeyPartRequest, options?: CallOptions): Promise<RekeyUpdate> {
-    checkPart(request);
+    checkShareRequest(request);
     const call = { ...options, body: request, repeat: 'never' } as const;
-    return bare(await this.#requester.request(`POST ${this.#path}/update`, call));
+    return withoutEnvelope(await this.#requester.request(`POST ${this.#path}/update`, call));
   }
 
   /**
@@ -90,7 +92,7 @@ export class RekeyApi {
    * Retried: yes.
    */
   async verifyStatus(options?: CallOptions): Promise<RekeyVerifyStatus> {
-    return bare(await this.#requester.request(`GET ${this.#path}/verify`, { ...options }));
+    return withoutEnvelope(await this.#requester.request(`GET ${this.#path}/verify`, { ...options }));
   }
 
   /**
@@ -100,9 +102,9 @@ export class RekeyApi {
    * Wire: `POST /sys/rekey/verify`. Token: on OpenBao, update. Retried: never.
    */
   async verify(request: KeyPartRequest, options?: CallOptions): Promise<RekeyVerifyUpdate> {
-    checkPart(request);
+    checkShareRequest(request);
     const call = { ...options, body: request, repeat: 'never' } as const;
-    return bare(await this.#requester.request(`POST ${this.#path}/verify`, call));
+    return withoutEnvelope(await this.#requester.request(`POST ${this.#path}/verify`, call));
   }
 
   /**
@@ -111,7 +113,7 @@ export class RekeyApi {
    * Wire: `DELETE /sys/rekey/verify`. Token: on OpenBao, delete. Retried: only if nothing was sent.
    */
   async restartVerification(options?: CallOptions): Promise<RekeyVerifyStatus> {
-    return bare(await this.#requester.request(`DELETE ${this.#path}/verify`, { ...options }));
+    return withoutEnvelope(await this.#requester.request(`DELETE ${this.#path}/verify`, { ...options }));
   }
 
   /**
@@ -139,11 +141,11 @@ export class RekeyApi {
 }
 
 /** OpenBao returns the same object inside `data`. */
-function bare<Data extends object>(reply: Data | Envelope<Data>): Data {
+function withoutEnvelope<Data extends object>(reply: Data | Envelope<Data>): Data {
   return 'data' in reply ? reply.data : reply;
 }
 
-function checkPart({ key, nonce }: KeyPartRequest): void {
+function checkShareRequest({ key, nonce }: KeyPartRequest): void {
   if (typeof key !== 'string' || key.trim() === '')
     throw new InvalidInputError('key', 'must be a key share in hex or base64');
   if (typeof nonce !== 'string' || nonce === '')

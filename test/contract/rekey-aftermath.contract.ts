@@ -3,8 +3,8 @@ import type { VaultClient } from '../../src/client.ts';
 import { findLeader } from '../../src/cluster/find-leader.ts';
 import { bootstrapCluster } from '../../src/lifecycle/bootstrap/bootstrap-cluster.ts';
 import { keepUnsealed } from '../../src/seal/keep-unsealed.ts';
-import { compareShares } from '../../src/seal/marks/key-mark.ts';
-import { readClusterMark } from '../../src/seal/marks/read-cluster-mark.ts';
+import { compareKeyGenerations } from '../../src/seal/marks/key-mark.ts';
+import { readKeyGeneration } from '../../src/seal/marks/read-cluster-mark.ts';
 import { type RekeyPlan, rekeyCluster } from '../../src/seal/rekey/rekey-cluster.ts';
 import { generateRootToken } from '../../src/seal/root-token/generate-root-token.ts';
 import { rotateKeyring } from '../../src/seal/rotate-keyring.ts';
@@ -53,11 +53,14 @@ describe('what a rekey leaves behind', () => {
   const operator = () => allowed(['sys/rotate/root/*', 'sys/rekey/*', 'sys/generate-root*']);
 
   it('is a new generation, which a rotation and a rehearsal are not', async () => {
-    const first = await readClusterMark(root);
+    const first = await readKeyGeneration(root);
     await rotateKeyring(root);
     await rehearseShares(root, shares);
     const { mark, previousMark, nextSteps, missedNodes } = await rekey();
-    expect([compareShares(first, previousMark), compareShares(first, mark)]).toEqual(['same', 'different']);
+    expect([compareKeyGenerations(first, previousMark), compareKeyGenerations(first, mark)]).toEqual([
+      'same',
+      'different',
+    ]);
     expect(missedNodes).toEqual([]);
     expect(nextSteps?.[0]).toMatch(
       new RegExp(`^Take a backup now. Keep the old shares.*${first.generation}`),
@@ -68,7 +71,7 @@ describe('what a rekey leaves behind', () => {
   it('has an unknown generation for a token that may not take a snapshot', async () => {
     const { mark, previousMark, nextSteps } = await rekey({}, await operator());
     expect(mark).toEqual({ clusterId: expect.any(String), seal: 'shamir', shares: 5, threshold: 3 });
-    expect(compareShares(mark, previousMark)).toBe('unknown');
+    expect(compareKeyGenerations(mark, previousMark)).toBe('unknown');
     expect(nextSteps?.[0]).toContain('Check that every member');
   });
 
@@ -112,7 +115,7 @@ describe('what a rekey leaves behind', () => {
     const path = unique('keys');
     expect((await failure(vaultKeyStore(weak, 'safe', path).prepare())).code).toBe('PERMISSION_DENIED');
     const store = vaultKeyStore(root, 'safe', path);
-    const mark = await readClusterMark(root);
+    const mark = await readKeyGeneration(root);
     await store.save({ keys: shares });
     await store.saveMark?.(mark);
     expect([await store.loadMark?.(), (await store.load())?.keys]).toEqual([mark, shares]);
@@ -123,7 +126,7 @@ describe('what a rekey leaves behind', () => {
     const data = { unseal_keys_hex: shares, note: 'copied from the safe' };
     const leader = root.withReads('leader');
     await leader.kv('safe').write(path, data);
-    const mark = await readClusterMark(root);
+    const mark = await readKeyGeneration(root);
     await vaultKeyStore(leader, 'safe', path).saveMark?.(mark);
     expect((await leader.kv('safe').get(path)).data).toEqual({ ...data, mark });
   });

@@ -6,7 +6,7 @@ import { rekeyCluster } from '../../src/seal/rekey/rekey-cluster.ts';
 import { rehearseShares } from '../../src/seal/shares/rehearse-shares.ts';
 import type { ClusterKeys } from '../../src/seal/stores/key-store.ts';
 import { sysKeys } from '../../src/sys/sys-keys.ts';
-import { answerOf } from '../support/answer-of.ts';
+import { responseOf } from '../support/answer-of.ts';
 import { memoryStore } from '../unit/seal/memory-store.ts';
 import { failure } from './refusal.ts';
 import { type ReadySubject, startReady } from './shared.ts';
@@ -73,7 +73,7 @@ describe('a rekey that goes wrong', () => {
       const response = await subject.transport(request);
       if (!request.path.endsWith('/update') || ++updates !== 3) return response;
       expect(await response.text()).toMatch(/"complete":\s*true/);
-      return answerOf(502, 'upstream prematurely closed connection');
+      return responseOf(502, 'upstream prematurely closed connection');
     };
     const rehearsal = await rehearseShares(through(transport), shares);
     expect(rehearsal).toMatchObject({ wrong: [] });
@@ -90,7 +90,7 @@ describe('a rekey that goes wrong', () => {
       if (!request.path.endsWith('/verify') || request.method === 'GET') return response;
       const text = await response.text();
       done = /"complete":\s*true/.test(text);
-      return answerOf(response.status, text);
+      return responseOf(response.status, text);
     };
     const report = await rekeyCluster(through(transport), { ...scheme, shares, keyStore: store });
     expect(done).toBe(true);

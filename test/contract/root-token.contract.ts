@@ -6,7 +6,7 @@ import { generateRootToken } from '../../src/seal/root-token/generate-root-token
 import { revokeRootToken } from '../../src/seal/root-token/revoke-root-token.ts';
 import { withRootToken } from '../../src/seal/root-token/with-root-token.ts';
 import { sysKeys } from '../../src/sys/sys-keys.ts';
-import { answerOf } from '../support/answer-of.ts';
+import { responseOf } from '../support/answer-of.ts';
 import { wrongShare } from '../support/wrong-share.ts';
 import { failure } from './refusal.ts';
 import { type ReadySubject, sharedNode, startReady, unique } from './shared.ts';
@@ -72,7 +72,7 @@ describe('root tokens from key shares', () => {
       const response = await subject.transport(request);
       if (!request.path.endsWith('/update') || ++updates !== 2) return response;
       await response.text();
-      return answerOf(502, 'Bad Gateway');
+      return responseOf(502, 'Bad Gateway');
     };
     const through = subject.connect({ clock: subject.clock, token: subject.rootToken, transport });
     await root.withToken(await generateRootToken(through, subject.unsealKeys)).auth.token.revokeSelf();
@@ -85,7 +85,7 @@ describe('root tokens from key shares', () => {
     const transport: Transport = async request =>
       (request.path.endsWith('/update') && ++updates === 2) ||
       (request.method === 'DELETE' && ++cancels === 1)
-        ? answerOf(502, 'Bad Gateway')
+        ? responseOf(502, 'Bad Gateway')
         : await subject.transport(request);
     const through = subject.connect({
       clock: subject.clock,

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { BucketClient } from '../../src/node/bucket/bucket-client.ts';
-import { unlessAnswered } from '../../src/node/bucket/bucket-error.ts';
+import { ignoreS3Errors } from '../../src/node/bucket/bucket-error.ts';
 import type { BackupBucketOptions } from '../../src/node/bucket/bucket-options.ts';
 import { freePort } from './free-port.ts';
 import { condaPrograms } from './install-from-conda.ts';
@@ -46,8 +46,8 @@ export async function startS3(product: 'minio' | 'seaweedfs' | 'rclone'): Promis
       const options = { bucket: `bucket-${++buckets}`, endpoint, region, credentials, environment: {} };
       const headers = objectLock ? { 'x-amz-bucket-object-lock-enabled': 'true' } : {};
       await new BucketClient(options)
-        .send({ method: 'PUT', headers, right: 's3:CreateBucket' })
-        .catch(unlessAnswered(409));
+        .send({ method: 'PUT', headers, permission: 's3:CreateBucket' })
+        .catch(ignoreS3Errors(409));
       return options;
     },
     async [Symbol.asyncDispose]() {
@@ -59,7 +59,7 @@ export async function startS3(product: 'minio' | 'seaweedfs' | 'rclone'): Promis
   await waitUntil(`${product} stores an object`, async () => {
     if (child.exitCode !== null) throw new GiveUp(`${product} ended with ${child.exitCode}`);
     const client = new BucketClient(await server.createBucket());
-    return await client.send({ method: 'PUT', name: 'ready', body: 'yes', right: 's3:PutObject' });
+    return await client.send({ method: 'PUT', name: 'ready', body: 'yes', permission: 's3:PutObject' });
   }).catch(async (error: unknown) => {
     await server[Symbol.asyncDispose]();
     throw error;

@@ -66,15 +66,15 @@ function isTypeExport(node: ts.ExportDeclaration): boolean {
   );
 }
 
-export const tell = ({ from, specifier, typeOnly }: Import): string =>
+export const describeImport = ({ from, specifier, typeOnly }: Import): string =>
   `${from} imports ${typeOnly ? 'types of ' : ''}${specifier}`;
 
-export function circlesIn(next: ReadonlyMap<string, readonly string[]>): string[] {
-  const circles: string[] = [];
+export function cyclesIn(next: ReadonlyMap<string, readonly string[]>): string[] {
+  const cycles: string[] = [];
   const done = new Set<string>();
   const walk = (file: string, trail: readonly string[]): void => {
     if (trail.includes(file)) {
-      circles.push([...trail.slice(trail.indexOf(file)), file].join(' -> '));
+      cycles.push([...trail.slice(trail.indexOf(file)), file].join(' -> '));
       return;
     }
     if (done.has(file)) return;
@@ -82,5 +82,5 @@ export function circlesIn(next: ReadonlyMap<string, readonly string[]>): string[
     done.add(file);
   };
   for (const file of next.keys()) walk(file, []);
-  return circles;
+  return cycles;
 }

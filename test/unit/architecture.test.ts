@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import ts from 'typescript';
 import { describe, expect, test } from 'vitest';
-import { circlesIn, files, imports, sources, tell } from '../support/source-imports.ts';
+import { cyclesIn, describeImport, files, imports, sources } from '../support/source-imports.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -12,7 +12,7 @@ const root = fileURLToPath(new URL('../..', import.meta.url));
  * What each room may import at run time, beside itself. A type costs nothing at run time and ties no knot, so
  * types may also come from what stands in the second table.
  */
-const arrows: Readonly<Record<string, readonly string[]>> = {
+const allowedImports: Readonly<Record<string, readonly string[]>> = {
   core: [],
   shamir: ['core'],
   'raft/archive': ['core'],
@@ -67,7 +67,7 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
   testing: ['core', 'hcl', 'shamir', 'raft/archive', 'node:'],
 };
 
-const typeArrows: Readonly<Record<string, readonly string[]>> = {
+const allowedTypeImports: Readonly<Record<string, readonly string[]>> = {
   'routes.ts': ['core', 'http', 'sys', 'raft', 'auth', 'secrets'],
   sys: ['routes.ts'],
   raft: ['routes.ts'],
@@ -96,7 +96,7 @@ const forbiddenWords: Readonly<Record<string, readonly RegExp[]>> = {
   'src/raft/archive/index.ts': [/node:/, /\bfetch\b/, /\bhttps?:/, /\bprocess\b/, /\bBuffer\b/],
 };
 
-function roomOf(place: string): string {
+function moduleOf(place: string): string {
   if (place.startsWith('node:')) return 'node:';
   if (place.startsWith('#')) return place;
   if (place.startsWith('raft/archive/')) return 'raft/archive';
@@ -105,24 +105,24 @@ function roomOf(place: string): string {
 
 describe('arrows', () => {
   test('every room stands in the table', () => {
-    expect([...new Set(files.map(roomOf))].sort()).toEqual(Object.keys(arrows).sort());
+    expect([...new Set(files.map(moduleOf))].sort()).toEqual(Object.keys(allowedImports).sort());
   });
 
   test('point down, at run time', () => {
     const wrong = imports.filter(({ from, to, typeOnly }) => {
-      const [room, target] = [roomOf(from), roomOf(to)];
-      return !typeOnly && room !== target && !arrows[room]?.includes(target);
+      const [module, target] = [moduleOf(from), moduleOf(to)];
+      return !typeOnly && module !== target && !allowedImports[module]?.includes(target);
     });
-    expect(wrong.map(tell)).toEqual([]);
+    expect(wrong.map(describeImport)).toEqual([]);
   });
 
   test('of types point down too, or to the contract and the client', () => {
     const wrong = imports.filter(({ from, to, typeOnly }) => {
-      const [room, target] = [roomOf(from), roomOf(to)];
-      const allowed = [...(arrows[room] ?? []), ...(typeArrows[room] ?? [])];
-      return typeOnly && room !== target && !allowed.includes(target);
+      const [module, target] = [moduleOf(from), moduleOf(to)];
+      const allowed = [...(allowedImports[module] ?? []), ...(allowedTypeImports[module] ?? [])];
+      return typeOnly && module !== target && !allowed.includes(target);
     });
-    expect(wrong.map(tell)).toEqual([]);
+    expect(wrong.map(describeImport)).toEqual([]);
   });
 
   test('form no circle that crosses a folder of the client, types included', () => {
@@ -135,14 +135,14 @@ describe('arrows', () => {
       return reached;
     };
     const wrong = inside.filter(({ from, to }) => dirname(from) !== dirname(to) && reach(to).has(from));
-    expect(wrong.map(tell)).toEqual([]);
+    expect(wrong.map(describeImport)).toEqual([]);
   });
 
   test('lead to files of this package, with their ending, and to no dependency', () => {
     const wrong = imports.filter(({ specifier, to }) =>
       specifier.startsWith('.') ? !sources.has(to) : !/^node:|^#platform$/.test(specifier),
     );
-    expect(wrong.map(tell)).toEqual([]);
+    expect(wrong.map(describeImport)).toEqual([]);
   });
 
   test('never run in a circle at run time', () => {
@@ -152,7 +152,7 @@ describe('arrows', () => {
     for (const { from, specifier } of imports) {
       if (specifier === '#platform') next.get(from)?.push('node/platform.ts', 'http/platform.ts');
     }
-    expect(circlesIn(next)).toEqual([]);
+    expect(cyclesIn(next)).toEqual([]);
   });
 });
 

@@ -36,6 +36,6 @@ export function pollOptions(
     signal,
     timeoutMs: checkTimeLimit('timeoutMs', timeoutMs),
     intervalMs: 250,
-    onLook: () => notify(onProgress, { elapsedMs: clock.monotonicMs() - startMs, done: 0, total: 1 }),
+    onPoll: () => notify(onProgress, { elapsedMs: clock.monotonicMs() - startMs, done: 0, total: 1 }),
   };
 }

@@ -150,9 +150,9 @@ function at(name: string, options: CallOptions | undefined): CallOptions & { par
 }
 
 /** Translates the 404 of Vault's community edition, which would look like a namespace that does not exist. */
-async function supported<Value>(answer: Promise<Value>): Promise<Value> {
+async function supported<Value>(response: Promise<Value>): Promise<Value> {
   try {
-    return await answer;
+    return await response;
   } catch (error) {
     if (!(error instanceof ResponseError) || !error.errors.join().includes('enterprise-only')) throw error;
     throw new UnsupportedByServerError(

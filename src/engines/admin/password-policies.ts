@@ -85,10 +85,10 @@ function render(policy: PasswordRules): string {
   const blocks = policy.rules.map((rule, index) => {
     if (typeof rule?.charset !== 'string' || !/^\P{C}+$/u.test(rule.charset))
       throw new InvalidInputError(`rules[${index}].charset`, 'must be a string of printable characters');
-    const least = checkInteger(`rules[${index}].minChars`, rule.minChars ?? 0, { min: 0, max: length });
+    const minChars = checkInteger(`rules[${index}].minChars`, rule.minChars ?? 0, { min: 0, max: length });
     // In HCL, a dollar sign before a brace starts an interpolation.
     const charset = JSON.stringify(rule.charset).replaceAll(/\$(?=\{)/g, '\\u0024');
-    return `rule "charset" {\n  charset = ${charset}\n  min-chars = ${least}\n}\n`;
+    return `rule "charset" {\n  charset = ${charset}\n  min-chars = ${minChars}\n}\n`;
   });
   return [`length = ${length}\n`, ...blocks].join('\n');
 }

@@ -49,18 +49,19 @@ export function pgPool<Config extends object | undefined, Pool extends object>(
   config?: NoInfer<Config>,
 ): Pool {
   const logins = new PoolLogins(poolSource(credentials), systemClock);
-  const made =
+  const instance =
     typeof Pool === 'function' &&
     new Pool({ maxLifetimeSeconds: defaultLifetimeSeconds, ...config } as Config);
-  if (!made || !('Client' in made)) throw new InvalidInputError('Pool', 'must be the class Pool of "pg"');
-  const pool = made as unknown as PgPool;
+  if (!instance || !('Client' in instance))
+    throw new InvalidInputError('Pool', 'must be the class Pool of "pg"');
+  const pool = instance as unknown as PgPool;
   pool.options ??= {}; // A mock may have no options.
   pool.Client = clientWithLogin(pool.Client, pool.options, logins);
   const connect = pool.connect.bind(pool) as () => Promise<PgClient>;
   const checkout = new PoolCheckout(pool, connect, logins, systemClock);
   routeThrough(checkout, pool);
   takeOverLimits(checkout, pool);
-  return made;
+  return instance;
 }
 
 function routeThrough(checkout: PoolCheckout, pool: PgPool): void {

@@ -38,7 +38,7 @@ export interface PoolSource {
 }
 
 /** How long a new connection waits for the server, if it could try the last password instead. */
-const patienceMs = 1000;
+const briefWaitMs = 1000;
 const longestReadMs = 30_000;
 
 export function poolSource(credentials: PoolCredentials): PoolSource {
@@ -59,7 +59,7 @@ function leasedSource(lease: RenewingLease<DatabaseCredentials>): PoolSource {
   async function poll(verify = false): Promise<void> {
     // `problem` may come from a renewal. Only the response to the next attempt shows whether new credentials
     // are denied.
-    const timeoutMs = isDenial(lease.problem) && !hasEnded() ? patienceMs : 1;
+    const timeoutMs = isDenial(lease.problem) && !hasEnded() ? briefWaitMs : 1;
     failure = await lease.ready({ verify, timeoutMs }).then(
       () => undefined,
       (error: unknown) => error,
@@ -121,7 +121,7 @@ function staticSource(read: ReadCredentials): PoolSource {
       try {
         // Half of the connection's time is left for the last password, unless the database has rejected it.
         const fullMs = limitMs || Number.POSITIVE_INFINITY;
-        const waitMs = isRejected ? Math.min(longestReadMs, fullMs) : Math.min(patienceMs, fullMs / 2);
+        const waitMs = isRejected ? Math.min(longestReadMs, fullMs) : Math.min(briefWaitMs, fullMs / 2);
         newest = (await runAtMost(waitMs, async signal => read({ signal })))?.value ?? newest;
         problem = undefined;
       } catch (error) {

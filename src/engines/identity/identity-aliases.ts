@@ -37,7 +37,8 @@ export class IdentityAliases<Request extends GroupAliasRequest> {
     const aliases = owner === undefined ? [] : 'aliases' in owner ? owner.aliases : [owner.alias];
     const id = aliases.find(alias => alias.mount_accessor === request.mount_accessor)?.id;
     if (this.#kind === 'group' && owner?.id !== request.canonical_id) {
-      if (owner !== undefined) throw taken('name', `is the alias of the group "${owner.name}"`, id);
+      if (owner !== undefined)
+        throw aliasConflictError('name', `is the alias of the group "${owner.name}"`, id);
       await this.#expectNoAlias(request.canonical_id, options);
     }
     if (id === undefined)
@@ -98,7 +99,7 @@ export class IdentityAliases<Request extends GroupAliasRequest> {
     // An alias whose auth method was disabled may be replaced, because nobody can log in through it.
     if (!data?.alias?.mount_path) return;
     const { name, mount_path } = data.alias;
-    throw taken(
+    throw aliasConflictError(
       'canonical_id',
       `a group has only one alias, and "${data.name}" has "${name}" at ${mount_path}`,
       data.alias.id,
@@ -106,7 +107,7 @@ export class IdentityAliases<Request extends GroupAliasRequest> {
   }
 }
 
-function taken(where: string, problem: string, aliasId: string | undefined): InvalidInputError {
+function aliasConflictError(where: string, problem: string, aliasId: string | undefined): InvalidInputError {
   return new InvalidInputError(
     where,
     `${problem}. To keep both, make external groups members of an internal one. To replace it, call groupAliases.update("${aliasId}", …)`,

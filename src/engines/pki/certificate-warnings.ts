@@ -1,21 +1,21 @@
 import type { CertificateRequest, NameList } from './pki-types.ts';
 import { readAltNames, readCertificate } from './read-certificate.ts';
 
-export type AskedNames = CertificateRequest & { readonly csr?: string };
+export type RequestedNames = CertificateRequest & { readonly csr?: string };
 
 /**
  * Returns the server's warnings without duplicates, and one for each name that it left out. Servers silently
  * drop names that they do not recognize as host names, and names from a source that the role does not use.
  */
 export function certificateWarnings(
-  request: AskedNames,
+  request: RequestedNames,
   certificate: string,
   fromServer: readonly string[] | null | undefined,
 ): string[] {
   const warnings = [...new Set(fromServer)];
   if (readCertificate(certificate) === undefined) return warnings;
   const present = new Set(readAltNames(certificate).map(comparable));
-  for (const [field, names] of Object.entries(askedNames(request))) {
+  for (const [field, names] of Object.entries(requestedNames(request))) {
     for (const name of names.filter(each => !present.has(comparable(each))))
       warnings.push(
         `${field}: the server left "${name}" out of the alternative names; check its form and the role`,
@@ -24,7 +24,7 @@ export function certificateWarnings(
   return warnings;
 }
 
-function askedNames(request: AskedNames): Readonly<Record<string, readonly string[]>> {
+function requestedNames(request: RequestedNames): Readonly<Record<string, readonly string[]>> {
   const { common_name, exclude_cn_from_sans, csr } = request;
   // A common name with a space is a display name, which is not expected among the alternative names.
   const isAddress = common_name && !exclude_cn_from_sans && !/\s/.test(common_name);

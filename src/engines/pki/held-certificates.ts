@@ -1,13 +1,13 @@
 import type { Clock } from '../../core/clock.ts';
 import { InvalidInputError } from '../../core/errors.ts';
-import { Handover } from '../../core/handover.ts';
+import { ChangeNotifier } from '../../core/handover.ts';
 import type { ElapsedTime } from '../../renewal/elapsed-time.ts';
-import { noTie, type TokenTie } from '../../renewal/token-follower.ts';
+import { noBinding, type TokenBinding } from '../../renewal/token-follower.ts';
 import type { CertificateVersion } from './certificate-types.ts';
 import type { IssuedVersion } from './issue-version.ts';
 
 interface Held extends IssuedVersion {
-  readonly tie: TokenTie;
+  readonly binding: TokenBinding;
 }
 
 /**
@@ -16,7 +16,7 @@ interface Held extends IssuedVersion {
 export class HeldCertificates {
   readonly #clock: Clock;
   readonly #time: ElapsedTime;
-  readonly #listeners = new Set<Handover<Held>>();
+  readonly #listeners = new Set<ChangeNotifier<Held>>();
   /**
    * The certificates with a lease. Their bindings keep the session from revoking their tokens, and so them.
    */
@@ -34,8 +34,8 @@ export class HeldCertificates {
   }
 
   /** The binding to the token that the newest certificate is revoked with. */
-  get tie(): TokenTie {
-    return this.#newest?.tie ?? noTie;
+  get binding(): TokenBinding {
+    return this.#newest?.binding ?? noBinding;
   }
 
   get newestWorks(): boolean {
@@ -43,24 +43,24 @@ export class HeldCertificates {
   }
 
   get allWork(): boolean {
-    return this.newestWorks && [...this.#listeners].every(({ taken }) => this.#works(taken));
+    return this.newestWorks && [...this.#listeners].every(({ accepted }) => this.#works(accepted));
   }
 
   get listenerFails(): boolean {
     return [...this.#listeners].some(({ failure }) => failure !== undefined);
   }
 
-  add(issued: IssuedVersion, tie: TokenTie): void {
-    const held = { ...issued, tie: issued.leased ? tie : noTie };
+  add(issued: IssuedVersion, binding: TokenBinding): void {
+    const held = { ...issued, binding: issued.leased ? binding : noBinding };
     this.#newest = held;
     if (issued.leased) this.#leased.add(held);
-    else tie.release();
+    else binding.release();
     for (const listener of this.#listeners) listener.offer(held);
   }
 
   listen(listener: (version: CertificateVersion) => unknown, onError: (error: unknown) => void): () => void {
     if (typeof listener !== 'function') throw new InvalidInputError('listener', 'must be a function');
-    const handover = new Handover(this.#newest as Held, held => listener(held.version), {
+    const handover = new ChangeNotifier(this.#newest as Held, held => listener(held.version), {
       clock: this.#clock,
       onError,
     });
@@ -72,21 +72,23 @@ export class HeldCertificates {
   }
 
   /** Lets the session revoke the tokens of certificates that have expired and are no longer in use. */
-  releaseEnded(): void {
+  releaseExpired(): void {
     for (const held of this.#leased) {
       const used = held === this.#newest || [...this.#listeners].some(listener => listener.uses(held));
-      if (used || this.#time.nowMs() < held.endsMs) continue;
+      if (used || this.#time.nowMs() < held.expiresMs) continue;
       this.#leased.delete(held);
-      held.tie.release();
+      held.binding.release();
     }
   }
 
   close(): void {
     for (const listener of this.#listeners) void listener.close();
-    for (const { tie } of this.#leased) tie.release();
+    for (const { binding } of this.#leased) binding.release();
   }
 
-  #works({ endsMs, version, tie }: Held): boolean {
-    return this.#time.nowMs() < endsMs && this.#clock.nowMs() < version.expiresAt.getTime() && tie.works();
+  #works({ expiresMs, version, binding }: Held): boolean {
+    return (
+      this.#time.nowMs() < expiresMs && this.#clock.nowMs() < version.expiresAt.getTime() && binding.works()
+    );
   }
 }

@@ -17,7 +17,7 @@ export interface IssuedVersion {
   readonly version: CertificateVersion & { readonly warnings: readonly string[] };
   /** When the certificate was requested, and when it expires, on the clock of `ElapsedTime`. */
   readonly sentMs: number;
-  readonly endsMs: number;
+  readonly expiresMs: number;
   /** Set if a CA in its chain expires soon. */
   readonly expiring: { readonly name: string; readonly expiresAt: Date } | undefined;
   /** Whether it has a lease, so that the server revokes it together with the token that requested it. */
@@ -38,15 +38,15 @@ export async function issueVersion(
   const { data, warnings, lease_id } = reply.body as Envelope<IssuedCertificate>;
   const chain = data.ca_chain ?? [data.issuing_ca];
   const authority = limitingAuthority(data.certificate, chain);
-  const ownEndMs = Number(data.expiration) * 1000;
-  const expiresMs = Math.min(ownEndMs, authority?.notAfterMs ?? ownEndMs);
+  const leafExpiresMs = Number(data.expiration) * 1000;
+  const expiresMs = Math.min(leafExpiresMs, authority?.notAfterMs ?? leafExpiresMs);
   // Peers check the expiry with their own clocks, so this uses the later of our time and the server's.
   const ourMs = vault.clock.nowMs();
   const serverMs = Date.parse(reply.header('date') ?? '') || 0;
   const nowMs = Math.max(ourMs, serverMs);
   if (!(expiresMs > nowMs)) throw expiredError(call, authority, serverMs || ourMs);
   const roundedOffMs = serverMs > ourMs ? 1000 : 0; // The `Date` header has whole seconds.
-  const endsSoon = authority !== undefined && isNearEnd(authority, ownEndMs - nowMs, nowMs);
+  const expiresSoon = authority !== undefined && isNearExpiry(authority, leafExpiresMs - nowMs, nowMs);
   return {
     version: {
       cert: asFile([data.certificate, ...presentedChain(chain, nowMs)]),
@@ -56,12 +56,12 @@ export async function issueVersion(
       expiresAt: new Date(expiresMs),
       warnings: [
         ...certificateWarnings(call.body, data.certificate, warnings),
-        ...(endsSoon ? [aboutEnd(authority, 'expires')] : []),
+        ...(expiresSoon ? [describeExpiry(authority, 'expires')] : []),
       ],
     },
     sentMs,
-    endsMs: expiresMs + Math.min(time.nowMs() - ourMs, sentMs - serverMs - roundedOffMs),
-    expiring: endsSoon
+    expiresMs: expiresMs + Math.min(time.nowMs() - ourMs, sentMs - serverMs - roundedOffMs),
+    expiring: expiresSoon
       ? { name: authority.commonName, expiresAt: new Date(authority.notAfterMs) }
       : undefined,
     leased: Boolean(lease_id),
@@ -96,19 +96,23 @@ async function sendWithinIssuer(vault: VaultClient, call: IssueCall): ReturnType
  * Whether a CA is in its last 30 days or, if it is short-lived, in the last third of its lifetime. The notice
  * period is at least twice the lifetime of the certificate.
  */
-function isNearEnd({ notBeforeMs, notAfterMs }: CertificateFields, lifeMs: number, nowMs: number): boolean {
-  return notAfterMs - nowMs <= Math.max(Math.min(noticeMs, (notAfterMs - notBeforeMs) / 3), 2 * lifeMs);
+function isNearExpiry(
+  { notBeforeMs, notAfterMs }: CertificateFields,
+  lifetimeMs: number,
+  nowMs: number,
+): boolean {
+  return notAfterMs - nowMs <= Math.max(Math.min(noticeMs, (notAfterMs - notBeforeMs) / 3), 2 * lifetimeMs);
 }
 
 function expiredError(call: IssueCall, authority: CertificateFields | undefined, nowMs: number): VaultError {
   const problem =
     authority !== undefined && authority.notAfterMs <= nowMs
-      ? aboutEnd(authority, 'expired')
+      ? describeExpiry(authority, 'expired')
       : 'the new certificate has already expired; compare the clocks of this machine and the server';
   return new VaultError('PROTOCOL', `${describeRequest(call)}: ${problem}`);
 }
 
-function aboutEnd({ commonName, notAfterMs }: CertificateFields, verb: 'expires' | 'expired'): string {
+function describeExpiry({ commonName, notAfterMs }: CertificateFields, verb: 'expires' | 'expired'): string {
   const at = new Date(notAfterMs).toISOString();
   return `the authority "${commonName}" ${verb} at ${at}; replace it, or import its new certificate into the engine`;
 }

@@ -12,7 +12,7 @@ import { ElapsedTime } from '../../renewal/elapsed-time.ts';
 import type { PlainRenewalEvent, RenewalEffect } from '../../renewal/event.ts';
 import { type Failure, type Grant, initialRenewal, type RenewalState } from '../../renewal/state.ts';
 import { step } from '../../renewal/step.ts';
-import { noTie, TokenFollower, type TokenTie } from '../../renewal/token-follower.ts';
+import { noBinding, type TokenBinding, TokenFollower } from '../../renewal/token-follower.ts';
 import type { CallOptions } from '../../routes.ts';
 import type { Session } from '../../session/session.ts';
 import { renewalConfig } from '../../session/session-options.ts';
@@ -33,7 +33,7 @@ import { type IssuedVersion, issueVersion } from './issue-version.ts';
 const longestSleepMs = 60_000;
 
 /** Keeps a wrong clock from causing a flood of requests. */
-const shortestLifeMs = 1000;
+const minLifetimeMs = 1000;
 
 /** These delays are shorter than after a denied login, because there is no lockout to wait for. */
 const deniedBackoff = { minMs: 1000, maxMs: 30_000 };
@@ -75,7 +75,8 @@ export class LiveCertificate implements CertificateHandle {
     if (onEvent) this.#feed.listen(onEvent);
     for (const each of [session?.signal, signal])
       if (each) this.#cleanUps.add(onAbort(each, () => this.close()));
-    this.#tokens = session && new TokenFollower(session, vault.clock, ({ type }) => this.#sessionDid(type));
+    this.#tokens =
+      session && new TokenFollower(session, vault.clock, ({ type }) => this.#onSessionEvent(type));
   }
 
   get current(): CertificateVersion {
@@ -100,11 +101,11 @@ export class LiveCertificate implements CertificateHandle {
   health(): CertificateHealth {
     this.#catchUp();
     const ready = this.#held.allWork;
-    const { closed, trouble, plan } = this.#state;
+    const { closed, lastFailure, plan } = this.#state;
     const renewsAt = dateOf(this.#clock, plan.atMs - this.#time.sleptMs);
     if (closed) return { ready: false, state: 'closed', renewsAt };
     if (!ready) return { ready, state: 'expired', renewsAt };
-    return { ready, state: trouble || this.#held.listenerFails ? 'degraded' : 'fresh', renewsAt };
+    return { ready, state: lastFailure || this.#held.listenerFails ? 'degraded' : 'fresh', renewsAt };
   }
 
   async ready({ signal, timeoutMs = 30_000 }: CallOptions = {}): Promise<CertificateVersion> {
@@ -142,13 +143,13 @@ export class LiveCertificate implements CertificateHandle {
   /**
    * Requests a certificate now and waits for it. After each failure, `keepsWaiting` decides whether to go on.
    */
-  obtain(waitsOn: (error: VaultError) => boolean, signal?: AbortSignal): Promise<CertificateVersion> {
+  obtain(keepsWaiting: (error: VaultError) => boolean, signal?: AbortSignal): Promise<CertificateVersion> {
     if (this.#state.closed) return Promise.reject(closedError());
     return abortable({ signal, where: 'certificate' }, (resolve, reject) => {
       this.#step({ type: 'ask' });
       return this.#outcomes.listen(outcome => {
         if (!isVaultError(outcome)) resolve(outcome);
-        else if (!waitsOn(outcome)) reject(outcome);
+        else if (!keepsWaiting(outcome)) reject(outcome);
       });
     });
   }
@@ -177,16 +178,20 @@ export class LiveCertificate implements CertificateHandle {
     this.#state = state;
     this.#cancelTimer?.();
     if (state.closed) return;
-    const dueMs = Math.min(longestSleepMs, state.wakeMs - atMs, this.#held.tie.leftMs() || longestSleepMs);
+    const dueMs = Math.min(
+      longestSleepMs,
+      state.wakeMs - atMs,
+      this.#held.binding.leftMs() || longestSleepMs,
+    );
     this.#cancelTimer = this.#clock.schedule(Math.max(1, Math.ceil(dueMs)), () => this.#wake());
-    for (const effect of effects) this.#carryOut(effect);
+    for (const effect of effects) this.#applyEffect(effect);
   }
 
   #wake(): void {
     const { token } = this.#state;
-    const revoked = token !== undefined && this.#held.tie.leftMs() === 0;
+    const revoked = token !== undefined && this.#held.binding.leftMs() === 0;
     this.#step(revoked ? { type: 'lost', serial: token.serial } : { type: 'tick' });
-    this.#held.releaseEnded();
+    this.#held.releaseExpired();
   }
 
   /**
@@ -195,10 +200,10 @@ export class LiveCertificate implements CertificateHandle {
    */
   #catchUp(): void {
     const { token, wakeMs } = this.#state;
-    if (this.#time.nowMs() >= wakeMs || (token && this.#held.tie.leftMs() === 0)) this.#wake();
+    if (this.#time.nowMs() >= wakeMs || (token && this.#held.binding.leftMs() === 0)) this.#wake();
   }
 
-  #carryOut(effect: RenewalEffect): void {
+  #applyEffect(effect: RenewalEffect): void {
     if (this.#state.closed) return; // A listener may have closed it during an earlier effect.
     switch (effect.type) {
       case 'login':
@@ -230,14 +235,14 @@ export class LiveCertificate implements CertificateHandle {
   async #issue(work: number): Promise<void> {
     this.#attempt = new AbortController();
     const { signal } = this.#attempt;
-    const tie = this.#tokens?.tie() ?? noTie;
+    const binding = this.#tokens?.bind() ?? noBinding;
     try {
       const issued = await issueVersion(this.#vault, { ...this.#call, signal }, this.#time);
       signal.throwIfAborted();
-      tie.answered();
-      await this.#adopt(work, issued, tie);
+      binding.requestFinished();
+      await this.#adopt(work, issued, binding);
     } catch (cause) {
-      tie.release();
+      binding.release();
       if (signal.aborted) return;
       const error = isVaultError(cause)
         ? cause
@@ -249,10 +254,10 @@ export class LiveCertificate implements CertificateHandle {
     }
   }
 
-  async #adopt(work: number, issued: IssuedVersion, tie: TokenTie): Promise<void> {
+  async #adopt(work: number, issued: IssuedVersion, binding: TokenBinding): Promise<void> {
     const { version, expiring } = issued;
     const { serialNumber, expiresAt, warnings } = version;
-    this.#held.add(issued, tie);
+    this.#held.add(issued, binding);
     this.#step({ type: 'loginDone', work, grant: grantOf(issued) });
     // This lets a synchronous listener take the certificate first, so that `health()` reflects it.
     await Promise.resolve();
@@ -267,7 +272,7 @@ export class LiveCertificate implements CertificateHandle {
     this.#followToken();
   }
 
-  #sessionDid(type: string): void {
+  #onSessionEvent(type: string): void {
     // A new token is a reason to retry a failed attempt.
     if (type === 'login') this.#step({ type: 'changed' });
     if (['login', 'token-lost', 'token-expired', 'clock-jumped'].includes(type)) this.#followToken();
@@ -278,7 +283,7 @@ export class LiveCertificate implements CertificateHandle {
    */
   #followToken(): void {
     this.#catchUp();
-    if (this.#state.token && this.#held.tie.outdated()) this.#step({ type: 'ask', reason: 'changed' });
+    if (this.#state.token && this.#held.binding.outdated()) this.#step({ type: 'ask', reason: 'changed' });
   }
 
   #failed(error: VaultError): void {
@@ -295,8 +300,8 @@ export class LiveCertificate implements CertificateHandle {
  * Describes a certificate to the state machine as a batch token, which cannot be renewed or looked up, only
  * replaced.
  */
-function grantOf({ sentMs, endsMs }: IssuedVersion): Grant {
-  const ttlMs = Math.max(endsMs - sentMs, shortestLifeMs);
+function grantOf({ sentMs, expiresMs }: IssuedVersion): Grant {
+  const ttlMs = Math.max(expiresMs - sentMs, minLifetimeMs);
   return { sentMs, ttlMs, renewable: false, uses: undefined, batch: true, replaceable: true };
 }
 

@@ -7,7 +7,7 @@ import { listPages } from '../../http/response/list-keys.ts';
 import type { PageQuery } from '../../http/response/paginate.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import { Endpoints } from '../endpoints.ts';
-import { type AskedNames, certificateWarnings } from './certificate-warnings.ts';
+import { certificateWarnings, type RequestedNames } from './certificate-warnings.ts';
 import { certificateBody, issueCall, signedFields } from './issue-call.ts';
 import type {
   IssuedCertificate,
@@ -90,12 +90,12 @@ export class Pki {
       'certificate' in which
         ? { certificate: onlyBlock('certificate', 'CERTIFICATE', which.certificate) }
         : { serial_number: withColons(which.serial_number) };
-    const answer = await this.#endpoints.send<{ revocation_time: number }>('POST /{+pki}/revoke', {
+    const response = await this.#endpoints.send<{ revocation_time: number }>('POST /{+pki}/revoke', {
       ...options,
       body,
       repeat: 'safe',
     });
-    return answer.data ?? undefined;
+    return response.data ?? undefined;
   }
 
   /**
@@ -194,12 +194,12 @@ export class Pki {
   }
 
   async #certify<Data extends SignedCertificate>(
-    names: AskedNames,
+    names: RequestedNames,
     { route, ...parts }: Call,
   ): Promise<Data> {
-    const answer = await this.#endpoints.send<Data>(route, uncached(parts));
-    const data = answer.data as Data;
-    const warnings = certificateWarnings(names, data.certificate, answer.warnings);
+    const response = await this.#endpoints.send<Data>(route, uncached(parts));
+    const data = response.data as Data;
+    const warnings = certificateWarnings(names, data.certificate, response.warnings);
     return warnings.length > 0 ? { ...data, warnings } : data;
   }
 

@@ -19,7 +19,7 @@ const maxStrings = 980;
 const maxBytes = 1_000_000;
 
 /** Groups items into batches that a server with default limits accepts. */
-export async function* cutBatches<Item>(
+export async function* splitBatches<Item>(
   items: TransitItems<Item>,
   batchSize: number,
   encode: (item: Item, index: number) => Fields,

@@ -5,7 +5,7 @@ import { abortedError } from '../../core/on-abort.ts';
 import type { CallOptions } from '../../routes.ts';
 import { mapInOrder } from '../../secrets/map-in-order.ts';
 import type { Endpoints } from '../endpoints.ts';
-import { cutBatches } from './cut-batches.ts';
+import { splitBatches } from './cut-batches.ts';
 import { encodeItem, encodeOptions, type Fields } from './encode-fields.ts';
 import type { Operation } from './operations.ts';
 import { sendBatch } from './send-batch.ts';
@@ -31,11 +31,11 @@ export async function* runBatches<Item, Value>(
     ...operation.also?.(rest),
   };
 
-  const batches = cutBatches(items, batchSize, (item, index) => ({
+  const batches = splitBatches(items, batchSize, (item, index) => ({
     ...defaults,
     ...encodeItem(operation, item, `items[${index}].`),
   }));
-  const answers = mapInOrder(batches, { concurrency, signal }, async (batch, signal) => {
+  const responses = mapInOrder(batches, { concurrency, signal }, async (batch, signal) => {
     const sendable = batch.flatMap(({ fields }) => (fields ? [fields] : []));
     return {
       batch,
@@ -44,12 +44,12 @@ export async function* runBatches<Item, Value>(
   });
   const request = endpoints.describe(route, { name });
   let [done, failed] = [0, 0];
-  for await (const { batch, results } of answers) {
+  for await (const { batch, results } of responses) {
     let next = 0;
     for (const { item, index, error: invalid } of batch) {
       if (signal?.aborted) throw abortedError(signal, request);
       const result = invalid ? undefined : results[next++];
-      const error = invalid ?? refusalOf(result, `${request}: items[${index}]`);
+      const error = invalid ?? itemErrorOf(result, `${request}: items[${index}]`);
       if (error === undefined) {
         done++;
         yield { item, value: operation.decode(result?.[operation.result]) };
@@ -70,7 +70,7 @@ function checkItems(items: unknown): void {
   throw new InvalidInputError('items', 'must be an array or another iterable of values');
 }
 
-function refusalOf(result: Fields | undefined, where: string): VaultError | undefined {
+function itemErrorOf(result: Fields | undefined, where: string): VaultError | undefined {
   const reason = result?.['error'];
   if (isVaultError(reason))
     return new VaultError(

@@ -18,12 +18,12 @@ export async function sendBatch(
   items: readonly Fields[],
 ): Promise<readonly Fields[]> {
   if (items.length === 0) return [];
-  const answer = await sendWhole(endpoints, call, items, [400, 500]).catch((error: unknown) => {
+  const response = await sendUnsplit(endpoints, call, items, [400, 500]).catch((error: unknown) => {
     if (isVaultError(error, 'PAYLOAD_TOO_LARGE')) return { error };
     throw error;
   });
-  if (!('error' in answer)) return answer;
-  if (items.length === 1) return [answer];
+  if (!('error' in response)) return response;
+  if (items.length === 1) return [response];
   const half = items.length >> 1;
   const first = await sendBatch(endpoints, call, items.slice(0, half));
   return [...first, ...(await sendBatch(endpoints, call, items.slice(half)))];
@@ -34,7 +34,7 @@ export async function sendBatch(
  * failed, it is sent again without accepting that status, so that the client retries and reports it like any
  * other.
  */
-async function sendWhole(
+async function sendUnsplit(
   endpoints: Endpoints,
   call: BatchCall,
   items: readonly Fields[],
@@ -50,7 +50,7 @@ async function sendWhole(
   const [error] = causedByItems.exec(String(errors)) ?? [];
   if (error !== undefined) return { error };
   const others = accepted.filter(other => other !== status);
-  if (others.length < accepted.length) return await sendWhole(endpoints, call, items, others);
+  if (others.length < accepted.length) return await sendUnsplit(endpoints, call, items, others);
   throw new VaultError(
     'PROTOCOL',
     `${endpoints.describe(call.route, call.params)}: the response does not have one result for each of ${items.length} items`,

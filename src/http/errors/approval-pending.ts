@@ -1,7 +1,7 @@
 import type { WrapInfo } from '../../core/envelope.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { Secret } from '../../core/secret.ts';
-import { asksToWrap } from '../request/headers.ts';
+import { requestsWrapping } from '../request/headers.ts';
 import { describeRequest, type Exchange } from './describe-request.ts';
 import { ResponseError } from './error-from-response.ts';
 
@@ -57,18 +57,18 @@ export function approvalOf(error: unknown): PendingApproval | undefined {
  * Returns the wrapping token that the server sent instead of the response because the request is waiting for
  * approval. Returns `undefined` if the caller requested a wrapped response or a new wrapping token.
  */
-export function heldBack(
+export function pendingApprovalWrapInfo(
   body: unknown,
   { path, namespace }: { readonly path: string; readonly namespace: string },
   headers: Readonly<Record<string, string>> | undefined,
 ): WrapInfo | undefined {
   const { wrap_info, data } = (body ?? {}) as { wrap_info?: Partial<WrapInfo> | null; data?: unknown };
   if (typeof wrap_info !== 'object' || wrap_info === null || (data ?? null) !== null) return undefined;
-  if (asksToWrap(headers)) return undefined;
+  if (requestsWrapping(headers)) return undefined;
   const { token, creation_path, ttl } = wrap_info;
   if (typeof token !== 'string' || typeof creation_path !== 'string' || typeof ttl !== 'number')
     return undefined;
   // `creation_path` is relative to either the namespace or the root, and ends with a slash for a list.
-  const asked = `/${namespace}${decodeURIComponent(path.replace(/^\/v1|\?.*$/g, ''))}`;
-  return asked.endsWith(`/${creation_path.replace(/\/$/, '')}`) ? (wrap_info as WrapInfo) : undefined;
+  const requestPath = `/${namespace}${decodeURIComponent(path.replace(/^\/v1|\?.*$/g, ''))}`;
+  return requestPath.endsWith(`/${creation_path.replace(/\/$/, '')}`) ? (wrap_info as WrapInfo) : undefined;
 }

@@ -51,9 +51,9 @@ export class ResponseError extends VaultError implements ResponseErrorFields {
     advice: string | undefined,
     traits: Traits = {},
   ) {
-    const said = fields.errors.length > 0 ? fields.errors : fields.warnings;
-    const words = said.map(tidy).join('; ');
-    const reason = advice === undefined || words === '' ? words || advice : `${words} (${advice})`;
+    const messages = fields.errors.length > 0 ? fields.errors : fields.warnings;
+    const message = messages.map(toSingleLine).join('; ');
+    const reason = advice === undefined || message === '' ? message || advice : `${message} (${advice})`;
     super(code, `${fields.request ?? fields.route}: ${fields.status} ${reason ?? 'no reason given'}`, {
       retryable: traits.retryable ?? false,
     });
@@ -153,59 +153,62 @@ export class ServerError extends ResponseError {
  */
 export function errorFromResponse(
   fields: ResponseErrorFields,
-  spoken: readonly string[] = fields.errors,
+  rawErrors: readonly string[] = fields.errors,
 ): ResponseError {
   const { status } = fields;
   // Some messages quote the path, which is the user's text and says nothing about the failure.
-  const words = spoken.join('\n').replace(/(?<=(?:route|path) )"[^"]*"/g, '');
-  const says = (part: string): boolean => words.includes(part);
+  const message = rawErrors.join('\n').replace(/(?<=(?:route|path) )"[^"]*"/g, '');
+  const mentions = (part: string): boolean => message.includes(part);
 
-  if (status === 413 || tooLarge.test(words)) {
+  if (status === 413 || tooLarge.test(message)) {
     return new InvalidRequestError('PAYLOAD_TOO_LARGE', fields, adviceOnSize(fields));
   }
   if (isGatewayFailure(fields) && status !== 503) {
     const advice = 'a proxy got no response from the server, which may have applied the request';
     return new ServerError('SERVER_ERROR', fields, advice, { retryable: true });
   }
-  if (says('operation unavailable in namespaces') || says('operation only available in root namespace'))
+  if (
+    mentions('operation unavailable in namespaces') ||
+    mentions('operation only available in root namespace')
+  )
     return new InvalidRequestError('INVALID_REQUEST', fields, "send it with vault.withNamespace('')");
-  if (says('Vault is sealed') || says('core is sealed')) {
+  if (mentions('Vault is sealed') || mentions('core is sealed')) {
     return new SealedError('SEALED', fields, 'unseal this node, or use another');
   }
-  if (says('namespace is sealed'))
+  if (mentions('namespace is sealed'))
     return new SealedError('NAMESPACE_SEALED', fields, 'unseal this namespace');
   if (
-    says('active cluster node not found') ||
-    says('no active Vault instance found') ||
-    says('node is not active') ||
-    says('node is not the leader') ||
-    says('leadership lost') ||
+    mentions('active cluster node not found') ||
+    mentions('no active Vault instance found') ||
+    mentions('node is not active') ||
+    mentions('node is not the leader') ||
+    mentions('leadership lost') ||
     (status === 503 && fields.errors.length === 0)
   ) {
     const advice = 'an election is under way, or too few nodes are unsealed';
-    const unsent = says('active cluster node not found') || says('no active Vault instance found');
+    const unsent = mentions('active cluster node not found') || mentions('no active Vault instance found');
     return new NoActiveNodeError('NO_ACTIVE_NODE', fields, advice, { retryable: true, unsent });
   }
-  if (lacksEncryptionKey({ status, errors: spoken })) {
+  if (lacksEncryptionKey({ status, errors: rawErrors })) {
     const advice =
       'this node may have missed a rotation of the keyring; restart it and unseal it, while the others have a quorum';
     return new ServerError('SERVER_ERROR', fields, advice, { retryable: true });
   }
-  if (says('Vault is not initialized'))
+  if (mentions('Vault is not initialized'))
     return new InvalidRequestError('NOT_INITIALIZED', fields, 'initialize or join it first');
-  if (says('Vault is already initialized') || says('Vault is being initialized on another node')) {
+  if (mentions('Vault is already initialized') || mentions('Vault is being initialized on another node')) {
     return new InvalidRequestError('ALREADY_INITIALIZED', fields, 'only the first init returns the keys');
   }
-  if (says('no handler for route')) {
+  if (mentions('no handler for route')) {
     const kind = /^\S+ \/auth\//.test(fields.request ?? fields.route) ? 'auth method' : 'secrets engine';
     const advice = `no ${kind} is mounted at this path; check the name of the mount and the namespace`;
     return new UnsupportedByServerError('UNSUPPORTED_BY_SERVER', fields, advice);
   }
-  if (says('unsupported path') || says('unsupported operation') || status === 405) {
+  if (mentions('unsupported path') || mentions('unsupported operation') || status === 405) {
     return new UnsupportedByServerError('UNSUPPORTED_BY_SERVER', fields, 'this server does not support it');
   }
 
-  if (says('cannot enable audit device via API')) {
+  if (mentions('cannot enable audit device via API')) {
     const advice = 'declare it in the server configuration';
     return new UnsupportedByServerError('UNSUPPORTED_BY_SERVER', fields, advice);
   }
@@ -213,30 +216,36 @@ export function errorFromResponse(
   switch (status) {
     case 400:
     case 415:
-      if (says('invalid role or secret ID') || says('invalid secret id') || says('invalid role ID')) {
+      if (
+        mentions('invalid role or secret ID') ||
+        mentions('invalid secret id') ||
+        mentions('invalid role ID')
+      ) {
         return new InvalidRequestError('CREDENTIALS_REJECTED', fields, 'five failed logins lock the role');
       }
-      if (says('invalid username or password'))
+      if (mentions('invalid username or password'))
         return new InvalidRequestError('CREDENTIALS_REJECTED', fields, undefined);
-      if (says('wrapping token is not valid or does not exist')) {
+      if (mentions('wrapping token is not valid or does not exist')) {
         return new InvalidRequestError(
           'WRAPPING_TOKEN_INVALID',
           fields,
           'it has expired, was already used, or never existed',
         );
       }
-      if (says('check-and-set parameter') && !says('error parsing')) {
-        const advice = adviceOnCas(spoken) ?? 'it has changed since you read it; read it again';
+      if (mentions('check-and-set parameter') && !mentions('error parsing')) {
+        const advice = adviceOnCas(rawErrors) ?? 'it has changed since you read it; read it again';
         return new InvalidRequestError('CHECK_AND_SET_FAILED', fields, advice);
       }
-      if (says('from non-versioned to versioned data')) {
+      if (mentions('from non-versioned to versioned data')) {
         const advice = 'a new KV engine needs a moment';
         const traits = { retryable: true, unsent: true };
         return new InvalidRequestError('INVALID_REQUEST', fields, advice, traits);
       }
       return new InvalidRequestError('INVALID_REQUEST', fields, undefined);
     case 403: {
-      const advice = says('permission denied') ? adviceOnDenial(fields.request ?? fields.route) : undefined;
+      const advice = mentions('permission denied')
+        ? adviceOnDenial(fields.request ?? fields.route)
+        : undefined;
       return new PermissionDeniedError('PERMISSION_DENIED', fields, advice);
     }
     case 404:
@@ -261,25 +270,25 @@ export function errorFromResponse(
 }
 
 function adviceOnSize({ route, errors }: ResponseErrorFields): string {
-  const ofProxy = errors.length === 0;
-  const limit = ofProxy
+  const isFromProxy = errors.length === 0;
+  const limit = isFromProxy
     ? "the proxy's limit for request bodies (client_max_body_size in nginx)"
     : "max_request_size of the server's listener";
   if (route.includes('/sys/storage/raft/snapshot'))
-    return `nothing was restored; raise ${limit}${ofProxy ? ', or use the address of the active node' : ''}`;
-  return `nothing was stored; split it into smaller values${ofProxy ? `, or raise ${limit}` : ''}`;
+    return `nothing was restored; raise ${limit}${isFromProxy ? ', or use the address of the active node' : ''}`;
+  return `nothing was stored; split it into smaller values${isFromProxy ? `, or raise ${limit}` : ''}`;
 }
 
 /** The advice for a write without `cas` where the server requires it. */
-function adviceOnCas(spoken: readonly string[]): string | undefined {
-  const words = spoken.find(text => text.includes('check-and-set parameter required'));
-  if (words === undefined) return undefined;
-  const option = words.startsWith('metadata') ? 'metadata_cas' : 'cas';
+function adviceOnCas(rawErrors: readonly string[]): string | undefined {
+  const message = rawErrors.find(text => text.includes('check-and-set parameter required'));
+  if (message === undefined) return undefined;
+  const option = message.startsWith('metadata') ? 'metadata_cas' : 'cas';
   return `pass "${option}": the version that you read, or 0 for a new secret`;
 }
 
 /** Puts an error that the server formatted as a list on one line. */
-function tidy(text: string): string {
+function toSingleLine(text: string): string {
   return text
     .replace(/^\d+ errors? occurred:/, '')
     .split(/\s*\n\s*\*?\s*/)

@@ -1,5 +1,5 @@
 import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
-import { adviceOfTransport, isTrustFailure, provablyUnsent, transportErrorCode } from '../transport.ts';
+import { adviceOfTransport, isTlsFailure, provablyUnsent, transportErrorCode } from '../transport.ts';
 import { describeRequest, type Exchange } from './describe-request.ts';
 
 /** The request got no response, or an unusable one. `unsent` tells whether the server may have applied it. */
@@ -59,32 +59,33 @@ export function failureFromTransport(error: unknown, exchange: Exchange, signal?
     const message = `${request}: ${node}: ${cause.message}; request less at once, or check that Vault is at this address`;
     return new RequestFailedError('PROTOCOL', message, { ...details, retryable: false });
   }
-  const why = code ?? cause.message;
-  const trust = isTrustFailure(error);
-  const advice = adviceOfTransport(error) ?? adviceOn(why, trust, unsent);
-  return new RequestFailedError('NETWORK', `${request}: ${node}: ${why} (${advice})`, {
+  const reason = code ?? cause.message;
+  const isTlsError = isTlsFailure(error);
+  const advice = adviceOfTransport(error) ?? adviceOn(reason, isTlsError, unsent);
+  return new RequestFailedError('NETWORK', `${request}: ${node}: ${reason} (${advice})`, {
     ...details,
-    retryable: !trust,
+    retryable: !isTlsError,
   });
 }
 
-function adviceOn(why: string, trust: boolean, unsent: boolean): string {
-  if (why === 'ERR_NOCK_NO_MATCH') return 'no mock matches this request';
-  if (!trust) {
+function adviceOn(reason: string, isTlsError: boolean, unsent: boolean): string {
+  if (reason === 'ERR_NOCK_NO_MATCH') return 'no mock matches this request';
+  if (!isTlsError) {
     return unsent
       ? 'nothing was sent; check that the server is running and the address is right'
       : 'the connection broke; the server may have applied it';
   }
-  if (/WRONG_VERSION|PACKET_LENGTH/.test(why)) return 'the server does not speak TLS; is the address http?';
-  if (why.endsWith('CERTIFICATE_REQUIRED')) {
+  if (/WRONG_VERSION|PACKET_LENGTH/.test(reason))
+    return 'the server does not speak TLS; is the address http?';
+  if (reason.endsWith('CERTIFICATE_REQUIRED')) {
     return 'the server asks for a client certificate; set "tls.cert" and "tls.key"';
   }
-  if (why.includes('_ALERT_')) return 'the server rejected the client certificate; check "tls.cert"';
-  if (/^CERT_(?:HAS_EXPIRED|NOT_YET_VALID)$/.test(why)) {
-    const state = why === 'CERT_HAS_EXPIRED' ? 'has expired' : 'is not valid yet';
+  if (reason.includes('_ALERT_')) return 'the server rejected the client certificate; check "tls.cert"';
+  if (/^CERT_(?:HAS_EXPIRED|NOT_YET_VALID)$/.test(reason)) {
+    const state = reason === 'CERT_HAS_EXPIRED' ? 'has expired' : 'is not valid yet';
     return `the server's certificate or its CA's ${state}; renew it, or check this machine's clock`;
   }
-  if (/ALTNAME|HOSTNAME/.test(why)) {
+  if (/ALTNAME|HOSTNAME/.test(reason)) {
     return 'the server\'s certificate is for another name; use that name in the address, or pass it as "tls.servername"';
   }
   return 'the server\'s certificate is not trusted; pass its CA as "tls.ca" (VAULT_CACERT)';
@@ -109,8 +110,8 @@ function safeCause(error: unknown, depth = 0): Error {
   const { message, name, code, cause } = (typeof error === 'object' && error !== null ? error : {}) as {
     [K in 'message' | 'name' | 'code' | 'cause']?: unknown;
   };
-  const words = typeof message === 'string' && message !== '' ? message : 'unknown failure';
-  const safe = new Error(words.replace(/\/v1\/[^\s"'()]*/g, '/v1/...'));
+  const text = typeof message === 'string' && message !== '' ? message : 'unknown failure';
+  const safe = new Error(text.replace(/\/v1\/[^\s"'()]*/g, '/v1/...'));
   if (typeof name === 'string') safe.name = name;
   if (typeof code === 'string') Object.assign(safe, { code });
   if (cause !== undefined && depth < 4) safe.cause = safeCause(cause, depth + 1);

@@ -10,14 +10,14 @@ type Head = Pick<TransportResponse, 'status' | 'header'>;
  * Coming from Vault, these statuses would mean that a secret does not exist, a token is invalid, or an
  * operation is unsupported.
  */
-const refusals: ReadonlySet<number> = new Set([401, 403, 404, 405, 407, 410, 421]);
+const rejectionStatuses: ReadonlySet<number> = new Set([401, 403, 404, 405, 407, 410, 421]);
 
 /**
  * Throws `PROTOCOL` for a rejection that is not in Vault's format, because it says nothing about the data or
  * the token.
  */
-export function checkRefusal(head: Head, body: unknown, exchange: Exchange): void {
-  if (!refusals.has(head.status) || hasVaultsForm(head, body)) return;
+export function checkRejectionIsFromVault(head: Head, body: unknown, exchange: Exchange): void {
+  if (!rejectionStatuses.has(head.status) || hasVaultFormat(head, body)) return;
   const advice =
     head.status === 401
       ? 'if a gateway needs credentials, pass them as "headers" of the client'
@@ -33,7 +33,7 @@ export function hasVaultHeaders(head: Pick<Head, 'header'>): boolean {
   return head.header('cache-control') === 'no-store';
 }
 
-function hasVaultsForm(head: Head, body: unknown): boolean {
+function hasVaultFormat(head: Head, body: unknown): boolean {
   // The response to a PATCH of a missing secret has no body.
   if (body === undefined) return head.header('content-type') === 'application/json' && hasVaultHeaders(head);
   const { errors, warnings, data, lease_id, error_description } = body as Record<string, unknown>;

@@ -16,10 +16,10 @@ const login = /^(?:auth\/.+\/(?:login|oidc\/auth_url|oidc\/callback)|sys\/mfa\/v
 export function adviceOnDenial(request: string): string | undefined {
   const [, verb = '', path = ''] = /^(\S+) \/(.*)$/.exec(request) ?? [];
   if (login.test(path)) return undefined;
-  const asked = verb === 'LIST' ? [path, `${path}/`] : [path];
+  const candidatePaths = verb === 'LIST' ? [path, `${path}/`] : [path];
   const needsSudo = sudoPaths.some(pattern => {
     const matcher = new RegExp(`^${pattern.replace('+', '[^/]+').replace('*', '.*')}$`);
-    return asked.some(one => matcher.test(one));
+    return candidatePaths.some(one => matcher.test(one));
   });
   const capability = capabilities[verb] ?? '"update"';
   const ifNew = verb in capabilities ? '' : ', or "create" for something new';

@@ -6,10 +6,11 @@ const plain = /^[A-Za-z0-9_~!$&'()*+,;=:@-][A-Za-z0-9._~!$&'()*+,;=:@-]*$/;
 /** Servers reject any other character with a 400 that gives no reason. */
 const unprintable = '[^\\p{L}\\p{M}\\p{N}\\p{P}\\p{S}\\p{Cs} ]';
 /** Characters that modify the preceding character, such as variation selectors. */
-const attached =
+const modifier =
   '[\\u034f\\u115f\\u1160\\u17b4\\u17b5\\u180b-\\u180d\\u180f\\ufe00-\\ufe0f\\u{e0100}-\\u{e01ef}]';
 /** Such a character is invisible after letters of these scripts. Keycap emoji are the exception. */
-const alone = '(?<![^\\p{ASCII}\\p{Script=Latin}\\p{Script=Greek}\\p{Script=Cyrillic}])(?!\\ufe0f\\u20e3)';
+const afterUnmodifiableLetter =
+  '(?<![^\\p{ASCII}\\p{Script=Latin}\\p{Script=Greek}\\p{Script=Cyrillic}])(?!\\ufe0f\\u20e3)';
 /** Compiled lazily for the first name that is not plain ASCII, because compiling takes a millisecond. */
 let invisible: RegExp | undefined;
 
@@ -64,13 +65,13 @@ function encodeSegment(name: string, segment: string, where = ''): string {
     }
   }
   invisible ??= new RegExp(
-    `${unprintable}|(?!${attached})\\p{Default_Ignorable_Code_Point}|${alone}${attached}`,
+    `${unprintable}|(?!${modifier})\\p{Default_Ignorable_Code_Point}|${afterUnmodifiableLetter}${modifier}`,
     'u',
   );
-  const unseen = invisible.exec(segment);
-  if (unseen !== null) {
-    const code = (unseen[0].codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0');
-    const position = [...segment.slice(0, unseen.index)].length + 1;
+  const invisibleMatch = invisible.exec(segment);
+  if (invisibleMatch !== null) {
+    const code = (invisibleMatch[0].codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0');
+    const position = [...segment.slice(0, invisibleMatch.index)].length + 1;
     const problem = `has an invisible character (U+${code}) at position ${position}${where}; type the name again`;
     throw new InvalidInputError(name, problem);
   }

@@ -98,13 +98,13 @@ function keyFor(given: unknown, name: string): string | undefined {
 /**
  * Every request passes the same few keys, so each is normalized once. `''` stands for no protective option.
  */
-const meanings = new Map<string, string>();
+const normalizedKeys = new Map<string, string>();
 
 function optionMeantBy(key: string): string {
-  let name = meanings.get(key);
+  let name = normalizedKeys.get(key);
   if (name === undefined) {
     name = spellings.get(key.toLowerCase().replace(/[_-]/g, '')) ?? '';
-    if (meanings.size < 1000) meanings.set(key, name);
+    if (normalizedKeys.size < 1000) normalizedKeys.set(key, name);
   }
   return name;
 }

@@ -40,7 +40,7 @@ const reserved: Readonly<Record<string, string>> = {
 };
 
 /** Returns whether the caller requested a wrapped response. */
-export function asksToWrap(headers: Readonly<Record<string, string>> | undefined): boolean {
+export function requestsWrapping(headers: Readonly<Record<string, string>> | undefined): boolean {
   return (
     headers !== undefined && Object.keys(headers).some(name => name.toLowerCase() === 'x-vault-wrap-ttl')
   );
@@ -72,7 +72,7 @@ export function clientHeaders(given: Readonly<Record<string, string | Secret>>):
     Object.entries(given).map(([name, value]) => [name, value instanceof Secret ? value.reveal() : value]),
   );
   checkHeaders(headers);
-  if (asksToWrap(headers))
+  if (requestsWrapping(headers))
     throw new InvalidInputError(
       'headers',
       'would wrap every response; pass "wrapTtl" with the call that needs it',

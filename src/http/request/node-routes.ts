@@ -2,7 +2,7 @@
  * Routes that each node must handle itself. Forwarding them would seal, unseal or describe the wrong node.
  * Snapshots are included because they are long streams.
  */
-const ofNode =
+const nodeLocal =
   /^\/v1\/sys\/(?:health|leader|seal-status|init|unseal|seal|step-down|ha-status|host-info|in-flight-req|metrics|monitor|pprof|replication|rekey|rekey-recovery-key|generate-root|generate-root-token|generate-recovery-token|rotate\/(?:root|recovery)|storage\/raft\/(?:join|bootstrap|snapshot|snapshot-force))(?:[/?]|$)/;
 
 const status = /^\/v1\/sys\/(?:health|leader|seal-status|init|unseal|ha-status)(?:[/?]|$)/;
@@ -17,7 +17,7 @@ export function isRootRoute(path: string): boolean {
 
 /** Returns whether a path is about the node that receives the request. */
 export function isNodeRoute(path: string): boolean {
-  return ofNode.test(path);
+  return nodeLocal.test(path);
 }
 
 /** Returns whether the response is a short status report. */

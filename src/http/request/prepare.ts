@@ -7,9 +7,9 @@ import type { TransportRequest } from '../transport.ts';
 import { buildPath } from './build-url.ts';
 import type { Call, RawBody, Reads, TokenAuthority } from './call.ts';
 import { checkOptions, type OptionRules } from './check-options.ts';
-import { asksToWrap, checkCallHeaders, checkNamespace, checkToken, mergeHeaders } from './headers.ts';
+import { checkCallHeaders, checkNamespace, checkToken, mergeHeaders, requestsWrapping } from './headers.ts';
 import { isNodeRoute, isRootRoute, isStatusRoute } from './node-routes.ts';
-import { changes, parseRoute } from './route.ts';
+import { isWriteMethod, parseRoute } from './route.ts';
 
 /** The settings of the client that sends a request. */
 export interface Sender {
@@ -34,9 +34,9 @@ export interface PreparedRequest
   readonly authority: TokenAuthority | undefined;
   readonly origins: readonly string[];
   /** True if the caller chose `origins`, as with `withNode`. */
-  readonly namesNode: boolean;
+  readonly isPinned: boolean;
   /** True if only the node that gets the request can respond to it. */
-  readonly ofNode: boolean;
+  readonly isNodeLocal: boolean;
   readonly reads: Reads;
   /** The headers that the caller asked for. */
   readonly headers: Call['headers'];
@@ -44,9 +44,9 @@ export interface PreparedRequest
 }
 
 /** The status of a node is a few hundred bytes long, or a few thousand in a large cluster. */
-const statusBytes = 2 ** 20;
+const maxStatusBytes = 2 ** 20;
 /** Servers accept requests of up to 32 MiB. Stored data can be longer when it is read, because of escapes. */
-const answerBytes = 2 ** 26;
+const maxResponseBytes = 2 ** 26;
 
 /** Validates a request and prepares what its attempts send. */
 export function prepare(
@@ -56,14 +56,14 @@ export function prepare(
 ): PreparedRequest {
   const namespace = checkNamespace(call.namespace ?? sender.namespace ?? '');
   const parsed = parseRoute(call.route);
-  const writes = changes(parsed.method);
+  const writes = isWriteMethod(parsed.method);
   checkCall(call, writes);
   const path = buildPath(parsed, call.params, call.query);
   // If there is also a `body`, `rawBody` is just its exact serialization, and the request is not a stream.
   const streams = call.expect === 'stream' || (call.rawBody !== undefined && call.body === undefined);
   const isAboutNode = path.startsWith('/v1/sys/') && isNodeRoute(path);
   const isStatus = isAboutNode && isStatusRoute(path);
-  const ofNode = isAboutNode || streams;
+  const isNodeLocal = isAboutNode || streams;
   const timeoutMs = call.timeoutMs ?? defaults.timeoutMs;
   const { wrapTtl } = call;
   const headers =
@@ -72,8 +72,8 @@ export function prepare(
       : mergeHeaders(call.headers, { 'X-Vault-Wrap-TTL': String(wrapTtl) });
   const namedOrigins = call.origins ?? sender.origins;
   // Callers that name a node want its own data. Standbys of OpenBao cannot wrap responses.
-  const clientReads = asksToWrap(headers) ? 'leader' : (sender.reads ?? 'own-writes');
-  const reads = namedOrigins !== undefined || ofNode ? 'any' : clientReads;
+  const clientReads = requestsWrapping(headers) ? 'leader' : (sender.reads ?? 'own-writes');
+  const reads = namedOrigins !== undefined || isNodeLocal ? 'any' : clientReads;
   return {
     call,
     route: parsed.route,
@@ -83,13 +83,13 @@ export function prepare(
     namespace: namespaceFor(writes, path, namespace),
     authority: call.authority ?? sender.authority,
     origins: namedOrigins ?? defaults.origins,
-    namesNode: namedOrigins !== undefined,
-    ofNode,
+    isPinned: namedOrigins !== undefined,
+    isNodeLocal,
     reads: call.fromLeader ? 'leader' : reads,
     headers,
     body: call.rawBody !== undefined || call.body === undefined ? undefined : encodeBody(call.body),
     timeoutMs,
-    maxTextBytes: call.maxAnswerBytes ?? (isStatus ? statusBytes : answerBytes),
+    maxTextBytes: call.maxAnswerBytes ?? (isStatus ? maxStatusBytes : maxResponseBytes),
     totalTimeoutMs: call.answerTimeoutMs ?? (streams ? undefined : isStatus ? timeoutMs : 5 * timeoutMs),
   };
 }
@@ -154,7 +154,7 @@ export function exchangeOf({ route, call }: PreparedRequest, node: string, attem
 
 /** Returns the headers of one attempt. `more` contains the additional headers that the target node needs. */
 export function headersOf(
-  { call, method, namespace, body, headers: ofCaller }: PreparedRequest,
+  { call, method, namespace, body, headers: callerHeaders }: PreparedRequest,
   token: string | undefined,
   more: Readonly<Record<string, string>> | undefined,
 ): Record<string, string> {
@@ -168,7 +168,7 @@ export function headersOf(
     if (call.rawBody instanceof Uint8Array) headers['Content-Length'] = String(call.rawBody.length);
   }
   Object.assign(headers, more);
-  return ofCaller === undefined ? headers : mergeHeaders(headers, ofCaller);
+  return callerHeaders === undefined ? headers : mergeHeaders(headers, callerHeaders);
 }
 
 /** Returns what the transport sends. A streamed body is opened again each time. */

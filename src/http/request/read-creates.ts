@@ -1,9 +1,9 @@
 /** Paths of secrets engines, at any mount, where a read creates a user or a key, or changes a password. */
-const inEngines = /\/(?:creds|sts|key)\/.|\/(?:roleset|static-account)\/[^/]+\/key$|\/rotate-root$/;
+const creatingReads = /\/(?:creds|sts|key)\/.|\/(?:roleset|static-account)\/[^/]+\/key$|\/rotate-root$/;
 /** Reads that return a one-time response. */
-const once = /^\/v1\/(?:auth\/.+\/oidc\/callback|sys\/mfa\/method\/totp\/[^/]+\/generate)$/;
+const oneTimeReads = /^\/v1\/(?:auth\/.+\/oidc\/callback|sys\/mfa\/method\/totp\/[^/]+\/generate)$/;
 /** Paths where users choose the names, and where a read has no side effects. */
-const stored = /^\/v1\/(?:sys|auth|identity|cubbyhole|[^/]+\/(?:data|metadata|subkeys))\//;
+const plainReads = /^\/v1\/(?:sys|auth|identity|cubbyhole|[^/]+\/(?:data|metadata|subkeys))\//;
 
 /**
  * Returns whether a `GET` may create something, in which case it must not be retried after a lost response. A
@@ -13,7 +13,7 @@ const stored = /^\/v1\/(?:sys|auth|identity|cubbyhole|[^/]+\/(?:data|metadata|su
  */
 export function readCreates(route: string, target: string): boolean {
   if (!route.startsWith('GET ') || route.startsWith('GET /{+kv')) return false;
-  if (route.startsWith('GET /{+') && inEngines.test(route)) return true;
+  if (route.startsWith('GET /{+') && creatingReads.test(route)) return true;
   const [path = ''] = target.split('?');
-  return once.test(path) || (inEngines.test(path) && !stored.test(path));
+  return oneTimeReads.test(path) || (creatingReads.test(path) && !plainReads.test(path));
 }

@@ -128,7 +128,7 @@ export function parseRoute(route: string): ParsedRoute {
     const many = text[1] === '+';
     return { name: text.slice(many ? 2 : 1, -1), many };
   });
-  const made: ParsedRoute = {
+  const result: ParsedRoute = {
     route: hideCredentials(route),
     method: verb === 'LIST' || verb === 'SCAN' ? 'GET' : verb,
     flag: verb === 'LIST' ? 'list=true' : verb === 'SCAN' ? 'scan=true' : undefined,
@@ -136,11 +136,11 @@ export function parseRoute(route: string): ParsedRoute {
   };
   // The cache is bounded, because a program that interpolates values into its routes would otherwise fill the
   // memory.
-  if (parsed.size < 1000) parsed.set(route, made);
-  return made;
+  if (parsed.size < 1000) parsed.set(route, result);
+  return result;
 }
 
 /** Returns whether requests with this method can write. */
-export function changes(method: string): boolean {
+export function isWriteMethod(method: string): boolean {
   return method !== 'GET' && method !== 'HEAD';
 }

@@ -24,7 +24,7 @@ export interface ListOptions extends CallOptions {
 
 /** Returns the names from a list endpoint that has no pagination. */
 export async function listKeys(response: Promise<ListResponse>): Promise<readonly string[]> {
-  return (await withNames(response)).data?.keys ?? [];
+  return (await toListPage(response)).data?.keys ?? [];
 }
 
 const supportByClient = new WeakMap<object, Map<string, PagingSupport>>();
@@ -47,7 +47,7 @@ export async function listPages(
   const support = kinds.get(kind) ?? {};
   supportByClient.set(client, kinds.set(kind, support));
   const sorted = kind !== 'unordered';
-  const { data } = await paginate(query => withNames(requestPage(query)), { after, limit, sorted, support });
+  const { data } = await paginate(query => toListPage(requestPage(query)), { after, limit, sorted, support });
   return (data?.keys ?? []).slice(0, limit);
 }
 
@@ -55,7 +55,7 @@ export async function listPages(
  * Converts the 404 with which servers report an empty list to an empty page. Throws if the response is not a
  * list.
  */
-async function withNames(response: Promise<ListResponse>): Promise<ListResponse> {
+async function toListPage(response: Promise<ListResponse>): Promise<ListResponse> {
   try {
     const page = await response;
     const keys = page?.data?.keys;

@@ -71,10 +71,10 @@ export async function paginate(
   });
   if (rejection !== undefined && isUnmocked(rejection)) return first;
   if (sorted && rejection?.code === 'PERMISSION_DENIED') support.isLimited = true;
-  const whole = first?.wrap_info
+  const completeList = first?.wrap_info
     ? undefined
-    : await complete(read, first, { ...start, limit, sorted, support });
-  if (whole !== undefined) return withoutOurWarning(whole);
+    : await completeFrom(read, first, { ...start, limit, sorted, support });
+  if (completeList !== undefined) return withoutOurWarning(completeList);
   support.isLimited = false;
   if (rejection === undefined) return await paginate(requestPage, options);
   const advice = 'a pagination_limit may hide names. Raise it, or pass "limit" to get a part of the list';
@@ -82,7 +82,7 @@ export async function paginate(
 }
 
 /** Returns the list that begins with `first`, or `undefined` if it may be incomplete. */
-async function complete(
+async function completeFrom(
   read: RequestPage,
   first: ListResponse,
   options: PaginateOptions,
@@ -193,6 +193,6 @@ function isAfter(key: string, other: string): boolean {
 }
 
 /** Returns whether this is a route of `vault.request` that OpenBao may paginate. */
-export function hasPages(route: string): boolean {
+export function isPaginated(route: string): boolean {
   return /^LIST \/(?:\{\+kv2\}|auth\/\{\+approle\})\//.test(route);
 }

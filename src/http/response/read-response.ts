@@ -2,11 +2,11 @@ import type { Clock } from '../../core/clock.ts';
 import type { Envelope } from '../../core/envelope.ts';
 import type { VaultError } from '../../core/errors.ts';
 import { parseJson } from '../../core/json.ts';
-import { ApprovalPendingError, heldBack } from '../errors/approval-pending.ts';
+import { ApprovalPendingError, pendingApprovalWrapInfo } from '../errors/approval-pending.ts';
 import { credentialParameters, describeRequest, type Exchange } from '../errors/describe-request.ts';
 import { errorFromResponse } from '../errors/error-from-response.ts';
 import { protocolError } from '../errors/failures.ts';
-import { checkRefusal, hasVaultHeaders, isGatewayFailure } from '../errors/intermediary.ts';
+import { checkRejectionIsFromVault, hasVaultHeaders, isGatewayFailure } from '../errors/intermediary.ts';
 import { redact } from '../errors/redact.ts';
 import type { Reply } from '../request/call.ts';
 import type { PreparedRequest } from '../request/prepare.ts';
@@ -37,41 +37,46 @@ export function readResponse(request: PreparedRequest, received: Received, clock
   const { call } = request;
   const { response, text, exchange, headers } = received;
   const { status } = response;
-  const good = status >= 200 && status < 300;
+  const isSuccess = status >= 200 && status < 300;
   // A health check accepts 429 and 503 as states of a node, but not if they come with the error page of a
   // proxy.
   const isProxyPage =
-    !good &&
+    !isSuccess &&
     (status === 429 || isGatewayFailure({ status })) &&
     Boolean(text) &&
     parseObject(text ?? '') === undefined;
-  const accepted = good || (!isProxyPage && call.accept?.(status) === true);
+  const accepted = isSuccess || (!isProxyPage && call.accept?.(status) === true);
   const body = text === undefined ? undefined : readBody(text, response, accepted, exchange);
-  const said = stringsOf(body, 'warnings');
-  const warnings = said.length === 0 ? said : redact(said, headers, call.body, credentialParameters(call));
-  const held = good && isWrapped(body) ? heldBack(body, request, request.headers) : undefined;
-  if (held !== undefined) {
-    return { body, warnings, result: new ApprovalPendingError(exchange, held, warnings) };
+  const rawWarnings = stringsOf(body, 'warnings');
+  const warnings =
+    rawWarnings.length === 0
+      ? rawWarnings
+      : redact(rawWarnings, headers, call.body, credentialParameters(call));
+  const pendingApproval =
+    isSuccess && isWrapped(body) ? pendingApprovalWrapInfo(body, request, request.headers) : undefined;
+  if (pendingApproval !== undefined) {
+    return { body, warnings, result: new ApprovalPendingError(exchange, pendingApproval, warnings) };
   }
-  if (good && text !== undefined && call.needs !== undefined) checkNeeds(body, call.needs, exchange);
+  if (isSuccess && text !== undefined && call.needs !== undefined)
+    checkRequiredFields(body, call.needs, exchange);
   if (accepted) {
     const stream = text === undefined ? typedStream(response.stream(), exchange, call.signal) : undefined;
     const header = (name: string): string | undefined => response.header(name);
     return { body, warnings, result: { status, body, stream, node: exchange.node, header } };
   }
-  if (request.method !== 'HEAD') checkRefusal(response, body, exchange);
-  const spoken = stringsOf(body, 'errors');
+  if (request.method !== 'HEAD') checkRejectionIsFromVault(response, body, exchange);
+  const rawErrors = stringsOf(body, 'errors');
   const fields = {
     ...exchange,
     request: describeRequest(exchange),
     hasVaultHeaders: hasVaultHeaders(response),
     status,
-    errors: redact(spoken, headers, call.body, credentialParameters(call)),
+    errors: redact(rawErrors, headers, call.body, credentialParameters(call)),
     warnings,
     requestId: stringOf(body, 'request_id'),
     retryAfterMs: parseRetryAfter(response.header('retry-after'), clock.nowMs()),
   };
-  return { body, warnings, result: errorFromResponse(fields, spoken) };
+  return { body, warnings, result: errorFromResponse(fields, rawErrors) };
 }
 
 function isWrapped(body: unknown): boolean {
@@ -114,7 +119,7 @@ function parseObject(text: string): object | undefined {
 }
 
 /** Throws if the response lacks one of these fields, for example `data.keys`. */
-function checkNeeds(body: unknown, needs: readonly string[], exchange: Exchange): void {
+function checkRequiredFields(body: unknown, needs: readonly string[], exchange: Exchange): void {
   for (const need of needs) {
     let at = body;
     for (const key of need.split('.')) at = fieldOf(at, key);

@@ -84,7 +84,7 @@ function wasApplied(error: AttemptError, { mayBeForwarded, wasRedirected }: Forw
   const wasSealedBefore = error.code === 'SEALED' && error.status === 503;
   if (inconclusive.has(error.code) && error.unsent !== true && !wasSealedBefore) return 'maybe';
   // A standby sends this message instead of a redirect when it no longer knows a leader.
-  const lostLeader = says(error, 'no active Vault instance found');
+  const lostLeader = mentions(error, 'no active Vault instance found');
   return mayBeForwarded && (wasRedirected || lostLeader) ? 'unlikely' : 'no';
 }
 
@@ -94,7 +94,7 @@ function causeOf(error: AttemptError): Cause {
   if (isGatewayFailure(error)) return 'gateway';
   if (code === 'SEALED') return 'sealed';
   if (code === 'PERMISSION_DENIED') return 'denied';
-  if (code === 'INVALID_REQUEST' && says(error, 'header X-Vault-Forward disabled'))
+  if (code === 'INVALID_REQUEST' && mentions(error, 'header X-Vault-Forward disabled'))
     return 'forwarding-disabled';
   if (!error.retryable) return 'final';
   if (code === 'STALE_INDEX') return 'stale';
@@ -103,6 +103,6 @@ function causeOf(error: AttemptError): Cause {
   return code === 'NETWORK' || code === 'TIMEOUT' ? 'unreachable' : 'busy';
 }
 
-function says({ errors = [] }: AttemptError, part: string): boolean {
+function mentions({ errors = [] }: AttemptError, part: string): boolean {
   return errors.some(text => text.includes(part));
 }

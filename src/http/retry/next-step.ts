@@ -39,13 +39,13 @@ export interface PastAttempt extends Attempt {
 }
 
 /** The maximum number of attempts for a request that may have been applied, or whose node may not exist. */
-const usualAttempts = 4;
+const maxCountedAttempts = 4;
 
 /**
  * A load balancer keeps choosing a sealed node until its health check notices, but is unlikely to do so this
  * often in a row.
  */
-const sealedAttempts = 12;
+const maxSealedAttempts = 12;
 
 /** Decides what follows a failed attempt. The table of retries in the manual describes this function. */
 export function nextStep(
@@ -81,8 +81,8 @@ export function nextStep(
   const isNodeDown =
     cause === 'unreachable' || cause === 'sealed' || (cause === 'gateway' && policy.repeat === 'safe');
   if (mayRetry && isNodeDown) {
-    const most = cause === 'sealed' && policy.mayBeBalancer ? sealedAttempts : policy.nodes;
-    if (failovers.length + 1 < most) return { do: 'fail-over', delayMs: 0, verify };
+    const maxAttempts = cause === 'sealed' && policy.mayBeBalancer ? maxSealedAttempts : policy.nodes;
+    if (failovers.length + 1 < maxAttempts) return { do: 'fail-over', delayMs: 0, verify };
     // A sealed node stays sealed, however long we wait.
     if (sealed !== undefined && policy.nodes > 1) return giveUp(sealed);
   }
@@ -114,11 +114,11 @@ function backoffMs(
 
   const backoffs = retries.filter(({ step }) => step === 'back-off');
   // Attempts that were not applied, or that are idempotent and failed at a gateway, are limited only by time.
-  const isFree = (one: Attempt): boolean =>
+  const isUncounted = (one: Attempt): boolean =>
     outlastsOutages && (one.applied !== 'maybe' || (one.cause === 'gateway' && repeat === 'safe'));
-  const counted = [...backoffs, attempt].filter(one => !isFree(one)).length;
+  const counted = [...backoffs, attempt].filter(one => !isUncounted(one)).length;
   const leftMs = (backoffs[0]?.atMs ?? nowMs) + retry.forMs - nowMs;
-  if (counted >= usualAttempts || leftMs <= 0) return undefined;
+  if (counted >= maxCountedAttempts || leftMs <= 0) return undefined;
   // The backoff is capped during an outage, because longer delays would last beyond the end of an election.
   const isOutage = cause === 'election' || cause === 'unreachable' || cause === 'gateway';
   const exponent = isOutage ? Math.min(backoffs.length + 1, 3) : backoffs.length + 1;

@@ -20,8 +20,8 @@ export async function findLostResponse(call: Call, history: readonly PastAttempt
     // If no attempt is likely to have been applied, a blocked lookup does not prevent the retry. Otherwise
     // every election would fail the writes of a token without read permission. An abort is reported by the
     // retry itself.
-    const mayNotLook = isBlocked(error) || isVaultError(error, 'ABORTED');
-    if (mayNotLook && last.step !== 'throw' && history.every(({ applied }) => applied !== 'maybe'))
+    const isLookupBlocked = isBlocked(error) || isVaultError(error, 'ABORTED');
+    if (isLookupBlocked && last.step !== 'throw' && history.every(({ applied }) => applied !== 'maybe'))
       return undefined;
     // A conflict would tell the caller that somebody else wrote, but it may be a conflict with the earlier
     // attempt.

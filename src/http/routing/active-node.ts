@@ -1,4 +1,4 @@
-import type { NodeQuestions } from './node-questions.ts';
+import type { NodeProbes } from './node-questions.ts';
 
 export type ActiveNode =
   /** The active node. */
@@ -12,13 +12,10 @@ export type ActiveNode =
  * Queries all nodes, and returns the first that reports itself as active. A standby's report is not enough,
  * because a standby keeps naming a leader that has died.
  */
-export async function findActiveNode(
-  origins: readonly string[],
-  questions: NodeQuestions,
-): Promise<ActiveNode> {
-  const asked = origins.map(async origin => ({ origin, view: await questions.leader(origin) }));
-  const leading = asked.map(async answer => {
-    const { origin, view } = await answer;
+export async function findActiveNode(origins: readonly string[], probes: NodeProbes): Promise<ActiveNode> {
+  const pending = origins.map(async origin => ({ origin, view: await probes.leader(origin) }));
+  const leading = pending.map(async response => {
+    const { origin, view } = await response;
     // A server without high availability is always active.
     if (typeof view === 'object' && (view.is_self === true || view.ha_enabled === false))
       return { origin, isVault: 'performance_standby' in view };
@@ -26,16 +23,21 @@ export async function findActiveNode(
   });
   const active = await Promise.any(leading).catch(() => undefined);
   if (active !== undefined) return active;
-  const answers = await Promise.all(asked);
-  const named = answers.flatMap(({ view }) => (typeof view === 'object' ? [view.leader_address ?? ''] : []));
-  const blocked = answers.filter(({ view }) => view === 'blocked');
+  const responses = await Promise.all(pending);
+  const reportedLeaders = responses.flatMap(({ view }) =>
+    typeof view === 'object' ? [view.leader_address ?? ''] : [],
+  );
+  const blocked = responses.filter(({ view }) => view === 'blocked');
   // A node whose status endpoint is blocked can never report itself as active, so a standby's report has to
   // be trusted.
-  const hidden = blocked.find(({ origin }) => named.includes(origin));
-  if (hidden !== undefined) return { origin: hidden.origin, isVault: false };
-  const elsewhere = named.some(address => address !== '' && !origins.includes(address));
-  const origin = answers.find(({ view }) => typeof view === 'object')?.origin;
-  if (origin === undefined || (elsewhere && named.length + blocked.length === origins.length))
+  const blockedLeader = blocked.find(({ origin }) => reportedLeaders.includes(origin));
+  if (blockedLeader !== undefined) return { origin: blockedLeader.origin, isVault: false };
+  const isLeaderUnlisted = reportedLeaders.some(address => address !== '' && !origins.includes(address));
+  const origin = responses.find(({ view }) => typeof view === 'object')?.origin;
+  if (
+    origin === undefined ||
+    (isLeaderUnlisted && reportedLeaders.length + blocked.length === origins.length)
+  )
     return undefined;
   return { leaderless: origin };
 }

@@ -4,8 +4,8 @@ import { RequestFailedError } from '../errors/failures.ts';
 import type { Reads } from '../request/call.ts';
 import { type ActiveNode, findActiveNode } from './active-node.ts';
 import { EnterpriseIndex } from './enterprise-index.ts';
-import type { NodeFacts, NodeQuestions } from './node-questions.ts';
-import { beyondAll, headersForIndex, parseRaftIndex, type RaftIndex } from './raft-index.ts';
+import type { NodeInfo, NodeProbes } from './node-questions.ts';
+import { headersForIndex, maxIndex, parseRaftIndex, type RaftIndex } from './raft-index.ts';
 
 /** The node for an attempt, and the headers that make its response recent enough. */
 export interface Target {
@@ -28,15 +28,15 @@ interface Request {
   readonly reads: Reads;
   /** Its `node` is the one that the router currently sends requests to. */
   readonly exchange: Exchange;
-  readonly questions: NodeQuestions;
+  readonly probes: NodeProbes;
 }
 
-interface Known extends RaftIndex {
+interface StoredIndex extends RaftIndex {
   readonly headers: Readonly<Record<string, string>>;
 }
 
 /** A bound for the maps below. It is more than any cluster has, even if the addresses of its nodes change. */
-const mostNodes = 1000;
+const maxNodes = 1000;
 
 /** Keeps a node that has just lost the leadership from forwarding the request. It redirects instead. */
 export const noForwarding = 'X-Vault-No-Request-Forwarding';
@@ -61,18 +61,18 @@ export class Consistency {
    * The highest index of a write in each cluster. 0 if the cluster sends indexes, but nothing was written
    * yet.
    */
-  readonly #written = new Map<string, Known>();
+  readonly #written = new Map<string, StoredIndex>();
   /** The cluster that each node belongs to. */
   readonly #clusters = new Map<string, string>();
   /** True after the first write. Before that, any node can respond, unless `reads` is `leader`. */
-  remembers = false;
+  hasWritten = false;
   /** True after a write whose response had no index. */
-  #untold = false;
+  #hasWriteWithoutIndex = false;
   /** True if a server is Vault Enterprise, whose standbys serve reads themselves. */
   #enterprise = false;
   readonly #enterpriseIndex: EnterpriseIndex;
   /** False once a server has rejected the header that asks for forwarding. */
-  mayAskToForward = true;
+  mayRequestForwarding = true;
   /** Clusters whose standbys forward every request. */
   readonly #forwarding = new WeakSet<readonly string[]>();
   #search: Search | undefined;
@@ -86,41 +86,41 @@ export class Consistency {
     const origin = request.exchange.node;
     const known = this.#written.get(this.#clusters.get(origin) ?? '');
     if (known === undefined || request.reads === 'leader' || !takesIndex(origin, request))
-      return this.#ask(origin, request);
+      return this.#resolveTarget(origin, request);
     return { origin, headers: known.value > 0n ? known.headers : undefined, index: known, search: undefined };
   }
 
   /** Call this after a successful request that may have written something. */
-  wrote(origin: string, header: string | undefined, target: Target | undefined): void {
+  recordWrite(origin: string, header: string | undefined, target: Target | undefined): void {
     // Only the node that was active during the write is certain to have it.
     if (target?.search === undefined || target.search !== this.#search || target.origin !== origin)
       this.forgetActive();
     const index = parseRaftIndex(header);
     if (index !== undefined) {
-      this.#learn(origin, index.cluster);
+      this.#recordCluster(origin, index.cluster);
       const known = this.#written.get(index.cluster);
-      if (known === undefined || index.value > known.value) this.#keep(index);
-      else this.#restarted(index, target);
+      if (known === undefined || index.value > known.value) this.#storeIndex(index);
+      else this.#detectLogReset(index, target);
       return;
     }
     if (header !== undefined) {
       this.#enterprise = true;
-      this.#enterpriseIndex.wrote(origin, header);
+      this.#enterpriseIndex.recordWrite(origin, header);
     }
     this.#wroteWithoutIndex(origin);
   }
 
   /** Call this after a successful read that sent an index or went to the active node. */
-  answered(origin: string, header: string | undefined, target: Target): void {
+  recordRead(origin: string, header: string | undefined, target: Target): void {
     const index = parseRaftIndex(header);
     if (index === undefined) return;
-    this.#learn(origin, index.cluster);
-    if (!this.#written.has(index.cluster)) this.#keep({ cluster: index.cluster, value: 0n });
-    else this.#restarted(index, target);
+    this.#recordCluster(origin, index.cluster);
+    if (!this.#written.has(index.cluster)) this.#storeIndex({ cluster: index.cluster, value: 0n });
+    else this.#detectLogReset(index, target);
   }
 
   /** Call this if a write may or may not have been applied. Only the active node knows. */
-  unsure(origin: string): void {
+  recordUncertainWrite(origin: string): void {
     this.#wroteWithoutIndex(origin);
     this.forgetActive();
   }
@@ -136,44 +136,45 @@ export class Consistency {
    */
   #wroteWithoutIndex(origin: string): void {
     const cluster = this.#clusters.get(origin);
-    if (cluster !== undefined && this.#written.has(cluster)) this.#keep({ cluster, value: beyondAll });
-    else this.#untold = true;
-    this.remembers = true;
+    if (cluster !== undefined && this.#written.has(cluster)) this.#storeIndex({ cluster, value: maxIndex });
+    else this.#hasWriteWithoutIndex = true;
+    this.hasWritten = true;
   }
 
-  async #ask(origin: string, request: Request): Promise<Target> {
-    const { origins, reads, questions } = request;
+  async #resolveTarget(origin: string, request: Request): Promise<Target> {
+    const { origins, reads, probes } = request;
     const needsLeader = reads === 'leader';
     const isKnown = this.#clusters.has(origin) && takesIndex(origin, request);
-    const answer =
-      !isKnown && (needsLeader || this.#written.size > 0) ? await questions.facts(origin) : undefined;
-    const facts = typeof answer === 'object' ? answer : undefined;
+    const response =
+      !isKnown && (needsLeader || this.#written.size > 0) ? await probes.facts(origin) : undefined;
+    const facts = typeof response === 'object' ? response : undefined;
     if (facts?.edition === 'enterprise') this.#enterprise = true;
     const cluster = this.#clusterOf(origin, origins, facts);
     const known = cluster === undefined ? undefined : this.#written.get(cluster);
-    const index = needsLeader && cluster !== undefined ? { cluster, value: beyondAll } : known;
+    const index = needsLeader && cluster !== undefined ? { cluster, value: maxIndex } : known;
     const headers = index?.value ? headersForIndex(index) : this.#enterpriseIndex.headers(origins);
-    const needsActive = known === undefined ? needsLeader || this.#untold : !takesIndex(origin, request);
+    const needsActive =
+      known === undefined ? needsLeader || this.#hasWriteWithoutIndex : !takesIndex(origin, request);
     // Only standbys of Vault's community edition forward every request. If the edition is unknown, the only
     // evidence against Enterprise is that one of this client's writes returned no index.
     const mayForward = !this.#enterprise && (!needsLeader || facts !== undefined);
     if (needsActive && origins.length > 1 && !(mayForward && this.#forwarding.has(origins))) {
-      const search = needsLeader ? this.#begin(request) : this.#shared(request);
+      const search = needsLeader ? this.#startSearch(request) : this.#sharedSearch(request);
       const active = await search.found;
       if (active !== undefined && 'leaderless' in active) throw noActiveNode(request, active.leaderless);
       if (active?.isVault && mayForward) this.#forwarding.add(origins);
       else if (active !== undefined) {
-        if (cluster !== undefined) this.#learn(active.origin, cluster);
+        if (cluster !== undefined) this.#recordCluster(active.origin, cluster);
         return { origin: active.origin, headers: { ...headers, [noForwarding]: 'true' }, index, search };
       }
     }
-    const forwards = needsLeader && this.#enterprise && this.mayAskToForward;
+    const forwards = needsLeader && this.#enterprise && this.mayRequestForwarding;
     return { origin, headers: forwards ? { ...headers, ...forward } : headers, index, search: undefined };
   }
 
-  #shared(request: Request): Search {
+  #sharedSearch(request: Request): Search {
     if (this.#search?.origins !== request.origins) {
-      const search = this.#begin(request);
+      const search = this.#startSearch(request);
       this.#search = search;
       void search.found.then(active => {
         if (active !== undefined && 'leaderless' in active && this.#search === search) this.forgetActive();
@@ -182,31 +183,31 @@ export class Consistency {
     return this.#search as Search;
   }
 
-  #begin({ origins, questions }: Request): Search {
-    return { origins, found: findActiveNode(origins, questions) };
+  #startSearch({ origins, probes }: Request): Search {
+    return { origins, found: findActiveNode(origins, probes) };
   }
 
   /**
    * Returns the cluster id of a node. All nodes of a client belong to one cluster, so the id from any of them
    * is enough.
    */
-  #clusterOf(origin: string, origins: readonly string[], facts: NodeFacts | undefined): string | undefined {
+  #clusterOf(origin: string, origins: readonly string[], facts: NodeInfo | undefined): string | undefined {
     const other = [origin, ...origins].find(one => this.#clusters.has(one));
     const cluster =
       this.#clusters.get(other ?? '') ?? (facts?.edition === 'openbao' ? facts.cluster : undefined);
-    if (cluster !== undefined) this.#learn(origin, cluster);
+    if (cluster !== undefined) this.#recordCluster(origin, cluster);
     return cluster;
   }
 
-  #learn(origin: string, cluster: string): void {
+  #recordCluster(origin: string, cluster: string): void {
     if (this.#clusters.get(origin) === cluster) return;
-    if (this.#clusters.size >= mostNodes) this.#clusters.clear();
+    if (this.#clusters.size >= maxNodes) this.#clusters.clear();
     this.#clusters.set(origin, cluster);
   }
 
-  #keep(index: RaftIndex): void {
-    this.remembers = true;
-    if (this.#written.size >= mostNodes) this.#written.clear();
+  #storeIndex(index: RaftIndex): void {
+    this.hasWritten = true;
+    if (this.#written.size >= maxNodes) this.#written.clear();
     this.#written.set(index.cluster, { ...index, headers: headersForIndex(index) });
   }
 
@@ -214,10 +215,10 @@ export class Consistency {
    * Detects a snapshot restore, which resets the log: the response then has a lower index than the request
    * asked for.
    */
-  #restarted(index: RaftIndex, target: Target | undefined): void {
+  #detectLogReset(index: RaftIndex, target: Target | undefined): void {
     const sent = target?.index;
     if (sent === undefined || sent !== this.#written.get(index.cluster)) return;
-    if (index.value < sent.value) this.#keep(index);
+    if (index.value < sent.value) this.#storeIndex(index);
   }
 }
 
@@ -225,8 +226,8 @@ export class Consistency {
  * Returns whether sending an index makes this node return recent data. With a single address, there is no
  * alternative to it.
  */
-function takesIndex(origin: string, { origins, questions }: Request): boolean {
-  return origins.length === 1 || questions.obeysIndex(origin);
+function takesIndex(origin: string, { origins, probes }: Request): boolean {
+  return origins.length === 1 || probes.obeysIndex(origin);
 }
 
 function noActiveNode({ exchange, origins }: Request, node: string): RequestFailedError {

@@ -16,7 +16,7 @@ interface State {
  * This is far longer than a standby lags. The index must expire, because after a restore no node may ever
  * reach it, and each would respond with 412.
  */
-const rememberMs = 60_000;
+const indexTtlMs = 60_000;
 
 /**
  * Tracks the latest write to Vault Enterprise. A performance standby that receives its index responds with
@@ -32,7 +32,7 @@ export class EnterpriseIndex {
   }
 
   /** Remembers the index of a write, unless a later one is known. */
-  wrote(origin: string, header: string): void {
+  recordWrite(origin: string, header: string): void {
     const state = parseState(header, this.#clock.monotonicMs());
     if (state !== undefined) this.#states.set(origin, later(this.#newest([origin]), state));
   }
@@ -46,7 +46,7 @@ export class EnterpriseIndex {
   #newest(origins: readonly string[]): State | undefined {
     let newest: State | undefined;
     for (const [origin, state] of this.#states) {
-      if (this.#clock.monotonicMs() - state.atMs > rememberMs) this.#states.delete(origin);
+      if (this.#clock.monotonicMs() - state.atMs > indexTtlMs) this.#states.delete(origin);
       else if (origins.includes(origin)) newest = later(newest, state);
     }
     return newest;

@@ -1,7 +1,7 @@
 import { describeRequest, type Exchange } from '../errors/describe-request.ts';
 import { RequestFailedError } from '../errors/failures.ts';
 import type { PreparedRequest } from '../request/prepare.ts';
-import type { NodeQuestions } from './node-questions.ts';
+import type { NodeProbes } from './node-questions.ts';
 
 /**
  * Rejects requests to a namespace if the server does not support namespaces. The community edition of Vault
@@ -18,17 +18,13 @@ export class NamespaceCheck {
    * @throws {@link RequestFailedError} `UNSUPPORTED_BY_SERVER` if the cluster has no namespaces, or, for a
    *   write, the error that prevented the check. Nothing was sent.
    */
-  async check(
-    questions: NodeQuestions,
-    { origins, writes }: PreparedRequest,
-    exchange: Exchange,
-  ): Promise<void> {
-    const first = await questions.facts(exchange.node);
+  async check(probes: NodeProbes, { origins, writes }: PreparedRequest, exchange: Exchange): Promise<void> {
+    const first = await probes.facts(exchange.node);
     // The first node is queried again too, because behind a load balancer the next connection can reach
     // another node.
-    const answers =
-      first === 'unanswered' ? await Promise.all(origins.map(one => questions.facts(one))) : [first];
-    if (answers.some(facts => typeof facts === 'object' && facts.edition === 'community')) {
+    const responses =
+      first === 'unanswered' ? await Promise.all(origins.map(one => probes.facts(one))) : [first];
+    if (responses.some(facts => typeof facts === 'object' && facts.edition === 'community')) {
       const message =
         `${describeRequest(exchange)}: ${exchange.node} is the community edition of Vault, which has no namespaces and would ` +
         'use the root instead; nothing was sent. Use a client without a namespace';
@@ -38,9 +34,9 @@ export class NamespaceCheck {
         retryable: false,
       });
     }
-    this.passed ||= answers.some(facts => typeof facts === 'object');
-    const cause = questions.whyNoFacts;
-    if (cause !== undefined && writes && answers.every(facts => facts === 'unanswered')) {
+    this.passed ||= responses.some(facts => typeof facts === 'object');
+    const cause = probes.lastHealthError;
+    if (cause !== undefined && writes && responses.every(facts => facts === 'unanswered')) {
       const message = `${describeRequest(exchange)}: nothing was sent, because no node reported whether it supports namespaces: ${cause.message}`;
       const { code, retryable } = cause;
       throw new RequestFailedError(code, message, { ...exchange, unsent: true, retryable, cause });

@@ -4,13 +4,13 @@ import { isBlocked } from '../errors/intermediary.ts';
 type Route = 'GET /sys/leader' | 'GET /sys/health';
 
 /** Sends one request to one node, without a token, and returns the response body. */
-export type AskNode = (route: Route, origin: string) => Promise<unknown>;
+export type QueryNode = (route: Route, origin: string) => Promise<unknown>;
 
 /** `blocked`: something in front of the node blocks this path. `unanswered`: the node may be down. */
-type NoAnswer = 'blocked' | 'unanswered';
+type NoResponse = 'blocked' | 'unanswered';
 
 /** What the health status of a node reveals about its software. */
-export interface NodeFacts {
+export interface NodeInfo {
   readonly edition: 'openbao' | 'community' | 'enterprise';
   readonly cluster: string | undefined;
   /**
@@ -31,7 +31,7 @@ interface HealthBody {
 }
 
 /** The fields of `GET /sys/leader` that are used here. */
-export interface LeaderView {
+export interface LeaderStatus {
   readonly ha_enabled?: boolean;
   readonly is_self?: boolean;
   readonly leader_address?: string;
@@ -43,32 +43,32 @@ export interface LeaderView {
  * The status requests that the client sends on its own. A probe never throws, so that it cannot fail the
  * caller's request.
  */
-export class NodeQuestions {
-  readonly #health: Question<HealthBody>;
-  readonly #leader: Question<LeaderView>;
-  readonly #facts = new Map<string, Promise<NodeFacts | NoAnswer>>();
+export class NodeProbes {
+  readonly #health: Probe<HealthBody>;
+  readonly #leader: Probe<LeaderStatus>;
+  readonly #facts = new Map<string, Promise<NodeInfo | NoResponse>>();
   readonly #obeying = new Set<string>();
 
-  constructor(ask: AskNode) {
-    this.#health = new Question(origin => ask('GET /sys/health', origin));
-    this.#leader = new Question(origin => ask('GET /sys/leader', origin));
+  constructor(queryNode: QueryNode) {
+    this.#health = new Probe(origin => queryNode('GET /sys/health', origin));
+    this.#leader = new Probe(origin => queryNode('GET /sys/leader', origin));
   }
 
   /** Returns what a node says about the leader now. */
-  async leader(origin: string): Promise<LeaderView | NoAnswer> {
-    const view = await this.#leader.ask(origin);
+  async leader(origin: string): Promise<LeaderStatus | NoResponse> {
+    const view = await this.#leader.query(origin);
     return typeof view === 'string' || (view.ha_enabled ?? view.is_self) !== undefined ? view : 'blocked';
   }
 
   /** Returns the edition and cluster of a node. The result is cached once the node has responded. */
-  facts(origin: string): Promise<NodeFacts | NoAnswer> {
-    const facts = this.#facts.get(origin) ?? this.#askFacts(origin);
+  facts(origin: string): Promise<NodeInfo | NoResponse> {
+    const facts = this.#facts.get(origin) ?? this.#queryFacts(origin);
     this.#facts.set(origin, facts);
     return facts;
   }
 
   /** The error behind the last `unanswered` result of {@link facts}. */
-  get whyNoFacts(): VaultError | undefined {
+  get lastHealthError(): VaultError | undefined {
     return this.#health.lastFailure;
   }
 
@@ -84,13 +84,13 @@ export class NodeQuestions {
   }
 
   /** Call this when a request of the caller has succeeded. */
-  served(): void {
-    this.#health.served();
-    this.#leader.served();
+  requestSucceeded(): void {
+    this.#health.requestSucceeded();
+    this.#leader.requestSucceeded();
   }
 
-  async #askFacts(origin: string): Promise<NodeFacts | NoAnswer> {
-    const health = await this.#health.ask(origin);
+  async #queryFacts(origin: string): Promise<NodeInfo | NoResponse> {
+    const health = await this.#health.query(origin);
     // The result for a sealed node is not cached, because it does not include the cluster id.
     if (health === 'unanswered' || (health !== 'blocked' && health.sealed)) this.#facts.delete(origin);
     if (typeof health === 'string') return health;
@@ -100,7 +100,7 @@ export class NodeQuestions {
   }
 }
 
-function factsOf({ version, cluster_id: cluster, performance_standby, enterprise }: HealthBody): NodeFacts {
+function factsOf({ version, cluster_id: cluster, performance_standby, enterprise }: HealthBody): NodeInfo {
   if (performance_standby !== undefined) {
     const edition = (enterprise ?? String(version).includes('+ent')) ? 'enterprise' : 'community';
     return { edition, cluster, obeysIndex: false };
@@ -113,41 +113,41 @@ function factsOf({ version, cluster_id: cluster, performance_standby, enterprise
  * The probe for one endpoint. If it times out while other requests succeed, it runs only in the background
  * until it gets a response again, so that requests do not wait for it.
  */
-class Question<Body extends object> {
+class Probe<Body extends object> {
   readonly #send: (origin: string) => Promise<unknown>;
   readonly #inBackground = new Set<string>();
   #state: 'usual' | 'timed-out' | 'dropped' = 'usual';
-  #answers = 0;
+  #responseCount = 0;
   lastFailure: VaultError | undefined;
 
   constructor(send: (origin: string) => Promise<unknown>) {
     this.#send = send;
   }
 
-  async ask(origin: string): Promise<Body | NoAnswer> {
-    if (this.#state !== 'dropped') return await this.#askOnce(origin);
+  async query(origin: string): Promise<Body | NoResponse> {
+    if (this.#state !== 'dropped') return await this.#queryOnce(origin);
     if (!this.#inBackground.has(origin)) {
       this.#inBackground.add(origin);
-      void this.#askOnce(origin).then(() => this.#inBackground.delete(origin));
+      void this.#queryOnce(origin).then(() => this.#inBackground.delete(origin));
     }
     return 'unanswered';
   }
 
-  served(): void {
+  requestSucceeded(): void {
     if (this.#state === 'timed-out') this.#state = 'dropped';
   }
 
-  async #askOnce(origin: string): Promise<Body | NoAnswer> {
-    const answersBefore = this.#answers;
+  async #queryOnce(origin: string): Promise<Body | NoResponse> {
+    const responsesBefore = this.#responseCount;
     try {
       const body = (await this.#send(origin)) as Body | undefined;
-      this.#answers++;
+      this.#responseCount++;
       this.#state = 'usual';
       return body ?? 'blocked';
     } catch (error) {
       if (!isVaultError(error)) return 'unanswered';
       // If another node responded in the meantime, the problem is this node, not the path.
-      if (error.code === 'TIMEOUT' && this.#state === 'usual' && this.#answers === answersBefore)
+      if (error.code === 'TIMEOUT' && this.#state === 'usual' && this.#responseCount === responsesBefore)
         this.#state = 'timed-out';
       if (isBlocked(error) || error.code === 'INVALID_REQUEST') return 'blocked';
       this.lastFailure = error;

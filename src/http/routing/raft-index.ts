@@ -8,7 +8,7 @@ export interface RaftIndex {
  * Higher than any real index. No standby can have reached it, so each forwards the request to the active
  * node.
  */
-export const beyondAll: bigint = 2n ** 64n - 1n;
+export const maxIndex: bigint = 2n ** 64n - 1n;
 
 /**
  * Parses the header. Returns `undefined` if there is none, or if it comes from a server with another format.

@@ -9,7 +9,7 @@ import type { Attempt } from '../retry/attempt.ts';
 import type { TransportResponse } from '../transport.ts';
 import type { Consistency, Target } from './consistency.ts';
 import { NamespaceCheck } from './namespace-check.ts';
-import { type AskNode, NodeQuestions } from './node-questions.ts';
+import { NodeProbes, type QueryNode } from './node-questions.ts';
 
 interface Success {
   readonly node: string;
@@ -40,21 +40,21 @@ export class Router {
   /** True from a successful request until one ends with `SEALED`. */
   #isServing = false;
   readonly #origins: readonly string[];
-  readonly #questions: NodeQuestions;
+  readonly #probes: NodeProbes;
   readonly #namespaces = new NamespaceCheck();
 
-  constructor(origins: readonly string[], consistency: Consistency, ask: AskNode) {
+  constructor(origins: readonly string[], consistency: Consistency, queryNode: QueryNode) {
     this.#origins = origins;
     this.consistency = consistency;
-    this.#questions = new NodeQuestions(ask);
+    this.#probes = new NodeProbes(queryNode);
   }
 
   /**
    * Returns whether another attempt at the same address may reach another node, as it does behind a load
    * balancer.
    */
-  mayBeBalancer({ origins, ofNode }: PreparedRequest): boolean {
-    return this.#isServing && !ofNode && origins.length === 1 && origins === this.#origins;
+  mayBeBalancer({ origins, isNodeLocal }: PreparedRequest): boolean {
+    return this.#isServing && !isNodeLocal && origins.length === 1 && origins === this.#origins;
   }
 
   /** Returns false if the current node can serve the request as it is, which is the usual case. */
@@ -68,12 +68,12 @@ export class Router {
    */
   async findTarget(request: PreparedRequest, exchange: Exchange): Promise<Target | undefined> {
     const { origins, reads, call } = request;
-    const questions = this.#questions;
+    const probes = this.#probes;
     const wait = <Value>(work: Promise<Value>): Promise<Value> =>
       waitFor(work, { signal: call.signal, where: describeRequest(exchange) });
-    if (this.#needsNamespaceCheck(request)) await wait(this.#namespaces.check(questions, request, exchange));
+    if (this.#needsNamespaceCheck(request)) await wait(this.#namespaces.check(probes, request, exchange));
     if (!this.#needsRecentData(request)) return undefined;
-    const target = this.consistency.target({ exchange, origins, reads, questions });
+    const target = this.consistency.target({ exchange, origins, reads, probes });
     return 'then' in target && call.signal !== undefined ? await wait(target) : target;
   }
 
@@ -88,26 +88,30 @@ export class Router {
   }
 
   /** Call this after a successful request. Later requests must see what it wrote. */
-  succeeded({ writes, ofNode, namespace }: PreparedRequest, { node, target, response, body }: Success): void {
-    this.#isServing ||= !ofNode;
-    if (target !== undefined || namespace !== '') this.#questions.served();
-    if (writes ? !ofNode : createdSomething(body))
-      this.consistency.wrote(node, response.header('x-vault-index'), target);
-    else if (target !== undefined) this.consistency.answered(node, response.header('x-vault-index'), target);
+  succeeded(
+    { writes, isNodeLocal, namespace }: PreparedRequest,
+    { node, target, response, body }: Success,
+  ): void {
+    this.#isServing ||= !isNodeLocal;
+    if (target !== undefined || namespace !== '') this.#probes.requestSucceeded();
+    if (writes ? !isNodeLocal : createdSomething(body))
+      this.consistency.recordWrite(node, response.header('x-vault-index'), target);
+    else if (target !== undefined)
+      this.consistency.recordRead(node, response.header('x-vault-index'), target);
   }
 
   /** Call this after an attempt that was sent has failed. */
   failed(request: PreparedRequest, { applied, cause, error }: Attempt, place: FailurePlace): void {
     const { start, node, target, turn } = place;
-    if (cause === 'forwarding-disabled') this.consistency.mayAskToForward = false;
+    if (cause === 'forwarding-disabled') this.consistency.mayRequestForwarding = false;
     // A gateway that rejects ordinary requests too may have blocked the probes only temporarily, so their
     // results are discarded.
-    if (error.code === 'PROTOCOL' || error.code === 'REDIRECT_REFUSED') this.#questions.forget(node);
+    if (error.code === 'PROTOCOL' || error.code === 'REDIRECT_REFUSED') this.#probes.forget(node);
     // A sealed node may have been the leader, so the retry of a write also looks for the active node.
-    if (request.writes && !request.ofNode && (applied !== 'no' || cause === 'sealed'))
-      this.consistency.unsure(start);
+    if (request.writes && !request.isNodeLocal && (applied !== 'no' || cause === 'sealed'))
+      this.consistency.recordUncertainWrite(start);
     if (!isNodeFailure(error)) return;
-    this.#questions.forget(node);
+    this.#probes.forget(node);
     this.consistency.forgetActive();
     if (target?.search === undefined) this.#failOver(request, turn);
   }
@@ -123,11 +127,11 @@ export class Router {
   }
 
   #needsRecentData({ reads }: PreparedRequest): boolean {
-    return reads === 'leader' || (reads === 'own-writes' && this.consistency.remembers);
+    return reads === 'leader' || (reads === 'own-writes' && this.consistency.hasWritten);
   }
 
-  #needsNamespaceCheck({ namespace, ofNode }: PreparedRequest): boolean {
-    return namespace !== '' && !ofNode && !this.#namespaces.passed;
+  #needsNamespaceCheck({ namespace, isNodeLocal }: PreparedRequest): boolean {
+    return namespace !== '' && !isNodeLocal && !this.#namespaces.passed;
   }
 }
 

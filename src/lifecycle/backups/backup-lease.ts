@@ -48,7 +48,7 @@ export class BackupLease {
   readonly #vault: VaultClient;
   readonly #plan: BackupLeasePlan & { readonly ttlMs: number };
   readonly #owner: string;
-  #seen: { readonly version: number; readonly sinceMs: number } | undefined;
+  #lastSeen: { readonly version: number; readonly sinceMs: number } | undefined;
 
   constructor(vault: VaultClient, plan: BackupLeasePlan, owner: string) {
     const { ttlMs = 60_000 } = plan;
@@ -59,32 +59,32 @@ export class BackupLease {
   }
 
   /** Acquires the lease, or returns `undefined` while another process holds it. */
-  async take(signal: AbortSignal | undefined): Promise<HeldLease | undefined> {
+  async acquire(signal: AbortSignal | undefined): Promise<HeldLease | undefined> {
     const { version, record } = await this.#read(signal);
     const free = record === undefined || record.state === 'free' || record.owner === this.#owner;
-    if (!free && !this.#stoodStill(version, record.ttlMs)) return undefined;
+    if (!free && !this.#isExpired(version, record.ttlMs)) return undefined;
     const fence = (record?.fence ?? 0) + 1;
-    const taken = await this.#write('held', fence, version, signal);
-    this.#seen = undefined;
-    return taken === undefined ? undefined : this.#hold(fence, taken);
+    const acquiredVersion = await this.#write('held', fence, version, signal);
+    this.#lastSeen = undefined;
+    return acquiredVersion === undefined ? undefined : this.#hold(fence, acquiredVersion);
   }
 
-  #stoodStill(version: number, ttlMs: number): boolean {
+  #isExpired(version: number, ttlMs: number): boolean {
     const nowMs = this.#vault.clock.monotonicMs();
-    if (this.#seen?.version !== version) this.#seen = { version, sinceMs: nowMs };
-    return nowMs - this.#seen.sinceMs >= ttlMs;
+    if (this.#lastSeen?.version !== version) this.#lastSeen = { version, sinceMs: nowMs };
+    return nowMs - this.#lastSeen.sinceMs >= ttlMs;
   }
 
   #hold(fence: number, firstVersion: number): HeldLease {
     const { clock } = this.#vault;
     const { ttlMs } = this.#plan;
     const lost = new AbortController();
-    const ended = new AbortController();
+    const released = new AbortController();
     let version = firstVersion;
     let renewedMs = clock.monotonicMs();
-    let turn: Promise<void> = Promise.resolve();
+    let queue: Promise<void> = Promise.resolve();
 
-    const lose = (): VaultError => {
+    const markLost = (): VaultError => {
       const error = new VaultError('CHECK_AND_SET_FAILED', 'backup: the lease was lost to another runner', {
         retryable: true,
       });
@@ -92,50 +92,50 @@ export class BackupLease {
       return error;
     };
     const renew = async (): Promise<void> => {
-      const askedMs = clock.monotonicMs();
-      let renewed = await this.#write('held', fence, version, ended.signal);
+      const requestedMs = clock.monotonicMs();
+      let renewed = await this.#write('held', fence, version, released.signal);
       if (renewed === undefined) {
         // The conflict may be with our own earlier write, whose response was lost.
-        const now = await this.#read(ended.signal);
-        const ours = now.record?.owner === this.#owner && now.record.fence === fence;
-        renewed = ours ? await this.#write('held', fence, now.version, ended.signal) : undefined;
+        const current = await this.#read(released.signal);
+        const ours = current.record?.owner === this.#owner && current.record.fence === fence;
+        renewed = ours ? await this.#write('held', fence, current.version, released.signal) : undefined;
       }
-      if (renewed === undefined) throw lose();
+      if (renewed === undefined) throw markLost();
       version = renewed;
-      renewedMs = askedMs;
+      renewedMs = requestedMs;
     };
     // Writes are serialized, because each one needs the version that the previous one created.
-    const inTurn = (work: () => Promise<void>): Promise<void> => {
-      const done = turn.then(work);
-      turn = done.catch(() => {});
+    const enqueue = (work: () => Promise<void>): Promise<void> => {
+      const done = queue.then(work);
+      queue = done.catch(() => {});
       return done;
     };
-    const keep = async (): Promise<void> => {
-      while (!ended.signal.aborted && !lost.signal.aborted) {
-        await sleep(clock, ttlMs / 4, { signal: ended.signal });
+    const renewLoop = async (): Promise<void> => {
+      while (!released.signal.aborted && !lost.signal.aborted) {
+        await sleep(clock, ttlMs / 4, { signal: released.signal });
         try {
-          await inTurn(renew);
+          await enqueue(renew);
         } catch (error) {
           expectRequestError(error);
           // A short outage does not lose the lease, because others wait a full TTL before they take it over.
-          if (clock.monotonicMs() - renewedMs > ttlMs * 0.75) lose();
+          if (clock.monotonicMs() - renewedMs > ttlMs * 0.75) markLost();
         }
       }
     };
-    const keeping = keep().catch((error: unknown) => {
+    const renewing = renewLoop().catch((error: unknown) => {
       // Nothing renews the lease from here on, so the backup must stop with this error.
-      if (!ended.signal.aborted) lost.abort(error);
+      if (!released.signal.aborted) lost.abort(error);
     });
 
     return {
       fence,
       lost: lost.signal,
-      confirm: () => inTurn(renew),
+      confirm: () => enqueue(renew),
       release: async () => {
-        ended.abort();
-        await keeping;
+        released.abort();
+        await renewing;
         if (lost.signal.aborted) return;
-        await inTurn(
+        await enqueue(
           async () => void (await this.#write('free', fence, version, undefined).catch(expectRequestError)),
         );
       },
@@ -146,16 +146,16 @@ export class BackupLease {
    * Returns the KV engine on the current leader. An OpenBao standby serves data that is up to 600 ms old, and
    * evaluates check-and-set against that data, so a holder would lose the lease to its own earlier write.
    */
-  async #atLeader(signal: AbortSignal | undefined): Promise<Kv2> {
+  async #kvAtLeader(signal: AbortSignal | undefined): Promise<Kv2> {
     const leader = await leaderAmong(this.#vault.withReads('leader'), {
       signal,
-      timeoutMs: this.#patienceMs,
+      timeoutMs: this.#requestTimeoutMs,
     });
     return leader.kv(this.#plan.mount);
   }
 
   /** The time limit for one request or one election. It is short enough for the lease to outlast it. */
-  get #patienceMs(): number {
+  get #requestTimeoutMs(): number {
     return Math.max(this.#plan.ttlMs / 4, 1000);
   }
 
@@ -163,7 +163,7 @@ export class BackupLease {
     signal: AbortSignal | undefined,
   ): Promise<{ readonly version: number; readonly record: LeaseRecord | undefined }> {
     try {
-      const kv = await this.#atLeader(signal);
+      const kv = await this.#kvAtLeader(signal);
       const { data, metadata } = await kv.read<LeaseRecord>(this.#plan.path, { signal });
       const usable = data !== null && Number.isSafeInteger(data.fence) && Number.isFinite(data.ttlMs);
       return { version: metadata.version, record: usable ? data : undefined };
@@ -184,8 +184,8 @@ export class BackupLease {
     const expiresAt = new Date(this.#vault.clock.nowMs() + ttlMs).toISOString();
     const record: LeaseRecord = { owner: this.#owner, fence, state, ttlMs, expiresAt };
     try {
-      const call = { cas: version, signal, timeoutMs: this.#patienceMs };
-      return (await (await this.#atLeader(signal)).write(path, record, call)).version;
+      const call = { cas: version, signal, timeoutMs: this.#requestTimeoutMs };
+      return (await (await this.#kvAtLeader(signal)).write(path, record, call)).version;
     } catch (error) {
       if (isVaultError(error, 'CHECK_AND_SET_FAILED')) return undefined;
       throw error;

@@ -79,11 +79,11 @@ export function newestFirst(manifests: readonly BackupManifest[]): BackupManifes
 }
 
 /** The tolerance for clock skew between two machines. */
-const aheadMs = 3_600_000;
+const maxClockSkewMs = 3_600_000;
 
 /** Returns whether a wrong clock dated the backup in the future, in which case its real age is unknown. */
-export function datedAhead({ takenAt }: BackupManifest, nowMs: number): boolean {
-  return Date.parse(takenAt) > nowMs + aheadMs;
+export function isDatedInFuture({ takenAt }: BackupManifest, nowMs: number): boolean {
+  return Date.parse(takenAt) > nowMs + maxClockSkewMs;
 }
 
 export function manifestName(snapshot: string): string {
@@ -111,10 +111,11 @@ export function parseManifest(bytes: Uint8Array): BackupManifest | undefined {
   } catch {
     return undefined;
   }
-  const whole = (name: keyof BackupManifest): boolean =>
+  const isCount = (name: keyof BackupManifest): boolean =>
     Number.isSafeInteger(value[name]) && (value[name] as number) >= 0;
-  const text = (name: keyof BackupManifest): boolean => typeof value[name] === 'string' && value[name] !== '';
-  const good =
+  const isText = (name: keyof BackupManifest): boolean =>
+    typeof value[name] === 'string' && value[name] !== '';
+  const isValid =
     typeof value === 'object' &&
     value !== null &&
     value.format === 1 &&
@@ -124,13 +125,13 @@ export function parseManifest(bytes: Uint8Array): BackupManifest | undefined {
     !Number.isNaN(Date.parse(value.takenAt)) &&
     typeof value.sha256 === 'string' &&
     /^[0-9a-f]{64}$/.test(value.sha256) &&
-    (['bytes', 'index', 'term'] as const).every(whole) &&
-    (['version', 'leader'] as const).every(text) &&
-    (value.clusterId === undefined || text('clusterId')) &&
+    (['bytes', 'index', 'term'] as const).every(isCount) &&
+    (['version', 'leader'] as const).every(isText) &&
+    (value.clusterId === undefined || isText('clusterId')) &&
     (value.members === undefined ||
       (Array.isArray(value.members) && value.members.every(member => typeof member === 'string'))) &&
-    (value.fence === undefined || whole('fence'));
-  if (!good) return undefined;
+    (value.fence === undefined || isCount('fence'));
+  if (!isValid) return undefined;
   const { mark: stored, ...manifest } = value as BackupManifest;
   const mark = parseMark(stored);
   return { ...manifest, ...(mark && { mark }) };

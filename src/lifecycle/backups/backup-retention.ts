@@ -1,7 +1,7 @@
 import { checkInteger } from '../../core/check-number.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { type BackupManifest, newestFirst } from './backup-manifest.ts';
-import { bySource, continues } from './backup-sources.ts';
+import { groupBySource, isSuccessorOf } from './backup-sources.ts';
 
 /**
  * A retention policy for verified backups. `hourly`, `daily`, `weekly` and `monthly` each keep the newest
@@ -26,8 +26,8 @@ type Rule = keyof BackupRetention;
 
 const dayMs = 86_400_000;
 
-const periodOf: Readonly<Record<Rule, (ms: number, place: number) => number>> = {
-  last: (_, place) => place,
+const periodOf: Readonly<Record<Rule, (ms: number, position: number) => number>> = {
+  last: (_, position) => position,
   hourly: ms => Math.floor(ms / 3_600_000),
   daily: ms => Math.floor(ms / dayMs),
   // 1 January 1970 was a Thursday.
@@ -52,18 +52,18 @@ export function chooseBackups(
 ): RetentionChoice {
   checkRetention(retention);
   const keep = new Set<BackupManifest>();
-  for (const own of bySource(manifests)) {
+  for (const backups of groupBySource(manifests)) {
     for (const rule of rules) {
       const periods = new Set<number>();
-      for (const [place, manifest] of own.entries()) {
-        const period = periodOf[rule](Date.parse(manifest.takenAt), place);
+      for (const [position, manifest] of backups.entries()) {
+        const period = periodOf[rule](Date.parse(manifest.takenAt), position);
         if (periods.has(period)) continue;
         if (periods.size >= (retention[rule] ?? 0)) break;
         periods.add(period);
         keep.add(manifest);
       }
     }
-    keepLinks(own, keep);
+    keepLinks(backups, keep);
   }
   const sorted = newestFirst(manifests);
   return {
@@ -96,9 +96,9 @@ export function checkRetention(retention: BackupRetention): void {
  */
 function keepLinks(source: readonly BackupManifest[], keep: Set<BackupManifest>): void {
   let older: BackupManifest | undefined;
-  for (const [place, manifest] of [...source.entries()].reverse()) {
-    const newer = source[place - 1];
-    if (older !== undefined && newer !== undefined && !continues(newer, older)) keep.add(manifest);
+  for (const [position, manifest] of [...source.entries()].reverse()) {
+    const newer = source[position - 1];
+    if (older !== undefined && newer !== undefined && !isSuccessorOf(newer, older)) keep.add(manifest);
     if (keep.has(manifest)) older = manifest;
   }
 }

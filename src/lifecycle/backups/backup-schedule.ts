@@ -1,5 +1,5 @@
 import type { VaultClient } from '../../client.ts';
-import { checkWaits } from '../../cluster/check-waits.ts';
+import { checkDurations } from '../../cluster/check-waits.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
@@ -46,7 +46,7 @@ export function backupSchedule(
 ): BackupSchedule & Required<Pick<BackupSchedule, 'close'>> {
   const client = clientOf(vault);
   checkTimes(plan);
-  checkWaits(plan, 'jitterMs');
+  checkDurations(plan, 'jitterMs');
   for (const argument of [plan, options]) checkOptions(argument, { rejects: ['planOnly'] });
   if (plan.lease === undefined && 'lease' in options && options.lease !== undefined)
     throw new InvalidInputError('options.lease', 'has no effect here; put it into the plan');

@@ -27,12 +27,12 @@ export function membersOf(manifest: BackupManifest): readonly string[] | undefin
  * Groups backups by their source, newest first within each group. A source is one running cluster under one
  * prefix. The cluster id alone does not identify it, because a restored copy has the id of the original.
  */
-export function bySource(manifests: readonly BackupManifest[]): BackupManifest[][] {
+export function groupBySource(manifests: readonly BackupManifest[]): BackupManifest[][] {
   const sources: [BackupManifest, ...BackupManifest[]][] = [];
   for (const manifest of newestFirst(manifests).reverse()) {
     // Raft only moves forward, so of several candidates the most advanced is the closest predecessor.
     const [source] = sources
-      .filter(([newest]) => continues(manifest, newest))
+      .filter(([newest]) => isSuccessorOf(manifest, newest))
       .sort(([one], [other]) => other.term - one.term || other.index - one.index);
     if (source === undefined) sources.push([manifest]);
     else source.unshift(manifest);
@@ -41,7 +41,7 @@ export function bySource(manifests: readonly BackupManifest[]): BackupManifest[]
 }
 
 /** Returns whether two manifests show that `later` comes from the same source as `earlier`. */
-export function continues(later: BackupManifest, earlier: BackupManifest): boolean {
+export function isSuccessorOf(later: BackupManifest, earlier: BackupManifest): boolean {
   if (later.clusterId !== earlier.clusterId || prefixOf(later.snapshot) !== prefixOf(earlier.snapshot))
     return false;
   const [laterMembers, earlierMembers] = [membersOf(later), membersOf(earlier)];

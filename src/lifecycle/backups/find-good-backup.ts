@@ -4,7 +4,7 @@ import { waitFor } from '../../core/wait.ts';
 import {
   type BackupManifest,
   checkPrefix,
-  datedAhead,
+  isDatedInFuture,
   isSelected,
   prefixOf,
   snapshotOfManifest,
@@ -61,8 +61,8 @@ export async function findGoodBackup(
   const rejected: PassedOver[] = [];
 
   const nowMs = Date.now();
-  const ahead = backups.filter(manifest => datedAhead(manifest, nowMs));
-  for (const manifest of [...backups.filter(one => !ahead.includes(one)), ...ahead]) {
+  const futureDated = backups.filter(manifest => isDatedInFuture(manifest, nowMs));
+  for (const manifest of [...backups.filter(one => !futureDated.includes(one)), ...futureDated]) {
     const problem = await verifyBackup(store, manifest, options).then(
       verdict => (verdict.ok ? undefined : verdict.problems[0].message),
       (error: unknown) => {
@@ -75,14 +75,15 @@ export async function findGoodBackup(
       rejected.push({ snapshot: manifest.snapshot, problem });
       continue;
     }
-    const postponed = (ahead.includes(manifest) ? [] : ahead).map(({ snapshot }) => ({
+    const postponed = (futureDated.includes(manifest) ? [] : futureDated).map(({ snapshot }) => ({
       snapshot,
       problem: 'it is dated in the future, by the clock of this machine',
     }));
     const newer = unusable.filter(({ snapshot }) => timeOf(snapshot) >= timeOf(manifest.snapshot));
     const passedOver = [...postponed, ...rejected, ...newer];
     const related = backups.filter(
-      one => one.clusterId === manifest.clusterId && ahead.includes(one) === ahead.includes(manifest),
+      one =>
+        one.clusterId === manifest.clusterId && futureDated.includes(one) === futureDated.includes(manifest),
     );
     // An unseal key that verifies the snapshot already identifies the cluster. It does not rule out a
     // restored copy, which has the same key.
@@ -124,32 +125,32 @@ function describeEmpty({ backups }: Inventory, prefix: string | undefined): stri
  */
 function unusableSnapshots(inventory: Inventory, clusterId: string | undefined): PassedOver[] {
   const { names, unverified, broken, orphans, unreadable } = inventory;
-  const because = (problem: string, snapshots: readonly string[]): PassedOver[] =>
+  const withProblem = (problem: string, snapshots: readonly string[]): PassedOver[] =>
     snapshots.map(snapshot => ({ snapshot, problem }));
   const damaged = broken
     .flatMap(name => snapshotOfManifest(name) ?? [])
     .filter(snapshot => !orphans.some(orphan => orphan.snapshot === snapshot));
   const missing = orphans.filter(orphan => isSelected(orphan, clusterId)).map(({ snapshot }) => snapshot);
   return [
-    ...because('it has no manifest', unverified),
-    ...because('its manifest is damaged, or of a later release', damaged),
-    ...because('only its manifest exists', missing),
+    ...withProblem('it has no manifest', unverified),
+    ...withProblem('its manifest is damaged, or of a later release', damaged),
+    ...withProblem('only its manifest exists', missing),
     ...unreadable.map(({ snapshot, error }) => ({
       snapshot,
       problem: `its manifest cannot be read: ${messageOf(error)}`,
     })),
-    ...because(
+    ...withProblem(
       'an upgrade keeps it for a rollback',
-      names.filter(name => ofUpgrade.test(name) && timeOf(name) > 0),
+      names.filter(name => upgradePrefix.test(name) && timeOf(name) > 0),
     ),
   ].sort((one, other) => timeOf(other.snapshot) - timeOf(one.snapshot));
 }
 
 /** Matches the prefix that `upgradeCluster` adds to the name of its backup. */
-const ofUpgrade = /^before-.+\.(?=vault-)/;
+const upgradePrefix = /^before-.+\.(?=vault-)/;
 
 function timeOf(snapshot: string): number {
-  return timeInName(snapshot.replace(ofUpgrade, '')) ?? 0;
+  return timeInName(snapshot.replace(upgradePrefix, '')) ?? 0;
 }
 
 /** A store can have years of another tool's snapshots, so the message names only the first few. */

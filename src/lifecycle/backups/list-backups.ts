@@ -49,7 +49,7 @@ export interface UnreadableBackup {
   readonly vanished: boolean;
 }
 
-const mostManifestBytes = 64 << 10;
+const maxManifestBytes = 64 << 10;
 
 /**
  * Lists the verified backups in a store by reading their manifests. Errors from the store are thrown
@@ -107,10 +107,10 @@ export function expectReadable(inventory: Inventory): Inventory {
 async function readManifest(store: BackupStore, name: string): Promise<BackupManifest | undefined> {
   const parts: Uint8Array[] = [];
   let bytes = 0;
-  for await (const piece of store.read(name)) {
-    bytes += piece.length;
-    if (bytes > mostManifestBytes) return undefined;
-    parts.push(piece);
+  for await (const chunk of store.read(name)) {
+    bytes += chunk.length;
+    if (bytes > maxManifestBytes) return undefined;
+    parts.push(chunk);
   }
   return parseManifest(concatBytes(parts));
 }

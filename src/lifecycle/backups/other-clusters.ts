@@ -1,6 +1,6 @@
 import { InvalidInputError } from '../../core/errors.ts';
 import { type BackupManifest, prefixOf } from './backup-manifest.ts';
-import { bySource } from './backup-sources.ts';
+import { groupBySource } from './backup-sources.ts';
 
 /**
  * Returns a warning for a caller who named no cluster, if the store has backups of several.
@@ -39,7 +39,7 @@ export function checkOtherClusters(chosen: BackupManifest, backups: readonly Bac
  * @param backups - The backups with the cluster id of `chosen`.
  */
 export function checkOtherSources(chosen: BackupManifest, backups: readonly BackupManifest[]): string[] {
-  const others = bySource(backups)
+  const others = groupBySource(backups)
     .filter(source => !source.some(({ snapshot }) => snapshot === chosen.snapshot))
     .map(([newest]) => newest as BackupManifest);
   if (others.length === 0) return [];

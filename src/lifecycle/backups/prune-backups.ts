@@ -1,10 +1,16 @@
-import { checkWaits } from '../../cluster/check-waits.ts';
+import { checkDurations } from '../../cluster/check-waits.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
-import { type BackupManifest, checkPrefix, datedAhead, isSelected, manifestName } from './backup-manifest.ts';
+import {
+  type BackupManifest,
+  checkPrefix,
+  isDatedInFuture,
+  isSelected,
+  manifestName,
+} from './backup-manifest.ts';
 import { type BackupRetention, checkRetention, chooseBackups } from './backup-retention.ts';
-import { bySource, membersOf, withMembers } from './backup-sources.ts';
+import { groupBySource, membersOf, withMembers } from './backup-sources.ts';
 import type { BackupStore } from './backup-store.ts';
 import { expectReadable, type Inventory, readInventory } from './list-backups.ts';
 import { recoverMembers } from './recover-members.ts';
@@ -44,7 +50,7 @@ export async function pruneBackups(
   retention: BackupRetention | undefined,
   options: PruneOptions,
 ): Promise<readonly string[]> {
-  checkWaits(options, 'nowMs', 'unfinishedMs');
+  checkDurations(options, 'nowMs', 'unfinishedMs');
   checkOptions(retention, { argument: 'retention', misplaced: ['planOnly'] });
   checkOptions(options, { obeys: ['planOnly'] });
   if (typeof (options.planOnly ?? false) !== 'boolean')
@@ -64,15 +70,15 @@ export async function pruneStore(
   const { clusterId, prefix, nowMs, unfinishedMs = 86_400_000, planOnly, onLeftAlone } = options;
   const inventory = expectReadable(await readInventory(store));
   const isCandidate = (manifest: BackupManifest): boolean =>
-    isSelected(manifest, clusterId, prefix) && !datedAhead(manifest, nowMs);
+    isSelected(manifest, clusterId, prefix) && !isDatedInFuture(manifest, nowMs);
   const isTaken = ({ snapshot }: BackupManifest): boolean => snapshot === taken?.snapshot;
-  const sources = bySource(
+  const sources = groupBySource(
     await recoverMembers(store, inventory.backups.filter(isCandidate), { where: 'pruneBackups' }),
   );
   const own = sources.filter(source => taken === undefined || source.some(isTaken));
 
-  const ofCopies = sources.flatMap(source => (own.includes(source) ? [] : source.flatMap(namesOf)));
-  const names = [...unknownNames(inventory), ...ofCopies].sort();
+  const namesOfCopies = sources.flatMap(source => (own.includes(source) ? [] : source.flatMap(namesOf)));
+  const names = [...unknownNames(inventory), ...namesOfCopies].sort();
   if (names.length > 0) notify(onLeftAlone, names);
 
   const removed: string[] = [];
@@ -83,7 +89,7 @@ export async function pruneStore(
     if (!planOnly) for (const name of [...names].reverse()) await store.delete(name);
     removed.unshift(...names);
   };
-  const isGood = async (manifest: BackupManifest): Promise<boolean> =>
+  const isIntact = async (manifest: BackupManifest): Promise<boolean> =>
     isTaken(manifest) || (await verifyBackup(store, manifest)).ok;
   if (retention !== undefined) {
     // An interrupted pruning leaves a manifest without its snapshot. That can only be the cause if the policy
@@ -94,7 +100,7 @@ export async function pruneStore(
     }
     // The oldest backups are deleted first, so that a lock on a newer one does not block them.
     for (const source of own)
-      for (const manifest of [...(await expiredOf(source, retention, isGood))].reverse())
+      for (const manifest of [...(await expiredOf(source, retention, isIntact))].reverse())
         await remove(...namesOf(manifest));
   }
   if (!planOnly) removed.push(...((await store.sweep?.(unfinishedMs)) ?? []));
@@ -115,25 +121,26 @@ function wouldExpire(
     .map(membersOf)
     .filter(known => known !== undefined)
     .at(-1);
-  const judged =
+  const candidate =
     orphan.members === undefined && members !== undefined ? withMembers(orphan, members) : orphan;
-  return chooseBackups([...source, judged], retention).remove.includes(judged);
+  return chooseBackups([...source, candidate], retention).remove.includes(candidate);
 }
 
 /** Returns the backups of one source that no rule keeps, except for the newest intact one. */
 async function expiredOf(
   source: readonly BackupManifest[],
   retention: BackupRetention,
-  isGood: (manifest: BackupManifest) => Promise<boolean>,
+  isIntact: (manifest: BackupManifest) => Promise<boolean>,
 ): Promise<readonly BackupManifest[]> {
   const { remove } = chooseBackups(source, retention);
   if (remove.length === 0) return [];
   // The clocks of two processes can differ, so the raft position decides which data is newest. That does not
   // work for manifests without members, where older releases mixed in the backups of restored clusters.
-  const byRaft = source.every(({ members }) => members !== undefined)
+  const newestDataFirst = source.every(({ members }) => members !== undefined)
     ? [...source].sort((one, other) => other.term - one.term || other.index - one.index)
     : source;
-  for (const manifest of byRaft) if (await isGood(manifest)) return remove.filter(one => one !== manifest);
+  for (const manifest of newestDataFirst)
+    if (await isIntact(manifest)) return remove.filter(one => one !== manifest);
   return remove;
 }
 

@@ -1,4 +1,4 @@
-import { piecesOf } from '../../raft/archive/byte-source.ts';
+import { chunksOf } from '../../raft/archive/byte-source.ts';
 import { parseSnapshotMeta, type SnapshotMeta } from '../../raft/archive/snapshot-meta.ts';
 import { archiveReader } from '../../raft/archive/snapshot-verifier.ts';
 import { type BackupManifest, prefixOf } from './backup-manifest.ts';
@@ -15,7 +15,7 @@ interface ReadOptions {
  * meta.json is the first file of a snapshot, so the download stops if it has not appeared within this many
  * bytes.
  */
-const mostHeadBytes = 64 << 10;
+const maxHeadBytes = 64 << 10;
 
 /**
  * Returns the backups, and reads the raft members from the snapshot where an earlier release did not record
@@ -61,9 +61,9 @@ async function readMeta(
     if (file.name === 'meta.json') text = new TextDecoder().decode(content);
   });
   try {
-    for await (const piece of piecesOf(store.read(name), options)) {
-      reader.write(piece.subarray(0, mostHeadBytes));
-      if (text !== undefined || reader.stopped || reader.archiveBytes >= mostHeadBytes) break;
+    for await (const chunk of chunksOf(store.read(name), options)) {
+      reader.write(chunk.subarray(0, maxHeadBytes));
+      if (text !== undefined || reader.stopped || reader.archiveBytes >= maxHeadBytes) break;
     }
   } catch (error) {
     expectFileError(error);

@@ -1,7 +1,7 @@
 import type { VaultClient } from '../../client.ts';
 import { expectOneCluster } from '../../cluster/expect-one-cluster.ts';
 import { expectRaftStorage } from '../../cluster/expect-raft.ts';
-import { askForLeader } from '../../cluster/leader-search.ts';
+import { queryLeaderViews } from '../../cluster/leader-search.ts';
 import { eitherSignal } from '../../core/either-signal.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { EventFeed } from '../../core/event-feed.ts';
@@ -9,21 +9,21 @@ import { messageOf } from '../../core/is-error.ts';
 import { onAbort } from '../../core/on-abort.ts';
 import { sleep, waitFor } from '../../core/wait.ts';
 import { BackupLease, type HeldLease } from './backup-lease.ts';
-import { type BackupManifest, datedAhead, isSelected, newestFirst } from './backup-manifest.ts';
+import { type BackupManifest, isDatedInFuture, isSelected, newestFirst } from './backup-manifest.ts';
 import type { BackupEvent, BackupPlan, BackupSchedule, BackupScheduleOptions } from './backup-plan.ts';
 import type { BackupRetention } from './backup-retention.ts';
-import { bySource, lacksMember } from './backup-sources.ts';
+import { groupBySource, lacksMember } from './backup-sources.ts';
 import { nextDueMs } from './backup-times.ts';
 import { readInventory } from './list-backups.ts';
 import { pruneStore } from './prune-backups.ts';
 import { takeBackup } from './take-backup.ts';
 
 /** The longest sleep before the wall clock is read again, since it may have jumped. */
-const longestSleepMs = 60_000;
+const maxSleepMs = 60_000;
 
 const firstRetryMs = 5000;
 
-const longestRetryMs = 15 * 60_000;
+const maxRetryMs = 15 * 60_000;
 
 export class RunningSchedule implements BackupSchedule {
   readonly events: EventFeed<BackupEvent> = new EventFeed();
@@ -32,15 +32,15 @@ export class RunningSchedule implements BackupSchedule {
   readonly #plan: BackupPlan;
   readonly #options: BackupScheduleOptions;
   readonly #lease: BackupLease | undefined;
-  readonly #ended = new AbortController();
+  readonly #closed = new AbortController();
   readonly #running: Promise<void>;
-  #turn: Promise<unknown> = Promise.resolve();
+  #queue: Promise<unknown> = Promise.resolve();
   /** The id of the cluster, once a node has reported it. */
-  #cluster: string | undefined;
+  #clusterId: string | undefined;
   /** The last backup that this process took, which is certainly of this source. */
-  #taken: BackupManifest | undefined;
+  #lastTaken: BackupManifest | undefined;
   readonly #reported = new Set<string>();
-  #chance = { dueMs: Number.NaN, byMs: 0 };
+  #jitter = { dueMs: Number.NaN, delayMs: 0 };
 
   constructor(vault: VaultClient, plan: BackupPlan, options: BackupScheduleOptions) {
     this.#vault = vault;
@@ -50,8 +50,8 @@ export class RunningSchedule implements BackupSchedule {
     if (plan.lease !== undefined) this.#lease = new BackupLease(vault, plan.lease, owner);
     const { signal, onEvent } = options;
     if (onEvent !== undefined) this.events.listen(onEvent);
-    if (signal?.aborted) this.#ended.abort(signal.reason);
-    const unlisten = signal && onAbort(signal, () => this.#ended.abort(signal.reason));
+    if (signal?.aborted) this.#closed.abort(signal.reason);
+    const unlisten = signal && onAbort(signal, () => this.#closed.abort(signal.reason));
     this.#running = this.#run().finally(() => {
       unlisten?.();
       this.events.close();
@@ -65,8 +65,8 @@ export class RunningSchedule implements BackupSchedule {
   }
 
   async runNow(): Promise<BackupManifest> {
-    return await this.#inTurn(async () => {
-      const lease = await this.#lease?.take(this.#ended.signal);
+    return await this.#enqueue(async () => {
+      const lease = await this.#lease?.acquire(this.#closed.signal);
       if (this.#lease !== undefined && lease === undefined) {
         throw new VaultError('SNAPSHOT_NOT_TAKEN', 'backup: another runner holds the lease', {
           retryable: true,
@@ -81,9 +81,9 @@ export class RunningSchedule implements BackupSchedule {
   }
 
   async close(): Promise<void> {
-    this.#ended.abort();
+    this.#closed.abort();
     await this.#running;
-    await this.#turn;
+    await this.#queue;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -91,19 +91,19 @@ export class RunningSchedule implements BackupSchedule {
   }
 
   async #run(): Promise<void> {
-    const { signal } = this.#ended;
+    const { signal } = this.#closed;
     let failures = 0;
     while (!signal.aborted) {
       try {
         await this.#untilDue();
-        await this.#inTurn(() => this.#whenStillDue());
+        await this.#enqueue(() => this.#takeIfStillDue());
         failures = 0;
       } catch (error) {
         if (signal.aborted) return;
         const retryInMs = Math.min(
           firstRetryMs * 2 ** failures++,
-          longestRetryMs,
-          this.#plan.everyMs ?? longestRetryMs,
+          maxRetryMs,
+          this.#plan.everyMs ?? maxRetryMs,
         );
         const code = isVaultError(error) ? error.code : 'UNKNOWN';
         const message = messageOf(error);
@@ -116,34 +116,34 @@ export class RunningSchedule implements BackupSchedule {
   /** Waits until a backup is due according to the manifests in the store. */
   async #untilDue(): Promise<void> {
     const { clock } = this.#vault;
-    let dueMs = await this.#putOffMs();
+    let dueMs = await this.#nextStartMs();
     if (dueMs > clock.nowMs()) this.#publish({ type: 'planned', atMs: dueMs });
-    for (let left = dueMs - clock.nowMs(); left > 0; left = dueMs - clock.nowMs()) {
-      await sleep(clock, Math.min(left, longestSleepMs), { signal: this.#ended.signal, where: 'backup' });
+    for (let remainingMs = dueMs - clock.nowMs(); remainingMs > 0; remainingMs = dueMs - clock.nowMs()) {
+      await sleep(clock, Math.min(remainingMs, maxSleepMs), { signal: this.#closed.signal, where: 'backup' });
       // Sealed nodes do not report their cluster id, so the due time may be based on another cluster's
       // backups.
-      if (this.#cluster === undefined) dueMs = await this.#putOffMs();
+      if (this.#clusterId === undefined) dueMs = await this.#nextStartMs();
     }
   }
 
   /**
    * Returns when the next backup starts. Jitter is drawn once per due time, so a retry is not delayed again.
    */
-  async #putOffMs(): Promise<number> {
+  async #nextStartMs(): Promise<number> {
     const dueMs = await this.#dueMs();
-    if (this.#chance.dueMs !== dueMs) {
-      this.#chance = { dueMs, byMs: Math.floor(this.#vault.random() * (this.#plan.jitterMs ?? 0)) };
+    if (this.#jitter.dueMs !== dueMs) {
+      this.#jitter = { dueMs, delayMs: Math.floor(this.#vault.random() * (this.#plan.jitterMs ?? 0)) };
     }
-    return dueMs + this.#chance.byMs;
+    return dueMs + this.#jitter.delayMs;
   }
 
   async #dueMs(): Promise<number> {
-    const statuses = await expectOneCluster(this.#vault, 'backup', { signal: this.#ended.signal });
+    const statuses = await expectOneCluster(this.#vault, 'backup', { signal: this.#closed.signal });
     expectRaftStorage(statuses, 'backup');
-    this.#cluster =
-      statuses.flatMap(({ status }) => status?.cluster_id ?? []).find(id => id !== '') ?? this.#cluster;
+    this.#clusterId =
+      statuses.flatMap(({ status }) => status?.cluster_id ?? []).find(id => id !== '') ?? this.#clusterId;
     const listing = readInventory(this.#plan.store);
-    const { backups, unreadable } = await waitFor(listing, { signal: this.#ended.signal, where: 'backup' });
+    const { backups, unreadable } = await waitFor(listing, { signal: this.#closed.signal, where: 'backup' });
     const nowMs = this.#vault.clock.nowMs();
     // The newest known backup counts even if its manifest is unreadable. Otherwise, a store that returns no
     // manifests would cause one backup after another. Pruning reports the read error.
@@ -151,7 +151,7 @@ export class RunningSchedule implements BackupSchedule {
       snapshot === this.newest?.snapshot ? this.newest : [],
     );
     const candidates = [...backups, ...known].filter(
-      manifest => isSelected(manifest, this.#cluster, this.#prefix) && !datedAhead(manifest, nowMs),
+      manifest => isSelected(manifest, this.#clusterId, this.#prefix) && !isDatedInFuture(manifest, nowMs),
     );
     this.newest = await this.#newestOwn(newestFirst(candidates));
     return nextDueMs(this.#plan, this.newest && Date.parse(this.newest.takenAt));
@@ -162,10 +162,12 @@ export class RunningSchedule implements BackupSchedule {
    * counted, this cluster might never be backed up.
    */
   async #newestOwn(backups: readonly BackupManifest[]): Promise<BackupManifest | undefined> {
-    const own = bySource(backups).find(source => source.some(one => one.snapshot === this.#taken?.snapshot));
+    const own = groupBySource(backups).find(source =>
+      source.some(one => one.snapshot === this.#lastTaken?.snapshot),
+    );
     if (own !== undefined) return own[0];
     if (backups.every(({ members }) => members === undefined)) return backups[0];
-    const views = await askForLeader(this.#vault, { signal: this.#ended.signal });
+    const views = await queryLeaderViews(this.#vault, { signal: this.#closed.signal });
     const address = views.map(({ leader }) => leader?.leader_cluster_address).find(Boolean);
     return backups.find(manifest => address === undefined || !lacksMember(manifest, address));
   }
@@ -178,8 +180,8 @@ export class RunningSchedule implements BackupSchedule {
    * Acquires the lease and checks the store again, because another process may have taken the backup
    * meanwhile.
    */
-  async #whenStillDue(): Promise<void> {
-    const lease = await this.#lease?.take(this.#ended.signal);
+  async #takeIfStillDue(): Promise<void> {
+    const lease = await this.#lease?.acquire(this.#closed.signal);
     if (this.#lease !== undefined && lease === undefined) {
       const retryInMs = Math.max((this.#plan.lease?.ttlMs ?? 60_000) / 4, 1000);
       this.#publish({ type: 'left-to-another', retryInMs });
@@ -200,7 +202,7 @@ export class RunningSchedule implements BackupSchedule {
   async #take(lease: HeldLease | undefined, overdueMs: number): Promise<BackupManifest> {
     const { store, keep, prefix, readBack } = this.#plan;
     const { onProgress } = this.#options;
-    const stop = eitherSignal(this.#ended.signal, lease?.lost);
+    const stop = eitherSignal(this.#closed.signal, lease?.lost);
     try {
       this.#publish({ type: 'started', overdueMs });
       const manifest = await takeBackup(this.#vault, store, {
@@ -212,14 +214,14 @@ export class RunningSchedule implements BackupSchedule {
         readBack,
       });
       this.newest = manifest;
-      this.#taken = manifest;
+      this.#lastTaken = manifest;
       this.#publish({ type: 'saved', manifest });
       await this.#prune(manifest, keep);
       return manifest;
     } catch (error) {
       throw lease?.lost.aborted ? lease.lost.reason : error;
     } finally {
-      stop.forget();
+      stop.unsubscribe();
       await lease?.release();
     }
   }
@@ -228,18 +230,18 @@ export class RunningSchedule implements BackupSchedule {
    * Prunes old backups. A failure is reported as an event and not thrown, because the new backup is still
    * valid.
    */
-  async #prune(taken: BackupManifest, keep: BackupRetention | undefined): Promise<void> {
+  async #prune(lastTaken: BackupManifest, keep: BackupRetention | undefined): Promise<void> {
     try {
       const leftAlone: string[] = [];
       const options = {
-        clusterId: taken.clusterId,
+        clusterId: lastTaken.clusterId,
         prefix: this.#prefix,
         nowMs: this.#vault.clock.nowMs(),
         onLeftAlone: (names: readonly string[]): void => {
           for (const name of names) if (!this.#reported.has(name)) leftAlone.push(name);
         },
       };
-      const names = await pruneStore(this.#plan.store, keep, options, taken);
+      const names = await pruneStore(this.#plan.store, keep, options, lastTaken);
       for (const name of leftAlone) this.#reported.add(name);
       if (leftAlone.length > 0) this.#publish({ type: 'removed', names, leftAlone });
       else if (names.length > 0) this.#publish({ type: 'removed', names });
@@ -254,15 +256,15 @@ export class RunningSchedule implements BackupSchedule {
     this.events.publish({ ...event, at: new Date(this.#vault.clock.nowMs()) });
   }
 
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    const done = this.#turn.then(work);
-    this.#turn = done.catch(() => {});
+  #enqueue<T>(work: () => Promise<T>): Promise<T> {
+    const done = this.#queue.then(work);
+    this.#queue = done.catch(() => {});
     return done;
   }
 
   async #sleep(ms: number): Promise<void> {
-    await sleep(this.#vault.clock, ms, { signal: this.#ended.signal }).catch((error: unknown) => {
-      if (!this.#ended.signal.aborted) throw error;
+    await sleep(this.#vault.clock, ms, { signal: this.#closed.signal }).catch((error: unknown) => {
+      if (!this.#closed.signal.aborted) throw error;
     });
   }
 }

@@ -9,7 +9,7 @@ const unreachable = /^(?:ECONN|EHOST|ENET|ENOTCONN|ENOTFOUND|EAI_AGAIN|EPIPE|EST
  */
 export function expectFileError(error: unknown): void {
   if (isVaultError(error)) {
-    const concernsAll = [
+    const storeWideCodes = [
       'ABORTED',
       'INVALID_INPUT',
       'CREDENTIALS_REJECTED',
@@ -17,7 +17,7 @@ export function expectFileError(error: unknown): void {
       'TIMEOUT',
       'PROTOCOL',
     ];
-    if (error.retryable || concernsAll.includes(error.code)) throw error;
+    if (error.retryable || storeWideCodes.includes(error.code)) throw error;
     return;
   }
   // `fetch` reports the code in the cause of its error.

@@ -43,7 +43,7 @@ export async function takeBackup(
   options: TakeBackupOptions = {},
 ): Promise<BackupManifest> {
   const vault = clientOf(client);
-  const { prefix = 'vault', readBack = true, fence, confirm, ...saving } = options;
+  const { prefix = 'vault', readBack = true, fence, confirm, ...saveOptions } = options;
   checkPrefix(prefix);
   const takenAtMs = vault.clock.nowMs();
   const stored = await waitFor(Promise.resolve(store.list()), {
@@ -52,7 +52,7 @@ export async function takeBackup(
   });
   using reserved = reserveName(store, stored, prefix, takenAtMs);
   const snapshot = reserved.name;
-  const { path: _, attempts: __, ...facts } = await saveSnapshot(vault, store.put(snapshot), saving);
+  const { path: _, attempts: __, ...facts } = await saveSnapshot(vault, store.put(snapshot), saveOptions);
   const manifest: BackupManifest = {
     format: 1,
     snapshot,
@@ -62,7 +62,7 @@ export async function takeBackup(
   };
   try {
     if (readBack) {
-      const verdict = await verifyBackup(store, manifest, saving);
+      const verdict = await verifyBackup(store, manifest, saveOptions);
       if (!verdict.ok)
         throw new SnapshotInvalidError(verdict as BadSnapshot, `${snapshot}, read back from its store`);
     }
@@ -76,7 +76,7 @@ export async function takeBackup(
 }
 
 /** The names that backups in progress in this process have reserved, by store. */
-const underWay = new WeakMap<BackupStore, Set<string>>();
+const reservedNames = new WeakMap<BackupStore, Set<string>>();
 
 /** Reserves a unique name, even for two backups that start in the same second. */
 function reserveName(
@@ -85,8 +85,8 @@ function reserveName(
   prefix: string,
   takenAtMs: number,
 ): Disposable & { readonly name: string } {
-  const own = underWay.get(store) ?? new Set();
-  underWay.set(store, own);
+  const own = reservedNames.get(store) ?? new Set();
+  reservedNames.set(store, own);
   const name = backupName(prefix, takenAtMs, new Set([...stored, ...own]));
   own.add(name);
   return { name, [Symbol.dispose]: () => void own.delete(name) };

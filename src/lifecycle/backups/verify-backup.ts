@@ -1,4 +1,4 @@
-import { nativeSums } from '#platform';
+import { nativeChecksums } from '#platform';
 import type { SnapshotVerdict } from '../../raft/archive/verdict.ts';
 import { verifySnapshot } from '../../raft/archive/verify-snapshot.ts';
 import type { BackupManifest } from './backup-manifest.ts';
@@ -21,5 +21,5 @@ export async function verifyBackup(
 ): Promise<SnapshotVerdict> {
   const { signal, unsealKey } = options;
   const expected = { expectedSha256: manifest.sha256, unsealKey, signal };
-  return await verifySnapshot(store.read(manifest.snapshot), { ...nativeSums, ...expected });
+  return await verifySnapshot(store.read(manifest.snapshot), { ...nativeChecksums, ...expected });
 }

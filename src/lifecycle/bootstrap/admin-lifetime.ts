@@ -26,7 +26,7 @@ export async function findAdminLimit(
   const { path, meta, expire_time } = await admin.auth.token.lookupSelf(run.call);
   if (path.startsWith('auth/token/')) {
     if (!expire_time) return undefined;
-    return ending(
+    return expiryWarning(
       run,
       `token expires at ${inUtc(expire_time)}`,
       'set up a login for administrators, such as AppRole or OIDC',
@@ -61,7 +61,7 @@ async function limitOfRole(
     limits.add(own.join(' and '));
   }
   if (limits.size > 0)
-    return ending(
+    return expiryWarning(
       run,
       `secret_id (role ${role}) ${[...limits].join(', another ')}`,
       'replace it with rotateSecretId',
@@ -77,7 +77,7 @@ function limitsOf({ secret_id_ttl, expiration_time, secret_id_num_uses: uses }: 
   ];
 }
 
-function ending(run: BootstrapRun, limit: string, fix: string): AdminLimit {
+function expiryWarning(run: BootstrapRun, limit: string, fix: string): AdminLimit {
   const message = `the administrator's ${limit}. Before that, ${fix}. Afterwards "admin" cannot log in. ${howToGetRootToken(run.plan)}`;
   return { reached: false, message };
 }

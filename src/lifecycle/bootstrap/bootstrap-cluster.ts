@@ -17,17 +17,17 @@ import { compareMembers } from './changes/members.ts';
 import { findUnplanned } from './changes/unplanned.ts';
 import { applyEmergencyLogin } from './emergency-login.ts';
 import { findActiveNode } from './find-active-node.ts';
-import { findLogin, isAlive, type Login } from './find-login.ts';
+import { findLogin, isTokenValid, type Login } from './find-login.ts';
 import { dropsRootToken, expectNoEarlierCluster, initSeed, keyStoreOf } from './init-seed.ts';
 import { joinOthers } from './join-others.ts';
 import { KnownKeys } from './known-keys.ts';
-import { openMembers, openNode } from './open-members.ts';
-import { checkStorage, openOthers } from './other-storage.ts';
+import { unsealMember, unsealMembers } from './open-members.ts';
+import { checkStorage, unsealOthers } from './other-storage.ts';
 import { reachNodes } from './reach-nodes.ts';
-import { reviewClearCopy, reviewScheme } from './review-keys.ts';
+import { reviewPlaintextCopy, reviewScheme } from './review-keys.ts';
 import { type RootOutcome, revokeRoot } from './revoke-root.ts';
 import { howToGetRootToken, rootTokenNotStored, stepsWithoutRootToken } from './root-token-advice.ts';
-import { markNewKeys, reviewStoredKeys } from './stored-generation.ts';
+import { recordKeyGeneration, reviewStoredKeys } from './stored-generation.ts';
 import { untilUsable } from './until-usable.ts';
 
 export type { AppRoleCredentials } from './bootstrap-plan.ts';
@@ -100,25 +100,25 @@ export async function bootstrapCluster(
   checkStorage(run, statuses);
   run.statuses = statuses;
   run.hasRaft = statuses.every(storesInRaft);
-  const fresh = statuses.every(status => !status.initialized);
+  const isUninitialized = statuses.every(status => !status.initialized);
   const { planOnly, changes, conflicts, notes } = run.ledger;
-  const initialized = fresh && !planOnly;
-  const keys = await findKeys(run, options, fresh);
+  const initialized = isUninitialized && !planOnly;
+  const keys = await findKeys(run, options, isUninitialized);
   try {
-    const active = await (fresh ? openSeed(run, keys) : openCluster(run, statuses, keys));
+    const active = await (isUninitialized ? unsealSeed(run, keys) : unsealCluster(run, statuses, keys));
     const login = await findLogin(run, active, keys);
-    const ofStore = await (fresh
-      ? markNewKeys(run, login.vault)
+    const storeSteps = await (isUninitialized
+      ? recordKeyGeneration(run, login.vault)
       : reviewStoredKeys(run, login.vault, keys.stored));
-    const { configuration, root } = await build(run, active, login, keys);
+    const { configuration, root } = await applyPlan(run, active, login, keys);
     const unplanned =
       planOnly && ((await run.ledger.read(() => findUnplanned(run, login.vault, configuration))) ?? []);
     const nextSteps = [
       ...(await findLockout(run, login.vault)),
-      ...ofStore,
+      ...storeSteps,
       ...root.nextSteps,
-      ...(fresh ? [] : reviewScheme(plan, await active.vault.sys.sealStatus(run.call))),
-      ...(await reviewClearCopy(plan)),
+      ...(isUninitialized ? [] : reviewScheme(plan, await active.vault.sys.sealStatus(run.call))),
+      ...(await reviewPlaintextCopy(plan)),
       ...conflicts.map(({ message }) => message),
       ...notes,
     ];
@@ -134,7 +134,7 @@ export async function bootstrapCluster(
       nextSteps,
     };
   } catch (error) {
-    if (!fresh && keys.areStored) nameStore(error, plan);
+    if (!isUninitialized && keys.areStored) nameStore(error, plan);
     if (!initialized || !dropsRootToken(plan) || run.rootRevoked) throw error;
     throw rootTokenNotStored(
       plan,
@@ -148,22 +148,26 @@ export async function bootstrapCluster(
 }
 
 /** Returns the keys of the existing cluster, or initializes a new cluster and returns its keys. */
-async function findKeys(run: BootstrapRun, options: BootstrapOptions, fresh: boolean): Promise<KnownKeys> {
+async function findKeys(
+  run: BootstrapRun,
+  options: BootstrapOptions,
+  isUninitialized: boolean,
+): Promise<KnownKeys> {
   const stored = await keyStoreOf(run.plan)?.load();
   const { openShares } = run.plan;
-  if (!fresh) return new KnownKeys(stored, openShares, options);
+  if (!isUninitialized) return new KnownKeys(stored, openShares, options);
   expectNoEarlierCluster(run, options, stored);
   return new KnownKeys(await initSeed(run, run.nodes[0] as ClusterNode), openShares);
 }
 
-async function openSeed(run: BootstrapRun, keys: KnownKeys): Promise<ClusterNode> {
+async function unsealSeed(run: BootstrapRun, keys: KnownKeys): Promise<ClusterNode> {
   const seed = run.nodes[0] as ClusterNode;
   if (run.ledger.planOnly) return seed;
-  await openNode(run, seed, keys);
+  await unsealMember(run, seed, keys);
   return await findActiveNode(run, seed, []);
 }
 
-async function openCluster(
+async function unsealCluster(
   run: BootstrapRun,
   statuses: readonly SealStatus[],
   keys: KnownKeys,
@@ -171,13 +175,13 @@ async function openCluster(
   const isMember = (_: ClusterNode, index: number): boolean => statuses[index]?.initialized === true;
   const member = run.nodes.find(isMember) as ClusterNode;
   run.report('init', 'skipped', member, 'is initialized already');
-  await openMembers(run, statuses, keys);
+  await unsealMembers(run, statuses, keys);
   const empty = run.nodes.filter((node, index) => !isMember(node, index));
   return await findActiveNode(run, member, empty);
 }
 
 /** Applies the plan to a cluster that has an active node. */
-async function build(
+async function applyPlan(
   run: BootstrapRun,
   active: ClusterNode,
   login: Login,
@@ -192,12 +196,13 @@ async function build(
     await applyAutopilot(run, vault);
     const configuration = planOnly
       ? before
-      : await (run.hasRaft ? joinOthers(run, active, vault, keys) : openOthers(run, active, keys));
+      : await (run.hasRaft ? joinOthers(run, active, vault, keys) : unsealOthers(run, active, keys));
     await applyConfiguration(run, vault);
     if (!planOnly) await untilUsable(run, active, login);
-    return { configuration, root: await endRoot(run, active, login, keys) };
+    return { configuration, root: await retireRootToken(run, active, login, keys) };
   } catch (error) {
-    if (isVaultError(error, 'PERMISSION_DENIED') && !(await isAlive(run, vault))) throw deadToken(error);
+    if (isVaultError(error, 'PERMISSION_DENIED') && !(await isTokenValid(run, vault)))
+      throw invalidTokenError(error);
     if (isVaultError(error, 'PERMISSION_DENIED') && !login.hasGivenToken)
       error.message += `. "admin" lacks permission for this: pass a token that has it as "token". ${howToGetRootToken(run.plan)}`;
     const keysNeeded = keyStoreOf(run.plan) === undefined ? ' with "shares" and "token"' : '';
@@ -205,7 +210,7 @@ async function build(
   }
 }
 
-async function endRoot(
+async function retireRootToken(
   run: BootstrapRun,
   active: ClusterNode,
   login: Login,
@@ -220,7 +225,7 @@ async function endRoot(
   // A dry run skips this check, because looking up a secret_id takes a POST.
   const limit = planOnly ? undefined : await findAdminLimit(run, login.vault, login.vault);
   return {
-    rootTokenRevoked: token !== undefined && !(await isAlive(run, active.vault.withToken(token))),
+    rootTokenRevoked: token !== undefined && !(await isTokenValid(run, active.vault.withToken(token))),
     nextSteps: limit === undefined ? [] : [limit.message],
   };
 }
@@ -232,7 +237,7 @@ function nameStore(error: unknown, plan: BootstrapPlan): void {
     error.message += `. The shares came from ${keyStoreOf(plan)?.name}. If a rekey or a restore has outdated it, keep it, and pass the shares that this node needs as "shares"`;
 }
 
-function deadToken(cause: unknown): NotConvergedError {
+function invalidTokenError(cause: unknown): NotConvergedError {
   return new NotConvergedError(
     'bootstrapCluster',
     [

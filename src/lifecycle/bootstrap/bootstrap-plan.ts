@@ -5,7 +5,7 @@ import type { AutopilotUpdate } from '../../raft/routes.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
 import type { KeyStore } from '../../seal/stores/key-store.ts';
 import type { AuditRequest, InitRequest, InitResult, MountRequest } from '../../sys/routes.ts';
-import { checkTrust, type JoinPlan } from '../members/join-node.ts';
+import { checkLeaderCaCert, type JoinPlan } from '../members/join-node.ts';
 import { checkInitPlan, type KeySink } from './init-cluster.ts';
 
 /** The credentials with which a service logs in through AppRole. */
@@ -91,7 +91,7 @@ export interface BootstrapPlan {
 /** Rejects a plan that cannot succeed, before any request is sent. */
 export function checkPlan(plan: BootstrapPlan): void {
   checkInitPlan(plan.init);
-  checkTrust(plan.join);
+  checkLeaderCaCert(plan.join);
   for (const name of ['emergencyLogin', 'revokeRootToken'] as const) {
     if (typeof (plan[name] ?? false) !== 'boolean')
       throw new InvalidInputError(name, 'must be true or false');
@@ -109,8 +109,8 @@ export function checkPlan(plan: BootstrapPlan): void {
       'must be a function that stores the keys, or pass a "keyStore"; without either they would be lost',
     );
   }
-  const sealedKeys = (plan.init.pgp_keys ?? []).length > 0;
-  if (sealedKeys && plan.openShares === undefined) {
+  const usesPgp = (plan.init.pgp_keys ?? []).length > 0;
+  if (usesPgp && plan.openShares === undefined) {
     throw new InvalidInputError(
       'openShares',
       "is needed with pgp_keys: this library cannot decrypt the holders' shares",
@@ -122,9 +122,9 @@ export function checkPlan(plan: BootstrapPlan): void {
       'cannot be used here: the root token is needed to set the cluster up',
     );
   }
-  const others =
+  const hasOtherLogin =
     Object.keys(plan.appRoles ?? {}).length > 0 || plan.configure !== undefined || plan.admin !== undefined;
-  if (plan.revokeRootToken === true && !others) {
+  if (plan.revokeRootToken === true && !hasOtherLogin) {
     throw new InvalidInputError(
       'revokeRootToken',
       'would leave no way to log in; add "admin", which proves that there is one, or leave it out',

@@ -41,10 +41,10 @@ export async function describeCluster(
   configuration: RaftConfiguration | undefined,
 ): Promise<Pick<BootstrapReport, 'clusterId' | 'clusterName' | 'nodes'>> {
   const statuses = await Promise.all(nodes.map(node => node.vault.sys.sealStatus(run.call)));
-  const open = statuses.find(status => status.cluster_id !== undefined);
+  const unsealed = statuses.find(status => status.cluster_id !== undefined);
   return {
-    clusterId: open?.cluster_id,
-    clusterName: open?.cluster_name,
+    clusterId: unsealed?.cluster_id,
+    clusterName: unsealed?.cluster_name,
     nodes: nodes
       .map((node, index): BootstrappedNode => {
         const server = configuration?.servers.find(member => member.node_id === node.id);

@@ -1,4 +1,4 @@
-import { checkWaits } from '../../cluster/check-waits.ts';
+import { checkDurations } from '../../cluster/check-waits.ts';
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
@@ -68,7 +68,7 @@ export interface BootstrapOptions {
 
 /** Rejects options that would be silently ignored, because scripts often run without a type check. */
 export function checkBootstrapOptions(plan: BootstrapPlan, options: BootstrapOptions): void {
-  checkWaits(options, 'timeoutMs');
+  checkDurations(options, 'timeoutMs');
   for (const argument of [plan, options]) {
     checkOptions(argument, { rejects: ['wrapTtl'], obeys: ['planOnly'] });
   }
@@ -88,7 +88,7 @@ export function checkBootstrapOptions(plan: BootstrapPlan, options: BootstrapOpt
   }
 }
 
-type Waiting = Omit<PollOptions<unknown>, 'missing' | 'onLook'>;
+type Waiting = Omit<PollOptions<unknown>, 'missing' | 'onPoll'>;
 
 /**
  * The state that the steps of one bootstrap share: the nodes, the plan, the timeout and the progress
@@ -125,7 +125,7 @@ export class BootstrapRun {
   }
 
   /** Options for `pollUntil` that all waits of a bootstrap have in common. */
-  waiting(node: ClusterNode, intervalMs: number): Waiting {
+  pollOptions(node: ClusterNode, intervalMs: number): Waiting {
     const { clock } = node.vault;
     return { ...this.call, clock, timeoutMs: this.timeoutMs, intervalMs, where: 'bootstrapCluster' };
   }
@@ -134,8 +134,11 @@ export class BootstrapRun {
    * Sends a request, and retries it while no node is active. Right after an election, a node may reject one
    * or two requests.
    */
-  async pastElection<Answer>(what: string, send: (call: CallOptions) => Promise<Answer>): Promise<Answer> {
-    const [answer] = await pollUntil(
+  async retryDuringElection<Result>(
+    what: string,
+    send: (call: CallOptions) => Promise<Result>,
+  ): Promise<Result> {
+    const [response] = await pollUntil(
       async signal => {
         try {
           return [await send({ signal })];
@@ -144,14 +147,14 @@ export class BootstrapRun {
           throw error;
         }
       },
-      answers => answers.length > 0,
+      results => results.length > 0,
       {
-        ...this.waiting(this.nodes[0] as ClusterNode, 250),
+        ...this.pollOptions(this.nodes[0] as ClusterNode, 250),
         where: `bootstrapCluster: ${what}`,
         missing: () => 'the cluster has no active node',
       },
     );
-    return answer as Answer;
+    return response as Result;
   }
 
   report(step: BootstrapStep, status: BootstrapEvent['status'], node?: ClusterNode, detail?: string): void {
@@ -165,7 +168,7 @@ export class BootstrapRun {
   }
 
   /** Returns the options that forward the progress of `unsealNode` and `joinNode` as bootstrap events. */
-  unsealing(): Pick<UnsealNodeOptions, 'signal' | 'onProgress'> {
+  unsealOptions(): Pick<UnsealNodeOptions, 'signal' | 'onProgress'> {
     return {
       ...this.call,
       onProgress: (seen: UnsealProgress): void => {

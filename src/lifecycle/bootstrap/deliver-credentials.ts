@@ -2,7 +2,7 @@ import type { AppRoleApi } from '../../auth/approle.ts';
 import type { AppRoleRequest } from '../../auth/routes.ts';
 import type { VaultClient } from '../../client.ts';
 import type { ClusterNode } from '../../cluster/cluster-node.ts';
-import { leaderWentAway } from '../../cluster/find-leader.ts';
+import { isLeaderUnavailable } from '../../cluster/find-leader.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
 import type { BootstrapPlan } from './bootstrap-plan.ts';
@@ -31,7 +31,7 @@ export async function deliverCredentials(
       const name = roleName(mount, role);
       const exists = !ledger.isOnlyPlanned({ kind: 'role', name });
       if (exists && (await approle.listSecretIdAccessors(role, run.call)).length > 0) continue;
-      await ledger.make({ action: 'create', kind: 'secret-id', name, fields: {} }, async () => {
+      await ledger.apply({ action: 'create', kind: 'secret-id', name, fields: {} }, async () => {
         const role_id = await approle.readRoleId(role, run.call);
         const secret_id = crypto.randomUUID();
         await deliver({ mount, role, role_id, secret_id });
@@ -59,13 +59,13 @@ async function register(
         return true;
       } catch (error) {
         if (isVaultError(error) && /already registered/.test(error.message)) return true;
-        if (leaderWentAway(error)) return false;
+        if (isLeaderUnavailable(error)) return false;
         throw error;
       }
     },
     registered => registered,
     {
-      ...run.waiting(run.nodes[0] as ClusterNode, 500),
+      ...run.pollOptions(run.nodes[0] as ClusterNode, 500),
       missing: () =>
         `the secret_id of role ${role}, which was delivered and does not work yet; run this again for another one`,
     },

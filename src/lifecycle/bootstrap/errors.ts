@@ -1,5 +1,5 @@
 import { VaultError, type VaultErrorOptions } from '../../core/errors.ts';
-import { hideKeys } from '../../seal/stores/hide-keys.ts';
+import { redactKeys } from '../../seal/stores/hide-keys.ts';
 import type { InitResult } from '../../sys/routes.ts';
 
 /**
@@ -59,7 +59,7 @@ export class KeysNotHandedOverError extends VaultError {
  * body.
  */
 function withoutKeys(cause: unknown, keys: InitResult): Error {
-  const shown = new Error(hideKeys(cause, keys));
+  const shown = new Error(redactKeys(cause, keys));
   const { code } = (cause ?? {}) as { code?: unknown };
   return typeof code === 'string' && !Object.values(keys).flat().includes(code)
     ? Object.assign(shown, { code })

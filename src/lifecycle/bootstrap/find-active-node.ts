@@ -17,8 +17,8 @@ export async function findActiveNode(
   run.report('active', 'started', member);
   const nodes = run.nodes.map(node => node.vault);
   const search = {
-    ...run.waiting(member, 200),
-    lookMs: 15_000,
+    ...run.pollOptions(member, 200),
+    pollTimeoutMs: 15_000,
     nodes: () => nodes,
     missing: () => noLeader(empty),
   };

@@ -33,7 +33,7 @@ export async function findLogin(run: BootstrapRun, active: ClusterNode, keys: Kn
     const vault = active.vault.withToken(token);
     // Without `admin` to fall back on, the token is used unchecked. It may be valid but lack permission for
     // lookup-self, so the first denied request says more.
-    if (admin === undefined || (await isAlive(run, vault))) {
+    if (admin === undefined || (await isTokenValid(run, vault))) {
       return { vault, at: node => node.vault.withToken(token), hasGivenToken: true };
     }
   }
@@ -41,7 +41,7 @@ export async function findLogin(run: BootstrapRun, active: ClusterNode, keys: Kn
     throw new NotConvergedError(
       'bootstrapCluster',
       [
-        `a token: the cluster is initialized and unsealed; to check its members and apply the plan, pass "token". ${await wayIn(run, keys)}`,
+        `a token: the cluster is initialized and unsealed; to check its members and apply the plan, pass "token". ${await accessAdvice(run, keys)}`,
       ],
       keys.none ? { code: 'ALREADY_INITIALIZED' } : {},
     );
@@ -59,7 +59,7 @@ export async function findLogin(run: BootstrapRun, active: ClusterNode, keys: Kn
     throw new NotConvergedError(
       'bootstrapCluster',
       [
-        `a way to log in: ${token === undefined ? 'no token is known' : 'the known token was rejected'}, and "admin" failed${reason}. Pass another token as "token". ${await wayIn(run, keys)}`,
+        `a way to log in: ${token === undefined ? 'no token is known' : 'the known token was rejected'}, and "admin" failed${reason}. Pass another token as "token". ${await accessAdvice(run, keys)}`,
       ],
       { cause },
     );
@@ -70,7 +70,7 @@ export async function findLogin(run: BootstrapRun, active: ClusterNode, keys: Kn
  * Returns advice on how to regain access. With auto-unseal, a cluster whose keys were lost during
  * initialization is unsealed and looks like any other, so that case is explained too.
  */
-async function wayIn({ plan, statuses }: BootstrapRun, keys: KnownKeys): Promise<string> {
+async function accessAdvice({ plan, statuses }: BootstrapRun, keys: KnownKeys): Promise<string> {
   const store = keyStoreOf(plan);
   const usual = howToGetRootToken(plan);
   if (store === undefined || !keys.none || !statuses.some(status => status.recovery_seal)) return usual;
@@ -82,7 +82,7 @@ async function wayIn({ plan, statuses }: BootstrapRun, keys: KnownKeys): Promise
   );
 }
 
-export async function isAlive(run: BootstrapRun, vault: VaultClient): Promise<boolean> {
+export async function isTokenValid(run: BootstrapRun, vault: VaultClient): Promise<boolean> {
   try {
     await vault.auth.token.lookupSelf(run.call);
     return true;

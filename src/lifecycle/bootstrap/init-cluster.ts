@@ -46,7 +46,7 @@ export async function initCluster(
     // lost.
     keys = await node.vault.sys.init(request);
   } catch (error) {
-    throw await whatBecameOf(node, error);
+    throw await diagnoseInitFailure(node, error);
   }
   try {
     await callOnKeys(options, keys, { clock: node.vault.clock, signal: options.signal });
@@ -56,20 +56,20 @@ export async function initCluster(
   return keys;
 }
 
-async function whatBecameOf(node: ClusterNode, error: unknown): Promise<unknown> {
+async function diagnoseInitFailure(node: ClusterNode, error: unknown): Promise<unknown> {
   if (!isVaultError(error)) return error;
   if (/cluster already has state/.test(error.message))
     return new InitHalfDoneError(addressOf(node), { cause: error });
   // Only a 4xx from the server proves that nothing was initialized. A 5xx may come from a proxy that timed
   // out.
   const { status = 0 } = error as VaultError & { status?: number };
-  const refused =
+  const rejected =
     status >= 400 && status < 500 && !/setting up encryption|parsing given PGP key/.test(error.message);
   const unsent = status === 0 && (error as VaultError & { unsent?: boolean }).unsent === true;
-  if (refused || unsent || error.code === 'INVALID_INPUT') return error;
+  if (rejected || unsent || error.code === 'INVALID_INPUT') return error;
   // A server finishes the initialization even if the client has disconnected, which takes up to 10 s on raft.
   const { clock } = node.vault;
-  const endsMs = clock.monotonicMs() + 20_000;
+  const deadlineMs = clock.monotonicMs() + 20_000;
   do {
     try {
       const { initialized, sealed } = await node.vault.sys.sealStatus();
@@ -78,6 +78,6 @@ async function whatBecameOf(node: ClusterNode, error: unknown): Promise<unknown>
       // The node may be restarting, so polling continues until the deadline.
     }
     await sleep(clock, 500);
-  } while (clock.monotonicMs() < endsMs);
+  } while (clock.monotonicMs() < deadlineMs);
   return error;
 }

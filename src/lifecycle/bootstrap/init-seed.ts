@@ -65,27 +65,27 @@ export async function initSeed(run: BootstrapRun, seed: ClusterNode): Promise<In
     const { recovery_seal: byKms } = await seed.vault.sys.sealStatus(run.call);
     checkStoreScheme(store, run.plan.init, byKms ? 'recovery' : 'secret', 'init.');
   }
-  const forms = {
+  const normalizers = {
     secret_shares: count,
     secret_threshold: count,
     recovery_shares: count,
     recovery_threshold: count,
   };
-  const fields = compareFields(forms, run.plan.init);
-  return await run.ledger.make({ action: 'create', kind: 'cluster', name: '', fields }, () =>
-    makeKeys(run, seed),
+  const fields = compareFields(normalizers, run.plan.init);
+  return await run.ledger.apply({ action: 'create', kind: 'cluster', name: '', fields }, () =>
+    initAndReport(run, seed),
   );
 }
 
-async function makeKeys(run: BootstrapRun, seed: ClusterNode): Promise<InitResult> {
+async function initAndReport(run: BootstrapRun, seed: ClusterNode): Promise<InitResult> {
   run.report('init', 'started', seed);
   const keys = await initOnce(run, seed);
   run.report('init', 'done', seed);
-  const made =
+  const created =
     keys.keys.length > 0
       ? `${keys.keys.length} key shares`
       : `${keys.recovery_keys?.length ?? 0} recovery keys`;
-  run.report('keys', 'done', seed, `${made} and the root token were handed over`);
+  run.report('keys', 'done', seed, `${created} and the root token were handed over`);
   return keys;
 }
 

@@ -32,11 +32,11 @@ export async function joinOthers(
   // If two new nodes have the same node_id, either may be left sealed and would wait until the timeout. So an
   // error about an ID aborts all joins.
   const wrongId = new AbortController();
-  const { signal, forget } = eitherSignal(wrongId.signal, run.call.signal);
+  const { signal, unsubscribe } = eitherSignal(wrongId.signal, run.call.signal);
   const joining = others.map(async node => {
     run.report('join', 'started', node);
     try {
-      await joinNode(node, plan, { ...run.unsealing(), signal, timeoutMs: run.timeoutMs });
+      await joinNode(node, plan, { ...run.unsealOptions(), signal, timeoutMs: run.timeoutMs });
     } catch (error) {
       if (isAboutNodeId(error)) wrongId.abort(error);
       throw error;
@@ -45,7 +45,7 @@ export async function joinOthers(
   });
   // All joins are awaited, so that none keeps running after this function has thrown.
   const failed = (await Promise.allSettled(joining)).find(result => result.status === 'rejected');
-  forget();
+  unsubscribe();
   if (wrongId.signal.aborted) throw wrongId.signal.reason;
   if (failed !== undefined) throw failed.reason;
   return await untilVoters(run, active, member);
@@ -70,7 +70,7 @@ async function untilVoters(
 ): Promise<RaftConfiguration> {
   run.report('voters', 'started');
   const all = run.nodes.length;
-  let told = '';
+  let lastDetail = '';
   const { seen } = await pollUntil(
     async signal => {
       const seen = await member.raft.configuration({ signal });
@@ -80,15 +80,15 @@ async function untilVoters(
     },
     ({ seen, healthy }) => notVoting(run, seen).length === 0 && healthy,
     {
-      lookMs: 5000,
-      ...run.waiting(run.nodes[0] as ClusterNode, 500),
-      onLook: ({ seen }) => {
+      pollTimeoutMs: 5000,
+      ...run.pollOptions(run.nodes[0] as ClusterNode, 500),
+      onPoll: ({ seen }) => {
         const detail = `${seen.servers.filter(server => server.voter).length} of ${all} vote`;
-        if (detail !== told) run.report('voters', 'progress', undefined, detail);
-        told = detail;
+        if (detail !== lastDetail) run.report('voters', 'progress', undefined, detail);
+        lastDetail = detail;
       },
-      missing: look => {
-        const left = look === undefined ? [] : notVoting(run, look.seen);
+      missing: lastPoll => {
+        const left = lastPoll === undefined ? [] : notVoting(run, lastPoll.seen);
         return left.length > 0
           ? `${left.join(', ')} not voting yet`
           : 'autopilot reports the cluster as unhealthy';

@@ -12,7 +12,7 @@ export class KnownKeys {
   readonly token: string | Secret | undefined;
   readonly #given: ShareSource | undefined;
   readonly stored: ClusterKeys | undefined;
-  readonly #open: BootstrapPlan['openShares'];
+  readonly #openShares: BootstrapPlan['openShares'];
   #shared: ReusableShares | undefined;
   #shares: Promise<ShareSource | undefined> | undefined;
 
@@ -23,7 +23,7 @@ export class KnownKeys {
   ) {
     this.#given = areGiven(given.shares) ? given.shares : undefined;
     this.stored = stored;
-    this.#open = openShares;
+    this.#openShares = openShares;
     const token = given.token === '' ? undefined : given.token;
     this.token = token ?? (stored?.root_token ? new Secret(stored.root_token) : undefined);
   }
@@ -63,7 +63,7 @@ export class KnownKeys {
 
   async #openStored(): Promise<ShareSource | undefined> {
     if (this.stored === undefined) return undefined;
-    if (this.#open !== undefined) return await this.#open(this.stored as InitResult);
+    if (this.#openShares !== undefined) return await this.#openShares(this.stored as InitResult);
     return this.stored.keys?.map(key => new Secret(key));
   }
 }

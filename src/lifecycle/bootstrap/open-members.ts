@@ -17,7 +17,7 @@ import type { KnownKeys } from './known-keys.ts';
  *   `ALREADY_INITIALIZED` when someone else is bootstrapping the cluster, and any error that `unsealNode`
  *   throws.
  */
-export async function openMembers(
+export async function unsealMembers(
   run: BootstrapRun,
   statuses: readonly SealStatus[],
   keys: KnownKeys,
@@ -26,10 +26,10 @@ export async function openMembers(
   const failures: unknown[] = [];
   const members = run.nodes.filter((_, index) => statuses[index]?.initialized === true);
   // While someone else is bootstrapping a cluster, only its first node is initialized.
-  const beingMade = keys.none && members.length < run.nodes.length;
-  await openEach(run, members, async node => {
+  const isBeingBootstrapped = keys.none && members.length < run.nodes.length;
+  await unsealAll(run, members, async node => {
     try {
-      await openNode(run, node, keys, beingMade ? 'ALREADY_INITIALIZED' : 'SEALED');
+      await unsealMember(run, node, keys, isBeingBootstrapped ? 'ALREADY_INITIALIZED' : 'SEALED');
     } catch (error) {
       // A node whose join was interrupted cannot be unsealed before its leader is. It is unsealed later, when
       // it joins again.
@@ -44,16 +44,16 @@ export async function openMembers(
  * Unseals each node, and attempts all of them before it throws. With auto-unseal there is nothing to attempt,
  * so the first timeout ends the wait.
  */
-export async function openEach(
+export async function unsealAll(
   run: BootstrapRun,
   nodes: readonly ClusterNode[],
-  open: (node: ClusterNode) => Promise<void>,
+  unseal: (node: ClusterNode) => Promise<void>,
 ): Promise<void> {
-  if (run.statuses.some(isShamir)) return await unsealEach(nodes, open);
-  for (const node of nodes) await open(node);
+  if (run.statuses.some(isShamir)) return await unsealEach(nodes, unseal);
+  for (const node of nodes) await unseal(node);
 }
 
-export async function openNode(
+export async function unsealMember(
   run: BootstrapRun,
   node: ClusterNode,
   keys: KnownKeys,
@@ -65,8 +65,8 @@ export async function openNode(
   if (isShamir(status)) {
     const shares = await keys.shares();
     if (shares === undefined) throw noShares(node, codeWithoutShares);
-    await unsealNode(node.vault, shares, run.unsealing());
-  } else await untilOpensItself(run, node);
+    await unsealNode(node.vault, shares, run.unsealOptions());
+  } else await untilAutoUnsealed(run, node);
   run.report('unseal', 'done', node);
 }
 
@@ -94,13 +94,13 @@ function isSealedElsewhere(error: unknown): boolean {
   return isVaultError(error, 'SEALED') && !(error instanceof NotConvergedError);
 }
 
-async function untilOpensItself(run: BootstrapRun, node: ClusterNode): Promise<void> {
+async function untilAutoUnsealed(run: BootstrapRun, node: ClusterNode): Promise<void> {
   await pollUntil(
     signal => node.vault.sys.sealStatus({ signal }),
     status => !status.sealed,
     {
-      lookMs: 5000,
-      ...run.waiting(node, 250),
+      pollTimeoutMs: 5000,
+      ...run.pollOptions(node, 250),
       missing: () => `${addressOf(node)} has not unsealed itself; its log says why`,
     },
   );

@@ -5,7 +5,7 @@ import { NotConvergedError } from '../../seal/errors.ts';
 import type { SealStatus } from '../../sys/routes.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
 import type { KnownKeys } from './known-keys.ts';
-import { openEach, openNode } from './open-members.ts';
+import { unsealAll, unsealMember } from './open-members.ts';
 
 const where = 'bootstrapCluster';
 
@@ -30,19 +30,19 @@ export function checkStorage(run: BootstrapRun, statuses: readonly SealStatus[])
  * Unseals the other nodes on shared storage, such as Consul. They do not join, because each finds the cluster
  * in that storage.
  */
-export async function openOthers(
+export async function unsealOthers(
   run: BootstrapRun,
   active: ClusterNode,
   keys: KnownKeys,
 ): Promise<undefined> {
   const others = run.nodes.filter(node => node !== active);
-  await openEach(run, others, async node => {
+  await unsealAll(run, others, async node => {
     if (!(await node.vault.sys.initialized(run.call))) {
       throw new NotConvergedError(where, [
         `a shared storage: ${addressOf(node)} does not find the cluster of ${addressOf(active)}. Give both the same storage address and path, and run this again`,
       ]);
     }
-    await openNode(run, node, keys);
+    await unsealMember(run, node, keys);
   });
   run.report('join', 'skipped', undefined, 'the storage is not raft');
 }

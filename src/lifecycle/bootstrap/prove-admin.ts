@@ -11,10 +11,13 @@ import type { BootstrapRun } from './bootstrap-run.ts';
  *
  * Wire: `POST /sys/capabilities-self` with the administrator's token.
  */
-export async function whatAdminLacks(run: BootstrapRun, admin: VaultClient): Promise<readonly string[]> {
-  const needs = needsOf(run);
-  const has = await rightsOf(run, admin, Object.keys(needs));
-  if (Object.values(has).some(rights => rights.includes('root')))
+export async function findMissingPermissions(
+  run: BootstrapRun,
+  admin: VaultClient,
+): Promise<readonly string[]> {
+  const needs = requiredCapabilities(run);
+  const has = await capabilitiesOf(run, admin, Object.keys(needs));
+  if (Object.values(has).some(capabilities => capabilities.includes('root')))
     return ['"admin" returned a root token; return a client that logged in, with policies of its own'];
   return Object.entries(needs).flatMap(([path, needed]) => {
     const left = needed.filter(one => !has[path]?.includes(one));
@@ -26,8 +29,8 @@ export async function whatAdminLacks(run: BootstrapRun, admin: VaultClient): Pro
  * Reads the token's capabilities. A denial is retried, because a standby may not have replicated a new token
  * yet.
  */
-async function rightsOf(run: BootstrapRun, admin: VaultClient, paths: string[]): Promise<Capabilities> {
-  const rights = await pollUntil(
+async function capabilitiesOf(run: BootstrapRun, admin: VaultClient, paths: string[]): Promise<Capabilities> {
+  const capabilities = await pollUntil(
     async signal => {
       try {
         return await admin.sys.capabilities.self(paths, { signal });
@@ -47,11 +50,11 @@ async function rightsOf(run: BootstrapRun, admin: VaultClient, paths: string[]):
         'the token of "admin" is rejected, or may not query its capabilities (the policy "default" allows that). The root token was kept',
     },
   );
-  return rights as Capabilities;
+  return capabilities as Capabilities;
 }
 
 /** Returns the capabilities that an administrator needs, by path. `any` stands for an arbitrary name. */
-function needsOf({ plan, hasRaft }: BootstrapRun): Readonly<Record<string, readonly string[]>> {
+function requiredCapabilities({ plan, hasRaft }: BootstrapRun): Readonly<Record<string, readonly string[]>> {
   const { appRoles = {}, audit, emergencyLogin } = plan;
   const roles = Object.entries(appRoles).flatMap(([mount, names]) =>
     Object.keys(names).map(role => [`auth/${mount.replace(/^\/+|\/+$/g, '')}/role/${role}`, ['update']]),

@@ -1,4 +1,4 @@
-import { askNodes, type NodeAnswer } from '../../cluster/ask-nodes.ts';
+import { type NodeResult, queryNodes } from '../../cluster/ask-nodes.ts';
 import type { ClusterNode } from '../../cluster/cluster-node.ts';
 import { VaultError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
@@ -13,17 +13,17 @@ import type { BootstrapRun } from './bootstrap-run.ts';
  */
 export async function reachNodes(run: BootstrapRun): Promise<readonly SealStatus[]> {
   run.report('reach', 'started');
-  const answers = await pollUntil(
+  const results = await pollUntil(
     signal =>
-      askNodes(
+      queryNodes(
         run.nodes.map(node => node.vault),
         (node, call) => node.sys.sealStatus(call),
         { signal, nodeTimeoutMs: 5000 },
       ),
-    allAnswer,
-    { ...run.waiting(run.nodes[0] as ClusterNode, 250), missing: notAnswering },
+    allResponded,
+    { ...run.pollOptions(run.nodes[0] as ClusterNode, 250), missing: describeUnreachable },
   );
-  const statuses = answers.map(({ answer }) => answer as SealStatus);
+  const statuses = results.map(({ response }) => response as SealStatus);
   const clusters = new Set(statuses.map(status => status.cluster_id).filter(id => id !== undefined));
   if (clusters.size > 1) {
     throw new VaultError(
@@ -40,14 +40,14 @@ export async function reachNodes(run: BootstrapRun): Promise<readonly SealStatus
  * @throws The first error that waiting cannot fix. Retryable errors are tolerated, because a proxy may be up
  *   before its node is.
  */
-function allAnswer(answers: readonly NodeAnswer<SealStatus>[]): boolean {
-  const errors = answers.flatMap(({ error }) => error ?? []);
+function allResponded(results: readonly NodeResult<SealStatus>[]): boolean {
+  const errors = results.flatMap(({ error }) => error ?? []);
   const other = errors.find(({ code, retryable }) => !retryable && code !== 'NETWORK' && code !== 'TIMEOUT');
   if (other !== undefined) throw other;
   return errors.length === 0;
 }
 
-function notAnswering(answers: readonly NodeAnswer<SealStatus>[] = []): string {
-  const failed = answers.flatMap(({ address, error }) => (error ? [`${address} (${error.message})`] : []));
+function describeUnreachable(results: readonly NodeResult<SealStatus>[] = []): string {
+  const failed = results.flatMap(({ address, error }) => (error ? [`${address} (${error.message})`] : []));
   return failed.length === 0 ? 'no node responds' : `no response from ${failed.join(', ')}`;
 }

@@ -19,7 +19,7 @@ export function reviewScheme({ init }: BootstrapPlan, { t, n, recovery_seal }: S
 }
 
 /** Warns if a second store has the shares in plaintext, which defeats encrypting them for their holders. */
-export async function reviewClearCopy(plan: BootstrapPlan): Promise<string[]> {
+export async function reviewPlaintextCopy(plan: BootstrapPlan): Promise<string[]> {
   const stores = keyStoresOf(plan);
   const holders = stores.find(store => store.init !== undefined && store.init.pgp_keys === undefined);
   const copy = stores.find(store => store.init === undefined);

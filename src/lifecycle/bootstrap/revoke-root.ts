@@ -1,6 +1,6 @@
 import type { VaultClient } from '../../client.ts';
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
-import { leaderWentAway } from '../../cluster/find-leader.ts';
+import { isLeaderUnavailable } from '../../cluster/find-leader.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
 import { NotConvergedError } from '../../seal/errors.ts';
@@ -9,7 +9,7 @@ import { findAdminLimit } from './admin-lifetime.ts';
 import type { BootstrapPlan } from './bootstrap-plan.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
 import type { Login } from './find-login.ts';
-import { whatAdminLacks } from './prove-admin.ts';
+import { findMissingPermissions } from './prove-admin.ts';
 
 /** Whether the root token was revoked, and what its owner should do if it was kept. */
 export interface RootOutcome {
@@ -23,42 +23,42 @@ export interface RootOutcome {
  */
 export async function revokeRoot(run: BootstrapRun, login: Login): Promise<RootOutcome> {
   const root = login.vault;
-  const { admin, configure, revokeRootToken: asked } = run.plan;
-  if (asked === false || run.ledger.isStopped) return kept();
+  const { admin, configure, revokeRootToken: requested } = run.plan;
+  if (requested === false || run.ledger.isStopped) return kept();
   const own = run.ledger.isNewCluster ? undefined : await root.auth.token.lookupSelf(run.call);
   if (own && !own.policies.includes('root')) return skipped(run, 'the token given is not a root token');
   if (own && own.path !== 'auth/token/root')
     return skipped(run, 'the token given is not the one that init created');
-  if (admin === undefined && (asked !== true || configure === undefined)) {
+  if (admin === undefined && (requested !== true || configure === undefined)) {
     skipped(run, 'nobody else has proven that they can administer');
     return kept(
       'the root token is still valid, since nobody else has proven that they can administer the cluster. Add "admin" to the plan: a function that logs in as an administrator. Then run this again',
     );
   }
   const change = { action: 'revoke', kind: 'root-token', name: '', fields: {} } as const;
-  return (await run.ledger.make(change, () => revoke(run, login))) ?? kept();
+  return (await run.ledger.apply(change, () => revoke(run, login))) ?? kept();
 }
 
 async function revoke(run: BootstrapRun, { vault: root, at }: Login): Promise<RootOutcome> {
   const { admin } = run.plan;
   run.report('revoke-root', 'started');
-  const proof = admin === undefined ? undefined : await proveAdmin(run, root, admin);
+  const proof = admin === undefined ? undefined : await verifyAdmin(run, root, admin);
   if (proof === undefined) await root.auth.token.revokeSelf(run.call);
   else await handOver(run, root, proof.successor);
   run.rootRevoked = true;
-  for (const node of run.nodes) await untilDead(run, node, at(node));
+  for (const node of run.nodes) await untilRevoked(run, node, at(node));
   run.report('revoke-root', 'done', undefined, 'every node rejects it');
   return { rootTokenRevoked: true, nextSteps: proof?.nextSteps ?? [] };
 }
 
 /** Logs in as the administrator, and checks their permissions and when their access expires. */
-async function proveAdmin(
+async function verifyAdmin(
   run: BootstrapRun,
   root: VaultClient,
   admin: NonNullable<BootstrapPlan['admin']>,
 ): Promise<{ readonly successor: VaultClient; readonly nextSteps: readonly string[] }> {
   const successor = await admin(root);
-  const lacks = await whatAdminLacks(run, successor);
+  const lacks = await findMissingPermissions(run, successor);
   if (lacks.length > 0) throw noAdmin(lacks);
   const limit = await findAdminLimit(run, successor, root);
   if (limit?.reached) throw noAdmin([limit.message]);
@@ -96,22 +96,22 @@ function skipped(run: BootstrapRun, why: string): RootOutcome {
  * Waits until a node rejects the token. OpenBao standbys serve reads locally, and replicate a revocation with
  * a short delay.
  */
-async function untilDead(run: BootstrapRun, node: ClusterNode, root: VaultClient): Promise<void> {
-  const dead = root.withReads('any');
+async function untilRevoked(run: BootstrapRun, node: ClusterNode, root: VaultClient): Promise<void> {
+  const revoked = root.withReads('any');
   await pollUntil(
     async signal => {
       try {
-        await dead.auth.token.lookupSelf({ signal });
+        await revoked.auth.token.lookupSelf({ signal });
         return false;
       } catch (error) {
         if (isVaultError(error, 'PERMISSION_DENIED')) return true;
-        if (leaderWentAway(error)) return undefined;
+        if (isLeaderUnavailable(error)) return undefined;
         throw error;
       }
     },
     denied => denied === true,
     {
-      ...run.waiting(node, 100),
+      ...run.pollOptions(node, 100),
       timeoutMs: 15_000,
       missing: denied =>
         denied === undefined

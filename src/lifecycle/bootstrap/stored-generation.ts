@@ -1,8 +1,8 @@
 import type { VaultClient } from '../../client.ts';
 import { isVaultError } from '../../core/errors.ts';
-import { importUnsealKey, openSealedSums } from '../../raft/archive/sealed-sums.ts';
-import { compareShares, describeMark, type KeyMark } from '../../seal/marks/key-mark.ts';
-import { readClusterMark, readCoreRecords } from '../../seal/marks/read-cluster-mark.ts';
+import { decryptChecksums, importUnsealKey } from '../../raft/archive/sealed-sums.ts';
+import { compareKeyGenerations, describeKeyGeneration, type KeyMark } from '../../seal/marks/key-mark.ts';
+import { readCoreRecords, readKeyGeneration } from '../../seal/marks/read-cluster-mark.ts';
 import type { ClusterKeys } from '../../seal/stores/key-store.ts';
 import { unsealKeyOf } from '../snapshots/unseal-key.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
@@ -11,16 +11,16 @@ import { keyStoreOf, keyStoresOf } from './init-seed.ts';
 /**
  * Records the cluster ID and key generation in each key store. Returns next steps for the stores that failed.
  */
-export async function markNewKeys(run: BootstrapRun, leader: VaultClient): Promise<string[]> {
+export async function recordKeyGeneration(run: BootstrapRun, leader: VaultClient): Promise<string[]> {
   const stores = keyStoresOf(run.plan).filter(store => store.saveMark !== undefined);
   if (stores.length === 0 || run.ledger.planOnly) return [];
-  const mark = await readClusterMark(leader, run.call.signal);
+  const mark = await readKeyGeneration(leader, run.call.signal);
   const saved = await Promise.allSettled(stores.map(async store => await store.saveMark?.(mark)));
   return stores
     .filter((_, at) => saved[at]?.status === 'rejected')
     .map(
       ({ name }) =>
-        `${name} has the keys, but could not record their key generation. Note it there: ${describeMark(mark)}`,
+        `${name} has the keys, but could not record their key generation. Note it there: ${describeKeyGeneration(mark)}`,
     );
 }
 
@@ -36,19 +36,20 @@ export async function reviewStoredKeys(
   const store = keyStoreOf(run.plan);
   const mark = await store?.loadMark?.().catch(() => undefined); // An unreadable mark is unknown.
   if (store === undefined || (stored === undefined && mark === undefined)) return [];
-  const present = await readClusterMark(leader, run.call.signal);
-  const byMark = compareShares(mark, present);
-  const compared = byMark === 'unknown' ? await tryShares(run, leader, present, stored) : byMark;
+  const present = await readKeyGeneration(leader, run.call.signal);
+  const byGeneration = compareKeyGenerations(mark, present);
+  const compared =
+    byGeneration === 'unknown' ? await testStoredShares(run, leader, present, stored) : byGeneration;
   if (compared === 'same') return [];
   if (compared === 'unknown') {
     // Without snapshots, or with a store that cannot keep a mark, this warning would appear on every run.
     if (present.generation === undefined || store.loadMark === undefined) return [];
     return [
-      `${store.name} may be outdated: it does not say whether it has the cluster's shares (${describeMark(present)}). Verify them with rehearseShares`,
+      `${store.name} may be outdated: it does not say whether it has the cluster's shares (${describeKeyGeneration(present)}). Verify them with rehearseShares`,
     ];
   }
   return [
-    `${store.name} is outdated, or belongs to another cluster: this one has other shares (${describeMark(present)}). ` +
+    `${store.name} is outdated, or belongs to another cluster: this one has other shares (${describeKeyGeneration(present)}). ` +
       'Before any node restarts, find those, verify them with rehearseShares, and put their store into the plan. Keep this one for the backups that were taken with its shares',
   ];
 }
@@ -57,12 +58,12 @@ export async function reviewStoredKeys(
  * Tests the stored shares locally when the marks are inconclusive. With a Shamir seal, the correct shares
  * decrypt the root key in a snapshot. No share is sent.
  */
-async function tryShares(
+async function testStoredShares(
   run: BootstrapRun,
   leader: VaultClient,
   present: KeyMark,
   stored: ClusterKeys | undefined,
-): Promise<ReturnType<typeof compareShares>> {
+): Promise<ReturnType<typeof compareKeyGenerations>> {
   const shares = stored?.keys?.length ? stored.keys : (stored?.recovery_keys ?? []);
   if (shares.length > present.shares) return 'different';
   if (present.seal !== 'shamir' || present.generation === undefined || run.plan.openShares !== undefined)
@@ -75,7 +76,7 @@ async function tryShares(
   try {
     const bytes = unsealKeyOf(shares);
     const unsealKey = await importUnsealKey(bytes).finally(() => bytes.fill(0));
-    const opened = await openSealedSums(rootKey, unsealKey);
+    const opened = await decryptChecksums(rootKey, unsealKey);
     if ('code' in opened) return opened.code === 'sealed-sums-refused' ? 'different' : 'unknown';
     opened.fill(0); // This is the plaintext root key.
     return 'same';

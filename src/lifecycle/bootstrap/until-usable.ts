@@ -30,8 +30,8 @@ export async function untilUsable(run: BootstrapRun, active: ClusterNode, login:
         },
         left => left.length === 0,
         {
-          lookMs: 5000,
-          ...run.waiting(node, 100),
+          pollTimeoutMs: 5000,
+          ...run.pollOptions(node, 100),
           missing: left => `${addressOf(node)} does not have ${left?.join(', ') ?? 'everything'} yet`,
         },
       );

@@ -6,7 +6,7 @@ import { pollUntil } from '../../core/poll.ts';
 import type { Secret } from '../../core/secret.ts';
 import type { CallOptions } from '../../routes.ts';
 
-interface Fresh {
+interface NewSecretId {
   readonly role: string;
   readonly secretId: Secret;
 }
@@ -16,17 +16,17 @@ interface Fresh {
  * up or is allowed only from other addresses. At most one login is attempted, and only after the server
  * reports that it knows the secret_id.
  */
-export async function proveSecretId(
+export async function verifySecretId(
   vault: VaultClient,
   api: AppRoleApi,
-  fresh: Fresh & { readonly uses: number; readonly request: SecretIdRequest | undefined },
+  created: NewSecretId & { readonly uses: number; readonly request: SecretIdRequest | undefined },
   call: CallOptions,
 ): Promise<'login' | 'lookup'> {
-  const known = await untilKnown(vault, api, fresh, call);
-  if (known && (fresh.uses === 1 || (await isBoundElsewhere(api, fresh, call)))) return 'lookup';
-  const role_id = await api.readRoleId(fresh.role, call);
+  const known = await untilSecretIdReplicated(vault, api, created, call);
+  if (known && (created.uses === 1 || (await isBoundElsewhere(api, created, call)))) return 'lookup';
+  const role_id = await api.readRoleId(created.role, call);
   try {
-    const auth = await api.login({ role_id, secret_id: fresh.secretId }, call);
+    const auth = await api.login({ role_id, secret_id: created.secretId }, call);
     if (auth.token_type !== 'batch') await revoke(vault, auth.client_token, call);
     return 'login';
   } catch (error) {
@@ -43,16 +43,16 @@ export async function proveSecretId(
  * Waits until the server knows a new secret_id, because OpenBao standbys replicate it with a short delay.
  * Returns `false` if the token is not allowed to look it up.
  */
-export async function untilKnown(
+export async function untilSecretIdReplicated(
   vault: VaultClient,
   api: AppRoleApi,
-  { role, secretId }: Fresh,
+  { role, secretId }: NewSecretId,
   { signal, timeoutMs }: CallOptions,
 ): Promise<boolean> {
   const seen = await pollUntil(
-    async look => {
+    async pollSignal => {
       try {
-        const found = await api.lookupSecretId(role, secretId, { signal: look, timeoutMs });
+        const found = await api.lookupSecretId(role, secretId, { signal: pollSignal, timeoutMs });
         return found === undefined ? 'unknown' : 'known';
       } catch (error) {
         if (isVaultError(error, 'PERMISSION_DENIED')) return 'denied';

@@ -10,7 +10,7 @@ import { Secret } from '../../core/secret.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import { withOptions } from '../../http/request/with-options.ts';
 import type { CallOptions } from '../../routes.ts';
-import { proveSecretId, untilKnown } from './prove-secret-id.ts';
+import { untilSecretIdReplicated, verifySecretId } from './prove-secret-id.ts';
 
 export interface RotateSecretIdOptions extends CallOptions {
   readonly role: string;
@@ -78,20 +78,20 @@ export async function rotateSecretId(
   const leader = await leaderAmong(vault, { signal, timeoutMs: 30_000 });
   const api = new AppRoleApi(leader, mount);
   const oldAccessor = await accessorOf(api, role, old, call);
-  const made = await create(api, role, request, call);
-  const accessor = made.secret_id_accessor;
-  const secretId = new Secret(made.secret_id);
+  const created = await create(api, role, request, call);
+  const accessor = created.secret_id_accessor;
+  const secretId = new Secret(created.secret_id);
   let provedBy: RotatedSecretId['provedBy'];
   try {
-    provedBy = await proveSecretId(
+    provedBy = await verifySecretId(
       leader,
       api,
-      { role, secretId, uses: made.secret_id_num_uses, request },
+      { role, secretId, uses: created.secret_id_num_uses, request },
       call,
     );
     await store(secretId, accessor);
   } catch (error) {
-    throw await undo(leader, api, { role, secretId, accessor }, error);
+    throw await rollBack(leader, api, { role, secretId, accessor }, error);
   }
   if (old === undefined) return { accessor, provedBy, oldDestroyed: false };
   try {
@@ -144,16 +144,16 @@ async function create(
  * Destroys the new secret_id, and returns the error to throw. It ignores the caller's signal and timeout,
  * which may have expired.
  */
-async function undo(
+async function rollBack(
   leader: VaultClient,
   api: AppRoleApi,
-  made: { readonly role: string; readonly secretId: Secret; readonly accessor: string },
+  created: { readonly role: string; readonly secretId: Secret; readonly accessor: string },
   error: unknown,
 ): Promise<unknown> {
-  const { role, secretId, accessor } = made;
+  const { role, secretId, accessor } = created;
   try {
     // A standby that has not replicated the secret_id yet would report it as destroyed.
-    await untilKnown(leader, api, { role, secretId }, {});
+    await untilSecretIdReplicated(leader, api, { role, secretId }, {});
     await api.destroySecretId(role, secretId);
     return error;
   } catch (failure) {

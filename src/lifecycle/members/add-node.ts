@@ -12,7 +12,7 @@ import { QuorumAtRiskError } from './quorum-at-risk-error.ts';
 import { resumable } from './resumable.ts';
 import { settledPlan } from './settled-plan.ts';
 import { staleMountSteps } from './stale-mounts.ts';
-import { raftLeader, throughLeader } from './through-leader.ts';
+import { pollLeader, raftLeader } from './through-leader.ts';
 
 type Join = Omit<JoinPlan, 'member'>;
 type AddOptions = Omit<MembershipOptions, 'stepDown'>;
@@ -64,7 +64,7 @@ export async function addNode(
   options: AddOptions = {},
 ): Promise<unknown> {
   const all = withNewNode(clientOf(vault), node);
-  checkPlaces(node, join, options);
+  checkMisplacedOptions(node, join, options);
   if (options.planOnly) return await resumable(`addNode ${node.id}`, () => dryRun(all, node, join, options));
   for (const step of await addMember(all, node, join, options)) console.warn(`addNode: ${step}`);
   return undefined;
@@ -77,11 +77,11 @@ export function addMember(
   join: Join,
   options: AddOptions,
 ): Promise<string[]> {
-  return resumable(`addNode ${node.id}`, () => bringIn(all, node, join, options));
+  return resumable(`addNode ${node.id}`, () => joinAndCatchUp(all, node, join, options));
 }
 
 /** Rejects options that were passed in the wrong argument. */
-export function checkPlaces(node: ClusterNode, join: Join, options: AddOptions): void {
+export function checkMisplacedOptions(node: ClusterNode, join: Join, options: AddOptions): void {
   checkOptions(node, { argument: 'node', misplaced: ['planOnly'] });
   checkOptions(join, { argument: 'join', misplaced: ['planOnly'] });
   checkNonVoter(join, options);
@@ -107,7 +107,7 @@ async function planAddition(
   return join.nonVoter === true ? { ...plan, after: plan.before, refusals: [] } : plan;
 }
 
-async function bringIn(
+async function joinAndCatchUp(
   vault: VaultClient,
   node: ClusterNode,
   join: Join,
@@ -134,7 +134,7 @@ async function bringIn(
   report('catch-up');
   const target = BigInt(raft_committed_index ?? 0);
   const caughtUp = await pollUntil(
-    throughLeader(vault, leader, async (current, call) => {
+    pollLeader(vault, leader, async (current, call) => {
       const { servers } = await current.raft.configuration(call);
       const own = await node.vault.sys.leader(call);
       return {
@@ -152,7 +152,7 @@ async function bringIn(
       timeoutMs,
       intervalMs: 250,
       signal,
-      onLook: () => report('catch-up'),
+      onPoll: () => report('catch-up'),
       missing: seen =>
         `${node.id} ${seen?.server?.voter === true ? `is at index ${seen.index} of ${target}` : 'does not vote yet'}`,
     },

@@ -8,11 +8,11 @@ import type { MembershipOptions, MembershipResult } from './membership-options.t
 import { changeSteps, stepReporter } from './membership-progress.ts';
 import { describePlan, type MembershipChange } from './quorum.ts';
 import { QuorumAtRiskError } from './quorum-at-risk-error.ts';
-import { expectAllNodes, leaderRefusal, refusalsOfLead } from './refusals-of-leader.ts';
-import { type MembersSeen, removalCheck } from './removal-check.ts';
+import { expectAllNodes, leaderRefusal, leaderRefusals } from './refusals-of-leader.ts';
+import { type MembershipStatus, removalCheck } from './removal-check.ts';
 import { resumable } from './resumable.ts';
 import { settledPlan } from './settled-plan.ts';
-import { raftLeader, stepAside, throughLeader } from './through-leader.ts';
+import { pollLeader, raftLeader, stepDownAndWait } from './through-leader.ts';
 
 /**
  * Removes a node from a cluster, unless that would lose the quorum. Returns when neither the raft
@@ -47,7 +47,7 @@ export async function removeNode(
   options: MembershipOptions = {},
 ): Promise<MembershipResult> {
   return await change(vault, { kind: 'remove', id }, options, {
-    make: leader => leader.raft.removePeer(id, { signal: options.signal }),
+    apply: leader => leader.raft.removePeer(id, { signal: options.signal }),
     done: configuration => configuration.servers.every(server => server.node_id !== id),
     nextSteps: [
       `stop the server ${id} and wipe its data directory. Vault from 1.19 seals a removed node; a removed node of OpenBao does not notice, serves reads from stale data and says that it has joined`,
@@ -68,7 +68,7 @@ export async function promoteNode(
   options: MembershipOptions = {},
 ): Promise<MembershipResult> {
   return await change(vault, { kind: 'promote', id }, options, {
-    make: leader => leader.raft.promote(id, { signal: options.signal }),
+    apply: leader => leader.raft.promote(id, { signal: options.signal }),
     done: configuration => configuration.servers.some(server => server.node_id === id && server.voter),
     nextSteps: [],
   });
@@ -87,73 +87,77 @@ export async function demoteNode(
   options: MembershipOptions = {},
 ): Promise<MembershipResult> {
   return await change(vault, { kind: 'demote', id }, options, {
-    make: leader => leader.raft.demote(id, { signal: options.signal }),
+    apply: leader => leader.raft.demote(id, { signal: options.signal }),
     done: configuration => configuration.servers.some(server => server.node_id === id && !server.voter),
     nextSteps: [],
   });
 }
 
-interface Making {
-  readonly make: (leader: VaultClient) => Promise<void>;
+interface ChangeHandlers {
+  readonly apply: (leader: VaultClient) => Promise<void>;
   readonly done: (configuration: RaftConfiguration) => boolean;
   readonly nextSteps: readonly string[];
 }
 
 async function change(
   vault: ClientOrSession<VaultClient>,
-  wanted: MembershipChange,
+  requested: MembershipChange,
   options: MembershipOptions,
-  making: Making,
+  handlers: ChangeHandlers,
 ): Promise<MembershipResult> {
-  return await resumable(`${wanted.kind} ${wanted.id}`, () =>
-    carryOut(clientOf(vault), wanted, options, making),
+  return await resumable(`${requested.kind} ${requested.id}`, () =>
+    applyChange(clientOf(vault), requested, options, handlers),
   );
 }
 
-async function carryOut(
+async function applyChange(
   vault: VaultClient,
-  wanted: MembershipChange,
+  requested: MembershipChange,
   options: MembershipOptions,
-  { make, done, nextSteps }: Making,
+  { apply, done, nextSteps }: ChangeHandlers,
 ): Promise<MembershipResult> {
   const { signal, timeoutMs = 120_000, planOnly = false, stepDown = false } = options;
-  const report = stepReporter(changeSteps, wanted.id, options.onProgress);
+  const report = stepReporter(changeSteps, requested.id, options.onProgress);
   report('plan');
-  let leader = await raftLeader(vault, `${wanted.kind}Node`, options);
-  let plan = await settledPlan(leader, wanted, options);
+  let leader = await raftLeader(vault, `${requested.kind}Node`, options);
+  let plan = await settledPlan(leader, requested, options);
   if (planOnly) {
-    await expectOffered(leader, wanted, options);
-    plan = { ...plan, refusals: [...plan.refusals, ...refusalsOfLead(vault, plan, options)] };
+    await expectSupported(leader, requested, options);
+    plan = { ...plan, refusals: [...plan.refusals, ...leaderRefusals(vault, plan, options)] };
     return { plan, table: describePlan(plan), changed: false, nextSteps: [] };
   }
   const table = describePlan(plan);
-  if (plan.leader && wanted.kind !== 'promote') {
+  if (plan.leader && requested.kind !== 'promote') {
     if (!stepDown)
-      throw new QuorumAtRiskError({ ...plan, refusals: [...plan.refusals, leaderRefusal(wanted.id)] });
+      throw new QuorumAtRiskError({ ...plan, refusals: [...plan.refusals, leaderRefusal(requested.id)] });
     if (plan.refusals.length > 0) throw new QuorumAtRiskError(plan);
-    expectAllNodes(vault, wanted.id);
+    expectAllNodes(vault, requested.id);
     report('step-down');
-    leader = await stepAside(vault, leader, options);
-    plan = await settledPlan(leader, wanted, options);
+    leader = await stepDownAndWait(vault, leader, options);
+    plan = await settledPlan(leader, requested, options);
   }
   if (plan.refusals.length > 0) throw new QuorumAtRiskError(plan);
   report('change');
-  await make(leader);
+  await apply(leader);
   const read =
-    wanted.kind === 'remove' ? removalCheck(wanted.id, plan.before.voters.includes(wanted.id)) : readOnce;
+    requested.kind === 'remove'
+      ? removalCheck(requested.id, plan.before.voters.includes(requested.id))
+      : readOnce;
   await pollUntil(
-    throughLeader(vault, leader, async (current, call) => {
+    pollLeader(vault, leader, async (current, call) => {
       const { configuration, state, pending } = await read(current, call);
-      return !pending && done(configuration) && (state === undefined || agrees(configuration, state.voters));
+      return (
+        !pending && done(configuration) && (state === undefined || hasSameVoters(configuration, state.voters))
+      );
     }),
     settled => settled === true,
     {
       clock: vault.clock,
-      where: `${wanted.kind} ${wanted.id}`,
+      where: `${requested.kind} ${requested.id}`,
       timeoutMs,
       intervalMs: 250,
       signal,
-      onLook: () => report('change'),
+      onPoll: () => report('change'),
       missing: () => "it was accepted, but the cluster's configuration or autopilot does not show it yet",
     },
   );
@@ -161,11 +165,11 @@ async function carryOut(
   return { plan, table, changed: true, nextSteps };
 }
 
-async function readOnce({ raft }: VaultClient, call: CallOptions): Promise<MembersSeen> {
+async function readOnce({ raft }: VaultClient, call: CallOptions): Promise<MembershipStatus> {
   return { configuration: await raft.configuration(call), state: await raft.autopilot.state(call) };
 }
 
-function agrees(configuration: RaftConfiguration, voters: readonly string[]): boolean {
+function hasSameVoters(configuration: RaftConfiguration, voters: readonly string[]): boolean {
   const listed = configuration.servers.filter(server => server.voter).map(server => server.node_id);
   return listed.length === voters.length && listed.every(id => voters.includes(id));
 }
@@ -176,7 +180,7 @@ function agrees(configuration: RaftConfiguration, voters: readonly string[]): bo
  *
  * @throws {@link UnsupportedByServerError}
  */
-async function expectOffered(
+async function expectSupported(
   leader: VaultClient,
   { kind }: MembershipChange,
   { signal }: MembershipOptions,

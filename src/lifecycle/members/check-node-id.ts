@@ -9,7 +9,7 @@ import { sleep } from '../../core/wait.ts';
 import { unlessBlocked } from '../../http/errors/intermediary.ts';
 import type { RaftServer } from '../../raft/routes.ts';
 import type { HaNode } from '../../sys/routes.ts';
-import { bare } from '../survey/match-members.ts';
+import { hostAndPort } from '../survey/match-members.ts';
 
 /** A standby sends the leader a heartbeat at least every five seconds. */
 const heartbeatMs = 6000;
@@ -43,7 +43,10 @@ async function isRunningElsewhere(
       one => one.cluster_address === `https://${member.address}`,
     );
   const first = await lastHeartbeat();
-  if (first === undefined || bare(first.api_address) === bare(node.apiAddress ?? addressOf(node)))
+  if (
+    first === undefined ||
+    hostAndPort(first.api_address) === hostAndPort(node.apiAddress ?? addressOf(node))
+  )
     return false;
   // The leader goes on listing a node that has stopped, so only a new heartbeat proves that it runs.
   for (let waitedMs = 0; waitedMs < heartbeatMs; waitedMs += 500) {
@@ -59,13 +62,13 @@ async function isRunningElsewhere(
  * Vault keeps one challenge for each id that has requested to join. OpenBao keeps none, so every node passes
  * there.
  *
- * @param askToJoin - Makes the node fetch a challenge again.
+ * @param requestJoin - Makes the node fetch a challenge again.
  */
 export async function expectOwnChallenge(
   node: ClusterNode,
   members: readonly RaftServer[],
   leader: VaultClient,
-  askToJoin: () => Promise<unknown>,
+  requestJoin: () => Promise<unknown>,
   signal: AbortSignal | undefined,
 ): Promise<void> {
   for (const { node_id: id } of members.filter(member => member.node_id !== node.id)) {
@@ -76,7 +79,7 @@ export async function expectOwnChallenge(
     if ((await discardChallenge(leader, id, signal)) !== false) return;
     // The challenge may have been another node's. It is this node's if it reappears after this node's join
     // request.
-    await askToJoin();
+    await requestJoin();
     if ((await discardChallenge(leader, id, signal)) !== true) continue;
     throw new InvalidInputError(
       'node.id',

@@ -9,10 +9,10 @@ export function explainAutopilot(state: AutopilotState): readonly string[] {
   const lines: string[] = [];
   const { failure_tolerance: tolerance, voters } = state;
   const servers = Object.values(state.servers);
-  const unwell = servers.filter(server => !server.healthy);
+  const unhealthy = servers.filter(server => !server.healthy);
   if (tolerance < 1) {
     lines.push(
-      `No voter may fail: ${voters.length} ${voters.length === 1 ? 'voter' : 'voters'}, ${voters.length - unwell.filter(isVoter).length} of them healthy.`,
+      `No voter may fail: ${voters.length} ${voters.length === 1 ? 'voter' : 'voters'}, ${voters.length - unhealthy.filter(isVoter).length} of them healthy.`,
     );
   } else {
     lines.push(`${tolerance === 1 ? 'One voter' : `${tolerance} voters`} may fail without an outage.`);
@@ -23,10 +23,10 @@ export function explainAutopilot(state: AutopilotState): readonly string[] {
     );
   }
   const newest = servers.reduce(
-    (most, { last_index }) => (BigInt(last_index) > most ? BigInt(last_index) : most),
+    (max, { last_index }) => (BigInt(last_index) > max ? BigInt(last_index) : max),
     0n,
   );
-  for (const server of unwell) {
+  for (const server of unhealthy) {
     const seconds = durationMs(server.last_contact, 'last_contact') / 1000;
     const behind = newest - BigInt(server.last_index);
     const why =

@@ -1,5 +1,5 @@
 import type { VaultClient } from '../../client.ts';
-import { checkWaits } from '../../cluster/check-waits.ts';
+import { checkDurations } from '../../cluster/check-waits.ts';
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { expectRaft, expectRaftStorage, storesInRaft } from '../../cluster/expect-raft.ts';
 import { leaderAmong } from '../../cluster/find-leader.ts';
@@ -15,7 +15,7 @@ import type { ShareSource } from '../../seal/shares/share-source.ts';
 import { type UnsealProgress, unsealOnce } from '../../seal/unseal-node.ts';
 import type { SealStatus } from '../../sys/routes.ts';
 import { expectMemberDown, expectOwnChallenge } from './check-node-id.ts';
-import { Listing } from './listing.ts';
+import { JoinTracker } from './listing.ts';
 
 export interface JoinPlan {
   /**
@@ -75,8 +75,8 @@ export async function joinNode(
   const member = clientOf(plan.member, 'member');
   for (const given of [plan, options]) checkOptions(given, { rejects: ['planOnly'] });
   checkNonVoter(plan, options);
-  checkWaits(options, 'timeoutMs');
-  checkTrust(plan.tls);
+  checkDurations(options, 'timeoutMs');
+  checkLeaderCaCert(plan.tls);
   return await withReusableShares(plan.shares, shares =>
     untilListed(node, { ...plan, member, shares }, options),
   );
@@ -88,27 +88,27 @@ async function untilListed(node: ClusterNode, plan: JoinPlan, options: JoinOptio
   const first = await leaderAmong(plan.member, { signal, timeoutMs });
   const target = await first.sys.sealStatus({ signal });
   if (!storesInRaft(target)) await expectRaft(first, 'joinNode', { signal });
-  const listing = new Listing(node);
+  const tracker = new JoinTracker(node);
   let problem = '';
 
   const listed = await pollUntil(
     // Every request uses the poll's signal, so that no share is submitted after the caller has received an
     // error.
-    async look => {
-      const status = await node.vault.sys.sealStatus({ signal: look });
+    async pollSignal => {
+      const status = await node.vault.sys.sealStatus({ signal: pollSignal });
       if (storesInRaft(target))
         expectRaftStorage([{ address, status }], 'joinNode', 'Give it a storage "raft" block');
       try {
         // The leader is looked up on each attempt, because it may die while the node is joining.
-        const member = await leaderAmong(plan.member, { signal: look });
-        const call = { ...options, signal: look };
-        if (!(await bringIn(node, { ...plan, member }, status, target, listing, call))) return undefined;
+        const member = await leaderAmong(plan.member, { signal: pollSignal });
+        const call = { ...options, signal: pollSignal };
+        if (!(await attemptJoin(node, { ...plan, member }, status, target, tracker, call))) return undefined;
         problem = `the cluster's configuration does not list ${node.id}`;
-        return await listing.find(member, look);
+        return await tracker.find(member, pollSignal);
       } catch (error) {
         if (isHalfJoined(error)) throw new InitHalfDoneError(address, { during: 'join', cause: error });
         if (isVaultError(error, 'SEALED')) throw clusterSealed(address, error);
-        if (!mayPass(error)) throw error;
+        if (!isRetryable(error)) throw error;
         problem = `${address} did not join (${(error as Error).message})${adviceOn(error, address, plan)}`;
         return undefined;
       }
@@ -128,8 +128,8 @@ async function untilListed(node: ClusterNode, plan: JoinPlan, options: JoinOptio
 
 function adviceOn(error: unknown, address: string, { tls }: JoinPlan): string {
   if (!isVaultError(error, 'SERVER_ERROR')) return '';
-  const untrusting = address.startsWith('https:') && tls?.leader_ca_cert === undefined;
-  return `; its log says why${untrusting ? '. If the cluster has a private CA, it needs that as "leader_ca_cert"' : ''}`;
+  const lacksCaCert = address.startsWith('https:') && tls?.leader_ca_cert === undefined;
+  return `; its log says why${lacksCaCert ? '. If the cluster has a private CA, it needs that as "leader_ca_cert"' : ''}`;
 }
 
 /**
@@ -143,7 +143,7 @@ export function checkNonVoter(plan: Pick<JoinPlan, 'nonVoter'>, options: object)
 /**
  * Rejects a CA that is not PEM. A server silently ignores a CA that it cannot parse, and then fails to join.
  */
-export function checkTrust(tls: JoinPlan['tls']): void {
+export function checkLeaderCaCert(tls: JoinPlan['tls']): void {
   const { leader_ca_cert } = tls ?? {};
   if (leader_ca_cert === undefined || leader_ca_cert.includes('-----BEGIN')) return;
   throw new InvalidInputError('leader_ca_cert', 'must be a PEM string, not a path');
@@ -153,12 +153,12 @@ export function checkTrust(tls: JoinPlan['tls']): void {
  * Makes one attempt to join and unseal the node, as far as needed. Returns true if it is unsealed and belongs
  * to the right cluster.
  */
-async function bringIn(
+async function attemptJoin(
   node: ClusterNode,
   plan: JoinPlan,
   status: SealStatus,
   target: SealStatus,
-  listing: Listing,
+  tracker: JoinTracker,
   options: JoinOptions,
 ): Promise<boolean> {
   const { signal, onProgress } = options;
@@ -168,16 +168,16 @@ async function bringIn(
       `joinNode: ${addressOf(node)} was removed from its cluster; wipe its data directory and restart it before it joins again`,
     );
   }
-  let now = status;
+  let current = status;
   if (status.sealed) {
     // Reading the configuration first detects a token that may not read it, before anything is changed.
-    const members = await listing.read(plan.member, signal);
+    const members = await tracker.read(plan.member, signal);
     const listed = members.find(server => server.node_id === node.id);
     if (listed !== undefined && !status.initialized)
       await expectMemberDown(node, listed, plan.member, signal);
     // With auto-unseal, a node that has joined under a member's id stays uninitialized, and fails each further request.
-    if (listing.asked && !isShamir(status))
-      await listing.checkSealed(plan.member, status.initialized, signal);
+    if (tracker.joinRequested && !isShamir(status))
+      await tracker.checkSealed(plan.member, status.initialized, signal);
     // The request is a no-op on a member. A node that holds the challenge of a dead leader gets a new one.
     const request: RaftJoinRequest = {
       ...plan.tls,
@@ -185,39 +185,39 @@ async function bringIn(
       // OpenBao keeps `non_voter` only if `retry` is set too.
       ...(plan.nonVoter === true && { non_voter: true, retry: true }),
     };
-    const askToJoin = (): Promise<unknown> => node.vault.raft.join(request, { signal });
-    await askToJoin();
-    listing.asked = true;
-    now = await node.vault.sys.sealStatus({ signal });
-    if (!now.initialized) return false;
+    const requestJoin = (): Promise<unknown> => node.vault.raft.join(request, { signal });
+    await requestJoin();
+    tracker.joinRequested = true;
+    current = await node.vault.sys.sealStatus({ signal });
+    if (!current.initialized) return false;
     // With auto-unseal the node has answered its challenge already.
-    if (now.sealed && isShamir(now) && (listed === undefined || !status.initialized))
-      await expectOwnChallenge(node, members, plan.member, askToJoin, signal);
+    if (current.sealed && isShamir(current) && (listed === undefined || !status.initialized))
+      await expectOwnChallenge(node, members, plan.member, requestJoin, signal);
   }
-  if (now.sealed) {
+  if (current.sealed) {
     // A node with auto-unseal needs no shares, so the next attempt checks it again.
-    if (!isShamir(now)) return false;
+    if (!isShamir(current)) return false;
     if (plan.shares === undefined) {
       throw new VaultError(
         'NOT_CONVERGED',
         `joinNode: ${addressOf(node)} waits for key shares of the cluster; give them as "shares"`,
       );
     }
-    const whileSealed = (within: AbortSignal): Promise<void> =>
-      listing.checkSealed(plan.member, true, within).catch(error => {
+    const whileSealed = (pollSignal: AbortSignal): Promise<void> =>
+      tracker.checkSealed(plan.member, true, pollSignal).catch(error => {
         // The node may still unseal if this leader has died or is sealed.
-        if (!mayPass(error) && !isVaultError(error, 'SEALED')) throw error;
+        if (!isRetryable(error) && !isVaultError(error, 'SEALED')) throw error;
       });
-    now = await unsealOnce(node.vault, plan.shares, { signal, onProgress, whileSealed });
+    current = await unsealOnce(node.vault, plan.shares, { signal, onProgress, whileSealed });
   }
   if (
-    now.cluster_id !== undefined &&
+    current.cluster_id !== undefined &&
     target.cluster_id !== undefined &&
-    now.cluster_id !== target.cluster_id
+    current.cluster_id !== target.cluster_id
   ) {
     throw new VaultError(
       'CLUSTER_MISMATCH',
-      `joinNode: ${addressOf(node)} belongs to another cluster (cluster_id ${now.cluster_id}); nothing was changed on it. ` +
+      `joinNode: ${addressOf(node)} belongs to another cluster (cluster_id ${current.cluster_id}); nothing was changed on it. ` +
         'To move it, wipe its data directory and restart it',
     );
   }
@@ -241,7 +241,7 @@ function isHalfJoined(error: unknown): boolean {
 }
 
 /** Returns whether a retry can help, as after an election, or when a challenge was lost with its leader. */
-function mayPass(error: unknown): boolean {
+function isRetryable(error: unknown): boolean {
   return (
     isVaultError(error, 'NO_ACTIVE_NODE') ||
     isVaultError(error, 'NETWORK') ||

@@ -27,10 +27,10 @@ export function isAboutNodeId(error: unknown): boolean {
 }
 
 /** Tracks the raft configuration while one node joins, to determine the id under which it has joined. */
-export class Listing {
+export class JoinTracker {
   readonly #node: ClusterNode;
   /** True once the node has accepted a request to join. */
-  asked = false;
+  joinRequested = false;
   #before: readonly RaftServer[] | undefined;
   #sealedSinceMs: number | undefined;
   #missingSinceMs: number | undefined;
@@ -51,7 +51,7 @@ export class Listing {
     const servers = await this.read(leader, signal);
     const before = this.#before ?? servers;
     if (this.#missingForMs(servers) >= graceMs)
-      throw findMovedMember(this.#node, before, servers) ?? notListed(this.#node, before, servers);
+      throw findMovedMember(this.#node, before, servers) ?? notListedError(this.#node, before, servers);
     return servers.find(server => server.node_id === this.#node.id);
   }
 
@@ -69,7 +69,7 @@ export class Listing {
     const missingMs = this.#missingForMs(servers);
     const moved = findMovedMember(this.#node, before, servers);
     if (moved !== undefined && missingMs >= graceMs) throw moved;
-    if (initialized && missingMs >= backgroundJoinMs) throw notListed(this.#node, before, servers);
+    if (initialized && missingMs >= backgroundJoinMs) throw notListedError(this.#node, before, servers);
   }
 
   #missingForMs(servers: readonly RaftServer[]): number {
@@ -100,7 +100,7 @@ function findMovedMember(
 }
 
 /** Returns the error for a node that has the cluster's key and is not listed. */
-function notListed(
+function notListedError(
   node: ClusterNode,
   before: readonly RaftServer[],
   now: readonly RaftServer[],

@@ -1,7 +1,7 @@
 import { InvalidInputError } from '../../core/errors.ts';
 import { type RecoveryOptions, situationOf } from '../survey/recovery-situation.ts';
 import type { ClusterSurvey } from '../survey/survey.ts';
-import { findShares, fromNothing, fromSurvivors } from './recover-without-quorum.ts';
+import { planFindShares, planFromSurvivors, planWithoutSurvivors } from './recover-without-quorum.ts';
 import {
   names,
   plan,
@@ -42,10 +42,10 @@ export function planRecovery(
       'nodes',
       'is missing; pass the result of "await surveyCluster(vault)", or { nodes }',
     );
-  if (!('haNodes' in known)) return mildestPlan(known);
+  if (!('haNodes' in known)) return leastInvasivePlan(known);
   const situation = situationOf(known, options);
   try {
-    return mildestPlan(situation);
+    return leastInvasivePlan(situation);
   } catch (error) {
     // Only peers.json needs a cluster address, and it is never guessed.
     if (!(error instanceof InvalidInputError) || situation.nodes.every(node => node.clusterAddress))
@@ -57,11 +57,11 @@ export function planRecovery(
   }
 }
 
-function mildestPlan(situation: RecoverySituation): RecoveryPlan {
+function leastInvasivePlan(situation: RecoverySituation): RecoveryPlan {
   const { nodes, sharesAtHand = true } = situation;
   // These nodes may never have been voters. That only becomes clear once the others are unsealed.
-  const outside = nodes.filter(({ state }) => state === 'removed' || state === 'uninitialized');
-  const voters = nodes.filter(node => node.voter !== false && !outside.includes(node));
+  const nonMembers = nodes.filter(({ state }) => state === 'removed' || state === 'uninitialized');
+  const voters = nodes.filter(node => node.voter !== false && !nonMembers.includes(node));
   if (nodes.length === 0) throw new InvalidInputError('nodes', 'must name at least one node');
   const quorum = Math.floor(voters.length / 2) + 1;
   const inState = (...states: TroubledNode['state'][]): TroubledNode[] =>
@@ -72,109 +72,114 @@ function mildestPlan(situation: RecoverySituation): RecoveryPlan {
   const clusterIds = [...new Set(nodes.flatMap(node => node.clusterId ?? []))];
   if (clusterIds.length > 1) return separateClusters(nodes, clusterIds);
   if (nodes.every(node => node.state === 'uninitialized' || node.state === 'lost'))
-    return fromNothing(situation);
+    return planWithoutSurvivors(situation);
 
-  const open = votersIn('active', 'standby');
+  const unsealed = votersIn('active', 'standby');
   const leader = inState('active')[0];
-  if (leader !== undefined && open.length >= quorum) return withLeader(situation, leader);
-  if (open.length >= quorum) {
+  if (leader !== undefined && unsealed.length >= quorum) return planWithLeader(situation, leader);
+  if (unsealed.length >= quorum) {
     return plan(
       'wait',
-      open,
-      `${open.length} of ${voters.length} voters are unsealed and ${quorum} are enough; an election takes up to half a minute`,
+      unsealed,
+      `${unsealed.length} of ${voters.length} voters are unsealed and ${quorum} are enough; an election takes up to half a minute`,
       [
-        `wait 30 s and check again; if there is still no leader, read the server log of ${names(open)}: only the log says which of these causes it is`,
-        ...causesOfNoLeader(open, outside, nodes),
+        `wait 30 s and check again; if there is still no leader, read the server log of ${names(unsealed)}: only the log says which of these causes it is`,
+        ...causesOfNoLeader(unsealed, nonMembers, nodes),
       ],
     );
   }
   const sealed = votersIn('sealed');
-  if (open.length + sealed.length >= quorum) {
-    if (!sharesAtHand) return findShares(sealed);
+  if (unsealed.length + sealed.length >= quorum) {
+    if (!sharesAtHand) return planFindShares(sealed);
     return plan(
       'unseal',
       sealed,
-      `${open.length} of ${voters.length} voters are unsealed, ${quorum} are needed, and ${sealed.length} are only sealed`,
-      sealed.map(node => `unseal ${located(node, `at ${node.address}`)} with the cluster's key shares`),
+      `${unsealed.length} of ${voters.length} voters are unsealed, ${quorum} are needed, and ${sealed.length} are only sealed`,
+      sealed.map(node => `unseal ${withLocation(node, `at ${node.address}`)} with the cluster's key shares`),
     );
   }
-  const away = votersIn('unreachable');
-  if (open.length + sealed.length + away.length >= quorum) {
+  const unreachable = votersIn('unreachable');
+  if (unsealed.length + sealed.length + unreachable.length >= quorum) {
     return plan(
       'restart',
-      away,
+      unreachable,
       `${quorum} of ${voters.length} voters are needed; those that do not respond still have their disks`,
       [
-        ...away.map(node => `start ${located(node, `(${node.address})`)}, or fix the network to it`),
-        ...[...sealed, ...away].map(node => `unseal ${node.id} with the cluster's key shares`),
+        ...unreachable.map(
+          node => `start ${withLocation(node, `(${node.address})`)}, or fix the network to it`,
+        ),
+        ...[...sealed, ...unreachable].map(node => `unseal ${node.id} with the cluster's key shares`),
       ],
     );
   }
-  const left = [...open, ...sealed, ...away];
+  const survivors = [...unsealed, ...sealed, ...unreachable];
   // A non-voter has the data too, and peers.json can make it a voter.
-  const voteless = inState('active', 'standby', 'sealed', 'unreachable').filter(
+  const nonVoters = inState('active', 'standby', 'sealed', 'unreachable').filter(
     node => !voters.includes(node),
   );
-  if (left.length + voteless.length === 0) {
+  if (survivors.length + nonVoters.length === 0) {
     const removed = inState('removed');
-    if (removed.length === 0 || situation.snapshot !== undefined) return fromNothing(situation);
-    return fromSurvivors(situation, removed, 'only nodes that were removed still have data');
+    if (removed.length === 0 || situation.snapshot !== undefined) return planWithoutSurvivors(situation);
+    return planFromSurvivors(situation, removed, 'only nodes that were removed still have data');
   }
   const reason =
-    left.length === 0
+    survivors.length === 0
       ? 'no voter has its data any more'
-      : `${quorum} of ${voters.length} voters are needed and only ${left.length} still have their data`;
-  return fromSurvivors(situation, [...left, ...voteless], reason);
+      : `${quorum} of ${voters.length} voters are needed and only ${survivors.length} still have their data`;
+  return planFromSurvivors(situation, [...survivors, ...nonVoters], reason);
 }
 
 /** Lists why unsealed voters may have no leader, each cause with its line in the log. The API looks the same for all. */
 function causesOfNoLeader(
-  open: readonly TroubledNode[],
-  outside: readonly TroubledNode[],
+  unsealed: readonly TroubledNode[],
+  nonMembers: readonly TroubledNode[],
   nodes: readonly TroubledNode[],
 ): string[] {
   const causes = [
     '"post-unseal setup failed": the node wins the election and cannot become active, for example because it cannot open the file of an audit device; fix what that line names',
     '"not part of stable configuration": the node_id of the node has changed; restore the old one in its configuration, restart it and unseal it',
   ];
-  const unanswered = '"failed to make requestVote RPC"';
-  if (open.length > 1)
+  const voteFailure = '"failed to make requestVote RPC"';
+  if (unsealed.length > 1)
     causes.push(
-      `${unanswered} for one of ${names(open)}: check that the nodes reach each other on their cluster ports, at the addresses in that line`,
+      `${voteFailure} for one of ${names(unsealed)}: check that the nodes reach each other on their cluster ports, at the addresses in that line`,
     );
-  if (outside.length > 0)
+  if (nonMembers.length > 0)
     causes.push(
-      `${unanswered} for ${names(outside)}: the cluster still counts on these; plan again and call them "lost"`,
+      `${voteFailure} for ${names(nonMembers)}: the cluster still counts on these; plan again and call them "lost"`,
     );
   // Without a leader, a survey may not have been able to list the members.
   if (nodes.length === 1 || nodes.some(node => node.clusterAddress === ''))
     causes.push(
-      `${unanswered} for another node: the cluster has more voters than this plan knows; plan again with all nodes`,
+      `${voteFailure} for another node: the cluster has more voters than this plan knows; plan again with all nodes`,
     );
   return causes;
 }
 
-function withLeader({ nodes, sharesAtHand = true }: RecoverySituation, leader: TroubledNode): RecoveryPlan {
+function planWithLeader(
+  { nodes, sharesAtHand = true }: RecoverySituation,
+  leader: TroubledNode,
+): RecoveryPlan {
   const others = nodes.filter(node => node !== leader);
   const inState = (state: TroubledNode['state']): TroubledNode[] =>
     others.filter(node => node.state === state);
   const sealed = inState('sealed');
   if (sealed.length > 0) {
-    if (!sharesAtHand) return findShares(sealed);
+    if (!sharesAtHand) return planFindShares(sealed);
     return plan(
       'unseal',
       sealed,
       `${leader.id} leads; ${names(sealed)} only need their key shares`,
-      sealed.map(node => `unseal ${located(node, `at ${node.address}`)}`),
+      sealed.map(node => `unseal ${withLocation(node, `at ${node.address}`)}`),
     );
   }
-  const away = inState('unreachable');
-  if (away.length > 0) {
+  const unreachable = inState('unreachable');
+  if (unreachable.length > 0) {
     return plan(
       'restart',
-      away,
-      `${leader.id} leads; ${names(away)} do not respond and still have their disks`,
-      away.flatMap(node => [`start ${located(node, `(${node.address})`)}`, `unseal ${node.id}`]),
+      unreachable,
+      `${leader.id} leads; ${names(unreachable)} do not respond and still have their disks`,
+      unreachable.flatMap(node => [`start ${withLocation(node, `(${node.address})`)}`, `unseal ${node.id}`]),
     );
   }
   const wiped = [...inState('removed'), ...inState('uninitialized')];
@@ -207,8 +212,8 @@ function withLeader({ nodes, sharesAtHand = true }: RecoverySituation, leader: T
  * Returns a node's id followed by its location. If the id is unknown, it is the address, which is not
  * repeated.
  */
-function located({ id, address }: TroubledNode, place: string): string {
-  return id === address ? id : `${id} ${place}`;
+function withLocation({ id, address }: TroubledNode, location: string): string {
+  return id === address ? id : `${id} ${location}`;
 }
 
 function separateClusters(nodes: readonly TroubledNode[], clusterIds: readonly string[]): RecoveryPlan {

@@ -114,13 +114,13 @@ function refusalsOf(
   const refusals: string[] = [];
   if (after.voters.length === 0) refusals.push(`${id} is the last voter`);
   else if (after.failuresTolerated < 0) {
-    const living = after.voters.length - after.deadVoters.length;
+    const healthyCount = after.voters.length - after.deadVoters.length;
     refusals.push(
-      `${living} of ${after.voters.length} voters would be healthy and ${after.quorum} are needed: the cluster would stop`,
+      `${healthyCount} of ${after.voters.length} voters would be healthy and ${after.quorum} are needed: the cluster would stop`,
     );
   }
-  const losesLiving = (kind === 'remove' || kind === 'demote') && member?.healthy === true;
-  if (losesLiving && before.deadVoters.length > 0) {
+  const losesHealthyVoter = (kind === 'remove' || kind === 'demote') && member?.healthy === true;
+  if (losesHealthyVoter && before.deadVoters.length > 0) {
     refusals.push(
       `a voter that is not healthy (${before.deadVoters.join(', ')}) would stay and a healthy one would go; remove the unhealthy one first`,
     );

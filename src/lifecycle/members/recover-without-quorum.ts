@@ -12,12 +12,12 @@ import {
  * Plans for a lost quorum where some nodes still have data. The most up-to-date one becomes a single-node
  * cluster.
  */
-export function fromSurvivors(
+export function planFromSurvivors(
   { sharesAtHand = true }: RecoverySituation,
   survivors: readonly TroubledNode[],
   why: string,
 ): RecoveryPlan {
-  if (!sharesAtHand) return findShares(survivors);
+  if (!sharesAtHand) return planFindShares(survivors);
   const [best, ...rest] = [...survivors].sort(byIndex) as [TroubledNode, ...TroubledNode[]];
   const reason =
     `${why}; ` +
@@ -52,9 +52,13 @@ export function fromSurvivors(
   };
 }
 
-export function fromNothing({ nodes, snapshot, sharesAtHand = true }: RecoverySituation): RecoveryPlan {
-  const left = nodes.filter(node => node.state !== 'lost');
-  const first = left.find(node => node.state === 'uninitialized') ?? left[0];
+export function planWithoutSurvivors({
+  nodes,
+  snapshot,
+  sharesAtHand = true,
+}: RecoverySituation): RecoveryPlan {
+  const remaining = nodes.filter(node => node.state !== 'lost');
+  const first = remaining.find(node => node.state === 'uninitialized') ?? remaining[0];
   const on = first === undefined ? [] : [first];
   if (snapshot === undefined) {
     const lost = nodes.some(node => node.state === 'lost');
@@ -67,7 +71,7 @@ export function fromNothing({ nodes, snapshot, sharesAtHand = true }: RecoverySi
       'bootstrap the cluster (bootstrapCluster)',
     ]);
   }
-  if (!sharesAtHand) return findShares(nodes);
+  if (!sharesAtHand) return planFindShares(nodes);
   const target = first?.id ?? 'a new node';
   return {
     ...plan(
@@ -91,7 +95,7 @@ export function fromNothing({ nodes, snapshot, sharesAtHand = true }: RecoverySi
   };
 }
 
-export function findShares(on: readonly TroubledNode[]): RecoveryPlan {
+export function planFindShares(on: readonly TroubledNode[]): RecoveryPlan {
   return plan('find-shares', on, 'the data exists but is sealed, and only the key shares can unseal it', [
     'gather as many key shares as the threshold; "diagnose" tells which of them belong together when there are more',
     'do not initialize, wipe or restore anything meanwhile',

@@ -4,7 +4,7 @@ import type { MembershipOptions } from './membership-options.ts';
 import type { MembershipPlan } from './quorum.ts';
 
 /** Returns the reasons to reject a change because it applies to the leader. */
-export function refusalsOfLead(
+export function leaderRefusals(
   vault: VaultClient,
   { leader, change: { kind, id } }: MembershipPlan,
   { stepDown = false }: MembershipOptions,

@@ -6,7 +6,7 @@ import type { CallOptions } from '../../routes.ts';
 const route = 'GET /sys/storage/raft/configuration';
 
 /** What one poll has read from the leader. */
-export interface MembersSeen {
+export interface MembershipStatus {
   readonly configuration: RaftConfiguration;
   readonly state: AutopilotState | undefined;
   /** True while autopilot may still undo the change. */
@@ -22,20 +22,20 @@ export interface MembersSeen {
 export function removalCheck(
   id: string,
   wasVoter: boolean,
-): (leader: VaultClient, call: CallOptions) => Promise<MembersSeen> {
+): (leader: VaultClient, call: CallOptions) => Promise<MembershipStatus> {
   let promotable = !wasVoter;
   return async (leader, call) => {
-    const reply = await leader.send({ ...call, route, needs: ['data.config'] });
-    const { config } = (reply.body as { data: { config: RaftConfiguration } }).data;
+    const response = await leader.send({ ...call, route, needs: ['data.config'] });
+    const { config } = (response.body as { data: { config: RaftConfiguration } }).data;
     const state = await leader.raft.autopilot.state(call);
-    const seen = { configuration: config, state };
+    const status = { configuration: config, state };
     // A response without Vault's headers may come from a mock, whose autopilot state may never change.
-    if (state === undefined || !hasVaultHeaders(reply)) return seen;
+    if (state === undefined || !hasVaultHeaders(response)) return status;
     // A node that has just become a voter is still a non-voter in the state.
     promotable ||= state.servers[id]?.status === 'non-voter';
-    if (!promotable) return seen;
+    if (!promotable) return status;
     const configuration = await leader.raft.configuration(call).catch(unlessBlocked);
-    if (configuration === undefined) return seen;
+    if (configuration === undefined) return status;
     if (configuration.servers.some(server => server.node_id === id && server.voter && !server.leader))
       await leader.raft.removePeer(id, call);
     return { configuration, state, pending: state.servers[id] !== undefined };

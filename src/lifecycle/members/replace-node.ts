@@ -3,7 +3,7 @@ import type { ClusterNode } from '../../cluster/cluster-node.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
-import { addMember, checkPlaces, expectMember, withNewNode } from './add-node.ts';
+import { addMember, checkMisplacedOptions, expectMember, withNewNode } from './add-node.ts';
 import { removeNode } from './change-member.ts';
 import type { JoinPlan } from './join-node.ts';
 import type { MembershipOptions, MembershipResult } from './membership-options.ts';
@@ -49,7 +49,7 @@ export async function replaceNode(
   const { oldId, node, join } = change;
   const { onProgress } = options;
   checkOptions(change, { argument: 'change', misplaced: ['planOnly'] });
-  checkPlaces(node, join, options);
+  checkMisplacedOptions(node, join, options);
   if (oldId === node.id) {
     throw new InvalidInputError(
       'node.id',

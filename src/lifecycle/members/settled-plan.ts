@@ -17,10 +17,10 @@ async function readMembers(leader: VaultClient, { signal }: MembershipOptions): 
   const members = membersOf(configuration, state);
   if (state !== undefined) return members;
   // Without autopilot, the active node still lists the nodes that have reported to it in the last 15 s.
-  const heard = new Set((await leader.sys.haStatus({ signal })).map(node => node.cluster_address));
+  const reported = new Set((await leader.sys.haStatus({ signal })).map(node => node.cluster_address));
   return members.map((member, index) => {
     const { address, leader: leads } = configuration.servers[index] as RaftServer;
-    return { ...member, healthy: leads || heard.has(`https://${address}`) };
+    return { ...member, healthy: leads || reported.has(`https://${address}`) };
   });
 }
 
@@ -31,39 +31,39 @@ async function readMembers(leader: VaultClient, { signal }: MembershipOptions): 
  */
 export async function settledPlan(
   leader: VaultClient,
-  wanted: MembershipChange,
+  change: MembershipChange,
   options: MembershipOptions,
   others: readonly Member[] = [],
 ): Promise<MembershipPlan> {
-  const begunMs = leader.clock.monotonicMs();
+  const startedMs = leader.clock.monotonicMs();
   let plan: MembershipPlan | undefined;
-  const look = async (): Promise<boolean> => {
-    const askedMs = leader.clock.monotonicMs();
+  const poll = async (): Promise<boolean> => {
+    const polledMs = leader.clock.monotonicMs();
     const listed = await readMembers(leader, options);
     // One of `others` may already have joined, in a run that was interrupted.
     const members = [...listed.filter(({ id }) => others.every(other => other.id !== id)), ...others];
-    plan = planMembership(members, wanted);
+    plan = planMembership(members, change);
     // Autopilot reports a node as healthy for 10 s after it dies, so a node that the quorum depends on must
     // have contacted the leader since this call began.
-    const heard = members.map(member => {
-      const silent = member.silentMs !== undefined && member.silentMs >= askedMs - begunMs;
-      return silent ? { ...member, healthy: false } : member;
+    const reported = members.map(member => {
+      const isSilent = member.silentMs !== undefined && member.silentMs >= polledMs - startedMs;
+      return isSilent ? { ...member, healthy: false } : member;
     });
-    const proven = planMembership(heard, wanted);
-    if (plan.refusals.length === 0 && proven.after.failuresTolerated < 0) {
-      plan = proven;
+    const confirmed = planMembership(reported, change);
+    if (plan.refusals.length === 0 && confirmed.after.failuresTolerated < 0) {
+      plan = confirmed;
       return false;
     }
     // The node being changed may be alive although it has not reported yet. A dead voter might then have to
     // be removed first, so the plan is final only if it is safe in both cases.
-    const alive = members.map(member => (member.id === wanted.id ? { ...member, healthy: true } : member));
-    const safe = plan.refusals.length + planMembership(alive, wanted).refusals.length === 0;
+    const alive = members.map(member => (member.id === change.id ? { ...member, healthy: true } : member));
+    const safe = plan.refusals.length + planMembership(alive, change).refusals.length === 0;
     return safe || members.every(({ healthy, unheard }) => healthy || unheard !== true);
   };
   try {
-    await pollUntil(look, settled => settled, {
+    await pollUntil(poll, settled => settled, {
       clock: leader.clock,
-      where: `${wanted.kind} ${wanted.id}`,
+      where: `${change.kind} ${change.id}`,
       timeoutMs: 20_000,
       intervalMs: 500,
       signal: options.signal,

@@ -1,7 +1,7 @@
 import type { VaultClient } from '../../client.ts';
-import { checkWaits } from '../../cluster/check-waits.ts';
+import { checkDurations } from '../../cluster/check-waits.ts';
 import { expectRaft } from '../../cluster/expect-raft.ts';
-import { findLeader, leaderAmong, leaderWentAway } from '../../cluster/find-leader.ts';
+import { findLeader, isLeaderUnavailable, leaderAmong } from '../../cluster/find-leader.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
@@ -14,7 +14,7 @@ export async function raftLeader(
   where: string,
   options: CallOptions,
 ): Promise<VaultClient> {
-  checkWaits(options, 'timeoutMs');
+  checkDurations(options, 'timeoutMs');
   checkOptions(options, { obeys: ['planOnly'] });
   const { signal, timeoutMs = 120_000 } = options;
   const leader = await leaderAmong(vault, { signal, timeoutMs });
@@ -23,7 +23,7 @@ export async function raftLeader(
 }
 
 /** Returns the current leader, or `undefined` if there is none. */
-async function leaderNow(
+async function currentLeader(
   vault: VaultClient,
   { signal }: MembershipOptions,
 ): Promise<VaultClient | undefined> {
@@ -39,31 +39,31 @@ async function leaderNow(
  * Returns a poll that queries the leader after a change was applied. If the leader changes or stops
  * responding, that is not a failure: the poll returns `undefined`, and the next one goes to the new leader.
  */
-export function throughLeader<Seen>(
+export function pollLeader<Result>(
   vault: VaultClient,
   first: VaultClient,
-  look: (leader: VaultClient, call: CallOptions) => Promise<Seen>,
-): (signal: AbortSignal) => Promise<Seen | undefined> {
+  query: (leader: VaultClient, call: CallOptions) => Promise<Result>,
+): (signal: AbortSignal) => Promise<Result | undefined> {
   let leader = first;
   return async signal => {
     try {
-      return await look(leader, { signal, timeoutMs: 5000 });
+      return await query(leader, { signal, timeoutMs: 5000 });
     } catch (error) {
-      if (!leaderWentAway(error)) throw error;
-      leader = (await leaderNow(vault, { signal })) ?? leader;
+      if (!isLeaderUnavailable(error)) throw error;
+      leader = (await currentLeader(vault, { signal })) ?? leader;
       return undefined;
     }
   };
 }
 
-export async function stepAside(
+export async function stepDownAndWait(
   vault: VaultClient,
   old: VaultClient,
   options: MembershipOptions,
 ): Promise<VaultClient> {
   await old.sys.stepDown({ signal: options.signal });
   return (await pollUntil(
-    () => leaderNow(vault, options),
+    () => currentLeader(vault, options),
     found => found !== undefined && found.nodes[0] !== old.nodes[0],
     {
       clock: vault.clock,

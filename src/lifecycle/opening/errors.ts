@@ -25,7 +25,7 @@ export function damagedRecord(record: string, problem = 'does not match its auth
  * Returns the error from reading one record instead of throwing it, so that one bad record does not fail the
  * others.
  */
-export async function orProblem<Value>(work: () => Promise<Value>): Promise<Value | VaultError> {
+export async function catchRecordError<Value>(work: () => Promise<Value>): Promise<Value | VaultError> {
   try {
     return await work();
   } catch (error) {
@@ -35,7 +35,7 @@ export async function orProblem<Value>(work: () => Promise<Value>): Promise<Valu
 }
 
 /** Returns the values, or throws the first problem among them. */
-export function withoutProblems<Value>(all: readonly (Value | VaultError)[]): Value[] {
+export function throwFirstError<Value>(all: readonly (Value | VaultError)[]): Value[] {
   return all.map(one => {
     if (one instanceof VaultError) throw one;
     return one;
@@ -43,16 +43,16 @@ export function withoutProblems<Value>(all: readonly (Value | VaultError)[]): Va
 }
 
 export function notFound(problem: string): NotFoundError {
-  return new NotFoundError('NOT_FOUND', asAnswer(404), problem);
+  return new NotFoundError('NOT_FOUND', responseFields(404), problem);
 }
 
 export function sealedNamespace(path: string): SealedError {
   const problem = `the namespace ${path} has a seal of its own; pass its shares in "namespaceShares"`;
-  return new SealedError('NAMESPACE_SEALED', asAnswer(503), problem);
+  return new SealedError('NAMESPACE_SEALED', responseFields(503), problem);
 }
 
 /** Errors with these codes must have the fields of an HTTP response, although no request was sent. */
-function asAnswer(status: number): ResponseErrorFields {
+function responseFields(status: number): ResponseErrorFields {
   return {
     route: 'snapshot',
     node: 'snapshot',

@@ -1,4 +1,4 @@
-import { nativeSums } from '#platform';
+import { nativeChecksums } from '#platform';
 import { toHex } from '../../core/bytes.ts';
 import { type Sha256, sha256 } from '../../raft/archive/sha256.ts';
 import { archiveReader } from '../../raft/archive/snapshot-verifier.ts';
@@ -13,8 +13,8 @@ export interface SnapshotIndex {
   readonly verdict: GoodSnapshot;
   /** Rounded down to the second. */
   readonly takenAtMs: number;
-  readonly sums: Uint8Array;
-  readonly sealedSums: Uint8Array;
+  readonly checksums: Uint8Array;
+  readonly sealedChecksums: Uint8Array;
   readonly records: number;
   readonly blocks: readonly StateBlock[];
   /**
@@ -26,16 +26,17 @@ export interface SnapshotIndex {
    * The KV v2 records that are needed to read records that precede them in the file. Caching them saves one
    * pass.
    */
-  readonly early: ReadonlyMap<string, Uint8Array>;
+  readonly prefetched: ReadonlyMap<string, Uint8Array>;
 }
 
 const coreRecord =
   /^(?:namespaces\/[^/]+\/)?core\/(?:keyring|hsm|shamir-kek|seal-config|recovery-(?:key|config)|(?:local-)?(?:mounts|auth)|namespaces)(?:\/|$)/;
-const earlyRecord = /^(?:namespaces\/[^/]+\/)?logical\/[^/]+\/[^/]{36}\/(?:salt|policy\/metadata|upgrading)$/;
+const prefetchedRecord =
+  /^(?:namespaces\/[^/]+\/)?logical\/[^/]+\/[^/]{36}\/(?:salt|policy\/metadata|upgrading)$/;
 /** The prefetched records are limited in size, because KV v1 secrets can have matching names too. */
-const mostEarlyBytes = 4 << 20;
+const maxPrefetchedBytes = 4 << 20;
 
-const hasher = (): Sha256 => (nativeSums.hasher ?? sha256)();
+const hasher = (): Sha256 => (nativeChecksums.hasher ?? sha256)();
 
 export function sha256Hex(bytes: Uint8Array): string {
   const hash = hasher();
@@ -58,12 +59,13 @@ export async function indexSnapshot(
   options: Pick<VerifySnapshotOptions, 'signal' | 'onProgress' | 'expectedSha256'>,
 ): Promise<SnapshotIndex> {
   const core = new Map<string, Map<string, Uint8Array>>();
-  const early = new Map<string, Uint8Array>();
-  let [records, earlyBytes, takenAtMs] = [0, 0, 0];
+  const prefetched = new Map<string, Uint8Array>();
+  let [records, prefetchedBytes, takenAtMs] = [0, 0, 0];
   const state = blockIndexer({
     hasher,
     maxValueBytes: 64 << 20,
-    wanted: key => coreRecord.test(key) || (earlyBytes < mostEarlyBytes && earlyRecord.test(key)),
+    wanted: key =>
+      coreRecord.test(key) || (prefetchedBytes < maxPrefetchedBytes && prefetchedRecord.test(key)),
     onRecord({ key, value }) {
       records++;
       if (value === undefined) return;
@@ -71,14 +73,14 @@ export async function indexSnapshot(
         const prefix = prefixOf(key);
         core.set(prefix, (core.get(prefix) ?? new Map()).set(key.slice(prefix.length), value));
       } else {
-        early.set(key, value);
-        earlyBytes += value.length;
+        prefetched.set(key, value);
+        prefetchedBytes += value.length;
       }
     },
   });
   const files = new Map<string, Uint8Array>();
   const reader = archiveReader(
-    { ...nativeSums, expectedSha256: options.expectedSha256 },
+    { ...nativeChecksums, expectedSha256: options.expectedSha256 },
     state,
     (file, content) => {
       files.set(file.name, content);
@@ -87,7 +89,17 @@ export async function indexSnapshot(
   );
   const verdict = await readThrough(open(), reader, options, where);
   if (!verdict.ok) throw new SnapshotInvalidError(verdict, where);
-  const sums = files.get('SHA256SUMS') as Uint8Array;
-  const sealedSums = files.get('SHA256SUMS.sealed') as Uint8Array;
-  return { open, verdict, takenAtMs, sums, sealedSums, records, blocks: state.blocks, core, early };
+  const checksums = files.get('SHA256SUMS') as Uint8Array;
+  const sealedChecksums = files.get('SHA256SUMS.sealed') as Uint8Array;
+  return {
+    open,
+    verdict,
+    takenAtMs,
+    checksums,
+    sealedChecksums,
+    records,
+    blocks: state.blocks,
+    core,
+    prefetched,
+  };
 }

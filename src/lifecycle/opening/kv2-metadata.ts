@@ -1,6 +1,6 @@
 import type { Kv2Config, Kv2Metadata } from '../../secrets/routes.ts';
 import { unknownLayout } from './errors.ts';
-import { Message } from './record-forms.ts';
+import { ProtobufMessage } from './record-forms.ts';
 
 /**
  * Parses the metadata of a secret into the format of the API. The record also contains the secret's plaintext
@@ -10,7 +10,7 @@ export function parseMetadata(
   record: string,
   plain: Uint8Array,
 ): { readonly path: string; readonly metadata: Kv2Metadata } {
-  const message = new Message(record, plain);
+  const message = new ProtobufMessage(record, plain);
   const path = message.text(1);
   if (path === '') throw unknownLayout(record, 'names no secret');
   const versions = message.messages(2).map(entry => {
@@ -39,10 +39,10 @@ export function parseMetadata(
 
 /** Reads the settings of an engine. */
 export function parseConfig(record: string, plain: Uint8Array): Kv2Config {
-  return settingsOf(new Message(record, plain), 1);
+  return settingsOf(new ProtobufMessage(record, plain), 1);
 }
 
-function settingsOf(message: Message, first: number): Kv2Config {
+function settingsOf(message: ProtobufMessage, first: number): Kv2Config {
   // Any negative duration disables expiry, so one of less than a second must not be rounded to zero.
   const lifetime = message.message(first + 2);
   return {
@@ -54,7 +54,7 @@ function settingsOf(message: Message, first: number): Kv2Config {
 }
 
 /** Formats a timestamp as Go does, in RFC 3339 with nanoseconds. Returns `''` if the field is missing. */
-function timeOf(message: Message, field: number): string {
+function timeOf(message: ProtobufMessage, field: number): string {
   if (!message.has(field)) return '';
   const time = message.message(field);
   const [date, nanos] = [new Date(time.number(1) * 1000), time.number(2)];

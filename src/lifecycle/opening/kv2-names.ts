@@ -1,6 +1,6 @@
 import { concatBytes, toBase64, toHex } from '../../core/bytes.ts';
 import { sha256Hex } from './index-snapshot.ts';
-import { takeKey } from './keyring.ts';
+import { importKey } from './keyring.ts';
 import { bytesOf } from './record-forms.ts';
 
 /** Returns the name of the record that holds the data of one version. */
@@ -17,8 +17,8 @@ export function segmentsOf(path: string): string[] {
  * Derives the key for {@link metadataName}, and overwrites `bytes`. HKDF-SHA256 is computed step by step,
  * because Node's implementation rejects a context of more than 1024 bytes, and paths can be longer.
  */
-export async function takeNamesKey(bytes: Uint8Array): Promise<CryptoKey> {
-  return await takeHmacKey(await hmac(await takeHmacKey(new Uint8Array(32)), bytes));
+export async function deriveNamesKey(bytes: Uint8Array): Promise<CryptoKey> {
+  return await importHmacKey(await hmac(await importHmacKey(new Uint8Array(32)), bytes));
 }
 
 /**
@@ -31,9 +31,11 @@ export async function metadataName(key: CryptoKey, backendUuid: string, path: st
   let name = 'metadata';
   for (const segment of segmentsOf(path)) {
     const cipherKey = await hmac(key, bytesOf(`${context}\x01`));
-    const nonceKey = await takeHmacKey(await hmac(key, concatBytes([cipherKey, bytesOf(`${context}\x02`)])));
+    const nonceKey = await importHmacKey(
+      await hmac(key, concatBytes([cipherKey, bytesOf(`${context}\x02`)])),
+    );
     const iv = (await hmac(nonceKey, bytesOf(segment))).slice(0, 12);
-    const aes = await takeKey(cipherKey, 'AES-GCM', 'encrypt');
+    const aes = await importKey(cipherKey, 'AES-GCM', 'encrypt');
     const sealed = await crypto.subtle.encrypt(
       { name: 'AES-GCM', iv },
       aes,
@@ -45,8 +47,8 @@ export async function metadataName(key: CryptoKey, backendUuid: string, path: st
   return name;
 }
 
-function takeHmacKey(bytes: Uint8Array): Promise<CryptoKey> {
-  return takeKey(bytes, { name: 'HMAC', hash: 'SHA-256' }, 'sign');
+function importHmacKey(bytes: Uint8Array): Promise<CryptoKey> {
+  return importKey(bytes, { name: 'HMAC', hash: 'SHA-256' }, 'sign');
 }
 
 /** Overwrites `message`, which may hold a key. */

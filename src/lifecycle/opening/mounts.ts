@@ -1,7 +1,7 @@
 import { VaultError } from '../../core/errors.ts';
-import { orProblem, unknownLayout } from './errors.ts';
-import { openRecord } from './keyring.ts';
-import type { OpenNamespace } from './namespaces.ts';
+import { catchRecordError, unknownLayout } from './errors.ts';
+import { decryptRecord } from './keyring.ts';
+import type { UnsealedNamespace } from './namespaces.ts';
 import { type Fields, gunzip, readJson, readList, readString } from './record-forms.ts';
 import type { SnapshotMount } from './snapshot-types.ts';
 
@@ -18,14 +18,16 @@ export interface StoredMount {
  * read.
  */
 export async function readMounts(
-  { core, prefix, keyring }: OpenNamespace,
+  { core, prefix, keyring }: UnsealedNamespace,
   table: 'mounts' | 'auth',
 ): Promise<readonly (StoredMount | VaultError)[]> {
-  const ofTable = new RegExp(`^core/(?:local-)?${table}(?:/|$)`);
-  const records = [...core].filter(([name]) => ofTable.test(name));
+  const tablePattern = new RegExp(`^core/(?:local-)?${table}(?:/|$)`);
+  const records = [...core].filter(([name]) => tablePattern.test(name));
   if (records.length === 0 && prefix === '') throw unknownLayout(`core/${table}`, 'is missing');
   const found = records.map(([name, value]) =>
-    orProblem(async () => parseMounts(prefix + name, await openRecord(keyring, prefix + name, value))),
+    catchRecordError(async () =>
+      parseMounts(prefix + name, await decryptRecord(keyring, prefix + name, value)),
+    ),
   );
   return (await Promise.all(found)).flat();
 }
@@ -34,7 +36,10 @@ export async function readMounts(
  * Returns the secrets engine at a path. An unreadable entry is an error only if no readable entry has that
  * path.
  */
-export async function findMount(namespace: OpenNamespace, path: string): Promise<StoredMount | undefined> {
+export async function findMount(
+  namespace: UnsealedNamespace,
+  path: string,
+): Promise<StoredMount | undefined> {
   const mounts = await readMounts(namespace, 'mounts');
   const mount =
     mounts.find(one => 'path' in one && one.path === path) ?? mounts.find(one => one instanceof VaultError);

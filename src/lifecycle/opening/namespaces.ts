@@ -1,10 +1,10 @@
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
-import { notFound, orProblem, sealedNamespace, unknownLayout } from './errors.ts';
+import { catchRecordError, notFound, sealedNamespace, unknownLayout } from './errors.ts';
 import type { SnapshotIndex } from './index-snapshot.ts';
-import { type Keyring, openRecord } from './keyring.ts';
+import { decryptRecord, type Keyring } from './keyring.ts';
 import { readJson, readString } from './record-forms.ts';
-import { type Lock, rootKeyRecord, type Unlocked, unlock } from './unlock.ts';
+import { rootKeyRecord, type Unlocked, type UnlockInput, unlock } from './unlock.ts';
 
 export interface Namespace {
   /** The path, with a trailing slash, or `''` for the root namespace. */
@@ -15,11 +15,11 @@ export interface Namespace {
   /** `undefined` if the namespace has its own seal and no shares were given for it. */
   readonly keyring: Keyring | undefined;
   /** The keyring of its parent. */
-  readonly above?: Keyring;
+  readonly parentKeyring?: Keyring;
   readonly wrongShares: readonly string[];
 }
 
-export type OpenNamespace = Namespace & { readonly keyring: Keyring };
+export type UnsealedNamespace = Namespace & { readonly keyring: Keyring };
 
 export interface Namespaces {
   /** The namespaces by prefix, parents first. Those below a sealed namespace are unknown. */
@@ -28,7 +28,7 @@ export interface Namespaces {
   readonly problem: VaultError | undefined;
 }
 
-type Keys = Pick<Lock, 'signal' | 'onEvent'> & { readonly shares: ReadonlyMap<string, ShareSource> };
+type Keys = Pick<UnlockInput, 'signal' | 'onEvent'> & { readonly shares: ReadonlyMap<string, ShareSource> };
 
 /** Traverses all namespaces from the root, and unseals those for which there are shares. */
 export async function openNamespaces(
@@ -41,18 +41,18 @@ export async function openNamespaces(
     ['', { path: '', prefix: '', core: coreOf(''), keyring, wrongShares }],
   ]);
   let problem: VaultError | undefined;
-  for (const { prefix, core, keyring: above } of all.values()) {
+  for (const { prefix, core, keyring: parentKeyring } of all.values()) {
     for (const [name, value] of core) {
-      if (above === undefined || !/^core\/namespaces(?:\/|$)/.test(name)) continue;
-      const child = await orProblem(async () =>
-        readNamespace(prefix + name, await openRecord(above, prefix + name, value)),
+      if (parentKeyring === undefined || !/^core\/namespaces(?:\/|$)/.test(name)) continue;
+      const child = await catchRecordError(async () =>
+        readNamespace(prefix + name, await decryptRecord(parentKeyring, prefix + name, value)),
       );
       if (child instanceof VaultError) problem ??= child;
       else if (!all.has(child.prefix) && child.path !== '')
         all.set(
           child.prefix,
-          await openSeal(
-            { ...child, core: coreOf(child.prefix), keyring: above, above, wrongShares: [] },
+          await unsealNamespace(
+            { ...child, core: coreOf(child.prefix), keyring: parentKeyring, parentKeyring, wrongShares: [] },
             keys,
           ),
         );
@@ -65,7 +65,7 @@ export async function openNamespaces(
   return { all, problem };
 }
 
-export function findNamespace({ all, problem }: Namespaces, path: string): OpenNamespace {
+export function findNamespace({ all, problem }: Namespaces, path: string): UnsealedNamespace {
   for (const { keyring, ...namespace } of all.values()) {
     if (!path.startsWith(namespace.path)) continue;
     if (keyring === undefined) throw sealedNamespace(namespace.path);
@@ -83,7 +83,7 @@ function readNamespace(record: string, plain: Uint8Array): Pick<Namespace, 'path
  * Replaces the inherited keyring if the namespace has its own seal. The configuration of that seal is
  * encrypted with the parent's keyring.
  */
-async function openSeal(namespace: OpenNamespace, keys: Keys): Promise<Namespace> {
+async function unsealNamespace(namespace: UnsealedNamespace, keys: Keys): Promise<Namespace> {
   const { path, prefix } = namespace;
   if (!namespace.core.has(rootKeyRecord)) return namespace;
   const shares = keys.shares.get(path);
@@ -91,7 +91,10 @@ async function openSeal(namespace: OpenNamespace, keys: Keys): Promise<Namespace
   const name = 'core/seal-config';
   const config = namespace.core.get(name);
   if (config === undefined) throw unknownLayout(prefix + name, 'is missing');
-  const core = new Map(namespace.core).set(name, await openRecord(namespace.keyring, prefix + name, config));
+  const core = new Map(namespace.core).set(
+    name,
+    await decryptRecord(namespace.keyring, prefix + name, config),
+  );
   const { keyring, wrongShares } = await unlock({ ...keys, prefix, core, shares, option: optionOf(path) });
   return { ...namespace, keyring, wrongShares };
 }

@@ -13,11 +13,11 @@ import { where } from './errors.ts';
 import { indexSnapshot, type SnapshotIndex } from './index-snapshot.ts';
 import { findNamespace, type Namespaces, openNamespaces } from './namespaces.ts';
 import { prove } from './prove.ts';
-import { type BlockCache, Reading } from './reading.ts';
-import { type AutoSeal, sealOpener } from './seals.ts';
+import { type BlockCache, RecordReader } from './reading.ts';
+import { type AutoSeal, sealDecryptor } from './seals.ts';
 import type { OpenedSnapshot, ProveOptions, ReadOptions, SnapshotView } from './snapshot-types.ts';
 import { byCodePoint, snapshotView } from './snapshot-view.ts';
-import { checkSealedSums, unlock } from './unlock.ts';
+import { checkSealedChecksums, unlock } from './unlock.ts';
 
 export interface OpenSnapshotOptions {
   /**
@@ -71,7 +71,7 @@ export async function openSnapshot(
   const { shares, signal, expectedSha256, clock = systemClock } = options;
   if (shares === undefined && options.seal === undefined)
     throw new InvalidInputError('options', 'must have "shares", or "seal" for a cluster with auto-unseal');
-  const seal = options.seal === undefined ? undefined : await sealOpener(options.seal, signal);
+  const seal = options.seal === undefined ? undefined : await sealDecryptor(options.seal, signal);
   const namespaceShares = sharesByPath(options.namespaceShares ?? {});
   const onEvent: CeremonyListener = event => options.onEvent?.({ ...event, at: new Date(clock.nowMs()) });
 
@@ -92,10 +92,10 @@ export async function openSnapshot(
     signal,
     onEvent,
   });
-  await checkSealedSums(index, root, expectedSha256 !== undefined);
+  await checkSealedChecksums(index, root, expectedSha256 !== undefined);
   const namespaces = await openNamespaces(index, root, { shares: namespaceShares, signal, onEvent });
   if (signal?.aborted) throw abortedError(signal, where);
-  return handleOf(index, root.mark, namespaces, signal);
+  return createHandle(index, root.mark, namespaces, signal);
 }
 
 function sharesByPath(given: Readonly<Record<string, ShareSource>>): ReadonlyMap<string, ShareSource> {
@@ -104,7 +104,7 @@ function sharesByPath(given: Readonly<Record<string, ShareSource>>): ReadonlyMap
   return new Map(Object.entries(given).map(([path, shares]) => [asFolder('namespaceShares', path), shares]));
 }
 
-function handleOf(
+function createHandle(
   index: SnapshotIndex,
   mark: KeyMark,
   keys: Namespaces | undefined,
@@ -123,25 +123,25 @@ function handleOf(
 
   async function read<Result>(
     options: ReadOptions | undefined,
-    work: (reading: Reading, namespaces: Namespaces) => Promise<Result>,
+    work: (reader: RecordReader, namespaces: Namespaces) => Promise<Result>,
   ): Promise<Result> {
     checkOptions(options, { rejects: ['wrapTtl'] });
     for (const one of [signal, options?.signal]) if (one?.aborted) throw abortedError(one, where);
     if (keys === undefined) throw new InvalidInputError('backup', 'is closed; open the snapshot again');
     const either = eitherSignal(closed.signal, options?.signal);
-    const reading = new Reading(index, cache, either.signal);
+    const reader = new RecordReader(index, cache, either.signal);
     try {
-      return await work(reading, keys);
+      return await work(reader, keys);
     } finally {
-      either.forget();
-      await reading.close();
+      either.unsubscribe();
+      await reader.close();
     }
   }
 
   function withNamespace(namespace: string): SnapshotView {
     const path = asFolder('namespace', namespace).replace(/^root\/$/, '');
     return snapshotView((options, work) =>
-      read(options, (reading, all) => work(reading, findNamespace(all, path))),
+      read(options, (reader, all) => work(reader, findNamespace(all, path))),
     );
   }
 
@@ -156,7 +156,7 @@ function handleOf(
         const found = [...all.values()].map(({ path, keyring }) => ({ path, sealed: keyring === undefined }));
         return found.slice(1).sort((one, other) => byCodePoint(one.path, other.path));
       }),
-    prove: (options?: ProveOptions) => read(options, (reading, all) => prove(reading, all, options ?? {})),
+    prove: (options?: ProveOptions) => read(options, (reader, all) => prove(reader, all, options ?? {})),
     close,
     [Symbol.asyncDispose]: async () => close(),
   });

@@ -1,11 +1,11 @@
 import { VaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
 import type { SnapshotEntry } from '../../raft/archive/state-entries.ts';
-import { orProblem } from './errors.ts';
+import { catchRecordError } from './errors.ts';
 import { prefixOf } from './index-snapshot.ts';
-import { openRecord } from './keyring.ts';
+import { decryptRecord } from './keyring.ts';
 import type { Namespaces } from './namespaces.ts';
-import type { Reading } from './reading.ts';
+import type { RecordReader } from './reading.ts';
 import type { ProveOptions, ShutRecords, SnapshotProof } from './snapshot-types.ts';
 import { rootKeyRecord } from './unlock.ts';
 
@@ -14,31 +14,31 @@ const outsideKeyring =
   /^core\/(?:seal-config|recovery-(?:config|key)|(?:initialize-)?lock|cluster\/local\/name|(?:unseal|recovery)-keys-backup)$/;
 
 export async function prove(
-  reading: Reading,
+  reader: RecordReader,
   namespaces: Namespaces,
   { onProgress }: ProveOptions,
 ): Promise<SnapshotProof> {
   const counts = { records: 0, opened: 0, outsideKeyring: 0 };
   const byName = new Map<string, ShutRecords>();
-  for await (const entries of reading.below('')) {
+  for await (const entries of reader.scan('')) {
     for (const outcome of await Promise.all(entries.map(entry => tryRecord(entry, namespaces)))) {
       counts.records++;
       if (typeof outcome === 'string') counts[outcome]++;
       else byName.set(outcome.name, { ...outcome, records: (byName.get(outcome.name)?.records ?? 0) + 1 });
     }
-    notify(onProgress, { done: counts.records, total: reading.index.records });
+    notify(onProgress, { done: counts.records, total: reader.index.records });
   }
-  const shut = [...byName.values()];
-  const aboutShares = [...namespaces.all.values()].flatMap(({ path, wrongShares }) =>
+  const unreadable = [...byName.values()];
+  const shareSteps = [...namespaces.all.values()].flatMap(({ path, wrongShares }) =>
     wrongShares.map(
       holder => `${holder} is not a share of ${path || 'this snapshot'}: ask its holder for the right one`,
     ),
   );
   return {
-    ok: shut.length === 0,
+    ok: unreadable.length === 0,
     ...counts,
-    shut,
-    nextSteps: [...new Set(shut.map(stepFor)), ...aboutShares],
+    shut: unreadable,
+    nextSteps: [...new Set(unreadable.map(stepFor)), ...shareSteps],
   };
 }
 
@@ -48,7 +48,7 @@ async function tryRecord(
 ): Promise<'opened' | 'outsideKeyring' | Omit<ShutRecords, 'records'>> {
   const prefix = prefixOf(key);
   const name = key.slice(prefix.length);
-  const { path: namespace, keyring, above } = all.get(prefix) ?? {};
+  const { path: namespace, keyring, parentKeyring } = all.get(prefix) ?? {};
   if (keyring === undefined)
     return {
       name: prefix,
@@ -56,9 +56,9 @@ async function tryRecord(
       reason: namespace === undefined ? 'unlisted-namespace' : 'sealed-namespace',
     };
   // These two records were already decrypted to obtain the keyring.
-  if (keyring !== above && (name === rootKeyRecord || name === 'core/keyring')) return 'opened';
-  const plain = await orProblem(() =>
-    openRecord(name === 'core/seal-config' ? (above ?? keyring) : keyring, key, value),
+  if (keyring !== parentKeyring && (name === rootKeyRecord || name === 'core/keyring')) return 'opened';
+  const plain = await catchRecordError(() =>
+    decryptRecord(name === 'core/seal-config' ? (parentKeyring ?? keyring) : keyring, key, value),
   );
   if (!(plain instanceof VaultError)) {
     plain.fill(0);

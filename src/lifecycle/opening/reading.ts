@@ -1,6 +1,6 @@
 import { VaultError } from '../../core/errors.ts';
 import { abortedError } from '../../core/on-abort.ts';
-import { piecesOf } from '../../raft/archive/byte-source.ts';
+import { chunksOf } from '../../raft/archive/byte-source.ts';
 import type { StateBlock } from '../../raft/archive/state-blocks.ts';
 import { StateCursor } from '../../raft/archive/state-cursor.ts';
 import { type SnapshotEntry, stateReader } from '../../raft/archive/state-entries.ts';
@@ -12,14 +12,14 @@ type Records = ReadonlyMap<string, Uint8Array>;
 /** The most recently read blocks, still encrypted. All readers of a snapshot share this cache. */
 export type BlockCache = Map<StateBlock, Records>;
 
-const mostCachedBytes = 8 << 20;
+const maxCachedBytes = 8 << 20;
 
 /**
  * Reads encrypted records from the source, one call at a time. Each block is checked against its hash from
  * the first pass. Request records in the order of their names, because seeking backwards opens the source
  * again.
  */
-export class Reading {
+export class RecordReader {
   readonly index: SnapshotIndex;
   readonly signal: AbortSignal;
   readonly #cache: BlockCache;
@@ -32,14 +32,14 @@ export class Reading {
   }
 
   async get(name: string): Promise<Uint8Array | undefined> {
-    let value = this.index.early.get(name);
+    let value = this.index.prefetched.get(name);
     for (const block of this.index.blocks)
       if (block.lowest <= name && name <= block.highest) value ??= (await this.#load(block)).get(name);
     return value;
   }
 
   /** Yields the records whose names begin with `prefix`, in batches. */
-  async *below(prefix: string): AsyncGenerator<readonly SnapshotEntry[], void, undefined> {
+  async *scan(prefix: string): AsyncGenerator<readonly SnapshotEntry[], void, undefined> {
     for (const block of this.index.blocks) {
       if (block.highest < prefix || block.lowest.slice(0, prefix.length) > prefix) continue;
       const found = [...(await this.#load(block))].filter(([key]) => key.startsWith(prefix));
@@ -50,7 +50,7 @@ export class Reading {
   /** Returns the names that begin with `prefix`, without it. */
   async names(prefix: string): Promise<string[]> {
     const names: string[] = [];
-    for await (const entries of this.below(prefix))
+    for await (const entries of this.scan(prefix))
       for (const { key } of entries) names.push(key.slice(prefix.length));
     return names;
   }
@@ -68,7 +68,7 @@ export class Reading {
     let kept = 0;
     for (const other of [...this.#cache.keys()].reverse()) {
       kept += other.end - other.start;
-      if (kept > mostCachedBytes) this.#cache.delete(other);
+      if (kept > maxCachedBytes) this.#cache.delete(other);
     }
     this.#cache.set(block, records);
     return records;
@@ -76,7 +76,7 @@ export class Reading {
 
   async #read({ start, end, sha256 }: StateBlock): Promise<Uint8Array> {
     if (start < (this.#cursor?.position ?? 0)) await this.close();
-    this.#cursor ??= new StateCursor(piecesOf(this.index.open(), { signal: this.signal, where }));
+    this.#cursor ??= new StateCursor(chunksOf(this.index.open(), { signal: this.signal, where }));
     const bytes = await this.#cursor.read(start, end);
     if (bytes !== undefined && sha256Hex(bytes) === sha256) return bytes;
     throw new VaultError(

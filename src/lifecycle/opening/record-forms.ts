@@ -1,7 +1,7 @@
-import { nativeSums } from '#platform';
+import { nativeChecksums } from '#platform';
 import { concatBytes, fromBase64 } from '../../core/bytes.ts';
 import { gzipReader } from '../../raft/archive/gzip-reader.ts';
-import { Damaged } from '../../raft/archive/problem.ts';
+import { DamagedArchiveError } from '../../raft/archive/problem.ts';
 import { type ProtobufField, protobufFields } from '../../raft/archive/protobuf.ts';
 import { unknownLayout } from './errors.ts';
 
@@ -44,18 +44,18 @@ export function readKey(record: string, value: unknown): Uint8Array {
 }
 
 /** Servers store at most 1 MiB in a record by default. */
-const mostUnpackedMiB = 64;
+const maxUnpackedMiB = 64;
 
 export function gunzip(record: string, bytes: Uint8Array): Uint8Array {
   const notGzip = () => unknownLayout(record, 'is not valid gzip');
   const parts: Uint8Array[] = [];
   let length = 0;
   const reader = gzipReader({
-    crc32: nativeSums.crc32,
+    crc32: nativeChecksums.crc32,
     emit(part) {
       length += part.length;
-      if (length > mostUnpackedMiB << 20)
-        throw unknownLayout(record, `unpacks to more than ${mostUnpackedMiB} MiB`);
+      if (length > maxUnpackedMiB << 20)
+        throw unknownLayout(record, `unpacks to more than ${maxUnpackedMiB} MiB`);
       parts.push(part.slice());
     },
     report() {
@@ -65,7 +65,7 @@ export function gunzip(record: string, bytes: Uint8Array): Uint8Array {
   try {
     reader.push(bytes);
   } catch (error) {
-    throw error instanceof Damaged ? notGzip() : error;
+    throw error instanceof DamagedArchiveError ? notGzip() : error;
   }
   if (reader.truncatedWithin() !== undefined) throw notGzip();
   return concatBytes(parts);
@@ -75,7 +75,7 @@ export function gunzip(record: string, bytes: Uint8Array): Uint8Array {
  * A protobuf message. A missing field reads as empty or zero, and a field of the wrong type throws as an
  * unknown layout.
  */
-export class Message {
+export class ProtobufMessage {
   readonly record: string;
   readonly #fields: readonly ProtobufField[];
 
@@ -104,12 +104,12 @@ export class Message {
     return textOf(this.bytes(number));
   }
 
-  message(number: number): Message {
-    return new Message(this.record, this.bytes(number));
+  message(number: number): ProtobufMessage {
+    return new ProtobufMessage(this.record, this.bytes(number));
   }
 
-  messages(number: number): Message[] {
-    return this.#values(number).map(value => new Message(this.record, this.#asBytes(value)));
+  messages(number: number): ProtobufMessage[] {
+    return this.#values(number).map(value => new ProtobufMessage(this.record, this.#asBytes(value)));
   }
 
   #values(number: number): ProtobufField['value'][] {

@@ -7,8 +7,8 @@ import { waitFor } from '../../core/wait.ts';
 import type { Requester } from '../../routes.ts';
 import { asFolder } from '../../secrets/kv/walk-folders.ts';
 import { where } from './errors.ts';
-import { decrypt, takeKey } from './keyring.ts';
-import { base64Key, Message, textOf } from './record-forms.ts';
+import { decrypt, importKey } from './keyring.ts';
+import { base64Key, ProtobufMessage, textOf } from './record-forms.ts';
 
 /** A value that a seal has encrypted. Fields that the seal does not use are empty. */
 export interface SealedBlob {
@@ -50,10 +50,10 @@ export type AutoSeal =
     ) => Uint8Array | Promise<Uint8Array>);
 
 /** Decrypts a blob, or returns `undefined` if the key is wrong. The caller may overwrite the result. */
-export type BlobOpener = (blob: SealedBlob) => Promise<Uint8Array | undefined>;
+export type BlobDecryptor = (blob: SealedBlob) => Promise<Uint8Array | undefined>;
 
 export function readBlob(record: string, bytes: Uint8Array): SealedBlob {
-  const blob = new Message(record, bytes);
+  const blob = new ProtobufMessage(record, bytes);
   const key = blob.message(5);
   return {
     ciphertext: blob.bytes(1),
@@ -68,13 +68,13 @@ export function readBlob(record: string, bytes: Uint8Array): SealedBlob {
  * Returns a decryptor for a static seal, or for a Shamir seal, whose ciphertext begins with the nonce.
  * Overwrites `bytes`.
  */
-export async function keyOpener(bytes: Uint8Array): Promise<BlobOpener> {
-  const key = await takeKey(bytes);
+export async function keyDecryptor(bytes: Uint8Array): Promise<BlobDecryptor> {
+  const key = await importKey(bytes);
   return ({ iv, ciphertext }) => decrypt(key, concatBytes([iv, ciphertext]));
 }
 
 /** Validates the option `seal` and returns its decryptor, without sending a request. */
-export async function sealOpener(seal: AutoSeal, signal: AbortSignal | undefined): Promise<BlobOpener> {
+export async function sealDecryptor(seal: AutoSeal, signal: AbortSignal | undefined): Promise<BlobDecryptor> {
   if (typeof seal === 'function') {
     return async blob => {
       const plain = await waitFor(Promise.resolve(seal(blob, { signal })), { signal, where });
@@ -83,8 +83,8 @@ export async function sealOpener(seal: AutoSeal, signal: AbortSignal | undefined
       return new Uint8Array(plain);
     };
   }
-  if (seal?.type === 'static') return await keyOpener(staticKey(seal));
-  if (seal?.type === 'transit') return transitOpener(seal, signal);
+  if (seal?.type === 'static') return await keyDecryptor(staticKey(seal));
+  if (seal?.type === 'transit') return transitDecryptor(seal, signal);
   throw new InvalidInputError(
     'seal',
     'must have the type "transit" or "static", or be a function that decrypts a blob',
@@ -105,7 +105,7 @@ function staticKey({ key }: StaticSeal): Uint8Array {
   throw new InvalidInputError('seal.key', 'must be the key itself: 32 bytes, or those in hex or base64');
 }
 
-function transitOpener(seal: TransitSeal, signal: AbortSignal | undefined): BlobOpener {
+function transitDecryptor(seal: TransitSeal, signal: AbortSignal | undefined): BlobDecryptor {
   const vault = clientOf(seal.vault, 'seal.vault');
   const params = {
     transit: asFolder('seal.mount_path', seal.mount_path),

@@ -2,11 +2,11 @@ import { checkInteger } from '../../core/check-number.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { afterLastArgument, checkOptions } from '../../http/request/check-options.ts';
 import { asFolder } from '../../secrets/kv/walk-folders.ts';
-import { notFound, withoutProblems } from './errors.ts';
-import { openRecord } from './keyring.ts';
+import { notFound, throwFirstError } from './errors.ts';
+import { decryptRecord } from './keyring.ts';
 import { findMount, readMounts } from './mounts.ts';
-import type { OpenNamespace } from './namespaces.ts';
-import type { Reading } from './reading.ts';
+import type { UnsealedNamespace } from './namespaces.ts';
+import type { RecordReader } from './reading.ts';
 import { readJson, readString } from './record-forms.ts';
 import type { ReadOptions, SnapshotSecrets, SnapshotView, VersionChoice } from './snapshot-types.ts';
 import type { StoredKey, StoredKv } from './stored-kv.ts';
@@ -16,7 +16,7 @@ import { storedKv2 } from './stored-kv2.ts';
 /** Runs `work` with a record reader for the snapshot and the keys of one namespace. */
 export type Access = <Result>(
   options: ReadOptions | undefined,
-  work: (reading: Reading, namespace: OpenNamespace) => Promise<Result>,
+  work: (reader: RecordReader, namespace: UnsealedNamespace) => Promise<Result>,
 ) => Promise<Result>;
 
 /** An `Access` can decrypt any record, including tokens, so it is kept here and not exposed on the view. */
@@ -38,11 +38,11 @@ export function snapshotView(access: Access): SnapshotView {
     policies: policiesOf(access),
     mounts: () =>
       access({}, async (_, namespace) => {
-        const engines = withoutProblems(await readMounts(namespace, 'mounts'));
-        const logins = withoutProblems(await readMounts(namespace, 'auth'));
+        const engines = throwFirstError(await readMounts(namespace, 'mounts'));
+        const authMethods = throwFirstError(await readMounts(namespace, 'auth'));
         return Object.fromEntries([
           ...engines.map(({ path, info }) => [path, info]),
-          ...logins.map(({ path, info }) => [`auth/${path}`, info]),
+          ...authMethods.map(({ path, info }) => [`auth/${path}`, info]),
         ]);
       }),
   };
@@ -54,7 +54,11 @@ export function snapshotView(access: Access): SnapshotView {
  * Opens a KV engine. Other engine types are rejected, because they hold tokens and keys that a server never
  * reveals.
  */
-export async function openKv(reading: Reading, namespace: OpenNamespace, given: string): Promise<StoredKv> {
+export async function openKv(
+  reader: RecordReader,
+  namespace: UnsealedNamespace,
+  given: string,
+): Promise<StoredKv> {
   const path = asFolder('mount', given);
   const mount = await findMount(namespace, path);
   if (mount === undefined) throw notFound(`no secrets engine at ${path}; mounts() lists them`);
@@ -62,27 +66,27 @@ export async function openKv(reading: Reading, namespace: OpenNamespace, given: 
   if (type !== 'kv' && type !== 'generic')
     throw new InvalidInputError('mount', `is an engine of type ${type}, not KV`);
   return options?.['version'] === '2'
-    ? await storedKv2(reading, namespace, mount)
-    : storedKv1(reading, namespace, mount);
+    ? await storedKv2(reader, namespace, mount)
+    : storedKv1(reader, namespace, mount);
 }
 
 function secretsOf(access: Access, mount: string): SnapshotSecrets {
   const withKv = <Result>(
     options: ReadOptions | undefined,
-    work: (kv: StoredKv, reading: Reading) => Promise<Result>,
+    work: (kv: StoredKv, reader: RecordReader) => Promise<Result>,
   ) =>
-    access(options, async (reading, namespace) => {
+    access(options, async (reader, namespace) => {
       checkOptions(options, { kv: true });
-      return await work(await openKv(reading, namespace, mount), reading);
+      return await work(await openKv(reader, namespace, mount), reader);
     });
   return {
     get: <Data>(path: string, options?: ReadOptions & VersionChoice, surplus?: unknown) =>
-      withKv(options, async (kv, reading) => {
+      withKv(options, async (kv, reader) => {
         checkOptions(surplus, afterLastArgument);
         checkInteger('version', options?.version ?? 0, { min: 0 });
         const chosen = kv.choose(await findKey(kv, path), options ?? {});
         if (typeof chosen === 'string') throw notFound(chosen);
-        const { data } = await kv.decode(chosen.record, await reading.get(chosen.record));
+        const { data } = await kv.decode(chosen.record, await reader.get(chosen.record));
         if (data === null) throw notFound('this version has no data');
         return { data: data as Data, ...(chosen.version && { metadata: chosen.version }) };
       }),
@@ -120,18 +124,18 @@ const unlisted = ['response-wrapping', 'control-group'];
 function policiesOf(access: Access): SnapshotView['policies'] {
   return {
     list: options =>
-      access(options, async (reading, { prefix }) =>
-        (await reading.names(`${prefix}sys/policy/`)).filter(name => !unlisted.includes(name)),
+      access(options, async (reader, { prefix }) =>
+        (await reader.names(`${prefix}sys/policy/`)).filter(name => !unlisted.includes(name)),
       ),
     read: (given, options) =>
-      access(options, async (reading, { prefix, keyring }) => {
+      access(options, async (reader, { prefix, keyring }) => {
         const name = asFolder('name', given).slice(0, -1).trim().toLowerCase();
         const record = `${prefix}sys/policy/${name}`;
-        const value = await reading.get(record);
+        const value = await reader.get(record);
         if (value === undefined) throw notFound('no such policy');
         return {
           name,
-          policy: readString(record, readJson(record, await openRecord(keyring, record, value))['Raw']),
+          policy: readString(record, readJson(record, await decryptRecord(keyring, record, value))['Raw']),
         };
       }),
   };

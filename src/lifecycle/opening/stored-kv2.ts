@@ -1,52 +1,55 @@
 import { VaultError } from '../../core/errors.ts';
 import type { SnapshotEntry } from '../../raft/archive/state-entries.ts';
 import type { Kv2VersionInfo } from '../../secrets/routes.ts';
-import { damagedRecord, orProblem, unknownLayout } from './errors.ts';
-import { openRecord } from './keyring.ts';
+import { catchRecordError, damagedRecord, unknownLayout } from './errors.ts';
+import { decryptRecord } from './keyring.ts';
 import { parseConfig, parseMetadata } from './kv2-metadata.ts';
-import { metadataName, segmentsOf, takeNamesKey, versionName } from './kv2-names.ts';
+import { deriveNamesKey, metadataName, segmentsOf, versionName } from './kv2-names.ts';
 import type { StoredMount } from './mounts.ts';
-import type { OpenNamespace } from './namespaces.ts';
-import type { Reading } from './reading.ts';
-import { Message, readJson, readKey, textOf } from './record-forms.ts';
+import type { UnsealedNamespace } from './namespaces.ts';
+import type { RecordReader } from './reading.ts';
+import { ProtobufMessage, readJson, readKey, textOf } from './record-forms.ts';
 import { childOf, parseData, type StoredKey, type StoredKv } from './stored-kv.ts';
 
 /** KV v2 stores one metadata record for each secret, and one data record for each version. */
 export async function storedKv2(
-  reading: Reading,
-  { prefix, keyring }: OpenNamespace,
+  reader: RecordReader,
+  { prefix, keyring }: UnsealedNamespace,
   mount: StoredMount,
 ): Promise<StoredKv> {
-  const top = `${prefix}logical/${mount.info.uuid}/`;
-  const base = `${top}${mount.backendUuid}/`;
+  const mountPrefix = `${prefix}logical/${mount.info.uuid}/`;
+  const base = `${mountPrefix}${mount.backendUuid}/`;
 
   async function read<Value>(
     name: string,
     parse: (record: string, plain: Uint8Array) => Value,
   ): Promise<Value | undefined> {
-    const value = await reading.get(base + name);
-    return value && parse(base + name, await openRecord(keyring, base + name, value));
+    const value = await reader.get(base + name);
+    return value && parse(base + name, await decryptRecord(keyring, base + name, value));
   }
 
   // An engine that was never used may lack any of these.
-  const namesKey = await takeNamesKey((await read('policy/metadata', parseNamesKey)) ?? new Uint8Array());
+  const namesKey = await deriveNamesKey((await read('policy/metadata', parseNamesKey)) ?? new Uint8Array());
   const salt = await read('salt', (_, plain) => textOf(plain));
-  const isUpgraded = await read('upgrading', (record, plain) => new Message(record, plain).number(2) !== 0);
-  if (!isUpgraded && (await reading.names(top)).some(name => !(top + name).startsWith(base)))
+  const isUpgraded = await read(
+    'upgrading',
+    (record, plain) => new ProtobufMessage(record, plain).number(2) !== 0,
+  );
+  if (!isUpgraded && (await reader.names(mountPrefix)).some(name => !(mountPrefix + name).startsWith(base)))
     throw unknownLayout(`${base}upgrading`, 'shows an unfinished upgrade from KV 1');
 
   const nameOf = (path: string) => metadataName(namesKey, mount.backendUuid, path);
-  const keyIn = async ({ key, value }: SnapshotEntry) =>
-    parseMetadata(key, await openRecord(keyring, key, value));
+  const decodeMetadata = async ({ key, value }: SnapshotEntry) =>
+    parseMetadata(key, await decryptRecord(keyring, key, value));
 
   /**
    * Checks that this engine derives record names as `metadataName` does, since "not found" would otherwise be
    * wrong. Any one of its secrets is enough to check that.
    */
   async function checkNames(): Promise<undefined> {
-    for await (const entries of reading.below(`${base}metadata/`)) {
+    for await (const entries of reader.scan(`${base}metadata/`)) {
       for (const entry of entries) {
-        const key = await orProblem(() => keyIn(entry));
+        const key = await catchRecordError(() => decodeMetadata(entry));
         if (key instanceof VaultError) continue;
         if (entry.key === base + (await nameOf(key.path))) return;
         throw unknownLayout(entry.key, 'is named by an unknown scheme');
@@ -59,15 +62,17 @@ export async function storedKv2(
     find: async path => (await read(await nameOf(path), parseMetadata)) ?? (await checkNames()),
     async findAll(folder) {
       const found: (StoredKey | VaultError)[] = [];
-      for await (const entries of reading.below(`${base}${await nameOf(folder)}/`))
-        found.push(...(await Promise.all(entries.map(entry => orProblem(() => keyIn(entry))))));
+      for await (const entries of reader.scan(`${base}${await nameOf(folder)}/`))
+        found.push(
+          ...(await Promise.all(entries.map(entry => catchRecordError(() => decodeMetadata(entry))))),
+        );
       if (found.length === 0) await checkNames();
       return found;
     },
     async list(folder) {
       const start = `${base}${await nameOf(folder)}/`;
       const names = new Map<string, string>();
-      for await (const entries of reading.below(start)) {
+      for await (const entries of reader.scan(start)) {
         for (const entry of entries) {
           // One secret of each subfolder is enough to learn its name.
           const child = childOf(entry.key.slice(start.length));
@@ -75,7 +80,7 @@ export async function storedKv2(
           names.set(
             child,
             childOf(
-              segmentsOf((await keyIn(entry)).path)
+              segmentsOf((await decodeMetadata(entry)).path)
                 .slice(segmentsOf(folder).length)
                 .join('/'),
             ),
@@ -91,7 +96,7 @@ export async function storedKv2(
       if (found === undefined) return 'no such secret or version';
       const version = { ...found, version: number, custom_metadata: key.metadata?.custom_metadata ?? null };
       if (version.destroyed) return `version ${number} is destroyed`;
-      const isDeleted = wasDeleted(version, reading.index.takenAtMs);
+      const isDeleted = wasDeleted(version, reader.index.takenAtMs);
       if (isDeleted && choice.includeDeleted !== true)
         return `version ${number} was deleted at ${version.deletion_time}; "includeDeleted" reads it`;
       if (salt === undefined) throw unknownLayout(`${base}salt`, 'is missing');
@@ -101,7 +106,11 @@ export async function storedKv2(
     },
     async decode(record, value) {
       if (value === undefined) throw damagedRecord(record, 'is missing');
-      return parseData(record, new Message(record, await openRecord(keyring, record, value)).text(1), true);
+      return parseData(
+        record,
+        new ProtobufMessage(record, await decryptRecord(keyring, record, value)).text(1),
+        true,
+      );
     },
     config: () => read('config', parseConfig),
   };

@@ -10,7 +10,7 @@ import { unlessMissing } from '../../secrets/unless-missing.ts';
 import { bytesOf } from '../opening/record-forms.ts';
 import { parseData, type StoredData, type StoredVersion } from '../opening/stored-kv.ts';
 import type { RecoveredSecret } from './recovery-types.ts';
-import { otherSettings, type Setting, settingOf, settings } from './settings.ts';
+import { differingSettings, type Setting, settingOf, settings } from './settings.ts';
 import type { TargetEngine } from './target-engine.ts';
 import { untilVisible } from './until-visible.ts';
 
@@ -23,7 +23,7 @@ export interface SecretJob extends TargetEngine {
   readonly advise: (text: string) => void;
 }
 
-interface Present {
+interface TargetState {
   readonly metadata?: Kv2Metadata | undefined;
   readonly secret?: AnyKvSecret | undefined;
 }
@@ -37,7 +37,7 @@ export async function recoverSecret(job: SecretJob): Promise<RecoveredSecret | '
   const data = dataAtTarget(job);
   const before = await readTarget(job);
   const found = stateOf(before, data);
-  const otherMetadata = before.metadata ? otherSettings(original.metadata, before.metadata) : [];
+  const otherMetadata = before.metadata ? differingSettings(original.metadata, before.metadata) : [];
   const report = (action: RecoveredSecret['action']) => ({
     path: original.path,
     to,
@@ -85,11 +85,11 @@ export async function recoverSecret(job: SecretJob): Promise<RecoveredSecret | '
   if (secret === undefined || !isSame(secret.data, data)) return 'conflict';
   if (setsMetadata) await writeSettings(job, { metadata }, settings);
 
-  const was = {
+  const source = {
     secret: { data: {}, ...(expires && original.version && { metadata: original.version }) },
     metadata: original.metadata,
   };
-  for (const text of differencesOf(was, { secret, metadata: metadata && original.metadata })) advise(text);
+  for (const text of differencesOf(source, { secret, metadata: metadata && original.metadata })) advise(text);
   return report('write');
 }
 
@@ -111,7 +111,7 @@ function dataAtTarget({ kv, original }: SecretJob): StoredData['data'] {
   return data;
 }
 
-async function readTarget({ kv, uuid, to, call }: SecretJob): Promise<Present> {
+async function readTarget({ kv, uuid, to, call }: SecretJob): Promise<TargetState> {
   if (uuid === undefined) return {};
   if (!(kv instanceof Kv2)) return { secret: await readLive(kv, to, call) };
   // The metadata is read before the data, so that `cas` detects every write after the data was read.
@@ -120,7 +120,11 @@ async function readTarget({ kv, uuid, to, call }: SecretJob): Promise<Present> {
 }
 
 /** Returns whether anyone has written data since `before`. Only then does different data prove a conflict. */
-function hasNewData({ kv, clock }: SecretJob, before: Present, { secret, metadata }: Present): boolean {
+function hasNewData(
+  { kv, clock }: SecretJob,
+  before: TargetState,
+  { secret, metadata }: TargetState,
+): boolean {
   if (!(kv instanceof Kv2)) return !isSame(secret?.data, before.secret?.data);
   const previous = before.metadata?.current_version ?? 0;
   if (metadata === undefined || metadata.current_version <= previous) return false;
@@ -130,7 +134,7 @@ function hasNewData({ kv, clock }: SecretJob, before: Present, { secret, metadat
   return newest?.destroyed === true || Date.parse(newest?.deletion_time ?? '') <= clock.nowMs();
 }
 
-function stateOf({ secret, metadata }: Present, data: unknown): RecoveredSecret['found'] {
+function stateOf({ secret, metadata }: TargetState, data: unknown): RecoveredSecret['found'] {
   if (secret !== undefined) return isSame(secret.data, data) ? 'same' : 'different';
   return metadata?.current_version ? 'deleted' : 'missing';
 }
@@ -138,7 +142,7 @@ function stateOf({ secret, metadata }: Present, data: unknown): RecoveredSecret[
 /** Returns whether an earlier run created this secret, and was interrupted before its last step. */
 function isUnfinished(
   { original }: SecretJob,
-  { metadata }: Present,
+  { metadata }: TargetState,
   differing: readonly Setting[],
 ): boolean {
   const isNew =
@@ -152,7 +156,7 @@ function isUnfinished(
  * Returns whether one more version could permanently remove data. Of the secret's and the engine's
  * `max_versions`, the larger applies.
  */
-function dropsVersion({ config }: SecretJob, { metadata }: Present): boolean {
+function dropsVersion({ config }: SecretJob, { metadata }: TargetState): boolean {
   if (metadata === undefined) return false;
   // If the token may not read the engine's settings, its limit is unknown. The number of versions that it has
   // kept serves as a lower bound.
@@ -163,7 +167,7 @@ function dropsVersion({ config }: SecretJob, { metadata }: Present): boolean {
   );
 }
 
-function hasOtherDeleted({ original }: SecretJob, { metadata }: Present): boolean {
+function hasOtherDeleted({ original }: SecretJob, { metadata }: TargetState): boolean {
   const newest = metadata?.versions[metadata.current_version];
   return newest?.destroyed === false && newest.created_time !== original.version?.created_time;
 }
@@ -171,10 +175,10 @@ function hasOtherDeleted({ original }: SecretJob, { metadata }: Present): boolea
 /** Sends only what differs, so that most secrets need no permission to write metadata. Returns whether it wrote. */
 async function writeSettings(
   { kv, to, original, call }: SecretJob,
-  { metadata }: Present,
+  { metadata }: TargetState,
   names: readonly Setting[],
 ): Promise<boolean> {
-  const changed = otherSettings(original.metadata, metadata).filter(name => names.includes(name));
+  const changed = differingSettings(original.metadata, metadata).filter(name => names.includes(name));
   if (!(kv instanceof Kv2) || changed.length === 0) return false;
   const values = Object.fromEntries(changed.map(name => [name, settingOf(original.metadata, name)]));
   await kv.writeMetadata(
@@ -191,7 +195,7 @@ async function writeSettings(
  */
 async function writeData(
   { vault, kv, mount, to: path, original, call }: SecretJob,
-  { metadata }: Present,
+  { metadata }: TargetState,
 ): Promise<void> {
   const { text, data } = original;
   const request =

@@ -4,12 +4,12 @@ import { notify } from '../../core/notify.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import { withOptions } from '../../http/request/with-options.ts';
 import { FolderIncompleteError, type LeftSecret } from '../../secrets/folders/folder-report.ts';
-import { concurrencyOf, isAboutPath } from '../../secrets/kv/walk-folders.ts';
+import { concurrencyOf, isPathSpecificError } from '../../secrets/kv/walk-folders.ts';
 import type { LeaderReader } from '../../secrets/leader-reader.ts';
 import { mapInOrder } from '../../secrets/map-in-order.ts';
-import { orProblem } from '../opening/errors.ts';
+import { catchRecordError } from '../opening/errors.ts';
 import { findMount } from '../opening/mounts.ts';
-import type { Reading } from '../opening/reading.ts';
+import type { RecordReader } from '../opening/reading.ts';
 import type { SnapshotView } from '../opening/snapshot-types.ts';
 import { accessOf, byCodePoint, openKv } from '../opening/snapshot-view.ts';
 import type { StoredKv, StoredVersion } from '../opening/stored-kv.ts';
@@ -21,8 +21,13 @@ import type {
   RunOptions,
 } from './recovery-types.ts';
 import { checkPlan, type Paths, type Selection, selectSecrets, targetOf } from './select-secrets.ts';
-import { otherSettings } from './settings.ts';
-import { checkSamePlace, enableEngine, findEngine, type TargetEngine } from './target-engine.ts';
+import { differingSettings } from './settings.ts';
+import {
+  checkSameClusterAndNamespace,
+  enableEngine,
+  findEngine,
+  type TargetEngine,
+} from './target-engine.ts';
 
 /**
  * Restores one secret or a folder from an opened snapshot, including settings and `custom_metadata`, and
@@ -53,31 +58,31 @@ export async function recoverSecrets(
   const leader = clientOf(vault).withReads('leader');
   const access = accessOf(backup);
   const paths = checkPlan(plan);
-  refuseMisplacedPlan(options);
-  const wanted = withOptions(plan, options);
-  const concurrency = concurrencyOf(wanted);
+  rejectMisplacedOptions(options);
+  const request = withOptions(plan, options);
+  const concurrency = concurrencyOf(request);
   const planOnly = plan.planOnly === true;
-  return await access(wanted, async (reading, namespace) => {
-    const source = await openKv(reading, namespace, plan.mount);
+  return await access(request, async (reader, namespace) => {
+    const source = await openKv(reader, namespace, plan.mount);
     const config = await source.config();
     const selection = await selectSecrets(source, paths.from, plan);
 
     const original = source.mount.info;
-    const place = {
+    const location = {
       vault: leader,
       clock: clientOf(vault).clock,
       mount: paths.toMount,
-      call: { signal: reading.signal, timeoutMs: wanted.timeoutMs },
+      call: { signal: reader.signal, timeoutMs: request.timeoutMs },
     };
-    const found = await findEngine(place, original, plan.to?.mount !== undefined);
+    const found = await findEngine(location, original, plan.to?.mount !== undefined);
     const isOriginal = found.uuid === original.uuid;
     if (!isOriginal && (plan.to?.mount ?? plan.to?.path) === undefined)
-      await checkSamePlace(place, (await findMount(namespace, 'sys/'))?.info.uuid);
+      await checkSameClusterAndNamespace(location, (await findMount(namespace, 'sys/'))?.info.uuid);
     const missing = found.uuid === undefined;
-    const target = missing && !planOnly ? await enableEngine(place, original, config) : found;
+    const target = missing && !planOnly ? await enableEngine(location, original, config) : found;
 
-    const outcome = await recoverAll({ reading, source, target, paths, wanted, concurrency }, selection);
-    const other = !isOriginal && target.config ? otherSettings(config, target.config) : [];
+    const outcome = await recoverAll({ reader, source, target, paths, request, concurrency }, selection);
+    const other = !isOriginal && target.config ? differingSettings(config, target.config) : [];
     if (other.length > 0)
       outcome.advice.push(`${target.mount}config differs from the snapshot in ${other.join(', ')}; check it`);
     return reportOf(outcome, { planOnly, mount: { path: target.mount, missing } }, plan);
@@ -87,7 +92,7 @@ export async function recoverSecrets(
 /**
  * Rejects plan fields in the last argument. Ignoring one would cause a write that the caller did not intend.
  */
-function refuseMisplacedPlan(options: object | undefined): void {
+function rejectMisplacedOptions(options: object | undefined): void {
   checkOptions(options, { rejects: ['wrapTtl'] });
   for (const [name, value] of Object.entries(options ?? {})) {
     if (value && ['planOnly', 'to', 'version', 'overwrite', 'includeDeleted'].includes(name))
@@ -96,11 +101,11 @@ function refuseMisplacedPlan(options: object | undefined): void {
 }
 
 interface Run {
-  readonly reading: Reading;
+  readonly reader: RecordReader;
   readonly source: StoredKv;
   readonly target: TargetEngine;
   readonly paths: Paths;
-  readonly wanted: RecoverSecretsOptions;
+  readonly request: RecoverSecretsOptions;
   readonly concurrency: number;
 }
 
@@ -113,7 +118,7 @@ interface Outcome {
 
 /** Recovers the selected secrets, with the values of only `concurrency` secrets in memory at a time. */
 async function recoverAll(run: Run, { versions, skipped, problems }: Selection): Promise<Outcome> {
-  const { reading, paths, wanted, concurrency } = run;
+  const { reader, paths, request, concurrency } = run;
   const left = problems.map((error): LeftSecret => ({ path: paths.from || '/', reason: 'failed', error }));
   const outcome: Outcome = { secrets: [], skipped: [...skipped], left, advice: [] };
   // The run stops at an outage, because each remaining secret would otherwise wait through its own retries.
@@ -121,13 +126,13 @@ async function recoverAll(run: Run, { versions, skipped, problems }: Selection):
   function fail({ path }: StoredVersion, error: unknown): void {
     if (!isVaultError(error)) throw error;
     left.push({ path, reason: 'failed', error });
-    stopped ||= !isAboutPath(error);
+    stopped ||= !isPathSpecificError(error);
   }
   async function* records(): AsyncGenerator<readonly [StoredVersion, Uint8Array | undefined]> {
     for (const version of versions) {
       try {
         if (stopped) left.push({ path: version.path, reason: 'not-tried' });
-        else yield [version, await reading.get(version.record)];
+        else yield [version, await reader.get(version.record)];
       } catch (error) {
         fail(version, error);
         stopped = true;
@@ -139,18 +144,18 @@ async function recoverAll(run: Run, { versions, skipped, problems }: Selection):
   );
   let done = 0;
   for await (const _ of work)
-    if (!stopped) notify(wanted.onProgress, { done: ++done, total: versions.length });
+    if (!stopped) notify(request.onProgress, { done: ++done, total: versions.length });
   return outcome;
 }
 
 async function recoverOne(
-  { source, target, paths, wanted }: Run,
+  { source, target, paths, request }: Run,
   version: StoredVersion,
   value: Uint8Array | undefined,
   outcome: Outcome,
 ): Promise<void> {
   const { path, record } = version;
-  const stored = await orProblem(() => source.decode(record, value));
+  const stored = await catchRecordError(() => source.decode(record, value));
   if (stored instanceof VaultError) return void outcome.left.push({ path, reason: 'failed', error: stored });
   if (stored.data === null) return void outcome.skipped.push(path);
   const to = targetOf(paths, path);
@@ -158,8 +163,8 @@ async function recoverOne(
     ...target,
     original: { ...version, ...stored },
     to,
-    overwrite: wanted.overwrite === true,
-    planOnly: wanted.planOnly === true,
+    overwrite: request.overwrite === true,
+    planOnly: request.planOnly === true,
     advise: text => outcome.advice.push(`${to}: ${text}`),
   });
   if (result === 'conflict') outcome.left.push({ path, reason: 'conflict' });

@@ -26,14 +26,13 @@ export function settingOf(metadata: Partial<Kv2Metadata> | undefined, name: Sett
  * Returns the settings of a secret or an engine that differ. Settings that the target's product lacks are
  * ignored.
  */
-export function otherSettings(
-  wanted: Partial<Kv2Metadata> | undefined,
-  present: Partial<Kv2Metadata> | undefined,
+export function differingSettings(
+  expected: Partial<Kv2Metadata> | undefined,
+  actual: Partial<Kv2Metadata> | undefined,
 ): Setting[] {
-  if (wanted === undefined) return [];
+  if (expected === undefined) return [];
   return settings.filter(
     name =>
-      (present === undefined || name in present) &&
-      !isSame(settingOf(wanted, name), settingOf(present, name)),
+      (actual === undefined || name in actual) && !isSame(settingOf(expected, name), settingOf(actual, name)),
   );
 }

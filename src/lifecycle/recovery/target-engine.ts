@@ -9,7 +9,7 @@ import { Kv2 } from '../../secrets/kv/kv2.ts';
 import type { Kv2Config } from '../../secrets/routes.ts';
 import { MountsApi } from '../../sys/mounts.ts';
 import type { SnapshotMount } from '../opening/snapshot-types.ts';
-import { otherSettings } from './settings.ts';
+import { differingSettings } from './settings.ts';
 import { untilVisible } from './until-visible.ts';
 
 export interface TargetEngine {
@@ -24,20 +24,20 @@ export interface TargetEngine {
   readonly call: CallOptions;
 }
 
-type Place = Pick<TargetEngine, 'vault' | 'clock' | 'mount' | 'call'>;
+type TargetLocation = Pick<TargetEngine, 'vault' | 'clock' | 'mount' | 'call'>;
 
 /** @param isChosen - Whether the caller named the mount of the target. */
 export async function findEngine(
-  place: Place,
+  location: TargetLocation,
   original: SnapshotMount,
   isChosen: boolean,
 ): Promise<TargetEngine> {
-  const { vault, mount, call } = place;
+  const { vault, mount, call } = location;
   const option = isChosen ? 'to.' : '';
   try {
     const { kv, uuid } = await openFolder(vault, { mount }, call, option);
     return {
-      ...place,
+      ...location,
       kv,
       uuid,
       config: kv instanceof Kv2 ? await kv.readConfig(call).catch(unlessBlocked) : undefined,
@@ -57,32 +57,35 @@ export async function findEngine(
         );
     }
     const kv = original.options?.['version'] === '2' ? new Kv2(vault, mount) : new Kv1(vault, mount);
-    return { ...place, kv, uuid: undefined, config: undefined };
+    return { ...location, kv, uuid: undefined, config: undefined };
   }
 }
 
 /**
  * Throws unless the client is in the snapshot's cluster and namespace. The uuid of `sys/` identifies both.
  */
-export async function checkSamePlace({ vault, call }: Place, systemUuid: string | undefined): Promise<void> {
+export async function checkSameClusterAndNamespace(
+  { vault, call }: TargetLocation,
+  systemUuid: string | undefined,
+): Promise<void> {
   const route = 'GET /sys/internal/ui/mounts/{+mount}';
-  const reply = await vault
+  const response = await vault
     .send({ ...call, route, params: { mount: 'sys' }, needs: ['data.uuid'] })
     .catch(unlessDenied);
-  if (reply && (reply.body as Envelope<SnapshotMount>).data.uuid === systemUuid) return;
+  if (response && (response.body as Envelope<SnapshotMount>).data.uuid === systemUuid) return;
   throw new VaultError(
     'CLUSTER_MISMATCH',
-    `recoverSecrets: the snapshot ${reply ? 'is' : 'may be'} of another cluster or namespace than the client; nothing was written. To write there, pass "to"`,
+    `recoverSecrets: the snapshot ${response ? 'is' : 'may be'} of another cluster or namespace than the client; nothing was written. To write there, pass "to"`,
   );
 }
 
 /** Enables the engine with the settings that it has in the snapshot. */
 export async function enableEngine(
-  place: Place,
+  location: TargetLocation,
   original: SnapshotMount,
   config: Kv2Config | undefined,
 ): Promise<TargetEngine> {
-  const { vault, mount, call } = place;
+  const { vault, mount, call } = location;
   const { description, options, local, seal_wrap } = original;
   await new MountsApi(vault).enable(
     mount,
@@ -90,19 +93,19 @@ export async function enableEngine(
     call,
   );
   // A standby rejects writes to an engine that it does not know yet.
-  const find = (): Promise<TargetEngine> => findEngine(place, original, true);
+  const find = (): Promise<TargetEngine> => findEngine(location, original, true);
   const enabled = await untilVisible(
-    place,
+    location,
     () => find().catch(unlessDenied),
     found => found?.uuid !== undefined,
   );
   if (config === undefined) return enabled as TargetEngine;
   await new Kv2(vault, mount).writeConfig(config, call);
-  return await untilVisible(place, find, found => hasSettings(found, config));
+  return await untilVisible(location, find, found => hasSettings(found, config));
 }
 
-function hasSettings({ uuid, config }: TargetEngine, wanted: Kv2Config): boolean {
-  return uuid !== undefined && (config === undefined || otherSettings(wanted, config).length === 0);
+function hasSettings({ uuid, config }: TargetEngine, expected: Kv2Config): boolean {
+  return uuid !== undefined && (config === undefined || differingSettings(expected, config).length === 0);
 }
 
 function unlessDenied(error: unknown): undefined {

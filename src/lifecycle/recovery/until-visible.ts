@@ -11,11 +11,11 @@ const lagMs = 10_000;
  *
  * @throws {@link VaultError} `NOT_CONVERGED` if the write stays invisible.
  */
-export async function untilVisible<Seen>(
+export async function untilVisible<Result>(
   { clock, call }: { readonly clock: Clock; readonly call: CallOptions },
-  read: () => Promise<Seen>,
-  showsWrite: (seen: Seen) => boolean,
-): Promise<Seen> {
+  read: () => Promise<Result>,
+  showsWrite: (result: Result) => boolean,
+): Promise<Result> {
   // The first read is not part of the wait, so that it keeps the caller's own timeout and retries.
   const first = await read();
   if (showsWrite(first)) return first;

@@ -1,20 +1,20 @@
 import type { VaultClient } from '../../client.ts';
 import { appliedIndexOf } from '../../cluster/applied-index.ts';
-import { askNodes, eachNode } from '../../cluster/ask-nodes.ts';
-import { leaderWentAway } from '../../cluster/find-leader.ts';
-import { askForLeader } from '../../cluster/leader-search.ts';
+import { eachNode, queryNodes } from '../../cluster/ask-nodes.ts';
+import { isLeaderUnavailable } from '../../cluster/find-leader.ts';
+import { queryLeaderViews } from '../../cluster/leader-search.ts';
 import type { LeaderView } from '../../cluster/no-leader.ts';
 import { systemClock } from '../../core/clock.ts';
 import { isVaultError } from '../../core/errors.ts';
-import { optionalRequest, unknownIfRefused } from './optional-request.ts';
+import { optionalRequest, undefinedIfRejected } from './optional-request.ts';
 
 /** The state of the nodes in one poll. */
-export interface ApplyView {
+export interface ApplyStatus {
   /** The nodes that have the restored data. */
   readonly applied: readonly string[];
   readonly sealed: readonly string[];
   /** The nodes that do not respond, such as the leader while it applies the snapshot. */
-  readonly silent: readonly string[];
+  readonly unresponsive: readonly string[];
   /** The unresponsive nodes that cannot be connected to. */
   readonly down: readonly string[];
   readonly leader: { readonly address: string; readonly data: 'new' | 'old' | 'unknown' } | undefined;
@@ -25,14 +25,14 @@ interface Restore {
   readonly leader: string;
   readonly sentinel: string | undefined;
   /** How long the network may take for a request to any node. */
-  readonly linkMs: number;
+  readonly latencyMs: number;
   /** How long the leader took for a request before the upload. */
   readonly roundTripMs: number;
   readonly signal: AbortSignal | undefined;
 }
 
 /** A node counts as unresponsive if it takes this much longer than network latency explains. */
-const muteMs = 1000;
+const unresponsiveMs = 1000;
 
 /**
  * Writes a sentinel value to the token's cubbyhole. The restore replaces the cubbyhole too, so the sentinel's
@@ -49,7 +49,7 @@ export async function setSentinel(
     await leader.request('POST /cubbyhole/{+path}', { params: { path }, body, signal });
     return path;
   } catch (error) {
-    return unknownIfRefused(error);
+    return undefinedIfRejected(error);
   }
 }
 
@@ -68,10 +68,10 @@ export async function removeSentinel(leader: VaultClient, path: string | undefin
  * Polls all nodes in parallel, with a short timeout, because the active node does not respond while it
  * applies a snapshot.
  */
-export class ApplyWatch {
+export class ApplyWatcher {
   readonly #vault: VaultClient;
   readonly #restore: Restore;
-  #muteSeen = false;
+  #sawUnresponsive = false;
   /** The leader that was seen to have the snapshot, and its raft index at that time. */
   #restored: { readonly leader: string; readonly index: bigint } | undefined;
 
@@ -80,19 +80,19 @@ export class ApplyWatch {
     this.#restore = restore;
   }
 
-  async look(): Promise<ApplyView> {
-    const { leader: uploadedTo, linkMs, roundTripMs, signal } = this.#restore;
-    const limits = { signal, nodeTimeoutMs: muteMs + linkMs };
+  async poll(): Promise<ApplyStatus> {
+    const { leader: uploadedTo, latencyMs, roundTripMs, signal } = this.#restore;
+    const limits = { signal, nodeTimeoutMs: unresponsiveMs + latencyMs };
     const sentMs = systemClock.monotonicMs();
-    const ask = async (node: VaultClient): Promise<LeaderView> => {
-      const [view] = (await askForLeader(node, limits)) as readonly [LeaderView];
-      const isLate = systemClock.monotonicMs() - sentMs > muteMs + roundTripMs;
-      if (view.address === uploadedTo && (isLate || view.leader === undefined)) this.#muteSeen = true;
+    const queryNode = async (node: VaultClient): Promise<LeaderView> => {
+      const [view] = (await queryLeaderViews(node, limits)) as readonly [LeaderView];
+      const isLate = systemClock.monotonicMs() - sentMs > unresponsiveMs + roundTripMs;
+      if (view.address === uploadedTo && (isLate || view.leader === undefined)) this.#sawUnresponsive = true;
       return view;
     };
     const [views, seals] = await Promise.all([
-      Promise.all(eachNode(this.#vault).map(ask)),
-      askNodes(this.#vault, (node, call) => node.request('GET /sys/seal-status', call), limits),
+      Promise.all(eachNode(this.#vault).map(queryNode)),
+      queryNodes(this.#vault, (node, call) => node.request('GET /sys/seal-status', call), limits),
     ]);
     // Only the current leader's data counts, because the node that received the upload may have died since.
     const active = views.find(view => view.leader?.is_self === true);
@@ -100,7 +100,8 @@ export class ApplyWatch {
     if (active !== undefined && data !== undefined && this.#restored?.leader !== active.address) {
       // The index is read again, because the first response may be from before the leader applied the
       // snapshot.
-      const [after] = data === 'new' ? await askForLeader(this.#vault.withNode(active.address), limits) : [];
+      const [after] =
+        data === 'new' ? await queryLeaderViews(this.#vault.withNode(active.address), limits) : [];
       this.#restored = after?.leader && {
         leader: active.address,
         index: BigInt(after.leader.raft_committed_index ?? 0),
@@ -108,15 +109,15 @@ export class ApplyWatch {
     }
     const target = this.#restored?.index;
     // A node whose data belongs to another seal responds to `sys/seal-status` with 500.
-    const sealed = seals.flatMap(({ address, answer }, at) =>
-      (answer?.sealed ?? views[at]?.problem === 'SEALED') ? [address] : [],
+    const sealed = seals.flatMap(({ address, response }, at) =>
+      (response?.sealed ?? views[at]?.problem === 'SEALED') ? [address] : [],
     );
     return {
       applied: views
         .filter(({ leader: own }) => target !== undefined && own && appliedIndexOf(own) >= target)
         .map(view => view.address),
       sealed,
-      silent: views
+      unresponsive: views
         .filter(({ address, leader }) => leader === undefined && !sealed.includes(address))
         .map(view => view.address),
       down: views.filter(({ problem }) => problem === 'NETWORK').map(view => view.address),
@@ -130,19 +131,24 @@ export class ApplyWatch {
    */
   async #dataOf(active: string): Promise<'new' | 'old' | 'unknown' | undefined> {
     if (this.#restored?.leader === active) return 'new';
-    const { leader, sentinel: path, linkMs, signal } = this.#restore;
+    const { leader, sentinel: path, latencyMs, signal } = this.#restore;
     if (path === undefined) {
       // Without a sentinel, the only evidence is that the node which received the upload stops responding
       // until it has the new data. A short pause can go unnoticed.
-      return active === leader && this.#muteSeen ? 'new' : 'unknown';
+      return active === leader && this.#sawUnresponsive ? 'new' : 'unknown';
     }
-    const call = { params: { path }, timeoutMs: muteMs + linkMs, repeat: 'never', signal } as const;
+    const call = {
+      params: { path },
+      timeoutMs: unresponsiveMs + latencyMs,
+      repeat: 'never',
+      signal,
+    } as const;
     try {
       await this.#vault.withNode(active).request('GET /cubbyhole/{+path}', call);
       return 'old';
     } catch (error) {
       if (isVaultError(error, 'NOT_FOUND') || isVaultError(error, 'PERMISSION_DENIED')) return 'new';
-      return leaderWentAway(error) ? undefined : unknownIfRefused(error);
+      return isLeaderUnavailable(error) ? undefined : undefinedIfRejected(error);
     }
   }
 }

@@ -51,7 +51,7 @@ async function compareKeyrings(
   // For two minutes after a rotation, the storage has the new key encrypted with the previous one.
   for (let from = running; from < term; from++) if (!snapshot.has(`core/upgrade/${from}`)) return 'lacks-key';
   if (running === 1) return undefined;
-  if (cluster !== undefined && isKeyOfOtherTenure(Math.min(running, term), cluster, snapshot))
+  if (cluster !== undefined && isKeyFromOtherLeadership(Math.min(running, term), cluster, snapshot))
     return 'lacks-key';
 
   const takenMs = takenAtMs();
@@ -69,7 +69,7 @@ async function compareKeyrings(
  * Returns whether the cluster created its key of this term since the last election or restore, and the snapshot is not from
  * that period. A snapshot from that period has the same leader records, byte for byte.
  */
-function isKeyOfOtherTenure(term: number, cluster: Records, snapshot: Records): boolean {
+function isKeyFromOtherLeadership(term: number, cluster: Records, snapshot: Records): boolean {
   const leaders = [...cluster].filter(([name]) => name.startsWith(leaderPrefix));
   return (
     leaders.every(([, record]) => (termOf(record) ?? term) < term) &&

@@ -3,7 +3,7 @@ import { VaultError } from '../../core/errors.ts';
 import { productOf } from '../../core/product.ts';
 import type { SnapshotOrigin } from '../../raft/archive/snapshot-origin.ts';
 import { compareVersions } from '../upgrade/versions.ts';
-import { optionalRequest, unknownIfRefused } from './optional-request.ts';
+import { optionalRequest, undefinedIfRejected } from './optional-request.ts';
 import type { RestoreSnapshotOptions } from './restore-options.ts';
 
 const names = { openbao: 'OpenBao', vault: 'Vault' } as const;
@@ -28,22 +28,26 @@ export async function checkVersion(
   origin: SnapshotOrigin,
   { signal, force, allowVersionMismatch }: RestoreSnapshotOptions,
 ): Promise<VersionCheck> {
-  const written = [...origin.versions].sort((one, other) => compareVersions(one, other, 3)).at(-1);
-  if (written === undefined) return { product: origin.product };
-  const health = await leader.sys.health({ signal }).catch(unknownIfRefused);
+  const snapshotVersion = [...origin.versions].sort((one, other) => compareVersions(one, other, 3)).at(-1);
+  if (snapshotVersion === undefined) return { product: origin.product };
+  const health = await leader.sys.health({ signal }).catch(undefinedIfRejected);
   if (!health?.version) return { product: origin.product };
   const product = productOf(health);
-  const { product: writer = product } = origin;
-  if (writer === product) {
-    if (compareVersions(written, health.version, 3) === 0) return { product };
-    if (compareVersions(written, health.version, 2) <= 0 || (await hasRun(leader, written, signal)))
+  const { product: snapshotProduct = product } = origin;
+  if (snapshotProduct === product) {
+    if (compareVersions(snapshotVersion, health.version, 3) === 0) return { product };
+    if (
+      compareVersions(snapshotVersion, health.version, 2) <= 0 ||
+      (await hasRun(leader, snapshotVersion, signal))
+    )
       return { product, difference: 'version' };
   }
   // OpenBao is a fork of Vault 1.x, and a forced restore is how clusters migrate to it.
-  const isMigration = writer === 'vault' && product === 'openbao' && written.startsWith('1.');
+  const isMigration =
+    snapshotProduct === 'vault' && product === 'openbao' && snapshotVersion.startsWith('1.');
   if (allowVersionMismatch === true || (isMigration && force === true))
-    return { product, difference: writer === product ? 'version' : 'product' };
-  const needed = `${names[writer]} ${written}`;
+    return { product, difference: snapshotProduct === product ? 'version' : 'product' };
+  const needed = `${names[snapshotProduct]} ${snapshotVersion}`;
   throw new VaultError(
     'RESTORE_NOT_APPLIED',
     `restoreSnapshot: the snapshot was written by ${needed}, but ${leader.nodes[0]} runs ${names[product]} ${health.version}. Nothing was changed. ` +

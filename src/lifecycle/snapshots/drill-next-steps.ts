@@ -1,4 +1,4 @@
-import { describeMark, type KeyMark } from '../../seal/marks/key-mark.ts';
+import { describeKeyGeneration, type KeyMark } from '../../seal/marks/key-mark.ts';
 import { describeSeal } from './key-change.ts';
 
 /** Returns the next steps after a drill that succeeded with the given number of key shares. */
@@ -17,5 +17,5 @@ export function stepsAfterDrill(mark: KeyMark | undefined, sharesGiven: number):
 
 function neededBy(mark: KeyMark | undefined): string {
   if (mark === undefined) return 'its key shares';
-  return mark.seal === 'shamir' ? `its key shares (${describeMark(mark)})` : describeSeal(mark);
+  return mark.seal === 'shamir' ? `its key shares (${describeKeyGeneration(mark)})` : describeSeal(mark);
 }

@@ -8,7 +8,7 @@ import { unsealNode } from '../../seal/unseal-node.ts';
 import type { DrillNode } from './restore-drill-plan.ts';
 
 /** Initializes the first node as a single-node cluster, with throwaway keys. */
-export async function initialize(
+export async function initializeDrillNode(
   nodes: readonly DrillNode[],
   signal: AbortSignal | undefined,
 ): Promise<VaultClient> {
@@ -24,11 +24,11 @@ export async function initialize(
   }
   const { vault } = nodes[0] as DrillNode;
   const shamir = isShamir(await vault.sys.sealStatus({ signal }));
-  const made = await vault.sys.init(
+  const initResult = await vault.sys.init(
     shamir ? { secret_shares: 1, secret_threshold: 1 } : { recovery_shares: 1, recovery_threshold: 1 },
   );
-  if (shamir) await unsealNode(vault, made.keys, { signal });
-  const root = vault.withToken(made.root_token);
+  if (shamir) await unsealNode(vault, initResult.keys, { signal });
+  const root = vault.withToken(initResult.root_token);
   await findLeader(root, { signal, timeoutMs: 60_000 });
   return root;
 }

@@ -1,5 +1,5 @@
 import { VaultError } from '../../core/errors.ts';
-import { compareShares, describeMark, type KeyMark } from '../../seal/marks/key-mark.ts';
+import { compareKeyGenerations, describeKeyGeneration, type KeyMark } from '../../seal/marks/key-mark.ts';
 
 export interface RestoredShares {
   /**
@@ -28,18 +28,18 @@ export function checkKeyChange(
   previousMark: KeyMark | undefined,
   force: boolean,
 ): RestoredShares {
-  const compared = compareShares(mark, previousMark);
+  const compared = compareKeyGenerations(mark, previousMark);
   const valid = compared === 'different' ? 'snapshot' : compared;
   const shares = { valid, mark, previousMark } as const;
   if (force) return shares;
   const changesUnsealShares = valid === 'snapshot' && mark?.seal === 'shamir';
   if (mark !== undefined && previousMark !== undefined && (changesUnsealShares || changesSeal(shares)))
-    throw needsForce(mark, previousMark);
+    throw forceRequiredError(mark, previousMark);
   // With a Shamir seal, the server accepts only a snapshot that its current unseal key decrypts, which shows
   // that the shares are the same. If both key generations are known, their comparison takes precedence: after
   // a migration back to Shamir, servers check with the key from before the first migration.
-  const areMarked = mark?.generation !== undefined && previousMark?.generation !== undefined;
-  return previousMark?.seal === 'shamir' && !areMarked ? { ...shares, valid: 'same' } : shares;
+  const hasGenerations = mark?.generation !== undefined && previousMark?.generation !== undefined;
+  return previousMark?.seal === 'shamir' && !hasGenerations ? { ...shares, valid: 'same' } : shares;
 }
 
 export function changesSeal({ mark, previousMark }: RestoredShares): boolean {
@@ -49,15 +49,15 @@ export function changesSeal({ mark, previousMark }: RestoredShares): boolean {
 /** Returns the next steps for the key shares, or none if they stay the same. */
 export function shareSteps({ valid, mark, previousMark }: RestoredShares): string[] {
   if (valid === 'same') return [];
-  const doubt = valid === 'unknown' ? ', and it is unknown whether they are the same as before' : '';
+  const caveat = valid === 'unknown' ? ', and it is unknown whether they are the same as before' : '';
   return [
-    `the key shares of the snapshot's time${inBrackets(mark)} are valid now${doubt}. Prove them with rehearseShares before you restart a node that works. Tokens and logins are those of that time too`,
+    `the key shares of the snapshot's time${inParentheses(mark)} are valid now${caveat}. Prove them with rehearseShares before you restart a node that works. Tokens and logins are those of that time too`,
     ...(lacksUnsealKeyCopy(mark)
       ? [
           'restart every node that stayed unsealed, one at a time, before any backup, join or root key rotation: until then it uses the unseal key from before the restore',
         ]
       : []),
-    `keep the shares from before the restore${inBrackets(previousMark)}: backups that were taken with them need them, and so may a node that missed the restore`,
+    `keep the shares from before the restore${inParentheses(previousMark)}: backups that were taken with them need them, and so may a node that missed the restore`,
     'if a holder has left or a share was exposed since the snapshot, that share works again: run rekeyCluster',
   ];
 }
@@ -72,15 +72,15 @@ export function describeSeal({ seal, sealKey }: KeyMark): string {
   return `the seal "${seal}"${sealKey === undefined ? '' : ` (key ${sealKey})`}`;
 }
 
-function needsForce(mark: KeyMark, present: KeyMark): VaultError {
+function forceRequiredError(mark: KeyMark, current: KeyMark): VaultError {
   return new VaultError(
     'RESTORE_NOT_APPLIED',
-    `restoreSnapshot: the snapshot was taken under ${mark.seal === present.seal ? 'other unseal keys' : 'another seal'} than this cluster has now; nothing was changed. ` +
-      `It needs ${describeSeal(mark)} and ${describeMark(mark)}; the cluster has ${describeSeal(present)} and ${describeMark(present)}. ` +
+    `restoreSnapshot: the snapshot was taken under ${mark.seal === current.seal ? 'other unseal keys' : 'another seal'} than this cluster has now; nothing was changed. ` +
+      `It needs ${describeSeal(mark)} and ${describeKeyGeneration(mark)}; the cluster has ${describeSeal(current)} and ${describeKeyGeneration(current)}. ` +
       'Make sure that you have what it needs, take a backup, then set "force". Afterwards the shares of the snapshot\'s time are valid, including those of holders who have left',
   );
 }
 
-function inBrackets(mark: KeyMark | undefined): string {
-  return mark === undefined ? '' : ` (${describeMark(mark)})`;
+function inParentheses(mark: KeyMark | undefined): string {
+  return mark === undefined ? '' : ` (${describeKeyGeneration(mark)})`;
 }

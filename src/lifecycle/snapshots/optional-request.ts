@@ -1,9 +1,9 @@
 import type { VaultClient } from '../../client.ts';
-import { askNode, type NodeCall, patientNodeTimeoutMs } from '../../cluster/ask-nodes.ts';
+import { type NodeCall, queryNode, slowNodeTimeoutMs } from '../../cluster/ask-nodes.ts';
 import { isVaultError, type VaultErrorCode } from '../../core/errors.ts';
 
 /** How a server, a gateway or a mock rejects a request. */
-const refusals: readonly VaultErrorCode[] = [
+const rejectionCodes: readonly VaultErrorCode[] = [
   'APPROVAL_PENDING',
   'INVALID_REQUEST',
   'NO_ACTIVE_NODE',
@@ -23,8 +23,8 @@ const refusals: readonly VaultErrorCode[] = [
  * Turns a rejected request into `undefined`. It is for requests that a restore can do without, since a
  * cluster that responds with errors may be the reason for the restore.
  */
-export function unknownIfRefused(error: unknown): undefined {
-  if (!isVaultError(error) || !refusals.includes(error.code)) throw error;
+export function undefinedIfRejected(error: unknown): undefined {
+  if (!isVaultError(error) || !rejectionCodes.includes(error.code)) throw error;
 }
 
 /**
@@ -36,7 +36,7 @@ export async function optionalRequest<Response>(
   request: (node: VaultClient, call: NodeCall) => Promise<Response>,
   signal: AbortSignal | undefined,
 ): Promise<Response | undefined> {
-  const { answer, error } = await askNode(node, request, { signal, nodeTimeoutMs: patientNodeTimeoutMs });
+  const { response, error } = await queryNode(node, request, { signal, nodeTimeoutMs: slowNodeTimeoutMs });
   if (error?.code === 'INVALID_INPUT') throw error;
-  return answer;
+  return response;
 }

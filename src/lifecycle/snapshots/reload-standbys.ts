@@ -1,5 +1,5 @@
 import type { VaultClient } from '../../client.ts';
-import { askNodes, patientNodeTimeoutMs } from '../../cluster/ask-nodes.ts';
+import { queryNodes, slowNodeTimeoutMs } from '../../cluster/ask-nodes.ts';
 import { findLeader } from '../../cluster/find-leader.ts';
 import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
 import { type PollOptions, pollUntil } from '../../core/poll.ts';
@@ -8,7 +8,7 @@ import { SharesRejectedError } from '../../seal/errors.ts';
 import { rehearseShares } from '../../seal/shares/rehearse-shares.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
 import { unsealNode } from '../../seal/unseal-node.ts';
-import { bare } from '../survey/match-members.ts';
+import { hostAndPort } from '../survey/match-members.ts';
 
 const where = 'restoreSnapshot';
 
@@ -16,7 +16,11 @@ const where = 'restoreSnapshot';
 const settleMs = 20_000;
 
 /** The unseal errors that a retry cannot fix. */
-const permanent: readonly VaultErrorCode[] = ['INVALID_INPUT', 'PERMISSION_DENIED', 'SHARES_REJECTED'];
+const nonRetryableCodes: readonly VaultErrorCode[] = [
+  'INVALID_INPUT',
+  'PERMISSION_DENIED',
+  'SHARES_REJECTED',
+];
 
 export interface Reloaded {
   /** The nodes that serve the restored data now. */
@@ -32,7 +36,7 @@ export interface Reloaded {
  *
  * @throws {@link SharesRejectedError} if they would not.
  */
-export async function proveShares(
+export async function verifyShares(
   vault: VaultClient,
   shares: ShareSource,
   signal: AbortSignal | undefined,
@@ -105,14 +109,14 @@ async function unsealWithRetries(
   signal: AbortSignal | undefined,
 ): Promise<void> {
   const { clock } = node;
-  let endsMs: number | undefined;
+  let deadlineMs: number | undefined;
   for (;;) {
     try {
       await unsealNode(node, shares);
       return;
     } catch (error) {
-      endsMs ??= clock.monotonicMs() + settleMs;
-      if (!isVaultError(error) || permanent.includes(error.code) || clock.monotonicMs() >= endsMs)
+      deadlineMs ??= clock.monotonicMs() + settleMs;
+      if (!isVaultError(error) || nonRetryableCodes.includes(error.code) || clock.monotonicMs() >= deadlineMs)
         throw error;
       await sleep(clock, 1000, { signal, where }).catch((abort: VaultError) => {
         const message = `${abort.message}; ${node.nodes[0]} may still be sealed (${error.message}), so unseal it`;
@@ -131,14 +135,14 @@ async function untilReplicated(vault: VaultClient, signal: AbortSignal | undefin
   const leader = await findLeader(vault, { signal, timeoutMs: settleMs });
   await leader.sys.wrapping.wrap({ probe: where }, { ttl: '1s', signal });
   const goal = BigInt((await leader.sys.leader({ signal })).raft_committed_index ?? 0);
-  const behind = async (): Promise<readonly string[]> => {
-    const limits = { signal, nodeTimeoutMs: patientNodeTimeoutMs };
-    const views = await askNodes(vault, (node, call) => node.sys.leader(call), limits);
+  const laggingNodes = async (): Promise<readonly string[]> => {
+    const limits = { signal, nodeTimeoutMs: slowNodeTimeoutMs };
+    const views = await queryNodes(vault, (node, call) => node.sys.leader(call), limits);
     return views
-      .filter(({ answer }) => BigInt(answer?.raft_applied_index ?? -1) < goal)
+      .filter(({ response }) => BigInt(response?.raft_applied_index ?? -1) < goal)
       .map(({ address }) => address);
   };
-  await pollUntil(behind, nodes => nodes.length === 0, {
+  await pollUntil(laggingNodes, nodes => nodes.length === 0, {
     ...polling(vault, signal),
     missing: nodes => `${nodes?.join(', ') ?? 'a node'} is down or does not follow the leader`,
   });
@@ -156,9 +160,9 @@ async function expectSafeToSeal(
     throw new VaultError('QUORUM_AT_RISK', 'a cluster of fewer than three voters cannot spare a node');
 
   // Behind a load balancer, the seal request and the unseal requests could reach different nodes.
-  const own = vault.nodes.map(bare);
+  const own = vault.nodes.map(hostAndPort);
   const hasEveryMember = async (): Promise<boolean> => {
-    const members = new Set((await leader.sys.haStatus({ signal })).map(one => bare(one.api_address)));
+    const members = new Set((await leader.sys.haStatus({ signal })).map(one => hostAndPort(one.api_address)));
     return own.length === servers.length && own.every(address => members.delete(address));
   };
   await pollUntil(hasEveryMember, Boolean, {
@@ -170,11 +174,11 @@ async function expectSafeToSeal(
     const { t, n } = await one.sys.sealStatus({ signal });
     return `${t} of ${n}`;
   };
-  const [wanted, found] = await Promise.all([scheme(leader), scheme(node)]);
-  if (found !== wanted)
+  const [expected, found] = await Promise.all([scheme(leader), scheme(node)]);
+  if (found !== expected)
     throw new VaultError(
       'NOT_CONVERGED',
-      `${node.nodes[0]} still expects ${found} key shares from before a rekey, not ${wanted}`,
+      `${node.nodes[0]} still expects ${found} key shares from before a rekey, not ${expected}`,
     );
 }
 

@@ -1,7 +1,7 @@
 import type { VaultClient } from '../../client.ts';
-import { checkWaits } from '../../cluster/check-waits.ts';
+import { checkDurations } from '../../cluster/check-waits.ts';
 import { addressOf, checkNodes } from '../../cluster/cluster-node.ts';
-import { findLeader, leaderWentAway } from '../../cluster/find-leader.ts';
+import { findLeader, isLeaderUnavailable } from '../../cluster/find-leader.ts';
 import { systemClock } from '../../core/clock.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
@@ -15,7 +15,7 @@ import { joinNode } from '../members/join-node.ts';
 import { otherProductWarning } from './check-version.ts';
 import { DrillFailedError } from './drill-failed-error.ts';
 import { stepsAfterDrill } from './drill-next-steps.ts';
-import { initialize } from './initialize-drill-node.ts';
+import { initializeDrillNode } from './initialize-drill-node.ts';
 import { describeSeal } from './key-change.ts';
 import type {
   DrillNode,
@@ -48,7 +48,7 @@ export async function restoreDrill(
   plan: RestoreDrillPlan,
   options: RestoreDrillOptions = {},
 ): Promise<RestoreDrillReport> {
-  checkWaits(options, 'timeoutMs');
+  checkDurations(options, 'timeoutMs');
   for (const argument of [plan, options]) checkOptions(argument, { rejects: ['planOnly'] });
   const drill = new Drill(plan, options);
   return await drill.run();
@@ -77,7 +77,7 @@ class Drill {
       return started;
     });
     try {
-      const snapshot = await this.#bringUp(servers.nodes);
+      const snapshot = await this.#restoreCluster(servers.nodes);
       const recoveryMs = this.#steps.reduce((sum, { ms }) => sum + ms, 0);
       await this.#step('stop', async () => await servers.stop());
       const nextSteps = [...this.#warnings, ...stepsAfterDrill(this.#mark, this.#plan.shares?.length ?? 0)];
@@ -89,28 +89,28 @@ class Drill {
     }
   }
 
-  get #byKms(): boolean {
+  get #isAutoUnseal(): boolean {
     return this.#mark !== undefined && this.#mark.seal !== 'shamir';
   }
 
   async #verify(): Promise<void> {
-    const open = openerOf(this.#plan.source);
+    const unseal = openerOf(this.#plan.source);
     const { signal } = this.#options;
     const contents = new SnapshotContents();
-    await verifySource(open, { signal, contents });
+    await verifySource(unseal, { signal, contents });
     this.#mark = contents.mark();
     // Recovery shares cannot decrypt anything, and only the snapshot's seal shows which kind of shares these
     // are.
-    if (this.#byKms) this.#unsealKey = undefined;
-    if (this.#unsealKey !== undefined) await verifySource(open, { signal, unsealKey: this.#unsealKey });
+    if (this.#isAutoUnseal) this.#unsealKey = undefined;
+    if (this.#unsealKey !== undefined) await verifySource(unseal, { signal, unsealKey: this.#unsealKey });
   }
 
-  async #bringUp(nodes: readonly DrillNode[]): Promise<RestoreDrillReport['snapshot']> {
+  async #restoreCluster(nodes: readonly DrillNode[]): Promise<RestoreDrillReport['snapshot']> {
     const { source, shares, join, canary } = this.#plan;
     const { signal, onProgress, allowVersionMismatch, timeoutMs = 120_000 } = this.#options;
     checkNodes(nodes);
     const [first, ...others] = nodes as [DrillNode, ...DrillNode[]];
-    const root = await this.#step('initialize', () => initialize(nodes, signal));
+    const root = await this.#step('initialize', () => initializeDrillNode(nodes, signal));
     const { snapshot, state, differences } = await this.#step('restore', () =>
       restoreSnapshot(root, source, {
         force: true,
@@ -123,38 +123,42 @@ class Drill {
     );
     this.#warnings = differences?.includes('product') ? [otherProductWarning] : [];
     // Only a restart proves that the KMS can unseal the restored data.
-    if (state === 'restart-needed' || this.#byKms) {
+    if (state === 'restart-needed' || this.#isAutoUnseal) {
       await this.#step('restart', () => first.restart());
-      await this.#step('unseal', () => this.#open(first));
+      await this.#step('unseal', () => this.#unseal(first));
     }
     // Until the node has won its own election, it names the leader of the snapshot's cluster, and would
     // forward requests to that leader.
     await findLeader(first.vault, { signal, timeoutMs });
     const member = await this.#step('login', async () => await this.#plan.login(first.vault));
-    if (this.#byKms && shares !== undefined) await this.#step('unseal', () => this.#rehearse(member, shares));
-    const joining = { member, shares: this.#byKms ? undefined : shares, tls: join };
+    if (this.#isAutoUnseal && shares !== undefined)
+      await this.#step('unseal', () => this.#rehearse(member, shares));
+    const joinPlan = { member, shares: this.#isAutoUnseal ? undefined : shares, tls: join };
     for (const node of others) {
-      await this.#step('join', () => joinNode(node, joining, { signal, timeoutMs }));
+      await this.#step('join', () => joinNode(node, joinPlan, { signal, timeoutMs }));
     }
     for (const node of nodes) {
-      await this.#step('canary', async () => await this.#find(await this.#plan.login(node.vault), canary));
+      await this.#step(
+        'canary',
+        async () => await this.#checkCanary(await this.#plan.login(node.vault), canary),
+      );
     }
     return snapshot;
   }
 
-  async #open(node: DrillNode): Promise<void> {
+  async #unseal(node: DrillNode): Promise<void> {
     const { signal, timeoutMs = 120_000 } = this.#options;
-    const shares = this.#byKms ? undefined : this.#plan.shares;
+    const shares = this.#isAutoUnseal ? undefined : this.#plan.shares;
     const needs =
-      this.#mark && this.#byKms
+      this.#mark && this.#isAutoUnseal
         ? describeSeal(this.#mark)
         : `the key shares of the snapshot's time as "shares"`;
     await pollUntil(
-      async look => {
+      async pollSignal => {
         try {
-          return await node.vault.sys.sealStatus({ signal: look });
+          return await node.vault.sys.sealStatus({ signal: pollSignal });
         } catch (error) {
-          if (!leaderWentAway(error)) throw error;
+          if (!isLeaderUnavailable(error)) throw error;
           // `restart` may return before the new process is listening.
           return undefined;
         }
@@ -165,11 +169,11 @@ class Drill {
         where,
         timeoutMs,
         intervalMs: 500,
-        lookMs: 5000,
+        pollTimeoutMs: 5000,
         signal,
         missing: status =>
           status === undefined
-            ? `${addressOf(node)} does not respond after its restart${this.#byKms ? `; it needs ${needs}` : ''}`
+            ? `${addressOf(node)} does not respond after its restart${this.#isAutoUnseal ? `; it needs ${needs}` : ''}`
             : `${addressOf(node)} does not unseal itself; it needs ${needs}`,
       },
     );
@@ -187,7 +191,7 @@ class Drill {
   }
 
   /** Polls the canary, because a node that has just joined may not have its data yet. */
-  async #find(node: VaultClient, canary: (node: VaultClient) => Promise<boolean>): Promise<void> {
+  async #checkCanary(node: VaultClient, canary: (node: VaultClient) => Promise<boolean>): Promise<void> {
     const { signal, timeoutMs = 120_000 } = this.#options;
     const missing = `the canary is not on ${node.nodes[0]}`;
     // Waiting does not correct a wrong value, so a quarter of the time limit is enough.

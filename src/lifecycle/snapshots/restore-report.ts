@@ -1,6 +1,6 @@
 import { VaultError } from '../../core/errors.ts';
 import type { GoodSnapshot } from '../../raft/archive/verdict.ts';
-import type { ApplyView } from './apply-watch.ts';
+import type { ApplyStatus } from './apply-watch.ts';
 import { changesSeal, describeSeal, type RestoredShares } from './key-change.ts';
 import type { ApplyOutcome } from './until-applied.ts';
 
@@ -43,12 +43,12 @@ export interface RestoreReport {
 
 export function stateOf(
   node: string,
-  there: readonly string[],
+  available: readonly string[],
   outcome: ApplyOutcome,
-  { applied, sealed, silent }: ApplyView,
+  { applied, sealed, unresponsive }: ApplyStatus,
 ): RestoredNode['state'] {
   if (applied.includes(node)) return 'applied';
-  if (!there.includes(node) || silent.includes(node)) return 'away';
+  if (!available.includes(node) || unresponsive.includes(node)) return 'away';
   if (sealed.includes(node)) return 'sealed';
   // If the outcome is unknown, the caller's probe runs next and checks every node that is reported as
   // applied.
@@ -78,10 +78,10 @@ export function nextStepOf(
 }
 
 /** Returns the error for a snapshot that the server accepted, but that no leader was seen to have applied. */
-export function unconfirmed(
+export function unconfirmedRestoreError(
   outcome: 'lost' | 'unknown',
   uploadedTo: string,
-  { leader }: ApplyView,
+  { leader }: ApplyStatus,
 ): VaultError {
   if (outcome === 'lost')
     return new VaultError(
@@ -110,17 +110,17 @@ export function unsealSteps(nodes: readonly RestoredNode[]): string[] {
 
 export function restartSteps(nodes: readonly RestoredNode[], shares: RestoredShares): string[] {
   const { mark } = shares;
-  const byKms = mark !== undefined && mark.seal !== 'shamir';
+  const isAutoUnseal = mark !== undefined && mark.seal !== 'shamir';
   const steps = [
     'if the snapshot is of another cluster that still runs, cut the network between the two: standbys would forward ' +
       'requests to it, and Vault nodes would mark themselves as removed',
   ];
-  if (mark !== undefined && (byKms || changesSeal(shares)))
+  if (mark !== undefined && (isAutoUnseal || changesSeal(shares)))
     steps.push(
-      `configure ${describeSeal(mark)} on every node, as when the snapshot was taken${byKms ? '' : ': take the seal stanza out'}. Keep any KMS key that other backups need`,
+      `configure ${describeSeal(mark)} on every node, as when the snapshot was taken${isAutoUnseal ? '' : ': take the seal stanza out'}. Keep any KMS key that other backups need`,
     );
   const restart = `restart every node (${nodes.map(({ address }) => address).join(', ')})`;
-  if (byKms) steps.push(`${restart}: each unseals itself if it reaches that key`);
+  if (isAutoUnseal) steps.push(`${restart}: each unseals itself if it reaches that key`);
   else
     steps.push(
       `${restart}: until then each rejects every key share, even the right ones`,

@@ -1,6 +1,6 @@
 import type { VaultClient } from '../../client.ts';
-import { patientNodeTimeoutMs } from '../../cluster/ask-nodes.ts';
-import { checkWaits } from '../../cluster/check-waits.ts';
+import { slowNodeTimeoutMs } from '../../cluster/ask-nodes.ts';
+import { checkDurations } from '../../cluster/check-waits.ts';
 import { expectOneCluster } from '../../cluster/expect-one-cluster.ts';
 import { expectRaftStorage } from '../../cluster/expect-raft.ts';
 import { leaderFor } from '../../cluster/find-leader.ts';
@@ -9,18 +9,18 @@ import { systemClock } from '../../core/clock.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import type { GoodSnapshot } from '../../raft/archive/verdict.ts';
-import { compareShares } from '../../seal/marks/key-mark.ts';
+import { compareKeyGenerations } from '../../seal/marks/key-mark.ts';
 import { readClusterKeys } from '../../seal/marks/read-cluster-mark.ts';
 import { withReusableShares } from '../../seal/shares/reusable-shares.ts';
-import { ApplyWatch, removeSentinel, setSentinel } from './apply-watch.ts';
+import { ApplyWatcher, removeSentinel, setSentinel } from './apply-watch.ts';
 import { checkKeyring } from './check-keyring.ts';
 import { checkVersion, otherProductWarning } from './check-version.ts';
 import { changesSeal, checkKeyChange, type RestoredShares, shareSteps } from './key-change.ts';
-import { unknownIfRefused } from './optional-request.ts';
-import { proveShares } from './reload-standbys.ts';
+import { undefinedIfRejected } from './optional-request.ts';
+import { verifyShares } from './reload-standbys.ts';
 import { type RestoreSnapshotOptions, reportProgress } from './restore-options.ts';
 import type { RestoreReport } from './restore-report.ts';
-import { settle } from './settle-restore.ts';
+import { settleRestore } from './settle-restore.ts';
 import { SnapshotContents } from './snapshot-contents.ts';
 import { openerOf, type SnapshotSource, verifySource } from './snapshot-source.ts';
 import { SnapshotTime } from './snapshot-time.ts';
@@ -80,7 +80,7 @@ export async function restoreSnapshot(
   options: RestoreSnapshotOptions = {},
 ): Promise<RestoreReport> {
   const vault = clientOf(client);
-  checkWaits(options, 'timeoutMs');
+  checkDurations(options, 'timeoutMs');
   checkOptions(options, { rejects: ['planOnly'] });
   return await withReusableShares(options.shares, shares => restore(vault, source, { ...options, shares }));
 }
@@ -100,25 +100,25 @@ async function restore(
   const target = await findTarget(vault, signal);
   const { leader } = target;
   const { product, difference } = await checkVersion(leader, contents.origin, options);
-  const present = await readClusterKeys(leader, signal).catch(unknownIfRefused);
-  const shares = checkKeyChange(contents.mark(), present?.mark, force);
+  const clusterKeys = await readClusterKeys(leader, signal).catch(undefinedIfRejected);
+  const shares = checkKeyChange(contents.mark(), clusterKeys?.mark, force);
   if (!force && shares.mark?.seal === 'shamir') {
-    const records = { snapshot: contents.keyRecords, cluster: present?.records };
+    const records = { snapshot: contents.keyRecords, cluster: clusterKeys?.records };
     await checkKeyring(leader, { ...records, takenAtMs: () => time.takenAtMs() }, signal);
   }
   // If the server hides its version, `product` is that of the snapshot. Only OpenBao stores this record.
-  const isOpenBao = product === 'openbao' || present?.records?.has('core/root-key') === true;
+  const isOpenBao = product === 'openbao' || clusterKeys?.records?.has('core/root-key') === true;
   const unlisted = isOpenBao ? await unlistedStandbySteps(vault, leader, good.meta, signal) : [];
   // Shares that are verified now can unseal a node after the restore only if the snapshot has the same ones.
   const mayReload =
-    isOpenBao && vault.nodes.length > 1 && compareShares(shares.mark, shares.previousMark) === 'same';
+    isOpenBao && vault.nodes.length > 1 && compareKeyGenerations(shares.mark, shares.previousMark) === 'same';
   const provenShares = mayReload ? options.shares : undefined;
-  if (provenShares !== undefined) await proveShares(vault, provenShares, signal);
+  if (provenShares !== undefined) await verifyShares(vault, provenShares, signal);
 
   try {
-    const watch = await send(target, open, good, options);
+    const watcher = await send(target, open, good, options);
     const restored = { ...target, good, shares, isOpenBao, unlisted, provenShares };
-    const { nextSteps, ...outcome } = await settle(restored, watch, options);
+    const { nextSteps, ...outcome } = await settleRestore(restored, watcher, options);
     const { sha256, archiveBytes, meta, sealedSums } = good;
     return {
       ...outcome,
@@ -143,34 +143,34 @@ interface Target {
   /** The address of the leader. */
   readonly address: string;
   /** The nodes that are up and unsealed. */
-  readonly there: readonly string[];
+  readonly available: readonly string[];
   /** How long the network may take for a request to any node. */
-  readonly linkMs: number;
+  readonly latencyMs: number;
 }
 
 async function findTarget(vault: VaultClient, signal: AbortSignal | undefined): Promise<Target> {
-  const statuses = await expectOneCluster(vault, where, { signal, nodeTimeoutMs: patientNodeTimeoutMs });
+  const statuses = await expectOneCluster(vault, where, { signal, nodeTimeoutMs: slowNodeTimeoutMs });
   expectRaftStorage(statuses, where);
   // A request that times out loses its connection, and a new one takes three round trips.
-  const linkMs = Math.min(
+  const latencyMs = Math.min(
     Math.round(3 * Math.max(...statuses.map(({ tookMs }) => tookMs))),
-    patientNodeTimeoutMs,
+    slowNodeTimeoutMs,
   );
-  const leader = await leaderFor(vault, where, { timeoutMs: 10_000 + 3 * linkMs, signal });
+  const leader = await leaderFor(vault, where, { timeoutMs: 10_000 + 3 * latencyMs, signal });
   const address = leader.nodes[0] as string;
-  const there = statuses
+  const available = statuses
     .filter(node => node.address === address || node.status?.sealed === false)
     .map(node => node.address);
-  return { vault, leader, address, there, linkMs };
+  return { vault, leader, address, available, latencyMs };
 }
 
 /** Uploads the snapshot, and returns a watcher that detects when it is applied. */
 async function send(
-  { vault, leader, address, linkMs }: Target,
+  { vault, leader, address, latencyMs }: Target,
   open: () => AsyncIterable<Uint8Array>,
   good: GoodSnapshot,
   options: RestoreSnapshotOptions,
-): Promise<ApplyWatch> {
+): Promise<ApplyWatcher> {
   const { signal, timeoutMs = 120_000 } = options;
   const sentMs = systemClock.monotonicMs();
   const sentinel = await setSentinel(leader, signal);
@@ -179,11 +179,11 @@ async function send(
     await removeSentinel(leader, sentinel);
     throw error;
   });
-  return new ApplyWatch(vault, {
+  return new ApplyWatcher(vault, {
     leader: address,
     sentinel,
     // A node that hangs must not use up the whole wait.
-    linkMs: Math.min(linkMs, timeoutMs / 4),
+    latencyMs: Math.min(latencyMs, timeoutMs / 4),
     roundTripMs,
     signal,
   });

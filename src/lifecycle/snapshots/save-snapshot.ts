@@ -1,11 +1,11 @@
-import { nativeSums } from '#platform';
+import { nativeChecksums } from '#platform';
 import type { VaultClient } from '../../client.ts';
-import { patientNodeTimeoutMs } from '../../cluster/ask-nodes.ts';
-import { checkWaits } from '../../cluster/check-waits.ts';
+import { slowNodeTimeoutMs } from '../../cluster/ask-nodes.ts';
+import { checkDurations } from '../../cluster/check-waits.ts';
 import { expectOneCluster } from '../../cluster/expect-one-cluster.ts';
 import { expectRaftStorage } from '../../cluster/expect-raft.ts';
-import { leaderFor, leaderWentAway } from '../../cluster/find-leader.ts';
-import { askForLeader } from '../../cluster/leader-search.ts';
+import { isLeaderUnavailable, leaderFor } from '../../cluster/find-leader.ts';
+import { queryLeaderViews } from '../../cluster/leader-search.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import type { Clock } from '../../core/clock.ts';
 import { VaultError } from '../../core/errors.ts';
@@ -15,8 +15,13 @@ import { checkOptions } from '../../http/request/check-options.ts';
 import { archiveReader } from '../../raft/archive/snapshot-verifier.ts';
 import { SnapshotInvalidError } from '../../raft/archive/verdict.ts';
 import { SnapshotContents } from './snapshot-contents.ts';
-import { everySink, type SnapshotFacts, type SnapshotSink, type SnapshotWriting } from './snapshot-sink.ts';
-import { didNotFinish, waitForSink } from './wait-for-sink.ts';
+import {
+  combineSinks,
+  type SnapshotFacts,
+  type SnapshotSink,
+  type SnapshotWriting,
+} from './snapshot-sink.ts';
+import { commitTimeoutMessage, waitForSink } from './wait-for-sink.ts';
 
 /** The progress of a snapshot download. The server does not send the length, so there is no total. */
 export interface SaveProgress {
@@ -95,26 +100,26 @@ export async function saveSnapshot(
   options: SaveSnapshotOptions = {},
 ): Promise<SavedSnapshot> {
   const vault = clientOf(client);
-  checkWaits(options, 'leaderTimeoutMs', 'idleTimeoutMs', 'sinkTimeoutMs');
+  checkDurations(options, 'leaderTimeoutMs', 'idleTimeoutMs', 'sinkTimeoutMs');
   checkOptions(options, { rejects: ['planOnly', 'wrapTtl'] });
   const { signal, attempts = 5, leaderTimeoutMs = 60_000 } = options;
-  const target = Array.isArray(sink) ? everySink(sink as readonly SnapshotSink[]) : (sink as SnapshotSink);
+  const target = Array.isArray(sink) ? combineSinks(sink as readonly SnapshotSink[]) : (sink as SnapshotSink);
   expectRaftStorage(await expectOneCluster(vault, where, { signal }), where);
   const failures: string[] = [];
-  let last: unknown;
+  let lastError: unknown;
   for (let attempt = 1; attempt <= attempts; attempt++) {
     const leader = await leaderFor(vault, where, { timeoutMs: leaderTimeoutMs, signal });
     try {
       return { ...(await saveOnce(leader, target, options, attempt)), attempts: attempt };
     } catch (error) {
-      if (!mayPass(error)) throw error;
+      if (!isRetryable(error)) throw error;
       failures.push(`attempt ${attempt} at ${leader.nodes[0]}: ${(error as Error).message}`);
-      last = error;
+      lastError = error;
     }
     if (attempt < attempts) await sleep(vault.clock, 250 * attempt, { signal, where });
   }
   throw new VaultError('SNAPSHOT_NOT_TAKEN', `${where}: nothing was stored; ${failures.join('; ')}`, {
-    cause: last,
+    cause: lastError,
     retryable: true,
   });
 }
@@ -134,14 +139,14 @@ async function saveOnce(
     const writing = await waitForSink(() => opening, limits);
     const facts = await download(
       leader,
-      piece => waitForSink(() => writing.write(piece), limits),
+      chunk => waitForSink(() => writing.write(chunk), limits),
       options,
       attempt,
     );
-    const path = await waitForSink(() => writing.commit(facts), limits, didNotFinish);
+    const path = await waitForSink(() => writing.commit(facts), limits, commitTimeoutMessage);
     return { ...facts, path };
   } catch (error) {
-    await discarded(clock, opening, error);
+    await discardWriter(clock, opening, error);
     throw error;
   }
 }
@@ -149,7 +154,7 @@ async function saveOnce(
 /** Reads the stream to its end. Each chunk is hashed while the sink stores the previous one. */
 async function download(
   leader: VaultClient,
-  store: (piece: Uint8Array) => Promise<void>,
+  store: (chunk: Uint8Array) => Promise<void>,
   { signal, onProgress, idleTimeoutMs = 60_000, unsealKey }: SaveSnapshotOptions,
   attempt: number,
 ): Promise<SnapshotFacts> {
@@ -157,7 +162,7 @@ async function download(
   const node = leader.nodes[0] as string;
   const { version, cluster_id: clusterId } = await leader.sys.sealStatus({ signal });
   const contents = new SnapshotContents();
-  const verifier = archiveReader({ ...nativeSums, unsealKey }, contents);
+  const verifier = archiveReader({ ...nativeChecksums, unsealKey }, contents);
   const startedMs = clock.monotonicMs();
   const reader = (await leader.raft.snapshot({ signal, timeoutMs: idleTimeoutMs })).getReader();
   let stored = Promise.resolve();
@@ -209,7 +214,7 @@ async function download(
  * after the last byte passes.
  */
 async function expectStillLeader(leader: VaultClient, signal: AbortSignal | undefined): Promise<void> {
-  const [view] = await askForLeader(leader, { signal, nodeTimeoutMs: patientNodeTimeoutMs });
+  const [view] = await queryLeaderViews(leader, { signal, nodeTimeoutMs: slowNodeTimeoutMs });
   if (view?.leader === undefined || !view.leader.ha_enabled || view.leader.is_self === true) return;
   throw new VaultError(
     'NO_ACTIVE_NODE',
@@ -217,7 +222,11 @@ async function expectStillLeader(leader: VaultClient, signal: AbortSignal | unde
   );
 }
 
-async function discarded(clock: Clock, opening: Promise<SnapshotWriting>, reason: unknown): Promise<void> {
+async function discardWriter(
+  clock: Clock,
+  opening: Promise<SnapshotWriting>,
+  reason: unknown,
+): Promise<void> {
   const done = opening.then(writing => writing.discard(reason)).catch(() => {});
   await waitAtMost(discardMs, done, { clock });
 }
@@ -226,9 +235,9 @@ async function discarded(clock: Clock, opening: Promise<SnapshotWriting>, reason
  * Returns whether a retry can help, which is the case only for a failed leader or a stream that it did not
  * finish.
  */
-function mayPass(error: unknown): boolean {
+function isRetryable(error: unknown): boolean {
   if (error instanceof SnapshotInvalidError) {
     return error.verdict.problems.every(({ code }) => code !== 'sealed-sums-refused');
   }
-  return leaderWentAway(error);
+  return isLeaderUnavailable(error);
 }

@@ -1,7 +1,7 @@
 import type { VaultClient } from '../../client.ts';
 import type { GoodSnapshot } from '../../raft/archive/verdict.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
-import type { ApplyWatch } from './apply-watch.ts';
+import type { ApplyWatcher } from './apply-watch.ts';
 import { changesSeal, type RestoredShares, shareSteps } from './key-change.ts';
 import { reloadStandbys } from './reload-standbys.ts';
 import { type RestoreSnapshotOptions, reportProgress } from './restore-options.ts';
@@ -11,7 +11,7 @@ import {
   type RestoreReport,
   restartSteps,
   stateOf,
-  unconfirmed,
+  unconfirmedRestoreError,
   unsealSteps,
 } from './restore-report.ts';
 import { staleStandbys, staleSteps } from './stale-standbys.ts';
@@ -26,7 +26,7 @@ export interface Uploaded {
   /** The address of the leader that received the snapshot. */
   readonly address: string;
   /** The nodes that were up and unsealed. */
-  readonly there: readonly string[];
+  readonly available: readonly string[];
   readonly good: GoodSnapshot;
   readonly shares: RestoredShares;
   readonly isOpenBao: boolean;
@@ -37,31 +37,31 @@ export interface Uploaded {
 }
 
 /** Waits until the outcome is known for each node, and works out the next steps. */
-export async function settle(
+export async function settleRestore(
   uploaded: Uploaded,
-  watch: ApplyWatch,
+  watcher: ApplyWatcher,
   options: RestoreSnapshotOptions,
 ): Promise<Pick<RestoreReport, 'state' | 'leader' | 'nodes' | 'nextSteps'>> {
-  const { vault, address: leader, there, good, shares, isOpenBao, unlisted } = uploaded;
+  const { vault, address: leader, available, good, shares, isOpenBao, unlisted } = uploaded;
   const { signal, timeoutMs = 120_000, probe } = options;
-  const { outcome, view } = await untilApplied(watch, {
+  const { outcome, view } = await untilApplied(watcher, {
     vault,
     where,
-    there,
+    available,
     uploadedTo: leader,
     timeoutMs,
     signal,
-    onLook: ({ applied }) => reportProgress(options, 'apply', good.archiveBytes, good.archiveBytes, applied),
+    onPoll: ({ applied }) => reportProgress(options, 'apply', good.archiveBytes, good.archiveBytes, applied),
   });
   if (outcome === 'lost' || (outcome === 'unknown' && probe === undefined))
-    throw unconfirmed(outcome, leader, view);
-  const seen = vault.nodes.map(
-    (address): RestoredNode => ({ address, state: stateOf(address, there, outcome, view) }),
+    throw unconfirmedRestoreError(outcome, leader, view);
+  const observed = vault.nodes.map(
+    (address): RestoredNode => ({ address, state: stateOf(address, available, outcome, view) }),
   );
   if (outcome === 'sealed') {
     const hasSameShares = shares.valid === 'same' && shares.mark?.seal === 'shamir';
     // A node that has not sealed itself still has the old keyring in memory, even if it has received the snapshot.
-    const nodes = seen.map(
+    const nodes = observed.map(
       (node): RestoredNode => (hasSameShares && node.state === 'applied' ? { ...node, state: 'away' } : node),
     );
     const unsealed = nodes.filter(({ state }) => state !== 'sealed');
@@ -72,17 +72,19 @@ export async function settle(
   }
 
   // A node reloads its state when it applies a snapshot as the leader, and when it becomes the leader.
-  const standbys = having('applied', seen).filter(node => node !== leader && node !== view.leader?.address);
-  const { nodes, problems } = await checkStandbys(uploaded, seen, isOpenBao ? standbys : [], signal);
+  const standbys = addressesInState('applied', observed).filter(
+    node => node !== leader && node !== view.leader?.address,
+  );
+  const { nodes, problems } = await checkStandbys(uploaded, observed, isOpenBao ? standbys : [], signal);
   const restarts = [
     ...staleSteps(nodes.filter(({ stale }) => stale).map(({ address }) => address)),
     ...unlisted,
   ];
-  const ofNodes = [...problems, ...nodes.flatMap(node => nextStepOf(node, shares, isOpenBao))];
-  for (const node of having('applied', nodes)) {
+  const nodeSteps = [...problems, ...nodes.flatMap(node => nextStepOf(node, shares, isOpenBao))];
+  for (const node of addressesInState('applied', nodes)) {
     const notFound = `${outcome === 'applied' ? 'the snapshot was applied, but ' : ''}the probe did not succeed on ${node}`;
     // The error replaces the report, so it has to name the nodes that are sealed or stale.
-    const missing = [notFound, ...ofNodes, ...restarts].join('; ');
+    const missing = [notFound, ...nodeSteps, ...restarts].join('; ');
     if (probe !== undefined)
       await untilProbed(vault.withNode(node), probe, { where, timeoutMs, signal, missing });
   }
@@ -96,7 +98,7 @@ export async function settle(
     leader,
     nodes,
     // The restarts come last, because they need the absent nodes back and the shares proven.
-    nextSteps: [...ofNodes, ...shareSteps(shares), ...restarts],
+    nextSteps: [...nodeSteps, ...shareSteps(shares), ...restarts],
   };
 }
 
@@ -122,6 +124,6 @@ async function checkStandbys(
   };
 }
 
-function having(state: RestoredNode['state'], nodes: readonly RestoredNode[]): readonly string[] {
+function addressesInState(state: RestoredNode['state'], nodes: readonly RestoredNode[]): readonly string[] {
   return nodes.filter(node => node.state === state).map(({ address }) => address);
 }

@@ -1,7 +1,7 @@
 import { noteOrigin, type SnapshotOrigin } from '../../raft/archive/snapshot-origin.ts';
 import { type StateReader, stateReader } from '../../raft/archive/state-entries.ts';
 import type { KeyMark } from '../../seal/marks/key-mark.ts';
-import { isKeyRecord, markOfRecords } from '../../seal/marks/mark-records.ts';
+import { isKeyRecord, keyGenerationOfRecords } from '../../seal/marks/mark-records.ts';
 
 /**
  * Collects the information that can be read from a snapshot without a key, while a verifier reads it. It
@@ -30,6 +30,6 @@ export class SnapshotContents implements StateReader {
   end(): undefined {}
 
   mark(clusterId?: string): KeyMark | undefined {
-    return markOfRecords(this.keyRecords, clusterId);
+    return keyGenerationOfRecords(this.keyRecords, clusterId);
   }
 }

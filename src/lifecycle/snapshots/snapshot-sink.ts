@@ -39,7 +39,7 @@ export interface SnapshotWriting {
    * Writes a chunk, and resolves when the sink is ready for the next one. The sink owns the chunk from then
    * on, and the caller does not modify it.
    */
-  write(piece: Uint8Array): Promise<void>;
+  write(chunk: Uint8Array): Promise<void>;
   /** Makes the verified snapshot durable. Returns its location, if it has one. */
   commit(facts: SnapshotFacts): Promise<string | undefined>;
   /**
@@ -73,9 +73,9 @@ export function streamSink(
       writer.closed.catch(() => {});
       writer.ready.catch(() => {});
       return {
-        async write(piece) {
+        async write(chunk) {
           await writer.ready;
-          await writer.write(piece);
+          await writer.write(chunk);
         },
         async commit() {
           await writer.close();
@@ -94,17 +94,17 @@ export function streamSink(
  * one fails to commit the verified snapshot, the others keep their copies, and the error says where those
  * are.
  */
-export function everySink(sinks: readonly SnapshotSink[]): SnapshotSink {
+export function combineSinks(sinks: readonly SnapshotSink[]): SnapshotSink {
   if (sinks.length === 0) throw new InvalidInputError('sink', 'must have at least one sink');
   const [only] = sinks;
   if (sinks.length === 1 && only !== undefined) return only;
   return {
     async open() {
       const opened = await Promise.allSettled(sinks.map(sink => sink.open()));
-      const writings = opened.flatMap(result => (result.status === 'fulfilled' ? [result.value] : []));
+      const writers = opened.flatMap(result => (result.status === 'fulfilled' ? [result.value] : []));
       const committed = new Set<SnapshotWriting>();
       const discard = async (reason: unknown): Promise<void> => {
-        const open = writings.filter(writing => !committed.has(writing));
+        const open = writers.filter(writing => !committed.has(writing));
         await Promise.allSettled(open.map(writing => writing.discard(reason)));
       };
       const failed = opened.find(result => result.status === 'rejected');
@@ -113,31 +113,31 @@ export function everySink(sinks: readonly SnapshotSink[]): SnapshotSink {
         throw failed.reason;
       }
       return {
-        async write(piece) {
+        async write(chunk) {
           // Each sink gets its own copy, since it may transfer the memory. `slice` would not copy a Buffer.
-          const own = writings.map((_, at) => (at === 0 ? piece : new Uint8Array(piece)));
-          await Promise.all(writings.map((writing, at) => writing.write(own[at] as Uint8Array)));
+          const copies = writers.map((_, at) => (at === 0 ? chunk : new Uint8Array(chunk)));
+          await Promise.all(writers.map((writing, at) => writing.write(copies[at] as Uint8Array)));
         },
         async commit(facts) {
           const results = await Promise.allSettled(
-            writings.map(async writing => {
-              const place = await writing.commit(facts);
+            writers.map(async writing => {
+              const location = await writing.commit(facts);
               committed.add(writing);
-              return place;
+              return location;
             }),
           );
-          const places = results.flatMap(result =>
+          const locations = results.flatMap(result =>
             result.status === 'fulfilled' && result.value !== undefined ? [result.value] : [],
           );
           const [failure, ...more] = results.flatMap((result, at) =>
             result.status === 'rejected' ? [{ at, reason: result.reason as unknown }] : [],
           );
-          if (failure === undefined) return places[0];
+          if (failure === undefined) return locations[0];
           if (committed.size === 0) throw failure.reason;
           throw new VaultError(
             'SNAPSHOT_NOT_TAKEN',
             `saveSnapshot: the snapshot is verified, and ${committed.size} of ${sinks.length} sinks have it` +
-              `${places.length > 0 ? ` (${places.join(', ')})` : ''}; sink ${failure.at + 1} failed at the end` +
+              `${locations.length > 0 ? ` (${locations.join(', ')})` : ''}; sink ${failure.at + 1} failed at the end` +
               `${more.length > 0 ? `, and ${more.length} more` : ''}: ${isError(failure.reason) ? failure.reason.message : 'no reason given'}`,
             { cause: failure.reason },
           );

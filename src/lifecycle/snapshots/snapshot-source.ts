@@ -1,6 +1,6 @@
-import { nativeSums } from '#platform';
+import { nativeChecksums } from '#platform';
 import { InvalidInputError } from '../../core/errors.ts';
-import { piecesOf } from '../../raft/archive/byte-source.ts';
+import { chunksOf } from '../../raft/archive/byte-source.ts';
 import { archiveReader } from '../../raft/archive/snapshot-verifier.ts';
 import { type GoodSnapshot, SnapshotInvalidError } from '../../raft/archive/verdict.ts';
 import { readThrough } from '../../raft/archive/verify-snapshot.ts';
@@ -13,7 +13,7 @@ import type { SnapshotTime } from './snapshot-time.ts';
  */
 export type SnapshotSource = Uint8Array | (() => AsyncIterable<Uint8Array>);
 
-const pieceBytes = 1 << 18;
+const chunkBytes = 1 << 18;
 
 /**
  * Returns a function that opens the source.
@@ -29,7 +29,7 @@ export function openerOf(source: SnapshotSource): () => AsyncIterable<Uint8Array
     );
   }
   return async function* pieces() {
-    for (let at = 0; at < source.length; at += pieceBytes) yield source.subarray(at, at + pieceBytes);
+    for (let at = 0; at < source.length; at += chunkBytes) yield source.subarray(at, at + chunkBytes);
   };
 }
 
@@ -52,8 +52,8 @@ export async function verifySource(
   const { signal, unsealKey, contents, time, onProgress } = options;
   const where = 'verifySnapshot';
   const verdict = await readThrough(
-    time === undefined ? open() : time.observe(piecesOf(open(), { signal, where })),
-    archiveReader({ ...nativeSums, unsealKey }, contents),
+    time === undefined ? open() : time.observe(chunksOf(open(), { signal, where })),
+    archiveReader({ ...nativeChecksums, unsealKey }, contents),
     { signal, onProgress: ({ archiveBytes }) => onProgress?.(archiveBytes) },
     where,
   );

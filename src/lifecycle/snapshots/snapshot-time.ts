@@ -11,11 +11,11 @@ export class SnapshotTime {
   #head: Uint8Array = new Uint8Array(0);
 
   /** Passes an archive on unchanged, and keeps its beginning. */
-  async *observe(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, undefined> {
-    for await (const piece of pieces) {
+  async *observe(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, undefined> {
+    for await (const chunk of chunks) {
       if (this.#head.length < headBytes)
-        this.#head = concatBytes([this.#head, piece.subarray(0, headBytes - this.#head.length)]);
-      yield piece;
+        this.#head = concatBytes([this.#head, chunk.subarray(0, headBytes - this.#head.length)]);
+      yield chunk;
     }
   }
 

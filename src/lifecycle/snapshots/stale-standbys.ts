@@ -3,7 +3,7 @@ import { isVaultError } from '../../core/errors.ts';
 import type { SnapshotMeta } from '../../raft/archive/snapshot-meta.ts';
 import { optionalRequest } from './optional-request.ts';
 
-const why =
+const staleReason =
   'OpenBao standbys keep the policies, mounts and identities from before a restore in memory, so until then they can grant permissions that the snapshot does not';
 
 /**
@@ -49,7 +49,7 @@ function forwardsReads(
 export function staleSteps(stale: readonly string[]): string[] {
   if (stale.length === 0) return [];
   return [
-    `restart and unseal ${stale.join(', ')}, one at a time and only while the other voters are up: ${why}`,
+    `restart and unseal ${stale.join(', ')}, one at a time and only while the other voters are up: ${staleReason}`,
   ];
 }
 
@@ -68,5 +68,5 @@ export async function unlistedStandbySteps(
     members === undefined
       ? `the snapshot lists ${snapshot.servers.length} nodes and the client has ${known}: if the cluster has other standbys,`
       : `the cluster has ${members.length} nodes (${members.map(({ node_id }) => node_id).join(', ')}) and the client has ${known}: find the other standbys, and`;
-  return [`${which} restart and unseal them one at a time: ${why}`];
+  return [`${which} restart and unseal them one at a time: ${staleReason}`];
 }

@@ -1,7 +1,7 @@
 import type { VaultClient } from '../../client.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
-import type { ApplyView, ApplyWatch } from './apply-watch.ts';
+import type { ApplyStatus, ApplyWatcher } from './apply-watch.ts';
 
 /**
  * The outcome of a restore whose upload the leader accepted.
@@ -13,18 +13,18 @@ import type { ApplyView, ApplyWatch } from './apply-watch.ts';
 export type ApplyOutcome = 'applied' | 'sealed' | 'lost' | 'unknown';
 
 /** How long a state that may still change has to last before it is the outcome. */
-const steadyMs = 10_000;
+const stableMs = 10_000;
 
-export interface ApplyWait {
+export interface ApplyWaitOptions {
   readonly vault: VaultClient;
   readonly where: string;
   /** The nodes that were up and unsealed before the upload. */
-  readonly there: readonly string[];
+  readonly available: readonly string[];
   /** The leader that received the snapshot. */
   readonly uploadedTo: string;
   readonly timeoutMs: number;
   readonly signal: AbortSignal | undefined;
-  readonly onLook: (view: ApplyView) => void;
+  readonly onPoll: (view: ApplyStatus) => void;
 }
 
 /**
@@ -35,32 +35,36 @@ export interface ApplyWait {
  *   limit.
  */
 export async function untilApplied(
-  watch: ApplyWatch,
-  wait: ApplyWait,
-): Promise<{ readonly outcome: ApplyOutcome; readonly view: ApplyView }> {
-  const { vault, where, timeoutMs, signal, onLook } = wait;
+  watcher: ApplyWatcher,
+  wait: ApplyWaitOptions,
+): Promise<{ readonly outcome: ApplyOutcome; readonly view: ApplyStatus }> {
+  const { vault, where, timeoutMs, signal, onPoll } = wait;
   const { clock } = vault;
-  let last: ApplyView | undefined;
-  let held: { readonly outcome: ApplyOutcome; readonly sinceMs: number } | undefined;
-  const isCertain = (view: ApplyView): boolean => {
+  let last: ApplyStatus | undefined;
+  let candidate: { readonly outcome: ApplyOutcome; readonly sinceMs: number } | undefined;
+  const isCertain = (view: ApplyStatus): boolean => {
     last = view;
-    const now = outcomeOf(view, wait);
-    if (now?.outcome !== held?.outcome) held = now && { outcome: now.outcome, sinceMs: clock.monotonicMs() };
-    return now?.final === true || (held !== undefined && clock.monotonicMs() - held.sinceMs >= steadyMs);
+    const current = outcomeOf(view, wait);
+    if (current?.outcome !== candidate?.outcome)
+      candidate = current && { outcome: current.outcome, sinceMs: clock.monotonicMs() };
+    return (
+      current?.final === true ||
+      (candidate !== undefined && clock.monotonicMs() - candidate.sinceMs >= stableMs)
+    );
   };
   try {
-    const view = await pollUntil(() => watch.look(), isCertain, {
+    const view = await pollUntil(() => watcher.poll(), isCertain, {
       clock,
       where,
       timeoutMs: Math.max(timeoutMs, 1000),
       intervalMs: 250,
       signal,
-      onLook,
+      onPoll,
       missing: seen =>
         `applied on ${seen?.applied.join(', ') || 'no node'} of ${vault.nodes.join(', ')}` +
         `${seen !== undefined && seen.sealed.length > 0 ? `; sealed: ${seen.sealed.join(', ')}` : ''}`,
     });
-    return { outcome: (held as { readonly outcome: ApplyOutcome }).outcome, view };
+    return { outcome: (candidate as { readonly outcome: ApplyOutcome }).outcome, view };
   } catch (error) {
     if (!isVaultError(error, 'NOT_CONVERGED')) throw error;
     // The cluster has the snapshot once the leader has it, even if a follower is still behind.
@@ -80,15 +84,15 @@ export async function untilApplied(
  * nodes seal themselves one after another.
  */
 function outcomeOf(
-  { applied, sealed, silent, down, leader }: ApplyView,
-  { vault, there, uploadedTo }: ApplyWait,
+  { applied, sealed, unresponsive, down, leader }: ApplyStatus,
+  { vault, available, uploadedTo }: ApplyWaitOptions,
 ): { readonly outcome: ApplyOutcome; readonly final: boolean } | undefined {
-  const all = (...nodes: readonly string[]): boolean => there.every(node => nodes.includes(node));
+  const all = (...nodes: readonly string[]): boolean => available.every(node => nodes.includes(node));
   if (all(...applied)) return { outcome: 'applied', final: true };
   if (all(...sealed)) return { outcome: 'sealed', final: true };
   if (leader?.data === 'new')
-    return all(...applied, ...sealed, ...silent) ? { outcome: 'applied', final: false } : undefined;
-  const unsealed = there.filter(node => !sealed.includes(node) && !down.includes(node));
+    return all(...applied, ...sealed, ...unresponsive) ? { outcome: 'applied', final: false } : undefined;
+  const unsealed = available.filter(node => !sealed.includes(node) && !down.includes(node));
   // Vault's leader may seal itself alone, and leave too few to elect another.
   const tooFew = sealed.includes(uploadedTo) && unsealed.length * 2 <= vault.nodes.length;
   if (leader === undefined && sealed.length > 0 && (unsealed.length === 0 || tooFew))

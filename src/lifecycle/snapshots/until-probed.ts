@@ -22,7 +22,7 @@ export async function untilProbed(
   { where, timeoutMs, signal, missing }: ProbeOptions,
 ): Promise<void> {
   let failure = '';
-  const look = async (): Promise<boolean> => {
+  const poll = async (): Promise<boolean> => {
     try {
       return await probe(node);
     } catch (error) {
@@ -31,7 +31,7 @@ export async function untilProbed(
       return false;
     }
   };
-  await pollUntil(look, found => found, {
+  await pollUntil(poll, found => found, {
     clock: node.clock,
     where,
     timeoutMs,

@@ -1,4 +1,4 @@
-import { nativeSums } from '#platform';
+import { nativeChecksums } from '#platform';
 import type { VaultClient } from '../../client.ts';
 import { toHex } from '../../core/bytes.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
@@ -19,18 +19,18 @@ const uploadIdleMs = 300_000;
 export async function upload(
   leader: VaultClient,
   open: () => AsyncIterable<Uint8Array>,
-  good: GoodSnapshot,
+  verified: GoodSnapshot,
   options: RestoreSnapshotOptions,
 ): Promise<void> {
   const { force = false, signal } = options;
   let isComplete = false;
   async function* counted(): AsyncGenerator<Uint8Array, void, undefined> {
-    const report = (bytes: number): void => reportProgress(options, 'upload', bytes, good.archiveBytes);
+    const report = (bytes: number): void => reportProgress(options, 'upload', bytes, verified.archiveBytes);
     let bytes = 0;
-    for await (const piece of sameBytes(open(), good, report)) {
-      bytes += piece.length;
-      isComplete ||= bytes === good.archiveBytes;
-      yield piece;
+    for await (const chunk of verifiedChunks(open(), verified, report)) {
+      bytes += chunk.length;
+      isComplete ||= bytes === verified.archiveBytes;
+      yield chunk;
     }
   }
   try {
@@ -38,9 +38,9 @@ export async function upload(
   } catch (error) {
     if (!isVaultError(error)) throw error;
     if (error.code === 'INVALID_INPUT' && isVaultError(error.cause)) throw error.cause;
-    if (stands(error)) throw error;
+    if (isSelfExplanatory(error)) throw error;
     // A server restores nothing before it has verified the last byte.
-    const mayBeApplied = isComplete && !isRefusal(error);
+    const mayBeApplied = isComplete && !isRejectedByServer(error);
     const advice = mayBeApplied
       ? 'the response to the upload was lost; it is unknown whether the server restored the snapshot, so check its data before you continue'
       : adviceFor(error);
@@ -55,7 +55,7 @@ function adviceFor(error: VaultError): string {
     return 'the snapshot was taken under other unseal keys than this cluster has now; nothing was changed. "force" restores it anyway, and then only the key shares and the seal of the snapshot can unseal this cluster. Make sure that you have them, and take a backup first. With auto-unseal it needs another KMS key, which recovery shares cannot replace';
   const remedy =
     'Download the snapshot first and restore it from a machine near the leader, or raise http_read_timeout of the listener ("httpReadTimeout" of renderServerConfig) and restart the nodes';
-  if (!isRefusal(error))
+  if (!isRejectedByServer(error))
     return `the connection broke before the end of the upload; nothing was changed. Servers close it after http_read_timeout, 30 s by default, and proxies have limits of their own. ${remedy}`;
   if (/i\/o timeout/.test(error.message))
     return `the upload took longer than the server's http_read_timeout, 30 s by default; nothing was changed. ${remedy}`;
@@ -66,13 +66,13 @@ function adviceFor(error: VaultError): string {
  * Returns whether the server itself rejected the upload. A 5xx without error messages comes from a proxy that
  * timed out, while the server may continue.
  */
-function isRefusal(error: VaultError): boolean {
+function isRejectedByServer(error: VaultError): boolean {
   const { status = 0, errors = [] } = error as VaultError & Partial<ResponseErrorFields>;
   return errors.length > 0 || (status >= 400 && status < 500);
 }
 
 /** Returns whether an error needs no further explanation. */
-export function stands(error: VaultError): boolean {
+export function isSelfExplanatory(error: VaultError): boolean {
   return error.code === 'ABORTED' || error.code === 'PERMISSION_DENIED' || error.code === 'INVALID_INPUT';
 }
 
@@ -80,30 +80,30 @@ export function stands(error: VaultError): boolean {
  * Passes the chunks on, but withholds the last one until the hash shows that they are the bytes that were
  * verified.
  */
-export async function* sameBytes(
-  pieces: AsyncIterable<Uint8Array>,
-  good: GoodSnapshot,
-  sent: (bytes: number) => void,
+export async function* verifiedChunks(
+  chunks: AsyncIterable<Uint8Array>,
+  verified: GoodSnapshot,
+  onSent: (bytes: number) => void,
 ): AsyncGenerator<Uint8Array, void, undefined> {
-  const hash = (nativeSums.hasher ?? sha256)();
+  const hash = (nativeChecksums.hasher ?? sha256)();
   let bytes = 0;
   let held: Uint8Array | undefined;
-  for await (const piece of pieces) {
+  for await (const chunk of chunks) {
     if (held !== undefined) {
       yield held;
-      sent(bytes);
+      onSent(bytes);
     }
-    hash.update(piece);
-    bytes += piece.length;
+    hash.update(chunk);
+    bytes += chunk.length;
     // The chunk is copied, because the source may read the next one into the same buffer.
-    held = new Uint8Array(piece);
+    held = new Uint8Array(chunk);
   }
-  if (bytes !== good.archiveBytes || toHex(hash.digest()) !== good.sha256) {
+  if (bytes !== verified.archiveBytes || toHex(hash.digest()) !== verified.sha256) {
     throw new InvalidInputError(
       'source',
       'returned other bytes for the upload than for the verification; the upload was aborted and nothing was restored',
     );
   }
   if (held !== undefined) yield held;
-  sent(bytes);
+  onSent(bytes);
 }

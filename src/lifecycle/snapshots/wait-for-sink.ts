@@ -17,13 +17,13 @@ export interface SinkLimits {
  * Waits for one step of a sink with a time limit, because a sink that hangs must not hold a server's snapshot
  * open.
  *
- * @param slow - Returns the message for a step that times out.
+ * @param timeoutMessage - Returns the message for a step that times out.
  * @throws {@link VaultError} `SNAPSHOT_NOT_TAKEN` if the step fails or times out, or `ABORTED`.
  */
 export async function waitForSink<Result>(
   step: () => Promise<Result>,
   { clock, timeoutMs, signal }: SinkLimits,
-  slow: (seconds: number) => string = tookNoPiece,
+  timeoutMessage: (seconds: number) => string = writeTimeoutMessage,
 ): Promise<Result> {
   if (signal?.aborted) throw abortedError(signal, where);
   const work = step().catch((error: unknown) => {
@@ -31,15 +31,15 @@ export async function waitForSink<Result>(
   });
   const done = await waitAtMost(timeoutMs, work, { clock, signal, where });
   if (done !== undefined) return done.value;
-  throw new VaultError('SNAPSHOT_NOT_TAKEN', `${where}: ${slow(timeoutMs / 1000)}`);
+  throw new VaultError('SNAPSHOT_NOT_TAKEN', `${where}: ${timeoutMessage(timeoutMs / 1000)}`);
 }
 
-function tookNoPiece(seconds: number): string {
+function writeTimeoutMessage(seconds: number): string {
   return `the sink did not accept a chunk within ${seconds} s; nothing was stored`;
 }
 
 /** Returns the message for a commit that timed out, which may have been applied partly or completely. */
-export function didNotFinish(seconds: number): string {
+export function commitTimeoutMessage(seconds: number): string {
   return `the snapshot is verified, but the sink did not finish within ${seconds} s; check whether it was stored`;
 }
 

@@ -16,7 +16,7 @@ export function isUnspecified(address: string): boolean {
  * Whether these networks add up to the size of the whole IPv4 or IPv6 address space, as `0.0.0.0/1` and
  * `128.0.0.0/1` do.
  */
-export function coversEveryone(networks: readonly string[]): boolean {
+export function coversAllAddresses(networks: readonly string[]): boolean {
   const share = (isV6: boolean): number =>
     [...new Set(networks)]
       .filter(network => network.includes(':') === isV6)

@@ -15,7 +15,7 @@ import { tokenChecks } from './checks/tokens.ts';
 import { versionChecks } from './checks/versions.ts';
 import type { AuditOptions, Finding } from './finding.ts';
 import type { ClusterSurvey } from './survey.ts';
-import { lines, severities, Verdict } from './verdict.ts';
+import { printableLines, severities, Verdict } from './verdict.ts';
 
 /**
  * Runs the health and security checks on a survey, and returns one finding per check, with the most severe
@@ -75,7 +75,7 @@ function applyIgnore(finding: Omit<Finding, 'ignored'>, { ignore = [] }: AuditOp
   if (entry === undefined || finding.result === 'pass') return { ...finding, ignored: undefined };
   const until = entry.end.toISOString();
   if (entry.end >= now) return { ...finding, ignored: { reason: entry.reason, until } };
-  const note = lines([`it was ignored until ${until}: ${entry.reason}`]);
+  const note = printableLines([`it was ignored until ${until}: ${entry.reason}`]);
   return { ...finding, evidence: [...finding.evidence, ...note], ignored: undefined };
 }
 

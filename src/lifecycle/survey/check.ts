@@ -1,6 +1,6 @@
 import type { FindingSeverity } from './finding.ts';
 import { type Audit, Inspection, NamespaceInspection, NodesInspection } from './inspection.ts';
-import { namespacesOf, unaskedMembers } from './scope.ts';
+import { namespacesOf, unsurveyedMembers } from './scope.ts';
 
 interface CheckOf<Needs, View> {
   readonly id: string;
@@ -27,7 +27,7 @@ export function runCheck(check: Check, audit: Audit): void {
       break;
     case 'every node':
       check.run(new NodesInspection(audit));
-      for (const { reason } of it.see(unaskedMembers(audit.survey)) ?? []) it.unknown(reason);
+      for (const { reason } of it.see(unsurveyedMembers(audit.survey)) ?? []) it.unknown(reason);
       break;
     case 'every namespace': {
       const all = [...it.each(namespacesOf(audit.survey))];

@@ -61,7 +61,7 @@ export class Inspection {
   }
 
   get leader(): SurveyedNode | undefined {
-    const leader = this.someNodes.find(({ state }) => state === 'active');
+    const leader = this.surveyedNodes.find(({ state }) => state === 'active');
     if (leader === undefined) this.unknown('no node of the client is active');
     return leader;
   }
@@ -70,7 +70,7 @@ export class Inspection {
    * The surveyed nodes, which may not be all members of the cluster. They can prove that something exists,
    * but never that something holds for every node.
    */
-  get someNodes(): readonly SurveyedNode[] {
+  get surveyedNodes(): readonly SurveyedNode[] {
     return this.#audit.survey.nodes;
   }
 
@@ -82,7 +82,7 @@ export class Inspection {
 
 /** The view of a check that needs every node. */
 export class NodesInspection extends Inspection {
-  readonly nodes: readonly SurveyedNode[] = this.someNodes;
+  readonly nodes: readonly SurveyedNode[] = this.surveyedNodes;
 
   /** Yields one value from each node, with the node's name, and records a gap for each node that lacks it. */
   *ofNodes<Value>(
@@ -132,14 +132,14 @@ export class NamespaceInspection extends Inspection {
    * Returns the namespaces that a policy of this one can apply to: itself and its descendants, with relative
    * paths.
    */
-  reach(): readonly Namespace[] {
+  subtree(): readonly Namespace[] {
     return this.#all
       .filter(([path]) => path.startsWith(this.namespace))
       .map(([path, settings]) => [path.slice(this.namespace.length), settings]);
   }
 
   /** Returns this check's view of a namespace from `subtree()`. */
-  below([path, settings]: Namespace): NamespaceInspection {
+  descendant([path, settings]: Namespace): NamespaceInspection {
     return new NamespaceInspection(this.#audit, [this.namespace + path, settings], this.#all);
   }
 }

@@ -30,15 +30,15 @@ export interface RequestBudget {
  * The maximum number of concurrent requests to one node. A burst of TLS handshakes can make a leader that is
  * short of CPU lose its leadership.
  */
-const lanes = 5;
+const maxConcurrency = 5;
 
-type Queues = Map<VaultClient, { open: number; readonly waiting: (() => void)[] }>;
+type Queues = Map<VaultClient, { pending: number; readonly waiting: (() => void)[] }>;
 
 /**
  * Sends the requests of a survey under one shared deadline. A failed request is returned as `unseen` and
  * recorded as a gap, instead of being thrown. Only rate-limited requests are retried.
  */
-export class Look {
+export class SurveyReader {
   /** The namespace prefix for every path, such as `shop/`. */
   readonly namespace: string;
   readonly #call: NodeCall;
@@ -52,41 +52,41 @@ export class Look {
     this.#queues = queues;
   }
 
-  inNamespace(namespace: string): Look {
-    return new Look(this.#call, this.#gaps, namespace, this.#queues);
+  inNamespace(namespace: string): SurveyReader {
+    return new SurveyReader(this.#call, this.#gaps, namespace, this.#queues);
   }
 
   /** Returns a reader whose failed requests are not recorded as gaps in the survey. */
-  optional(): Look {
-    return new Look(this.#call, [], this.namespace, this.#queues);
+  optional(): SurveyReader {
+    return new SurveyReader(this.#call, [], this.namespace, this.#queues);
   }
 
-  async see<Value>(
+  async attempt<Value>(
     node: VaultClient,
     path: string,
-    ask: (call: NodeCall) => Promise<Value>,
+    send: (call: NodeCall) => Promise<Value>,
   ): Promise<Seen<Value>> {
-    for (let refusals = 0, pauseMs = 0; ; refusals++) {
+    for (let retries = 0, delayMs = 0; ; retries++) {
       try {
-        if (refusals > 0) await sleep(node.clock, pauseMs, this.#call);
-        return { value: await this.#inLane(node, ask) };
+        if (retries > 0) await sleep(node.clock, delayMs, this.#call);
+        return { value: await this.#enqueue(node, send) };
       } catch (error) {
         if (!(error instanceof RateLimitedError && error.status === 429))
-          return this.#miss(node, path, this.#explain(error, refusals > 0));
-        pauseMs = Math.max(error.retryAfterMs ?? 0, Math.min(250 * 2 ** refusals, 1000));
+          return this.#recordGap(node, path, this.#explain(error, retries > 0));
+        delayMs = Math.max(error.retryAfterMs ?? 0, Math.min(250 * 2 ** retries, 1000));
       }
     }
   }
 
-  async #inLane<Value>(node: VaultClient, ask: (call: NodeCall) => Promise<Value>): Promise<Value> {
-    const queue = this.#queues.get(node) ?? { open: 0, waiting: [] };
+  async #enqueue<Value>(node: VaultClient, send: (call: NodeCall) => Promise<Value>): Promise<Value> {
+    const queue = this.#queues.get(node) ?? { pending: 0, waiting: [] };
     this.#queues.set(node, queue);
-    if (queue.open++ >= lanes) await new Promise<void>(resolve => queue.waiting.push(resolve));
+    if (queue.pending++ >= maxConcurrency) await new Promise<void>(resolve => queue.waiting.push(resolve));
     try {
       this.#call.signal.throwIfAborted();
-      return await waitFor(ask(this.#call), this.#call);
+      return await waitFor(send(this.#call), this.#call);
     } finally {
-      queue.open--;
+      queue.pending--;
       queue.waiting.shift()?.();
     }
   }
@@ -100,7 +100,7 @@ export class Look {
   ): Promise<Seen<Value>> {
     let redirected = false;
     const accept = (status: number): boolean => absent?.statuses.includes(status) === true;
-    const seen = await this.see(node, path, async call => {
+    const seen = await this.attempt(node, path, async call => {
       const reply = await node.send({
         ...call,
         route: 'GET /{+path}',
@@ -115,7 +115,7 @@ export class Look {
     });
     if (!(local && redirected)) return seen;
     const reason = 'this server serves this path only while it is the leader';
-    return this.#miss(node, path, { code: 'UNSUPPORTED_BY_SERVER', reason });
+    return this.#recordGap(node, path, { code: 'UNSUPPORTED_BY_SERVER', reason });
   }
 
   list(node: VaultClient, path: string): Promise<Seen<readonly string[]>> {
@@ -124,7 +124,7 @@ export class Look {
       params: { path: this.namespace + path },
       accept: (status: number) => status === 404,
     };
-    return this.see(node, path, async call => {
+    return this.attempt(node, path, async call => {
       const { data } = await paginate(
         async query => ((await node.send({ ...call, ...request, query })).body ?? {}) as ListResponse,
       );
@@ -139,7 +139,7 @@ export class Look {
   async each<Value>(
     node: VaultClient,
     path: string,
-    see: (name: string) => Promise<Seen<Value | null>>,
+    readEntry: (name: string) => Promise<Seen<Value | null>>,
     budget: RequestBudget = { limit: Number.POSITIVE_INFINITY, used: 0 },
   ): Promise<SeenList<Value>> {
     const { value: listed, unseen } = await this.list(node, path);
@@ -149,20 +149,20 @@ export class Look {
     budget.used += names.length;
     if (names.length < listed.length) {
       const reason = `${listed.length - names.length} of ${listed.length} entries are past the survey's limit of ${budget.limit}`;
-      found.push({ path, ...this.#miss(node, path, { code: 'NOT_ASKED', reason }) });
+      found.push({ path, ...this.#recordGap(node, path, { code: 'NOT_ASKED', reason }) });
     }
     let next = 0;
-    const lane = async (): Promise<void> => {
+    const worker = async (): Promise<void> => {
       while (next < names.length && !this.#call.signal.aborted) {
         const name = names[next++] as string;
-        const seen = await see(name);
+        const seen = await readEntry(name);
         if (seen.value !== null) found.push({ path: `${path}/${name}`, ...(seen as Seen<Value>) });
       }
     };
-    await Promise.all(Array.from({ length: lanes }, lane));
+    await Promise.all(Array.from({ length: maxConcurrency }, worker));
     if (next < names.length) {
       const reason = `timed out before reading ${names.length - next} of ${names.length} entries; raise timeoutMs`;
-      found.push({ path, ...this.#miss(node, path, { code: 'TIMEOUT', reason }) });
+      found.push({ path, ...this.#recordGap(node, path, { code: 'TIMEOUT', reason }) });
     }
     return found.sort((a, b) => (a.path < b.path ? -1 : 1));
   }
@@ -179,7 +179,7 @@ export class Look {
     );
   }
 
-  #miss(node: VaultClient, relative: string, { code, reason }: Unseen): { readonly unseen: Unseen } {
+  #recordGap(node: VaultClient, relative: string, { code, reason }: Unseen): { readonly unseen: Unseen } {
     const path = this.namespace + relative;
     const unseen = { code, reason: `${path}: ${reason}` };
     this.#gaps.push({ node: node.nodes[0] as string, path, ...unseen });
@@ -200,18 +200,18 @@ export class Look {
 }
 
 /**
- * Runs `work` with a {@link Look}. At the deadline, pending reads become `TIMEOUT` gaps, and the results of
+ * Runs `work` with a {@link SurveyReader}. At the deadline, pending reads become `TIMEOUT` gaps, and the results of
  * completed reads are kept.
  */
-export async function lookWithin<Result>(
+export async function readWithDeadline<Result>(
   limitMs: number,
   { signal, gaps }: { readonly signal: AbortSignal | undefined; readonly gaps: Gap[] },
-  work: (look: Look) => Promise<Result>,
+  work: (reader: SurveyReader) => Promise<Result>,
 ): Promise<Result> {
   const timeoutMs = Math.max(1, Math.round(limitMs));
   let working: Promise<Result> | undefined;
-  const begin = (during: AbortSignal): Promise<Result> => {
-    working = work(new Look({ signal: during, timeoutMs, repeat: 'never' }, gaps));
+  const begin = (deadline: AbortSignal): Promise<Result> => {
+    working = work(new SurveyReader({ signal: deadline, timeoutMs, repeat: 'never' }, gaps));
     return working;
   };
   await runAtMost(timeoutMs, begin, { signal, where: 'surveyCluster' });
@@ -227,7 +227,7 @@ export async function allFields<Result extends object>(
 }
 
 /** Returns a function that keeps only these fields, so that no unknown field gets into a survey. */
-export function only<Data extends object>(...names: readonly (keyof Data)[]): (data: Data) => Data {
+export function pickFields<Data extends object>(...names: readonly (keyof Data)[]): (data: Data) => Data {
   return data =>
     Object.fromEntries(names.filter(name => name in data).map(name => [name, data[name]])) as Data;
 }

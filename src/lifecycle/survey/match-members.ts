@@ -1,5 +1,5 @@
 import type { LeaderSurvey, SurveyedNode } from './survey.ts';
-import { isOpen } from './survey-node.ts';
+import { isUnsealed } from './survey-node.ts';
 
 /**
  * Assigns each node the ID of its raft member. No endpoint reports a node's own ID, so nodes are matched by
@@ -14,15 +14,17 @@ export function matchMembers(
   const all = members.value;
   if (!all) return nodes;
   const byAddress = new Map(all.map(member => [member.address, member]));
-  const heard = new Map(haNodes.value?.map(node => [bare(node.api_address), bare(node.cluster_address)]));
-  const memberOnHost = aloneOnHost(all);
-  const nodeOnHost = aloneOnHost(nodes);
+  const clusterAddresses = new Map(
+    haNodes.value?.map(node => [hostAndPort(node.api_address), hostAndPort(node.cluster_address)]),
+  );
+  const memberOnHost = uniqueByHost(all);
+  const nodeOnHost = uniqueByHost(nodes);
   return nodes.map(node => {
     if (node.clusterId !== undefined && node.clusterId !== source?.clusterId) return node;
     const host = hostOf(node.address);
-    const reported = heard.get(bare(node.address));
+    const reported = clusterAddresses.get(hostAndPort(node.address));
     const member =
-      byAddress.get(reported ?? bare(node.settings.value?.config.value?.clusterAddress ?? '')) ??
+      byAddress.get(reported ?? hostAndPort(node.settings.value?.config.value?.clusterAddress ?? '')) ??
       (node.state === 'active' && node.address === source?.address
         ? all.find(({ leader }) => leader)
         : undefined) ??
@@ -30,17 +32,20 @@ export function matchMembers(
     if (member !== undefined) return { ...node, id: member.node_id };
     // A removed OpenBao node still reports itself as a standby. It only counts as removed if every member is
     // accounted for, because it could otherwise be the missing member.
-    const isExtra = reported !== undefined && isOpen(node) && isComplete(byAddress, heard);
+    const isExtra = reported !== undefined && isUnsealed(node) && isComplete(byAddress, clusterAddresses);
     return isExtra ? { ...node, state: 'removed' } : node;
   });
 }
 
-function isComplete(members: ReadonlyMap<string, unknown>, heard: ReadonlyMap<string, string>): boolean {
-  const addresses = new Set(heard.values());
+function isComplete(
+  members: ReadonlyMap<string, unknown>,
+  clusterAddresses: ReadonlyMap<string, string>,
+): boolean {
+  const addresses = new Set(clusterAddresses.values());
   return [...members.keys()].every(address => addresses.has(address));
 }
 
-function aloneOnHost<Item extends { readonly address: string }>(
+function uniqueByHost<Item extends { readonly address: string }>(
   items: readonly Item[],
 ): Map<string, Item | undefined> {
   const hosts = new Map<string, Item | undefined>();
@@ -52,10 +57,10 @@ function aloneOnHost<Item extends { readonly address: string }>(
 }
 
 /** Returns the `host:port` of an address, which may or may not have a scheme. */
-export function bare(address: string): string {
+export function hostAndPort(address: string): string {
   return address.replace(/^https?:\/\/|\/.*$/g, '');
 }
 
 export function hostOf(address: string): string {
-  return bare(address).replace(/:\d+$/, '').toLowerCase();
+  return hostAndPort(address).replace(/:\d+$/, '').toLowerCase();
 }

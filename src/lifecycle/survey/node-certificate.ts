@@ -10,23 +10,23 @@ interface PeerCertificate {
   readonly fingerprint256?: string;
 }
 
-export function nodeCertificate(shown: unknown): Seen<NodeCertificate> {
+export function nodeCertificate(peerCertificate: unknown): Seen<NodeCertificate> {
   const {
     subject,
     issuer,
     subjectaltname = '',
     valid_to = '',
     fingerprint256,
-  } = (shown ?? {}) as PeerCertificate;
-  const endMs = Date.parse(valid_to);
-  if (fingerprint256 === undefined || Number.isNaN(endMs))
+  } = (peerCertificate ?? {}) as PeerCertificate;
+  const expiresMs = Date.parse(valid_to);
+  if (fingerprint256 === undefined || Number.isNaN(expiresMs))
     return notAsked("the client's transport does not show certificates; the default transport on Node does");
   return {
     value: {
       subject: nameOf(subject),
       issuer: nameOf(issuer),
       names: subjectaltname.split(', ').flatMap(name => /^(?:DNS|IP Address):(.+)/.exec(name)?.[1] ?? []),
-      notAfter: new Date(endMs).toISOString(),
+      notAfter: new Date(expiresMs).toISOString(),
       fingerprint: fingerprint256,
     },
   };

@@ -1,5 +1,5 @@
 import type { VaultClient } from '../../client.ts';
-import { allFields, type Look } from './look.ts';
+import { allFields, type SurveyReader } from './look.ts';
 import { notAsked, type SeenList } from './seen.ts';
 import type { SurveyedNode } from './survey.ts';
 import { surveyedConfig } from './surveyed-config.ts';
@@ -10,7 +10,11 @@ interface HostInfo {
   readonly disk: readonly ({ path: string; fstype: string; used: number; free: number } | null)[] | null;
 }
 
-export function nodeSettings(vault: VaultClient, node: SurveyedNode, look: Look): Promise<NodeSettings> {
+export function nodeSettings(
+  vault: VaultClient,
+  node: SurveyedNode,
+  reader: SurveyReader,
+): Promise<NodeSettings> {
   const hasRecoveryKeys = node.seal.value?.recovery_seal === true;
   const classic = [
     hasRecoveryKeys ? 'sys/rekey-recovery-key/init' : 'sys/rekey/init',
@@ -24,14 +28,14 @@ export function nodeSettings(vault: VaultClient, node: SurveyedNode, look: Look)
     const absent = { statuses: [404, 405], value: false };
     return {
       path,
-      ...(await look.read(vault, path, (data: { started?: boolean }) => data.started === true, { absent })),
+      ...(await reader.read(vault, path, (data: { started?: boolean }) => data.started === true, { absent })),
     };
   };
   const isPublic = async (path: string): Promise<SeenList<boolean>[number]> => {
     const anonymous = vault.withToken(undefined);
     // An OpenBao standby responds with 400, because it cannot forward the request.
     const accept = (status: number): boolean => [400, 401, 403, 404, 405].includes(status);
-    const seen = await look.see(anonymous, path, async call => {
+    const seen = await reader.attempt(anonymous, path, async call => {
       const reply = await anonymous.send({ ...call, route: `GET /${path}`, accept, expect: 'stream' });
       await reply.stream?.cancel();
       return reply.status === 200 && reply.node === node.address;
@@ -48,18 +52,18 @@ export function nodeSettings(vault: VaultClient, node: SurveyedNode, look: Look)
   // A Vault standby forwards these requests, so the response would describe the leader.
   const forwards = node.product === 'vault' && node.state === 'standby';
   return allFields<NodeSettings>({
-    config: look.read(vault, 'sys/config/state/sanitized', surveyedConfig, local),
+    config: reader.read(vault, 'sys/config/state/sanitized', surveyedConfig, local),
     // Only in-memory (dev) servers are probed, because a request to sys/raw in an audit log triggers alerts.
     devRawStorage: node.seal.value?.storage_type?.startsWith('inmem')
-      ? look.read(vault, 'sys/raw/any', (): boolean => true, {
+      ? reader.read(vault, 'sys/raw/any', (): boolean => true, {
           query: { help: 1 },
           absent: { statuses: [404], value: false },
         })
       : { value: false },
-    host: look.read(vault, 'sys/host-info', surveyedHost, local),
+    host: reader.read(vault, 'sys/host-info', surveyedHost, local),
     logLevels: forwards
       ? notAsked('sys/loggers: this server serves this path only while it is the leader')
-      : look.read(
+      : reader.read(
           vault,
           'sys/loggers',
           (levels: object) => [...new Set(Object.values(levels).map(String))],

@@ -87,10 +87,10 @@ function unsurveyedMember(
   { node_id: id, address, voter }: RaftServer,
   { autopilot, haNodes }: ClusterSurvey,
 ): TroubledNode {
-  const heard = haNodes.value?.find(node => node.cluster_address === `https://${address}`);
-  const open = autopilot.value?.leader === id ? 'active' : 'standby';
-  const state = autopilot.value?.servers[id]?.healthy ? open : 'unreachable';
-  return { id, address: heard?.api_address ?? address, clusterAddress: address, voter, state };
+  const haNode = haNodes.value?.find(node => node.cluster_address === `https://${address}`);
+  const healthyState = autopilot.value?.leader === id ? 'active' : 'standby';
+  const state = autopilot.value?.servers[id]?.healthy ? healthyState : 'unreachable';
+  return { id, address: haNode?.api_address ?? address, clusterAddress: address, voter, state };
 }
 
 /**
@@ -102,19 +102,19 @@ function countOnce(
   others: readonly TroubledNode[],
   lost: readonly string[],
 ): readonly TroubledNode[] {
-  const nameless = surveyed.filter(
+  const unmatched = surveyed.filter(
     ({ id, address, state }) => id === address && state !== 'uninitialized' && state !== 'removed',
   );
-  if (others.length === 0 || nameless.length === 0) return [...surveyed, ...others];
+  if (others.length === 0 || unmatched.length === 0) return [...surveyed, ...others];
   if (new Set(surveyed.flatMap(node => node.clusterId ?? [])).size > 1) return surveyed;
-  const areTheSame = nameless.length === others.length;
-  if (nameless.every(node => node.state === 'unreachable' && !isAmong(node, lost))) {
+  const areTheSame = unmatched.length === others.length;
+  if (unmatched.every(node => node.state === 'unreachable' && !isAmong(node, lost))) {
     // Autopilot still reports a member as healthy for a few seconds after it goes down.
     const members = areTheSame ? others.map(node => ({ ...node, state: 'unreachable' as const })) : others;
-    return [...surveyed.filter(node => !nameless.includes(node)), ...members];
+    return [...surveyed.filter(node => !unmatched.includes(node)), ...members];
   }
   if (areTheSame && others.every(({ voter }) => voter)) return surveyed;
-  const [addresses, ids] = [nameless, others].map(list => list.map(({ id }) => id).join(', '));
+  const [addresses, ids] = [unmatched, others].map(list => list.map(({ id }) => id).join(', '));
   throw new InvalidInputError(
     'survey',
     `does not show which of the members ${ids} are at ${addresses}; pass a survey from before as "earlier", or describe the nodes yourself`,

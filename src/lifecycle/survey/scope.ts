@@ -1,4 +1,4 @@
-import { bare } from './match-members.ts';
+import { hostAndPort } from './match-members.ts';
 import { notAsked, olderSurvey, type Seen, type SeenList } from './seen.ts';
 import type { ClusterSurvey, Gap, SurveyedNode } from './survey.ts';
 import type { NamespaceSettings } from './types/settings.ts';
@@ -6,28 +6,30 @@ import type { NamespaceSettings } from './types/settings.ts';
 type Roster = Pick<ClusterSurvey, 'nodes' | 'storage' | 'members' | 'haNodes'>;
 
 /** The members of the cluster that match no node of the survey. */
-export function unaskedMembers({ nodes, storage, members, haNodes }: Roster): Seen<readonly Gap[]> {
+export function unsurveyedMembers({ nodes, storage, members, haNodes }: Roster): Seen<readonly Gap[]> {
   if (storage === 'inmem' || storage === 'file') return { value: [] };
   if (members.value) {
-    const asked = new Set(nodes.map(({ id }) => id));
-    return { value: members.value.flatMap(({ node_id }) => (asked.has(node_id) ? [] : unasked(node_id))) };
+    const surveyed = new Set(nodes.map(({ id }) => id));
+    return {
+      value: members.value.flatMap(({ node_id }) => (surveyed.has(node_id) ? [] : unsurveyed(node_id))),
+    };
   }
   const unseen = members.unseen ?? haNodes.unseen;
   if (unseen !== undefined) return notAsked(`whether there are more nodes: ${unseen.reason}`);
-  const asked = new Set(
+  const surveyed = new Set(
     nodes
       .flatMap(({ address, settings }) => [address, settings.value?.config.value?.apiAddress ?? address])
-      .map(bare),
+      .map(hostAndPort),
   );
   const hasLeader = nodes.some(({ state }) => state === 'active');
   return {
     value: (haNodes.value ?? []).flatMap(({ api_address, active_node }) =>
-      asked.has(bare(api_address)) || (active_node && hasLeader) ? [] : unasked(api_address),
+      surveyed.has(hostAndPort(api_address)) || (active_node && hasLeader) ? [] : unsurveyed(api_address),
     ),
   };
 }
 
-function unasked(node: string): Gap {
+function unsurveyed(node: string): Gap {
   const reason = `the member ${node} matches no node that responded; it is down, or its api_addr is not in "nodes"`;
   return { node, path: 'sys/health', code: 'NOT_ASKED', reason };
 }

@@ -5,14 +5,14 @@ import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { systemClock } from '../../core/clock.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
-import { type Look, lookWithin } from './look.ts';
+import { readWithDeadline, type SurveyReader } from './look.ts';
 import { matchMembers } from './match-members.ts';
 import { nodeSettings } from './node-settings.ts';
-import { unaskedMembers } from './scope.ts';
+import { unsurveyedMembers } from './scope.ts';
 import { notAsked } from './seen.ts';
 import type { ClusterSurvey, Gap, LeaderSurvey, SurveyedNode } from './survey.ts';
 import { surveyLeader, withoutLeader } from './survey-leader.ts';
-import { isOpen, statusOnly, surveyNode, surveyPosition } from './survey-node.ts';
+import { isUnsealed, statusOnly, surveyNode, surveyPosition } from './survey-node.ts';
 import { surveySettings } from './survey-settings.ts';
 
 /** Options of {@link surveyCluster}. */
@@ -72,14 +72,14 @@ export async function surveyCluster(
     throw new InvalidInputError('depth', 'must be "status" or "full"');
   const at = new Date(vault.clock.nowMs()).toISOString();
   // Like all request timeouts, the deadline uses the system clock instead of the client's injected clock.
-  const endMs = systemClock.monotonicMs() + timeoutMs;
+  const deadlineMs = systemClock.monotonicMs() + timeoutMs;
   const gaps: Gap[] = [];
   let done = 0;
 
-  const found = await lookWithin(timeoutMs / 2, { signal, gaps }, look =>
+  const found = await readWithDeadline(timeoutMs / 2, { signal, gaps }, reader =>
     Promise.all(
       eachNode(vault.withNamespace('')).map(async client => {
-        const node = await surveyNode(client, look);
+        const node = await surveyNode(client, reader);
         notify(onProgress, {
           address: node.address,
           state: node.state,
@@ -91,41 +91,48 @@ export async function surveyCluster(
     ),
   );
   const active = found.filter(({ node }) => node.state === 'active');
-  const source = active[0] ?? found.find(({ node }) => isOpen(node));
+  const source = active[0] ?? found.find(({ node }) => isUnsealed(node));
   const storage = (source ?? found.find(({ node }) => node.seal.value))?.node.seal.value?.storage_type;
 
-  const ofCluster = async (look: Look): Promise<LeaderSurvey & Pick<ClusterSurvey, 'settings'>> => {
+  const readCluster = async (
+    reader: SurveyReader,
+  ): Promise<LeaderSurvey & Pick<ClusterSurvey, 'settings'>> => {
     if (source === undefined) {
-      const closed = notAsked('no unsealed node responds');
-      return { ...withoutLeader(closed), settings: closed };
+      const unavailable = notAsked('no unsealed node responds');
+      return { ...withoutLeader(unavailable), settings: unavailable };
     }
-    const [said, value] = await Promise.all([
-      surveyLeader(source.client, storage, look),
+    const [leaderSurvey, value] = await Promise.all([
+      surveyLeader(source.client, storage, reader),
       depth === 'full'
-        ? surveySettings(source.client, look, {
+        ? surveySettings(source.client, reader, {
             lookUpTokens: lookUpTokens === true,
             node: source.node,
           })
         : undefined,
     ]);
-    return { ...said, settings: value === undefined ? statusOnly : { value } };
+    return { ...leaderSurvey, settings: value === undefined ? statusOnly : { value } };
   };
-  const ofNode = async ({ client, node }: (typeof found)[number], look: Look): Promise<SurveyedNode> => {
-    if (!isOpen(node)) return node;
+  const readNode = async (
+    { client, node }: (typeof found)[number],
+    reader: SurveyReader,
+  ): Promise<SurveyedNode> => {
+    if (!isUnsealed(node)) return node;
     const [position, value] = await Promise.all([
-      surveyPosition(client, look),
-      depth === 'full' ? nodeSettings(client, node, look) : undefined,
+      surveyPosition(client, reader),
+      depth === 'full' ? nodeSettings(client, node, reader) : undefined,
     ]);
     return { ...node, ...position, ...(value && { settings: { value } }) };
   };
-  const [cluster, nodes] = await lookWithin(endMs - systemClock.monotonicMs(), { signal, gaps }, look =>
-    Promise.all([ofCluster(look), Promise.all(found.map(one => ofNode(one, look)))]),
+  const [cluster, nodes] = await readWithDeadline(
+    deadlineMs - systemClock.monotonicMs(),
+    { signal, gaps },
+    reader => Promise.all([readCluster(reader), Promise.all(found.map(one => readNode(one, reader)))]),
   );
 
   const leader = active.length === 1 ? nodes.find(({ state }) => state === 'active') : undefined;
   const [clusterId, otherId] = new Set(nodes.flatMap(node => node.clusterId ?? []));
   const matched = matchMembers(nodes, cluster, source?.node);
-  const unasked = unaskedMembers({ ...cluster, nodes: matched, storage }).value ?? [];
+  const unsurveyed = unsurveyedMembers({ ...cluster, nodes: matched, storage }).value ?? [];
   return {
     format: 1,
     at,
@@ -135,7 +142,7 @@ export async function surveyCluster(
     leader: leader?.address,
     nodes: matched.map(node => ({ ...node, lagEntries: lagOf(node, leader) })),
     ...cluster,
-    unseen: [...gaps, ...unasked],
+    unseen: [...gaps, ...unsurveyed],
   };
 }
 

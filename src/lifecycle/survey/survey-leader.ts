@@ -1,7 +1,7 @@
 import type { VaultClient } from '../../client.ts';
 import type { AutopilotConfiguration, AutopilotState, RaftConfiguration } from '../../raft/routes.ts';
 import type { AuditDevice, AuditDevices, HaNode } from '../../sys/routes.ts';
-import { allFields, type Look } from './look.ts';
+import { allFields, type SurveyReader } from './look.ts';
 import type { Seen, Unseen } from './seen.ts';
 import type { LeaderSurvey, SurveyedAuditDevice } from './survey.ts';
 import { isOn } from './surveyed-config.ts';
@@ -10,31 +10,33 @@ import { isOn } from './surveyed-config.ts';
 export function surveyLeader(
   vault: VaultClient,
   storage: string | undefined,
-  look: Look,
+  reader: SurveyReader,
 ): Promise<LeaderSurvey> {
   const isRaft = storage === undefined || storage === 'raft';
-  const ofRaft = async <Data, Value>(
+  const readRaft = async <Data, Value>(
     path: string,
     field: string,
     keep: (data: Data) => Value,
   ): Promise<Seen<Value | null>> =>
-    isRaft ? await look.read(vault, path, keep, { needs: [`data.${field}`] }) : { value: null };
+    isRaft ? await reader.read(vault, path, keep, { needs: [`data.${field}`] }) : { value: null };
   return allFields<LeaderSurvey>({
-    members: ofRaft(
+    members: readRaft(
       'sys/storage/raft/configuration',
       'config.servers',
       (data: { config: RaftConfiguration }) => data.config.servers,
     ),
-    autopilot: ofRaft('sys/storage/raft/autopilot/state', 'servers', (data: AutopilotState) => data),
-    autopilotConfiguration: ofRaft(
+    autopilot: readRaft('sys/storage/raft/autopilot/state', 'servers', (data: AutopilotState) => data),
+    autopilotConfiguration: readRaft(
       'sys/storage/raft/autopilot/configuration',
       'max_trailing_logs',
       (data: AutopilotConfiguration) => data,
     ),
-    haNodes: look.read(vault, 'sys/ha-status', (data: { nodes: readonly HaNode[] }) => data.nodes, {
+    haNodes: reader.read(vault, 'sys/ha-status', (data: { nodes: readonly HaNode[] }) => data.nodes, {
       needs: ['data.nodes'],
     }),
-    auditDevices: look.read(vault, 'sys/audit', (data: AuditDevices) => Object.values(data).map(auditDevice)),
+    auditDevices: reader.read(vault, 'sys/audit', (data: AuditDevices) =>
+      Object.values(data).map(auditDevice),
+    ),
   });
 }
 

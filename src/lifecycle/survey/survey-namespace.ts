@@ -1,8 +1,8 @@
 import type { VaultClient } from '../../client.ts';
 import type { Policy } from '../../sys/routes.ts';
-import { allFields, type Look, type RequestBudget } from './look.ts';
+import { allFields, type RequestBudget, type SurveyReader } from './look.ts';
 import { notAsked, type SeenList } from './seen.ts';
-import { folders, surveyMounts } from './survey-mounts.ts';
+import { listPaths, surveyMounts } from './survey-mounts.ts';
 import { surveySecretIds } from './survey-secret-ids.ts';
 import { surveyTokens } from './survey-tokens.ts';
 import { surveyedAppRole, surveyedLoginRole, surveyedMfa, surveyedTokenRole } from './surveyed-roles.ts';
@@ -18,14 +18,14 @@ export const loginTypes: readonly string[] = ['kubernetes', 'jwt', 'oidc', 'cert
  */
 export function surveyNamespace(
   vault: VaultClient,
-  look: Look,
+  reader: SurveyReader,
   lookups: RequestBudget | undefined,
 ): Promise<NamespaceSettings> {
   const tables = {
-    secrets: surveyMounts(vault, look, 'sys/mounts'),
-    auth: surveyMounts(vault, look, 'sys/auth'),
+    secrets: surveyMounts(vault, reader, 'sys/mounts'),
+    auth: surveyMounts(vault, reader, 'sys/auth'),
   };
-  const inEach = async <Data, Value>(
+  const readFromMounts = async <Data, Value>(
     kind: keyof typeof tables,
     types: readonly string[],
     keep: (data: Data) => Value,
@@ -33,36 +33,36 @@ export function surveyNamespace(
     const { value: mounts, unseen } = await tables[kind];
     if (unseen !== undefined) return [{ path: kind === 'auth' ? 'sys/auth' : 'sys/mounts', unseen }];
     const lists: SeenList<Value>[] = [];
-    for (const { path, type, answers } of mounts.filter(({ type }) => types.includes(type))) {
-      const list = await look.readAll(vault, path + folders[kind].get(type), keep);
+    for (const { path, type, answers: responds } of mounts.filter(({ type }) => types.includes(type))) {
+      const list = await reader.readAll(vault, path + listPaths[kind].get(type), keep);
       // A mount whose plugin is missing responds with 404, just like an empty list.
-      const isDoubtful = list.length === 0 && answers?.value !== true;
-      lists.push(isDoubtful ? [{ path, ...notAsked(`${look.namespace}${path} did not respond`) }] : list);
+      const isDoubtful = list.length === 0 && responds?.value !== true;
+      lists.push(isDoubtful ? [{ path, ...notAsked(`${reader.namespace}${path} did not respond`) }] : list);
     }
     return lists.flat();
   };
-  const tokenRoles = look.readAll(vault, 'auth/token/roles', surveyedTokenRole);
-  const appRoles = inEach('auth', ['approle'], surveyedAppRole);
+  const tokenRoles = reader.readAll(vault, 'auth/token/roles', surveyedTokenRole);
+  const appRoles = readFromMounts('auth', ['approle'], surveyedAppRole);
   const tokens = Promise.all([tokenRoles, tables.auth]).then(([roles, authMethods]) =>
-    surveyTokens(vault, look, lookups !== undefined, roles, authMethods),
+    surveyTokens(vault, reader, lookups !== undefined, roles, authMethods),
   );
   return allFields<NamespaceSettings>({
     mounts: tables.secrets,
     authMethods: tables.auth,
-    policies: look.readAll(vault, 'sys/policies/acl', ({ policy }: Policy) => policy),
+    policies: reader.readAll(vault, 'sys/policies/acl', ({ policy }: Policy) => policy),
     tokens: tokens.then(found => found.tokens),
     issuedTokens: tokens.then(found => found.issuedTokens),
     tokenRoles,
     appRoles,
-    secretIds: appRoles.then(roles => surveySecretIds(vault, look, roles, lookups)),
-    loginRoles: inEach('auth', loginTypes, surveyedLoginRole),
-    mfa: look.readAll(vault, 'identity/mfa/login-enforcement', surveyedMfa),
-    transitKeys: inEach(
+    secretIds: appRoles.then(roles => surveySecretIds(vault, reader, roles, lookups)),
+    loginRoles: readFromMounts('auth', loginTypes, surveyedLoginRole),
+    mfa: reader.readAll(vault, 'identity/mfa/login-enforcement', surveyedMfa),
+    transitKeys: readFromMounts(
       'secrets',
       ['transit'],
-      switchedOn('exportable', 'allow_plaintext_backup', 'deletion_allowed'),
+      enabledOptions('exportable', 'allow_plaintext_backup', 'deletion_allowed'),
     ),
-    pkiRoles: inEach('secrets', ['pki'], switchedOn('allow_any_name')),
+    pkiRoles: readFromMounts('secrets', ['pki'], enabledOptions('allow_any_name')),
   });
 }
 
@@ -74,23 +74,23 @@ export function surveyNamespace(
  */
 export async function surveyNamespaces(
   vault: VaultClient,
-  root: Look,
+  root: SurveyReader,
   { lookups, home = '' }: { readonly lookups: RequestBudget | undefined; readonly home: string | undefined },
 ): Promise<SeenList<NamespaceSettings>> {
   const found: SeenList<NamespaceSettings>[number][] = [];
   const paths = new Set(['', home]);
   for (const path of paths) {
-    const look = root.inNamespace(path);
-    const { value: children = [], unseen } = await look.list(vault, 'sys/namespaces');
+    const reader = root.inNamespace(path);
+    const { value: children = [], unseen } = await reader.list(vault, 'sys/namespaces');
     for (const child of children) paths.add(path + child.replace(/\/?$/, '/'));
     if (unseen !== undefined) found.push({ path: `${path}sys/namespaces`, unseen });
     if (path !== '' && (unseen === undefined || unseen.code === 'PERMISSION_DENIED'))
-      found.push({ path, value: await surveyNamespace(vault, look, lookups) });
+      found.push({ path, value: await surveyNamespace(vault, reader, lookups) });
   }
   return found;
 }
 
-function switchedOn(
+function enabledOptions(
   ...names: readonly string[]
 ): (data: Readonly<Record<string, unknown>>) => readonly string[] {
   return data => names.filter(name => data[name] === true);

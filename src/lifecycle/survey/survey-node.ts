@@ -1,9 +1,9 @@
 import type { VaultClient } from '../../client.ts';
 import { productOf } from '../../core/product.ts';
-import { isTrustFailure } from '../../http/transport.ts';
+import { isTlsFailure } from '../../http/transport.ts';
 import { type Health, readHealth } from '../../sys/health.ts';
 import type { SealStatus } from '../../sys/routes.ts';
-import type { Look } from './look.ts';
+import type { SurveyReader } from './look.ts';
 import { nodeCertificate } from './node-certificate.ts';
 import { notAsked, type Unseen } from './seen.ts';
 import type { SurveyedNode } from './survey.ts';
@@ -16,22 +16,22 @@ export const statusOnly: { readonly unseen: Unseen } = notAsked(
  * Reads a node's unauthenticated status endpoints. No token is sent, so a session that cannot log in does not
  * delay the result.
  */
-export async function surveyNode(client: VaultClient, look: Look): Promise<SurveyedNode> {
+export async function surveyNode(client: VaultClient, reader: SurveyReader): Promise<SurveyedNode> {
   const node = client.withToken(undefined);
   const address = node.nodes[0] as string;
   const isSecure = address.startsWith('https:');
-  let shown: unknown;
+  let peerCertificate: unknown;
   let untrusted = false;
   const onCertificate = (certificate: unknown): void => {
-    shown = certificate;
+    peerCertificate = certificate;
   };
   const [health, seal] = await Promise.all([
-    look.see(node, 'sys/health', async call => {
+    reader.attempt(node, 'sys/health', async call => {
       const sentMs = node.clock.nowMs();
       const said = await readHealth(node, call);
-      return { said, skew: leastSkew(said.server_time_utc, sentMs, node.clock.nowMs()) };
+      return { said, skew: minimumSkew(said.server_time_utc, sentMs, node.clock.nowMs()) };
     }),
-    look.see(node, 'sys/seal-status', async call => {
+    reader.attempt(node, 'sys/seal-status', async call => {
       try {
         const { body } = await node.send({
           route: 'GET /sys/seal-status',
@@ -42,12 +42,16 @@ export async function surveyNode(client: VaultClient, look: Look): Promise<Surve
         const { nonce: _, ...status } = body as SealStatus;
         return status;
       } catch (error) {
-        untrusted = isTrustFailure((error as Error).cause);
+        untrusted = isTlsFailure((error as Error).cause);
         throw error;
       }
     }),
   ]);
-  const certificate = !isSecure ? { value: null } : seal.unseen === undefined ? nodeCertificate(shown) : seal;
+  const certificate = !isSecure
+    ? { value: null }
+    : seal.unseen === undefined
+      ? nodeCertificate(peerCertificate)
+      : seal;
   if (health.unseen !== undefined) {
     const { code, reason: problem } = health.unseen;
     const state = (code === 'NETWORK' || code === 'TIMEOUT') && !untrusted ? 'unreachable' : 'unclear';
@@ -73,17 +77,17 @@ export async function surveyNode(client: VaultClient, look: Look): Promise<Surve
     cutOff: said.state === 'standby-without-active',
     seal,
     certificate,
-    settings: isOpen({ state }) ? statusOnly : notAsked(`the node is ${state}`),
+    settings: isUnsealed({ state }) ? statusOnly : notAsked(`the node is ${state}`),
   };
 }
 
 /** Reads the leader's address and the applied raft index from an unsealed node. */
 export async function surveyPosition(
   client: VaultClient,
-  look: Look,
+  reader: SurveyReader,
 ): Promise<Pick<SurveyedNode, 'follows' | 'appliedIndex'>> {
   const node = client.withToken(undefined);
-  const { value } = await look.see(node, 'sys/leader', call => node.request('GET /sys/leader', call));
+  const { value } = await reader.attempt(node, 'sys/leader', call => node.request('GET /sys/leader', call));
   const index = value?.raft_applied_index;
   return {
     follows: value?.leader_address || undefined,
@@ -91,7 +95,7 @@ export async function surveyPosition(
   };
 }
 
-export function isOpen({ state }: Pick<SurveyedNode, 'state'>): boolean {
+export function isUnsealed({ state }: Pick<SurveyedNode, 'state'>): boolean {
   return state === 'active' || state === 'standby';
 }
 
@@ -105,8 +109,8 @@ function stateOf({ state }: Health): SurveyedNode['state'] {
  * Returns the smallest clock skew that explains the response. The server read its clock at some point between
  * request and response, and truncated the time to whole seconds.
  */
-function leastSkew(serverSeconds: number, sentMs: number, answeredMs: number): number | undefined {
+function minimumSkew(serverSeconds: number, sentMs: number, receivedMs: number): number | undefined {
   if (!Number.isFinite(serverSeconds)) return undefined;
-  const ahead = serverSeconds - Math.floor(answeredMs / 1000);
+  const ahead = serverSeconds - Math.floor(receivedMs / 1000);
   return ahead > 0 ? ahead : Math.min(0, serverSeconds - Math.floor(sentMs / 1000));
 }

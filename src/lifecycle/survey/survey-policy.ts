@@ -1,6 +1,6 @@
 import { InvalidInputError } from '../../core/errors.ts';
 import type { SurveyOptions } from './survey-cluster.ts';
-import { folders } from './survey-mounts.ts';
+import { listPaths } from './survey-mounts.ts';
 
 /** A mount table as the server returns it, or a map from path to type, such as `{ 'pki/int': 'pki' }`. */
 type Mounts = Readonly<Record<string, { readonly type: string } | string>>;
@@ -87,8 +87,8 @@ function namespaceRules(
     'auth/+/role',
     'auth/+/certs',
     'identity/mfa/login-enforcement',
-    ...foldersOf('authMethods', authMethods, folders.auth).map(folder => `auth/${folder}`),
-    ...foldersOf('mounts', mounts, folders.secrets),
+    ...foldersOf('authMethods', authMethods, listPaths.auth).map(folder => `auth/${folder}`),
+    ...foldersOf('mounts', mounts, listPaths.secrets),
   ];
   const appRoles = lookUpTokens
     ? ['+/role', ...foldersOf('authMethods', authMethods, new Map([['approle', 'role']]))].map(

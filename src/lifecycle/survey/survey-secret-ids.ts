@@ -1,7 +1,7 @@
 import type { SecretIdInfo } from '../../auth/routes.ts';
 import type { VaultClient } from '../../client.ts';
 import { isVaultError } from '../../core/errors.ts';
-import type { Look, RequestBudget } from './look.ts';
+import type { RequestBudget, SurveyReader } from './look.ts';
 import { notAsked, type Seen, type SeenList } from './seen.ts';
 import type { SurveyedAppRole, SurveyedSecretId } from './types/credentials.ts';
 
@@ -15,7 +15,7 @@ export const maxSecretIds = 1000;
  */
 export async function surveySecretIds(
   vault: VaultClient,
-  look: Look,
+  reader: SurveyReader,
   roles: SeenList<SurveyedAppRole>,
   budget: RequestBudget | undefined,
 ): Promise<SeenList<SurveyedSecretId>> {
@@ -26,13 +26,13 @@ export async function surveySecretIds(
         { path, ...notAsked('looking up secret IDs takes POST requests; allow them with lookUpTokens') },
       ];
     const lookup = `${role}/secret-id-accessor/lookup`;
-    const see = (accessor: string): Promise<Seen<SurveyedSecretId | null>> =>
-      look.see(vault, lookup, async call => {
+    const lookUp = (accessor: string): Promise<Seen<SurveyedSecretId | null>> =>
+      reader.attempt(vault, lookup, async call => {
         try {
           const { body } = await vault.send({
             ...call,
             route: 'POST /{+path}',
-            params: { path: look.namespace + lookup },
+            params: { path: reader.namespace + lookup },
             body: { secret_id_accessor: accessor },
           });
           // A secret ID that has expired since it was listed gets an empty response.
@@ -44,7 +44,7 @@ export async function surveySecretIds(
           throw error;
         }
       });
-    return await look.each(vault, path, see, budget);
+    return await reader.each(vault, path, lookUp, budget);
   };
   const lists = roles.filter(({ value }) => value?.bind_secret_id).map(({ path }) => ofRole(path));
   return (await Promise.all(lists)).flat();

@@ -1,8 +1,8 @@
 import type { VaultClient } from '../../client.ts';
 import { type Duration, durationMs } from '../../core/duration.ts';
-import { readClusterMark } from '../../seal/marks/read-cluster-mark.ts';
+import { readKeyGeneration } from '../../seal/marks/read-cluster-mark.ts';
 import type { KeyStatus } from '../../sys/routes.ts';
-import { allFields, type Look, only } from './look.ts';
+import { allFields, pickFields, type SurveyReader } from './look.ts';
 import { lacksNamespaces } from './scope.ts';
 import { notAsked, type SeenList } from './seen.ts';
 import type { SurveyedNode } from './survey.ts';
@@ -18,7 +18,7 @@ interface Metrics {
 
 export async function surveySettings(
   vault: VaultClient,
-  look: Look,
+  reader: SurveyReader,
   { lookUpTokens, node }: { readonly lookUpTokens: boolean; readonly node: SurveyedNode },
 ): Promise<ClusterSettings> {
   // OpenBao 2.6 has both sets of endpoints, but sys/rekey responds with 500 for a backup that sys/rotate
@@ -29,10 +29,10 @@ export async function surveySettings(
       : ['sys/rekey/backup', 'sys/rekey/recovery-key-backup'];
   const hasBackup = async (path: string): Promise<SeenList<boolean>[number]> => ({
     path,
-    ...(await look.read(vault, path, (): boolean => true, { absent: { statuses: [400], value: false } })),
+    ...(await reader.read(vault, path, (): boolean => true, { absent: { statuses: [400], value: false } })),
   });
-  const ownToken = look.read(vault, 'auth/token/lookup-self', surveyedToken);
-  const rotation = look.read(
+  const ownToken = reader.read(vault, 'auth/token/lookup-self', surveyedToken);
+  const rotation = reader.read(
     vault,
     'sys/rotate/config',
     (data: { enabled: boolean; interval: Duration }) => ({
@@ -41,17 +41,17 @@ export async function surveySettings(
     }),
   );
   const lookups = lookUpTokens ? { limit: maxSecretIds, used: 0 } : undefined;
-  const root = surveyNamespace(vault, look, lookups);
+  const root = surveyNamespace(vault, reader, lookups);
   const rest = allFields<Omit<ClusterSettings, keyof NamespaceSettings>>({
     namespaces: lacksNamespaces(node)
       ? []
-      : ownToken.then(({ value }) => surveyNamespaces(vault, look, { lookups, home: value?.namespace })),
+      : ownToken.then(({ value }) => surveyNamespaces(vault, reader, { lookups, home: value?.namespace })),
     ownToken,
     // The sys/ mount cannot be tuned, so it always reports the system's default TTLs.
-    leaseTimes: look.read(
+    leaseTimes: reader.read(
       vault,
       'sys/mounts/sys/tune',
-      only<LeaseTimes>('default_lease_ttl', 'max_lease_ttl'),
+      pickFields<LeaseTimes>('default_lease_ttl', 'max_lease_ttl'),
       {
         needs: ['data.default_lease_ttl', 'data.max_lease_ttl'],
       },
@@ -59,27 +59,27 @@ export async function surveySettings(
     shareBackups: Promise.all(backups.map(hasBackup)),
     // A rekey that keeps the number of shares can only be detected in a snapshot.
     keyMark: lookUpTokens
-      ? look.see(vault, 'sys/storage/raft/snapshot', ({ signal }) => readClusterMark(vault, signal))
+      ? reader.attempt(vault, 'sys/storage/raft/snapshot', ({ signal }) => readKeyGeneration(vault, signal))
       : notAsked('the generation of the key shares is in a snapshot; allow reading one with lookUpTokens'),
-    keyInstalledAt: look.read(vault, 'sys/key-status', (key: KeyStatus) =>
+    keyInstalledAt: reader.read(vault, 'sys/key-status', (key: KeyStatus) =>
       new Date(key.install_time).toISOString(),
     ),
     rotatesKey: rotation.then(seen => (seen.unseen === undefined ? { value: seen.value.enabled } : seen)),
     keyRotationSeconds: rotation.then(({ value }) => value?.seconds),
-    corsOrigins: look.read(
+    corsOrigins: reader.read(
       vault,
       'sys/config/cors',
       (data: { allowed_origins?: string[] }) => data.allowed_origins ?? [],
     ),
-    rateLimits: look.list(vault, 'sys/quotas/rate-limit'),
-    rateLimitPaths: look.readAll(vault, 'sys/quotas/rate-limit', (quota: { path: string }) => quota.path),
-    irrevocableLeases: look.read(
+    rateLimits: reader.list(vault, 'sys/quotas/rate-limit'),
+    rateLimitPaths: reader.readAll(vault, 'sys/quotas/rate-limit', (quota: { path: string }) => quota.path),
+    irrevocableLeases: reader.read(
       vault,
       'sys/leases/count',
       (data: { lease_count: number }) => data.lease_count,
       { query: { type: 'irrevocable' } },
     ),
-    metrics: look.read(vault, 'sys/metrics', ({ Counters, Gauges }: Metrics) => ({
+    metrics: reader.read(vault, 'sys/metrics', ({ Counters, Gauges }: Metrics) => ({
       auditFailures: Counters.filter(({ Name }) =>
         /\.audit\.(?:log_(?:request|response)_|sink[._])failure$/.test(Name),
       ).reduce((sum, { Sum }) => sum + Sum, 0),

@@ -1,9 +1,9 @@
 import type { TokenInfo } from '../../auth/routes.ts';
 import type { VaultClient } from '../../client.ts';
 import { isVaultError } from '../../core/errors.ts';
-import type { Look } from './look.ts';
+import type { SurveyReader } from './look.ts';
 import { notAsked, type Seen, type SeenList } from './seen.ts';
-import { folders, longestSeconds } from './survey-mounts.ts';
+import { defaultMaxTtlSeconds, listPaths } from './survey-mounts.ts';
 import type { IssuedToken, SurveyedToken, SurveyedTokenRole } from './types/credentials.ts';
 import type { SurveyedMount } from './types/settings.ts';
 
@@ -23,7 +23,7 @@ export function surveyedToken(info: TokenInfo): SurveyedToken {
 /** Looks up every token, and keeps only those that are relevant to a check. */
 export async function surveyTokens(
   vault: VaultClient,
-  look: Look,
+  reader: SurveyReader,
   isWanted: boolean,
   roles: SeenList<SurveyedTokenRole>,
   authMethods: Seen<readonly SurveyedMount[]>,
@@ -31,20 +31,20 @@ export async function surveyTokens(
   const path = 'auth/token/accessors';
   if (!isWanted) {
     const unseen = notAsked('looking up tokens takes POST requests; allow them with lookUpTokens');
-    const inUse = await foldersWithTokens(vault, look, authMethods.value ?? []);
+    const inUse = await prefixesWithTokens(vault, reader, authMethods.value ?? []);
     return {
       tokens: [{ path, ...unseen }],
       issuedTokens: inUse.map(folder => ({ path: folder, ...unseen })),
     };
   }
   const byPath = new Map(roles.map(({ path, value }) => [path, value]));
-  const found = await look.each(vault, path, accessor =>
-    look.see(vault, 'auth/token/lookup-accessor', async call => {
+  const found = await reader.each(vault, path, accessor =>
+    reader.attempt(vault, 'auth/token/lookup-accessor', async call => {
       try {
         const { body } = await vault.send({
           ...call,
           route: 'POST /{+path}',
-          params: { path: `${look.namespace}auth/token/lookup-accessor` },
+          params: { path: `${reader.namespace}auth/token/lookup-accessor` },
           body: { accessor },
         });
         const { data } = body as { readonly data: TokenInfo };
@@ -76,13 +76,13 @@ export async function surveyTokens(
  * Returns the path prefixes of the auth methods that may have issued tokens, such as `auth/approle/`. Every
  * token from a login has a lease, so the list of leases shows them.
  */
-async function foldersWithTokens(
+async function prefixesWithTokens(
   vault: VaultClient,
-  look: Look,
+  reader: SurveyReader,
   authMethods: readonly SurveyedMount[],
 ): Promise<readonly string[]> {
-  if (!authMethods.some(({ type }) => folders.auth.has(type))) return ['auth/'];
-  const { value: names } = await look.optional().list(vault, 'sys/leases/lookup/auth');
+  if (!authMethods.some(({ type }) => listPaths.auth.has(type))) return ['auth/'];
+  const { value: names } = await reader.optional().list(vault, 'sys/leases/lookup/auth');
   // The token store is always included, because its tokens may have no lease. The initial root token has
   // none.
   return names === undefined ? ['auth/'] : [...new Set(['token/', ...names])].map(name => `auth/${name}`);
@@ -90,7 +90,7 @@ async function foldersWithTokens(
 
 function issuedToken(info: TokenInfo, authMethods: readonly SurveyedMount[]): IssuedToken | undefined {
   const role = roleOf(info, authMethods);
-  if (role === undefined && info.ttl <= longestSeconds) return undefined;
+  if (role === undefined && info.ttl <= defaultMaxTtlSeconds) return undefined;
   // All three values come from the server, so the client's clock does not affect the age.
   const age = Date.parse(info.expire_time ?? '') / 1000 - info.ttl - info.creation_time;
   return {
@@ -111,7 +111,7 @@ function issuedToken(info: TokenInfo, authMethods: readonly SurveyedMount[]): Is
 function roleOf({ path, role, meta }: TokenInfo, authMethods: readonly SurveyedMount[]): string | undefined {
   if (role) return `auth/token/roles/${role}`;
   const mount = authMethods.find(one => path.startsWith(one.path));
-  const folder = mount && folders.auth.get(mount.type);
+  const folder = mount && listPaths.auth.get(mount.type);
   if (mount === undefined || folder === undefined) return undefined;
   const key = mount.type === 'approle' ? 'role_name' : mount.type === 'cert' ? 'cert_name' : 'role';
   return `${mount.path}${folder}/${meta?.[key] ?? ''}`;

@@ -1,4 +1,4 @@
-import { only } from './look.ts';
+import { pickFields } from './look.ts';
 import type {
   SurveyedAppRole,
   SurveyedLoginRole,
@@ -20,7 +20,7 @@ const resetInJwtRoles = ['role_type', 'bound_claims_type', 'callback_mode', 'oid
 
 export function surveyedLoginRole(role: SurveyedLoginRole & Record<string, unknown>): SurveyedLoginRole {
   return {
-    ...only<SurveyedLoginRole>(...tokenFields)(role),
+    ...pickFields<SurveyedLoginRole>(...tokenFields)(role),
     resetByWrite: Object.fromEntries(
       resetInJwtRoles.filter(name => role[name]).map(name => [name, role[name]]),
     ),
@@ -28,7 +28,7 @@ export function surveyedLoginRole(role: SurveyedLoginRole & Record<string, unkno
 }
 
 export function surveyedAppRole(role: SurveyedAppRole): SurveyedAppRole {
-  return only<SurveyedAppRole>(
+  return pickFields<SurveyedAppRole>(
     'bind_secret_id',
     'secret_id_ttl',
     'secret_id_num_uses',
@@ -39,7 +39,7 @@ export function surveyedAppRole(role: SurveyedAppRole): SurveyedAppRole {
 }
 
 export function surveyedTokenRole(role: SurveyedTokenRole): SurveyedTokenRole {
-  return only<SurveyedTokenRole>(
+  return pickFields<SurveyedTokenRole>(
     'allowed_policies',
     'allowed_policies_glob',
     'disallowed_policies',

@@ -42,14 +42,14 @@ export class Verdict {
       severity:
         severities.find(level => failures.some(one => (one.severity ?? severity) === level)) ?? severity,
       result: failures.length > 0 ? 'fail' : unproven,
-      evidence: lines([...failures.map(({ evidence }) => evidence), ...tasks, ...gaps]),
-      fix: failures.length > 0 ? lines(fix).join('\n') : undefined,
+      evidence: printableLines([...failures.map(({ evidence }) => evidence), ...tasks, ...gaps]),
+      fix: failures.length > 0 ? printableLines(fix).join('\n') : undefined,
     };
   }
 }
 
 /** Returns an unused name, so that a fix that creates something does not overwrite anything. */
-export function freeName(wanted: string, taken: readonly string[]): string {
+export function unusedName(wanted: string, taken: readonly string[]): string {
   let name = wanted;
   for (let number = 2; taken.some(one => one.toLowerCase() === name); number++) name = `${wanted}-${number}`;
   return name;
@@ -68,9 +68,9 @@ function fixLine(cli: string, { command, onlyIf, namespace }: Failure): string |
  * Removes duplicates and escapes control characters, because names chosen by the server's users end up in
  * terminals.
  */
-export function lines(texts: readonly string[]): readonly string[] {
-  const spell = (character: string): string => `\\u{${character.codePointAt(0)?.toString(16)}}`;
-  return [...new Set(texts)].map(text => text.replace(/[\p{Cc}\p{Cf}\u2028\u2029]/gu, spell));
+export function printableLines(texts: readonly string[]): readonly string[] {
+  const escapeCharacter = (character: string): string => `\\u{${character.codePointAt(0)?.toString(16)}}`;
+  return [...new Set(texts)].map(text => text.replace(/[\p{Cc}\p{Cf}\u2028\u2029]/gu, escapeCharacter));
 }
 
 function shellLine(cli: string, command: Command): string {

@@ -8,7 +8,7 @@ import type { Session } from '../../session/session.ts';
 import { type UpgradeRun, where } from './upgrade-run.ts';
 
 /** A token that may write policies can grant itself every other permission. */
-const anyPolicy = 'sys/policies/acl/any';
+const policyWritePath = 'sys/policies/acl/any';
 
 /**
  * Verifies that an administrator can log in, with `admin` or by logging the caller's session in again. A
@@ -20,24 +20,24 @@ const anyPolicy = 'sys/policies/acl/any';
 export async function checkAdmin(run: UpgradeRun, rootNeedsToken: boolean): Promise<void> {
   const { vault, plan, call } = run;
   if (plan.admin !== undefined) {
-    await using session = await explained(
+    await using session = await withLoginError(
       openSession(vault.withToken(undefined), plan.admin, { signal: call.signal }),
     );
     await checkToken(run, session.vault, rootNeedsToken);
   } else if (plan.to !== undefined) {
     const session = sessionOf<Session>(vault);
-    if (session !== undefined) await explained(waitFor(session.login(), call));
+    if (session !== undefined) await withLoginError(waitFor(session.login(), call));
     await checkToken(run, vault, rootNeedsToken);
   }
 }
 
 async function checkToken(run: UpgradeRun, admin: VaultClient, rootNeedsToken: boolean): Promise<void> {
   const call = { signal: run.call.signal };
-  const { rights, token } = await onActiveNode(admin, run.call, async leader => ({
-    rights: (await leader.sys.capabilities.self([anyPolicy], call))[anyPolicy] ?? [],
+  const { capabilities, token } = await onActiveNode(admin, run.call, async leader => ({
+    capabilities: (await leader.sys.capabilities.self([policyWritePath], call))[policyWritePath] ?? [],
     token: await leader.auth.token.lookupSelf(call),
   }));
-  if (!rights.includes('root') && !rights.includes('update')) {
+  if (!capabilities.includes('root') && !capabilities.includes('update')) {
     const who = run.plan.admin === undefined ? 'the token of the client' : 'this one';
     throw new InvalidInputError(
       'admin',
@@ -45,8 +45,8 @@ async function checkToken(run: UpgradeRun, admin: VaultClient, rootNeedsToken: b
     );
   }
   const fromLogin = !token.path.startsWith('auth/token/');
-  const isKeptForGood = run.plan.admin !== undefined && token.expire_time === null;
-  if (rootNeedsToken && !fromLogin && !isKeptForGood) {
+  const isPermanentToken = run.plan.admin !== undefined && token.expire_time === null;
+  if (rootNeedsToken && !fromLogin && !isPermanentToken) {
     throw new InvalidInputError(
       'admin',
       `must be the login of an administrator: in ${run.plan.to} the key shares alone can no longer generate a root token, so you could lose all access once this token expires or is revoked. If you keep a root token that never expires, pass tokenMethod(token)`,
@@ -58,7 +58,7 @@ async function checkToken(run: UpgradeRun, admin: VaultClient, rootNeedsToken: b
     );
 }
 
-async function explained<Result>(login: Promise<Result>): Promise<Result> {
+async function withLoginError<Result>(login: Promise<Result>): Promise<Result> {
   try {
     return await login;
   } catch (cause) {

@@ -30,13 +30,13 @@ export async function checkNodes(run: UpgradeRun): Promise<CheckedNodes> {
   );
   const statuses = nodes.flatMap(({ status }) => status ?? []);
   const [oldest] = statuses.sort((one, other) => compareVersions(one.version, other.version));
-  if (oldest === undefined) throw notAllUp(run, nodes);
+  if (oldest === undefined) throw nodesDownError(run, nodes);
   await expectOneCluster(vault, where, call);
   await checkVersions(
     run,
     statuses.map(({ version }) => version),
   );
-  if (!canContinue(run, nodes)) throw notAllUp(run, nodes);
+  if (!canContinue(run, nodes)) throw nodesDownError(run, nodes);
 
   const { address } = nodes.find(({ status }) => status === oldest) as NodeState;
   const health = await vault.withNode(address).sys.health({ signal: call.signal });
@@ -69,21 +69,22 @@ export function awaitsUnseal(run: UpgradeRun, node: NodeState): boolean {
  * also use it to check whether the next node may be stopped.
  */
 function canContinue(run: UpgradeRun, nodes: readonly NodeState[]): boolean {
-  const [out, second] = nodes.filter(node => !isUnsealed(node));
-  if (out === undefined) return true;
-  if (second !== undefined || out.status?.initialized === false) return false;
+  const [outOfService, second] = nodes.filter(node => !isUnsealed(node));
+  if (outOfService === undefined) return true;
+  if (second !== undefined || outOfService.status?.initialized === false) return false;
   return run.takeOver || (!run.planOnly && nodes.some(node => isUpgraded(run, node)));
 }
 
-export function notAllUp(run: UpgradeRun, nodes: readonly NodeState[]): VaultError {
-  const out = nodes.filter(node => !isUnsealed(node));
+export function nodesDownError(run: UpgradeRun, nodes: readonly NodeState[]): VaultError {
+  const outOfService = nodes.filter(node => !isUnsealed(node));
   const canTakeOver =
-    out.length === 1 && (nodes.length > 2 || (!run.planOnly && out.every(node => awaitsUnseal(run, node))));
+    outOfService.length === 1 &&
+    (nodes.length > 2 || (!run.planOnly && outOfService.every(node => awaitsUnseal(run, node))));
   const hint =
     canTakeOver && !run.takeOver ? '. If an earlier run stopped this one, set "takeOver" to restart it' : '';
   return new VaultError(
     'NOT_CONVERGED',
-    `${where}: ${out.map(describeNode).join(', ')}. No node was restarted. Start and unseal every member, or remove those that are lost${hint}`,
+    `${where}: ${outOfService.map(describeNode).join(', ')}. No node was restarted. Start and unseal every member, or remove those that are lost${hint}`,
   );
 }
 

@@ -2,7 +2,7 @@ import { onActiveNode } from '../../cluster/active-node.ts';
 import { VaultError } from '../../core/errors.ts';
 import type { RaftServer } from '../../raft/routes.ts';
 import type { HaNode } from '../../sys/routes.ts';
-import { bare, hostOf } from '../survey/match-members.ts';
+import { hostAndPort, hostOf } from '../survey/match-members.ts';
 import { graceMs, isUnsealed, type NodeState, readNodes, readUntil } from './node-states.ts';
 import { type UpgradeRun, where } from './upgrade-run.ts';
 
@@ -27,8 +27,8 @@ export async function identifyMembers(
     () =>
       onActiveNode(run.vault, run.call, async leader => {
         const { servers } = await leader.raft.configuration({ signal });
-        const heard = await leader.sys.haStatus({ signal });
-        return { servers, members: pair(nodes, servers, heard, run.plan.addresses ?? {}) };
+        const haNodes = await leader.sys.haStatus({ signal });
+        return { servers, members: matchNodes(nodes, servers, haNodes, run.plan.addresses ?? {}) };
       }),
     seen => seen.servers.length !== nodes.length || seen.members.length === nodes.length,
     graceMs,
@@ -65,16 +65,18 @@ function mismatch(run: UpgradeRun, problem: string): VaultError {
  * Returns the nodes that match exactly one member. The rules are applied from the strongest evidence to the
  * weakest.
  */
-function pair(
+function matchNodes(
   nodes: readonly NodeState[],
   servers: readonly RaftServer[],
-  heard: readonly HaNode[],
+  haNodes: readonly HaNode[],
   given: Readonly<Record<string, string>>,
 ): MemberState[] {
-  const apiAddresses = new Map(heard.map(node => [bare(node.cluster_address), bare(node.api_address)]));
+  const apiAddresses = new Map(
+    haNodes.map(node => [hostAndPort(node.cluster_address), hostAndPort(node.api_address)]),
+  );
   const rules: ((node: NodeState, server: RaftServer) => boolean)[] = [
-    (node, server) => bare(node.address) === bare(given[server.node_id] ?? ''),
-    (node, server) => bare(node.address) === apiAddresses.get(server.address),
+    (node, server) => hostAndPort(node.address) === hostAndPort(given[server.node_id] ?? ''),
+    (node, server) => hostAndPort(node.address) === apiAddresses.get(server.address),
     (node, server) =>
       machineOf(node) === machineOf(server) &&
       servers.every(other => other === server || machineOf(other) !== machineOf(server)),
@@ -84,13 +86,13 @@ function pair(
     node => !isUnsealed(node) || nodes.length === 1,
   ];
   const paired = new Map<NodeState, RaftServer>();
-  const free = new Set(servers);
-  for (const fits of rules) {
+  const unmatched = new Set(servers);
+  for (const matches of rules) {
     for (const node of nodes) {
-      const [server, second] = [...free].filter(one => fits(node, one));
+      const [server, second] = [...unmatched].filter(one => matches(node, one));
       if (paired.has(node) || server === undefined || second !== undefined) continue;
       paired.set(node, server);
-      free.delete(server);
+      unmatched.delete(server);
     }
   }
   return nodes.flatMap(node => {

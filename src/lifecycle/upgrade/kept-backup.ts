@@ -6,17 +6,17 @@ import { takeBackup } from '../backups/take-backup.ts';
 import type { UpgradeRun } from './upgrade-run.ts';
 
 /** Takes and verifies a backup that no schedule prunes. */
-export function takeKeptBackup(run: UpgradeRun): Promise<BackupManifest | undefined> {
-  return amongKept(run, store => takeBackup(run.vault, store, { signal: run.call.signal }));
+export function takeRollbackBackup(run: UpgradeRun): Promise<BackupManifest | undefined> {
+  return withPrefixedStore(run, store => takeBackup(run.vault, store, { signal: run.call.signal }));
 }
 
 /** Returns the newest backup that an earlier run of this upgrade took, after verifying it again. */
-export async function findKeptBackup(
+export async function findRollbackBackup(
   run: UpgradeRun,
   clusterId: string | undefined,
 ): Promise<BackupManifest | undefined> {
   try {
-    return await amongKept(
+    return await withPrefixedStore(
       run,
       async store => (await findGoodBackup(store, { clusterId, signal: run.call.signal })).manifest,
     );
@@ -31,9 +31,9 @@ export async function findKeptBackup(
  * before its date, such as `before-2.7.2.vault-20260314T015900Z.snap`. A flag in the manifest would not stop
  * a schedule that runs an earlier release of this package from pruning it.
  */
-async function amongKept(
+async function withPrefixedStore(
   { plan: { backup: store, to = 'restart' } }: UpgradeRun,
-  work: (kept: BackupStore) => Promise<BackupManifest>,
+  work: (prefixed: BackupStore) => Promise<BackupManifest>,
 ): Promise<BackupManifest | undefined> {
   if (store === undefined) return undefined;
   const prefix = `before-${to.replace('+', '-')}.`;

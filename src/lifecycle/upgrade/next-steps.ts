@@ -1,6 +1,6 @@
 import { describeNode, isUnsealed } from './node-states.ts';
 import type { PreparedUpgrade } from './preflight-types.ts';
-import { isDead } from './read-mounts.ts';
+import { isPluginMissing } from './read-mounts.ts';
 import type { UpgradeRun } from './upgrade-run.ts';
 import { changesBetween, type VersionChange } from './version-changes.ts';
 
@@ -10,7 +10,9 @@ export function nextSteps(run: UpgradeRun, prepared: PreparedUpgrade): string[] 
   const from = backup?.version ?? oldest.version;
   const changes = changesBetween(product, from, run.plan.to ?? from);
   return [
-    ...mounts.filter(isDead).map(({ path, type }) => `${path} does not work: install the plugin "${type}"`),
+    ...mounts
+      .filter(isPluginMissing)
+      .map(({ path, type }) => `${path} does not work: install the plugin "${type}"`),
     ...(wrongShares.length > 0
       ? [`replace the wrong shares (${wrongShares.join(', ')}) with rekeyCluster`]
       : []),

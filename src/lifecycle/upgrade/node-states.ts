@@ -1,5 +1,5 @@
 import type { VaultClient } from '../../client.ts';
-import { askNode, eachNode } from '../../cluster/ask-nodes.ts';
+import { eachNode, queryNode } from '../../cluster/ask-nodes.ts';
 import { isActive } from '../../cluster/leader-search.ts';
 import { sleep } from '../../core/wait.ts';
 import type { SealStatus } from '../../sys/routes.ts';
@@ -22,12 +22,12 @@ export async function readNode(node: VaultClient, signal: AbortSignal | undefine
   const limits = { signal, nodeTimeoutMs: 5000 };
   const {
     address,
-    answer: status,
+    response: status,
     error,
-  } = await askNode(node, (_, call) => node.sys.sealStatus(call), limits);
+  } = await queryNode(node, (_, call) => node.sys.sealStatus(call), limits);
   const leader =
     status?.sealed === false
-      ? (await askNode(node, (_, call) => node.sys.leader(call), limits)).answer
+      ? (await queryNode(node, (_, call) => node.sys.leader(call), limits)).response
       : undefined;
   return {
     address,

@@ -7,13 +7,13 @@ import { quorumOf } from '../members/quorum.ts';
 import { QuorumAtRiskError } from '../members/quorum-at-risk-error.ts';
 import { checkAdmin } from './check-admin.ts';
 import { checkEnterprise } from './check-enterprise.ts';
-import { awaitsUnseal, checkNodes, isUpgraded, notAllUp } from './check-nodes.ts';
+import { awaitsUnseal, checkNodes, isUpgraded, nodesDownError } from './check-nodes.ts';
 import { identifyMembers, type MemberState } from './identify-members.ts';
-import { findKeptBackup, takeKeptBackup } from './kept-backup.ts';
+import { findRollbackBackup, takeRollbackBackup } from './kept-backup.ts';
 import { isUnsealed, type NodeState } from './node-states.ts';
 import type { CheckedNodes, PreparedUpgrade } from './preflight-types.ts';
-import { proveReplication } from './prove-replication.ts';
-import { isDead, type Mount, readMounts } from './read-mounts.ts';
+import { verifyReplication } from './prove-replication.ts';
+import { isPluginMissing, type Mount, readMounts } from './read-mounts.ts';
 import { findLeadership } from './rollback.ts';
 import { type UpgradeRun, where } from './upgrade-run.ts';
 import { changesEdition } from './versions.ts';
@@ -44,19 +44,19 @@ export async function prepareUpgrade(run: UpgradeRun): Promise<PreparedUpgrade> 
     run,
     changes.some(change => change.rootNeedsToken),
   );
-  const leader = await proveReplication(run, members.filter(isUnsealed));
-  const wrongShares = pending.length > 0 ? await proveShares(run) : [];
-  const backup = await secureBackup(run, checked, leader, pending);
+  const leader = await verifyReplication(run, members.filter(isUnsealed));
+  const wrongShares = pending.length > 0 ? await verifyShares(run) : [];
+  const backup = await ensureBackup(run, checked, leader, pending);
   return { ...checked, members, pending, leader, mounts, downtime, wrongShares, backup };
 }
 
 /** A cluster of one or two nodes has no leader until the node that an earlier run restarted is unsealed. */
 async function regainQuorum(run: UpgradeRun, nodes: readonly NodeState[]): Promise<void> {
-  const out = nodes.find(node => !isUnsealed(node));
-  if (out === undefined || nodes.length > 2) return;
-  if (run.planOnly || !awaitsUnseal(run, out)) throw notAllUp(run, nodes);
-  if (run.plan.to !== undefined) await checkMayLead(run, out, run.plan.to);
-  await unsealNode(run.vault.withNode(out.address), run.plan.shares ?? [], run.call);
+  const outOfService = nodes.find(node => !isUnsealed(node));
+  if (outOfService === undefined || nodes.length > 2) return;
+  if (run.planOnly || !awaitsUnseal(run, outOfService)) throw nodesDownError(run, nodes);
+  if (run.plan.to !== undefined) await checkMayLead(run, outOfService, run.plan.to);
+  await unsealNode(run.vault.withNode(outOfService.address), run.plan.shares ?? [], run.call);
 }
 
 /**
@@ -64,7 +64,7 @@ async function regainQuorum(run: UpgradeRun, nodes: readonly NodeState[]): Promi
  * leads. Only the backup shows which edition the node ran before.
  */
 async function checkMayLead(run: UpgradeRun, { address, status }: NodeState, to: string): Promise<void> {
-  const backup = await findKeptBackup(run, undefined);
+  const backup = await findRollbackBackup(run, undefined);
   if (backup === undefined)
     throw new InvalidInputError(
       'backup',
@@ -84,8 +84,8 @@ function checkDowntime(
   pending: readonly MemberState[],
 ): boolean {
   const stopped = pending.find(({ voter }) => voter);
-  const without = (gone?: MemberState) =>
-    quorumOf(members.map(member => ({ ...member, leader: member.active, healthy: member !== gone })));
+  const without = (removed?: MemberState) =>
+    quorumOf(members.map(member => ({ ...member, leader: member.active, healthy: member !== removed })));
   const after = without(stopped);
   if (stopped === undefined || after.failuresTolerated >= 0) return false;
   if (run.planOnly || run.plan.allowDowntime === true) return true;
@@ -109,16 +109,16 @@ function checkMounts(
   { changes }: CheckedNodes,
 ): void {
   if (to === undefined) return;
-  const gone = mounts.filter(
+  const removed = mounts.filter(
     mount =>
       !mount.running_sha256 &&
-      !isDead(mount) &&
+      !isPluginMissing(mount) &&
       changes.some(({ removed }) => removed[mount.kind]?.includes(mount.type)),
   );
-  if (gone.length > 0) {
+  if (removed.length > 0) {
     throw new VaultError(
       'UNSUPPORTED_BY_SERVER',
-      `${where}: ${to} has no built-in plugin for ${gone.map(({ path, type }) => `${path} (${type})`).join(', ')}. A write to such a mount can crash every upgraded standby. No node was restarted. Move it to an external plugin, or disable it, which deletes its data`,
+      `${where}: ${to} has no built-in plugin for ${removed.map(({ path, type }) => `${path} (${type})`).join(', ')}. A write to such a mount can crash every upgraded standby. No node was restarted. Move it to an external plugin, or disable it, which deletes its data`,
     );
   }
   for (const { path, running_sha256, deprecation_status = 'supported' } of mounts) {
@@ -129,7 +129,7 @@ function checkMounts(
 }
 
 /** Rehearses the key shares, and returns the holders whose share is wrong. */
-async function proveShares(run: UpgradeRun): Promise<readonly string[]> {
+async function verifyShares(run: UpgradeRun): Promise<readonly string[]> {
   const { vault, plan, call, takeOver } = run;
   if (plan.shares === undefined) return [];
   run.progress('shares');
@@ -145,7 +145,7 @@ async function proveShares(run: UpgradeRun): Promise<readonly string[]> {
  * Takes or finds the backup for a rollback. Once the new version has led, a new backup cannot serve that
  * purpose.
  */
-async function secureBackup(
+async function ensureBackup(
   run: UpgradeRun,
   { nodes, oldest }: CheckedNodes,
   leader: string,
@@ -159,15 +159,17 @@ async function secureBackup(
     newer !== undefined && nodes.some(node => isUpgraded(run, node))
       ? await findLeadership(run, { newer, old: oldest.version })
       : { hasLed: 'no' };
-  if (hasLed === 'no') return await takeKeptBackup(run);
+  if (hasLed === 'no') return await takeRollbackBackup(run);
   const clusterId = nodes.find(({ address }) => address === leader)?.status?.cluster_id;
-  const earlier = await findKeptBackup(run, clusterId);
+  const earlier = await findRollbackBackup(run, clusterId);
   if (earlier !== undefined) return earlier;
-  if (hasLed === 'unknown') return await takeKeptBackup(run);
+  if (hasLed === 'unknown') return await takeRollbackBackup(run);
   // A backup is still taken before any node stops. It gets a different name, so that the next run does not
   // mistake it for the rollback backup.
   const present =
-    pending.length > 0 ? await takeKeptBackup({ ...run, plan: { ...run.plan, to: undefined } }) : undefined;
+    pending.length > 0
+      ? await takeRollbackBackup({ ...run, plan: { ...run.plan, to: undefined } })
+      : undefined;
   const instead = present === undefined ? '' : `. ${present.snapshot} has the data of ${present.version}`;
   run.unchecked.add(
     `whether a rollback is possible: ${newer} has led already, and the store has no good backup of an earlier run${instead}`,

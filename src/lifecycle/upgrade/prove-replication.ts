@@ -11,7 +11,7 @@ import { type UpgradeRun, where } from './upgrade-run.ts';
  * has the leader's index. So this function causes a write, by creating a wrapping token that expires after a
  * second.
  */
-export async function proveReplication(run: UpgradeRun, members: readonly MemberState[]): Promise<string> {
+export async function verifyReplication(run: UpgradeRun, members: readonly MemberState[]): Promise<string> {
   const { signal } = run.call;
   const { servers, goal } = await onActiveNode(run.vault, run.call, async leader => {
     await leader.sys.wrapping.wrap({ probe: where }, { ttl: '1s', signal });
@@ -28,16 +28,16 @@ export async function proveReplication(run: UpgradeRun, members: readonly Member
 
   const isBehind = ({ address, appliedIndex = -1n }: NodeState): boolean =>
     appliedIndex < goal && members.some(member => member.address === address);
-  const provenLeader = (nodes: readonly NodeState[]): string | undefined => {
+  const confirmedLeader = (nodes: readonly NodeState[]): string | undefined => {
     const [active, second] = nodes.filter(node => node.active);
     return second !== undefined || nodes.some(isBehind) ? undefined : active?.address;
   };
   const nodes = await readUntil(
     run,
     () => readNodes(run),
-    seen => provenLeader(seen) !== undefined,
+    seen => confirmedLeader(seen) !== undefined,
   );
-  const leader = provenLeader(nodes);
+  const leader = confirmedLeader(nodes);
   if (leader !== undefined) return leader;
   throw new VaultError(
     'NOT_CONVERGED',

@@ -13,7 +13,7 @@ export interface Mount extends MountInfo {
 /** Returns the secrets engines and auth methods of all namespaces. */
 export function readMounts(run: UpgradeRun, hasNamespaces: boolean): Promise<readonly Mount[]> {
   const call = { signal: run.call.signal };
-  const below = async (leader: VaultClient, namespace: string): Promise<Mount[]> => {
+  const readNamespace = async (leader: VaultClient, namespace: string): Promise<Mount[]> => {
     const vault = leader.withNamespace(namespace);
     try {
       const mounts = [
@@ -21,7 +21,7 @@ export function readMounts(run: UpgradeRun, hasNamespaces: boolean): Promise<rea
         ...mountsOf(await vault.sys.auth.list(call), 'auth', `${namespace}auth/`),
       ];
       const children = hasNamespaces ? (await vault.list('sys/namespaces', {}, call)).data.keys : [];
-      for (const child of children) mounts.push(...(await below(leader, namespace + child)));
+      for (const child of children) mounts.push(...(await readNamespace(leader, namespace + child)));
       return mounts;
     } catch (error) {
       if (!isVaultError(error, 'NAMESPACE_SEALED')) throw error;
@@ -31,7 +31,7 @@ export function readMounts(run: UpgradeRun, hasNamespaces: boolean): Promise<rea
       return [];
     }
   };
-  return onActiveNode(run.vault, run.call, leader => below(leader, ''));
+  return onActiveNode(run.vault, run.call, leader => readNamespace(leader, ''));
 }
 
 function mountsOf(table: MountTable, kind: Mount['kind'], prefix: string): Mount[] {
@@ -39,6 +39,6 @@ function mountsOf(table: MountTable, kind: Mount['kind'], prefix: string): Mount
 }
 
 /** A mount whose plugin is missing is still listed, and responds to every request with 404. */
-export function isDead(mount: Mount): boolean {
+export function isPluginMissing(mount: Mount): boolean {
   return mount.running_plugin_version === '' && !mount.running_sha256;
 }

@@ -26,47 +26,50 @@ export async function restartNode(run: UpgradeRun, member: MemberState): Promise
   run.progress('restart', id);
   const wasSeenDown = await callRestart(run, member);
   if (wasSeenDown || !isUnsealed(member)) return;
-  const isGone = (now: NodeState): boolean => !isUnsealed(now) || now.status?.version !== before?.version;
+  const hasExited = (state: NodeState): boolean =>
+    !isUnsealed(state) || state.status?.version !== before?.version;
   // With auto-unseal and the same version, the new process looks like the old one.
-  const canTell = run.plan.to !== undefined || !before?.recovery_seal;
+  const isRestartDetectable = run.plan.to !== undefined || !before?.recovery_seal;
   const read = () => readNode(run.vault.withNode(address), run.call.signal);
-  if (isGone(await readUntil(run, read, isGone, canTell ? undefined : graceMs))) return;
-  if (canTell)
-    throw notBack(`${id} still runs ${before?.version} and is unsealed; check what "restart" does`);
+  if (hasExited(await readUntil(run, read, hasExited, isRestartDetectable ? undefined : graceMs))) return;
+  if (isRestartDetectable)
+    throw restartError(`${id} still runs ${before?.version} and is unsealed; check what "restart" does`);
   run.unchecked.add(`whether ${id} restarted: it was never seen stopped or sealed`);
 }
 
 /** Checks the new process before it receives a key share, and returns when it is unsealed. */
-export async function bringBack(
+export async function verifyAndUnseal(
   run: UpgradeRun,
   { id, address }: MemberState,
   { oldest, product }: CheckedNodes,
 ): Promise<void> {
   const { plan, call } = run;
   const node = run.vault.withNode(address);
-  const wanted = plan.to ?? oldest.version;
+  const expectedVersion = plan.to ?? oldest.version;
   const read = () => readNode(node, call.signal);
-  const started = await untilStarted(run, node, wanted);
+  const started = await untilStarted(run, node, expectedVersion);
   const { status } = started;
-  if (status === undefined) throw notBack(`${id} did not come back: ${describeNode(started)}`);
-  if (!matchesVersion(status.version, wanted))
-    throw notBack(`${id} came back with ${status.version} instead of ${wanted}, and got no share`);
-  if (changesEdition(oldest.version, status.version, wanted))
-    throw notBack(
+  if (status === undefined) throw restartError(`${id} did not come back: ${describeNode(started)}`);
+  if (!matchesVersion(status.version, expectedVersion))
+    throw restartError(
+      `${id} came back with ${status.version} instead of ${expectedVersion}, and got no share`,
+    );
+  if (changesEdition(oldest.version, status.version, expectedVersion))
+    throw restartError(
       `${id} came back with ${status.version}, another edition than ${oldest.version}, and got no share`,
     );
-  if (!status.initialized) throw notBack(`${id} came back without its data; check its storage path`);
+  if (!status.initialized) throw restartError(`${id} came back without its data; check its storage path`);
   if (status.migration || !isSameSeal(status, oldest))
-    throw notBack(`${id} came back with another seal; use migrateSeal to change the seal`);
+    throw restartError(`${id} came back with another seal; use migrateSeal to change the seal`);
   if (productOf(await node.sys.health({ signal: call.signal })) !== product)
-    throw notBack(`${id} came back as another product, and got no share`);
+    throw restartError(`${id} came back as another product, and got no share`);
 
   run.progress('unseal', id);
   if (needsShares(started)) await unsealNode(node, plan.shares ?? [], call);
-  const opened = await readUntil(run, read, isUnsealed);
-  if (!isUnsealed(opened))
-    throw notBack(
-      `${id} did not unseal with its "${sealTypeOf(status) ?? 'auto-unseal'}" seal: ${describeNode(opened)}`,
+  const unsealed = await readUntil(run, read, isUnsealed);
+  if (!isUnsealed(unsealed))
+    throw restartError(
+      `${id} did not unseal with its "${sealTypeOf(status) ?? 'auto-unseal'}" seal: ${describeNode(unsealed)}`,
     );
 }
 
@@ -76,18 +79,18 @@ export async function bringBack(
  */
 async function untilStarted(run: UpgradeRun, node: VaultClient, version: string): Promise<NodeState> {
   const read = async (): Promise<NodeState> => {
-    const now = await readNode(node, run.call.signal);
-    const isOldProcess = now.status?.sealed === true && (await isShuttingDown(node, run.call.signal));
-    return isOldProcess ? { ...now, status: undefined, problem: 'it is shutting down' } : now;
+    const state = await readNode(node, run.call.signal);
+    const isOldProcess = state.status?.sealed === true && (await isShuttingDown(node, run.call.signal));
+    return isOldProcess ? { ...state, status: undefined, problem: 'it is shutting down' } : state;
   };
-  const answers = ({ status }: NodeState): boolean => status !== undefined;
+  const responds = ({ status }: NodeState): boolean => status !== undefined;
   const seen = await readUntil(
     run,
     read,
-    now => !answers(now) || matchesVersion(now.status?.version, version),
+    state => !responds(state) || matchesVersion(state.status?.version, version),
     graceMs,
   );
-  return answers(seen) ? seen : await readUntil(run, read, answers);
+  return responds(seen) ? seen : await readUntil(run, read, responds);
 }
 
 /**
@@ -110,17 +113,17 @@ async function callRestart(
     try {
       await plan.restart({ id, address, vault: node }, { signal });
     } catch (cause) {
-      throw notBack(`"restart" failed for ${id} (${messageOf(cause)})`, cause);
+      throw restartError(`"restart" failed for ${id} (${messageOf(cause)})`, cause);
     }
   };
   if (plan.to === undefined) watch(ended).catch(() => {});
   const returned = await runAtMost(call.timeoutMs, restart, call).finally(() => ended.abort());
   if (returned !== undefined) return wasSeenDown;
-  throw notBack(
+  throw restartError(
     `"restart" did not return for ${id} within ${call.timeoutMs} ms; it must not wait until the node is unsealed`,
   );
 }
 
-function notBack(problem: string, cause?: unknown): VaultError {
+function restartError(problem: string, cause?: unknown): VaultError {
   return new VaultError('NOT_CONVERGED', `${where}: ${problem}`, { cause });
 }

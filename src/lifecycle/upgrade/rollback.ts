@@ -1,4 +1,4 @@
-import { askNode } from '../../cluster/ask-nodes.ts';
+import { queryNode } from '../../cluster/ask-nodes.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { readNode, readNodes } from './node-states.ts';
 import type { PreparedUpgrade } from './preflight-types.ts';
@@ -63,12 +63,12 @@ async function readLeaderHistory(run: UpgradeRun): Promise<LeaderHistory | undef
   const [leader, second] = (await readNodes(run)).filter(({ active }) => active);
   if (leader === undefined || second !== undefined) return undefined;
   const node = run.vault.withNode(leader.address);
-  const { answer } = await askNode(node, (_, call) => node.list('sys/version-history', undefined, call), {
+  const { response } = await queryNode(node, (_, call) => node.list('sys/version-history', undefined, call), {
     signal,
     nodeTimeoutMs: 5000,
   });
   // A gateway's 404 reads as an empty list, but a real history has at least the leader's version.
-  const versions = answer?.data.keys ?? [];
+  const versions = response?.data.keys ?? [];
   if (versions.length === 0 || !(await readNode(node, signal)).active) return undefined;
   return { leader: leader.address, versions };
 }

@@ -11,9 +11,9 @@ import { nextSteps } from './next-steps.ts';
 import { isUnsealed } from './node-states.ts';
 import type { PreparedUpgrade } from './preflight-types.ts';
 import { prepareUpgrade } from './prepare-upgrade.ts';
-import { proveReplication } from './prove-replication.ts';
-import { isDead, readMounts } from './read-mounts.ts';
-import { bringBack, restartNode } from './restart-node.ts';
+import { verifyReplication } from './prove-replication.ts';
+import { isPluginMissing, readMounts } from './read-mounts.ts';
+import { restartNode, verifyAndUnseal } from './restart-node.ts';
 import { rollbackOf, withRollback } from './rollback.ts';
 import {
   checkUpgradeOptions,
@@ -88,9 +88,9 @@ export async function upgradeCluster(
     const prepared = await prepareUpgrade(run);
     const { pending, leader, downtime, backup, wrongShares } = prepared;
     const changed = !run.planOnly && pending.length > 0;
-    const order = changed ? await roll(run, prepared, pauseMs) : inOrder(pending, leader);
-    const isUnderWay = run.planOnly && prepared.members.some(member => isUpgraded(run, member));
-    const rollback = isUnderWay ? [`rollback: ${await rollbackOf(run, prepared)}`] : [];
+    const order = changed ? await restartMembers(run, prepared, pauseMs) : restartOrder(pending, leader);
+    const isInProgress = run.planOnly && prepared.members.some(member => isUpgraded(run, member));
+    const rollback = isInProgress ? [`rollback: ${await rollbackOf(run, prepared)}`] : [];
     run.progress('finished');
     const nodes = order.map(({ id, address, status }) => ({ id, address, version: status?.version }));
     return {
@@ -106,7 +106,11 @@ export async function upgradeCluster(
 }
 
 /** Restarts the pending members, and returns them in the order in which they were restarted. */
-async function roll(run: UpgradeRun, prepared: PreparedUpgrade, pauseMs: number): Promise<MemberState[]> {
+async function restartMembers(
+  run: UpgradeRun,
+  prepared: PreparedUpgrade,
+  pauseMs: number,
+): Promise<MemberState[]> {
   const { members, pending } = prepared;
   const done: MemberState[] = [];
   let restarting: string | undefined;
@@ -114,21 +118,21 @@ async function roll(run: UpgradeRun, prepared: PreparedUpgrade, pauseMs: number)
     while (done.length < pending.length) {
       if (done.length > 0) await sleep(run.vault.clock, pauseMs, run.call);
       // A node may have died, or the leader changed, during the pause or the backup.
-      const leader = await proveReplication(
+      const leader = await verifyReplication(
         run,
         members.filter(member => isUnsealed(member) || done.includes(member)),
       );
-      const next = inOrder(pending, leader).find(member => !done.includes(member)) as MemberState;
+      const next = restartOrder(pending, leader).find(member => !done.includes(member)) as MemberState;
       restarting = next.address;
       // A rolling restart cannot know that a sealed node has the new configuration.
       if (run.plan.to === undefined || !awaitsUnseal(run, next)) await restartNode(run, next);
-      await bringBack(run, next, prepared);
+      await verifyAndUnseal(run, next, prepared);
       run.progress('catch-up', next.id);
-      await proveReplication(run, members);
+      await verifyReplication(run, members);
       run.finished.add(next.address);
       done.push(next);
     }
-    await checkMountsRun(run, prepared);
+    await checkPluginsRunning(run, prepared);
     await checkAdmin(run, false);
     return done;
   } catch (error) {
@@ -137,18 +141,21 @@ async function roll(run: UpgradeRun, prepared: PreparedUpgrade, pauseMs: number)
 }
 
 /** A node that is out of service comes first, and the leader last. */
-function inOrder(members: readonly MemberState[], leader: string): MemberState[] {
+function restartOrder(members: readonly MemberState[], leader: string): MemberState[] {
   const rank = (member: MemberState): number => (isUnsealed(member) ? Number(member.address === leader) : -1);
   return [...members].sort((one, other) => rank(one) - rank(other));
 }
 
-async function checkMountsRun(run: UpgradeRun, { mounts, hasNamespaces }: PreparedUpgrade): Promise<void> {
-  const deadBefore = new Set(mounts.filter(isDead).map(({ path }) => path));
-  const died = (await readMounts(run, hasNamespaces)).filter(
-    mount => isDead(mount) && !deadBefore.has(mount.path),
+async function checkPluginsRunning(
+  run: UpgradeRun,
+  { mounts, hasNamespaces }: PreparedUpgrade,
+): Promise<void> {
+  const brokenBefore = new Set(mounts.filter(isPluginMissing).map(({ path }) => path));
+  const newlyBroken = (await readMounts(run, hasNamespaces)).filter(
+    mount => isPluginMissing(mount) && !brokenBefore.has(mount.path),
   );
-  if (died.length === 0) return;
-  const paths = died.map(({ path, type }) => `${path} (${type})`).join(', ');
+  if (newlyBroken.length === 0) return;
+  const paths = newlyBroken.map(({ path, type }) => `${path} (${type})`).join(', ');
   throw new VaultError(
     'NOT_CONVERGED',
     `${where}: every node is back, but the plugin of ${paths} does not run; install it`,

@@ -1,5 +1,5 @@
 import { waitAtMost } from '../../core/wait.ts';
-import type { Answers } from './problem-finder.ts';
+import type { PollResult } from './problem-finder.ts';
 import type { WatchClusterOptions, WatchSettings } from './watch-options.ts';
 import { viewOf, type WatchedNode } from './watched-node.ts';
 
@@ -18,14 +18,14 @@ export interface PollSettings extends WatchSettings, Pick<WatchClusterOptions, '
 export class ClusterPoll {
   readonly #nodes: readonly WatchedNode[];
   readonly #settings: PollSettings;
-  readonly #asking = new Set<unknown>();
-  readonly #answeredLook = new Map<WatchedNode, number>();
-  #look = -1;
+  readonly #pending = new Set<unknown>();
+  readonly #lastCompletedPoll = new Map<WatchedNode, number>();
+  #pollNumber = -1;
   #removed: readonly string[] = [];
   #snapshot: { readonly ageMs: number | undefined } | undefined;
   #announce = (): void => {};
   /** Resolves once a response has arrived since the last call of `take`. */
-  news: Promise<void> = Promise.resolve();
+  nextResponse: Promise<void> = Promise.resolve();
 
   constructor(nodes: readonly WatchedNode[], settings: PollSettings) {
     this.#nodes = nodes;
@@ -36,22 +36,24 @@ export class ClusterPoll {
    * Starts a poll. The promise resolves when all of its requests have finished or timed out, and never
    * rejects.
    */
-  ask(): Promise<unknown> {
-    const look = ++this.#look;
+  start(): Promise<unknown> {
+    const pollNumber = ++this.#pollNumber;
     // The membership requests are written to the audit log, so they are only sent on every other poll.
-    const leader = look % 2 === 1 ? this.#leader() : undefined;
-    const asked = this.#nodes.filter(node => node !== leader || !this.#settings.inRounds);
-    const questions = asked.map(node =>
-      this.#unlessAsking(node, () => node.ask('health').then(() => this.#answeredLook.set(node, look))),
+    const leader = pollNumber % 2 === 1 ? this.#leader() : undefined;
+    const polled = this.#nodes.filter(node => node !== leader || !this.#settings.inRounds);
+    const requests = polled.map(node =>
+      this.#unlessPending(node, () =>
+        node.poll('health').then(() => this.#lastCompletedPoll.set(node, pollNumber)),
+      ),
     );
-    if (leader !== undefined) questions.push(this.#unlessAsking('members', () => leader.ask('members')));
+    if (leader !== undefined) requests.push(this.#unlessPending('members', () => leader.poll('members')));
     if (this.#settings.snapshotAgeMs !== undefined)
-      questions.push(this.#unlessAsking('snapshot', () => this.#askSnapshotAge()));
-    return Promise.all(questions);
+      requests.push(this.#unlessPending('snapshot', () => this.#readSnapshotAge()));
+    return Promise.all(requests);
   }
 
-  take(atMs: number): Answers {
-    this.news = new Promise(resolve => {
+  take(atMs: number): PollResult {
+    this.nextResponse = new Promise(resolve => {
       this.#announce = resolve;
     });
     const leader = this.#leader();
@@ -66,10 +68,13 @@ export class ClusterPoll {
         auditStalled: leader?.audit === 'stalled',
         snapshotAgeMs,
       },
-      look: this.#look,
-      completeLook: this.#nodes
+      pollNumber: this.#pollNumber,
+      lastCompletePoll: this.#nodes
         .filter(node => node.view?.state !== 'unreachable')
-        .reduce((oldest, node) => Math.min(oldest, this.#answeredLook.get(node) ?? -1), this.#look),
+        .reduce(
+          (oldest, node) => Math.min(oldest, this.#lastCompletedPoll.get(node) ?? -1),
+          this.#pollNumber,
+        ),
       leader,
       snapshotUnknown: this.#snapshot !== undefined && snapshotAgeMs === undefined,
     };
@@ -79,21 +84,21 @@ export class ClusterPoll {
     return this.#nodes.find(node => node.view?.state === 'active');
   }
 
-  async #unlessAsking(subject: unknown, ask: () => Promise<unknown>): Promise<void> {
+  async #unlessPending(subject: unknown, send: () => Promise<unknown>): Promise<void> {
     // A round must also wait for a request that is still pending. `WatchedNode` reuses that request instead
     // of sending another.
-    if (this.#asking.has(subject) && !this.#settings.inRounds) return;
-    this.#asking.add(subject);
-    await ask();
-    this.#asking.delete(subject);
+    if (this.#pending.has(subject) && !this.#settings.inRounds) return;
+    this.#pending.add(subject);
+    await send();
+    this.#pending.delete(subject);
     this.#announce();
   }
 
   /** A backup store that fails or hangs is a problem to report, and must not end the watch. */
-  async #askSnapshotAge(): Promise<void> {
+  async #readSnapshotAge(): Promise<void> {
     const { snapshotAgeMs, signal } = this.#settings;
-    const asking = (async () => snapshotAgeMs?.())();
-    const answer = await waitAtMost(this.#settings.nodeTimeoutMs, asking, { signal }).catch(() => undefined);
-    this.#snapshot = { ageMs: Number.isFinite(answer?.value) ? answer?.value : undefined };
+    const pending = (async () => snapshotAgeMs?.())();
+    const result = await waitAtMost(this.#settings.nodeTimeoutMs, pending, { signal }).catch(() => undefined);
+    this.#snapshot = { ageMs: Number.isFinite(result?.value) ? result?.value : undefined };
   }
 }

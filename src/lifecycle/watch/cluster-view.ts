@@ -89,7 +89,7 @@ export function compareViews(
   const earlier = new Map(before.view?.nodes.map(node => [node.address, node]));
   for (const node of now.nodes) {
     const was = earlier.get(node.address);
-    if (was?.state !== node.state && !(was === undefined && isWell(node))) {
+    if (was?.state !== node.state && !(was === undefined && isUnsealed(node))) {
       events.push({ type: 'node-state', node: node.address, from: was?.state, to: node.state });
     }
   }
@@ -163,6 +163,6 @@ export function leaderOf(view: ClusterView): string | undefined {
   return active.length === 1 ? active[0]?.address : undefined;
 }
 
-function isWell(node: NodeView): boolean {
+function isUnsealed(node: NodeView): boolean {
   return node.state === 'active' || node.state === 'standby';
 }

@@ -13,6 +13,7 @@ import type { WatchEvent } from './watch-event.ts';
  * ```
  */
 export function formatNdjson(event: WatchEvent | AuditAlert): string {
-  const escaped = (sign: string): string => `\\u${sign.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  const escaped = (character: string): string =>
+    `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
   return `${JSON.stringify(event).replace(/[^ -~]/g, escaped)}\n`;
 }

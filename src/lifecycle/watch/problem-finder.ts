@@ -12,13 +12,13 @@ import type { WatchProblem } from './watch-event.ts';
 import type { WatchedNode } from './watched-node.ts';
 
 /** The latest responses of all nodes. The response of a slow node can be from an earlier poll. */
-export interface Answers {
+export interface PollResult {
   readonly view: ClusterView;
-  readonly look: number;
+  readonly pollNumber: number;
   /**
    * The latest poll that every node has responded to, not counting nodes that are known to be unreachable.
    */
-  readonly completeLook: number;
+  readonly lastCompletePoll: number;
   readonly leader: Pick<WatchedNode, 'address' | 'audit' | 'membersError'> | undefined;
   readonly snapshotUnknown: boolean;
 }
@@ -34,17 +34,17 @@ export class ProblemFinder {
   #clusterId: string | null = null;
   #snapshotAgeMs: number | undefined;
   #leadership: readonly WatchProblem[] = [];
-  #refusal: readonly WatchProblem[] = [];
-  #doubtedInLook: number | undefined;
+  #membersProblems: readonly WatchProblem[] = [];
+  #leaderUncertainSince: number | undefined;
 
   constructor(limits: WatchLimits) {
     this.#limits = limits;
   }
 
-  judge(answers: Answers): Verdict {
-    const nodes = answers.view.nodes.map(node => this.#remember(node));
-    this.#snapshotAgeMs = answers.view.snapshotAgeMs ?? this.#snapshotAgeMs;
-    const view = { ...answers.view, nodes, snapshotAgeMs: this.#snapshotAgeMs };
+  evaluate(result: PollResult): Verdict {
+    const nodes = result.view.nodes.map(node => this.#remember(node));
+    this.#snapshotAgeMs = result.view.snapshotAgeMs ?? this.#snapshotAgeMs;
+    const view = { ...result.view, nodes, snapshotAgeMs: this.#snapshotAgeMs };
     this.#findings = compareViews({ view, findings: this.#findings }, view, this.#limits).findings;
     if (!this.#findings.has('two-clusters'))
       this.#clusterId = nodes.find(node => node.clusterId)?.clusterId ?? null;
@@ -52,11 +52,11 @@ export class ProblemFinder {
       ...nodes.flatMap(({ address: node, state }): WatchProblem[] =>
         state === 'active' || state === 'standby' ? [] : [{ type: 'node-down', node, state }],
       ),
-      ...this.#judgeLeadership(answers),
-      ...this.#judgeLeader(answers),
+      ...this.#leadershipProblems(result),
+      ...this.#leaderProblems(result),
       ...[...this.#findings.values()].flatMap(asProblem),
     ];
-    if (answers.snapshotUnknown) problems.push({ type: 'snapshot-unknown' });
+    if (result.snapshotUnknown) problems.push({ type: 'snapshot-unknown' });
     return { clusterId: this.#clusterId, leader: leaderOf(view), problems };
   }
 
@@ -79,25 +79,25 @@ export class ProblemFinder {
    * Reports a missing or duplicate leader only after every reachable node has responded, because a node whose
    * response is pending may have just won or lost an election.
    */
-  #judgeLeadership({ view, look, completeLook }: Answers): readonly WatchProblem[] {
+  #leadershipProblems({ view, pollNumber, lastCompletePoll }: PollResult): readonly WatchProblem[] {
     const active = view.nodes.flatMap(({ state, address }) => (state === 'active' ? address : []));
-    this.#doubtedInLook = active.length === 1 ? undefined : (this.#doubtedInLook ?? look);
-    if (this.#doubtedInLook === undefined) this.#leadership = [];
-    else if (completeLook >= this.#doubtedInLook) {
+    this.#leaderUncertainSince = active.length === 1 ? undefined : (this.#leaderUncertainSince ?? pollNumber);
+    if (this.#leaderUncertainSince === undefined) this.#leadership = [];
+    else if (lastCompletePoll >= this.#leaderUncertainSince) {
       const none = [...this.#findings.values()].filter(finding => finding.type === 'no-leader');
       this.#leadership = active.length > 1 ? [{ type: 'several-leaders', nodes: active }] : none;
     }
     return this.#leadership;
   }
 
-  #judgeLeader({ leader, view }: Answers): readonly WatchProblem[] {
-    if (view.autopilot !== undefined) this.#refusal = [];
-    if (leader === undefined) return this.#refusal;
+  #leaderProblems({ leader, view }: PollResult): readonly WatchProblem[] {
+    if (view.autopilot !== undefined) this.#membersProblems = [];
+    if (leader === undefined) return this.#membersProblems;
     const { address: node, audit, membersError: code } = leader;
-    if (audit === 'stalled') return [...this.#refusal, { type: 'audit-stalled', node }];
-    if (code === 'SERVER_ERROR') return [...this.#refusal, { type: 'leader-failing', node }];
-    if (code !== undefined) this.#refusal = [{ type: 'members-unknown', code }];
-    return this.#refusal;
+    if (audit === 'stalled') return [...this.#membersProblems, { type: 'audit-stalled', node }];
+    if (code === 'SERVER_ERROR') return [...this.#membersProblems, { type: 'leader-failing', node }];
+    if (code !== undefined) this.#membersProblems = [{ type: 'members-unknown', code }];
+    return this.#membersProblems;
   }
 }
 

@@ -81,10 +81,10 @@ async function* watchUntil(
   checkWatchOptions(options);
   const { nodeTimeoutMs } = watchSettings(options);
   const nodes = client.nodes.map(address => new WatchedNode(client.withNode(address), nodeTimeoutMs));
-  const end = (): void => {
-    for (const node of nodes) node.end();
+  const abortAll = (): void => {
+    for (const node of nodes) node.abort();
   };
-  onAbort(signal, end);
+  onAbort(signal, abortAll);
   try {
     if (options.format === undefined) return yield* watchChanges(nodes, client.clock, { ...options, signal });
     for await (const event of watchProblems(nodes, client.clock, { ...options, signal })) {
@@ -92,6 +92,6 @@ async function* watchUntil(
       yield event;
     }
   } finally {
-    end();
+    abortAll();
   }
 }

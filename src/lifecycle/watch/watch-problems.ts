@@ -18,10 +18,10 @@ export async function* watchProblems(
   const finder = new ProblemFinder(settings.limits);
   const log = new ProblemLog(clock);
   const polling = { ...settings, signal, snapshotAgeMs: options.snapshotAgeMs, inRounds: false };
-  for await (const answers of pollCluster(watched, clock, polling)) {
-    const { atMs, nodes, autopilot, snapshotAgeMs } = answers.view;
+  for await (const result of pollCluster(watched, clock, polling)) {
+    const { atMs, nodes, autopilot, snapshotAgeMs } = result.view;
     const at = new Date(atMs).toISOString();
-    const verdict = finder.judge(answers);
+    const verdict = finder.evaluate(result);
     const events = log.record(at, verdict);
     const { open: problems, leaderChanges } = log;
     notify(onStatus, {

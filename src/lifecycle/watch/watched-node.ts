@@ -1,5 +1,5 @@
 import type { VaultClient } from '../../client.ts';
-import { askNode, type NodeCall } from '../../cluster/ask-nodes.ts';
+import { type NodeCall, queryNode } from '../../cluster/ask-nodes.ts';
 import { isVaultError, type VaultError, type VaultErrorCode } from '../../core/errors.ts';
 import type { AutopilotState } from '../../raft/routes.ts';
 import { type HealthState, readHealth } from '../../sys/health.ts';
@@ -54,11 +54,11 @@ export class WatchedNode {
    * an election.
    */
   membersError: VaultErrorCode | undefined;
-  #refusals = 0;
+  #consecutiveFailures = 0;
   readonly #vault: VaultClient;
   readonly #timeoutMs: number;
-  readonly #ended = new AbortController();
-  readonly #asking: { health?: Promise<void> | undefined; members?: Promise<void> | undefined } = {};
+  readonly #controller = new AbortController();
+  readonly #pending: { health?: Promise<void> | undefined; members?: Promise<void> | undefined } = {};
   #report: MembersReport | undefined;
   #failure: { readonly error: unknown } | undefined;
 
@@ -73,15 +73,15 @@ export class WatchedNode {
    * Requests the node's health or its report on the members, unless the same request is still pending. Never
    * rejects.
    */
-  ask(what: 'health' | 'members'): Promise<void> {
-    this.#asking[what] ??= (what === 'health' ? this.#askHealth() : this.#askMembers())
+  poll(what: 'health' | 'members'): Promise<void> {
+    this.#pending[what] ??= (what === 'health' ? this.#pollHealth() : this.#pollMembers())
       .catch((error: unknown) => {
         this.#failure = { error };
       })
       .finally(() => {
-        this.#asking[what] = undefined;
+        this.#pending[what] = undefined;
       });
-    return this.#asking[what];
+    return this.#pending[what];
   }
 
   /**
@@ -96,15 +96,15 @@ export class WatchedNode {
   }
 
   /** Aborts all pending requests. */
-  end(): void {
-    this.#ended.abort();
+  abort(): void {
+    this.#controller.abort();
   }
 
-  async #askHealth(): Promise<void> {
+  async #pollHealth(): Promise<void> {
     const seconds = (): number => Math.floor(this.#vault.clock.nowMs() / 1000);
-    const asked = seconds();
+    const sentSeconds = seconds();
     try {
-      const health = await this.#within(call => readHealth(this.#vault, call));
+      const health = await this.#withTimeout(call => readHealth(this.#vault, call));
       this.view = {
         address: this.address,
         state: nodeStates[health.state],
@@ -113,7 +113,7 @@ export class WatchedNode {
         // Any server time between request and response counts as correct, so that latency is not mistaken for
         // clock skew.
         clockSkewSeconds:
-          health.server_time_utc - Math.min(Math.max(health.server_time_utc, asked), seconds()),
+          health.server_time_utc - Math.min(Math.max(health.server_time_utc, sentSeconds), seconds()),
       };
     } catch (error) {
       this.view = failedView(this.address, error);
@@ -123,11 +123,11 @@ export class WatchedNode {
   }
 
   /** Reads the autopilot state from a node that the previous health check found to be active. */
-  async #askMembers(): Promise<void> {
-    if (this.view !== undefined && this.#asking.health === undefined)
+  async #pollMembers(): Promise<void> {
+    if (this.view !== undefined && this.#pending.health === undefined)
       this.view = { ...this.view, clockSkewSeconds: undefined };
     try {
-      const autopilot = await this.#within(
+      const autopilot = await this.#withTimeout(
         async call =>
           (await this.#vault.request('GET /sys/storage/raft/autopilot/state', { ...call, needs: ['data'] }))
             .data,
@@ -143,7 +143,7 @@ export class WatchedNode {
         this.view = failedView(this.address, error);
       } else if (withoutAutopilot.includes(error.code)) {
         this.#reset(undefined);
-      } else if (++this.#refusals > 1) {
+      } else if (++this.#consecutiveFailures > 1) {
         this.audit = 'fine';
         this.membersError = error.code;
       }
@@ -154,7 +154,7 @@ export class WatchedNode {
     this.autopilot = autopilot;
     this.audit = 'fine';
     this.membersError = undefined;
-    this.#refusals = 0;
+    this.#consecutiveFailures = 0;
   }
 
   /**
@@ -164,7 +164,7 @@ export class WatchedNode {
   async #removed({ servers }: AutopilotState): Promise<readonly string[] | undefined> {
     const vault = this.#vault;
     try {
-      const { data } = await this.#within(call =>
+      const { data } = await this.#withTimeout(call =>
         vault.request('GET /sys/ha-status', { ...call, needs: ['data.nodes'] }),
       );
       const outside = (members: readonly { readonly address: string }[]): readonly HaNode[] =>
@@ -174,28 +174,28 @@ export class WatchedNode {
       if (outside(Object.values(servers)).length === 0) return [];
       // A node that has just joined appears in the raft configuration a few seconds before autopilot lists
       // it.
-      const { servers: members } = await this.#within(call => vault.raft.configuration(call));
+      const { servers: members } = await this.#withTimeout(call => vault.raft.configuration(call));
       return outside(members).map(node => node.api_address.replace(/\/+$/, ''));
     } catch (error) {
-      if (!isAboutNode(error)) throw error;
+      if (!isNodeFailure(error)) throw error;
       return undefined;
     }
   }
 
-  async #within<T>(ask: (call: NodeCall) => Promise<T>): Promise<T> {
-    const limits = { signal: this.#ended.signal, nodeTimeoutMs: this.#timeoutMs };
-    const { answer, error } = await askNode(this.#vault, (_, call) => ask(call), limits);
+  async #withTimeout<T>(send: (call: NodeCall) => Promise<T>): Promise<T> {
+    const limits = { signal: this.#controller.signal, nodeTimeoutMs: this.#timeoutMs };
+    const { response, error } = await queryNode(this.#vault, (_, call) => send(call), limits);
     if (error !== undefined) throw error;
-    return answer;
+    return response;
   }
 }
 
-function isAboutNode(error: unknown): error is VaultError {
+function isNodeFailure(error: unknown): error is VaultError {
   return isVaultError(error) && error.code !== 'ABORTED' && error.code !== 'INVALID_INPUT';
 }
 
 function failedView(address: string, error: unknown): NodeView {
-  if (!isAboutNode(error)) throw error;
+  if (!isNodeFailure(error)) throw error;
   const state =
     error.code === 'SEALED'
       ? 'sealed'

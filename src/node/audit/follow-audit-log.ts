@@ -10,7 +10,7 @@ import { type ClosableLoop, closableLoop } from '../../core/closable-loop.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
 import { unreadable } from '../files/read-small-file.ts';
-import { shownPath } from '../files/shown-path.ts';
+import { redactPath } from '../files/shown-path.ts';
 import { type FileEvent, LogFollower } from './log-follower.ts';
 import { readPosition } from './position-file.ts';
 
@@ -85,7 +85,7 @@ export function followAuditLog(path: string, options: FollowAuditLogOptions = {}
       }
     } catch (error) {
       const { syscall, path: failed = path } = error as NodeJS.ErrnoException;
-      throw syscall === undefined ? error : unreadable(shownPath(failed), error);
+      throw syscall === undefined ? error : unreadable(redactPath(failed), error);
     }
   }
 

@@ -1,21 +1,21 @@
 import { type FileHandle, open } from 'node:fs/promises';
 import { gunzip, isGzip } from '../../audit/gunzip.ts';
 import { LogParser } from '../../audit/log-parser.ts';
-import { rejectOtherFormat } from '../../audit/other-formats.ts';
+import { rejectUnsupportedFormat } from '../../audit/other-formats.ts';
 import { timeMsOf } from '../../audit/request-facts.ts';
 import { isVaultError } from '../../core/errors.ts';
-import { unlessMissing } from '../files/disk-file.ts';
+import { ignoreMissing } from '../files/disk-file.ts';
 
 /**
  * Identifies a log file by its first entry, because its name and inode can change when it is rotated, copied
  * or compressed.
  */
-export interface FileMark {
+export interface FileIdentity {
   readonly firstEntry: string;
   readonly firstEntryMs: number;
 }
 
-const pieceBytes = 1 << 16;
+const chunkBytes = 1 << 16;
 
 /** One open file of a log, which may still grow. */
 export class LogFile implements AsyncDisposable {
@@ -24,7 +24,7 @@ export class LogFile implements AsyncDisposable {
   readonly #handle: FileHandle;
   readonly #path: string;
   #head: Buffer = Buffer.alloc(0);
-  #isUnpacked = false;
+  #isDecompressed = false;
 
   private constructor(handle: FileHandle, path: string) {
     this.#handle = handle;
@@ -33,20 +33,22 @@ export class LogFile implements AsyncDisposable {
 
   /** Returns `undefined` if the file does not exist. */
   static async open(path: string): Promise<LogFile | undefined> {
-    const handle = await open(path, 'r').catch(unlessMissing);
+    const handle = await open(path, 'r').catch(ignoreMissing);
     return handle && new LogFile(handle, path);
   }
 
   /** Reads up to the first entry, which identifies the file. Call it before `bytesFrom`. */
-  async identify(maxLineBytes: number): Promise<{ readonly mark?: FileMark; readonly lines: number }> {
-    this.#head = await this.#read(0, pieceBytes);
+  async identify(
+    maxLineBytes: number,
+  ): Promise<{ readonly identity?: FileIdentity; readonly lines: number }> {
+    this.#head = await this.#read(0, chunkBytes);
     const parser = new LogParser(maxLineBytes, () => {});
     try {
       for await (const bytes of this.bytesFrom(0)) {
         const [entry] = parser.push(bytes);
         if (entry === undefined) continue;
         const firstEntry = `${entry.time} ${entry.type} ${entry.request.id}`;
-        return { mark: { firstEntry, firstEntryMs: timeMsOf(entry) }, lines: parser.line };
+        return { identity: { firstEntry, firstEntryMs: timeMsOf(entry) }, lines: parser.line };
       }
     } catch (error) {
       // A compressed file looks truncated while gzip is still writing it.
@@ -57,25 +59,25 @@ export class LogFile implements AsyncDisposable {
 
   /** Throws for a format such as zstd. Call it after `identify`. */
   checkFormat(): void {
-    rejectOtherFormat(this.#head, this.#path);
+    rejectUnsupportedFormat(this.#head, this.#path);
   }
 
   /** Yields the current content of the file, starting at an offset in the decompressed bytes. */
   async *bytesFrom(offset: number): AsyncGenerator<Uint8Array> {
-    if (!isGzip(this.#head)) return yield* this.#storedFrom(offset);
-    if (this.#isUnpacked) return;
+    if (!isGzip(this.#head)) return yield* this.#rawBytesFrom(offset);
+    if (this.#isDecompressed) return;
     let toSkip = offset;
-    for await (const bytes of gunzip(this.#storedFrom(0), this.#path)) {
+    for await (const bytes of gunzip(this.#rawBytesFrom(0), this.#path)) {
       if (toSkip < bytes.length) yield bytes.subarray(Math.max(toSkip, 0));
       toSkip -= bytes.length;
     }
-    this.#isUnpacked = true;
+    this.#isDecompressed = true;
   }
 
   /**
    * Returns whether the file has lost or changed bytes, so that this offset is no longer the start of a line.
    */
-  async hasLost(offset: number): Promise<boolean> {
+  async isOffsetStale(offset: number): Promise<boolean> {
     if (offset === 0 || isGzip(this.#head)) return false;
     const [before] = await this.#read(offset - 1, 1);
     return before !== 0x0a && this.#head.equals(await this.#read(0, this.#head.length));
@@ -85,9 +87,9 @@ export class LogFile implements AsyncDisposable {
     await this.#handle.close();
   }
 
-  async *#storedFrom(offset: number): AsyncGenerator<Uint8Array> {
+  async *#rawBytesFrom(offset: number): AsyncGenerator<Uint8Array> {
     for (let at = offset; ; ) {
-      const bytes = await this.#read(at, pieceBytes);
+      const bytes = await this.#read(at, chunkBytes);
       // Truncation is detected by the first bytes and not by the size, because an emptied file may have grown
       // past the offset again.
       this.wasTruncated ||= !this.#head.equals(await this.#read(0, this.#head.length));

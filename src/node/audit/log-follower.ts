@@ -60,7 +60,7 @@ export class LogFollower {
         const files = await this.#files.list();
         const current = files.find(file => file.firstEntry === this.#position.firstEntry);
         if (current !== undefined) yield* this.#readFile(current);
-        else if (!this.#moveOn(files)) await this.#pause();
+        else if (!this.#moveToNextFile(files)) await this.#pause();
       }
     } finally {
       await this.#save();
@@ -82,20 +82,20 @@ export class LogFollower {
     if (!(await stat(path)).isFile())
       throw new InvalidInputError(path, 'is not a regular file; read a pipe with readAuditLog');
     await using file = await LogFile.open(path);
-    const { mark, lines = 0 } = (await file?.identify(maxLineBytes)) ?? {};
+    const { identity, lines = 0 } = (await file?.identify(maxLineBytes)) ?? {};
     file?.checkFormat();
-    if (mark === undefined && lines > 0) throw noEntryError(path, lines);
+    if (identity === undefined && lines > 0) throw noEntryError(path, lines);
   }
 
   /** Reads until the server has started another file, or this one is truncated. */
   async *#readFile(known: KnownFile): Entries {
     const { maxLineBytes, report } = this.#settings;
     await using file = await LogFile.open(known.path);
-    if (!file || (await file.identify(maxLineBytes)).mark?.firstEntry !== known.firstEntry)
+    if (!file || (await file.identify(maxLineBytes)).identity?.firstEntry !== known.firstEntry)
       return await this.#pause();
     // A power failure can lose the end of a log but keep the saved position. Entries written since then are
     // before that position, so the file is read again from the start.
-    if (known.isLive && (await file.hasLost(this.#position.offset))) {
+    if (known.isLive && (await file.isOffsetStale(this.#position.offset))) {
       report({ type: 'truncated', file: known.path });
       this.#position = startOf(known);
     }
@@ -112,7 +112,7 @@ export class LogFollower {
       }
       if (file.wasTruncated) return report({ type: 'truncated', file: known.path });
       if (fileAfter(files, known) !== undefined) yield* parser.end();
-      if (this.#moveOn(files)) return;
+      if (this.#moveToNextFile(files)) return;
       // An editor or a copy tool has replaced the file with a new one that contains the same log, so it must
       // be reopened.
       if (files.some(one => one.isLive && one.firstEntry === known.firstEntry)) return;
@@ -132,7 +132,7 @@ export class LogFollower {
   }
 
   /** Moves the position to the next file, and returns whether there was one. */
-  #moveOn(files: readonly KnownFile[]): boolean {
+  #moveToNextFile(files: readonly KnownFile[]): boolean {
     const next = fileAfter(files, this.#position);
     if (next === undefined) return false;
     const { firstEntry } = this.#position;

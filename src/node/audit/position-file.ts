@@ -5,13 +5,13 @@ import { decodeText } from '../files/decode-text.ts';
 import { readSmallFile } from '../files/read-small-file.ts';
 import { replaceFile } from '../files/replace-file.ts';
 import { withoutPath } from '../files/shown-path.ts';
-import type { FileMark } from './log-file.ts';
+import type { FileIdentity } from './log-file.ts';
 
 /**
  * A checkpoint in a log: everything before it has been processed. An empty `firstEntry` means that the reader
  * is waiting for a file that starts after `firstEntryMs`.
  */
-export interface Position extends FileMark {
+export interface Position extends FileIdentity {
   /** The offset in the decompressed bytes. */
   readonly offset: number;
   readonly line: number;
@@ -19,7 +19,7 @@ export interface Position extends FileMark {
 
 const where = 'positionFile';
 
-export function startOf({ firstEntry, firstEntryMs }: FileMark): Position {
+export function startOf({ firstEntry, firstEntryMs }: FileIdentity): Position {
   return { firstEntry, firstEntryMs, offset: 0, line: 0 };
 }
 

@@ -1,17 +1,17 @@
 import type { Stats } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
 import { join, parse } from 'node:path';
-import { unlessMissing } from '../files/disk-file.ts';
-import { type FileMark, LogFile } from './log-file.ts';
+import { ignoreMissing } from '../files/disk-file.ts';
+import { type FileIdentity, LogFile } from './log-file.ts';
 
-interface Found {
+interface FoundFile {
   readonly path: string;
   readonly stats: Stats;
   /** Whether this is the file at the log's own path, as opposed to a rotated one. */
   readonly isLive: boolean;
 }
 
-export type KnownFile = Found & FileMark;
+export type KnownFile = FoundFile & FileIdentity;
 
 /** A log and the files that were rotated out of it. */
 export class RotatedFiles {
@@ -19,7 +19,7 @@ export class RotatedFiles {
   readonly #folder: string;
   readonly #maxLineBytes: number;
   /** Caches the identity of each file, so that it is reopened only after it has changed. */
-  #marks = new Map<string, FileMark | undefined>();
+  #identities = new Map<string, FileIdentity | undefined>();
 
   constructor(path: string, folder: string, maxLineBytes: number) {
     this.#path = path;
@@ -29,7 +29,7 @@ export class RotatedFiles {
 
   /** Returns whether the log's path still refers to this file. */
   async isLive({ stats }: KnownFile): Promise<boolean> {
-    const now = await stat(this.#path).catch(unlessMissing);
+    const now = await stat(this.#path).catch(ignoreMissing);
     return now?.ino === stats.ino && now.dev === stats.dev;
   }
 
@@ -44,47 +44,48 @@ export class RotatedFiles {
       // A rotation during the listing could have hidden a file, so the listing is repeated until it is
       // stable.
       if (stateOf(found) === stateOf(await this.#find())) return inOrder(known);
-      this.#marks.clear();
+      this.#identities.clear();
     }
   }
 
-  async #find(): Promise<Found[]> {
+  async #find(): Promise<FoundFile[]> {
     const names = (await readdir(this.#folder)).filter(name => isRotatedName(name, this.#path)).sort();
     const found = [this.#path, ...names.map(name => join(this.#folder, name))].map(async path => {
-      const stats = await stat(path).catch(unlessMissing);
+      const stats = await stat(path).catch(ignoreMissing);
       return stats?.isFile() ? [{ path, stats, isLive: path === this.#path }] : [];
     });
     return (await Promise.all(found)).flat();
   }
 
-  async #identify(found: readonly Found[]): Promise<KnownFile[]> {
-    const marks = new Map<string, FileMark | undefined>();
+  async #identify(found: readonly FoundFile[]): Promise<KnownFile[]> {
+    const identities = new Map<string, FileIdentity | undefined>();
     const known: KnownFile[] = [];
     for (const file of found) {
       const key = `${file.path} ${file.stats.ino} ${file.stats.size} ${file.stats.ctimeMs}`;
-      const mark = !file.isLive && this.#marks.has(key) ? this.#marks.get(key) : await this.#markOf(file);
-      marks.set(key, mark);
-      if (mark !== undefined) known.push({ ...file, ...mark });
+      const identity =
+        !file.isLive && this.#identities.has(key) ? this.#identities.get(key) : await this.#identityOf(file);
+      identities.set(key, identity);
+      if (identity !== undefined) known.push({ ...file, ...identity });
     }
-    this.#marks = marks;
+    this.#identities = identities;
     return known;
   }
 
-  async #markOf({ path, stats }: Found): Promise<FileMark | undefined> {
+  async #identityOf({ path, stats }: FoundFile): Promise<FileIdentity | undefined> {
     // An empty file may not be readable yet, because logrotate creates it first and sets its owner and mode
     // later.
     if (stats.size === 0) return undefined;
     await using file = await LogFile.open(path);
-    return (await file?.identify(this.#maxLineBytes))?.mark;
+    return (await file?.identify(this.#maxLineBytes))?.identity;
   }
 }
 
 /** Returns the file that the server wrote after this one, if it has started one. */
-export function fileAfter(files: readonly KnownFile[], mark: FileMark): KnownFile | undefined {
-  const index = files.findIndex(file => file.firstEntry === mark.firstEntry);
+export function fileAfter(files: readonly KnownFile[], identity: FileIdentity): KnownFile | undefined {
+  const index = files.findIndex(file => file.firstEntry === identity.firstEntry);
   return index >= 0
     ? files[index + 1]
-    : files.find(file => file.isLive || file.firstEntryMs > mark.firstEntryMs);
+    : files.find(file => file.isLive || file.firstEntryMs > identity.firstEntryMs);
 }
 
 /**
@@ -100,7 +101,7 @@ function isRotatedName(candidate: string, path: string): boolean {
   return /^(?:\.\d+|[._-]\d{4}[\d._:TZ-]{4,})$/.test(middle);
 }
 
-function stateOf(found: readonly Found[]): string {
+function stateOf(found: readonly FoundFile[]): string {
   return found.map(({ path, stats }) => `${path} ${stats.ino} ${stats.size > 0}`).join('\n');
 }
 

@@ -2,11 +2,11 @@ import { checkNumber } from '../../core/check-number.ts';
 import { VaultError } from '../../core/errors.ts';
 import { type BackupStore, checkStoredName, isStoredName } from '../../lifecycle/backups/backup-store.ts';
 import { expectRequestError } from '../../lifecycle/backups/store-errors.ts';
-import { silentMs } from '../files/partial-file.ts';
+import { heartbeatTimeoutMs } from '../files/partial-file.ts';
 import { BucketClient } from './bucket-client.ts';
 import { BucketObjects } from './bucket-objects.ts';
 import { type BackupBucketOptions, checkBucketOptions } from './bucket-options.ts';
-import { nameTaken, ObjectWriting } from './object-writing.ts';
+import { alreadyExistsError, ObjectWriter } from './object-writing.ts';
 import { probeBucket } from './probe-bucket.ts';
 import { readObject } from './read-object.ts';
 import { sweepUploads } from './sweep-uploads.ts';
@@ -34,17 +34,17 @@ export function backupBucket(options: BackupBucketOptions): BackupStore {
   const objects = new BucketObjects(client, options.lock !== undefined);
   let probing: Promise<void> | undefined;
 
-  const open = async (name: string): Promise<ObjectWriting> => {
+  const open = async (name: string): Promise<ObjectWriter> => {
     // This read comes before any write, because a write makes SeaweedFS create a misspelled bucket.
-    if (await objects.has(name)) throw nameTaken(client.placeOf(name));
+    if (await objects.has(name)) throw alreadyExistsError(client.locationOf(name));
     // A failure to remove abandoned uploads must not prevent a backup. `sweep` reports that failure.
-    await sweepUploads(client, silentMs).catch(expectRequestError);
+    await sweepUploads(client, heartbeatTimeoutMs).catch(expectRequestError);
     probing ??= probeBucket(objects, options).catch((error: unknown) => {
       probing = undefined;
       throw error;
     });
     await probing;
-    return new ObjectWriting(objects, name, options);
+    return new ObjectWriter(objects, name, options);
   };
 
   return {
@@ -60,7 +60,7 @@ export function backupBucket(options: BackupBucketOptions): BackupStore {
       if (await objects.isRetained(checkStoredName(name)))
         throw new VaultError(
           'INVALID_REQUEST',
-          `${client.placeOf(name)} is locked; delete it when its lock or legal hold has ended`,
+          `${client.locationOf(name)} is locked; delete it when its lock or legal hold has ended`,
         );
       await objects.delete(name);
     },

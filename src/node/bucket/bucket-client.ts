@@ -7,13 +7,17 @@ import { failureFromTransport } from '../../http/errors/failures.ts';
 import { retryDelayMs } from '../../http/retry/backoff.ts';
 import type { Transport, TransportRequest, TransportResponse } from '../../http/transport.ts';
 import { proxyFromEnv } from '../environment/proxy-from-env.ts';
-import { type AwsPlaces, awsCredentialsOf, awsPlacesOf } from '../logins/aws-credentials.ts';
+import {
+  type AwsCredentialSources,
+  awsCredentialSourcesOf,
+  awsCredentialsOf,
+} from '../logins/aws-credentials.ts';
 import type { AwsCredentials } from '../logins/aws-options.ts';
 import { awsPath, awsQuery, signAwsRequest } from '../logins/sign-aws-request.ts';
 import { isAwsRegion } from '../logins/sts-address.ts';
 import { nodeTransport } from '../transport/node-transport.ts';
 import { type BucketAddress, bucketAddress } from './bucket-address.ts';
-import { answered, bucketError } from './bucket-error.ts';
+import { bucketError, isS3Error } from './bucket-error.ts';
 import type { BackupBucketOptions } from './bucket-options.ts';
 import { elementsOf } from './xml.ts';
 
@@ -25,7 +29,7 @@ export interface BucketRequest {
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: Uint8Array | string;
   /** The IAM action that the request needs, for the message of a 403. */
-  readonly right: string;
+  readonly permission: string;
   /** The XML element that a successful response must contain. */
   readonly expects?: string;
   /** Leaves the body of a successful response unread, so that the caller can stream it. */
@@ -35,7 +39,7 @@ export interface BucketRequest {
   readonly cleansUp?: boolean;
 }
 
-export interface BucketAnswer {
+export interface BucketResponse {
   readonly response: TransportResponse;
   readonly xml: string;
 }
@@ -45,8 +49,8 @@ const retry = { attempts: 5, baseDelayMs: 500, maxDelayMs: 5000 };
  * How long credentials are cached. Providers replace temporary credentials several minutes before they
  * expire.
  */
-const keysLastMs = 60_000;
-const pieceBytes = 1 << 18;
+const credentialsCacheMs = 60_000;
+const chunkBytes = 1 << 18;
 
 /** Signs and sends requests to one bucket, and retries transient failures. */
 export class BucketClient {
@@ -54,8 +58,8 @@ export class BucketClient {
   readonly #options: BackupBucketOptions;
   readonly #clock: Clock;
   readonly #transport: Transport;
-  readonly #places: AwsPlaces;
-  #keys: { readonly value: AwsCredentials; readonly atMs: number } | undefined;
+  readonly #credentialSources: AwsCredentialSources;
+  #awsCredentials: { readonly value: AwsCredentials; readonly atMs: number } | undefined;
   #skewMs = 0;
 
   constructor(options: BackupBucketOptions) {
@@ -63,7 +67,10 @@ export class BucketClient {
     this.#options = options;
     this.#clock = options.clock ?? systemClock;
     const { region, origin } = this.address;
-    this.#places = awsPlacesOf({ ...options, region: isAwsRegion(region) ? region : undefined });
+    this.#credentialSources = awsCredentialSourcesOf({
+      ...options,
+      region: isAwsRegion(region) ? region : undefined,
+    });
     this.#transport = options.transport ?? transportTo(origin, options);
   }
 
@@ -73,34 +80,34 @@ export class BucketClient {
   }
 
   /** Returns `s3://bucket/folder/name`. */
-  placeOf(name = ''): string {
+  locationOf(name = ''): string {
     return `s3://${this.address.bucket}/${this.address.prefix}${name}`;
   }
 
-  async send(request: BucketRequest): Promise<BucketAnswer> {
-    const { signal, forget } = eitherSignal(
+  async send(request: BucketRequest): Promise<BucketResponse> {
+    const { signal, unsubscribe } = eitherSignal(
       request.signal ?? new AbortController().signal,
       request.cleansUp ? undefined : this.#options.signal,
     );
     try {
       for (let attempt = 1; ; attempt++) {
-        const keys = await this.#credentials(request, signal);
+        const awsCredentials = await this.#resolveCredentials(request, signal);
         try {
           // A streamed body is read after the combined signal has been released, so it uses the store's
           // signal.
           return await this.#sendOnce(
             request,
-            keys,
+            awsCredentials,
             attempt,
             request.streams ? this.#options.signal : signal,
           );
         } catch (error) {
-          if (attempt === 1 && answered(error, 'ExpiredToken')) this.#keys = undefined;
+          if (attempt === 1 && isS3Error(error, 'ExpiredToken')) this.#awsCredentials = undefined;
           else await this.waitOrThrow(error, request, attempt, signal);
         }
       }
     } finally {
-      forget();
+      unsubscribe();
     }
   }
 
@@ -120,14 +127,14 @@ export class BucketClient {
 
   async #sendOnce(
     request: BucketRequest,
-    keys: AwsCredentials,
+    awsCredentials: AwsCredentials,
     attempts: number,
     signal: AbortSignal | undefined,
-  ): Promise<BucketAnswer> {
+  ): Promise<BucketResponse> {
     signal?.throwIfAborted();
     const { timeoutMs = 30_000 } = this.#options;
     const response = await this.#transport({
-      ...this.#signed(request, keys),
+      ...this.#signed(request, awsCredentials),
       signal,
       timeoutMs,
       maxTextBytes: 16 << 20,
@@ -135,12 +142,15 @@ export class BucketClient {
     const { status } = response;
     this.#skewMs = Date.parse(response.header('date') ?? '') - this.#clock.nowMs() || 0;
     const xml = status < 300 && request.streams ? '' : await response.text();
-    const { right, expects } = request;
+    const { permission, expects } = request;
     const route = this.#routeOf(request);
     // S3 sends status 200 before it completes a multipart upload, and reports a failure in the body.
     if (status >= 300 || elementsOf(xml, 'Error').length > 0) {
       const header = (name: string): string | undefined => response.header(name);
-      throw bucketError({ route, attempts, right, status, header, xml, skewMs: this.#skewMs }, this.address);
+      throw bucketError(
+        { route, attempts, permission, status, header, xml, skewMs: this.#skewMs },
+        this.address,
+      );
     }
     if (expects === undefined || elementsOf(xml, expects).length > 0) return { response, xml };
     throw new VaultError(
@@ -149,7 +159,7 @@ export class BucketClient {
     );
   }
 
-  #signed(request: BucketRequest, keys: AwsCredentials): TransportRequest {
+  #signed(request: BucketRequest, awsCredentials: AwsCredentials): TransportRequest {
     const { method, name, body } = request;
     const { origin, root, prefix, region } = this.address;
     const path = name === undefined ? root || '/' : `${root}/${awsPath(prefix + name)}`;
@@ -160,19 +170,20 @@ export class BucketClient {
       method,
       origin,
       path: query === '' ? path : `${path}?${query}`,
-      headers: signAwsRequest({ region, service: 's3', method, path, query, headers, nowMs }, keys),
-      body: isLarge(body) ? inPieces(body) : body,
+      headers: signAwsRequest({ region, service: 's3', method, path, query, headers, nowMs }, awsCredentials),
+      body: isLarge(body) ? inChunks(body) : body,
     };
   }
 
-  async #credentials(request: BucketRequest, signal: AbortSignal): Promise<AwsCredentials> {
+  async #resolveCredentials(request: BucketRequest, signal: AbortSignal): Promise<AwsCredentials> {
     const atMs = this.#clock.nowMs();
-    if (this.#keys !== undefined && Math.abs(atMs - this.#keys.atMs) < keysLastMs) return this.#keys.value;
+    if (this.#awsCredentials !== undefined && Math.abs(atMs - this.#awsCredentials.atMs) < credentialsCacheMs)
+      return this.#awsCredentials.value;
     for (let attempt = 1; ; attempt++) {
       try {
-        const asked = awsCredentialsOf(this.#options.credentials, this.#places, signal);
-        this.#keys = { value: await waitFor(asked, { signal }), atMs };
-        return this.#keys.value;
+        const pending = awsCredentialsOf(this.#options.credentials, this.#credentialSources, signal);
+        this.#awsCredentials = { value: await waitFor(pending, { signal }), atMs };
+        return this.#awsCredentials.value;
       } catch (error) {
         // Other errors come from the caller's own `credentials` function, and are not retried.
         if (!(error instanceof VaultError)) throw error;
@@ -182,7 +193,7 @@ export class BucketClient {
   }
 
   #routeOf({ method, name }: BucketRequest): string {
-    return `${method} ${this.placeOf(name)}`;
+    return `${method} ${this.locationOf(name)}`;
   }
 }
 
@@ -212,10 +223,10 @@ function bodyHeaders(body: BucketRequest['body']): Record<string, string> {
 }
 
 function isLarge(body: BucketRequest['body']): body is Uint8Array {
-  return typeof body === 'object' && body.length > pieceBytes;
+  return typeof body === 'object' && body.length > chunkBytes;
 }
 
 /** Each chunk restarts the timeout, so that a slow connection is not mistaken for a dead one. */
-async function* inPieces(body: Uint8Array): AsyncGenerator<Uint8Array> {
-  for (let at = 0; at < body.length; at += pieceBytes) yield body.subarray(at, at + pieceBytes);
+async function* inChunks(body: Uint8Array): AsyncGenerator<Uint8Array> {
+  for (let at = 0; at < body.length; at += chunkBytes) yield body.subarray(at, at + chunkBytes);
 }

@@ -10,11 +10,11 @@ import type { BucketAddress } from './bucket-address.ts';
 import { denialCause, missingPermission } from './denial-cause.ts';
 import { textOf } from './xml.ts';
 
-export interface Refusal {
+export interface ErrorResponse {
   readonly route: string;
   readonly attempts: number;
   /** The IAM action that the request needs. */
-  readonly right: string;
+  readonly permission: string;
   readonly status: number;
   readonly header: (name: string) => string | undefined;
   readonly xml: string;
@@ -30,25 +30,26 @@ const transient =
  * Converts an S3 error response to an error. The server's message is never quoted, because it can contain a
  * session token.
  */
-export function bucketError(refusal: Refusal, address: BucketAddress): ResponseError {
-  const { route, attempts, status, header, xml } = refusal;
-  const code = wordIn(textOf(xml, 'Code')) ?? '';
+export function bucketError(response: ErrorResponse, address: BucketAddress): ResponseError {
+  const { route, attempts, status, header, xml } = response;
+  const code = safeIdentifier(textOf(xml, 'Code')) ?? '';
   const errors = code === '' ? [] : [code];
   const requestId = header('x-amz-request-id');
   const fields = { route, attempts, status, errors, warnings: [], node: address.origin, requestId };
 
-  const setting = wrongSetting(refusal, code, address);
+  const setting = wrongSetting(response, code, address);
   if (setting !== undefined) return new InvalidRequestError('INVALID_REQUEST', fields, setting);
-  const keys = wrongKeys(status, code);
-  if (keys !== undefined) return new InvalidRequestError('CREDENTIALS_REJECTED', fields, keys);
-  const cause = denialCause(code, textOf(xml, 'Message') ?? '', refusal.right);
+  const credentialsAdvice = wrongCredentials(status, code);
+  if (credentialsAdvice !== undefined)
+    return new InvalidRequestError('CREDENTIALS_REJECTED', fields, credentialsAdvice);
+  const cause = denialCause(code, textOf(xml, 'Message') ?? '', response.permission);
   if (status === 403)
     return new PermissionDeniedError(
       'PERMISSION_DENIED',
       fields,
-      cause ?? missingPermission(code, refusal.right),
+      cause ?? missingPermission(code, response.permission),
     );
-  if (status === 404) return new NotFoundError('NOT_FOUND', fields, missing(code, address));
+  if (status === 404) return new NotFoundError('NOT_FOUND', fields, notFoundAdvice(code, address));
   if (status === 501) {
     const advice = 'the server lacks a feature; see "encryption", "lock" and "allowUnconditionalWrites"';
     return new UnsupportedByServerError('UNSUPPORTED_BY_SERVER', fields, advice);
@@ -61,22 +62,25 @@ export function bucketError(refusal: Refusal, address: BucketAddress): ResponseE
 }
 
 /** Returns whether the error is a response with one of these HTTP statuses or S3 error codes. */
-export function answered(error: unknown, ...answers: readonly (number | string)[]): boolean {
+export function isS3Error(error: unknown, ...statusesOrCodes: readonly (number | string)[]): boolean {
   return (
-    error instanceof ResponseError && answers.some(one => one === error.status || one === error.errors[0])
+    error instanceof ResponseError &&
+    statusesOrCodes.some(one => one === error.status || one === error.errors[0])
   );
 }
 
 /** Returns a `catch` handler that turns these HTTP statuses or S3 error codes into `undefined`. */
-export function unlessAnswered(...answers: readonly (number | string)[]): (error: unknown) => undefined {
+export function ignoreS3Errors(
+  ...statusesOrCodes: readonly (number | string)[]
+): (error: unknown) => undefined {
   return error => {
-    if (!answered(error, ...answers)) throw error;
+    if (!isS3Error(error, ...statusesOrCodes)) throw error;
     return undefined;
   };
 }
 
 function wrongSetting(
-  { status, header, xml, skewMs }: Refusal,
+  { status, header, xml, skewMs }: ErrorResponse,
   code: string,
   address: BucketAddress,
 ): string | undefined {
@@ -86,7 +90,7 @@ function wrongSetting(
   }
   const redirects = status >= 300 && status < 400;
   if (redirects || /^(?:AuthorizationHeaderMalformed|InvalidRegion|IllegalLocationConstraint)/.test(code)) {
-    const region = wordIn(header('x-amz-bucket-region') ?? textOf(xml, 'Region')) ?? address.region;
+    const region = safeIdentifier(header('x-amz-bucket-region') ?? textOf(xml, 'Region')) ?? address.region;
     if (region === address.region) return 'the bucket is not served here; check "region" and "endpoint"';
     return `the bucket is in the region ${region}, not in ${address.region}; set "region"`;
   }
@@ -95,7 +99,7 @@ function wrongSetting(
   return undefined;
 }
 
-function wrongKeys(status: number, code: string): string | undefined {
+function wrongCredentials(status: number, code: string): string | undefined {
   if (code === 'InvalidAccessKeyId')
     return 'the server does not know this access key; check it, and "endpoint"';
   if (code === 'SignatureDoesNotMatch') return 'the secret key is wrong, or a proxy changed the request';
@@ -105,12 +109,12 @@ function wrongKeys(status: number, code: string): string | undefined {
   return undefined;
 }
 
-function missing(code: string, { origin, bucket }: BucketAddress): string {
+function notFoundAdvice(code: string, { origin, bucket }: BucketAddress): string {
   if (code === 'NoSuchBucket') return `${origin} has no bucket ${bucket}; create it, or check "bucket"`;
   if (code === 'NoSuchUpload') return 'the unfinished upload was removed; take the backup again';
   return 'it does not exist; check "endpoint" and "folder"';
 }
 
-function wordIn(text: string | undefined): string | undefined {
+function safeIdentifier(text: string | undefined): string | undefined {
   return /^[\w.:-]{1,64}$/.test(text ?? '') ? text : undefined;
 }

@@ -1,6 +1,6 @@
 import type { TransportResponse } from '../../http/transport.ts';
 import type { BucketClient } from './bucket-client.ts';
-import { answered, unlessAnswered } from './bucket-error.ts';
+import { ignoreS3Errors, isS3Error } from './bucket-error.ts';
 import { entriesOf, listPages } from './list-pages.ts';
 import { idHeader } from './object-headers.ts';
 import { textOf } from './xml.ts';
@@ -27,19 +27,19 @@ export class BucketObjects {
    * Queries whether the bucket has Object Lock. Only a positive result is final, because Object Lock can be
    * enabled later but never disabled.
    */
-  async askForLock(): Promise<boolean> {
+  async hasObjectLock(): Promise<boolean> {
     if (this.#hasLock) return true;
-    const right = 's3:GetBucketObjectLockConfiguration';
-    const answer = await this.client
-      .send({ method: 'GET', query: { 'object-lock': '' }, right })
+    const permission = 's3:GetBucketObjectLockConfiguration';
+    const response = await this.client
+      .send({ method: 'GET', query: { 'object-lock': '' }, permission })
       .catch(error => {
         // Servers report the absence of Object Lock with many different statuses. If the real cause is wrong
         // credentials or a missing bucket, the next request reports it.
-        if (answered(error, 400, 404, 405, 501) || (answered(error, 403) && !this.#needsLock))
+        if (isS3Error(error, 400, 404, 405, 501) || (isS3Error(error, 403) && !this.#needsLock))
           return undefined;
         throw error;
       });
-    this.#hasLock = textOf(answer?.xml ?? '', 'ObjectLockEnabled') === 'Enabled';
+    this.#hasLock = textOf(response?.xml ?? '', 'ObjectLockEnabled') === 'Enabled';
     return this.#hasLock;
   }
 
@@ -50,10 +50,10 @@ export class BucketObjects {
     for (const name of names.filter(isWanted)) {
       // If the server denies the check of who wrote a deleted object, its name stays listed, so that reading
       // it reports the reason.
-      const isGone =
+      const isDeleted =
         deleted.has(name) &&
-        (await this.versionOf(name).then(id => id === undefined, unlessAnswered(400, 403)));
-      if (!isGone) readable.push(name);
+        (await this.versionOf(name).then(id => id === undefined, ignoreS3Errors(400, 403)));
+      if (!isDeleted) readable.push(name);
     }
     return readable;
   }
@@ -74,8 +74,13 @@ export class BucketObjects {
   }
 
   async head(name: string, versionId?: string): Promise<TransportResponse | undefined> {
-    const request = { method: 'HEAD', name, query: { versionId }, right: rightTo('Get', versionId) } as const;
-    return (await this.client.send(request).catch(unlessAnswered(404)))?.response;
+    const request = {
+      method: 'HEAD',
+      name,
+      query: { versionId },
+      permission: permissionFor('Get', versionId),
+    } as const;
+    return (await this.client.send(request).catch(ignoreS3Errors(404)))?.response;
   }
 
   /** Returns whether a lock or a legal hold protects any version of a name. */
@@ -100,9 +105,9 @@ export class BucketObjects {
         method: 'DELETE',
         name,
         query: { versionId },
-        right: rightTo('Delete', versionId),
+        permission: permissionFor('Delete', versionId),
       } as const;
-      await this.client.send(request).catch(unlessAnswered('NoSuchKey', 'NoSuchVersion'));
+      await this.client.send(request).catch(ignoreS3Errors('NoSuchKey', 'NoSuchVersion'));
     }
   }
 
@@ -110,7 +115,7 @@ export class BucketObjects {
    * Returns the names that begin with `start`, and those of them that a delete marker hides from other tools.
    */
   async #listNames(start: string): Promise<{ names: string[]; deleted: Set<string> }> {
-    const hasLock = await this.askForLock();
+    const hasLock = await this.hasObjectLock();
     const pages = await this.#list(hasLock ? 'versions' : 'objects', start);
     const entries = entriesOf(this.client, pages, hasLock ? 'Version' : 'Contents');
     const markers = entriesOf(this.client, pages, 'DeleteMarker').filter(
@@ -127,7 +132,7 @@ export class BucketObjects {
    * Lock.
    */
   async #history(name: string): Promise<{ versions: string[]; markers: string[] } | undefined> {
-    if (!(this.#hasLock ?? (await this.askForLock()))) return undefined;
+    if (!(this.#hasLock ?? (await this.hasObjectLock()))) return undefined;
     const pages = await this.#list('versions', name);
     const idsOf = (element: string): string[] =>
       entriesOf(this.client, pages, element)
@@ -142,6 +147,6 @@ export class BucketObjects {
 }
 
 /** Returns the IAM action for an object, or for one version of it. */
-export function rightTo(verb: 'Get' | 'Delete', versionId: string | undefined): string {
+export function permissionFor(verb: 'Get' | 'Delete', versionId: string | undefined): string {
   return `s3:${verb}Object${versionId === undefined ? '' : 'Version'}`;
 }

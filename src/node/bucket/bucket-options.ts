@@ -86,7 +86,7 @@ const known: readonly string[] = [
  * 30 years. This rejects a timestamp that is passed as `forMs` by mistake, which would set a lock that cannot
  * be undone.
  */
-const longestLockMs = 946_728_000_000;
+const maxLockMs = 946_728_000_000;
 
 /** Validates all options except those that `bucketAddress` validates. */
 export function checkBucketOptions(options: BackupBucketOptions): void {
@@ -103,7 +103,7 @@ export function checkBucketOptions(options: BackupBucketOptions): void {
   if (encryption !== undefined) checkEncryption(encryption);
   if (lock === undefined) return;
   checkOptionNames('lock', lock, ['mode', 'forMs']);
-  checkInteger('lock.forMs', lock.forMs, { min: 1000, max: longestLockMs });
+  checkInteger('lock.forMs', lock.forMs, { min: 1000, max: maxLockMs });
   if (lock.mode !== 'COMPLIANCE' && lock.mode !== 'GOVERNANCE')
     throw new InvalidInputError('lock.mode', 'must be "COMPLIANCE" or "GOVERNANCE"');
 }

@@ -4,7 +4,7 @@
  *
  * @param permission - The IAM action that the request needs.
  */
-export function denialCause(code: string, message: string, right: string): string | undefined {
+export function denialCause(code: string, message: string, permission: string): string | undefined {
   if (code === 'InvalidObjectState')
     return 'the object is archived, as in Glacier; restore it from that storage class, and read it again';
   if (code === 'ObjectLockedByBucketPolicy')
@@ -16,10 +16,10 @@ export function denialCause(code: string, message: string, right: string): strin
     return `these keys may not use the KMS key; allow ${kmsAction} in their policy and in the key policy`;
   const policy = policyTypes.find(type => message.includes(type));
   if (/explicit deny/.test(message))
-    return `an explicit Deny in the ${policy ?? 'policies'} blocks ${right}; check its conditions, such as a required "encryption"`;
+    return `an explicit Deny in the ${policy ?? 'policies'} blocks ${permission}; check its conditions, such as a required "encryption"`;
   return policy === undefined || policy === 'identity-based policy'
     ? undefined
-    : `the ${policy} does not allow ${right}`;
+    : `the ${policy} does not allow ${permission}`;
 }
 
 /** The kinds of policy that AWS names in an `AccessDenied`. */
@@ -34,11 +34,11 @@ const policyTypes = [
 ] as const;
 
 /** Returns the advice for a 403 that states no cause. The response to a HEAD request has no error code. */
-export function missingPermission(code: string, right: string): string {
+export function missingPermission(code: string, permission: string): string {
   if (!['', 'AccessDenied', 'Forbidden'].includes(code))
     return `the server denied the request with ${code}; look that code up in the manual of your provider`;
   // SeaweedFS denies the deletion of a locked version with the same words as a missing permission.
   const orLock =
-    right === 's3:DeleteObjectVersion' ? ', and that Object Lock does not protect the object' : '';
-  return `check that these keys have ${right}${orLock}`;
+    permission === 's3:DeleteObjectVersion' ? ', and that Object Lock does not protect the object' : '';
+  return `check that these keys have ${permission}${orLock}`;
 }

@@ -9,25 +9,25 @@ import { elementsOf, textOf } from './xml.ts';
 const lists = {
   objects: {
     query: { 'list-type': '2', delimiter: '/' },
-    right: 's3:ListBucket',
+    permission: 's3:ListBucket',
     expects: 'ListBucketResult',
     next: { 'continuation-token': 'NextContinuationToken' },
   },
   versions: {
     query: { versions: '', delimiter: '/' },
-    right: 's3:ListBucketVersions',
+    permission: 's3:ListBucketVersions',
     expects: 'ListVersionsResult',
     next: { 'key-marker': 'NextKeyMarker', 'version-id-marker': 'NextVersionIdMarker' },
   },
   uploads: {
     query: { uploads: '' },
-    right: 's3:ListBucketMultipartUploads',
+    permission: 's3:ListBucketMultipartUploads',
     expects: 'ListMultipartUploadsResult',
     next: { 'key-marker': 'NextKeyMarker', 'upload-id-marker': 'NextUploadIdMarker' },
   },
   parts: {
     query: {},
-    right: 's3:ListMultipartUploadParts',
+    permission: 's3:ListMultipartUploadParts',
     expects: 'ListPartsResult',
     next: { 'part-number-marker': 'NextPartNumberMarker' },
   },
@@ -39,13 +39,13 @@ export async function listPages(
   kind: keyof typeof lists,
   request: Pick<BucketRequest, 'name' | 'query'> = {},
 ): Promise<string> {
-  const { right, expects, next } = lists[kind];
+  const { permission, expects, next } = lists[kind];
   const query: Record<string, string | undefined> = { ...lists[kind].query, ...request.query };
-  const asked = new Set<string>();
+  const seenQueries = new Set<string>();
   let pages = '';
-  while (!asked.has(JSON.stringify(query))) {
-    asked.add(JSON.stringify(query));
-    const { xml } = await client.send({ ...request, method: 'GET', query, right, expects });
+  while (!seenQueries.has(JSON.stringify(query))) {
+    seenQueries.add(JSON.stringify(query));
+    const { xml } = await client.send({ ...request, method: 'GET', query, permission, expects });
     pages += xml;
     if (textOf(xml, 'IsTruncated') !== 'true') return pages;
     for (const [parameter, source] of Object.entries(next))
@@ -53,7 +53,7 @@ export async function listPages(
   }
   throw new VaultError(
     'PROTOCOL',
-    `${client.placeOf()}: the list of ${kind} is incomplete, and the server returned no marker for a new page`,
+    `${client.locationOf()}: the list of ${kind} is incomplete, and the server returned no marker for a new page`,
   );
 }
 

@@ -1,7 +1,7 @@
 import { VaultError } from '../../core/errors.ts';
 import { partialPath } from '../files/partial-file.ts';
 import type { BucketClient } from './bucket-client.ts';
-import { unlessAnswered } from './bucket-error.ts';
+import { ignoreS3Errors } from './bucket-error.ts';
 import { element, textOf } from './xml.ts';
 
 type Headers = Readonly<Record<string, string>>;
@@ -11,8 +11,8 @@ export interface UnfinishedUpload {
   readonly uploadId: string;
 }
 
-const right = 's3:PutObject';
-const mostParts = 10_000;
+const permission = 's3:PutObject';
+const maxParts = 10_000;
 
 /**
  * A multipart upload. The object is not visible before `complete`.
@@ -42,10 +42,10 @@ export class MultipartUpload {
   async add(body: Uint8Array): Promise<void> {
     const number = ++this.#parts;
     const name = this.#name;
-    if (number > mostParts)
+    if (number > maxParts)
       throw new VaultError(
         'SNAPSHOT_NOT_TAKEN',
-        `${this.#client.placeOf(name)} needs more than ${mostParts} parts; raise "partBytes"`,
+        `${this.#client.locationOf(name)} needs more than ${maxParts} parts; raise "partBytes"`,
       );
     const query = { partNumber: String(number), uploadId: await this.#id };
     const { response } = await this.#client.send({
@@ -53,7 +53,7 @@ export class MultipartUpload {
       name,
       query,
       body,
-      right,
+      permission,
       signal: this.#signal,
     });
     this.#etags[number - 1] = response.header('etag') ?? '';
@@ -69,7 +69,7 @@ export class MultipartUpload {
       query: { uploadId: await this.#id },
       headers: { ...headers, 'content-type': 'application/xml' },
       body: `<CompleteMultipartUpload>${parts.join('')}</CompleteMultipartUpload>`,
-      right,
+      permission,
       expects: 'CompleteMultipartUploadResult',
     });
     this.#unfinished.pop();
@@ -95,7 +95,7 @@ export class MultipartUpload {
       name,
       query,
       headers,
-      right: rightsToCreate(headers),
+      permission: permissionsToCreate(headers),
       expects: 'UploadId',
     });
     const uploadId = textOf(xml, 'UploadId') as string;
@@ -107,11 +107,17 @@ export class MultipartUpload {
 /** Aborts an upload and removes its parts. It is not an error if the upload no longer exists. */
 export async function abortUpload(client: BucketClient, { name, uploadId }: UnfinishedUpload): Promise<void> {
   await client
-    .send({ method: 'DELETE', name, query: { uploadId }, right: 's3:AbortMultipartUpload', cleansUp: true })
-    .catch(unlessAnswered(404));
+    .send({
+      method: 'DELETE',
+      name,
+      query: { uploadId },
+      permission: 's3:AbortMultipartUpload',
+      cleansUp: true,
+    })
+    .catch(ignoreS3Errors(404));
 }
 
 /** Returns the IAM actions that a new object with these headers needs. */
-export function rightsToCreate(headers: Headers): string {
-  return 'x-amz-object-lock-mode' in headers ? `${right} and s3:PutObjectRetention` : right;
+export function permissionsToCreate(headers: Headers): string {
+  return 'x-amz-object-lock-mode' in headers ? `${permission} and s3:PutObjectRetention` : permission;
 }

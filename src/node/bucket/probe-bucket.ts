@@ -1,14 +1,14 @@
 import { VaultError } from '../../core/errors.ts';
 import { expectRequestError } from '../../lifecycle/backups/store-errors.ts';
-import { answered, unlessAnswered } from './bucket-error.ts';
+import { ignoreS3Errors, isS3Error } from './bucket-error.ts';
 import type { BucketObjects } from './bucket-objects.ts';
 import type { BackupBucketOptions } from './bucket-options.ts';
-import { MultipartUpload, rightsToCreate } from './multipart-upload.ts';
+import { MultipartUpload, permissionsToCreate } from './multipart-upload.ts';
 import { conditionHeaders, protectionHeaders } from './object-headers.ts';
 
 const content = 'Backups use this object to test the server. It is made again if you delete it.\n';
 /** The probe object must stay locked for longer than the probe takes. */
-const shortestLockMs = 600_000;
+const minLockMs = 600_000;
 
 /**
  * Tests whether the server honors the headers that backups rely on. Some servers accept every header and
@@ -23,12 +23,12 @@ export async function probeBucket(objects: BucketObjects, options: BackupBucketO
   const { lock, encryption, allowUnconditionalWrites } = options;
   const probe = new Probe(objects, {
     ...options,
-    lock: lock && { ...lock, forMs: Math.max(lock.forMs, shortestLockMs) },
+    lock: lock && { ...lock, forMs: Math.max(lock.forMs, minLockMs) },
   });
   const unsupported = (problem: string): VaultError =>
-    new VaultError('UNSUPPORTED_BY_SERVER', `${objects.client.placeOf()}: ${problem}`);
+    new VaultError('UNSUPPORTED_BY_SERVER', `${objects.client.locationOf()}: ${problem}`);
 
-  if (lock && !(await objects.askForLock()))
+  if (lock && !(await objects.hasObjectLock()))
     throw unsupported(
       'the bucket has no Object Lock, so "lock" would protect nothing; create a bucket with it',
     );
@@ -67,8 +67,8 @@ class Probe {
    * a missing object.
    */
   async create(): Promise<void> {
-    if ((await this.#objects.head(this.name).catch(unlessAnswered(403))) === undefined)
-      await this.#put().catch(unlessAnswered(412));
+    if ((await this.#objects.head(this.name).catch(ignoreS3Errors(403))) === undefined)
+      await this.#put().catch(ignoreS3Errors(412));
   }
 
   async encryption(): Promise<string | undefined> {
@@ -106,7 +106,7 @@ class Probe {
       name: this.name,
       headers,
       body: content,
-      right: rightsToCreate(headers),
+      permission: permissionsToCreate(headers),
     });
   }
 
@@ -115,12 +115,12 @@ class Probe {
   }
 }
 
-async function succeeds(work: Promise<unknown>, ...refusals: readonly number[]): Promise<boolean> {
+async function succeeds(work: Promise<unknown>, ...rejectionStatuses: readonly number[]): Promise<boolean> {
   try {
     await work;
     return true;
   } catch (error) {
-    if (answered(error, ...refusals)) return false;
+    if (isS3Error(error, ...rejectionStatuses)) return false;
     throw error;
   }
 }

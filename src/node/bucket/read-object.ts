@@ -1,5 +1,5 @@
 import { VaultError } from '../../core/errors.ts';
-import { type BucketObjects, rightTo } from './bucket-objects.ts';
+import { type BucketObjects, permissionFor } from './bucket-objects.ts';
 
 /** Streams an object. If the connection breaks, it resumes at the next byte with a range request. */
 export async function* readObject(
@@ -12,7 +12,7 @@ export async function* readObject(
     method: 'GET',
     name,
     query: { versionId },
-    right: rightTo('Get', versionId),
+    permission: permissionFor('Get', versionId),
     streams: true,
   } as const;
   let etag: string | undefined;
@@ -30,14 +30,14 @@ export async function* readObject(
       await body.cancel();
       const problem =
         'the download was interrupted, and the server did not send the rest of the same object; read it again';
-      throw new VaultError('NETWORK', `${client.placeOf(name)}: ${problem}`, { retryable: true });
+      throw new VaultError('NETWORK', `${client.locationOf(name)}: ${problem}`, { retryable: true });
     }
     etag = response.header('etag');
     try {
-      for await (const piece of body) {
-        bytes += piece.length;
+      for await (const chunk of body) {
+        bytes += chunk.length;
         failures = 0;
-        yield piece;
+        yield chunk;
       }
       return;
     } catch (error) {

@@ -8,7 +8,7 @@ export function elementsOf(xml: string, name: string): string[] {
   return xml
     .split(`</${name}>`)
     .slice(0, -1)
-    .flatMap(piece => piece.split(start).slice(1).slice(-1));
+    .flatMap(chunk => chunk.split(start).slice(1).slice(-1));
 }
 
 /** Returns the text of the first element of this name. */
@@ -21,5 +21,5 @@ export function textOf(xml: string, name: string): string | undefined {
 
 /** Writes an element that contains text. */
 export function element(name: string, text: string | number): string {
-  return `<${name}>${String(text).replace(/[&<>]/g, sign => `&#${sign.charCodeAt(0)};`)}</${name}>`;
+  return `<${name}>${String(text).replace(/[&<>]/g, character => `&#${character.charCodeAt(0)};`)}</${name}>`;
 }

@@ -2,7 +2,7 @@ import { join, resolve } from 'node:path';
 import { checkNumber } from '../../core/check-number.ts';
 import { systemClock } from '../../core/clock.ts';
 import { InvalidInputError } from '../../core/errors.ts';
-import { Handover } from '../../core/handover.ts';
+import { ChangeNotifier } from '../../core/handover.ts';
 import { messageOf } from '../../core/is-error.ts';
 import { notify } from '../../core/notify.ts';
 import { abortedError, onAbort } from '../../core/on-abort.ts';
@@ -101,7 +101,7 @@ export async function certificateFiles(
   const first = certificate.current;
   await write(first);
   if (signal?.aborted) throw abortedError(signal, 'certificateFiles');
-  const writer = new Handover(first, write, { clock: systemClock, retryMs, onError: failed });
+  const writer = new ChangeNotifier(first, write, { clock: systemClock, retryMs, onError: failed });
   const forgetSignal = signal && onAbort(signal, close);
   const unsubscribe = certificate.onEvent(({ type }) => {
     if (type === 'issued') writer.offer(certificate.current);
@@ -123,12 +123,12 @@ export async function certificateFiles(
 
 function healthOf(
   certificate: RenewingCertificate,
-  { taken, failure }: Handover<CertificateVersion>,
+  { accepted, failure }: ChangeNotifier<CertificateVersion>,
   closed: boolean,
 ): CertificateHealth {
   const health = certificate.health();
   if (closed) return { ...health, ready: false, state: 'closed' };
-  if (taken !== certificate.current && taken.expiresAt.getTime() <= systemClock.nowMs())
+  if (accepted !== certificate.current && accepted.expiresAt.getTime() <= systemClock.nowMs())
     return { ...health, ready: false, state: 'expired' };
   return health.ready && failure ? { ...health, state: 'degraded' } : health;
 }

@@ -3,8 +3,8 @@ import { chmod, mkdir, mkdtemp, open, readdir, readlink, rename, rm, symlink } f
 import { basename, join } from 'node:path';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import type { CertificateVersion } from '../../engines/pki/certificate-types.ts';
-import { diskError, findTaken, syncFile, syncFolder } from '../files/disk-file.ts';
-import { shownPath } from '../files/shown-path.ts';
+import { diskError, findExisting, syncFile, syncFolder } from '../files/disk-file.ts';
+import { redactPath } from '../files/shown-path.ts';
 
 const prefix = '.certificate-';
 const versionName = /^\.certificate-[A-Za-z0-9]{6}$/;
@@ -21,14 +21,14 @@ export async function writeVersion(folder: string, version: CertificateVersion):
       if (versionName.test(name) && name !== previous)
         await rm(join(folder, name), { recursive: true, force: true });
     }
-    const made = await mkdtemp(join(folder, prefix));
-    await fill(made, version);
-    await symlink(basename(made), join(made, 'link'), 'dir');
-    await rename(join(made, 'link'), link);
+    const versionFolder = await mkdtemp(join(folder, prefix));
+    await writePemFiles(versionFolder, version);
+    await symlink(basename(versionFolder), join(versionFolder, 'link'), 'dir');
+    await rename(join(versionFolder, 'link'), link);
     await syncFolder(folder);
   } catch (error) {
     if (isVaultError(error)) throw error;
-    const { message, cause } = diskError(`cannot write to ${shownPath(folder)}`, error);
+    const { message, cause } = diskError(`cannot write to ${redactPath(folder)}`, error);
     throw new InvalidInputError('folder', message, { cause });
   }
 }
@@ -48,17 +48,17 @@ function checkPair({ cert, key }: CertificateVersion): void {
 }
 
 async function linkedVersion(link: string): Promise<string | undefined> {
-  const taken = await findTaken('folder', link);
-  if (taken === undefined) return undefined;
-  const name = taken.isSymbolicLink() ? await readlink(link) : '';
+  const existing = await findExisting('folder', link);
+  if (existing === undefined) return undefined;
+  const name = existing.isSymbolicLink() ? await readlink(link) : '';
   if (versionName.test(name)) return name;
   throw new InvalidInputError(
     'folder',
-    `${shownPath(link)} belongs to something else; choose another folder`,
+    `${redactPath(link)} belongs to something else; choose another folder`,
   );
 }
 
-async function fill(folder: string, { cert, key, ca }: CertificateVersion): Promise<void> {
+async function writePemFiles(folder: string, { cert, key, ca }: CertificateVersion): Promise<void> {
   const files = [
     ['cert.pem', cert, 0o644],
     ['ca.pem', ca, 0o644],

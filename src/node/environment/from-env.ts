@@ -33,7 +33,7 @@ export function fromEnv(
   environment: Environment = process.env,
   options: Pick<NodeTransportOptions, 'useNodeHttp' | 'maxSockets'> = {},
 ): VaultClientOptions {
-  refuseOthers(environment);
+  rejectUnsupported(environment);
   const address = readSetting(environment, 'AGENT_ADDR') ?? readSetting(environment, 'ADDR');
   if (address === undefined) {
     throw new InvalidInputError('BAO_ADDR or VAULT_ADDR', 'must be set to the address of the server');
@@ -129,27 +129,27 @@ function count(setting: Setting): number {
 }
 
 /** Variables that the CLIs support and this client does not, each with the alternative. */
-const others: Readonly<Record<string, string>> = {
+const unsupportedVariables: Readonly<Record<string, string>> = {
   WRAP_TTL: 'would wrap every response; pass "wrapTtl" with the call that needs it',
   MFA: 'cannot apply to every request; pass the header "X-Vault-MFA" with the call that needs it',
   RATE_LIMIT: 'is not supported; limit the requests in your program',
 };
 
 /** The unsupported boolean variables, which are only rejected if they are true. */
-const otherSwitches: Readonly<Record<string, string>> = {
+const unsupportedFlags: Readonly<Record<string, string>> = {
   SRV_LOOKUP: 'is not supported; pass the addresses that "nodesFromSrv" returns as "nodes"',
   DISABLE_REDIRECTS: 'is not supported; redirects only lead to the addresses that you pass to the client',
 };
 
-function refuseOthers(environment: Environment): void {
-  const refuse = (name: string, problem: string): never => {
+function rejectUnsupported(environment: Environment): void {
+  const reject = (name: string, problem: string): never => {
     const { variable } = readSetting(environment, name) as Setting;
     const remedy = `To ignore it here, set BAO_${name} to an empty string`;
     throw new InvalidInputError(variable, `${problem}. ${remedy}`);
   };
-  for (const [name, problem] of Object.entries(others))
-    if (readSetting(environment, name)) refuse(name, problem);
-  for (const [name, problem] of Object.entries(otherSwitches)) {
-    if (readBoolean(environment, name)) refuse(name, problem);
+  for (const [name, problem] of Object.entries(unsupportedVariables))
+    if (readSetting(environment, name)) reject(name, problem);
+  for (const [name, problem] of Object.entries(unsupportedFlags)) {
+    if (readBoolean(environment, name)) reject(name, problem);
   }
 }

@@ -11,15 +11,15 @@ export type ProxyOf = (address: string) => Setting | undefined;
 export function proxyFromEnv(environment: Environment): ProxyOf {
   const own = readSetting(environment, 'PROXY_ADDR') ?? readSetting(environment, 'HTTP_PROXY');
   if (own !== undefined) return () => own;
-  const either = (name: string): Setting | undefined => {
+  const readEitherCase = (name: string): Setting | undefined => {
     const variable = [name, name.toLowerCase()].find(one => environment[one]);
     return variable === undefined ? undefined : { variable, value: environment[variable] as string };
   };
   const proxies = new Map([
-    ['https:', either('HTTPS_PROXY')],
-    ['http:', either('HTTP_PROXY')],
+    ['https:', readEitherCase('HTTPS_PROXY')],
+    ['http:', readEitherCase('HTTP_PROXY')],
   ]);
-  const exceptions = (either('NO_PROXY')?.value ?? '')
+  const exceptions = (readEitherCase('NO_PROXY')?.value ?? '')
     .toLowerCase()
     .split(',')
     .map(entry => entry.trim());
@@ -29,7 +29,7 @@ export function proxyFromEnv(environment: Environment): ProxyOf {
     const proxy = proxies.get(protocol);
     if (proxy === undefined || isLoopback(host)) return undefined;
     const target = { host, port: port || (protocol === 'https:' ? '443' : '80') };
-    return exceptions.some(entry => excepts(entry, target)) ? undefined : proxy;
+    return exceptions.some(entry => matchesNoProxy(entry, target)) ? undefined : proxy;
   };
 }
 
@@ -37,7 +37,10 @@ export function proxyFromEnv(environment: Environment): ProxyOf {
  * Returns whether an entry of `NO_PROXY` matches a host. An entry is `*`, a CIDR range, an IP address or a
  * domain. The last two may have a port.
  */
-function excepts(entry: string, { host, port }: { readonly host: string; readonly port: string }): boolean {
+function matchesNoProxy(
+  entry: string,
+  { host, port }: { readonly host: string; readonly port: string },
+): boolean {
   if (entry === '' || entry === '*') return entry === '*';
   const { BlockList, isIP } = process.getBuiltinModule('node:net');
   const [network = '', bits] = entry.split('/');

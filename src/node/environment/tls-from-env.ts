@@ -10,7 +10,7 @@ import { tlsSettings } from '../transport/tls-settings.ts';
 import { type Environment, readBoolean, readSetting } from './environment.ts';
 
 /** Larger than any bundle of certificates. */
-const largestBytes = 1 << 24;
+const maxBytes = 1 << 24;
 
 /** One or more PEM texts, and the variable that they came from. */
 interface Source<Text = string> {
@@ -63,7 +63,7 @@ export function tlsFromEnv(environment: Environment): TlsOptions | undefined {
  * Returns the content of a file as PEM. A certificate may also be in DER, which is how Windows exports it.
  */
 function readPem(path: string, variable: string): string {
-  const bytes = readSmallFileSync(path, variable, largestBytes);
+  const bytes = readSmallFileSync(path, variable, maxBytes);
   if (bytes[0] !== 0x30 || (bytes[1] as number) < 0x80) {
     const text = decodeText(bytes, variable);
     if (text.includes('-----BEGIN ')) return text;
@@ -87,8 +87,8 @@ function certificatesBelow(folder: string, variable: string): readonly string[] 
       const path = join(folder, name);
       // Links are followed, because Kubernetes mounts files as symbolic links, next to links to folders.
       const stats = statSync(path);
-      if (!stats.isFile() || stats.size > largestBytes) continue;
-      const text = readSmallFileSync(path, variable, largestBytes).toString('latin1');
+      if (!stats.isFile() || stats.size > maxBytes) continue;
+      const text = readSmallFileSync(path, variable, maxBytes).toString('latin1');
       for (const { label, text: pem } of pemBlocks(text)) if (label.endsWith('CERTIFICATE')) found.add(pem);
     }
   } catch (error) {

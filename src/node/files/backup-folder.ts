@@ -3,9 +3,9 @@ import { mkdir, readdir, stat, unlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { InvalidInputError } from '../../core/errors.ts';
 import { type BackupStore, checkStoredName } from '../../lifecycle/backups/backup-store.ts';
-import { syncFolder, unlessMissing } from './disk-file.ts';
+import { ignoreMissing, syncFolder } from './disk-file.ts';
 import { readPartialName, removeLeftovers } from './partial-file.ts';
-import { shownPath, withoutPath } from './shown-path.ts';
+import { redactPath, withoutPath } from './shown-path.ts';
 import { fileSink } from './snapshot-file.ts';
 
 /**
@@ -17,7 +17,7 @@ export function backupFolder(folder: string): BackupStore {
   const pathOf = (name: string): string => join(folder, checkStoredName(name));
   return {
     async list() {
-      const entries = await readdir(folder, { withFileTypes: true }).catch(unlessMissing);
+      const entries = await readdir(folder, { withFileTypes: true }).catch(ignoreMissing);
       return (entries ?? [])
         .filter(entry => entry.isFile() && !entry.name.startsWith('.'))
         .map(entry => entry.name);
@@ -27,7 +27,7 @@ export function backupFolder(folder: string): BackupStore {
       return {
         async open() {
           await mkdir(folder, { recursive: true, mode: 0o700 }).catch((cause: { code?: string }) => {
-            const problem = `${shownPath(folder)} cannot be created: ${cause.code}`;
+            const problem = `${redactPath(folder)} cannot be created: ${cause.code}`;
             throw new InvalidInputError('folder', problem, { cause: withoutPath(cause) });
           });
           await removeLeftovers(folder);
@@ -39,16 +39,16 @@ export function backupFolder(folder: string): BackupStore {
       yield* createReadStream(pathOf(name), { highWaterMark: 1 << 16 });
     },
     async delete(name) {
-      await unlink(pathOf(name)).catch(unlessMissing);
-      await syncFolder(folder).catch(unlessMissing);
+      await unlink(pathOf(name)).catch(ignoreMissing);
+      await syncFolder(folder).catch(ignoreMissing);
     },
     async sweep(olderThanMs) {
       const removed: string[] = [];
-      for (const name of (await readdir(folder).catch(unlessMissing)) ?? []) {
+      for (const name of (await readdir(folder).catch(ignoreMissing)) ?? []) {
         if (readPartialName(name) === undefined) continue;
-        const found = await stat(join(folder, name)).catch(unlessMissing);
+        const found = await stat(join(folder, name)).catch(ignoreMissing);
         if (found === undefined || Date.now() - found.mtimeMs < olderThanMs) continue;
-        await unlink(join(folder, name)).catch(unlessMissing);
+        await unlink(join(folder, name)).catch(ignoreMissing);
         removed.push(name);
       }
       return removed;

@@ -2,7 +2,7 @@ import { fsync, type Stats } from 'node:fs';
 import { type FileHandle, link, lstat, open, rename } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
-import { shownPath, withoutPath } from './shown-path.ts';
+import { redactPath, withoutPath } from './shown-path.ts';
 
 /** The number of bytes to buffer for one write. Larger batches use more memory and save almost no time. */
 const batchBytes = 1 << 19;
@@ -12,41 +12,41 @@ const batchBytes = 1 << 19;
  */
 export class BatchedFile {
   readonly file: FileHandle;
-  #waiting: Uint8Array[] = [];
-  #waitingBytes = 0;
-  #onItsWay: Promise<void> = Promise.resolve();
+  #buffered: Uint8Array[] = [];
+  #bufferedBytes = 0;
+  #pendingWrite: Promise<void> = Promise.resolve();
 
   constructor(file: FileHandle) {
     this.file = file;
   }
 
   /** Resolves when the writer is ready for the next chunk. A disk error is thrown by a later call. */
-  async write(piece: Uint8Array): Promise<void> {
-    this.#waiting.push(piece);
-    this.#waitingBytes += piece.length;
-    if (this.#waitingBytes >= batchBytes) await this.#send();
+  async write(chunk: Uint8Array): Promise<void> {
+    this.#buffered.push(chunk);
+    this.#bufferedBytes += chunk.length;
+    if (this.#bufferedBytes >= batchBytes) await this.#writeBatch();
   }
 
   /** Writes the buffered chunks and flushes the file to disk. */
   async sync(): Promise<void> {
-    await this.#send();
-    await this.#onItsWay;
+    await this.#writeBatch();
+    await this.#pendingWrite;
     await syncFile(this.file);
   }
 
   /** Closes the file, ignoring any errors. */
   async close(): Promise<void> {
-    await this.#onItsWay.catch(() => {});
+    await this.#pendingWrite.catch(() => {});
     await this.file.close().catch(() => {});
   }
 
-  async #send(): Promise<void> {
-    await this.#onItsWay;
-    const batch = this.#waiting;
-    this.#waiting = [];
-    this.#waitingBytes = 0;
-    this.#onItsWay = writeAll(this.file, batch);
-    this.#onItsWay.catch(() => {});
+  async #writeBatch(): Promise<void> {
+    await this.#pendingWrite;
+    const batch = this.#buffered;
+    this.#buffered = [];
+    this.#bufferedBytes = 0;
+    this.#pendingWrite = writeAll(this.file, batch);
+    this.#pendingWrite.catch(() => {});
   }
 }
 
@@ -77,8 +77,8 @@ const advice: Readonly<Record<string, string>> = {
 /** Converts a file system error to one that says what failed and what to do. */
 export function diskError(doing: string, cause: unknown): VaultError {
   const { code = 'unknown failure' } = cause as { code?: string };
-  const words = advice[code];
-  return new VaultError('SNAPSHOT_NOT_TAKEN', `${doing}: ${code}${words === undefined ? '' : `, ${words}`}`, {
+  const hint = advice[code];
+  return new VaultError('SNAPSHOT_NOT_TAKEN', `${doing}: ${code}${hint === undefined ? '' : `, ${hint}`}`, {
     cause: withoutPath(cause),
   });
 }
@@ -87,34 +87,34 @@ export function diskError(doing: string, cause: unknown): VaultError {
  * Returns the stats of whatever already exists at the path of a new file. That includes a dangling link,
  * which may point to a disk that is not mounted.
  */
-export async function findTaken(where: string, path: string): Promise<Stats | undefined> {
+export async function findExisting(where: string, path: string): Promise<Stats | undefined> {
   if (/(^|[\\/])$/.test(path)) throw new InvalidInputError(where, 'must name a file');
   return await lstat(path).catch((cause: { code?: string }) => {
     if (cause.code === 'ENOENT') return undefined;
-    const problem = `${shownPath(path)} cannot be accessed: ${cause.code}`;
+    const problem = `${redactPath(path)} cannot be accessed: ${cause.code}`;
     throw new InvalidInputError(where, problem, { cause: withoutPath(cause) });
   });
 }
 
 /** How file systems (exFAT, many shares, Windows) report a call that they do not support. */
-const unknownThere = new Set(['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EINVAL', 'EISDIR']);
+const unsupportedCodes = new Set(['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EINVAL', 'EISDIR']);
 
 /**
  * Gives a complete file its final name without overwriting another. It uses a hard link because, unlike a
  * rename, that fails if the name was taken in the meantime. On file systems without hard links,
  * `rejectExisting` checks the name immediately before a rename.
  */
-export async function giveName(
+export async function renameNoReplace(
   partial: string,
   path: string,
-  refuseTaken: (path: string) => Promise<void>,
+  rejectExisting: (path: string) => Promise<void>,
 ): Promise<void> {
   try {
     await link(partial, path);
   } catch (error) {
     const { code = '' } = error as { code?: string };
-    if (code === 'EEXIST' || unknownThere.has(code)) await refuseTaken(path);
-    if (!unknownThere.has(code)) throw error;
+    if (code === 'EEXIST' || unsupportedCodes.has(code)) await rejectExisting(path);
+    if (!unsupportedCodes.has(code)) throw error;
     await rename(partial, path);
   }
 }
@@ -133,13 +133,13 @@ export async function syncFolder(path: string): Promise<void> {
   try {
     await syncFile(folder);
   } catch (error) {
-    if (!unknownThere.has((error as { code?: string }).code ?? '')) throw error;
+    if (!unsupportedCodes.has((error as { code?: string }).code ?? '')) throw error;
   } finally {
     await folder.close();
   }
 }
 
 /** A `catch` handler that ignores a missing file and rethrows any other error. */
-export function unlessMissing(error: { code?: string }): undefined {
+export function ignoreMissing(error: { code?: string }): undefined {
   if (error.code !== 'ENOENT') throw error;
 }

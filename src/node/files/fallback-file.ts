@@ -1,9 +1,9 @@
 import { InvalidInputError } from '../../core/errors.ts';
 import { parseJson } from '../../core/json.ts';
 import { readSettledFile } from './settled-file.ts';
-import { shownPath } from './shown-path.ts';
+import { redactPath } from './shown-path.ts';
 
-const largestBytes = 1_048_576;
+const maxBytes = 1_048_576;
 
 /**
  * Returns a `fallback` for a cached read, which reads the secret from a file while the server is unavailable.
@@ -28,9 +28,9 @@ export function fallbackFile<Data extends object = Readonly<Record<string, unkno
     throw new InvalidInputError('path', 'must name the file of the fallback');
   }
   return async () => {
-    const value = parsed(await readSettledFile(path, largestBytes));
+    const value = parsed(await readSettledFile(path, maxBytes));
     if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-      throw new InvalidInputError(shownPath(path), 'must hold one JSON object, the data of the secret');
+      throw new InvalidInputError(redactPath(path), 'must hold one JSON object, the data of the secret');
     }
     return value as Data;
   };

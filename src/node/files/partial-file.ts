@@ -8,18 +8,23 @@ import { promisify } from 'node:util';
 /**
  * How often the modification time of a partial file is updated as a heartbeat, even while no data arrives.
  */
-const signEveryMs = 60_000;
+const heartbeatIntervalMs = 60_000;
 /**
  * A writer on another machine or in another container is considered dead after this long without a heartbeat.
  */
-export const silentMs: number = 15 * signEveryMs;
+export const heartbeatTimeoutMs: number = 15 * heartbeatIntervalMs;
 
 /**
  * Returns the temporary path that a file has until it is complete. It is a hidden file in the same folder,
  * whose name identifies the writing process.
  */
 export function partialPath(path: string): string {
-  const run = [machine(), process.pid, startOf(process.pid) ?? 0, randomBytes(4).toString('hex')].join('-');
+  const run = [
+    machineId(),
+    process.pid,
+    processStartTime(process.pid) ?? 0,
+    randomBytes(4).toString('hex'),
+  ].join('-');
   return join(dirname(path), `.${basename(path)}.${run}.partial`);
 }
 
@@ -27,12 +32,12 @@ export function partialPath(path: string): string {
  * Starts the heartbeat that shows other machines that this file is still being written. Returns a function
  * that stops it.
  */
-export function giveSigns(file: FileHandle): () => void {
+export function startHeartbeat(file: FileHandle): () => void {
   const timer = setInterval(() => {
     const now = new Date();
     // `file.utimes` throws under Yarn's Plug'n'Play.
     promisify(futimes)(file.fd, now, now).catch(() => {});
-  }, signEveryMs).unref();
+  }, heartbeatIntervalMs).unref();
   return () => clearInterval(timer);
 }
 
@@ -44,17 +49,17 @@ export function giveSigns(file: FileHandle): () => void {
 export async function removeLeftovers(folder: string, name?: string): Promise<void> {
   for (const entry of await readdir(folder).catch(() => [])) {
     const partial = readPartialName(entry);
-    if (partial === undefined || (name !== undefined && partial.of !== name)) continue;
+    if (partial === undefined || (name !== undefined && partial.finalName !== name)) continue;
     const path = join(folder, entry);
-    if (partial.ended ?? (await isSilent(path))) await unlink(path).catch(() => {});
+    if (partial.writerExited ?? (await isStale(path))) await unlink(path).catch(() => {});
   }
 }
 
 export interface PartialName {
   /** The name that the file gets when it is complete. */
-  readonly of: string;
+  readonly finalName: string;
   /** Whether the writing process has exited. It is `undefined` for a process on another machine. */
-  readonly ended: boolean | undefined;
+  readonly writerExited: boolean | undefined;
 }
 
 /**
@@ -66,16 +71,16 @@ const partialName =
 
 /** Parses a name that {@link partialPath} created. */
 export function readPartialName(entry: string): PartialName | undefined {
-  const [, of, run = ''] = partialName.exec(entry) ?? [];
-  if (of === undefined) return undefined;
+  const [, finalName, run = ''] = partialName.exec(entry) ?? [];
+  if (finalName === undefined) return undefined;
   const [where, pid, started, random] = run.split('-');
-  const isHere = random !== undefined && where === machine();
-  return { of, ended: isHere ? !isRunning(Number(pid), started) : undefined };
+  const isHere = random !== undefined && where === machineId();
+  return { finalName, writerExited: isHere ? !isRunning(Number(pid), started) : undefined };
 }
 
-async function isSilent(path: string): Promise<boolean> {
+async function isStale(path: string): Promise<boolean> {
   const found = await stat(path).catch(() => undefined);
-  return found !== undefined && Date.now() - found.mtimeMs > silentMs;
+  return found !== undefined && Date.now() - found.mtimeMs > heartbeatTimeoutMs;
 }
 
 function isRunning(pid: number, started: string | undefined): boolean {
@@ -86,35 +91,35 @@ function isRunning(pid: number, started: string | undefined): boolean {
     return (error as { code?: string }).code !== 'ESRCH';
   }
   // The start time is compared because process ids are reused, for example after a container restarts.
-  const now = startOf(pid);
+  const now = processStartTime(pid);
   return now === undefined || now === started;
 }
 
 /** Returns the start time of a process in clock ticks since boot. It is only available on Linux. */
-function startOf(pid: number): string | undefined {
-  const fields = read(() => readFileSync(`/proc/${pid}/stat`, 'latin1').replace(/^.*\)\s/s, ''));
+function processStartTime(pid: number): string | undefined {
+  const fields = tryRead(() => readFileSync(`/proc/${pid}/stat`, 'latin1').replace(/^.*\)\s/s, ''));
   return fields?.split(' ')[19];
 }
 
-let known: string | undefined;
+let cachedMachineId: string | undefined;
 
 /**
  * Returns an id for the scope in which process ids are comparable: one boot of one machine, and one PID
  * namespace.
  */
-function machine(): string {
-  known ??= createHash('sha256')
+function machineId(): string {
+  cachedMachineId ??= createHash('sha256')
     .update(hostname())
-    .update(read(() => readFileSync('/proc/sys/kernel/random/boot_id', 'latin1')) ?? '')
-    .update(read(() => readlinkSync('/proc/self/ns/pid')) ?? '')
+    .update(tryRead(() => readFileSync('/proc/sys/kernel/random/boot_id', 'latin1')) ?? '')
+    .update(tryRead(() => readlinkSync('/proc/self/ns/pid')) ?? '')
     .digest('hex')
     .slice(0, 8);
-  return known;
+  return cachedMachineId;
 }
 
-function read(look: () => string): string | undefined {
+function tryRead(reader: () => string): string | undefined {
   try {
-    return look();
+    return reader();
   } catch {
     return undefined;
   }

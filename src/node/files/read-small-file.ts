@@ -9,26 +9,26 @@ import { withoutPath } from './shown-path.ts';
  * @param where - What to name in an error: the path as {@link shownPath} returns it, or a setting.
  * @throws {@link InvalidInputError} whose `cause` has Node's `code`, such as `ENOENT`.
  */
-export async function readSmallFile(path: string, where: string, largestBytes: number): Promise<Buffer> {
-  const pieces: Buffer[] = [];
+export async function readSmallFile(path: string, where: string, maxBytes: number): Promise<Buffer> {
+  const chunks: Buffer[] = [];
   try {
     // `end` is inclusive, so this reads one byte more than the limit, which reveals a file that is too large.
-    for await (const piece of createReadStream(path, { end: largestBytes })) pieces.push(piece as Buffer);
+    for await (const chunk of createReadStream(path, { end: maxBytes })) chunks.push(chunk as Buffer);
   } catch (error) {
     throw unreadable(where, error);
   }
-  return checkSize(Buffer.concat(pieces), where, largestBytes);
+  return checkSize(Buffer.concat(chunks), where, maxBytes);
 }
 
 /** The synchronous version of {@link readSmallFile}. */
-export function readSmallFileSync(path: string, where: string, largestBytes: number): Buffer {
-  const bytes = Buffer.allocUnsafe(largestBytes + 1);
+export function readSmallFileSync(path: string, where: string, maxBytes: number): Buffer {
+  const bytes = Buffer.allocUnsafe(maxBytes + 1);
   let length = 0;
   try {
     const file = openSync(path, 'r');
     try {
       // A file that is known to be too large is not read at all.
-      if (fstatSync(file).size > largestBytes) length = bytes.length;
+      if (fstatSync(file).size > maxBytes) length = bytes.length;
       for (let read = -1; read !== 0 && length < bytes.length; length += read) {
         read = readSync(file, bytes, length, bytes.length - length, null);
       }
@@ -38,12 +38,12 @@ export function readSmallFileSync(path: string, where: string, largestBytes: num
   } catch (error) {
     throw unreadable(where, error);
   }
-  return checkSize(bytes.subarray(0, length), where, largestBytes);
+  return checkSize(bytes.subarray(0, length), where, maxBytes);
 }
 
-function checkSize(bytes: Buffer, where: string, largestBytes: number): Buffer {
-  if (bytes.length <= largestBytes) return bytes;
-  const limit = largestBytes >= 1 << 20 ? `${largestBytes >> 20} MB` : `${largestBytes >> 10} kB`;
+function checkSize(bytes: Buffer, where: string, maxBytes: number): Buffer {
+  if (bytes.length <= maxBytes) return bytes;
+  const limit = maxBytes >= 1 << 20 ? `${maxBytes >> 20} MB` : `${maxBytes >> 10} kB`;
   throw new InvalidInputError(where, `is larger than ${limit}; is this the right file?`);
 }
 

@@ -14,9 +14,9 @@ export async function replaceFile(path: string, text: string): Promise<void> {
   const file = await open(partial, 'wx', 0o600);
   try {
     try {
-      const made = await stat(partial);
-      if (made.uid !== uid || made.gid !== gid) await file.chown(uid, gid);
-      if (made.mode !== mode) await file.chmod(mode);
+      const created = await stat(partial);
+      if (created.uid !== uid || created.gid !== gid) await file.chown(uid, gid);
+      if (created.mode !== mode) await file.chmod(mode);
       await file.writeFile(text);
       await syncFile(file);
     } finally {

@@ -1,12 +1,12 @@
 import { stat } from 'node:fs/promises';
 import { decodeText } from './decode-text.ts';
 import { readSmallFile, unreadable } from './read-small-file.ts';
-import { shownPath } from './shown-path.ts';
+import { redactPath } from './shown-path.ts';
 
 /** A file that was modified more recently than this may still be being written. */
 const settledMs = 100;
 /** A file that changes constantly is used as it is after this many retries. */
-const mostLooks = 20;
+const maxRetries = 20;
 
 /**
  * Reads a small text file that another process writes, and waits until it has stopped changing. The file may
@@ -15,20 +15,20 @@ const mostLooks = 20;
  * @throws {@link InvalidInputError} naming the path, if the file cannot be read, is larger than `maxBytes` or
  *   has another encoding. For a file system error, `cause.code` is Node's code, such as `ENOENT`.
  */
-export async function readSettledFile(path: string, largestBytes: number): Promise<string> {
-  const where = shownPath(path);
-  const look = () =>
+export async function readSettledFile(path: string, maxBytes: number): Promise<string> {
+  const where = redactPath(path);
+  const statFile = () =>
     stat(path).catch((error: unknown) => {
       throw unreadable(where, error);
     });
-  for (let looks = 0; ; looks++) {
-    const before = await look();
-    const bytes = await readSmallFile(path, where, largestBytes);
-    const after = await look();
+  for (let retries = 0; ; retries++) {
+    const before = await statFile();
+    const bytes = await readSmallFile(path, where, maxBytes);
+    const after = await statFile();
     const ageMs = Date.now() - after.mtimeMs;
     const settled = after.mtimeMs === before.mtimeMs && (ageMs >= settledMs || ageMs < 0);
     // A pipe can be read only once, so it is never retried.
-    if (settled || looks >= mostLooks || !after.isFile()) return decodeText(bytes, where);
+    if (settled || retries >= maxRetries || !after.isFile()) return decodeText(bytes, where);
     await new Promise(resolve => setTimeout(resolve, settledMs / 2));
   }
 }

@@ -8,7 +8,7 @@ const pathLike = /^(?:~|\.\.?|[A-Za-z]:)[\\/]|^\\\\|^(?:\/[a-z0-9._-]+)+\/?$|^[\
  * the path of its file, so the string is shown only if it is certainly a path: it looks like one, it exists,
  * or its first folder exists.
  */
-export function shownPath(path: string): string {
+export function redactPath(path: string): string {
   const [firstFolder] = /^[\\/]?[^\\/]+(?=[\\/])/.exec(path) ?? [path];
   const certain = pathLike.test(path) || existsSync(path) || existsSync(firstFolder);
   return certain ? path : '(name not shown, it may be a credential)';

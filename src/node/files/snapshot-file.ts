@@ -3,9 +3,16 @@ import { type FileHandle, open, stat, unlink } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
 import type { SnapshotSink } from '../../lifecycle/snapshots/snapshot-sink.ts';
-import { BatchedFile, diskError, findTaken, giveName, syncFolder, unlessMissing } from './disk-file.ts';
-import { giveSigns, partialPath, removeLeftovers } from './partial-file.ts';
-import { shownPath, withoutPath } from './shown-path.ts';
+import {
+  BatchedFile,
+  diskError,
+  findExisting,
+  ignoreMissing,
+  renameNoReplace,
+  syncFolder,
+} from './disk-file.ts';
+import { partialPath, removeLeftovers, startHeartbeat } from './partial-file.ts';
+import { redactPath, withoutPath } from './shown-path.ts';
 
 /**
  * Returns a sink that stores a snapshot in a file that only its owner can read. The snapshot is written under
@@ -22,36 +29,36 @@ export function fileSink(path: string): SnapshotSink {
   return {
     async open() {
       await removeLeftovers(dirname(path), basename(path));
-      await refuseTaken(path);
+      await rejectExisting(path);
       const partial = partialPath(path);
       let handle: FileHandle;
       try {
         handle = await open(partial, 'wx', 0o600);
       } catch (cause) {
-        const reason = diskError(`the folder of ${shownPath(path)} cannot be written`, cause).message;
+        const reason = diskError(`the folder of ${redactPath(path)} cannot be written`, cause).message;
         throw new InvalidInputError('path', reason, { cause: withoutPath(cause) });
       }
       const file = new BatchedFile(handle);
-      const stopSigns = giveSigns(handle);
-      const failing = async <T>(work: Promise<T>): Promise<T> => {
+      const stopHeartbeat = startHeartbeat(handle);
+      const withDiskError = async <T>(work: Promise<T>): Promise<T> => {
         try {
           return await work;
         } catch (error) {
           throw isVaultError(error)
             ? error
-            : diskError(`${shownPath(path)} could not be written and was not kept`, error);
+            : diskError(`${redactPath(path)} could not be written and was not kept`, error);
         }
       };
       const commit = async (): Promise<void> => {
-        await failing(file.sync());
-        stopSigns();
+        await withDiskError(file.sync());
+        stopHeartbeat();
         await file.close();
-        await failing(giveName(partial, path, refuseTaken));
-        await settle(partial, path);
+        await withDiskError(renameNoReplace(partial, path, rejectExisting));
+        await finishCommit(partial, path);
       };
       let committed: Promise<boolean> = Promise.resolve(false);
       return {
-        write: piece => failing(file.write(piece)),
+        write: chunk => withDiskError(file.write(chunk)),
         async commit() {
           const committing = commit();
           committed = committing.then(
@@ -62,7 +69,7 @@ export function fileSink(path: string): SnapshotSink {
           return path;
         },
         async discard(reason) {
-          stopSigns();
+          stopHeartbeat();
           await file.close();
           await unlink(partial).catch(() => {});
           // If the caller aborted during the commit, nobody was told that the file exists, so it is removed.
@@ -78,14 +85,14 @@ export function fileSink(path: string): SnapshotSink {
  * Finishes a commit. The snapshot is already complete and verified under its final name, and an error must
  * say so.
  */
-async function settle(partial: string, path: string): Promise<void> {
+async function finishCommit(partial: string, path: string): Promise<void> {
   try {
     // The temporary name no longer exists if the file was renamed instead of linked.
-    await unlink(partial).catch(unlessMissing);
+    await unlink(partial).catch(ignoreMissing);
     await syncFolder(dirname(path));
   } catch (error) {
     throw diskError(
-      `${shownPath(path)} was written and verified, but its name may not survive a power failure`,
+      `${redactPath(path)} was written and verified, but its name may not survive a power failure`,
       error,
     );
   }
@@ -101,7 +108,7 @@ export function fileSource(path: string): () => AsyncIterable<Uint8Array> {
   return async function* pieces(): AsyncGenerator<Uint8Array, void, undefined> {
     const found = await stat(path).catch((error: unknown) => {
       const cause = withoutPath(error);
-      throw new InvalidInputError('path', `${shownPath(path)} cannot be read: ${cause.message}`, { cause });
+      throw new InvalidInputError('path', `${redactPath(path)} cannot be read: ${cause.message}`, { cause });
     });
     if (!found.isFile())
       throw new InvalidInputError(
@@ -112,8 +119,8 @@ export function fileSource(path: string): () => AsyncIterable<Uint8Array> {
   };
 }
 
-async function refuseTaken(path: string): Promise<void> {
-  const found = await findTaken('path', path);
+async function rejectExisting(path: string): Promise<void> {
+  const found = await findExisting('path', path);
   if (found === undefined) return;
   const what = found.isDirectory()
     ? 'is a directory; give the name of a file in it'

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { InvalidInputError } from '../../core/errors.ts';
 import { waitFor } from '../../core/wait.ts';
 import { BatchedFile, diskError } from './disk-file.ts';
-import { shownPath, withoutPath } from './shown-path.ts';
+import { redactPath, withoutPath } from './shown-path.ts';
 
 export interface SpoolOptions {
   /**
@@ -50,53 +50,53 @@ export async function spool(
   if (typeof source !== 'object' || source === null || !(Symbol.asyncIterator in source)) {
     throw new InvalidInputError('source', 'must be a stream of bytes');
   }
-  const handle = await openNameless(folder);
+  const handle = await openUnlinked(folder);
   const file = new BatchedFile(handle);
-  const pieces = (source as AsyncIterable<Uint8Array>)[Symbol.asyncIterator]();
+  const chunks = (source as AsyncIterable<Uint8Array>)[Symbol.asyncIterator]();
   let bytes = 0;
   try {
     for (;;) {
-      const { done, value: piece } = await waitFor(pieces.next(), { signal, where: 'spool' });
+      const { done, value: chunk } = await waitFor(chunks.next(), { signal, where: 'spool' });
       if (done === true) break;
-      if (!(piece instanceof Uint8Array))
+      if (!(chunk instanceof Uint8Array))
         throw new InvalidInputError('source', 'contains a piece that is not bytes');
-      bytes += piece.length;
+      bytes += chunk.length;
       // The chunk is copied because it is written later, and the source may reuse its buffer for the next
       // one.
-      await onDisk(folder, file.write(new Uint8Array(piece)));
+      await withDiskError(folder, file.write(new Uint8Array(chunk)));
     }
-    await onDisk(folder, file.sync());
+    await withDiskError(folder, file.sync());
   } catch (error) {
     // This is not awaited, because a stalled source would never finish closing.
-    pieces.return?.().catch(() => {});
+    chunks.return?.().catch(() => {});
     await file.close();
     throw error;
   }
   const close = (): Promise<void> => file.close();
-  return { bytes, open: () => piecesOf(handle, bytes), close, [Symbol.asyncDispose]: close };
+  return { bytes, open: () => readChunks(handle, bytes), close, [Symbol.asyncDispose]: close };
 }
 
-async function openNameless(folder: string): Promise<FileHandle> {
+async function openUnlinked(folder: string): Promise<FileHandle> {
   const path = join(folder, `.spool-${randomUUID()}.partial`);
   try {
     const handle = await open(path, 'wx+', 0o600);
     await unlink(path);
     return handle;
   } catch (cause) {
-    const reason = diskError(`${shownPath(folder)} cannot be written`, cause).message;
+    const reason = diskError(`${redactPath(folder)} cannot be written`, cause).message;
     throw new InvalidInputError('folder', reason, { cause: withoutPath(cause) });
   }
 }
 
-async function onDisk(folder: string, work: Promise<void>): Promise<void> {
+async function withDiskError(folder: string, work: Promise<void>): Promise<void> {
   try {
     await work;
   } catch (error) {
-    throw diskError(`spool: the stream could not be written to ${shownPath(folder)}`, error);
+    throw diskError(`spool: the stream could not be written to ${redactPath(folder)}`, error);
   }
 }
 
-async function* piecesOf(handle: FileHandle, bytes: number): AsyncGenerator<Uint8Array, void, undefined> {
+async function* readChunks(handle: FileHandle, bytes: number): AsyncGenerator<Uint8Array, void, undefined> {
   for (let at = 0; at < bytes; ) {
     const { bytesRead, buffer } = await handle.read(Buffer.allocUnsafe(readBytes), 0, readBytes, at);
     if (bytesRead === 0) throw new InvalidInputError('source', 'the temporary file became shorter');

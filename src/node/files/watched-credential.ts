@@ -6,7 +6,7 @@ import { InvalidInputError } from '../../core/errors.ts';
 import { Secret } from '../../core/secret.ts';
 import type { CredentialSource } from '../../session/methods/credential-source.ts';
 import { readSettledFile } from './settled-file.ts';
-import { shownPath } from './shown-path.ts';
+import { redactPath } from './shown-path.ts';
 
 export interface CredentialFileOptions {
   /** How often to check whether the file has changed. Default 1000. */
@@ -15,7 +15,7 @@ export interface CredentialFileOptions {
   readonly removeAfterLogin?: boolean | undefined;
 }
 
-const largestBytes = 65_536;
+const maxBytes = 65_536;
 
 /** Returns a source that reads a file for every login. `what` names its content in errors. */
 export function watchedCredential(
@@ -28,21 +28,21 @@ export function watchedCredential(
   if (typeof path !== 'string' || path === '') {
     throw new InvalidInputError('path', `must name the file with the ${what}`);
   }
-  let kept: Secret | undefined;
+  let cached: Secret | undefined;
   return {
     async read() {
-      const text = await readSettled(what, path, kept !== undefined);
-      if (text === undefined) return kept as Secret;
-      kept = removeAfterLogin ? new Secret(text) : undefined;
+      const text = await readSettled(what, path, cached !== undefined);
+      if (text === undefined) return cached as Secret;
+      cached = removeAfterLogin ? new Secret(text) : undefined;
       return text;
     },
     watch(changed) {
-      const onLook = (now: Stats, before: Stats): void => {
+      const onPoll = (now: Stats, before: Stats): void => {
         const same = now.mtimeMs === before.mtimeMs && now.ino === before.ino && now.size === before.size;
         if (!same && now.mtimeMs > 0) changed();
       };
-      watchFile(path, { persistent: false, interval: pollMs }, onLook);
-      return () => unwatchFile(path, onLook);
+      watchFile(path, { persistent: false, interval: pollMs }, onPoll);
+      return () => unwatchFile(path, onPoll);
     },
     async accepted() {
       // Errors are ignored: the file may have been deleted already, and a missing permission must not end a
@@ -53,17 +53,17 @@ export function watchedCredential(
 }
 
 /** Returns the text of the file, or `undefined` if it is missing and `mayBeMissing` is set. */
-async function readSettled(what: string, path: string, mayBeGone: boolean): Promise<string | undefined> {
+async function readSettled(what: string, path: string, mayBeMissing: boolean): Promise<string | undefined> {
   let text: string;
   try {
-    const content = await readSettledFile(path, largestBytes);
+    const content = await readSettledFile(path, maxBytes);
     text = what === 'password' ? content.replace(/[\r\n]+$/, '') : content.trim();
   } catch (error) {
     const { code } = ((error as Error).cause ?? {}) as { code?: unknown };
-    if (code === 'ENOENT' && mayBeGone) return undefined;
+    if (code === 'ENOENT' && mayBeMissing) return undefined;
     if (code !== 'ENOENT' && code !== 'EACCES') throw error;
     throw new CredentialsError(`${what}: ${(error as Error).message}`);
   }
-  if (text === '') throw new CredentialsError(`${what}: ${shownPath(path)}: the file is empty`);
+  if (text === '') throw new CredentialsError(`${what}: ${redactPath(path)}: the file is empty`);
   return text;
 }

@@ -3,7 +3,7 @@ import { mkdir, open, readdir, readFile, rename, rm, rmdir } from 'node:fs/promi
 import { dirname, join, resolve } from 'node:path';
 import { InvalidInputError } from '../../core/errors.ts';
 import { KeysExistError } from '../../lifecycle/index.ts';
-import { syncFile, syncFolder, unlessMissing } from '../files/disk-file.ts';
+import { ignoreMissing, syncFile, syncFolder } from '../files/disk-file.ts';
 import { replaceFile } from '../files/replace-file.ts';
 import { isPartialOf } from './partial-name.ts';
 
@@ -28,7 +28,7 @@ const advice: Readonly<Record<string, string>> = {
 export class EnvelopeFolder {
   readonly path: string;
   /** The attempt whose files are all on disk, so that only the rename remains. */
-  #whole: string | undefined;
+  #completeAttempt: string | undefined;
 
   constructor(path: string) {
     this.path = resolve(path);
@@ -42,8 +42,8 @@ export class EnvelopeFolder {
    * @param optional - The names of the files that may be written.
    */
   async prepare(names: readonly string[], optional: readonly string[]): Promise<void> {
-    await this.#refuseTaken();
-    for (const partial of await this.#leftOvers()) await this.#finish(partial, names);
+    await this.#rejectExisting();
+    for (const partial of await this.#leftovers()) await this.#recoverOrThrow(partial, names);
     // The test folder's name has the same length as that of a real attempt, but is never mistaken for one.
     const trial = `${this.path}.${randomUUID()}.testing`;
     const files = new Map([...names, ...optional].map(name => [name, name.padEnd(trialBytes)]));
@@ -52,7 +52,7 @@ export class EnvelopeFolder {
       await writeFiles(trial, files);
       for (const name of files.keys()) await rm(join(trial, name));
       // An existing empty folder must be removed for the rename. This fails if it is a mount point.
-      await rmdir(this.path).catch(unlessMissing);
+      await rmdir(this.path).catch(ignoreMissing);
       await rename(trial, this.path);
       await rename(this.path, trial);
     } catch (cause) {
@@ -68,10 +68,10 @@ export class EnvelopeFolder {
   }
 
   /** Renames the temporary folder of a killed run into place, if all of its files are complete. */
-  async nameLeftOver(names: readonly string[]): Promise<void> {
-    for (const partial of await this.#leftOvers())
-      if ((await this.#findWhole(partial, names)).missing === 0)
-        await this.#giveName(partial).catch(() => {});
+  async recoverLeftover(names: readonly string[]): Promise<void> {
+    for (const partial of await this.#leftovers())
+      if ((await this.#countFiles(partial, names)).missing === 0)
+        await this.#moveIntoPlace(partial).catch(() => {});
   }
 
   /**
@@ -83,10 +83,11 @@ export class EnvelopeFolder {
   async publish(envelopes: Envelopes, attempt: string): Promise<void> {
     const partial = this.#partial(attempt);
     // Complete files are never rewritten, because the disk may have filled up in the meantime.
-    const isWhole = this.#whole === attempt && (await readdir(partial).catch(unlessMissing)) !== undefined;
-    if (!isWhole) await writeFiles(partial, envelopes);
-    this.#whole = attempt;
-    await this.#giveName(partial);
+    const isComplete =
+      this.#completeAttempt === attempt && (await readdir(partial).catch(ignoreMissing)) !== undefined;
+    if (!isComplete) await writeFiles(partial, envelopes);
+    this.#completeAttempt = attempt;
+    await this.#moveIntoPlace(partial);
   }
 
   /** Returns whether each of these files exists, is complete, and ends with the given text. */
@@ -101,7 +102,7 @@ export class EnvelopeFolder {
   /** Changes the text of a file. It does nothing if the file has already been moved away to its holder. */
   async edit(name: string, change: (text: string) => string): Promise<void> {
     const path = join(this.path, name);
-    const text = await readFile(path, 'utf8').catch(unlessMissing);
+    const text = await readFile(path, 'utf8').catch(ignoreMissing);
     if (text !== undefined && change(text) !== text) await replaceFile(path, change(text));
   }
 
@@ -109,10 +110,10 @@ export class EnvelopeFolder {
     return `${this.path}.${attempt}.partial`;
   }
 
-  async #giveName(partial: string): Promise<void> {
+  async #moveIntoPlace(partial: string): Promise<void> {
     try {
       // `rmdir` only removes an empty folder, so no files can be lost here.
-      await rmdir(this.path).catch(unlessMissing);
+      await rmdir(this.path).catch(ignoreMissing);
       await rename(partial, this.path);
     } catch (cause) {
       const { code } = cause as { code?: string };
@@ -122,7 +123,7 @@ export class EnvelopeFolder {
     await syncFolder(dirname(this.path)).catch(() => {});
   }
 
-  async #refuseTaken(): Promise<void> {
+  async #rejectExisting(): Promise<void> {
     const found = await readdir(this.path).catch((cause: { code?: string }) => {
       if (cause.code === 'ENOENT') return [];
       const problem = `${this.path} is not a folder that can be read: ${cause.code}`;
@@ -133,29 +134,29 @@ export class EnvelopeFolder {
     throw new KeysExistError('holderFiles', problem);
   }
 
-  async #leftOvers(): Promise<string[]> {
-    const names = (await readdir(dirname(this.path)).catch(unlessMissing)) ?? [];
+  async #leftovers(): Promise<string[]> {
+    const names = (await readdir(dirname(this.path)).catch(ignoreMissing)) ?? [];
     return names.filter(name => isPartialOf(this.path, name)).map(name => join(dirname(this.path), name));
   }
 
-  async #finish(partial: string, names: readonly string[]): Promise<void> {
-    const { found, missing } = await this.#findWhole(partial, names);
+  async #recoverOrThrow(partial: string, names: readonly string[]): Promise<void> {
+    const { found, missing } = await this.#countFiles(partial, names);
     if (found === 0) return;
     if (missing === 0) {
-      await this.#giveName(partial);
-      await this.#refuseTaken();
+      await this.#moveIntoPlace(partial);
+      await this.#rejectExisting();
     }
     const problem = `${partial} has ${names.length - missing} of ${names.length} files of an interrupted run. They may be the only key shares of a cluster: move the folder away and keep it`;
     throw new KeysExistError('holderFiles', problem);
   }
 
   /** Counts the files in a temporary folder, and the required files that are missing or truncated. */
-  async #findWhole(partial: string, names: readonly string[]): Promise<{ found: number; missing: number }> {
-    const found = ((await readdir(partial).catch(unlessMissing)) ?? []).filter(name => name !== 'room');
-    const whole: string[] = [];
+  async #countFiles(partial: string, names: readonly string[]): Promise<{ found: number; missing: number }> {
+    const found = ((await readdir(partial).catch(ignoreMissing)) ?? []).filter(name => name !== 'room');
+    const completeAttempt: string[] = [];
     for (const name of found)
-      if (lastLine.test(await readFile(join(partial, name), 'latin1'))) whole.push(name);
-    return { found: found.length, missing: names.filter(name => !whole.includes(name)).length };
+      if (lastLine.test(await readFile(join(partial, name), 'latin1'))) completeAttempt.push(name);
+    return { found: found.length, missing: names.filter(name => !completeAttempt.includes(name)).length };
   }
 }
 

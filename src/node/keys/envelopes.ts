@@ -1,9 +1,9 @@
 import { InvalidInputError } from '../../core/errors.ts';
 import { waitFor } from '../../core/wait.ts';
 import { type FileKey, passphraseFileKey, sealAge, sealWithFileKey } from './age/age-file.ts';
-import { HiddenLines } from './hidden-lines.ts';
+import { HiddenInput } from './hidden-lines.ts';
 import type { CheckedHolder } from './holders.ts';
-import { askPassphrase, checkPassphrase } from './passphrase.ts';
+import { checkPassphrase, promptPassphrase } from './passphrase.ts';
 import { writePgpMessage } from './pgp-text.ts';
 import type { PromptSharesOptions } from './prompt-shares.ts';
 
@@ -39,15 +39,15 @@ export class EnvelopeSealer {
 
   /** The holders who have yet to choose a passphrase. */
   get waiting(): CheckedHolder[] {
-    const open = this.#envelopes.filter(one => one.holder.passphrase && !this.#fileKeys.has(one));
-    return [...new Set(open.map(({ holder }) => holder))];
+    const pending = this.#envelopes.filter(one => one.holder.passphrase && !this.#fileKeys.has(one));
+    return [...new Set(pending.map(({ holder }) => holder))];
   }
 
   async prepare(signal?: AbortSignal): Promise<void> {
     const { output = process.stderr } = this.#streams;
     // The hidden prompt stays open between holders, so that nothing is echoed if the next one starts typing
     // too early.
-    let lines: HiddenLines | undefined;
+    let lines: HiddenInput | undefined;
     try {
       for (const holder of this.waiting) {
         const { name, passphrase } = holder;
@@ -55,10 +55,10 @@ export class EnvelopeSealer {
           lines?.close();
           lines = undefined;
           const given = await waitFor(Promise.resolve(passphrase()), { signal, where });
-          await this.#makeFileKeys(holder, checkPassphrase(name, given));
+          await this.#deriveFileKeys(holder, checkPassphrase(name, given));
         } else {
           lines ??= this.#openTerminal(name);
-          await this.#makeFileKeys(holder, await askPassphrase(name, { lines, output, signal }));
+          await this.#deriveFileKeys(holder, await promptPassphrase(name, { lines, output, signal }));
         }
       }
     } finally {
@@ -80,19 +80,19 @@ export class EnvelopeSealer {
   }
 
   /** Zeroes the file keys, which could decrypt the envelopes. */
-  forget(): void {
+  wipeKeys(): void {
     for (const { key } of this.#fileKeys.values()) key.fill(0);
     this.#fileKeys.clear();
   }
 
-  async #makeFileKeys(holder: CheckedHolder, passphrase: string): Promise<void> {
+  async #deriveFileKeys(holder: CheckedHolder, passphrase: string): Promise<void> {
     for (const envelope of this.#envelopes)
       if (envelope.holder === holder) this.#fileKeys.set(envelope, await passphraseFileKey(passphrase));
   }
 
-  #openTerminal(holder: string): HiddenLines {
+  #openTerminal(holder: string): HiddenInput {
     const { input = process.stdin } = this.#streams;
-    if (input.isTTY) return new HiddenLines(input, { where, keepsTabs: true });
+    if (input.isTTY) return new HiddenInput(input, { where, keepsTabs: true });
     throw new InvalidInputError(
       `${holder}.passphrase`,
       'cannot be prompted for, because the input is not a terminal; run this in a terminal, or pass a function that returns the passphrase',

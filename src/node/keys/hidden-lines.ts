@@ -5,12 +5,12 @@ const [ctrlC, ctrlD, backspace, tab, newline, carriageReturn, ctrlU, escapeKey, 
   3, 4, 8, 9, 10, 13, 21, 27, 127,
 ];
 /** A key share is much shorter than this, so a longer line is a mistake. */
-const longestLine = 4096;
+const maxLineBytes = 4096;
 
 /** The stream that input is read from: `process.stdin`, or any other readable stream. */
 export type LineInput = NodeJS.ReadableStream & Partial<Pick<ReadStream, 'isTTY' | 'isRaw' | 'setRawMode'>>;
 
-interface HiddenLinesOptions {
+interface HiddenInputOptions {
   /** The name of the calling function, for error messages. */
   readonly where: string;
   /**
@@ -20,19 +20,19 @@ interface HiddenLinesOptions {
 }
 
 /** Reads secret lines of input. On a terminal, echo stays off until `close`, even between two prompts. */
-export class HiddenLines {
+export class HiddenInput {
   readonly #input: LineInput;
-  readonly #options: HiddenLinesOptions;
+  readonly #options: HiddenInputOptions;
   readonly #wasRaw: boolean;
-  readonly #line = Buffer.alloc(longestLine);
+  readonly #line = Buffer.alloc(maxLineBytes);
   #length = 0;
   #afterReturn = false;
   #inEscape = false;
   #lines: string[] = [];
   #ended = false;
-  #answer: { resolve(line: string | undefined): void; reject(error: unknown): void } | undefined;
+  #pendingRead: { resolve(line: string | undefined): void; reject(error: unknown): void } | undefined;
 
-  constructor(input: LineInput, options: HiddenLinesOptions) {
+  constructor(input: LineInput, options: HiddenInputOptions) {
     this.#options = options;
     this.#input = input;
     this.#wasRaw = input.isRaw ?? false;
@@ -50,7 +50,7 @@ export class HiddenLines {
   next(): Promise<string | undefined> {
     if (this.#lines.length > 0 || this.#ended) return Promise.resolve(this.#lines.shift());
     return new Promise((resolve, reject) => {
-      this.#answer = { resolve, reject };
+      this.#pendingRead = { resolve, reject };
     });
   }
 
@@ -77,8 +77,8 @@ export class HiddenLines {
     // The last line of a file may lack a newline.
     if (this.#length > 0) this.#endLine();
     this.#ended = true;
-    this.#answer?.resolve(undefined);
-    this.#answer = undefined;
+    this.#pendingRead?.resolve(undefined);
+    this.#pendingRead = undefined;
   };
 
   readonly #onData = (chunk: Buffer | string): void => {
@@ -108,7 +108,7 @@ export class HiddenLines {
   }
 
   #append(byte: number): void {
-    if (this.#length < longestLine) this.#line[this.#length++] = byte;
+    if (this.#length < maxLineBytes) this.#line[this.#length++] = byte;
   }
 
   /**
@@ -128,21 +128,21 @@ export class HiddenLines {
     if (byte === ctrlU) this.#length = 0;
     if (byte === ctrlD && this.#length === 0) this.#onEnd();
     if (byte !== ctrlC) return;
-    const answer = this.#answer;
-    this.#answer = undefined;
+    const pendingRead = this.#pendingRead;
+    this.#pendingRead = undefined;
     this.close();
     // Raw mode suppresses SIGINT. If no prompt is pending, the signal is raised here, so that Ctrl-C works as
     // usual.
-    if (answer === undefined) process.kill(process.pid, 'SIGINT');
-    else answer.reject(new VaultError('ABORTED', `${this.#options.where}: aborted with Ctrl-C`));
+    if (pendingRead === undefined) process.kill(process.pid, 'SIGINT');
+    else pendingRead.reject(new VaultError('ABORTED', `${this.#options.where}: aborted with Ctrl-C`));
   }
 
   #endLine(): void {
     const line = this.#line.toString('utf8', 0, this.#length);
     this.#line.fill(0, 0, this.#length);
     this.#length = 0;
-    if (this.#answer === undefined) this.#lines.push(line);
-    else this.#answer.resolve(line);
-    this.#answer = undefined;
+    if (this.#pendingRead === undefined) this.#lines.push(line);
+    else this.#pendingRead.resolve(line);
+    this.#pendingRead = undefined;
   }
 }

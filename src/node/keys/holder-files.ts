@@ -8,7 +8,7 @@ import type { ClusterKeys, KeyStore, KeyStoreScheme } from '../../lifecycle/inde
 import { EnvelopeFolder } from './envelope-folder.ts';
 import { type Envelope, EnvelopeSealer, fileNames } from './envelopes.ts';
 import type { LineInput } from './hidden-lines.ts';
-import { type LetterFacts, markLetter, writeShareLetter, writeTokenLetter } from './holder-letter.ts';
+import { type LetterFacts, withKeyGeneration, writeShareLetter, writeTokenLetter } from './holder-letter.ts';
 import {
   type HolderList,
   hasSameHolders,
@@ -46,7 +46,7 @@ export interface HolderFilesOptions {
   readonly clock?: Clock | undefined;
 }
 
-type Filled = readonly [envelope: Envelope, secret: string];
+type EnvelopeWithSecret = readonly [envelope: Envelope, secret: string];
 
 /** A {@link KeyStore} whose contents only the holders can decrypt. */
 export interface HolderFiles extends KeyStore {
@@ -100,7 +100,7 @@ export function holderFiles(
   checkInteger('threshold', threshold, { min: 2, max: checked.length });
   const cluster = options.cluster === undefined ? undefined : checkLine(options.cluster, 'cluster');
   const tokenHolder = findTokenHolder(options.rootTokenTo, checked);
-  const place = new EnvelopeFolder(folder);
+  const envelopeFolder = new EnvelopeFolder(folder);
   const pgpKeys = checked.flatMap(({ pgp }) => pgp ?? []);
   let last = { digest: '', attempt: '', saved: false };
 
@@ -138,19 +138,19 @@ export function holderFiles(
     ),
   };
   const savedList = (): Promise<HolderList | undefined> =>
-    readHolderList(join(place.path, listName)).catch(() => undefined);
-  const isSaved = async (list: HolderList, contents: readonly Filled[]): Promise<boolean> => {
+    readHolderList(join(envelopeFolder.path, listName)).catch(() => undefined);
+  const isSaved = async (list: HolderList, contents: readonly EnvelopeWithSecret[]): Promise<boolean> => {
     const saved = await savedList();
     return (
       saved !== undefined &&
       hasSameHolders(saved, list) &&
       isDeepStrictEqual(saved.checks, list.checks) &&
-      (await place.has(new Map(contents.flatMap(fixedEnds))))
+      (await envelopeFolder.has(new Map(contents.flatMap(expectedEndings))))
     );
   };
 
   return {
-    name: place.path,
+    name: envelopeFolder.path,
     keepsRootToken: tokenHolder !== undefined,
     init: {
       secret_shares: checked.length,
@@ -161,7 +161,7 @@ export function holderFiles(
       return !last.saved && sealer.waiting.length > 0;
     },
     async prepare({ signal } = {}) {
-      await place.prepare(names, forToken.flatMap(fileNames));
+      await envelopeFolder.prepare(names, forToken.flatMap(fileNames));
       await sealer.prepare(signal);
     },
     async save(keys) {
@@ -172,8 +172,11 @@ export function holderFiles(
       const set = shortHash(shares.join());
       const list = await withChecks({ ...planned, set }, shares);
       const { root_token: token } = keys;
-      const withToken = token === undefined ? [] : forToken.map((envelope): Filled => [envelope, token]);
-      const withShares = forShares.map((envelope, at): Filled => [envelope, shares[at] as string]);
+      const withToken =
+        token === undefined ? [] : forToken.map((envelope): EnvelopeWithSecret => [envelope, token]);
+      const withShares = forShares.map(
+        (envelope, at): EnvelopeWithSecret => [envelope, shares[at] as string],
+      );
       if (!(await isSaved(list, [...withToken, ...withShares]))) {
         // When keys are copied from another store, `save` is called without `prepare`.
         await sealer.prepare();
@@ -184,21 +187,21 @@ export function holderFiles(
           [listName, writeHolderList(list)],
           ...withShares.flatMap(filled => filesOf(...filled, set)),
         ]);
-        await place.publish(files, last.attempt);
+        await envelopeFolder.publish(files, last.attempt);
       }
-      sealer.forget();
+      sealer.wipeKeys();
       last.saved = true;
     },
     async load() {
-      await place.nameLeftOver(names);
+      await envelopeFolder.recoverLeftover(names);
       return undefined;
     },
     async saveMark(mark) {
       const saved = await savedList();
       if (saved === undefined) return;
       for (const name of names)
-        await place.edit(name, text =>
-          name === listName ? writeHolderList({ ...saved, mark }) : markLetter(text, mark),
+        await envelopeFolder.edit(name, text =>
+          name === listName ? writeHolderList({ ...saved, mark }) : withKeyGeneration(text, mark),
         );
     },
     async loadMark() {
@@ -222,7 +225,7 @@ function shortHash(data: string | Uint8Array): string {
  * Returns the ending that each file has whenever the same keys are saved. It is empty with age, whose output
  * differs each time; there, the check codes in the list identify the shares.
  */
-function fixedEnds([envelope, secret]: Filled): [string, string][] {
+function expectedEndings([envelope, secret]: EnvelopeWithSecret): [string, string][] {
   const end = envelope.holder.pgp === undefined ? '' : writePgpMessage(Buffer.from(secret, 'hex'));
   return fileNames(envelope).map(name => [name, end]);
 }

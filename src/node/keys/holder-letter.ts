@@ -38,7 +38,7 @@ export function writeShareLetter(facts: LetterFacts): string {
     `This file has your part of the key of the cluster. ${threshold} of the ${shares} holders must come together to unseal it or,`,
     `with auto-unseal, to recover access. The share is encrypted: only your own ${key} opens this file.`,
     '',
-    ...howToOpen(facts),
+    ...decryptInstructions(facts),
     'The result is your share: one line of letters and digits.',
     '',
     ...closing(key),
@@ -51,7 +51,7 @@ export function writeShareLetter(facts: LetterFacts): string {
  * Returns the letter with the cluster, seal and key generation below its "Set" line, replacing any earlier
  * values.
  */
-export function markLetter(letter: string, { clusterId, seal, generation }: KeyMark): string {
+export function withKeyGeneration(letter: string, { clusterId, seal, generation }: KeyMark): string {
   const lines = [
     `Cluster: ${clusterId ?? 'unknown'}`,
     `Seal:    ${seal}`,
@@ -75,14 +75,14 @@ export function writeTokenLetter(facts: LetterFacts): string {
     'This token may do everything in the cluster, without a limit in time. Revoke it as soon as the cluster is set up;',
     'the holders of the key shares can make a new one. On OpenBao and Vault 2 they also need a login for that.',
     '',
-    ...howToOpen(facts),
+    ...decryptInstructions(facts),
     'The result is the token: one line.',
     '',
     '',
   ].join('\n');
 }
 
-function howToOpen({ tool, file }: LetterFacts): string[] {
+function decryptInstructions({ tool, file }: LetterFacts): string[] {
   if (tool === 'pgp') return ['How to open it', `  gpg -d ${file}`];
   if (tool === 'passphrase')
     return [

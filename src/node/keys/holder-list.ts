@@ -7,7 +7,7 @@ import { readSmallFile } from '../files/read-small-file.ts';
 /** The file that `holderFiles` writes beside the envelopes. */
 export const listName = 'holders.json';
 
-const largestBytes = 1 << 18;
+const maxBytes = 1 << 18;
 
 /**
  * The content of `holders.json`, which lists who holds the key shares of a cluster. It contains no secrets.
@@ -61,7 +61,7 @@ export function writeHolderList(list: HolderList): string {
  * @throws {@link InvalidInputError} if the file is not a valid list of holders.
  */
 export async function readHolderList(path: string): Promise<HolderList> {
-  const text = decodeText(await readSmallFile(path, path, largestBytes), path);
+  const text = decodeText(await readSmallFile(path, path, maxBytes), path);
   let list: Partial<HolderList> | null = null;
   try {
     list = JSON.parse(text);
@@ -69,11 +69,11 @@ export async function readHolderList(path: string): Promise<HolderList> {
     // Invalid JSON is reported below.
   }
   const { threshold, holders, checks = {} } = list ?? {};
-  const isWhole =
+  const isComplete =
     Number.isInteger(threshold) &&
     Array.isArray(holders) &&
     [...holders, ...Object.values(checks)].every(item => typeof item === 'string');
-  if (!isWhole) throw new InvalidInputError(path, 'is not a list of holders, or is damaged');
+  if (!isComplete) throw new InvalidInputError(path, 'is not a list of holders, or is damaged');
   return { ...(list as HolderList), ...(list?.mark !== undefined && { mark: parseMark(list.mark) }) };
 }
 

@@ -11,13 +11,13 @@ import {
 import { type KeyMark, parseMark } from '../../seal/marks/key-mark.ts';
 import { reservesSpace } from '../../seal/stores/reserve-space.ts';
 import { decodeText } from '../files/decode-text.ts';
-import { findTaken } from '../files/disk-file.ts';
+import { findExisting } from '../files/disk-file.ts';
 import { readSmallFile } from '../files/read-small-file.ts';
 import { replaceFile } from '../files/replace-file.ts';
-import { nameLeftOver, publishKeys, reservePartial } from './partial-key-file.ts';
+import { publishKeys, recoverLeftover, reservePartial } from './partial-key-file.ts';
 
 /** Enough for 255 PGP-encrypted shares, each in both hex and base64. */
-const largestBytes = 4 << 20;
+const maxBytes = 4 << 20;
 
 /**
  * A file with the keys of a cluster. It is a {@link KeyStore}, and can also be passed as the `onKeys`
@@ -54,7 +54,7 @@ export interface KeyFile extends KeyStore {
 export async function keyFile(path: string): Promise<KeyFile> {
   const partial = `${path}.${process.pid}-${randomBytes(6).toString('hex')}.partial`;
   const prepare = async (): Promise<void> => {
-    if (await isThere(path))
+    if (await keyFileExists(path))
       throw new KeysExistError(
         'keyFile',
         `${path} already exists; keys are never written over other keys. For another cluster use another file`,
@@ -62,7 +62,7 @@ export async function keyFile(path: string): Promise<KeyFile> {
     await reservePartial(partial);
   };
   const load = async (): Promise<ClusterKeys | undefined> =>
-    (await isThere(path)) ? await readKeys(path) : undefined;
+    (await keyFileExists(path)) ? await readKeys(path) : undefined;
   const save = async (keys: ClusterKeys): Promise<void> => {
     const text = `${JSON.stringify(keys, undefined, 2)}\n`;
     const isSaved = async (): Promise<boolean> => {
@@ -79,8 +79,8 @@ export async function keyFile(path: string): Promise<KeyFile> {
       await replaceFile(path, `${JSON.stringify({ ...fields, mark }, undefined, 2)}\n`);
   };
 
-  await nameLeftOver(path, readKeys);
-  if (!(await isThere(path))) {
+  await recoverLeftover(path, readKeys);
+  if (!(await keyFileExists(path))) {
     await prepare();
     // A dry run also opens the store, and must leave nothing behind. A run that generates keys calls
     // `prepare` itself.
@@ -105,7 +105,7 @@ async function readKeys(path: string): Promise<ClusterKeys> {
  * rewritten.
  */
 async function readOwnFields(path: string): Promise<Record<string, unknown> | undefined> {
-  if (!(await isThere(path))) return undefined;
+  if (!(await keyFileExists(path))) return undefined;
   const text = await readText(path);
   try {
     const fields = JSON.parse(text);
@@ -116,7 +116,7 @@ async function readOwnFields(path: string): Promise<Record<string, unknown> | un
 }
 
 async function readText(path: string): Promise<string> {
-  const bytes = await readSmallFile(path, path, largestBytes);
+  const bytes = await readSmallFile(path, path, maxBytes);
   try {
     return decodeText(bytes, path);
   } finally {
@@ -124,8 +124,8 @@ async function readText(path: string): Promise<string> {
   }
 }
 
-async function isThere(path: string): Promise<boolean> {
-  if ((await findTaken('keyFile', path)) === undefined) return false;
+async function keyFileExists(path: string): Promise<boolean> {
+  if ((await findExisting('keyFile', path)) === undefined) return false;
   const found = await stat(path).catch(() => undefined);
   if (found === undefined)
     throw new InvalidInputError(

@@ -2,7 +2,7 @@ import { constants } from 'node:fs';
 import { type FileHandle, open, readdir, readFile, unlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { InvalidInputError } from '../../core/errors.ts';
-import { findTaken, giveName, syncFile, syncFolder, unlessMissing } from '../files/disk-file.ts';
+import { findExisting, ignoreMissing, renameNoReplace, syncFile, syncFolder } from '../files/disk-file.ts';
 import { isPartialOf } from './partial-name.ts';
 
 /** Filler that reserves disk space until the keys are written. */
@@ -16,8 +16,8 @@ const reservation = ' '.repeat(1 << 16);
  */
 export async function reservePartial(partial: string): Promise<void> {
   try {
-    await tryNaming(partial);
-    await writeWhole(partial, reservation);
+    await testRename(partial);
+    await writeAndVerify(partial, reservation);
   } catch (cause) {
     await unlink(partial).catch(() => {});
     const { code } = cause as { code?: string };
@@ -27,12 +27,12 @@ export async function reservePartial(partial: string): Promise<void> {
 }
 
 /** Tests the rename that {@link publishKeys} will perform, using a blank file. */
-async function tryNaming(partial: string): Promise<void> {
+async function testRename(partial: string): Promise<void> {
   const [from, to] = ['x', 'y'].map(letter => partial.replace(/.(?=\.partial$)/, letter)) as [string, string];
   try {
-    await writeWhole(from, ' ');
+    await writeAndVerify(from, ' ');
     // A concurrent run may have deleted the blank file as a leftover.
-    await giveName(from, to, refuseTaken).catch(unlessMissing);
+    await renameNoReplace(from, to, rejectExisting).catch(ignoreMissing);
   } finally {
     for (const name of [from, to]) await unlink(name).catch(() => {});
   }
@@ -46,9 +46,9 @@ export async function publishKeys(
   text: string,
   { partial, path, isSaved }: { partial: string; path: string; isSaved: () => Promise<boolean> },
 ): Promise<void> {
-  await writeWhole(partial, text);
+  await writeAndVerify(partial, text);
   try {
-    await giveName(partial, path, refuseTaken);
+    await renameNoReplace(partial, path, rejectExisting);
   } catch (cause) {
     // A run that started in the meantime may have already moved these keys into place.
     if (!(await isSaved())) {
@@ -67,35 +67,35 @@ export async function publishKeys(
  *
  * @throws {@link InvalidInputError} if a temporary file has other content that may be keys.
  */
-export async function nameLeftOver(path: string, read: (path: string) => Promise<object>): Promise<void> {
+export async function recoverLeftover(path: string, read: (path: string) => Promise<object>): Promise<void> {
   const names = await readdir(dirname(path)).catch(() => []);
   for (const name of names.filter(one => isPartialOf(path, one))) {
     const partial = join(dirname(path), name);
-    const text = await readFile(partial, 'latin1').catch(unlessMissing);
+    const text = await readFile(partial, 'latin1').catch(ignoreMissing);
     if (text === undefined) continue;
-    if (text.trim() !== '') await nameKeys(partial, path, read);
+    if (text.trim() !== '') await recoverKeys(partial, path, read);
     // The keys are in place, or the file was only a reservation. A run that is still in progress recreates
     // its reservation.
     await unlink(partial).catch(() => {});
   }
 }
 
-async function nameKeys(
+async function recoverKeys(
   partial: string,
   path: string,
   read: (path: string) => Promise<object>,
 ): Promise<void> {
-  const refuse = (problem: string, cause?: unknown): InvalidInputError =>
+  const leftoverError = (problem: string, cause?: unknown): InvalidInputError =>
     new InvalidInputError('keyFile', `${partial} holds what an earlier run left${problem}`, { cause });
   const keys = await read(partial).catch((cause: unknown) => {
-    throw refuse(', perhaps keys; move it away', cause);
+    throw leftoverError(', perhaps keys; move it away', cause);
   });
   try {
-    await giveName(partial, path, refuseTaken);
+    await renameNoReplace(partial, path, rejectExisting);
   } catch (cause) {
     const others = await read(path).catch(() => undefined);
     if (JSON.stringify(others) !== JSON.stringify(keys))
-      throw refuse(
+      throw leftoverError(
         `: other keys than ${path}. Find out which keys unseal the cluster, and move the others away`,
         cause,
       );
@@ -106,7 +106,7 @@ async function nameKeys(
  * Writes a file and reads it back. It retries if the file has disappeared, because a concurrent run may
  * mistake it for an abandoned reservation and delete it.
  */
-async function writeWhole(partial: string, text: string): Promise<void> {
+async function writeAndVerify(partial: string, text: string): Promise<void> {
   for (let attempt = 1; ; attempt++) {
     // The file is opened without O_TRUNC, so that the reserved space is kept even if the disk has filled up.
     const file = await open(partial, constants.O_RDWR | constants.O_CREAT, 0o600);
@@ -115,7 +115,7 @@ async function writeWhole(partial: string, text: string): Promise<void> {
     } finally {
       await file.close();
     }
-    const found = await readFile(partial, 'utf8').catch(unlessMissing);
+    const found = await readFile(partial, 'utf8').catch(ignoreMissing);
     if (found === text) return;
     if (found !== undefined || attempt === 3)
       throw new Error(`${partial} does not read back as it was written`);
@@ -134,7 +134,7 @@ async function fill(file: FileHandle, text: string): Promise<void> {
   }
 }
 
-async function refuseTaken(path: string): Promise<void> {
-  if ((await findTaken('keyFile', path)) !== undefined)
+async function rejectExisting(path: string): Promise<void> {
+  if ((await findExisting('keyFile', path)) !== undefined)
     throw new InvalidInputError('keyFile', `${path} already exists`);
 }

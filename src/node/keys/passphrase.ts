@@ -1,19 +1,19 @@
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
 import { waitFor } from '../../core/wait.ts';
-import type { HiddenLines } from './hidden-lines.ts';
+import type { HiddenInput } from './hidden-lines.ts';
 
-const fewestCharacters = 12;
+const minCharacters = 12;
 /** age reads the passphrase as one line, and some terminals limit a line to 1024 bytes. */
-const mostBytes = 1000;
+const maxBytes = 1000;
 
 export interface Terminal {
-  readonly lines: HiddenLines;
+  readonly lines: HiddenInput;
   readonly output: { write(text: string): unknown };
   readonly signal: AbortSignal | undefined;
 }
 
 /** Prompts a holder for a new passphrase until they have entered a valid one twice. */
-export async function askPassphrase(holder: string, { lines, output, signal }: Terminal): Promise<string> {
+export async function promptPassphrase(holder: string, { lines, output, signal }: Terminal): Promise<string> {
   const ask = async (question: string): Promise<string> => {
     output.write(`${holder}, ${question}: `);
     const line = await waitFor(lines.next(), { signal, where: 'holderFiles' }).finally(() =>
@@ -51,9 +51,9 @@ function findProblem(passphrase: string): string | undefined {
     return 'is not UTF-8; use only ASCII, or switch the terminal to UTF-8';
   if (/\p{Cc}/u.test(passphrase)) return 'has a tab, a line break or another control character; remove it';
   if (passphrase !== passphrase.trim()) return 'begins or ends with white space; remove it';
-  if ([...passphrase].length < fewestCharacters)
-    return `has fewer than ${fewestCharacters} characters; use six random words`;
-  if (Buffer.byteLength(passphrase) > mostBytes)
-    return `has more than ${mostBytes} bytes; use six random words`;
+  if ([...passphrase].length < minCharacters)
+    return `has fewer than ${minCharacters} characters; use six random words`;
+  if (Buffer.byteLength(passphrase) > maxBytes)
+    return `has more than ${maxBytes} bytes; use six random words`;
   return undefined;
 }

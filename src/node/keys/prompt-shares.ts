@@ -1,6 +1,6 @@
 import { InvalidInputError } from '../../core/errors.ts';
 import { askShares, type HeldShare, type ShareQuestion } from '../../lifecycle/index.ts';
-import { HiddenLines, type LineInput } from './hidden-lines.ts';
+import { HiddenInput, type LineInput } from './hidden-lines.ts';
 
 export interface PromptSharesOptions {
   /** The number of shares that the cluster requires. */
@@ -40,9 +40,9 @@ export function promptShares(options: PromptSharesOptions): AsyncIterable<HeldSh
   const { threshold, holders, checks, input = process.stdin, output = process.stderr } = options;
   return {
     [Symbol.asyncIterator]() {
-      const lines = new HiddenLines(input, { where: 'promptShares' });
-      const asked = async (question: ShareQuestion): Promise<string | undefined> => {
-        output.write(textOf(question));
+      const lines = new HiddenInput(input, { where: 'promptShares' });
+      const promptOnTerminal = async (question: ShareQuestion): Promise<string | undefined> => {
+        output.write(promptText(question));
         const line = await lines.next();
         output.write('\n');
         return line;
@@ -56,7 +56,7 @@ export function promptShares(options: PromptSharesOptions): AsyncIterable<HeldSh
       };
       // Piped input does not say whose share a line is, so names and check codes only apply to a terminal.
       const shares = input.isTTY
-        ? askShares({ threshold, holders, checks, ask: asked })
+        ? askShares({ threshold, holders, checks, ask: promptOnTerminal })
         : askShares({ threshold, ask: read });
       // This iterator is written by hand, because a generator cannot be closed while it is waiting for input.
       const close = (): void => {
@@ -83,12 +83,12 @@ export function promptShares(options: PromptSharesOptions): AsyncIterable<HeldSh
   };
 }
 
-function textOf({ holder, answered, missing, problem }: ShareQuestion): string {
+function promptText({ holder, answered, missing, problem }: ShareQuestion): string {
   if (problem !== undefined) return `${problem}\n${holder}, once more: `;
   const state =
     missing === 0
       ? 'Another key share is needed to complete the check.'
       : `${missing} more key ${missing === 1 ? 'share is' : 'shares are'} needed.`;
-  const thanks = answered.length === 0 ? '' : `Answered: ${answered.join(', ')}. `;
-  return `${thanks}${state}\n${holder}, paste your key share (hidden; Enter alone asks the next holder): `;
+  const received = answered.length === 0 ? '' : `Answered: ${answered.join(', ')}. `;
+  return `${received}${state}\n${holder}, paste your key share (hidden; Enter alone asks the next holder): `;
 }

@@ -11,7 +11,7 @@ import { versionLine } from './age/header.ts';
  * A share has 67 bytes as text. The limit is higher so that a letter that is passed by mistake gets a helpful
  * error.
  */
-const largestBytes = 1 << 14;
+const maxBytes = 1 << 14;
 
 /**
  * Returns a source of key shares that reads one decrypted share from each file, such as a mounted Docker or
@@ -21,7 +21,7 @@ const largestBytes = 1 << 14;
  */
 export async function* shareFiles(paths: Iterable<string>): AsyncGenerator<HeldShare, void, undefined> {
   for (const path of paths) {
-    const bytes = await readSmallFile(path, path, largestBytes);
+    const bytes = await readSmallFile(path, path, maxBytes);
     // Without --armor, age writes binary output.
     const isBinary = bytes.indexOf(versionLine) === 0;
     const text = isBinary ? bytes.toString('latin1') : decodeText(bytes, path).trim();

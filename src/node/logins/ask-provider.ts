@@ -1,7 +1,7 @@
 import { CredentialsError } from '../../auth/credentials-error.ts';
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
 import { abortedError } from '../../core/on-abort.ts';
-import { isTrustFailure, transportErrorCode } from '../../http/transport.ts';
+import { isTlsFailure, transportErrorCode } from '../../http/transport.ts';
 import { ProviderUnavailable } from '../../session/methods/provider-unavailable.ts';
 import type { Environment } from '../environment/environment.ts';
 import { proxyFromEnv } from '../environment/proxy-from-env.ts';
@@ -41,10 +41,10 @@ export function providerAddress(where: string, address: string): string {
  *
  * @param label - The prefix for error messages, such as `aws: the metadata service`.
  */
-export async function askProvider(who: string, request: ProviderRequest): Promise<string> {
+export async function requestProvider(label: string, request: ProviderRequest): Promise<string> {
   const content = contentOf(request);
   const { method = content ? 'POST' : 'GET', proxies, signal } = request;
-  providerAddress(who, request.url);
+  providerAddress(label, request.url);
   const { origin, pathname, search } = new URL(request.url);
   const transport = nodeTransport({
     useNodeHttp: true,
@@ -70,11 +70,11 @@ export async function askProvider(who: string, request: ProviderRequest): Promis
     status = response.status;
     text = await response.text();
   } catch (error) {
-    if (signal.aborted) throw abortedError(signal, who);
-    throw unanswered(`${who} at ${origin}`, error);
+    if (signal.aborted) throw abortedError(signal, label);
+    throw networkError(`${label} at ${origin}`, error);
   }
   if (status === 200) return text;
-  throw refused(`${who} at ${origin}`, status, text, request);
+  throw responseError(`${label} at ${origin}`, status, text, request);
 }
 
 function contentOf({ form, json }: ProviderRequest): { type: string; text: string } | undefined {
@@ -82,19 +82,19 @@ function contentOf({ form, json }: ProviderRequest): { type: string; text: strin
   return json && { type: 'application/json', text: JSON.stringify(json) };
 }
 
-function unanswered(who: string, error: unknown): VaultError {
+function networkError(label: string, error: unknown): VaultError {
   const why = transportErrorCode(error) ?? 'no connection';
-  const message = `${who} is unreachable (${why}); does this process run in that cloud?`;
+  const message = `${label} is unreachable (${why}); does this process run in that cloud?`;
   // Retrying does not help with an unknown host name or an untrusted certificate.
-  if (why === 'ENOTFOUND' || isTrustFailure(error)) return new CredentialsError(message);
+  if (why === 'ENOTFOUND' || isTlsFailure(error)) return new CredentialsError(message);
   return new ProviderUnavailable('NETWORK', message);
 }
 
-function refused(who: string, status: number, text: string, request: ProviderRequest): VaultError {
+function responseError(label: string, status: number, text: string, request: ProviderRequest): VaultError {
   const { transient = [], advice = 'check the identity that is assigned to this workload' } = request;
   const name = /(?:<Code>|"(?:error|status)": ?")([A-Za-z_]{1,40})[<"]/.exec(text)?.[1];
   const code = /\bAADSTS\d+/.exec(text)?.[0] ?? name;
-  const message = `${who} responded with ${status}${code ? ` ${code}` : ''}`;
+  const message = `${label} responded with ${status}${code ? ` ${code}` : ''}`;
   if (status === 429 || status >= 500) return new VaultError('SERVER_ERROR', message, { retryable: true });
   if (status === 408 || transient.some(each => each === status || each === name)) {
     return new ProviderUnavailable('SERVER_ERROR', `${message}; if this lasts, ${advice}`);
@@ -103,8 +103,8 @@ function refused(who: string, status: number, text: string, request: ProviderReq
 }
 
 /** Parses a JSON object, and checks that the named properties are strings. Errors never quote the text. */
-export function textsOf<Name extends string>(
-  who: string,
+export function parseStringFields<Name extends string>(
+  label: string,
   text: string,
   names: readonly Name[],
 ): Readonly<Record<Name, string>> {
@@ -115,6 +115,6 @@ export function textsOf<Name extends string>(
     // Invalid JSON is reported below, without quoting it.
   }
   const missing = names.find(name => typeof found?.[name] !== 'string');
-  if (missing !== undefined) throw new CredentialsError(`${who}: expected JSON with "${missing}"`);
+  if (missing !== undefined) throw new CredentialsError(`${label}: expected JSON with "${missing}"`);
   return found as Record<Name, string>;
 }

@@ -2,13 +2,13 @@ import { CredentialsError } from '../../auth/credentials-error.ts';
 import { credentialText, reveal } from '../../core/secret.ts';
 import type { Environment } from '../environment/environment.ts';
 import { watchedCredential } from '../files/watched-credential.ts';
-import { askProvider, providerAddress, textsOf } from './ask-provider.ts';
+import { parseStringFields, providerAddress, requestProvider } from './ask-provider.ts';
 import type { AwsCredentials, AwsMethodOptions } from './aws-options.ts';
 import { stsAddressOf, stsAddressOfPod } from './sts-address.ts';
 
 export type { AwsCredentials };
 
-export interface AwsPlaces {
+export interface AwsCredentialSources {
   readonly environment: Environment;
   readonly stsAddress: string;
   /** The STS endpoint at which a web identity token is exchanged for credentials. */
@@ -18,7 +18,7 @@ export interface AwsPlaces {
 }
 
 /** Resolves and validates the sources from which credentials can be obtained. */
-export function awsPlacesOf(options: AwsMethodOptions): AwsPlaces {
+export function awsCredentialSourcesOf(options: AwsMethodOptions): AwsCredentialSources {
   const {
     environment = process.env,
     region,
@@ -38,11 +38,11 @@ export function awsPlacesOf(options: AwsMethodOptions): AwsPlaces {
 /** Returns the credentials that the caller supplied, or else those of this process, after validating them. */
 export async function awsCredentialsOf(
   given: AwsMethodOptions['credentials'],
-  places: AwsPlaces,
+  sources: AwsCredentialSources,
   signal: AbortSignal,
 ): Promise<AwsCredentials> {
   const keys =
-    typeof given === 'function' ? await given() : (given ?? (await findAwsCredentials(places, signal)));
+    typeof given === 'function' ? await given() : (given ?? (await findAwsCredentials(sources, signal)));
   credentialText('credentials.accessKeyId', keys?.accessKeyId);
   credentialText('credentials.secretAccessKey', keys.secretAccessKey);
   return keys;
@@ -52,16 +52,19 @@ export async function awsCredentialsOf(
  * Finds the credentials of this process, in the same order as the AWS SDKs. A source that is configured but
  * fails is not skipped.
  */
-async function findAwsCredentials(places: AwsPlaces, signal: AbortSignal): Promise<AwsCredentials> {
-  const { environment, containerAddress } = places;
+async function findAwsCredentials(
+  sources: AwsCredentialSources,
+  signal: AbortSignal,
+): Promise<AwsCredentials> {
+  const { environment, containerAddress } = sources;
   const { AWS_ACCESS_KEY_ID: accessKeyId, AWS_CONTAINER_CREDENTIALS_RELATIVE_URI: relative } = environment;
   if (accessKeyId) {
-    const secretAccessKey = needed(environment, 'AWS_SECRET_ACCESS_KEY');
+    const secretAccessKey = requiredVariable(environment, 'AWS_SECRET_ACCESS_KEY');
     return { accessKeyId, secretAccessKey, sessionToken: environment['AWS_SESSION_TOKEN'] };
   }
   // Falling through to the next source would log in with a different identity than the profile's.
   if (environment['AWS_PROFILE']) throw notFound('AWS_PROFILE is set, but profiles are not read');
-  if (environment['AWS_WEB_IDENTITY_TOKEN_FILE']) return await fromWebIdentity(places, signal);
+  if (environment['AWS_WEB_IDENTITY_TOKEN_FILE']) return await fromWebIdentity(sources, signal);
   const url = relative ? containerAddress + relative : environment['AWS_CONTAINER_CREDENTIALS_FULL_URI'];
   if (url && !relative && !isSafeForAgent(url))
     throw notFound('AWS_CONTAINER_CREDENTIALS_FULL_URI must be https, loopback, or the agent of ECS or EKS');
@@ -69,7 +72,7 @@ async function findAwsCredentials(places: AwsPlaces, signal: AbortSignal): Promi
   if (environment['AWS_EC2_METADATA_DISABLED']?.toLowerCase() === 'true') {
     throw notFound('the environment has no keys, and AWS_EC2_METADATA_DISABLED is set');
   }
-  return await fromInstance(places.metadataAddress, signal);
+  return await fromInstance(sources.metadataAddress, signal);
 }
 
 /**
@@ -86,19 +89,19 @@ export function isSafeForAgent(url: string): boolean {
 }
 
 async function fromWebIdentity(
-  { environment, webIdentityAddress }: AwsPlaces,
+  { environment, webIdentityAddress }: AwsCredentialSources,
   signal: AbortSignal,
 ): Promise<AwsCredentials> {
   const form = {
     Action: 'AssumeRoleWithWebIdentity',
     Version: '2011-06-15',
-    RoleArn: needed(environment, 'AWS_ROLE_ARN'),
+    RoleArn: requiredVariable(environment, 'AWS_ROLE_ARN'),
     RoleSessionName: environment['AWS_ROLE_SESSION_NAME'] || 'vault-login',
     WebIdentityToken: reveal(
-      await watchedCredential('jwt', needed(environment, 'AWS_WEB_IDENTITY_TOKEN_FILE')).read(),
+      await watchedCredential('jwt', requiredVariable(environment, 'AWS_WEB_IDENTITY_TOKEN_FILE')).read(),
     ),
   };
-  const xml = await askProvider('aws: STS', {
+  const xml = await requestProvider('aws: STS', {
     url: webIdentityAddress,
     // STS rejects a new token as invalid until it has fetched the key that signed it.
     transient: [
@@ -129,19 +132,19 @@ async function fromContainer(
   environment: Environment,
   signal: AbortSignal,
 ): Promise<AwsCredentials> {
-  const who = 'aws: the container agent';
+  const label = 'aws: the container agent';
   const { AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE: file, AWS_CONTAINER_AUTHORIZATION_TOKEN: token } =
     environment;
   const authorization = file ? reveal(await watchedCredential('token', file).read()) : token;
   const headers = authorization ? { authorization } : {};
-  return keysIn(who, await askProvider(who, { url, headers, signal }));
+  return parseCredentials(label, await requestProvider(label, { url, headers, signal }));
 }
 
 /** Fetches the credentials of an EC2 instance with IMDSv2. */
 async function fromInstance(address: string, signal: AbortSignal): Promise<AwsCredentials> {
-  const who = 'aws: the metadata service';
+  const label = 'aws: the metadata service';
   const lifetime = { 'x-aws-ec2-metadata-token-ttl-seconds': '60' };
-  const token = await askProvider(who, {
+  const token = await requestProvider(label, {
     method: 'PUT',
     url: `${address}/latest/api/token`,
     headers: lifetime,
@@ -151,16 +154,16 @@ async function fromInstance(address: string, signal: AbortSignal): Promise<AwsCr
   const url = `${address}/latest/meta-data/iam/security-credentials/`;
   // A 401 is retryable, because the next attempt gets a new token.
   const request = { headers, signal, transient: [401] };
-  const role = await askProvider(who, { ...request, url });
-  return keysIn(who, await askProvider(who, { ...request, url: url + role.trim() }));
+  const role = await requestProvider(label, { ...request, url });
+  return parseCredentials(label, await requestProvider(label, { ...request, url: url + role.trim() }));
 }
 
-function keysIn(who: string, text: string): AwsCredentials {
-  const keys = textsOf(who, text, ['AccessKeyId', 'SecretAccessKey', 'Token']);
+function parseCredentials(label: string, text: string): AwsCredentials {
+  const keys = parseStringFields(label, text, ['AccessKeyId', 'SecretAccessKey', 'Token']);
   return { accessKeyId: keys.AccessKeyId, secretAccessKey: keys.SecretAccessKey, sessionToken: keys.Token };
 }
 
-function needed(environment: Environment, name: string): string {
+function requiredVariable(environment: Environment, name: string): string {
   const value = environment[name];
   if (!value) throw new CredentialsError(`aws: ${name} must be set too`);
   return value;

@@ -3,12 +3,12 @@ import { Secret } from '../../core/secret.ts';
 import type { AuthMethod } from '../../session/methods/auth-method.ts';
 import { mountOf, optionalText } from '../../session/methods/login-options.ts';
 import { sendLogin } from '../../session/methods/send-login.ts';
-import { awsCredentialsOf, awsPlacesOf } from './aws-credentials.ts';
+import { awsCredentialSourcesOf, awsCredentialsOf } from './aws-credentials.ts';
 import type { AwsMethodOptions } from './aws-options.ts';
 import { signAwsRequest } from './sign-aws-request.ts';
 import { isAwsRegion } from './sts-address.ts';
 
-const question = 'Action=GetCallerIdentity&Version=2011-06-15';
+const stsRequestBody = 'Action=GetCallerIdentity&Version=2011-06-15';
 
 /**
  * Returns the login method for an AWS IAM identity, for {@link openSession}. It signs a `GetCallerIdentity`
@@ -29,8 +29,8 @@ export function aws(options: AwsMethodOptions = {}): AuthMethod {
   const serverId = optionalText('serverId', options.serverId);
   const { credentials, region = 'us-east-1' } = options;
   if (!isAwsRegion(region)) throw new InvalidInputError('region', 'must be a name such as eu-west-1');
-  const places = awsPlacesOf(options);
-  const { host, origin } = new URL(places.stsAddress);
+  const sources = awsCredentialSourcesOf(options);
+  const { host, origin } = new URL(sources.stsAddress);
   const headers = {
     'content-type': 'application/x-www-form-urlencoded; charset=utf-8',
     host,
@@ -40,9 +40,9 @@ export function aws(options: AwsMethodOptions = {}): AuthMethod {
   return {
     name: 'aws',
     async login(context) {
-      const keys = await awsCredentialsOf(credentials, places, context.signal);
+      const keys = await awsCredentialsOf(credentials, sources, context.signal);
       const signed = signAwsRequest(
-        { region, service: 'sts', headers, body: question, nowMs: context.clock.nowMs() },
+        { region, service: 'sts', headers, body: stsRequestBody, nowMs: context.clock.nowMs() },
         keys,
       );
       // The server takes the host from the URL.
@@ -51,7 +51,7 @@ export function aws(options: AwsMethodOptions = {}): AuthMethod {
         role,
         iam_http_request_method: 'POST',
         iam_request_url: btoa(`${origin}/`),
-        iam_request_body: btoa(question),
+        iam_request_body: btoa(stsRequestBody),
         // Wrapping a header in a Secret redacts it from errors. STS quotes the session token when it rejects
         // a signature.
         iam_request_headers: Object.fromEntries(

@@ -1,13 +1,13 @@
 import { InvalidInputError } from '../../core/errors.ts';
 import { reveal } from '../../core/secret.ts';
 import type { AuthMethod, LoginContext } from '../../session/methods/auth-method.ts';
-import { type Credential, readyCredential } from '../../session/methods/credential-source.ts';
+import { type Credential, normalizeCredential } from '../../session/methods/credential-source.ts';
 import { type MountOption, mountOf, requiredText } from '../../session/methods/login-options.ts';
 import { sendLogin } from '../../session/methods/send-login.ts';
 import type { Environment } from '../environment/environment.ts';
 import { watchedCredential } from '../files/watched-credential.ts';
 import { pemBlocks } from '../transport/pem.ts';
-import { askProvider, providerAddress, textsOf } from './ask-provider.ts';
+import { parseStringFields, providerAddress, requestProvider } from './ask-provider.ts';
 import { rsaKey, signJwt } from './sign-jwt.ts';
 
 /** Where the workload runs, with the server's field names. Roles can be bound to these values. */
@@ -42,13 +42,13 @@ export interface AzureMethodOptions extends MountOption {
   readonly environment?: Environment | undefined;
 }
 
-type Prover = (context: LoginContext) => Promise<AzureWorkload & { readonly jwt: string }>;
+type TokenSource = (context: LoginContext) => Promise<AzureWorkload & { readonly jwt: string }>;
 
 /**
  * The plugin responds with 500 when it rejects a token or a workload, so rejections are recognized by their
  * message.
  */
-const refusals =
+const rejectionMessages =
   /not authorized|oidc: (?:malformed|token is expired|expected audience|id token issued)|name are required|not match|expected specific/;
 
 const defaultResource = 'https://management.azure.com/';
@@ -68,15 +68,15 @@ const defaultResource = 'https://management.azure.com/';
 export function azure(options: AzureMethodOptions): AuthMethod {
   const mount = mountOf('azure', options);
   const role = requiredText('role', options.role);
-  const given = options.jwt === undefined ? undefined : readyCredential('jwt', options.jwt);
-  const prove: Prover = given
+  const given = options.jwt === undefined ? undefined : normalizeCredential('jwt', options.jwt);
+  const getToken: TokenSource = given
     ? async ({ vault, signal }) => ({ jwt: reveal(await given.read({ vault, signal, refused: false })) })
     : (asApplication(options) ?? asManagedIdentity(options));
   return {
     name: 'azure',
     async login(context) {
-      const body = { ...options.workload, ...(await prove(context)), role };
-      const auth = await sendLogin(context, { type: 'azure', mount, body, refusals });
+      const body = { ...options.workload, ...(await getToken(context)), role };
+      const auth = await sendLogin(context, { type: 'azure', mount, body, rejections: rejectionMessages });
       given?.accepted();
       return auth;
     },
@@ -84,7 +84,7 @@ export function azure(options: AzureMethodOptions): AuthMethod {
   };
 }
 
-function asApplication(options: AzureMethodOptions): Prover | undefined {
+function asApplication(options: AzureMethodOptions): TokenSource | undefined {
   const { environment = process.env, resource = defaultResource } = options;
   const { certificateFile = environment['AZURE_CLIENT_CERTIFICATE_PATH'] } = options;
   const path = certificateFile || environment['AZURE_FEDERATED_TOKEN_FILE'];
@@ -107,7 +107,7 @@ function asApplication(options: AzureMethodOptions): Prover | undefined {
   const { authorityAddress = environment['AZURE_AUTHORITY_HOST'] || 'https://login.microsoftonline.com' } =
     options;
   const url = `${providerAddress('authorityAddress', authorityAddress)}/${encodeURIComponent(tenant)}/oauth2/v2.0/token`;
-  const who = 'azure: Entra ID';
+  const label = 'azure: Entra ID';
 
   return async ({ vault, clock, signal }) => {
     const text = reveal(await file.read({ vault, signal, refused: false }));
@@ -121,14 +121,14 @@ function asApplication(options: AzureMethodOptions): Prover | undefined {
         ? assertion(text, { aud: url, iss: client_id, sub: client_id }, clock.nowMs())
         : text,
     };
-    const answer = await askProvider(who, {
+    const response = await requestProvider(label, {
       url,
       form,
       proxies: environment,
       transient: ['temporarily_unavailable'],
       signal,
     });
-    return { jwt: textsOf(who, answer, ['access_token']).access_token };
+    return { jwt: parseStringFields(label, response, ['access_token']).access_token };
   };
 }
 
@@ -150,7 +150,7 @@ function assertion(pem: string, claims: object, nowMs: number): string {
   );
 }
 
-function asManagedIdentity(options: AzureMethodOptions): Prover {
+function asManagedIdentity(options: AzureMethodOptions): TokenSource {
   const {
     environment = process.env,
     resource = defaultResource,
@@ -159,31 +159,30 @@ function asManagedIdentity(options: AzureMethodOptions): Prover {
   const { IDENTITY_ENDPOINT: endpoint, IDENTITY_HEADER: secret } = environment;
   const address = providerAddress('metadataAddress', options.metadataAddress ?? 'http://169.254.169.254');
   const query = new URLSearchParams({ resource, ...(clientId && { client_id: clientId }) });
-  const who = 'azure: the metadata service';
+  const label = 'azure: the metadata service';
   const headers = { metadata: 'true' };
   // The metadata service returns these statuses while it is being updated.
   const transient = [404, 410];
-  const ofApp = endpoint &&
+  const appServiceRequest = endpoint &&
     secret && {
       url: `${endpoint}?api-version=2019-08-01&${query}`,
       headers: { 'x-identity-header': secret },
     };
-  const ofMachine = {
+  const vmRequest = {
     url: `${address}/metadata/identity/oauth2/token?api-version=2018-02-01&${query}`,
     headers,
   };
 
   return async ({ signal }) => {
-    const answer = await askProvider(who, { ...(ofApp || ofMachine), transient, signal });
-    const jwt = textsOf(who, answer, ['access_token']).access_token;
-    if (ofApp || options.workload) return { jwt };
+    const response = await requestProvider(label, { ...(appServiceRequest || vmRequest), transient, signal });
+    const jwt = parseStringFields(label, response, ['access_token']).access_token;
+    if (appServiceRequest || options.workload) return { jwt };
     const url = `${address}/metadata/instance/compute?api-version=2021-02-01`;
-    const machine = textsOf(who, await askProvider(who, { url, headers, transient, signal }), [
-      'subscriptionId',
-      'resourceGroupName',
-      'name',
-      'vmScaleSetName',
-    ]);
+    const machine = parseStringFields(
+      label,
+      await requestProvider(label, { url, headers, transient, signal }),
+      ['subscriptionId', 'resourceGroupName', 'name', 'vmScaleSetName'],
+    );
     return {
       jwt,
       subscription_id: machine.subscriptionId,

@@ -39,11 +39,11 @@ export function clientCertificateFiles(options: ClientCertificateFilesOptions): 
   };
   let version = versionOf(paths.certFile);
   let current = open();
-  let lookedMs = performance.now();
+  let checkedMs = performance.now();
 
   return request => {
-    if (request.path.endsWith('/login') || performance.now() - lookedMs >= 1000) {
-      lookedMs = performance.now();
+    if (request.path.endsWith('/login') || performance.now() - checkedMs >= 1000) {
+      checkedMs = performance.now();
       // Only the certificate file is checked, because a new key always comes with a new certificate.
       const found = versionOf(paths.certFile);
       try {

@@ -10,7 +10,7 @@ import {
 import { sendLogin } from '../../session/methods/send-login.ts';
 import type { Environment } from '../environment/environment.ts';
 import { watchedCredential } from '../files/watched-credential.ts';
-import { askProvider, providerAddress, textsOf } from './ask-provider.ts';
+import { parseStringFields, providerAddress, requestProvider } from './ask-provider.ts';
 import { rsaKey, signJwt } from './sign-jwt.ts';
 
 export interface GcpMethodOptions extends MountOption {
@@ -65,17 +65,19 @@ export function gcp(options: GcpMethodOptions): AuthMethod {
   const address = providerAddress('metadataAddress', options.metadataAddress ?? `http://${host}`);
   const iam = providerAddress('iamAddress', options.iamAddress ?? 'https://iamcredentials.googleapis.com');
 
-  const askMetadata = (what: string, signal: AbortSignal): Promise<string> =>
-    askProvider(metadataService, {
+  const queryMetadata = (what: string, signal: AbortSignal): Promise<string> =>
+    requestProvider(metadataService, {
       url: `${address}/computeMetadata/v1/instance/service-accounts/default/${what}`,
       headers: { 'metadata-flavor': 'Google' },
       signal,
     });
 
   async function signedByGoogle(name: string, { clock, signal }: LoginContext): Promise<string> {
-    const email = name === 'default' ? (await askMetadata('email', signal)).trim() : name;
-    const { access_token } = textsOf(metadataService, await askMetadata('token', signal), ['access_token']);
-    const answer = await askProvider('gcp: signJwt', {
+    const email = name === 'default' ? (await queryMetadata('email', signal)).trim() : name;
+    const { access_token } = parseStringFields(metadataService, await queryMetadata('token', signal), [
+      'access_token',
+    ]);
+    const response = await requestProvider('gcp: signJwt', {
       url: `${iam}/v1/projects/-/serviceAccounts/${encodeURIComponent(email)}:signJwt`,
       headers: { authorization: `Bearer ${access_token}` },
       json: { payload: JSON.stringify(claimsOf(email, role, clock.nowMs())) },
@@ -83,7 +85,7 @@ export function gcp(options: GcpMethodOptions): AuthMethod {
       advice: 'check that this workload has roles/iam.serviceAccountTokenCreator on the service account',
       signal,
     });
-    return textsOf('gcp: signJwt', answer, ['signedJwt']).signedJwt;
+    return parseStringFields('gcp: signJwt', response, ['signedJwt']).signedJwt;
   }
 
   async function tokenOf(context: LoginContext): Promise<string> {
@@ -91,10 +93,10 @@ export function gcp(options: GcpMethodOptions): AuthMethod {
     const { vault, clock, signal } = context;
     if (file === undefined) {
       const query = new URLSearchParams({ audience: `http://vault/${role}`, format: 'full' });
-      return await askMetadata(`identity?${query}`, signal);
+      return await queryMetadata(`identity?${query}`, signal);
     }
     const text = reveal(await file.read({ vault, signal, refused: false }));
-    const key = textsOf('gcp: the key of a service account', text, [
+    const key = parseStringFields('gcp: the key of a service account', text, [
       'private_key',
       'private_key_id',
       'client_email',

@@ -69,8 +69,8 @@ async function fieldsOf(request: IncomingMessage): Promise<URLSearchParams | und
   if (pathname !== callbackPath) return undefined;
   if (request.method !== 'POST') return searchParams;
   let form = '';
-  for await (const piece of request) {
-    form += piece;
+  for await (const chunk of request) {
+    form += chunk;
     if (form.length > 65_536) return undefined;
   }
   return new URLSearchParams(form);

@@ -114,10 +114,10 @@ async function begin(
 function codeIn(fields: URLSearchParams): string {
   const code = fields.get('code');
   if (code) return code;
-  const said = [fields.get('error') ?? 'it sent no code', fields.get('error_description')]
+  const reason = [fields.get('error') ?? 'it sent no code', fields.get('error_description')]
     .filter(Boolean)
     .join(': ');
-  throw oidcFailure(`the provider rejected the login (${said.replace(/\p{C}/gu, ' ').slice(0, 300)})`);
+  throw oidcFailure(`the provider rejected the login (${reason.replace(/\p{C}/gu, ' ').slice(0, 300)})`);
 }
 
 async function finish(

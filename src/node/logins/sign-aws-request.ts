@@ -59,6 +59,6 @@ export function awsQuery(query: Readonly<Record<string, string | undefined>>): s
 function encode(text: string): string {
   return encodeURIComponent(text).replace(
     /[!'()*]/g,
-    sign => `%${sign.charCodeAt(0).toString(16).toUpperCase()}`,
+    character => `%${character.charCodeAt(0).toString(16).toUpperCase()}`,
   );
 }

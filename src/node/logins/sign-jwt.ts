@@ -26,7 +26,7 @@ export function signJwt(
 
 /** Returns the signature of a JWT for its encoded header and payload. */
 export function jwsSignature(key: KeyObject, alg: 'RS256' | 'PS256', signed: string): string {
-  const { constants, sign } = process.getBuiltinModule('node:crypto');
+  const { constants, sign: character } = process.getBuiltinModule('node:crypto');
   const padding = alg === 'PS256' && { padding: constants.RSA_PKCS1_PSS_PADDING, saltLength: 32 };
-  return sign('sha256', Buffer.from(signed), { key, ...padding }).toString('base64url');
+  return character('sha256', Buffer.from(signed), { key, ...padding }).toString('base64url');
 }

@@ -2,7 +2,7 @@
  * Connections are replaced at this age, because only a new connection picks up a change in DNS or in a load
  * balancer.
  */
-export const greatestAgeMs = 60_000;
+export const maxAgeMs = 60_000;
 
 /**
  * These statuses mean that the node cannot serve requests (it is sealed, is a standby, or has no active
@@ -23,11 +23,11 @@ export class ConnectionExpiry {
   /** Call it for each new connection. Returns a function that says whether that connection has expired. */
   track(): () => boolean {
     const generation = this.#generation;
-    const endsMs = performance.now() + greatestAgeMs;
-    return () => generation !== this.#generation || performance.now() >= endsMs;
+    const expiresMs = performance.now() + maxAgeMs;
+    return () => generation !== this.#generation || performance.now() >= expiresMs;
   }
 
-  noteAnswer(status: number, text = ''): void {
+  recordResponse(status: number, text = ''): void {
     // Most 500 responses concern a single request, so their text decides. A false match only costs new
     // handshakes.
     if (outOfService.has(status) || (status === 500 && /\b(?:sealed|active|leader)/.test(text)))

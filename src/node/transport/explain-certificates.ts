@@ -11,16 +11,16 @@ export function explainCertificates(agent: Agent): void {
   const connect: Connect = agent.createConnection.bind(agent);
   agent.createConnection = (options, created) => {
     const socket = connect(options, (error, later) => {
-      if (error === null) explain(later as TLSSocket);
+      if (error === null) explainSocketErrors(later as TLSSocket);
       created?.(error, later);
     });
-    if (socket) explain(socket as TLSSocket);
+    if (socket) explainSocketErrors(socket as TLSSocket);
     return socket;
   };
 }
 
 /** Adds the same advice as {@link explainCertificates} for a single connection. */
-export function explain(socket: TLSSocket): void {
+export function explainSocketErrors(socket: TLSSocket): void {
   // Node verifies the server's certificate on this event, after this listener. `getPeerX509Certificate` must
   // not be called here, because Node's verification then finds no names in the certificate.
   socket.prependOnceListener('secure', () => {

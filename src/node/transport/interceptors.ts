@@ -60,9 +60,9 @@ export class Interceptors {
   }
 }
 
-function isOriginal([value, words]: Hook): boolean {
+function isOriginal([value, sourceSnippet]: Hook): boolean {
   // Sentry's wrappers report the source of the function that they wrap, so they are recognized by this
   // property.
   if (typeof value !== 'function' || '__sentry_original__' in value) return false;
-  return Function.prototype.toString.call(value).includes(words);
+  return Function.prototype.toString.call(value).includes(sourceSnippet);
 }

@@ -17,7 +17,7 @@ export function tuneSocket(socket: Socket): void {
 export const sweepEveryMs = 20_000;
 
 /** Returns the idle timeout that the peer, often a proxy, announces in its `Keep-Alive` header. */
-export function announcedMs(header: string | undefined): number {
+export function keepAliveTimeoutMs(header: string | undefined): number {
   const seconds = header?.match(/\btimeout\s*=\s*"?(\d+)/i)?.[1];
   return Number(seconds ?? Number.POSITIVE_INFINITY) * 1000;
 }

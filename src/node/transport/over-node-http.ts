@@ -1,7 +1,7 @@
 import type { ClientRequest, IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
-import { watchedStream } from '../../http/pulled-stream.ts';
+import { streamWithTimeout } from '../../http/pulled-stream.ts';
 import { RequestTimer } from '../../http/request-timer.ts';
 import {
   provablyUnsent,
@@ -42,16 +42,16 @@ interface Target {
  * Returns a transport that uses `node:http`, which supports all requests, including streams, large uploads
  * and proxies for http://.
  */
-export function overNodeHttp(destination: Destination): Transport {
+export function nodeHttpTransport(destination: Destination): Transport {
   const { origin, address, proxy, expiry } = destination;
   const { secure, host, port, socketPath, authority } = address;
   const protocol = secure ? 'https:' : 'http:';
   const target = { agent: new NodeAgent(destination), expiry, protocol, socketPath, authority };
-  const way: Target =
+  const resolvedTarget: Target =
     !secure && proxy !== undefined
       ? { ...target, ...proxy, prefix: origin }
       : { ...target, host, port, prefix: address.prefix, headers: {}, advice: undefined };
-  return request => send(way, request);
+  return request => send(resolvedTarget, request);
 }
 
 function send(target: Target, request: TransportRequest): Promise<TransportResponse> {
@@ -69,7 +69,7 @@ function send(target: Target, request: TransportRequest): Promise<TransportRespo
       timeoutMs: request.timeoutMs,
       totalTimeoutMs: request.totalTimeoutMs,
       signal,
-      breakOff: reason => {
+      abort: reason => {
         if (reason instanceof TransportTimeout && !reason.unsent) expiry.expireAll();
         // A queued request would emit its error only once it gets a connection, so this rejects directly.
         reject(reason);
@@ -77,7 +77,7 @@ function send(target: Target, request: TransportRequest): Promise<TransportRespo
       },
       isUnsent,
     });
-    timer.again();
+    timer.refresh();
     outgoing.on('error', error => {
       timer.stop();
       // Nothing was sent unless a connection was established. The error code cannot show that, because a
@@ -91,10 +91,10 @@ function send(target: Target, request: TransportRequest): Promise<TransportRespo
     outgoing.on('response', message => {
       incoming = message;
       request.onCertificate?.((message.socket as Partial<TLSSocket>).getPeerCertificate?.());
-      timer.again();
+      timer.refresh();
       resolve(responseOf(message, timer, request, expiry));
     });
-    if (upload !== undefined) upload.into(outgoing, timer);
+    if (upload !== undefined) upload.writeTo(outgoing, timer);
     else outgoing.end(body);
   });
 }
@@ -139,7 +139,7 @@ function responseOf(
   expiry: ConnectionExpiry,
 ): TransportResponse {
   const status = incoming.statusCode ?? 0;
-  expiry.noteAnswer(status);
+  expiry.recordResponse(status);
   return {
     status,
     header(name) {
@@ -148,12 +148,12 @@ function responseOf(
     },
     async text() {
       const text = await readTextBody(incoming, timer, request);
-      if (status === 500) expiry.noteAnswer(status, text);
+      if (status === 500) expiry.recordResponse(status, text);
       return text;
     },
     stream() {
       const iterator = incoming[Symbol.asyncIterator]() as AsyncIterator<Buffer>;
-      return watchedStream(
+      return streamWithTimeout(
         timer,
         () => iterator.next(),
         () => incoming.destroy(),

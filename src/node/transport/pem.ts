@@ -13,9 +13,9 @@ export interface PemBlock {
 export function pemBlocks(text: string): readonly PemBlock[] {
   const lines = text.replaceAll(/\\r|\\n/g, '\n');
   return [...lines.matchAll(/-----BEGIN ([A-Z0-9 ]+)-----((?:(?!-----)[\s\S])*)-----END \1-----/g)].map(
-    ([whole, label = '', body = '']) => {
+    ([block, label = '', body = '']) => {
       const encrypted = label.startsWith('ENCRYPTED') || body.includes('Proc-Type');
-      if (encrypted) return { label, encrypted, text: whole };
+      if (encrypted) return { label, encrypted, text: block };
       const base64 = body.replaceAll(/\s/g, '').replaceAll(/.{64}(?=.)/g, '$&\n');
       return { label, encrypted, text: `-----BEGIN ${label}-----\n${base64}\n-----END ${label}-----\n` };
     },

@@ -15,7 +15,7 @@ export interface HttpProxy {
 }
 
 /** How long to wait for the proxy's response to `CONNECT`. */
-const answersWithinMs = 30_000;
+const connectTimeoutMs = 30_000;
 
 /**
  * Parses the address of a proxy, `http://user:password@host:port`. The scheme is optional.
@@ -50,7 +50,7 @@ function tunnelThrough(proxy: HttpProxy, name: string, node: string): Connect {
     const fail = (advice: string, error: object): void => {
       created(Object.assign(error as Error, { advice }), undefined as never);
     };
-    const asking = process.getBuiltinModule('node:http').request({
+    const connectRequest = process.getBuiltinModule('node:http').request({
       host: proxy.host,
       port: proxy.port,
       method: 'CONNECT',
@@ -58,12 +58,12 @@ function tunnelThrough(proxy: HttpProxy, name: string, node: string): Connect {
       headers: { Host: node, 'User-Agent': userAgent, ...proxy.headers },
       agent: false,
     });
-    asking.setTimeout(answersWithinMs, () =>
-      asking.destroy(Object.assign(new Error(), { code: 'ETIMEDOUT' })),
+    connectRequest.setTimeout(connectTimeoutMs, () =>
+      connectRequest.destroy(Object.assign(new Error(), { code: 'ETIMEDOUT' })),
     );
-    asking.on('error', error => fail(proxy.advice, error));
-    asking.on('connect', ({ statusCode }, socket) => {
-      asking.setTimeout(0);
+    connectRequest.on('error', error => fail(proxy.advice, error));
+    connectRequest.on('connect', ({ statusCode }, socket) => {
+      connectRequest.setTimeout(0);
       if (statusCode === 200) {
         const { connect } = process.getBuiltinModule('node:tls');
         created(null, connect({ ...(options as ConnectionOptions), socket }));
@@ -73,7 +73,7 @@ function tunnelThrough(proxy: HttpProxy, name: string, node: string): Connect {
       const why = `the proxy ${name} responded with ${statusCode} to a CONNECT request for ${node}`;
       fail(why, Object.assign(new Error(), { code: 'PROXY_REFUSED' }));
     });
-    asking.end();
+    connectRequest.end();
     return undefined;
   };
 }

@@ -4,7 +4,7 @@ import type { RequestTimer } from '../../http/request-timer.ts';
 import type { TransportRequest } from '../../http/transport.ts';
 
 /** If the server does not respond to `Expect: 100-continue` within this time, the body is sent anyway. */
-const unansweredMs = 1000;
+const continueTimeoutMs = 1000;
 
 /** From this size on, a server may reject a body before it has read all of it. */
 const largeBytes = 256 * 1024;
@@ -32,14 +32,14 @@ export class Upload {
   }
 
   /** Sends the head of a request with `Expect: 100-continue`, then the body. */
-  into(outgoing: ClientRequest, timer: RequestTimer): void {
+  writeTo(outgoing: ClientRequest, timer: RequestTimer): void {
     const start = (): void => {
       clearTimeout(fallback);
       if (this.#started || outgoing.destroyed) return;
       this.#started = true;
       void this.#pump(outgoing, timer);
     };
-    const fallback = setTimeout(start, unansweredMs);
+    const fallback = setTimeout(start, continueTimeoutMs);
     outgoing.once('continue', start);
     // A Node stream is opened before it is read. It can therefore fail, and must be closed, even if the body
     // is never sent.
@@ -65,10 +65,10 @@ export class Upload {
 
   async #pump(outgoing: ClientRequest, timer: RequestTimer): Promise<void> {
     try {
-      for await (const piece of this.#body) {
+      for await (const chunk of this.#body) {
         if (outgoing.destroyed) return;
-        timer.again();
-        if (!outgoing.write(piece)) await drained(outgoing);
+        timer.refresh();
+        if (!outgoing.write(chunk)) await drained(outgoing);
       }
       outgoing.end();
     } catch (cause) {

@@ -14,7 +14,7 @@ const servers = [
 ] as const;
 
 type Server = (typeof servers)[number];
-type Refusal = Pick<PolicyFinding, 'path' | 'line' | 'message'>;
+type Rejection = Pick<PolicyFinding, 'path' | 'line' | 'message'>;
 
 const keysFilter = 'list_scan_response_keys_filter_path';
 
@@ -32,31 +32,34 @@ const shapes = {
  * Returns the reasons why servers would reject a policy. They are errors if all candidate servers reject it,
  * and warnings otherwise.
  */
-export function findRefusals(
+export function findRejections(
   text: string,
   blocks: readonly PolicyBlock[],
   product: Product | undefined,
 ): PolicyFinding[] {
-  const asked = servers.filter(server => server.product === (product ?? server.product));
-  const found = new Map<string, Refusal & { readonly by: Set<string> }>();
-  const refusing = new Set<Server>();
-  for (const server of asked) {
-    for (const refusal of [...ofText(text, server), ...blocks.flatMap(block => ofBlock(block, server))]) {
-      const key = JSON.stringify(refusal);
-      found.set(key, { ...refusal, by: new Set(found.get(key)?.by).add(server.name) });
-      refusing.add(server);
+  const candidates = servers.filter(server => server.product === (product ?? server.product));
+  const found = new Map<string, Rejection & { readonly by: Set<string> }>();
+  const rejectingServers = new Set<Server>();
+  for (const server of candidates) {
+    for (const rejection of [
+      ...textRejections(text, server),
+      ...blocks.flatMap(block => blockRejections(block, server)),
+    ]) {
+      const key = JSON.stringify(rejection);
+      found.set(key, { ...rejection, by: new Set(found.get(key)?.by).add(server.name) });
+      rejectingServers.add(server);
     }
   }
   return [...found.values()].map(({ by, message, ...place }) => ({
     rule: 'refused',
-    severity: refusing.size === asked.length ? 'error' : 'warning',
+    severity: rejectingServers.size === candidates.length ? 'error' : 'warning',
     ...place,
     message: `refused by ${by.size === servers.length ? 'every server' : [...by].join(' and ')}: ${message}`,
   }));
 }
 
-function ofText(text: string, { product }: Server): Refusal[] {
-  const at = (line: number, message: string): Refusal => ({ path: '', line, message });
+function textRejections(text: string, { product }: Server): Rejection[] {
+  const at = (line: number, message: string): Rejection => ({ path: '', line, message });
   if (text === '') return [at(1, 'the policy is empty; write a comment if it should allow nothing')];
   try {
     return wrongShapes(parseHcl(text, product === 'vault'), { name: string }).map(problem => at(1, problem));
@@ -68,7 +71,7 @@ function ofText(text: string, { product }: Server): Refusal[] {
   }
 }
 
-function ofBlock({ path, line, items, capabilities }: PolicyBlock, server: Server): Refusal[] {
+function blockRejections({ path, line, items, capabilities }: PolicyBlock, server: Server): Rejection[] {
   // After a "deny", servers skip the remaining capabilities and most constraints.
   const denies = capabilities.includes('deny');
   const read = denies ? capabilities.slice(0, capabilities.indexOf('deny')) : capabilities;
@@ -102,6 +105,6 @@ function limitProblems(items: readonly HclItem[], capabilities: readonly string[
   const max = lastValue(items, 'max_wrapping_ttl', duration);
   if (min && max && max < min) problems.push('"max_wrapping_ttl" must not be less than "min_wrapping_ttl"');
   const template = lastValue(items, keysFilter, string);
-  const ofFilter = template && keysFilterProblem(template, capabilities);
-  return ofFilter ? [...problems, `"${keysFilter}" ${ofFilter}`] : problems;
+  const filterProblem = template && keysFilterProblem(template, capabilities);
+  return filterProblem ? [...problems, `"${keysFilter}" ${filterProblem}`] : problems;
 }

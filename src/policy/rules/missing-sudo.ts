@@ -4,7 +4,7 @@ import { allowsAnything } from '../grants.ts';
 import { covers, exampleOf } from '../patterns.ts';
 import type { PolicyBlock } from '../read-policy.ts';
 
-export const ofPki: readonly string[] = ['root', 'root/sign-self-issued'];
+export const pkiSudoPaths: readonly string[] = ['root', 'root/sign-self-issued'];
 
 /**
  * Reports a block for a root-protected path that lacks `sudo`. Broader blocks are not reported, because they
@@ -18,14 +18,14 @@ export function missingSudo(
   const example = exampleOf(path);
   // The list path is checked only if "list" stands alone. Next to other capabilities, it is often added by
   // habit.
-  const asked =
+  const requestPaths =
     capabilities.every(name => name === 'list') && !example.endsWith('/')
       ? [example, `${example}/`]
       : [example];
-  const ofMounts = mounts.flatMap(mount =>
-    mount.type === 'pki' ? ofPki.map(rest => mount.path + rest) : [],
+  const mountSudoPaths = mounts.flatMap(mount =>
+    mount.type === 'pki' ? pkiSudoPaths.map(rest => mount.path + rest) : [],
   );
-  if (![...sudoPaths, ...ofMounts].some(pattern => asked.some(each => covers(pattern, each))))
+  if (![...sudoPaths, ...mountSudoPaths].some(pattern => requestPaths.some(each => covers(pattern, each))))
     return undefined;
   return {
     rule: 'missing-sudo',

@@ -17,18 +17,18 @@ const bytesBetweenPauses = 8 << 20;
  * Yields the chunks of `source`, and closes it if the iteration ends early. Errors of the source are rethrown
  * unchanged.
  */
-export async function* piecesOf(
+export async function* chunksOf(
   source: ByteSource,
   options: { readonly signal?: AbortSignal | undefined; readonly where: string },
 ): AsyncGenerator<Uint8Array, void, undefined> {
   const { signal, where } = options;
-  const pieces = iteratorOf(source);
+  const chunks = iteratorOf(source);
   let ended = false;
   let sincePause = 0;
   try {
     for (;;) {
       if (signal?.aborted) throw abortedError(signal, where);
-      const next = pieces.next();
+      const next = chunks.next();
       // `instanceof` would not work here, because under Jest the promises of Node's streams come from another
       // realm.
       const result = 'then' in next ? await waitFor(next, { signal, where }) : next;
@@ -47,26 +47,26 @@ export async function* piecesOf(
       }
     }
   } finally {
-    if (!ended) closeQuietly(pieces);
+    if (!ended) closeQuietly(chunks);
   }
 }
 
-interface Pieces {
+interface ChunkIterator {
   next(): IteratorResult<Uint8Array, unknown> | Promise<IteratorResult<Uint8Array, unknown>>;
   return?(): unknown;
 }
 
-function iteratorOf(source: ByteSource): Pieces {
+function iteratorOf(source: ByteSource): ChunkIterator {
   if (source instanceof Uint8Array) return [source][Symbol.iterator]();
   if (typeof source === 'object' && source !== null) {
     if ('getReader' in source && typeof source.getReader === 'function') return readerOf(source);
     if (Symbol.asyncIterator in source) return source[Symbol.asyncIterator]();
-    if (Symbol.iterator in source) return source[Symbol.iterator]() as Pieces;
+    if (Symbol.iterator in source) return source[Symbol.iterator]() as ChunkIterator;
   }
   throw new InvalidInputError('source', 'not a stream, an iterable or a Uint8Array of bytes');
 }
 
-function readerOf(stream: ReadableStream<Uint8Array>): Pieces {
+function readerOf(stream: ReadableStream<Uint8Array>): ChunkIterator {
   if (stream.locked) throw new InvalidInputError('source', 'the stream is being read by someone else');
   const reader = stream.getReader();
   return {
@@ -78,9 +78,9 @@ function readerOf(stream: ReadableStream<Uint8Array>): Pieces {
 /**
  * Closes the source without waiting, because a source that hangs in `next` would hang in `return` as well.
  */
-function closeQuietly(pieces: Pieces): void {
+function closeQuietly(chunks: ChunkIterator): void {
   try {
-    Promise.resolve(pieces.return?.()).catch(() => {});
+    Promise.resolve(chunks.return?.()).catch(() => {});
   } catch {
     // An error while the source is closing does not affect the caller's result.
   }

@@ -22,17 +22,17 @@ export const codeLengthOrder: Uint8Array = new Uint8Array([
 ]);
 
 /** The fixed Huffman codes, for blocks that do not define their own (RFC 1951, 3.2.6). */
-export const fixedLiterals: HuffmanCode = /* @__PURE__ */ known(
+export const fixedLiterals: HuffmanCode = /* @__PURE__ */ requireCode(
   huffmanCode(
     Uint8Array.from({ length: 288 }, (_, at) => (at < 144 ? 8 : at < 256 ? 9 : at < 280 ? 7 : 8)),
     false,
   ),
 );
-export const fixedDistances: HuffmanCode = /* @__PURE__ */ known(
+export const fixedDistances: HuffmanCode = /* @__PURE__ */ requireCode(
   huffmanCode(new Uint8Array(32).fill(5), false),
 );
 
-function known(code: HuffmanCode | undefined): HuffmanCode {
+function requireCode(code: HuffmanCode | undefined): HuffmanCode {
   if (code === undefined) throw new Error('internal error: the fixed Huffman codes are invalid');
   return code;
 }

@@ -1,11 +1,11 @@
 import { concatBytes } from '../../core/index.ts';
 import { type Crc32, crc32 as ownCrc32 } from './crc32.ts';
 import { InflateError, inflateRaw } from './inflate.ts';
-import { Damaged, problem, type SnapshotProblem, type TruncatedWithin } from './problem.ts';
+import { DamagedArchiveError, problem, type SnapshotProblem, type TruncatedWithin } from './problem.ts';
 
 /** The outer layer: exactly one gzip stream (RFC 1952), read as it arrives. */
 export interface GzipReader {
-  /** Consumes a chunk. Throws {@link Damaged} if the damage makes the rest of the stream unreadable. */
+  /** Consumes a chunk. Throws {@link DamagedArchiveError} if the damage makes the rest of the stream unreadable. */
   push(bytes: Uint8Array): void;
   /** Returns the part in which the input was truncated, or `undefined` if the stream is complete. */
   truncatedWithin(): TruncatedWithin | undefined;
@@ -16,7 +16,7 @@ export interface GzipReader {
 const Part = { header: 0, data: 1, trailer: 2, end: 3 } as const;
 
 /** A real header stays far below this size, even with a name, a comment and an extra field. */
-const longestHeader = 4096;
+const maxHeaderBytes = 4096;
 
 export function gzipReader(options: {
   readonly emit: (bytes: Uint8Array) => void;
@@ -26,7 +26,7 @@ export function gzipReader(options: {
   const { emit, report, crc32 = ownCrc32 } = options;
   let part: (typeof Part)[keyof typeof Part] = Part.header;
   let offset = 0;
-  let held: Uint8Array = new Uint8Array(0);
+  let buffered: Uint8Array = new Uint8Array(0);
   let claimsCompression = false;
   let actualCrc = 0;
   let actualLength = 0;
@@ -38,28 +38,28 @@ export function gzipReader(options: {
   });
 
   /** Appends `bytes` to the buffer, which never holds more than a small part of a chunk. */
-  function hold(bytes: Uint8Array): void {
-    held = concatBytes([held, bytes]);
+  function appendToBuffer(bytes: Uint8Array): void {
+    buffered = concatBytes([buffered, bytes]);
   }
 
   function push(bytes: Uint8Array): void {
     let at = 0;
     while (at < bytes.length) {
       if (part === Part.header) {
-        const before = held.length;
-        hold(bytes.subarray(at, at + longestHeader));
-        const length = headerLength(held);
+        const before = buffered.length;
+        appendToBuffer(bytes.subarray(at, at + maxHeaderBytes));
+        const length = headerLength(buffered);
         if (length === undefined) {
-          at += held.length - before;
-          offset += held.length - before;
-          if (held.length >= longestHeader)
-            throw new Damaged({ code: 'gzip-header', detail: 'it is too long' });
+          at += buffered.length - before;
+          offset += buffered.length - before;
+          if (buffered.length >= maxHeaderBytes)
+            throw new DamagedArchiveError({ code: 'gzip-header', detail: 'it is too long' });
           continue;
         }
-        claimsCompression = held[8] !== 0 && held[9] === 255;
+        claimsCompression = buffered[8] !== 0 && buffered[9] === 255;
         at += length - before;
         offset += length - before;
-        held = new Uint8Array(0);
+        buffered = new Uint8Array(0);
         part = Part.data;
       } else if (part === Part.data) {
         let used: number;
@@ -67,7 +67,7 @@ export function gzipReader(options: {
           used = inflate.push(at === 0 ? bytes : bytes.subarray(at));
         } catch (error) {
           if (!(error instanceof InflateError)) throw error;
-          throw new Damaged({
+          throw new DamagedArchiveError({
             code: 'gzip-data',
             detail: error.message,
             archiveOffset: offset + bytes.length - at,
@@ -77,25 +77,25 @@ export function gzipReader(options: {
         offset += used;
         if (inflate.done) part = Part.trailer;
       } else if (part === Part.trailer) {
-        const some = bytes.subarray(at, at + 8 - held.length);
-        hold(some);
+        const some = bytes.subarray(at, at + 8 - buffered.length);
+        appendToBuffer(some);
         at += some.length;
         offset += some.length;
-        if (held.length === 8) {
+        if (buffered.length === 8) {
           checkTrailer();
-          held = new Uint8Array(0);
+          buffered = new Uint8Array(0);
           part = Part.end;
         }
       } else {
-        hold(bytes.subarray(at, at + 2 - held.length));
-        if (held.length < 2) return;
-        sayWhatFollows();
+        appendToBuffer(bytes.subarray(at, at + 2 - buffered.length));
+        if (buffered.length < 2) return;
+        throwTrailingData();
       }
     }
   }
 
   function checkTrailer(): void {
-    const view = new DataView(held.buffer);
+    const view = new DataView(buffered.buffer);
     const crc = view.getUint32(0, true);
     const length = view.getUint32(4, true);
     if (crc !== actualCrc) report(problem({ code: 'gzip-crc', expected: crc, actual: actualCrc }));
@@ -111,9 +111,9 @@ export function gzipReader(options: {
     }
   }
 
-  function sayWhatFollows(): never {
-    const again = held[0] === 0x1f && held[1] === 0x8b;
-    throw new Damaged(
+  function throwTrailingData(): never {
+    const again = buffered[0] === 0x1f && buffered[1] === 0x8b;
+    throw new DamagedArchiveError(
       again
         ? { code: 'gzip-concatenated', archiveOffset: offset }
         : { code: 'trailing-bytes', after: 'gzip', archiveOffset: offset },
@@ -126,7 +126,7 @@ export function gzipReader(options: {
       if (part === Part.header) return 'gzip-header';
       if (part === Part.data) return 'gzip-data';
       if (part === Part.trailer) return 'gzip-trailer';
-      if (held.length > 0) sayWhatFollows();
+      if (buffered.length > 0) throwTrailingData();
       return undefined;
     },
     get compressed(): boolean {
@@ -144,21 +144,21 @@ const Flag = { text: 1, headerCrc: 2, extra: 4, name: 8, comment: 16, reserved: 
  */
 function headerLength(bytes: Uint8Array): number | undefined {
   if (bytes[0] !== 0x1f || (bytes.length > 1 && bytes[1] !== 0x8b)) {
-    throw new Damaged({ code: 'not-gzip', looksLike: looksLike(bytes) });
+    throw new DamagedArchiveError({ code: 'not-gzip', looksLike: looksLike(bytes) });
   }
   if (bytes.length < 10) return undefined;
   const [, , method, flags = 0] = bytes;
-  const refuse = (detail: string): never => {
-    throw new Damaged({ code: 'gzip-header', detail });
+  const reject = (detail: string): never => {
+    throw new DamagedArchiveError({ code: 'gzip-header', detail });
   };
-  if (method !== 8) refuse(`unknown compression method ${method}`);
-  if ((flags & (Flag.reserved | Flag.text)) !== 0) refuse('unexpected flags');
+  if (method !== 8) reject(`unknown compression method ${method}`);
+  if ((flags & (Flag.reserved | Flag.text)) !== 0) reject('unexpected flags');
   const time = new DataView(bytes.buffer, bytes.byteOffset).getUint32(4, true);
-  if (time !== 0 && (time & (time - 1)) === 0) refuse('the time has one flipped bit; servers write 0');
+  if (time !== 0 && (time & (time - 1)) === 0) reject('the time has one flipped bit; servers write 0');
   const hint = bytes[8] as number;
-  if (hint !== 0 && hint !== 2 && hint !== 4) refuse('unknown compression hint');
+  if (hint !== 0 && hint !== 2 && hint !== 4) reject('unknown compression hint');
   const system = bytes[9] as number;
-  if (system > 19 && system !== 255) refuse('unknown operating system');
+  if (system > 19 && system !== 255) reject('unknown operating system');
 
   let at = 10;
   if (flags & Flag.extra) {
@@ -174,7 +174,7 @@ function headerLength(bytes: Uint8Array): number | undefined {
   if (flags & Flag.headerCrc) {
     if (bytes.length < at + 2) return undefined;
     const sum = (bytes[at] as number) + (bytes[at + 1] as number) * 256;
-    if (sum !== (ownCrc32(bytes.subarray(0, at)) & 0xffff)) refuse('its own checksum does not match');
+    if (sum !== (ownCrc32(bytes.subarray(0, at)) & 0xffff)) reject('its own checksum does not match');
     at += 2;
   }
   return at > bytes.length ? undefined : at;

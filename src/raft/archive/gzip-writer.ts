@@ -10,21 +10,21 @@ export type GzipCompression =
 
 /** The header that Go writes: no file name, time, compression hint or operating system. */
 const header = Uint8Array.of(0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 0xff);
-const longestStored = 65535;
+const maxStoredBytes = 65535;
 const endBlock = { stored: Uint8Array.of(1, 0, 0, 0xff, 0xff), fixed: Uint8Array.of(3, 0) };
 
 /** Encodes the chunks of `source` as one gzip stream. */
-export async function* gzipPieces(
+export async function* gzipChunks(
   source: AsyncGenerator<Uint8Array, void, undefined>,
   compression: GzipCompression,
 ): AsyncGenerator<Uint8Array, void, undefined> {
   let crc = 0;
   let length = 0;
   async function* counted(): AsyncGenerator<Uint8Array, void, undefined> {
-    for await (const piece of source) {
-      crc = crc32(piece, crc);
-      length = (length + piece.length) % 2 ** 32;
-      yield piece;
+    for await (const chunk of source) {
+      crc = crc32(chunk, crc);
+      length = (length + chunk.length) % 2 ** 32;
+      yield chunk;
     }
   }
   yield header.slice();
@@ -39,23 +39,23 @@ async function* storedBlocks(
   source: AsyncGenerator<Uint8Array, void, undefined>,
   end: 'stored' | 'fixed',
 ): AsyncGenerator<Uint8Array, void, undefined> {
-  let block = new Uint8Array(5 + longestStored);
+  let block = new Uint8Array(5 + maxStoredBytes);
   let filled = 0;
   const finished = (): Uint8Array => {
-    const whole = block.subarray(0, 5 + filled);
-    new DataView(whole.buffer).setUint16(1, filled, true);
-    new DataView(whole.buffer).setUint16(3, ~filled & 0xffff, true);
-    block = new Uint8Array(5 + longestStored);
+    const storedBlock = block.subarray(0, 5 + filled);
+    new DataView(storedBlock.buffer).setUint16(1, filled, true);
+    new DataView(storedBlock.buffer).setUint16(3, ~filled & 0xffff, true);
+    block = new Uint8Array(5 + maxStoredBytes);
     filled = 0;
-    return whole;
+    return storedBlock;
   };
-  for await (const piece of source) {
-    for (let at = 0; at < piece.length; ) {
-      const run = piece.subarray(at, at + longestStored - filled);
+  for await (const chunk of source) {
+    for (let at = 0; at < chunk.length; ) {
+      const run = chunk.subarray(at, at + maxStoredBytes - filled);
       block.set(run, 5 + filled);
       filled += run.length;
       at += run.length;
-      if (filled === longestStored) yield finished();
+      if (filled === maxStoredBytes) yield finished();
     }
   }
   if (filled > 0) yield finished();
@@ -79,8 +79,8 @@ async function* deflated(
   collected.catch(() => {}); // It is awaited at the end, and must not count as unhandled before.
   writer.closed.catch(() => {});
   try {
-    for await (const piece of source) {
-      await writer.write(piece.slice());
+    for await (const chunk of source) {
+      await writer.write(chunk.slice());
       yield* ready.splice(0);
     }
     await Promise.all([writer.close(), collected]);

@@ -93,14 +93,14 @@ export function inflateRaw(emit: (bytes: Uint8Array) => void): Inflate {
     if (first < 0 || bytes.length - first < bulkMarginBytes) return start;
     const input = new DataView(bytes.buffer, bytes.byteOffset + first, bytes.length - first);
     const lastByte = input.byteLength - bulkMarginBytes;
-    const lastPlace = window.lastMatchPlace;
+    const lastOutputPosition = window.lastMatchPosition;
     const out = window.bytes;
     const literalTable = literals.fast;
     const distanceTable = distances.fast;
     const mask = (1 << fastBits) - 1;
     let position = -bits & 7;
-    let to = window.place;
-    while (position >> 3 <= lastByte && to <= lastPlace) {
+    let to = window.position;
+    while (position >> 3 <= lastByte && to <= lastOutputPosition) {
       let next = bitsAt(input, position);
       let entry = (literalTable[next & mask] as number) || longCode(literals, next);
       position += entry & 15;
@@ -134,8 +134,8 @@ export function inflateRaw(emit: (bytes: Uint8Array) => void): Inflate {
       if (distance > to) throw new InflateError(reachesTooFar);
       for (let from = to - distance, end = to + length; to < end; ) out[to++] = out[from++] as number;
     }
-    if (to > window.place) compressed = true;
-    window.place = to;
+    if (to > window.position) compressed = true;
+    window.position = to;
     bits = -position & 7;
     hold = bitsAt(input, position) & ((1 << bits) - 1);
     return first + ((position + 7) >> 3);
@@ -244,7 +244,7 @@ export function inflateRaw(emit: (bytes: Uint8Array) => void): Inflate {
             if (!need(3)) return at;
             lengths[codeLengthOrder[lengthsRead++] as number] = take(3);
           }
-          literals = made(huffmanCode(lengths, false));
+          literals = requireCode(huffmanCode(lengths, false));
           lengths = new Uint8Array(literalCount + distanceCount);
           lengthsRead = 0;
           step = Step.codeLengths;
@@ -271,15 +271,15 @@ export function inflateRaw(emit: (bytes: Uint8Array) => void): Inflate {
             lengthsRead += repeat;
           }
           if (lengths[256] === 0) throw new InflateError('missing end-of-block code');
-          literals = made(huffmanCode(lengths.subarray(0, literalCount), true));
-          distances = made(huffmanCode(lengths.subarray(literalCount), true));
+          literals = requireCode(huffmanCode(lengths.subarray(0, literalCount), true));
+          distances = requireCode(huffmanCode(lengths.subarray(literalCount), true));
           step = Step.symbol;
           break;
         }
         case Step.symbol: {
           window.makeRoom(longestMatch);
           at = symbolsInBulk(bytes, at);
-          if (stepNow() !== Step.symbol || window.place > window.lastMatchPlace) break;
+          if (stepNow() !== Step.symbol || window.position > window.lastMatchPosition) break;
           const entry = code(literals);
           if (entry < 0) return at;
           take(entry & 15);
@@ -289,7 +289,7 @@ export function inflateRaw(emit: (bytes: Uint8Array) => void): Inflate {
             break;
           }
           compressed = true;
-          if (symbol < 256) window.bytes[window.place++] = symbol;
+          if (symbol < 256) window.bytes[window.position++] = symbol;
           else {
             if (symbol > 285) throw new InflateError('invalid length code');
             matchLength = symbol;
@@ -317,7 +317,7 @@ export function inflateRaw(emit: (bytes: Uint8Array) => void): Inflate {
           const extra = distanceExtra[distanceSymbol] as number;
           if (!need(extra)) return at;
           const distance = (distanceBase[distanceSymbol] as number) + take(extra);
-          if (distance > window.place) throw new InflateError(reachesTooFar);
+          if (distance > window.position) throw new InflateError(reachesTooFar);
           window.copy(distance, matchLength);
           step = Step.symbol;
           break;
@@ -340,7 +340,7 @@ export function inflateRaw(emit: (bytes: Uint8Array) => void): Inflate {
   };
 }
 
-function made(code: HuffmanCode | undefined): HuffmanCode {
+function requireCode(code: HuffmanCode | undefined): HuffmanCode {
   if (code === undefined) throw new InflateError('invalid code lengths');
   return code;
 }

@@ -96,10 +96,10 @@ export type SnapshotProblemFacts =
  * Adds the human-readable message. It never contains data from the archive, except for short member names.
  */
 export function problem(facts: SnapshotProblemFacts): SnapshotProblem {
-  return { ...facts, message: sentence(facts) };
+  return { ...facts, message: messageFor(facts) };
 }
 
-function sentence(p: SnapshotProblemFacts): string {
+function messageFor(p: SnapshotProblemFacts): string {
   switch (p.code) {
     case 'empty':
       return 'the archive is empty; no data was received';
@@ -174,7 +174,7 @@ const guess = {
 } as const;
 
 /** Aborts the reading of an archive from any layer. The verifier catches it, so callers never see it. */
-export class Damaged extends Error {
+export class DamagedArchiveError extends Error {
   readonly problem: SnapshotProblem;
 
   constructor(facts: SnapshotProblemFacts) {

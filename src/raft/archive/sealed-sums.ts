@@ -29,7 +29,7 @@ export function importUnsealKey(unsealKey: Uint8Array): Promise<CryptoKey> {
  * Decrypts SHA256SUMS.sealed of a cluster with a Shamir seal. Returns the checksums in it, or the problem
  * that prevents this.
  */
-export async function openSealedSums(
+export async function decryptChecksums(
   blob: Uint8Array,
   unsealKey: CryptoKey,
 ): Promise<Uint8Array | SnapshotProblem> {
@@ -60,8 +60,8 @@ export async function openSealedSums(
  * Encrypts SHA256SUMS as a server with a Shamir seal does: with AES-256-GCM under the unseal key, nonce
  * first, in a protobuf blob. Vault writes one more field than OpenBao.
  */
-export async function sealSums(
-  sums: Uint8Array,
+export async function encryptChecksums(
+  checksums: Uint8Array,
   seal: {
     readonly unsealKey: Uint8Array;
     readonly flavor: 'openbao' | 'vault';
@@ -70,7 +70,7 @@ export async function sealSums(
 ): Promise<Uint8Array> {
   const key = await importUnsealKey(seal.unsealKey);
   const iv = seal.nonce?.slice() ?? crypto.getRandomValues(new Uint8Array(nonceBytes));
-  const sealed = new Uint8Array(await crypto.subtle.encrypt({ name: 'AES-GCM', iv }, key, sums.slice()));
+  const sealed = new Uint8Array(await crypto.subtle.encrypt({ name: 'AES-GCM', iv }, key, checksums.slice()));
   const length = iv.length + sealed.length;
   const head = new Uint8Array(1 + varintBytes(length));
   head[0] = (Blob.ciphertext << 3) | 2;

@@ -47,11 +47,11 @@ export function sha256(): Sha256 {
         compress(state, schedule, block, 0, 64);
         filled = 0;
       }
-      const whole = at + ((bytes.length - at) & ~63);
-      compress(state, schedule, bytes, at, whole);
-      if (whole < bytes.length) {
-        block.set(bytes.subarray(whole));
-        filled = bytes.length - whole;
+      const blocksEnd = at + ((bytes.length - at) & ~63);
+      compress(state, schedule, bytes, at, blocksEnd);
+      if (blocksEnd < bytes.length) {
+        block.set(bytes.subarray(blocksEnd));
+        filled = bytes.length - blocksEnd;
       }
     },
 

@@ -1,18 +1,18 @@
 import { problem, type SnapshotProblem } from './problem.ts';
 
 /** The two files that have a line in SHA256SUMS. */
-export type SummedMember = 'meta.json' | 'state.bin';
+export type ChecksummedMember = 'meta.json' | 'state.bin';
 
-const summed: readonly SummedMember[] = ['meta.json', 'state.bin'];
+const checksummedMembers: readonly ChecksummedMember[] = ['meta.json', 'state.bin'];
 
 /**
  * Parses SHA256SUMS. Returns the checksum of each file in lower-case hex, and all problems with its lines.
  */
 export function parseSha256Sums(text: string): {
-  readonly sums: ReadonlyMap<SummedMember, string>;
+  readonly sums: ReadonlyMap<ChecksummedMember, string>;
   readonly problems: readonly SnapshotProblem[];
 } {
-  const sums = new Map<SummedMember, string>();
+  const checksums = new Map<ChecksummedMember, string>();
   const problems: SnapshotProblem[] = [];
   const lines = text.split('\n');
   if (lines.pop() !== '') {
@@ -21,31 +21,31 @@ export function parseSha256Sums(text: string): {
     );
   }
   for (const [at, line] of lines.entries()) {
-    const refuse = (detail: string) => problems.push(problem({ code: 'sums-line', line: at + 1, detail }));
+    const reject = (detail: string) => problems.push(problem({ code: 'sums-line', line: at + 1, detail }));
     const [, sum, name] = /^([0-9a-f]{64}) {2}(.+)$/.exec(line) ?? [];
-    const member = summed.find(known => known === name);
-    if (sum === undefined) refuse('not 64 lower-case hex digits, two spaces and a name');
-    else if (member === undefined) refuse('it names a file that a snapshot does not have');
-    else if (sums.has(member)) refuse(`"${member}" has a line already`);
-    else sums.set(member, sum);
+    const member = checksummedMembers.find(known => known === name);
+    if (sum === undefined) reject('not 64 lower-case hex digits, two spaces and a name');
+    else if (member === undefined) reject('it names a file that a snapshot does not have');
+    else if (checksums.has(member)) reject(`"${member}" has a line already`);
+    else checksums.set(member, sum);
     if (problems.length > 8) break;
   }
-  for (const member of summed) {
-    if (!sums.has(member)) problems.push(problem({ code: 'sums-missing', member }));
+  for (const member of checksummedMembers) {
+    if (!checksums.has(member)) problems.push(problem({ code: 'sums-missing', member }));
   }
-  return { sums, problems };
+  return { sums: checksums, problems };
 }
 
 /** Formats the lines as the servers do. Servers write them in no fixed order. */
-export function formatSha256Sums(sums: Iterable<readonly [SummedMember, string]>): string {
-  return [...sums].map(([member, sum]) => `${sum}  ${member}\n`).join('');
+export function formatSha256Sums(checksums: Iterable<readonly [ChecksummedMember, string]>): string {
+  return [...checksums].map(([member, sum]) => `${sum}  ${member}\n`).join('');
 }
 
 /**
  * Returns whether two checksum files have the same lines in any order. A server generates SHA256SUMS and
  * SHA256SUMS.sealed separately, each in random order.
  */
-export function sameSums(one: Uint8Array, other: Uint8Array): boolean {
+export function sameChecksums(one: Uint8Array, other: Uint8Array): boolean {
   const sorted = (bytes: Uint8Array): string => new TextDecoder().decode(bytes).split('\n').sort().join('\n');
   return sorted(one) === sorted(other);
 }

@@ -10,9 +10,9 @@ const windowBytes = historyBytes + 131072;
 export class SlidingWindow {
   readonly bytes: Uint8Array = new Uint8Array(windowBytes);
   /** Beyond this position, the longest match may not fit. */
-  readonly lastMatchPlace: number = windowBytes - longestMatch;
+  readonly lastMatchPosition: number = windowBytes - longestMatch;
   /** The position of the next byte. The history lies before it: all output so far, or at least 32 KiB. */
-  place = 0;
+  position = 0;
   readonly #emit: (bytes: Uint8Array) => void;
   #emitted = 0;
 
@@ -23,30 +23,30 @@ export class SlidingWindow {
   /** Emits the bytes that have not been emitted yet. */
   flush(): void {
     const start = this.#emitted;
-    this.#emitted = this.place;
-    if (this.place > start) this.#emit(this.bytes.subarray(start, this.place));
+    this.#emitted = this.position;
+    if (this.position > start) this.#emit(this.bytes.subarray(start, this.position));
   }
 
   /** Ensures that there is space for `length` more bytes. */
   makeRoom(length: number): void {
-    if (this.place + length <= windowBytes) return;
+    if (this.position + length <= windowBytes) return;
     this.flush();
-    this.bytes.copyWithin(0, this.place - historyBytes, this.place);
-    this.place = this.#emitted = historyBytes;
+    this.bytes.copyWithin(0, this.position - historyBytes, this.position);
+    this.position = this.#emitted = historyBytes;
   }
 
   /** Appends bytes to the output. Long runs are emitted directly, without a copy. */
   append(run: Uint8Array): void {
     if (run.length < historyBytes) {
       this.makeRoom(run.length);
-      this.bytes.set(run, this.place);
-      this.place += run.length;
+      this.bytes.set(run, this.position);
+      this.position += run.length;
       return;
     }
     this.flush();
     this.#emit(run);
     this.bytes.set(run.subarray(run.length - historyBytes));
-    this.place = this.#emitted = historyBytes;
+    this.position = this.#emitted = historyBytes;
   }
 
   /**
@@ -55,8 +55,8 @@ export class SlidingWindow {
    */
   copy(distance: number, length: number): void {
     const { bytes } = this;
-    let to = this.place;
+    let to = this.position;
     for (let from = to - distance, end = to + length; to < end; ) bytes[to++] = bytes[from++] as number;
-    this.place = to;
+    this.position = to;
   }
 }

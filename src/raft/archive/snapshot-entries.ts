@@ -1,5 +1,5 @@
 import { notify } from '../../core/notify.ts';
-import { type ByteSource, piecesOf } from './byte-source.ts';
+import { type ByteSource, chunksOf } from './byte-source.ts';
 import { archiveReader } from './snapshot-verifier.ts';
 import { type SnapshotEntry, stateReader } from './state-entries.ts';
 import { type GoodSnapshot, SnapshotInvalidError } from './verdict.ts';
@@ -37,10 +37,10 @@ export async function* snapshotEntries(
     },
   });
   const reader = archiveReader(options, state);
-  for await (const piece of piecesOf(source, { signal, where: 'snapshotEntries' })) {
+  for await (const chunk of chunksOf(source, { signal, where: 'snapshotEntries' })) {
     // A large chunk is processed in slices, so that its entries do not pile up in memory.
-    for (let at = 0; at < piece.length && !reader.stopped; at += stepBytes) {
-      reader.write(piece.subarray(at, at + stepBytes));
+    for (let at = 0; at < chunk.length && !reader.stopped; at += stepBytes) {
+      reader.write(chunk.subarray(at, at + stepBytes));
       const some = ready;
       ready = [];
       yield* some;

@@ -1,10 +1,10 @@
 import { concatBytes, InvalidInputError, toHex } from '../../core/index.ts';
 import type { Crc32 } from './crc32.ts';
 import { gzipReader } from './gzip-reader.ts';
-import { Damaged, problem, type SnapshotMemberName, type SnapshotProblem } from './problem.ts';
-import { importUnsealKey, openSealedSums } from './sealed-sums.ts';
+import { DamagedArchiveError, problem, type SnapshotMemberName, type SnapshotProblem } from './problem.ts';
+import { decryptChecksums, importUnsealKey } from './sealed-sums.ts';
 import { sha256 as ownSha256, type Sha256 } from './sha256.ts';
-import { parseSha256Sums, type SummedMember, sameSums } from './sha256sums.ts';
+import { type ChecksummedMember, parseSha256Sums, sameChecksums } from './sha256sums.ts';
 import { parseSnapshotMeta, type SnapshotMeta } from './snapshot-meta.ts';
 import type { StateReader } from './state-entries.ts';
 import { type MemberSink, type TarMember, tarReader } from './tar-reader.ts';
@@ -74,9 +74,9 @@ const usualOrder: readonly SnapshotMemberName[] = [
  * chunks are.
  */
 const stepBytes = 256 << 10;
-const freeRatioBytes = 64 << 20;
-const highestRatio = 64;
-const mostProblems = 16;
+const ratioExemptBytes = 64 << 20;
+const maxCompressionRatio = 64;
+const maxProblems = 16;
 
 /**
  * Creates a verifier to which you write the bytes yourself, for example to save and verify a snapshot in one
@@ -120,7 +120,7 @@ export function archiveReader(
   let finished: Promise<SnapshotVerdict> | undefined;
 
   function report(found: SnapshotProblem): void {
-    if (problems.length < mostProblems) problems.push(found);
+    if (problems.length < maxProblems) problems.push(found);
     else stopped = true;
   }
 
@@ -133,7 +133,7 @@ export function archiveReader(
     try {
       step();
     } catch (error) {
-      if (!(error instanceof Damaged)) throw error;
+      if (!(error instanceof DamagedArchiveError)) throw error;
       report(error.problem);
       stopped = true;
     }
@@ -156,7 +156,7 @@ export function archiveReader(
     const hash = hasher();
     const parts: Uint8Array[] = [];
     if (name !== 'state.bin' && member.bytes > maxSmallMemberBytes) {
-      throw new Damaged({
+      throw new DamagedArchiveError({
         code: 'member-too-large',
         member: name,
         bytes: member.bytes,
@@ -186,10 +186,10 @@ export function archiveReader(
     emit(bytes) {
       unpackedBytes += bytes.length;
       if (unpackedBytes > maxUnpackedBytes) {
-        throw new Damaged({ code: 'too-large', bound: 'unpacked', limit: maxUnpackedBytes });
+        throw new DamagedArchiveError({ code: 'too-large', bound: 'unpacked', limit: maxUnpackedBytes });
       }
-      const limit = freeRatioBytes + archiveBytes * highestRatio;
-      if (unpackedBytes > limit) throw new Damaged({ code: 'too-large', bound: 'ratio', limit });
+      const limit = ratioExemptBytes + archiveBytes * maxCompressionRatio;
+      if (unpackedBytes > limit) throw new DamagedArchiveError({ code: 'too-large', bound: 'ratio', limit });
       tar.push(bytes);
     },
   });
@@ -201,24 +201,24 @@ export function archiveReader(
     // `slice` of a `Buffer` does not copy.
     const bytes = new Uint8Array(given.buffer, given.byteOffset, given.length);
     for (let at = 0; at < bytes.length && !stopped; at += stepBytes) {
-      const piece = bytes.length <= stepBytes ? bytes : bytes.subarray(at, at + stepBytes);
-      archiveHash.update(piece);
-      archiveBytes += piece.length;
+      const chunk = bytes.length <= stepBytes ? bytes : bytes.subarray(at, at + stepBytes);
+      archiveHash.update(chunk);
+      archiveBytes += chunk.length;
       guarded(() => {
         if (archiveBytes > maxArchiveBytes) {
-          throw new Damaged({ code: 'too-large', bound: 'archive', limit: maxArchiveBytes });
+          throw new DamagedArchiveError({ code: 'too-large', bound: 'archive', limit: maxArchiveBytes });
         }
-        gzip.push(piece);
+        gzip.push(chunk);
       });
     }
   }
 
   /** Checks for truncation, which can be detected only at the end of the input. */
-  function judgeEnd(): void {
-    if (archiveBytes === 0) throw new Damaged({ code: 'empty' });
+  function checkTruncation(): void {
+    if (archiveBytes === 0) throw new DamagedArchiveError({ code: 'empty' });
     const within = gzip.truncatedWithin() ?? tar.truncatedWithin();
     if (within === undefined) return;
-    throw new Damaged({
+    throw new DamagedArchiveError({
       code: 'truncated',
       within,
       ...(tar.member === undefined ? {} : { member: tar.member.slice(0, 100) }),
@@ -227,7 +227,7 @@ export function archiveReader(
     });
   }
 
-  function judgeMeta(): SnapshotMeta | undefined {
+  function checkMeta(): SnapshotMeta | undefined {
     const bytes = small.get('meta.json');
     if (bytes === undefined) return undefined;
     const meta = parseSnapshotMeta(new TextDecoder().decode(bytes));
@@ -242,20 +242,22 @@ export function archiveReader(
     return meta;
   }
 
-  function judgeSums(): void {
+  function verifyChecksums(): void {
     const bytes = small.get('SHA256SUMS');
     if (bytes === undefined) return;
-    const { sums, problems: found } = parseSha256Sums(new TextDecoder().decode(bytes));
+    const { sums: checksums, problems: found } = parseSha256Sums(new TextDecoder().decode(bytes));
     for (const one of found) report(one);
     for (const { name, sha256 } of members) {
-      const expected = sums.get(name as SummedMember);
+      const expected = checksums.get(name as ChecksummedMember);
       if (expected !== undefined && expected !== sha256) {
-        report(problem({ code: 'sum-mismatch', member: name as SummedMember, expected, actual: sha256 }));
+        report(
+          problem({ code: 'sum-mismatch', member: name as ChecksummedMember, expected, actual: sha256 }),
+        );
       }
     }
   }
 
-  async function judgeSealedSums(): Promise<VerdictFacts['sealedSums']> {
+  async function verifySealedChecksums(): Promise<VerdictFacts['sealedSums']> {
     const blob = small.get('SHA256SUMS.sealed');
     if (blob === undefined) return 'absent';
     if (blob.length === 0) {
@@ -263,27 +265,27 @@ export function archiveReader(
       return 'absent';
     }
     if (unsealKey === undefined) return 'unopened';
-    const opened = await openSealedSums(blob, await unsealKey);
+    const opened = await decryptChecksums(blob, await unsealKey);
     if (!(opened instanceof Uint8Array)) {
       report(opened);
       return 'refused';
     }
-    if (sameSums(opened, small.get('SHA256SUMS') ?? new Uint8Array())) return 'opened';
+    if (sameChecksums(opened, small.get('SHA256SUMS') ?? new Uint8Array())) return 'opened';
     report(problem({ code: 'sealed-sums-mismatch' }));
     return 'refused';
   }
 
-  async function judge(): Promise<SnapshotVerdict> {
+  async function buildVerdict(): Promise<SnapshotVerdict> {
     const readToTheEnd = !stopped;
-    if (readToTheEnd) guarded(judgeEnd);
+    if (readToTheEnd) guarded(checkTruncation);
     if (tar.truncatedWithin() === undefined) {
       for (const member of usualOrder) {
         if (!seen.has(member)) report(problem({ code: 'member-missing', member }));
       }
     }
-    const meta = judgeMeta();
-    judgeSums();
-    const sealedSums = await judgeSealedSums();
+    const meta = checkMeta();
+    verifyChecksums();
+    const sealedSums = await verifySealedChecksums();
     const sha256 = readToTheEnd ? toHex(archiveHash.digest()) : undefined;
     if (expectedSha256 !== undefined && sha256 !== undefined && sha256 !== expectedSha256) {
       report(problem({ code: 'archive-sum', expected: expectedSha256, actual: sha256 }));
@@ -305,7 +307,7 @@ export function archiveReader(
   return {
     write,
     finish() {
-      finished ??= judge();
+      finished ??= buildVerdict();
       return finished;
     },
     get problem(): SnapshotProblem | undefined {

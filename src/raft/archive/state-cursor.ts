@@ -1,5 +1,5 @@
 import { type GzipReader, gzipReader } from './gzip-reader.ts';
-import { Damaged } from './problem.ts';
+import { DamagedArchiveError } from './problem.ts';
 import { tarReader } from './tar-reader.ts';
 
 /** Limits how much one step can decompress. */
@@ -10,15 +10,15 @@ const stepBytes = 64 << 10;
  * the expected ones.
  */
 export class StateCursor {
-  readonly #pieces: AsyncGenerator<Uint8Array, void, undefined>;
+  readonly #chunks: AsyncGenerator<Uint8Array, void, undefined>;
   readonly #gzip: GzipReader;
   #input: Uint8Array = new Uint8Array();
   #unpacked: { readonly start: number; readonly bytes: Uint8Array }[] = [];
   #unpackedEnd = 0;
   #position = 0;
 
-  constructor(pieces: AsyncGenerator<Uint8Array, void, undefined>) {
-    this.#pieces = pieces;
+  constructor(chunks: AsyncGenerator<Uint8Array, void, undefined>) {
+    this.#chunks = chunks;
     const tar = tarReader({
       archiveOffset: () => 0,
       open: ({ name }) => ({ data: name === 'state.bin' ? bytes => this.#take(bytes) : () => {}, end() {} }),
@@ -46,7 +46,7 @@ export class StateCursor {
   }
 
   async close(): Promise<void> {
-    await this.#pieces.return();
+    await this.#chunks.return();
   }
 
   #take(bytes: Uint8Array): void {
@@ -57,14 +57,14 @@ export class StateCursor {
 
   async #step(): Promise<boolean> {
     if (this.#input.length === 0) {
-      const { done, value } = await this.#pieces.next();
+      const { done, value } = await this.#chunks.next();
       if (done) return false;
       this.#input = new Uint8Array(value.buffer, value.byteOffset, value.length);
     }
     try {
       this.#gzip.push(this.#input.subarray(0, stepBytes));
     } catch (error) {
-      if (error instanceof Damaged) return false;
+      if (error instanceof DamagedArchiveError) return false;
       throw error;
     }
     this.#input = this.#input.subarray(stepBytes);

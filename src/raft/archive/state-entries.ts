@@ -30,7 +30,7 @@ export interface StateReader {
 }
 
 /** The maximum key length of Bolt, the database that these keys come from. */
-const longestKey = 32768;
+const maxKeyBytes = 32768;
 
 const Part = { recordLength: 0, tag: 1, number: 2, length: 3, run: 4, broken: 5 } as const;
 type Part = (typeof Part)[keyof typeof Part];
@@ -91,7 +91,7 @@ export function stateReader(options: {
     runLeft = length;
     run = undefined;
     if (field === Field.key) {
-      if (length > longestKey) throw new StateError('a key exceeds the maximum key length');
+      if (length > maxKeyBytes) throw new StateError('a key exceeds the maximum key length');
       run = [];
     } else if (field === Field.value && (key === undefined || isWanted)) {
       if (length > maxValueBytes) throw new StateError(`a value exceeds the limit of ${maxValueBytes} bytes`);
@@ -143,10 +143,10 @@ export function stateReader(options: {
       number += (byte & 0x7f) * scale;
       scale *= 128;
       if (byte < 0x80) {
-        const whole = number;
+        const varint = number;
         number = 0;
         scale = 1;
-        endNumber(whole);
+        endNumber(varint);
       } else if (scale > 2 ** 45) throw new StateError('invalid record length');
     }
   }

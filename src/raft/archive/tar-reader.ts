@@ -1,4 +1,4 @@
-import { Damaged, type TruncatedWithin } from './problem.ts';
+import { DamagedArchiveError, type TruncatedWithin } from './problem.ts';
 
 /** A file in the tar, as its header describes it. */
 export interface TarMember {
@@ -29,9 +29,9 @@ export interface TarReader {
 }
 
 const blockBytes = 512;
-const longestPax = 8192;
+const maxPaxBytes = 8192;
 /** Trailing zeros are allowed up to this size, because GNU tar pads an archive to a multiple of 10 KiB. */
-const longestPadding = 1 << 20;
+const maxPaddingBytes = 1 << 20;
 
 const Part = { header: 0, data: 1, padding: 2, lastBlock: 3, end: 4 } as const;
 type Part = (typeof Part)[keyof typeof Part];
@@ -56,33 +56,33 @@ export function tarReader(options: {
   function readHeader(header: Uint8Array): void {
     const unpackedOffset = offset - blockBytes;
     if (isZero(header)) {
-      if (headers === 0) throw new Damaged({ code: 'not-tar' });
+      if (headers === 0) throw new DamagedArchiveError({ code: 'not-tar' });
       part = part === Part.lastBlock ? Part.end : Part.lastBlock;
       return;
     }
     if (part === Part.lastBlock || !checksumMatches(header)) {
       const tar = headers > 0 || text(header, 257, 5) === 'ustar';
-      throw new Damaged(tar ? { code: 'tar-checksum', unpackedOffset } : { code: 'not-tar' });
+      throw new DamagedArchiveError(tar ? { code: 'tar-checksum', unpackedOffset } : { code: 'not-tar' });
     }
     headers++;
-    const refuse = (detail: string): never => {
-      throw new Damaged({ code: 'tar-header', detail, unpackedOffset });
+    const reject = (detail: string): never => {
+      throw new DamagedArchiveError({ code: 'tar-header', detail, unpackedOffset });
     };
     const type = String.fromCharCode(header[156] || 0x30);
-    const bytes = pax.size ?? sizeField(header) ?? refuse('its size is not a number');
+    const bytes = pax.size ?? sizeField(header) ?? reject('its size is not a number');
     const prefix = text(header, 257, 6) === 'ustar' ? text(header, 345, 155) : '';
     const name = pax.path ?? (prefix === '' ? '' : `${prefix}/`) + text(header, 0, 100);
     left = bytes;
     padding = (blockBytes - (bytes % blockBytes)) % blockBytes;
     part = Part.data;
     if (type === 'x') {
-      if (bytes > longestPax) refuse('its extended attributes are too long');
+      if (bytes > maxPaxBytes) reject('its extended attributes are too long');
       sink = paxSink(bytes, overrides => {
-        pax = overrides ?? refuse('its extended attributes cannot be read');
+        pax = overrides ?? reject('its extended attributes cannot be read');
       });
     } else {
       pax = {};
-      if (type === 'L' || type === 'K') refuse('it declares a long name, which no snapshot file has');
+      if (type === 'L' || type === 'K') reject('it declares a long name, which no snapshot file has');
       member = name;
       sink = open({ name, bytes, type, modifiedAt: Number.parseInt(text(header, 136, 12), 8) || 0 });
     }
@@ -121,8 +121,12 @@ export function tarReader(options: {
       } else if (part === Part.end) {
         offset += available;
         padding += available;
-        if (padding > longestPadding || !isZero(bytes.subarray(at))) {
-          throw new Damaged({ code: 'trailing-bytes', after: 'tar', archiveOffset: archiveOffset() });
+        if (padding > maxPaddingBytes || !isZero(bytes.subarray(at))) {
+          throw new DamagedArchiveError({
+            code: 'trailing-bytes',
+            after: 'tar',
+            archiveOffset: archiveOffset(),
+          });
         }
         at = bytes.length;
       } else {
@@ -200,14 +204,14 @@ interface PaxOverrides {
 }
 
 function paxSink(bytes: number, done: (overrides: PaxOverrides | undefined) => void): MemberSink {
-  const whole = new Uint8Array(bytes);
+  const buffer = new Uint8Array(bytes);
   let filled = 0;
   return {
     data(run) {
-      whole.set(run, filled);
+      buffer.set(run, filled);
       filled += run.length;
     },
-    end: () => done(parsePax(whole)),
+    end: () => done(parsePax(buffer)),
   };
 }
 

@@ -1,5 +1,5 @@
 import { notify } from '../../core/notify.ts';
-import { type ByteSource, piecesOf } from './byte-source.ts';
+import { type ByteSource, chunksOf } from './byte-source.ts';
 import { type SnapshotReadOptions, type SnapshotVerifier, snapshotVerifier } from './snapshot-verifier.ts';
 import type { SnapshotVerdict } from './verdict.ts';
 
@@ -48,8 +48,8 @@ export async function readThrough(
   where: string,
 ): Promise<SnapshotVerdict> {
   const { signal, onProgress } = options;
-  for await (const piece of piecesOf(source, { signal, where })) {
-    verifier.write(piece);
+  for await (const chunk of chunksOf(source, { signal, where })) {
+    verifier.write(chunk);
     notify(onProgress, {
       done: verifier.archiveBytes,
       archiveBytes: verifier.archiveBytes,

@@ -29,7 +29,7 @@ export function verifyThrough(options: SnapshotReadOptions = {}): VerifyingTrans
   verified.catch(() => {});
 
   /** Throws unless the snapshot is good, which makes the stream fail. */
-  async function judge(): Promise<GoodSnapshot> {
+  async function requireValid(): Promise<GoodSnapshot> {
     const verdict = await verifier.finish();
     if (!verdict.ok) throw new SnapshotInvalidError(verdict);
     return verdict;
@@ -37,7 +37,7 @@ export function verifyThrough(options: SnapshotReadOptions = {}): VerifyingTrans
 
   async function settled(): Promise<void> {
     try {
-      settle.resolve(await judge());
+      settle.resolve(await requireValid());
     } catch (error) {
       settle.reject(error);
       throw error;
@@ -45,29 +45,29 @@ export function verifyThrough(options: SnapshotReadOptions = {}): VerifyingTrans
   }
 
   const { readable, writable } = new TransformStream<Uint8Array, Uint8Array>({
-    async transform(piece, controller) {
-      verifier.write(piece);
+    async transform(chunk, controller) {
+      verifier.write(chunk);
       if (verifier.stopped) await settled();
-      controller.enqueue(piece);
+      controller.enqueue(chunk);
     },
     flush: settled,
   });
   // Not every platform notifies a transformer that its stream was aborted or cancelled, but all of them
   // notify its writer.
   const writer = writable.getWriter();
-  const front = new WritableStream<Uint8Array>({
+  const input = new WritableStream<Uint8Array>({
     start(controller) {
       writer.closed.catch((reason: unknown) => {
         settle.reject(reason);
         controller.error(reason);
       });
     },
-    async write(piece) {
+    async write(chunk) {
       await writer.ready;
-      await writer.write(piece);
+      await writer.write(chunk);
     },
     close: () => writer.close(),
     abort: reason => writer.abort(reason),
   });
-  return { readable, writable: front, verified };
+  return { readable, writable: input, verified };
 }

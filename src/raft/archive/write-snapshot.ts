@@ -1,9 +1,9 @@
 import { checkNumber } from '../../core/check-number.ts';
 import { InvalidInputError, toHex } from '../../core/index.ts';
-import { type GzipCompression, gzipPieces } from './gzip-writer.ts';
-import { checkSeal, sealSums } from './sealed-sums.ts';
+import { type GzipCompression, gzipChunks } from './gzip-writer.ts';
+import { checkSeal, encryptChecksums } from './sealed-sums.ts';
 import { type Sha256, sha256 } from './sha256.ts';
-import { formatSha256Sums, type SummedMember } from './sha256sums.ts';
+import { type ChecksummedMember, formatSha256Sums } from './sha256sums.ts';
 import { formatSnapshotMeta, type SnapshotMeta } from './snapshot-meta.ts';
 import { formatStateEntry, type SnapshotEntry } from './state-entries.ts';
 import { tarEnd, tarHeader, tarPadding } from './tar-writer.ts';
@@ -59,20 +59,20 @@ export function writeArchive(
   if ((entries[Symbol.iterator]() as unknown) === entries) {
     throw new InvalidInputError('entries', 'can be iterated only once; pass an array');
   }
-  const pieces = gzipPieces(tarPieces(options, hasher), compressionOf[options.flavor]);
+  const chunks = gzipChunks(tarChunks(options, hasher), compressionOf[options.flavor]);
   return new ReadableStream<Uint8Array>({
     async pull(controller) {
-      const { done, value } = await pieces.next();
+      const { done, value } = await chunks.next();
       if (done) controller.close();
       else controller.enqueue(value);
     },
     async cancel() {
-      await pieces.return(undefined);
+      await chunks.return(undefined);
     },
   });
 }
 
-async function* tarPieces(
+async function* tarChunks(
   options: WriteSnapshotOptions,
   hasher: () => Sha256,
 ): AsyncGenerator<Uint8Array, void, undefined> {
@@ -102,15 +102,15 @@ async function* tarPieces(
     throw new InvalidInputError('entries', 'changed between the two iterations; pass an array');
   yield tarPadding(size);
 
-  const lines: [SummedMember, string][] = [
+  const lines: [ChecksummedMember, string][] = [
     ['meta.json', toHex(metaSum.digest())],
     ['state.bin', toHex(stateSum.digest())],
   ];
-  const sums = encoder.encode(formatSha256Sums(lines));
-  const blobOf = flavor === 'vault-1.21' ? 'vault' : 'openbao';
-  const sealed = await sealSums(sums, { unsealKey, nonce, flavor: blobOf });
+  const checksums = encoder.encode(formatSha256Sums(lines));
+  const sealFlavor = flavor === 'vault-1.21' ? 'vault' : 'openbao';
+  const sealed = await encryptChecksums(checksums, { unsealKey, nonce, flavor: sealFlavor });
   for (const [name, bytes] of [
-    ['SHA256SUMS', sums],
+    ['SHA256SUMS', checksums],
     ['SHA256SUMS.sealed', sealed],
   ] as const) {
     yield tarHeader({ name, bytes: bytes.length, modifiedAt });

@@ -21,7 +21,7 @@ export interface KeyMark {
 }
 
 /** Returns whether two marks belong to the same key shares. */
-export function compareShares(one?: KeyMark, other?: KeyMark): 'same' | 'different' | 'unknown' {
+export function compareKeyGenerations(one?: KeyMark, other?: KeyMark): 'same' | 'different' | 'unknown' {
   if (one === undefined || other === undefined) return 'unknown';
   if (one.shares !== other.shares || one.threshold !== other.threshold) return 'different';
   if (one.generation !== undefined && one.generation === other.generation) return 'same';
@@ -35,7 +35,7 @@ export function compareShares(one?: KeyMark, other?: KeyMark): 'same' | 'differe
 }
 
 /** Formats a mark for messages, such as `3 of 5 unseal shares, generation 1f0c9a7e-00000000`. */
-export function describeMark({ seal, shares, threshold, generation }: KeyMark): string {
+export function describeKeyGeneration({ seal, shares, threshold, generation }: KeyMark): string {
   const kind = seal === 'shamir' ? 'unseal' : 'recovery';
   return `${threshold} of ${shares} ${kind} shares${generation ? `, generation ${generation}` : ''}`;
 }

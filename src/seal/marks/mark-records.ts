@@ -11,8 +11,14 @@ const unsealKey = 'core/shamir-kek';
 const recoveryKey = 'core/recovery-key';
 const rootKey = 'core/hsm/barrier-unseal-keys';
 
-/** The records of a snapshot that {@link markOfRecords} reads. */
-export const markRecords: readonly string[] = [rootKey, recoveryConfig, recoveryKey, sealConfig, unsealKey];
+/** The records of a snapshot that {@link keyGenerationOfRecords} reads. */
+export const keyGenerationRecords: readonly string[] = [
+  rootKey,
+  recoveryConfig,
+  recoveryKey,
+  sealConfig,
+  unsealKey,
+];
 
 /** The names under which OpenBao and Vault keep a copy of the root key, encrypted with the newest key of the keyring. */
 export const rootKeyCopies: readonly string[] = ['core/root-key', 'core/master'];
@@ -23,7 +29,7 @@ export const leaderPrefix = 'core/leader/';
 /** Returns whether a storage record holds information about the key shares or the keyring. */
 export function isKeyRecord(key: string): boolean {
   return (
-    markRecords.includes(key) ||
+    keyGenerationRecords.includes(key) ||
     rootKeyCopies.includes(key) ||
     key.startsWith('core/upgrade/') ||
     key.startsWith(leaderPrefix)
@@ -31,7 +37,7 @@ export function isKeyRecord(key: string): boolean {
 }
 
 /** Computes the key generation of a snapshot. Returns `undefined` if its records have an unknown format. */
-export function markOfRecords(
+export function keyGenerationOfRecords(
   records: ReadonlyMap<string, Uint8Array>,
   clusterId?: string,
 ): KeyMark | undefined {

@@ -1,16 +1,16 @@
-import { nativeSums } from '#platform';
+import { nativeChecksums } from '#platform';
 import type { VaultClient } from '../../client.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { snapshotEntries } from '../../raft/archive/snapshot-entries.ts';
 import type { KeyMark } from './key-mark.ts';
-import { isKeyRecord, markOfRecords } from './mark-records.ts';
+import { isKeyRecord, keyGenerationOfRecords } from './mark-records.ts';
 
 /**
  * Returns the current key generation of a cluster. `generation` is missing if no snapshot can be read.
  *
  * @param leader - A client of the active node.
  */
-export async function readClusterMark(leader: VaultClient, signal?: AbortSignal): Promise<KeyMark> {
+export async function readKeyGeneration(leader: VaultClient, signal?: AbortSignal): Promise<KeyMark> {
   return (await readClusterKeys(leader, signal)).mark;
 }
 
@@ -21,7 +21,7 @@ export async function readClusterKeys(
 ): Promise<{ readonly mark: KeyMark; readonly records: ReadonlyMap<string, Uint8Array> | undefined }> {
   const { cluster_id: clusterId, type, n, t, storage_type } = await leader.sys.sealStatus({ signal });
   const records = storage_type === 'raft' ? await readCoreRecords(leader, signal) : undefined;
-  const mark = records && markOfRecords(records, clusterId);
+  const mark = records && keyGenerationOfRecords(records, clusterId);
   return { mark: mark ?? { clusterId, seal: type, shares: n, threshold: t }, records };
 }
 
@@ -36,7 +36,7 @@ export async function readCoreRecords(
   const records = new Map<string, Uint8Array>();
   try {
     const snapshot = await leader.raft.snapshot({ signal });
-    for await (const { key, value } of snapshotEntries(snapshot, { ...nativeSums, signal })) {
+    for await (const { key, value } of snapshotEntries(snapshot, { ...nativeChecksums, signal })) {
       if (isKeyRecord(key)) records.set(key, value);
       else if (key > 'core/' && !key.startsWith('core/')) break;
     }

@@ -58,8 +58,8 @@ export async function checkMembers(
   }
   if (voters === 1) return voters;
   const path = 'sys/step-down';
-  const may = (await leader.vault.sys.capabilities.self([path], { signal }))[path] ?? [];
-  if (!may.includes('root') && !(may.includes('update') && may.includes('sudo')))
+  const capabilities = (await leader.vault.sys.capabilities.self([path], { signal }))[path] ?? [];
+  if (!capabilities.includes('root') && !(capabilities.includes('update') && capabilities.includes('sudo')))
     throw new VaultError(
       'PERMISSION_DENIED',
       `migrateSeal: the token needs "update" and "sudo" on ${path}; add them to its policy`,

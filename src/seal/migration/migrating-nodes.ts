@@ -1,4 +1,4 @@
-import { askNode } from '../../cluster/ask-nodes.ts';
+import { queryNode } from '../../cluster/ask-nodes.ts';
 import type { ClusterNode } from '../../cluster/cluster-node.ts';
 import { isActive } from '../../cluster/leader-search.ts';
 import { isVaultError } from '../../core/errors.ts';
@@ -23,15 +23,18 @@ export interface MigratingNode {
   readonly appliedIndex: bigint | undefined;
 }
 
-export async function lookAtNode(node: ClusterNode, signal: AbortSignal | undefined): Promise<MigratingNode> {
+export async function readNodeState(
+  node: ClusterNode,
+  signal: AbortSignal | undefined,
+): Promise<MigratingNode> {
   const limits = { signal, nodeTimeoutMs: 5000 };
-  const [seal, { answer: leader }] = await Promise.all([
-    askNode(node.vault, (vault, call) => vault.request('GET /sys/seal-status', call), limits),
-    askNode(node.vault, (vault, call) => vault.request('GET /sys/leader', call), limits),
+  const [seal, { response: leader }] = await Promise.all([
+    queryNode(node.vault, (vault, call) => vault.request('GET /sys/seal-status', call), limits),
+    queryNode(node.vault, (vault, call) => vault.request('GET /sys/leader', call), limits),
   ]);
   return {
     node,
-    seal: seal.answer ?? (leader && sealFromError(seal.error)),
+    seal: seal.response ?? (leader && sealFromError(seal.error)),
     problem: seal.error?.message,
     active: leader !== undefined && isActive(leader),
     appliedIndex: leader?.leader_address ? BigInt(leader.raft_applied_index ?? 0) : undefined,

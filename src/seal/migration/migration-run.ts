@@ -1,5 +1,5 @@
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
-import { leaderWentAway } from '../../cluster/find-leader.ts';
+import { isLeaderUnavailable } from '../../cluster/find-leader.ts';
 import { VaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
 import { abortedError } from '../../core/on-abort.ts';
@@ -13,10 +13,10 @@ import { checkMembers, checkSeals } from './check-migration.ts';
 import {
   describeNode,
   leaderAmong,
-  lookAtNode,
   type MigratingNode,
   type NodeSeal,
   nextToRestart,
+  readNodeState,
   sealFromError,
 } from './migrating-nodes.ts';
 import type {
@@ -26,7 +26,7 @@ import type {
   SealMigrationReport,
 } from './migration-plan.ts';
 
-type Seen = readonly MigratingNode[];
+type NodeStates = readonly MigratingNode[];
 type RunOptions = MigrateSealOptions & { readonly timeoutMs: number };
 
 const where = 'migrateSeal';
@@ -45,7 +45,7 @@ export class MigrationRun {
   readonly #plan: SealMigrationPlan;
   readonly #options: RunOptions;
   /** The nodes that this run has seen start and unseal with only the new seal configured. */
-  readonly #proven = new Set<ClusterNode>();
+  readonly #verified = new Set<ClusterNode>();
   #steps = 0;
 
   constructor(nodes: readonly ClusterNode[], plan: SealMigrationPlan, options: RunOptions) {
@@ -57,28 +57,35 @@ export class MigrationRun {
   async run(): Promise<SealMigrationReport> {
     const { to, shares } = this.#plan;
     const { signal, timeoutMs, takeOver } = this.#options;
-    await this.#reopen();
+    await this.#unsealRestarted();
     const { node: leader } = await this.#until('an active node', leaderAmong);
     const voters = await checkMembers(leader, this.#nodes, {
       allowDowntime: this.#plan.allowDowntime === true,
       signal,
     });
-    const { proven, wrong } = await rehearseShares(leader.vault, shares, { signal, timeoutMs, takeOver });
-    if (proven.length === 0)
+    const { proven: verified, wrong } = await rehearseShares(leader.vault, shares, {
+      signal,
+      timeoutMs,
+      takeOver,
+    });
+    if (verified.length === 0)
       throw new SharesRejectedError(
         addressOf(leader),
         `${where}: the shares belong to another cluster, or are older than the last rekey; pass the current ones`,
       );
     this.#report('shares-proven', leader);
 
-    await this.#round(({ seal }) => seal?.type !== to || seal.sealed, { keepPreviousSeal: true, voters });
-    const migrated = await this.#until('every node to have the migrated keys', seen =>
-      seen.every(({ seal }) => seal?.type === to && !seal.migration) ? leaderAmong(seen) : undefined,
+    await this.#rollingRestart(({ seal }) => seal?.type !== to || seal.sealed, {
+      keepPreviousSeal: true,
+      voters,
+    });
+    const migrated = await this.#until('every node to have the migrated keys', states =>
+      states.every(({ seal }) => seal?.type === to && !seal.migration) ? leaderAmong(states) : undefined,
     );
     this.#report('migrated', migrated.node);
-    await this.#untilInStep();
-    await this.#round(({ node }) => !this.#proven.has(node), { keepPreviousSeal: false, voters });
-    await this.#untilInStep();
+    await this.#untilCaughtUp();
+    await this.#rollingRestart(({ node }) => !this.#verified.has(node), { keepPreviousSeal: false, voters });
+    await this.#untilCaughtUp();
     return {
       shares: to === 'shamir' ? 'unseal' : 'recovery',
       wrongShares: wrong,
@@ -87,34 +94,34 @@ export class MigrationRun {
   }
 
   /** Unseals the nodes that an earlier run restarted and left waiting for shares. */
-  async #reopen(): Promise<void> {
-    const seen = await this.#look(this.#options.signal);
-    checkSeals(seen, this.#plan);
-    if (seen.every(({ seal }) => seal?.sealed && seal.type === this.#plan.from))
+  async #unsealRestarted(): Promise<void> {
+    const states = await this.#readStates(this.#options.signal);
+    checkSeals(states, this.#plan);
+    if (states.every(({ seal }) => seal?.sealed && seal.type === this.#plan.from))
       throw new VaultError('SEALED', `${where}: all nodes are sealed; unseal them first`);
     await unsealEach(this.#nodes, async node => {
-      const seal = sealOf(seen, node);
+      const seal = sealOf(states, node);
       if (seal?.sealed && seal.type === this.#plan.to)
-        await this.#open(node, seal, { keepPreviousSeal: true });
+        await this.#unseal(node, seal, { keepPreviousSeal: true });
     });
   }
 
   /**
    * Does a rolling restart of the nodes that `isDue` selects, each only while all other nodes are healthy.
    */
-  async #round(
+  async #rollingRestart(
     isDue: (node: MigratingNode) => boolean,
     { keepPreviousSeal, voters }: { readonly keepPreviousSeal: boolean; readonly voters: number },
   ): Promise<void> {
     const done = new Set<ClusterNode>();
     for (;;) {
-      const seen = await this.#look(this.#options.signal);
-      const next = nextToRestart(seen.filter(one => !done.has(one.node) && isDue(one)));
+      const states = await this.#readStates(this.#options.signal);
+      const next = nextToRestart(states.filter(one => !done.has(one.node) && isDue(one)));
       if (next === undefined) return;
       const { node } = next;
       // A sealed node does not vote, so restarting it cannot affect the quorum.
       if (next.seal?.sealed !== true) {
-        const leader = await this.#untilInStep(node);
+        const leader = await this.#untilCaughtUp(node);
         if (leader === node && voters > 1) await this.#stepDown(node);
       }
       await this.#restart(node, keepPreviousSeal);
@@ -125,19 +132,19 @@ export class MigrationRun {
   async #stepDown(node: ClusterNode): Promise<void> {
     const { clock, sys } = node.vault;
     this.#report('stepping-down', node);
-    let askedMs = Number.NEGATIVE_INFINITY;
-    await this.#until(`another node to take over from ${node.id}`, async (seen, signal) => {
-      const leader = leaderAmong(seen);
+    let requestedAtMs = Number.NEGATIVE_INFINITY;
+    await this.#until(`another node to take over from ${node.id}`, async (states, signal) => {
+      const leader = leaderAmong(states);
       if (leader?.node !== node) return leader;
-      if (clock.monotonicMs() - askedMs < stepDownAgainMs) return undefined;
-      askedMs = clock.monotonicMs();
+      if (clock.monotonicMs() - requestedAtMs < stepDownAgainMs) return undefined;
+      requestedAtMs = clock.monotonicMs();
       await sys.stepDown({ signal }).catch(error => {
-        if (!leaderWentAway(error)) throw error;
+        if (!isLeaderUnavailable(error)) throw error;
       });
       return undefined;
     });
     // The new leader migrates the keys in several writes. A node that stops between them may not start again.
-    await this.#untilInStep(node);
+    await this.#untilCaughtUp(node);
   }
 
   async #restart(node: ClusterNode, keepPreviousSeal: boolean): Promise<void> {
@@ -146,8 +153,8 @@ export class MigrationRun {
     this.#report('restarting', node);
     if (signal?.aborted) throw abortedError(signal, where);
     await waitFor(Promise.resolve(this.#plan.restart(node, { keepPreviousSeal, signal })), { signal, where });
-    const seal = await this.#until(`${node.id} to respond after its restart; check its log`, seen =>
-      sealOf(seen, node),
+    const seal = await this.#until(`${node.id} to respond after its restart; check its log`, states =>
+      sealOf(states, node),
     );
     if (seal.type !== to) {
       throw new VaultError(
@@ -155,12 +162,16 @@ export class MigrationRun {
         `${where}: ${node.id} has the seal "${seal.type}" after its restart; make "restart" configure "${to}", and run this again`,
       );
     }
-    await this.#open(node, seal, { keepPreviousSeal });
+    await this.#unseal(node, seal, { keepPreviousSeal });
     // Shamir has no `seal` block to remove later, so the first round already uses the final configuration.
-    if (from === 'shamir' && !seal.migration) this.#proven.add(node);
+    if (from === 'shamir' && !seal.migration) this.#verified.add(node);
   }
 
-  async #open(node: ClusterNode, seal: NodeSeal, how: { readonly keepPreviousSeal: boolean }): Promise<void> {
+  async #unseal(
+    node: ClusterNode,
+    seal: NodeSeal,
+    how: { readonly keepPreviousSeal: boolean },
+  ): Promise<void> {
     const { signal, timeoutMs } = this.#options;
     // OpenBao does not unseal itself while a disabled seal is configured, even after the migration.
     const hasDisabledSeal = how.keepPreviousSeal && this.#plan.from !== 'shamir';
@@ -173,7 +184,7 @@ export class MigrationRun {
     }
     await this.#until(
       `${node.id} to unseal; check its log`,
-      seen => sealOf(seen, node)?.sealed === false || undefined,
+      states => sealOf(states, node)?.sealed === false || undefined,
     );
     this.#report('unsealed', node);
   }
@@ -183,30 +194,30 @@ export class MigrationRun {
    *
    * @param leaving - The node that is restarted next. It may be sealed or down.
    */
-  #untilInStep(leaving?: ClusterNode): Promise<ClusterNode> {
+  #untilCaughtUp(leaving?: ClusterNode): Promise<ClusterNode> {
     let goal: bigint | undefined;
-    return this.#until('all nodes to be unsealed and up to date', seen => {
-      const leader = leaderAmong(seen);
+    return this.#until('all nodes to be unsealed and up to date', states => {
+      const leader = leaderAmong(states);
       if (leader === undefined) return undefined;
       goal ??= leader.appliedIndex ?? 0n;
       const reached = goal;
-      const isInStep = ({ node, appliedIndex }: MigratingNode): boolean =>
+      const isCaughtUp = ({ node, appliedIndex }: MigratingNode): boolean =>
         appliedIndex === undefined ? node === leaving : appliedIndex >= reached;
-      return seen.every(isInStep) ? leader.node : undefined;
+      return states.every(isCaughtUp) ? leader.node : undefined;
     });
   }
 
   /** Polls all nodes until `find` returns a value. */
   async #until<Found>(
     what: string,
-    find: (seen: Seen, signal: AbortSignal) => Found | undefined | Promise<Found | undefined>,
+    find: (states: NodeStates, signal: AbortSignal) => Found | undefined | Promise<Found | undefined>,
   ): Promise<Found> {
     const { signal, timeoutMs } = this.#options;
-    let seen: Seen = [];
+    let states: NodeStates = [];
     const found = await pollUntil(
-      async within => {
-        seen = await this.#look(within);
-        return await find(seen, within);
+      async pollSignal => {
+        states = await this.#readStates(pollSignal);
+        return await find(states, pollSignal);
       },
       result => result !== undefined,
       {
@@ -216,14 +227,14 @@ export class MigrationRun {
         intervalMs: 250,
         signal,
         missing: () =>
-          `waiting for ${what}. ${seen.map(describeNode).join('; ')}. Fix the cause and run this again`,
+          `waiting for ${what}. ${states.map(describeNode).join('; ')}. Fix the cause and run this again`,
       },
     );
     return found as Found;
   }
 
-  #look(signal: AbortSignal | undefined): Promise<Seen> {
-    return Promise.all(this.#nodes.map(node => lookAtNode(node, signal)));
+  #readStates(signal: AbortSignal | undefined): Promise<NodeStates> {
+    return Promise.all(this.#nodes.map(node => readNodeState(node, signal)));
   }
 
   #report(step: SealMigrationProgress['step'], { id }: ClusterNode): void {
@@ -231,8 +242,8 @@ export class MigrationRun {
   }
 }
 
-const sealOf = (seen: Seen, node: ClusterNode): NodeSeal | undefined =>
-  seen.find(one => one.node === node)?.seal;
+const sealOf = (states: NodeStates, node: ClusterNode): NodeSeal | undefined =>
+  states.find(one => one.node === node)?.seal;
 
 function stepsAfter({ from, to }: SealMigrationPlan): string[] {
   const needs = from === 'shamir' ? 'these shares' : 'its KMS key';

@@ -2,7 +2,7 @@ import { activeNode } from '../../cluster/active-node.ts';
 import { messageOf } from '../../core/is-error.ts';
 import { notify } from '../../core/notify.ts';
 import type { KeyMark } from '../marks/key-mark.ts';
-import { readClusterMark } from '../marks/read-cluster-mark.ts';
+import { readKeyGeneration } from '../marks/read-cluster-mark.ts';
 import { stepsAfterRotation } from '../rotate-keyring.ts';
 import { writeShareDate } from '../shares/share-date.ts';
 import type { KeyStore } from '../stores/key-store.ts';
@@ -36,7 +36,7 @@ export async function completeReport(
   const areNew = earlier !== 'finished';
   const mark = areNew
     ? await activeNode(vault, { where: call.where })
-        .then(readClusterMark)
+        .then(readKeyGeneration)
         .catch(() => undefined)
     : before;
   const areUnopened = plan.keyStore?.init !== undefined && plan.newShares === undefined;
@@ -53,13 +53,16 @@ export async function completeReport(
       missed: (run.missedRotation ?? []).filter(node => !missed.includes(node)),
       isComplete: true,
     }),
-    ...(isStoreUnproven ? [] : await recordMark(plan.keyStore, mark)),
+    ...(isStoreUnproven ? [] : await recordKeyGeneration(plan.keyStore, mark)),
     ...(await recordDate(run, mark, areNew)),
   ];
   return { valid, detail, mark, previousMark: areNew ? before : undefined, missedNodes: missed, nextSteps };
 }
 
-async function recordMark(store: KeyStore | undefined, mark: KeyMark | undefined): Promise<string[]> {
+async function recordKeyGeneration(
+  store: KeyStore | undefined,
+  mark: KeyMark | undefined,
+): Promise<string[]> {
   if (store?.saveMark === undefined || mark === undefined) return [];
   try {
     if ((await store.loadMark?.())?.generation === undefined) await store.saveMark(mark);

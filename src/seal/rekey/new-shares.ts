@@ -2,21 +2,21 @@ import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.t
 import { diagnose } from '../../shamir/diagnose.ts';
 import type { RekeyResult } from '../../sys/key-routes.ts';
 import type { TakenShare } from '../shares/share-intake.ts';
-import { hideKeys } from '../stores/hide-keys.ts';
+import { redactKeys } from '../stores/hide-keys.ts';
 import type { ClusterKeys } from '../stores/key-store.ts';
 import { callOnKeys, type RetryOptions, saveKeys } from '../stores/save-keys.ts';
 import type { RekeyPlan } from './rekey-plan.ts';
 
-const still = 'the old shares are still valid';
+const oldSharesStillValid = 'the old shares are still valid';
 
 /** Saves the new shares in the key store, and passes them to `onKeys`. */
-export async function handOver(
+export async function storeNewShares(
   plan: RekeyPlan,
-  made: RekeyResult,
+  created: RekeyResult,
   byKms: boolean,
   retry: RetryOptions,
 ): Promise<void> {
-  const { keys, keys_base64 } = made;
+  const { keys, keys_base64 } = created;
   const handed: ClusterKeys = byKms
     ? { recovery_keys: keys, recovery_keys_base64: keys_base64 }
     : { keys, keys_base64 };
@@ -24,7 +24,7 @@ export async function handOver(
     if (plan.keyStore) await saveKeys(plan.keyStore, handed, retry);
     await callOnKeys(plan, handed, retry);
   } catch (error) {
-    throw notStored(error, handed, `the rekey was cancelled and ${still}`);
+    throw notStored(error, handed, `the rekey was cancelled and ${oldSharesStillValid}`);
   }
 }
 
@@ -38,25 +38,25 @@ export async function saveAgain({ keyStore }: RekeyPlan, retry: RetryOptions): P
   try {
     await saveKeys(keyStore, stored, retry);
   } catch (error) {
-    throw notStored(error, stored, `${still}. Repair the store and run this again`);
+    throw notStored(error, stored, `${oldSharesStillValid}. Repair the store and run this again`);
   }
 }
 
 function notStored(error: unknown, keys: ClusterKeys, end: string): VaultError {
-  const cause = isVaultError(error) ? error : new Error(hideKeys(error, keys));
+  const cause = isVaultError(error) ? error : new Error(redactKeys(error, keys));
   const message = `rekeyCluster: the new shares could not be stored; ${end}`;
   return new VaultError('KEYS_NOT_HANDED_OVER', message, { cause });
 }
 
 /** Reads the new shares back from the key store, and checks that they are those that the server returned. */
-export async function readBack(plan: RekeyPlan, made: RekeyResult): Promise<readonly string[]> {
+export async function readBack(plan: RekeyPlan, created: RekeyResult): Promise<readonly string[]> {
   const stored = sharesOf(await plan.keyStore?.load());
   // A store that only the holders can decrypt returns nothing, so the copy in memory is used.
-  if (stored.length === 0) return made.keys;
-  if (made.keys.every(key => stored.includes(key))) return stored;
+  if (stored.length === 0) return created.keys;
+  if (created.keys.every(key => stored.includes(key))) return stored;
   throw new VaultError(
     'KEYS_NOT_HANDED_OVER',
-    `rekeyCluster: ${plan.keyStore?.name} returned other shares than it was given; ${still}`,
+    `rekeyCluster: ${plan.keyStore?.name} returned other shares than it was given; ${oldSharesStillValid}`,
   );
 }
 
@@ -66,7 +66,11 @@ export async function readBack(plan: RekeyPlan, made: RekeyResult): Promise<read
  *
  * @param end - The end of the error message, which says which shares are valid.
  */
-export function checkAllCame(taken: readonly TakenShare[], plan: RekeyPlan, end: string = still): void {
+export function checkAllSupplied(
+  taken: readonly TakenShare[],
+  plan: RekeyPlan,
+  end: string = oldSharesStillValid,
+): void {
   const { secret_shares: shares, secret_threshold: threshold } = plan;
   if (taken.length < shares)
     throw new InvalidInputError('newShares', `${taken.length} of ${shares} were read back; ${end}`);

@@ -1,4 +1,4 @@
-import { describeMark, type KeyMark } from '../marks/key-mark.ts';
+import { describeKeyGeneration, type KeyMark } from '../marks/key-mark.ts';
 import { stepsAfterRotation } from '../rotate-keyring.ts';
 import type { Replication } from '../until-replicated.ts';
 import type { RekeyOutcome } from './rekey-report.ts';
@@ -18,7 +18,7 @@ interface RekeyFacts extends Replication, Pick<RekeyOutcome, 'earlier'> {
 export function stepsAfterRekey(facts: RekeyFacts): string[] {
   const { before, earlier, compromised, areUnopened } = facts;
   const byKms = before.seal !== 'shamir';
-  const old = earlier === 'finished' ? 'the old shares' : `the old shares (${describeMark(before)})`;
+  const old = earlier === 'finished' ? 'the old shares' : `the old shares (${describeKeyGeneration(before)})`;
   const why = byKms ? 'restoring one makes them valid again' : 'only they can decrypt those backups';
   return [
     earlier === 'finished' &&
@@ -28,7 +28,7 @@ export function stepsAfterRekey(facts: RekeyFacts): string[] {
     ...(byKms ? stepsAfterRotation(facts) : stepsForMissedNodes(facts)),
     `Take a backup now. Keep ${old} as long as you keep backups from before the rekey: ${why}.`,
     !byKms && 'Give the new shares to whatever unseals nodes, such as keepUnsealed.',
-    worthOfOldShares(facts),
+    riskOfOldShares(facts),
     compromised &&
       'The old shares could generate root tokens, and a backup has live tokens: run findRootTokens, and replace the tokens and secrets that may have been read.',
   ].filter(step => step !== false);
@@ -43,7 +43,7 @@ function stepsForMissedNodes({ missed, isComplete }: Replication): string[] {
   ].filter(step => step !== false);
 }
 
-function worthOfOldShares({ before, compromised, earlier }: RekeyFacts): string {
+function riskOfOldShares({ before, compromised, earlier }: RekeyFacts): string {
   if (before.seal !== 'shamir')
     return 'Without the KMS key the old recovery shares cannot decrypt any backup, unless they once were unseal shares. Then they and a backup of that time still give the root key and the keyring.';
   if (compromised && earlier === undefined)

@@ -8,7 +8,7 @@ import type { RekeyRequest, RekeyResult, RekeyStatus } from '../../sys/key-route
 import type { RekeyApi } from '../../sys/rekey.ts';
 import { isDenied } from '../ceremony.ts';
 import type { CeremonyListener } from '../ceremony-event.ts';
-import { isJudgement } from '../rejection.ts';
+import { isServerVerdict } from '../rejection.ts';
 import type { TakenShare } from '../shares/share-intake.ts';
 import { rekeyRoutes } from './rekey-routes.ts';
 
@@ -21,7 +21,7 @@ export interface RekeyCall extends CeremonyCall {
 /** The parameters of a rekey. The new shares always require verification before they become valid. */
 export type Scheme = Omit<RekeyRequest, 'require_verification' | 'backup'>;
 
-const mostLeaders = 10;
+const maxLeaderChanges = 10;
 
 /**
  * One rekey that survives leader changes. As long as no new shares exist, it restarts on the new leader with
@@ -34,11 +34,11 @@ export class RekeyAttempt {
   readonly #call: RekeyCall;
   /** The nonces of all rekeys that this attempt started, to recognize one that a former leader has kept. */
   readonly #nonces = new Set<string>();
-  #open: OpenRekey | undefined;
-  #leaders = 0;
-  #startIsUnclear = false;
+  #pending: PendingRekey | undefined;
+  #leaderChanges = 0;
+  #startUnconfirmed = false;
   /** The error with which the server rejected the last set of shares. */
-  refusal: unknown;
+  rejection: unknown;
   /** The response to the last share of an accepted set. */
   result: RekeyResult | undefined;
 
@@ -50,15 +50,15 @@ export class RekeyAttempt {
 
   /** Starts the rekey, and returns how many of the current shares it needs. */
   async start(): Promise<number> {
-    this.#open ??= await this.#begin();
-    return this.#open.required;
+    this.#pending ??= await this.#begin();
+    return this.#pending.required;
   }
 
   /** Sends a set of current shares. When it is accepted, `result` has the new ones. */
   async submit(shares: readonly TakenShare[]): Promise<'accepted' | 'refused'> {
     for (;;) {
       await this.start();
-      const { api, nonce } = this.#open as OpenRekey;
+      const { api, nonce } = this.#pending as PendingRekey;
       let sent = 0;
       try {
         for (const { bytes } of shares) {
@@ -76,8 +76,8 @@ export class RekeyAttempt {
       } catch (error) {
         if (!isVaultError(error) || error.code === 'NOT_CONVERGED') throw error;
         if (isDenied(error) || error.code === 'INVALID_INPUT') throw error;
-        if (sent === shares.length && (await this.#isRefusal(error))) {
-          this.refusal = error;
+        if (sent === shares.length && (await this.#isRejection(error))) {
+          this.rejection = error;
           return 'refused';
         }
         await this.#restart(error);
@@ -87,7 +87,7 @@ export class RekeyAttempt {
 
   /** The endpoints of the pending rekey, for verifying its new shares. */
   get api(): RekeyApi {
-    return (this.#open as OpenRekey).api;
+    return (this.#pending as PendingRekey).api;
   }
 
   /**
@@ -97,8 +97,8 @@ export class RekeyAttempt {
    * @throws {@link VaultError} `NOT_CONVERGED` when the active node still has it pending.
    */
   async cancel(): Promise<void> {
-    this.#open = undefined;
-    if (this.#nonces.size === 0 && !this.#startIsUnclear) return;
+    this.#pending = undefined;
+    if (this.#nonces.size === 0 && !this.#startUnconfirmed) return;
     const { where } = this.#call;
     for (let round = 0; round < 5; round++) {
       // A former leader may have kept the rekey, and would resume it when it is elected again.
@@ -135,19 +135,19 @@ export class RekeyAttempt {
    */
   async #cancelAt(node: VaultClient): Promise<boolean> {
     const call = { timeoutMs: 3000 };
-    const isOpen = (status: RekeyStatus): boolean => status.started && this.#isOwn(status);
+    const isPending = (status: RekeyStatus): boolean => status.started && this.#isOwn(status);
     try {
       const { api } = await rekeyRoutes(node, this.#call.where, call);
       const status = await api.status(call);
-      if (!isOpen(status)) return true;
+      if (!isPending(status)) return true;
       await api.cancel(status.nonce, call);
-      return !isOpen(await api.status(call));
+      return !isPending(await api.status(call));
     } catch {
       return false;
     }
   }
 
-  async #begin(): Promise<OpenRekey> {
+  async #begin(): Promise<PendingRekey> {
     const { where, signal, takeOver = false } = this.#call;
     const call = { signal };
     return await onActiveNode(this.#vault, this.#call, async leader => {
@@ -171,7 +171,7 @@ export class RekeyAttempt {
 
   async #startAt(api: RekeyApi): Promise<RekeyStatus> {
     const { secret_shares, secret_threshold, pgp_keys } = this.#scheme;
-    this.#startIsUnclear = true;
+    this.#startUnconfirmed = true;
     try {
       const started = await api.start({
         secret_shares,
@@ -179,11 +179,11 @@ export class RekeyAttempt {
         pgp_keys,
         require_verification: true,
       });
-      this.#startIsUnclear = false;
+      this.#startUnconfirmed = false;
       return started;
     } catch (error) {
       // The server rejected the start, so any pending rekey belongs to someone else.
-      if (isVaultError(error, 'INVALID_REQUEST')) this.#startIsUnclear = false;
+      if (isVaultError(error, 'INVALID_REQUEST')) this.#startUnconfirmed = false;
       throw error;
     }
   }
@@ -196,7 +196,7 @@ export class RekeyAttempt {
     if (this.#nonces.has(nonce)) return true;
     const { secret_shares, secret_threshold } = this.#scheme;
     const hasNoShare = progress === 0 && !verification_nonce;
-    return this.#startIsUnclear && hasNoShare && n === secret_shares && t === secret_threshold;
+    return this.#startUnconfirmed && hasNoShare && n === secret_shares && t === secret_threshold;
   }
 
   /**
@@ -204,9 +204,9 @@ export class RekeyAttempt {
    * accepted set whose response was lost in a proxy does that too, but then the rekey awaits verification.
    * Any other state means that the leader has changed.
    */
-  async #isRefusal(error: VaultError): Promise<boolean> {
-    if (!isJudgement(error)) return false;
-    const { api, nonce } = this.#open as OpenRekey;
+  async #isRejection(error: VaultError): Promise<boolean> {
+    if (!isServerVerdict(error)) return false;
+    const { api, nonce } = this.#pending as PendingRekey;
     try {
       const { started, progress = 0, verification_nonce, ...status } = await api.status();
       return started && status.nonce === nonce && progress === 0 && !verification_nonce;
@@ -217,11 +217,11 @@ export class RekeyAttempt {
 
   async #restart(cause: VaultError): Promise<void> {
     const { where, onEvent } = this.#call;
-    this.#open = undefined;
-    if (++this.#leaders >= mostLeaders) {
+    this.#pending = undefined;
+    if (++this.#leaderChanges >= maxLeaderChanges) {
       throw new VaultError(
         'NOT_CONVERGED',
-        `${where}: interrupted ${mostLeaders} times, the last time by ${cause.message}; the current shares stay valid`,
+        `${where}: interrupted ${maxLeaderChanges} times, the last time by ${cause.message}; the current shares stay valid`,
         { retryable: true, cause },
       );
     }
@@ -233,7 +233,7 @@ export class RekeyAttempt {
   }
 }
 
-interface OpenRekey {
+interface PendingRekey {
   readonly api: RekeyApi;
   readonly nonce: string;
   readonly required: number;

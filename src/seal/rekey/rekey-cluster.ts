@@ -4,13 +4,13 @@ import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { notify } from '../../core/notify.ts';
 import { ceremonyCall } from '../ceremony.ts';
 import type { CeremonyListener } from '../ceremony-event.ts';
-import { readClusterMark } from '../marks/read-cluster-mark.ts';
+import { readKeyGeneration } from '../marks/read-cluster-mark.ts';
 import { checkStoreScheme } from '../stores/store-scheme.ts';
 import { completeReport } from './complete-report.ts';
 import { sharesOf } from './new-shares.ts';
 import { checkRekeyPlan, type RekeyPlan } from './rekey-plan.ts';
 import type { RekeyReport } from './rekey-report.ts';
-import { withRekeyRights } from './rekey-routes.ts';
+import { withRekeyPermission } from './rekey-routes.ts';
 import { type RekeyProgress, type RekeyRun, replaceShares } from './rekey-run.ts';
 
 export type { RekeyPlan } from './rekey-plan.ts';
@@ -99,14 +99,14 @@ export async function rekeyCluster(
       vault,
       plan,
       call,
-      before: await readClusterMark(leader, signal),
+      before: await readKeyGeneration(leader, signal),
       isRaft: (await leader.sys.sealStatus({ signal })).storage_type === 'raft',
       report: progress => notify(onProgress, { ...progress, total: 2 }),
       mayBeValid: false,
     }),
   );
   run.report({ step: 'started', done: 0 });
-  const outcome = await withRekeyRights(
+  const outcome = await withRekeyPermission(
     vault,
     call,
     () => stateOf(run),

@@ -2,7 +2,7 @@ import type { VaultClient } from '../../client.ts';
 import { type CeremonyCall, onActiveNode } from '../../cluster/active-node.ts';
 import type { RekeyApi } from '../../sys/rekey.ts';
 import { sysKeys } from '../../sys/sys-keys.ts';
-import { explainEndedToken } from '../ceremony.ts';
+import { explainExpiredToken } from '../ceremony.ts';
 import { offeredRoutes } from '../offered-routes.ts';
 
 /**
@@ -45,7 +45,7 @@ export async function rekeyRoutes(
  *
  * @param state - Says which shares are valid at that moment, and what to do.
  */
-export async function withRekeyRights<Result>(
+export async function withRekeyPermission<Result>(
   vault: VaultClient,
   call: CeremonyCall,
   state: () => string,
@@ -57,6 +57,6 @@ export async function withRekeyRights<Result>(
   try {
     return await work();
   } catch (error) {
-    throw await explainEndedToken(error, vault, { where, findRoutes, state: state() });
+    throw await explainExpiredToken(error, vault, { where, findRoutes, state: state() });
   }
 }

@@ -11,13 +11,13 @@ import type { ShareSource } from '../shares/share-source.ts';
 import { openIntake, takeShares } from '../shares/take-shares.ts';
 import { reserveSpace } from '../stores/reserve-space.ts';
 import { checkStoreScheme } from '../stores/store-scheme.ts';
-import { checkAllCame, handOver, readBack } from './new-shares.ts';
+import { checkAllSupplied, readBack, storeNewShares } from './new-shares.ts';
 import { RekeyAttempt, type RekeyCall } from './rekey-attempt.ts';
 import type { RekeyPlan } from './rekey-plan.ts';
 import { newSharesAreValid, type RekeyOutcome } from './rekey-report.ts';
-import { judgeByOldShares, resumeRekey } from './resume-rekey.ts';
+import { resumeRekey, testOldShares } from './resume-rekey.ts';
 import { retireKeyring } from './retire-keyring.ts';
-import { opensCluster, stopIfAborted, verifyNewShares } from './verify-new-shares.ts';
+import { areSharesValid, stopIfAborted, verifyNewShares } from './verify-new-shares.ts';
 
 export interface RekeyProgress {
   readonly step: 'started' | 'waiting' | 'new-shares-stored' | 'finished';
@@ -47,14 +47,14 @@ export async function replaceShares(run: RekeyRun, stored: readonly string[]): P
   const { vault, plan, call, before } = run;
   if (stored.length === 0) checkNewShares(plan.newShares ?? []);
   if (before.clusterId) await plan.keyStore?.excludeCluster?.(before.clusterId);
-  if (stored.length === 0 && (await prepareStore(run))) return await makeShares(run);
+  if (stored.length === 0 && (await prepareStore(run))) return await createShares(run);
   run.mayBeValid = true;
   // The store is not empty. If it returned no shares, only their holders can decrypt them and pass them as
   // `newShares`.
-  const fresh = stored.length > 0 ? stored : plan.newShares;
-  return fresh === undefined
-    ? await judgeByOldShares(vault, plan, call)
-    : await resumeRekey(vault, plan, fresh, before, call);
+  const newShares = stored.length > 0 ? stored : plan.newShares;
+  return newShares === undefined
+    ? await testOldShares(vault, plan, call)
+    : await resumeRekey(vault, plan, newShares, before, call);
 }
 
 /**
@@ -79,7 +79,7 @@ async function prepareStore({ plan, call }: RekeyRun): Promise<boolean> {
   return true;
 }
 
-async function makeShares(run: RekeyRun): Promise<RekeyOutcome> {
+async function createShares(run: RekeyRun): Promise<RekeyOutcome> {
   const { vault, plan, call, before } = run;
   const { secret_threshold: threshold, byKms } = await currentScheme(vault, call);
   const old = openIntake(plan.shares, threshold, call);
@@ -90,7 +90,7 @@ async function makeShares(run: RekeyRun): Promise<RekeyOutcome> {
     if (found.good !== undefined) return attempt.result as RekeyResult;
     const why = explainRejection(old.taken.length, threshold, found);
     const message = `${call.where}: the server rejected the current shares: ${why}; nothing has changed`;
-    throw new SharesRejectedError(vault.nodes[0] as string, message, { cause: attempt.refusal });
+    throw new SharesRejectedError(vault.nodes[0] as string, message, { cause: attempt.rejection });
   };
   try {
     await takeShares(old, threshold, call.onEvent);
@@ -104,19 +104,19 @@ async function makeShares(run: RekeyRun): Promise<RekeyOutcome> {
         run.report({ step: 'waiting', done: 0, remainingMs }),
       );
     }
-    const made = await submitOld();
+    const created = await submitOld();
     await old.close();
-    await handOver(plan, made, byKms, { clock: vault.clock, signal: call.signal });
+    await storeNewShares(plan, created, byKms, { clock: vault.clock, signal: call.signal });
     // The letters are written before the rekey completes, so they cannot name the new key generation. A
     // failure here is ignored, because the complete mark is saved at the end, where a failure is reported.
     const { clusterId, seal } = before;
     await plan.keyStore
       ?.saveMark?.({ clusterId, seal, shares: secret_shares, threshold: secret_threshold })
       .catch(() => {});
-    const detail = `${made.keys.length} new shares; the old ones are still valid`;
+    const detail = `${created.keys.length} new shares; the old ones are still valid`;
     notify(call.onEvent, { type: 'step', step: 'new-shares-stored', detail });
     run.report({ step: 'new-shares-stored', done: 1 });
-    return await makeValid(run, plan.newShares ?? (await readBack(plan, made)), attempt);
+    return await activateShares(run, plan.newShares ?? (await readBack(plan, created)), attempt);
   } finally {
     await old.close();
     await attempt.tryToCancel();
@@ -127,13 +127,17 @@ async function makeShares(run: RekeyRun): Promise<RekeyOutcome> {
  * Verifies the new shares with the server, which makes them valid. If the response is lost, it tests which
  * set is valid.
  */
-async function makeValid(run: RekeyRun, source: ShareSource, attempt: RekeyAttempt): Promise<RekeyOutcome> {
+async function activateShares(
+  run: RekeyRun,
+  source: ShareSource,
+  attempt: RekeyAttempt,
+): Promise<RekeyOutcome> {
   const { vault, plan, call } = run;
-  const fresh = openIntake(source, plan.secret_threshold, call);
+  const newShares = openIntake(source, plan.secret_threshold, call);
   try {
-    await takeShares(fresh, plan.secret_shares, call.onEvent);
-    checkAllCame(fresh.taken, plan);
-    const set = fresh.taken.slice(0, plan.secret_threshold);
+    await takeShares(newShares, plan.secret_shares, call.onEvent);
+    checkAllSupplied(newShares.taken, plan);
+    const set = newShares.taken.slice(0, plan.secret_threshold);
     stopIfAborted(call);
     const outcome = await verifyNewShares(attempt.api, set);
     const done = 'the new shares were verified and are valid';
@@ -147,12 +151,13 @@ async function makeValid(run: RekeyRun, source: ShareSource, attempt: RekeyAttem
     run.mayBeValid = true;
     await attempt.tryToCancel();
     // The new shares may be valid by now: it is too late to abort.
-    if (await opensCluster(vault, set, { ...call, signal: undefined })) return newSharesAreValid(call, done);
+    if (await areSharesValid(vault, set, { ...call, signal: undefined }))
+      return newSharesAreValid(call, done);
     return {
       valid: 'old',
       detail: 'the leader changed before the new shares became valid; start again with an empty key store',
     };
   } finally {
-    await fresh.close();
+    await newShares.close();
   }
 }

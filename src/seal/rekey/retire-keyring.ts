@@ -28,7 +28,7 @@ export async function retireKeyring(
   await addEncryptionKey(vault, { signal, timeoutMs });
   const missed = isRaft ? (await untilReplicated(vault, signal)).missed : [];
   let leading = { id: '', sinceMs: 0 };
-  const isGone = async (leader: VaultClient): Promise<boolean> => {
+  const isRecordDeleted = async (leader: VaultClient): Promise<boolean> => {
     const { leader_address, active_time } = await leader.sys.leader({ signal });
     const id = `${leader_address} ${active_time}`;
     if (id !== leading.id) leading = { id, sinceMs: clock.monotonicMs() };
@@ -38,7 +38,7 @@ export async function retireKeyring(
     const names = (await readCoreRecords(leader, signal))?.keys() ?? [];
     return ![...names].some(name => name.startsWith('core/upgrade/'));
   };
-  await pollUntil(() => onActiveNode(vault, call, isGone), Boolean, {
+  await pollUntil(() => onActiveNode(vault, call, isRecordDeleted), Boolean, {
     clock,
     where,
     signal,

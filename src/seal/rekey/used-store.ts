@@ -1,6 +1,6 @@
 import { InvalidInputError } from '../../core/errors.ts';
 import { reveal } from '../../core/secret.ts';
-import { compareShares, type KeyMark } from '../marks/key-mark.ts';
+import { compareKeyGenerations, type KeyMark } from '../marks/key-mark.ts';
 import { belongsTo } from '../shares/find-working-shares.ts';
 import { parsePastedShare } from '../shares/pasted-share.ts';
 import type { TakenShare } from '../shares/share-intake.ts';
@@ -15,14 +15,15 @@ import type { RekeyPlan } from './rekey-plan.ts';
  *
  * @param mark - The key generation of `shares`, if known. It is compared when the store has no check codes.
  */
-export async function checkEnvelopes(
+export async function checkSharesMatchStore(
   { keyStore }: RekeyPlan,
   shares: readonly TakenShare[],
   mark?: KeyMark,
 ): Promise<boolean> {
   const checks = (await keyStore?.loadChecks?.()) ?? [];
   for (const { bytes } of shares) if (checks.includes(await shareCheck(bytes))) return true;
-  const compared = checks.length > 0 ? 'different' : compareShares(await keyStore?.loadMark?.(), mark);
+  const compared =
+    checks.length > 0 ? 'different' : compareKeyGenerations(await keyStore?.loadMark?.(), mark);
   if (compared !== 'different') return compared === 'same';
   throw new InvalidInputError(
     'newShares',
@@ -34,7 +35,7 @@ export async function checkEnvelopes(
  * With `compromised`, rejects a store that holds the compromised shares. Only an interrupted rekey leaves a
  * mark without a generation, so a store with any other mark is not from this rekey.
  */
-export async function refuseExposedStore(plan: RekeyPlan, present: KeyMark): Promise<void> {
+export async function rejectCompromisedStore(plan: RekeyPlan, present: KeyMark): Promise<void> {
   if (!plan.compromised) return;
   const mark = await plan.keyStore?.loadMark?.();
   const wasInterrupted =
@@ -43,7 +44,7 @@ export async function refuseExposedStore(plan: RekeyPlan, present: KeyMark): Pro
 }
 
 /** Rejects the stored shares of an earlier rekey if the plan has since changed its scheme or its holders. */
-export async function refuseOtherPlan(
+export async function rejectChangedPlan(
   plan: RekeyPlan,
   { secret_shares, secret_threshold }: Scheme,
 ): Promise<void> {
@@ -60,7 +61,7 @@ export async function refuseOtherPlan(
  * Rejects a key store that holds the current shares. They would be mistaken for the new ones, and pass
  * verification.
  */
-export async function refuseCurrentShares(plan: RekeyPlan, set: readonly TakenShare[]): Promise<void> {
+export async function rejectCurrentShares(plan: RekeyPlan, set: readonly TakenShare[]): Promise<void> {
   // One share is not enough to tell, because it may be mistyped. An async source may prompt people, so only a
   // threshold of shares is read from it.
   let left = Array.isArray(plan.shares) ? plan.shares.length : set.length;

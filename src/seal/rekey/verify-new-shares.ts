@@ -17,7 +17,7 @@ export function stopIfAborted({ signal, where }: RekeyCall): void {
 
 /**
  * Sends a threshold of the new shares, which completes the rekey. Returns `unknown` if a response was lost or
- * the leader changed; {@link opensCluster} then determines whether they are valid. If it throws, they are not
+ * the leader changed; {@link areSharesValid} then determines whether they are valid. If it throws, they are not
  * valid.
  */
 export async function verifyNewShares(api: RekeyApi, shares: readonly TakenShare[]): Promise<Verification> {
@@ -39,8 +39,8 @@ export async function verifyNewShares(api: RekeyApi, shares: readonly TakenShare
     } catch (error) {
       if ((isDenied(error) || isVaultError(error, 'INVALID_INPUT')) && !mayBeValid) throw error;
       mayBeValid ||= sent === shares.length;
-      const judged = isVaultError(error, 'INVALID_REQUEST') && sent === shares.length;
-      if (judged && (await isPending(api))) return 'refused';
+      const isRejected = isVaultError(error, 'INVALID_REQUEST') && sent === shares.length;
+      if (isRejected && (await isPending(api))) return 'refused';
     }
   }
   return 'unknown';
@@ -63,7 +63,7 @@ async function isPending(api: RekeyApi): Promise<boolean> {
  *
  * @param shares - Exactly as many shares as their threshold.
  */
-export async function opensCluster(
+export async function areSharesValid(
   vault: VaultClient,
   shares: readonly TakenShare[],
   call: RekeyCall,

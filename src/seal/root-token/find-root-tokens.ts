@@ -30,7 +30,7 @@ export interface FindRootTokensOptions {
 }
 
 /** The number of concurrent lookups. */
-const lanes = 8;
+const concurrency = 8;
 
 /**
  * Lists all valid root tokens except the client's own. A cluster should have none, because root tokens do not
@@ -53,20 +53,20 @@ export async function findRootTokens(
   const found: RootTokenInfo[] = [];
   let next = 0;
   let looked = 0;
-  const lane = async (): Promise<void> => {
+  const worker = async (): Promise<void> => {
     while (next < accessors.length) {
       const accessor = accessors[next++] as string;
-      const info = await lookupIfAlive(vault, accessor, signal);
+      const info = await lookupIfValid(vault, accessor, signal);
       if (info?.policies?.includes('root')) found.push(describe(accessor, info));
       looked++;
       notify(onProgress, { done: looked, total: accessors.length, looked, tokens: accessors.length });
     }
   };
-  await Promise.all(Array.from({ length: lanes }, lane));
+  await Promise.all(Array.from({ length: concurrency }, worker));
   return found.sort((a, b) => a.createdAt.getTime() - b.createdAt.getTime());
 }
 
-async function lookupIfAlive(
+async function lookupIfValid(
   vault: VaultClient,
   accessor: string,
   signal: AbortSignal | undefined,

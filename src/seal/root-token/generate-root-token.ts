@@ -1,10 +1,10 @@
 import type { VaultClient } from '../../client.ts';
-import { askNodes } from '../../cluster/ask-nodes.ts';
+import { queryNodes } from '../../cluster/ask-nodes.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { notify } from '../../core/notify.ts';
 import { pollUntil } from '../../core/poll.ts';
 import type { Secret } from '../../core/secret.ts';
-import { ceremonyCall, explainEndedToken } from '../ceremony.ts';
+import { ceremonyCall, explainExpiredToken } from '../ceremony.ts';
 import { SharesRejectedError } from '../errors.ts';
 import { explainRejection } from '../rejection.ts';
 import { findWorkingShares } from '../shares/find-working-shares.ts';
@@ -67,13 +67,13 @@ export async function generateRootToken(
       throw new SharesRejectedError(
         vault.nodes[0] as string,
         `${where}: the server rejected the shares: ${why}`,
-        { cause: attempt.refusal },
+        { cause: attempt.rejection },
       );
     }
   } catch (error) {
     const state =
       'No root token was generated, and the shares are still valid. Log in again, and run this again with "takeOver"';
-    throw await explainEndedToken(error, vault, {
+    throw await explainExpiredToken(error, vault, {
       where,
       state,
       findRoutes: leader => attempt.routes(leader),
@@ -83,17 +83,17 @@ export async function generateRootToken(
     await intake?.close();
   }
   const token = attempt.token as Secret;
-  await untilKnown(vault.withToken(token), signal);
+  await untilTokenReplicated(vault.withToken(token), signal);
   notify(onEvent, { type: 'step', step: 'root-token-made', detail: 'revoke it when the job is done' });
   return token;
 }
 
 /** Waits until all nodes accept the new token, because OpenBao standbys replicate it with a short delay. */
-async function untilKnown(root: VaultClient, signal: AbortSignal | undefined): Promise<void> {
+async function untilTokenReplicated(root: VaultClient, signal: AbortSignal | undefined): Promise<void> {
   await pollUntil(
-    signal => askNodes(root, (node, call) => node.auth.token.lookupSelf(call), { signal }),
+    signal => queryNodes(root, (node, call) => node.auth.token.lookupSelf(call), { signal }),
     // A node that is unreachable or sealed is not waited for.
-    answers => answers.every(({ error }) => error?.code !== 'PERMISSION_DENIED'),
+    results => results.every(({ error }) => error?.code !== 'PERMISSION_DENIED'),
     { clock: root.clock, where, timeoutMs: 5000, intervalMs: 100, signal, missing: () => '' },
   ).catch(() => {});
 }

@@ -3,7 +3,7 @@ import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
 import { withOptions } from '../../http/request/with-options.ts';
 import { checkSealOptions } from '../check-options.ts';
-import { revokeSurely } from './with-root-token.ts';
+import { revokeWithRetries } from './with-root-token.ts';
 
 export interface RevokeRootTokenOptions {
   /** A client or session of the administrator who takes over, with their own token. */
@@ -38,13 +38,13 @@ export async function revokeRootToken(
   const own = await root.auth.token.lookupSelf({ signal });
   if (!own.policies.includes('root'))
     throw new InvalidInputError('root', 'has no root token; nothing was revoked');
-  const problem = await whyNoAdministrator(successor, root, own.accessor, signal);
+  const problem = await findSuccessorProblem(successor, root, own.accessor, signal);
   if (problem !== undefined)
     throw new InvalidInputError('successor', `${problem}; the root token is still valid`);
-  await revokeSurely(root, 'revokeRootToken');
+  await revokeWithRetries(root, 'revokeRootToken');
 }
 
-async function whyNoAdministrator(
+async function findSuccessorProblem(
   successor: VaultClient,
   root: VaultClient,
   rootAccessor: string,
@@ -65,8 +65,8 @@ async function whyNoAdministrator(
     if (policies.includes('root')) return undefined;
     const paths = policies.filter(name => name !== 'default').map(name => `sys/policies/acl/${name}`);
     if (paths.length === 0) return 'has no policy but "default"';
-    const can = await successor.sys.capabilities.self(paths, { signal });
-    const mayChange = paths.some(path => can[path]?.includes('update'));
+    const capabilities = await successor.sys.capabilities.self(paths, { signal });
+    const mayChange = paths.some(path => capabilities[path]?.includes('update'));
     return mayChange ? undefined : `may change none of its own policies (update on ${paths.join(', ')})`;
   } catch (error) {
     if (isVaultError(error, 'PERMISSION_DENIED'))
@@ -84,8 +84,8 @@ async function knowsToken(
     await root.withReads('leader').auth.token.lookupAccessor(accessor, { signal });
     return true;
   } catch (error) {
-    const refusals = ['PERMISSION_DENIED', 'INVALID_REQUEST', 'NOT_FOUND'] as const;
-    if (refusals.some(code => isVaultError(error, code))) return false;
+    const unknownTokenCodes = ['PERMISSION_DENIED', 'INVALID_REQUEST', 'NOT_FOUND'] as const;
+    if (unknownTokenCodes.some(code => isVaultError(error, code))) return false;
     throw error;
   }
 }

@@ -10,7 +10,7 @@ import { sysKeys } from '../../sys/sys-keys.ts';
 import { isDenied } from '../ceremony.ts';
 import type { CeremonyListener } from '../ceremony-event.ts';
 import { offeredRoutes } from '../offered-routes.ts';
-import { isJudgement } from '../rejection.ts';
+import { isServerVerdict } from '../rejection.ts';
 import type { TakenShare } from '../shares/share-intake.ts';
 import { decode, oneTimePassword } from './one-time-password.ts';
 
@@ -28,7 +28,7 @@ export interface GenerateRootOptions {
   readonly takeOver?: boolean | undefined;
 }
 
-interface OpenGeneration {
+interface PendingAttempt {
   readonly api: GenerateRootApi;
   /** The address of the node on which it was started. */
   readonly node: string | undefined;
@@ -46,13 +46,13 @@ const abandoned = new Set<string>();
 export class RootAttempt {
   readonly #vault: VaultClient;
   readonly #options: GenerateRootOptions;
-  #open: OpenGeneration | undefined;
+  #pending: PendingAttempt | undefined;
   /**
    * The endpoints to which a start request was sent without a response, so that an attempt may be pending
    * there.
    */
-  #unclear: GenerateRootApi | undefined;
-  refusal: unknown;
+  #unconfirmedStart: GenerateRootApi | undefined;
+  rejection: unknown;
   token: Secret | undefined;
 
   constructor(vault: VaultClient, options: GenerateRootOptions) {
@@ -66,7 +66,7 @@ export class RootAttempt {
     const { required } = await onActiveNode(this.#vault, { where, signal, timeoutMs }, async leader => {
       const api = await this.routes(leader);
       const status = await api.status({ signal });
-      this.#refuseOthers(status);
+      this.#rejectForeignAttempt(status);
       return status;
     });
     if (required > 0) return required;
@@ -76,24 +76,24 @@ export class RootAttempt {
     );
   }
 
-  async #start(): Promise<OpenGeneration> {
+  async #start(): Promise<PendingAttempt> {
     const { signal, timeoutMs } = this.#options;
     return await onActiveNode(this.#vault, { where, signal, timeoutMs }, async leader => {
       const api = await this.routes(leader);
       const before = await api.status({ signal });
       if (before.started) {
-        this.#refuseOthers(before);
+        this.#rejectForeignAttempt(before);
         await api.cancel({ signal });
       }
       const otp = oneTimePassword(before.otp_length ?? 0);
-      this.#unclear = api;
+      this.#unconfirmedStart = api;
       try {
         const { nonce = '' } = await api.start({ otp });
-        this.#unclear = undefined;
+        this.#unconfirmedStart = undefined;
         return { api, node: leader.nodes[0], nonce, otp };
       } catch (error) {
         // The server rejected the start, so any pending attempt belongs to someone else.
-        if (isVaultError(error, 'INVALID_REQUEST')) this.#unclear = undefined;
+        if (isVaultError(error, 'INVALID_REQUEST')) this.#unconfirmedStart = undefined;
         throw error;
       }
     });
@@ -116,22 +116,22 @@ export class RootAttempt {
    * Throws if someone else's attempt is in progress. One that this process abandoned, or whose start got no
    * response, is our own.
    */
-  #refuseOthers({ started, nonce = '', progress, required }: GenerateRootStatus): void {
-    const isOwn = abandoned.has(nonce) || (this.#unclear !== undefined && progress === 0);
+  #rejectForeignAttempt({ started, nonce = '', progress, required }: GenerateRootStatus): void {
+    const isOwn = abandoned.has(nonce) || (this.#unconfirmedStart !== undefined && progress === 0);
     if (started && !isOwn && this.#options.takeOver !== true) throw inProgress(progress, required);
   }
 
   async submit(shares: readonly TakenShare[]): Promise<'accepted' | 'refused'> {
     for (let leaders = 1; ; leaders++) {
-      this.#open ??= await this.#start();
-      const { api, node, nonce, otp } = this.#open;
+      this.#pending ??= await this.#start();
+      const { api, node, nonce, otp } = this.#pending;
       let sent = 0;
       try {
         for (const { bytes } of shares) {
           sent++;
           const status = await api.update({ key: formatShare(bytes, 'hex'), nonce });
           if (!status.complete) continue;
-          this.#open = undefined;
+          this.#pending = undefined;
           this.token = decode(status.encoded_token ?? '', otp);
           return 'accepted';
         }
@@ -143,12 +143,13 @@ export class RootAttempt {
         if (isDenied(error) || error.code === 'INVALID_INPUT') throw error;
         const isLast = sent === shares.length;
         const status = await api.status().catch(() => undefined);
-        if (isLast && isJudgement(error) && status?.nonce === nonce && status.progress === 0) {
-          this.refusal = error;
+        if (isLast && isServerVerdict(error) && status?.nonce === nonce && status.progress === 0) {
+          this.rejection = error;
           return 'refused';
         }
         await this.cancel();
-        if (isLast && !isUnsent(error) && !(await this.#hasMoved(error, node))) throw lost(error);
+        if (isLast && !isUnsent(error) && !(await this.#hasLeaderChanged(error, node)))
+          throw responseLostError(error);
         if (leaders >= 10) throw error;
         notify(this.#options.onEvent, {
           type: 'step',
@@ -163,8 +164,8 @@ export class RootAttempt {
    * Returns true if a new leader reports no attempt, or a different one. The last share then cannot have
    * created a token.
    */
-  async #hasMoved(error: VaultError, node: string | undefined): Promise<boolean> {
-    if (!isJudgement(error) || !/no root generation in progress|incorrect nonce/.test(error.message))
+  async #hasLeaderChanged(error: VaultError, node: string | undefined): Promise<boolean> {
+    if (!isServerVerdict(error) || !/no root generation in progress|incorrect nonce/.test(error.message))
       return false;
     const { signal, timeoutMs } = this.#options;
     return (await activeNode(this.#vault, { where, signal, timeoutMs })).nodes[0] !== node;
@@ -172,15 +173,15 @@ export class RootAttempt {
 
   /** Cancels the generation, also after the caller has aborted. */
   async cancel(): Promise<void> {
-    const open = this.#open;
-    const api = open?.api ?? this.#unclear;
-    this.#open = undefined;
-    this.#unclear = undefined;
+    const pending = this.#pending;
+    const api = pending?.api ?? this.#unconfirmedStart;
+    this.#pending = undefined;
+    this.#unconfirmedStart = undefined;
     if (api === undefined) return;
-    if (open?.nonce) abandoned.add(open.nonce);
+    if (pending?.nonce) abandoned.add(pending.nonce);
     try {
       const { started, nonce, progress } = await api.status();
-      if (started && (open === undefined ? progress === 0 : nonce === open.nonce)) {
+      if (started && (pending === undefined ? progress === 0 : nonce === pending.nonce)) {
         await api.cancel();
         abandoned.delete(nonce ?? '');
       }
@@ -194,7 +195,7 @@ function isUnsent(error: VaultError & { readonly unsent?: boolean }): boolean {
   return error.unsent === true;
 }
 
-function lost(cause: VaultError): VaultError {
+function responseLostError(cause: VaultError): VaultError {
   return new VaultError(
     'NOT_CONVERGED',
     `${where}: the response to the last share was lost (${cause.code}). There may be a root token now that nobody has: run this again, then find it with findRootTokens and revoke it`,

@@ -44,10 +44,10 @@ export async function withRootToken<Result>(
   try {
     result = await work(root);
   } catch (error) {
-    await revokeSurely(root, 'withRootToken', error);
+    await revokeWithRetries(root, 'withRootToken', error);
     throw error;
   }
-  await revokeSurely(root, 'withRootToken');
+  await revokeWithRetries(root, 'withRootToken');
   notify(options.onEvent, {
     type: 'step',
     at: new Date(vault.clock.nowMs()),
@@ -61,10 +61,10 @@ export async function withRootToken<Result>(
  * Revokes the token, retrying for a minute to outlast an election or a restart. It ignores the caller's
  * signal.
  */
-export async function revokeSurely(root: VaultClient, where: string, earlier?: unknown): Promise<void> {
+export async function revokeWithRetries(root: VaultClient, where: string, earlier?: unknown): Promise<void> {
   // A standby that has not replicated the token yet rejects it just as it would a revoked one.
   const { clock, auth } = root.withReads('leader');
-  const endsMs = clock.monotonicMs() + 60_000;
+  const deadlineMs = clock.monotonicMs() + 60_000;
   let accessor = '';
   for (;;) {
     try {
@@ -74,7 +74,7 @@ export async function revokeSurely(root: VaultClient, where: string, earlier?: u
     } catch (error) {
       // The token is already revoked, either by an earlier attempt or by the caller's `work`.
       if (isVaultError(error, 'PERMISSION_DENIED')) return;
-      if (clock.monotonicMs() < endsMs) {
+      if (clock.monotonicMs() < deadlineMs) {
         await sleep(clock, 500);
         continue;
       }

@@ -2,7 +2,7 @@ import { diagnose } from '../../shamir/diagnose.ts';
 import type { ShareIntake, TakenShare } from './share-intake.ts';
 
 /** The outcome of submitting a set of shares to a server. */
-export type Tried =
+export type SubmitOutcome =
   /** The shares combine to the correct key. */
   | 'accepted'
   /**
@@ -31,7 +31,7 @@ export interface NoWorkingShares {
  * Each attempt costs `threshold` requests. This limit covers all combinations of 10 shares with a threshold
  * of 5.
  */
-const mostTries = 300;
+const maxAttempts = 300;
 
 /**
  * Finds a working set by submitting combinations to a server, and then checks all other shares locally: any
@@ -42,16 +42,17 @@ const mostTries = 300;
 export async function findWorkingShares(
   intake: ShareIntake,
   threshold: number,
-  attempt: (shares: readonly TakenShare[]) => Promise<Tried>,
+  attempt: (shares: readonly TakenShare[]) => Promise<SubmitOutcome>,
 ): Promise<WorkingShares | NoWorkingShares> {
-  let tries = 0;
+  let attempts = 0;
   for (let from = 0; ; ) {
     const shares = [...intake.taken];
     for (const chosen of candidates(shares, threshold, from)) {
-      if (++tries > mostTries) return { ofAnotherKey: false, ofThreshold: thresholdOf(shares, threshold) };
-      const tried = await attempt(chosen);
-      if (tried === 'accepted') return judgeBy(chosen, intake.taken);
-      if (tried === 'done') return { good: [], wrong: [] };
+      if (++attempts > maxAttempts)
+        return { ofAnotherKey: false, ofThreshold: thresholdOf(shares, threshold) };
+      const outcome = await attempt(chosen);
+      if (outcome === 'accepted') return partitionShares(chosen, intake.taken);
+      if (outcome === 'done') return { good: [], wrong: [] };
       if (shares.length > threshold && fitOneKey(shares, threshold)) return { ofAnotherKey: true };
     }
     from = shares.length;
@@ -71,7 +72,7 @@ function* candidates(
 ): Generator<readonly TakenShare[]> {
   const agreeing = agreement(shares, threshold);
   if (agreeing !== undefined) yield agreeing;
-  for (const positions of choices(shares.length, threshold)) {
+  for (const positions of combinations(shares.length, threshold)) {
     if ((positions.at(-1) as number) < from) continue;
     const chosen = positions.map(at => shares[at] as TakenShare);
     if (agreeing === undefined || chosen.some(share => !agreeing.includes(share))) yield chosen;
@@ -103,7 +104,7 @@ function bytesOf(shares: readonly TakenShare[]): Uint8Array[] {
 }
 
 /** Partitions all shares by whether they are consistent with the set that a server accepted. */
-function judgeBy(proven: readonly TakenShare[], all: readonly TakenShare[]): WorkingShares {
+function partitionShares(proven: readonly TakenShare[], all: readonly TakenShare[]): WorkingShares {
   const fits = (share: TakenShare): boolean => belongsTo(proven, share);
   return { good: all.filter(fits), wrong: all.filter(share => !fits(share)) };
 }
@@ -114,12 +115,12 @@ function judgeBy(proven: readonly TakenShare[], all: readonly TakenShare[]): Wor
 export function belongsTo(set: readonly TakenShare[], share: TakenShare): boolean {
   const { bytes } = share;
   if (set.some(other => other.bytes.length !== bytes.length)) return false;
-  const isTwin = set.some(other => other.bytes.every((byte, at) => byte === bytes[at]));
-  return isTwin || fitOneKey([...set, share], set.length);
+  const isDuplicate = set.some(other => other.bytes.every((byte, at) => byte === bytes[at]));
+  return isDuplicate || fitOneKey([...set, share], set.length);
 }
 
 /** Yields every combination of `size` indexes from 0 to `count` - 1, in lexicographic order. */
-function* choices(count: number, size: number): Generator<readonly number[]> {
+function* combinations(count: number, size: number): Generator<readonly number[]> {
   const at = Array.from({ length: size }, (_, index) => index);
   while (count >= size) {
     yield [...at];

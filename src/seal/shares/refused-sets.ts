@@ -1,35 +1,38 @@
 import { toHex } from '../../core/bytes.ts';
 import type { Clock } from '../../core/clock.ts';
 import { sha256 } from '../../raft/archive/sha256.ts';
-import type { Tried } from './find-working-shares.ts';
+import type { SubmitOutcome } from './find-working-shares.ts';
 import type { TakenShare } from './share-intake.ts';
 
 /**
  * Remembers the hashes of the sets of shares that one node has rejected. Each rejection also discards the
  * shares that people have entered on that node, so resending a bad set over and over would keep it sealed.
  */
-export class RefusedSets {
+export class RejectedSets {
   readonly #clock: Clock;
-  readonly #refusedAtMs = new Map<string, number>();
+  readonly #rejectedAtMs = new Map<string, number>();
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
   /** Calls `submit`, unless this set was rejected before. */
-  async unlessKnown(shares: readonly TakenShare[], submit: () => Promise<Tried>): Promise<Tried> {
+  async unlessKnown(
+    shares: readonly TakenShare[],
+    submit: () => Promise<SubmitOutcome>,
+  ): Promise<SubmitOutcome> {
     const hash = sha256();
     for (const { bytes } of shares) hash.update(bytes);
     const id = toHex(hash.digest());
-    if (this.#refusedAtMs.has(id)) return 'refused';
-    const tried = await submit();
-    if (tried === 'refused') this.#refusedAtMs.set(id, this.#clock.monotonicMs());
-    return tried;
+    if (this.#rejectedAtMs.has(id)) return 'refused';
+    const outcome = await submit();
+    if (outcome === 'refused') this.#rejectedAtMs.set(id, this.#clock.monotonicMs());
+    return outcome;
   }
 
   /** Forgets the rejections that are at least this old. */
   forget(ageMs = 0): void {
-    for (const [id, atMs] of this.#refusedAtMs)
-      if (this.#clock.monotonicMs() - atMs >= ageMs) this.#refusedAtMs.delete(id);
+    for (const [id, atMs] of this.#rejectedAtMs)
+      if (this.#clock.monotonicMs() - atMs >= ageMs) this.#rejectedAtMs.delete(id);
   }
 }

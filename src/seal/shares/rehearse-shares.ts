@@ -6,7 +6,7 @@ import { currentScheme } from '../current-scheme.ts';
 import { SharesRejectedError } from '../errors.ts';
 import { explainRejection } from '../rejection.ts';
 import { RekeyAttempt, type RekeyCall } from '../rekey/rekey-attempt.ts';
-import { withRekeyRights } from '../rekey/rekey-routes.ts';
+import { withRekeyPermission } from '../rekey/rekey-routes.ts';
 import { findWorkingShares } from './find-working-shares.ts';
 import type { ShareSource } from './share-source.ts';
 import { openIntake, takeShares } from './take-shares.ts';
@@ -74,7 +74,7 @@ export async function rehearseShares(
   const call = ceremonyCall(vault, 'rehearseShares', options);
   const state = (): string =>
     'The current shares are still valid. Log in again, and run this again with "takeOver"';
-  return await withRekeyRights(vault, call, state, () => rehearse(vault, shares, call));
+  return await withRekeyPermission(vault, call, state, () => rehearse(vault, shares, call));
 }
 
 async function rehearse(vault: VaultClient, shares: ShareSource, call: RekeyCall): Promise<Rehearsal> {
@@ -87,12 +87,12 @@ async function rehearse(vault: VaultClient, shares: ShareSource, call: RekeyCall
     const found = await findWorkingShares(intake, seal.secret_threshold, chosen => attempt.submit(chosen));
     await attempt.cancel();
     if (found.good !== undefined)
-      return { proven: found.good.map(nameOf), wrong: [...found.wrong.map(nameOf), ...intake.refused] };
-    if (found.ofAnotherKey) return { proven: [], wrong: [...intake.taken.map(nameOf), ...intake.refused] };
+      return { proven: found.good.map(nameOf), wrong: [...found.wrong.map(nameOf), ...intake.rejected] };
+    if (found.ofAnotherKey) return { proven: [], wrong: [...intake.taken.map(nameOf), ...intake.rejected] };
     const why = explainRejection(intake.taken.length, seal.secret_threshold, found);
     const node = vault.nodes[0] as string;
     throw new SharesRejectedError(node, `rehearseShares: the server rejected the shares: ${why}`, {
-      cause: attempt.refusal,
+      cause: attempt.rejection,
     });
   } catch (error) {
     await attempt.tryToCancel();

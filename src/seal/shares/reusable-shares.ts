@@ -7,7 +7,7 @@ import type { KeyShare, ShareSource } from './share-source.ts';
 export class ReusableShares implements AsyncIterable<KeyShare> {
   readonly #iterator: AsyncIterator<KeyShare>;
   readonly #taken: KeyShare[] = [];
-  #asking: Promise<void> | undefined;
+  #pendingRead: Promise<void> | undefined;
   #ended = false;
 
   constructor(source: AsyncIterable<KeyShare>) {
@@ -17,8 +17,8 @@ export class ReusableShares implements AsyncIterable<KeyShare> {
   async *[Symbol.asyncIterator](): AsyncGenerator<KeyShare, void, undefined> {
     for (let at = 0; ; at++) {
       while (at >= this.#taken.length && !this.#ended) {
-        this.#asking ??= this.#ask();
-        await this.#asking;
+        this.#pendingRead ??= this.#readNext();
+        await this.#pendingRead;
       }
       const share = this.#taken[at];
       if (share === undefined) return;
@@ -32,16 +32,16 @@ export class ReusableShares implements AsyncIterable<KeyShare> {
     this.#ended = true;
     const closed = Promise.resolve(this.#iterator.return?.()).catch(() => {});
     // A source that is waiting for input closes only after it gets some, so its closing is not awaited.
-    if (this.#asking === undefined) await closed;
+    if (this.#pendingRead === undefined) await closed;
   }
 
-  async #ask(): Promise<void> {
+  async #readNext(): Promise<void> {
     try {
       const { done, value } = await this.#iterator.next();
       if (done === true) this.#ended = true;
       else if (!this.#ended) this.#taken.push(value);
     } finally {
-      this.#asking = undefined;
+      this.#pendingRead = undefined;
     }
   }
 }

@@ -1,6 +1,6 @@
 import type { VaultClient } from '../../client.ts';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
-import { compareShares, type KeyMark, parseMark } from '../marks/key-mark.ts';
+import { compareKeyGenerations, type KeyMark, parseMark } from '../marks/key-mark.ts';
 
 /**
  * Servers do not record when key shares were created, so the date is kept in a policy that grants nothing.
@@ -29,7 +29,7 @@ export async function writeShareDate(
       `the policy "${policy}" has other content, and was not changed; choose an unused name`,
     );
   const dated = parseMark(JSON.parse(markPattern.exec(before)?.[1] ?? '{}'));
-  if (!areNew && before !== '' && compareShares(dated, mark) !== 'different') return;
+  if (!areNew && before !== '' && compareKeyGenerations(dated, mark) !== 'different') return;
   const at = new Date(vault.clock.nowMs()).toISOString();
   const date = `# The key shares of this cluster were made at ${at}. This policy grants nothing.\n`;
   await vault.sys.policies.write(policy, `${date}# Their mark: ${JSON.stringify(mark ?? {})}\n`);

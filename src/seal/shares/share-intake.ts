@@ -41,7 +41,7 @@ export class ShareIntake {
   readonly #offered = new Set<string>();
   #count = 0;
   #ended = false;
-  #asking = false;
+  #isReading = false;
   #lastProblem = '';
 
   /** @throws {@link InvalidInputError} when an array holds a malformed or duplicate share. */
@@ -70,7 +70,7 @@ export class ShareIntake {
   }
 
   /** The holders who supplied only unusable input. */
-  get refused(): readonly string[] {
+  get rejected(): readonly string[] {
     return [...this.#offered].filter(name => !this.#taken.some(share => share.name === name));
   }
 
@@ -78,9 +78,9 @@ export class ShareIntake {
   async next(): Promise<TakenShare | undefined> {
     const { where, signal, onUnusable } = this.#options;
     while (!this.#ended && this.#iterator !== undefined) {
-      this.#asking = true;
+      this.#isReading = true;
       const result = await waitFor(this.#iterator.next(), { signal, where });
-      this.#asking = false;
+      this.#isReading = false;
       if (result.done === true) {
         this.#ended = true;
         break;
@@ -118,7 +118,7 @@ export class ShareIntake {
     this.#ended = true;
     const closed = Promise.resolve(this.#iterator.return?.()).catch(() => {});
     // A source that is waiting for input closes only after it gets some, so its closing is not awaited.
-    if (!this.#asking) await closed;
+    if (!this.#isReading) await closed;
   }
 
   #wipe(): void {
@@ -173,9 +173,9 @@ function problemOf(bytes: Uint8Array, taken: readonly TakenShare[], threshold: n
   if (length !== shareBytes) return `has ${length} bytes; a key share has ${shareBytes}`;
   if (bytes.at(-1) === 0)
     return 'has an x coordinate of 0 (its last byte), which no share has; enter it again';
-  const twin = taken.find(other => other.bytes.at(-1) === bytes.at(-1));
-  if (twin === undefined) return undefined;
-  return twin.bytes.every((byte, at) => byte === bytes[at])
-    ? `is of the same holder as ${twin.name} (same x); each counts once`
-    : `has the x coordinate of ${twin.name} and other bytes: one of the two is mistyped, from another cluster, or older than the last rekey; leave it out`;
+  const sameCoordinate = taken.find(other => other.bytes.at(-1) === bytes.at(-1));
+  if (sameCoordinate === undefined) return undefined;
+  return sameCoordinate.bytes.every((byte, at) => byte === bytes[at])
+    ? `is of the same holder as ${sameCoordinate.name} (same x); each counts once`
+    : `has the x coordinate of ${sameCoordinate.name} and other bytes: one of the two is mistyped, from another cluster, or older than the last rekey; leave it out`;
 }

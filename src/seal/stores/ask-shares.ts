@@ -49,7 +49,7 @@ export async function* askShares({
 }: AskSharesOptions): AsyncGenerator<HeldShare, void, undefined> {
   const answered: string[] = [];
   let problem: string | undefined;
-  const answers = async function* (): AsyncGenerator<KeyShare, void, undefined> {
+  const inputs = async function* (): AsyncGenerator<KeyShare, void, undefined> {
     const waiting = [...holders];
     for (let holder = waiting.shift(); holder !== undefined; holder = waiting.shift()) {
       const missing = Math.max(threshold - answered.length, 0);
@@ -62,7 +62,7 @@ export async function* askShares({
       if (problem !== undefined) waiting.unshift(holder);
     }
   };
-  const intake = new ShareIntake(answers(), {
+  const intake = new ShareIntake(inputs(), {
     threshold,
     where: 'askShares',
     onUnusable: found => {
@@ -94,9 +94,9 @@ async function findMismatch(
     return undefined; // `ShareIntake` reports malformed input.
   }
   const check = await shareCheck(share);
-  const isWhole = share.length === 33;
+  const isComplete = share.length === 33;
   share.fill(0);
-  if (check === expected || !isWhole) return undefined;
+  if (check === expected || !isComplete) return undefined;
   const owner = Object.keys(checks).find(name => checks[name] === check);
   return owner === undefined
     ? `${holder}: this is not the share that ${holder} was given. It is mistyped, from another cluster, or older than the last rekey`

@@ -5,25 +5,25 @@ import type { ClusterKeys, KeyStore } from './key-store.ts';
 import { shareCheck } from './share-check.ts';
 import { type KeyStoreProblem, listProblems } from './store-problem.ts';
 
-export interface Found {
+export interface StoredKeys {
   readonly store: string;
   readonly keys: ClusterKeys;
 }
 
 /** Returns the keys on which all stores agree, or at least `atLeast` of them, and the stores that differ. */
 export function chooseKeys(
-  found: readonly Found[],
+  found: readonly StoredKeys[],
   atLeast: number,
 ): { readonly keys: ClusterKeys; readonly others: readonly KeyStoreProblem[] } {
-  const groups: Found[][] = [];
+  const groups: StoredKeys[][] = [];
   for (const one of found) {
-    const group = groups.find(([first]) => compareKeys((first as Found).keys, one.keys) === undefined);
+    const group = groups.find(([first]) => compareKeys((first as StoredKeys).keys, one.keys) === undefined);
     if (group === undefined) groups.push([one]);
     else group.push(one);
   }
   groups.sort((one, other) => other.length - one.length);
   const [best = [], second] = groups;
-  const [first] = best as [Found];
+  const [first] = best as [StoredKeys];
   const others = found
     .filter(one => !best.includes(one))
     .map(({ store, keys }) => ({ store, problem: compareKeys(first.keys, keys) as string }));
@@ -39,7 +39,7 @@ export function chooseKeys(
 }
 
 /** Returns whether the check codes of a store show that it does not have these keys. */
-export async function hasOtherEnvelopes(store: KeyStore, keys: ClusterKeys): Promise<boolean> {
+export async function holdsOtherShares(store: KeyStore, keys: ClusterKeys): Promise<boolean> {
   const share = keys.keys?.[0] ?? keys.recovery_keys?.[0];
   const checks = await store.loadChecks?.();
   if (share === undefined || !checks?.length) return false;

@@ -1,13 +1,20 @@
-import { checkWaits } from '../../cluster/check-waits.ts';
+import { checkDurations } from '../../cluster/check-waits.ts';
 import { checkInteger } from '../../core/check-number.ts';
 import { type Clock, systemClock } from '../../core/clock.ts';
 import { InvalidInputError, isVaultError, VaultError, type VaultErrorOptions } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
-import { compareShares } from '../marks/key-mark.ts';
-import { chooseKeys, hasOtherEnvelopes } from './choose-keys.ts';
+import { compareKeyGenerations } from '../marks/key-mark.ts';
+import { chooseKeys, holdsOtherShares } from './choose-keys.ts';
 import { type ClusterKeys, type KeyStore, KeysExistError } from './key-store.ts';
 import { isTransient, retries, retrySave } from './save-keys.ts';
-import { type Answer, answerOf, askOne, foundIn, isTaken, problemsOf } from './store-answers.ts';
+import {
+  callStore,
+  callWithTimeout,
+  foundIn,
+  holdsKeysAlready,
+  problemsOf,
+  type StoreResult,
+} from './store-answers.ts';
 import { type KeyStoreProblem, listProblems } from './store-problem.ts';
 import { checkStoreScheme } from './store-scheme.ts';
 
@@ -72,55 +79,58 @@ export function keyStores(
   const { atLeast = given.length, timeoutMs = 30_000, clock = systemClock } = options;
   // `instanceof Promise` would fail under Jest, where the promises of Node's modules come from another realm.
   const stores = given.map((store, at) =>
-    typeof store === 'object' && 'then' in store ? opening(store, at) : store,
+    typeof store === 'object' && 'then' in store ? pendingStore(store, at) : store,
   );
   if (stores.length === 0) throw new InvalidInputError('stores', 'must have at least one store');
   checkInteger('atLeast', atLeast, { min: 1, max: stores.length });
-  checkWaits(options, 'timeoutMs');
-  refuseSamePlace(stores);
-  refuseOtherSchemes(stores);
+  checkDurations(options, 'timeoutMs');
+  rejectSameLocation(stores);
+  rejectMixedSchemes(stores);
 
-  const ask = <Value>(work: (store: KeyStore) => Promise<Value>, these = stores): Promise<Answer<Value>[]> =>
-    Promise.all(these.map(store => askOne(store, work, timeoutMs, clock)));
+  const callAll = <Value>(
+    work: (store: KeyStore) => Promise<Value>,
+    these = stores,
+  ): Promise<StoreResult<Value>[]> =>
+    Promise.all(these.map(store => callWithTimeout(store, work, timeoutMs, clock)));
   /**
    * Calls all stores. Those that prompt run last and one at a time, because people need time and share one
    * terminal. They are skipped once a result matches `isFatal`.
    */
-  const askInTurn = async (
+  const callPromptingLast = async (
     work: (store: KeyStore) => Promise<void>,
-    ends?: (answer: Answer<void>) => boolean,
+    isFatal?: (result: StoreResult<void>) => boolean,
   ) => {
     const slow = stores.filter(store => store.asksPeople);
-    const answers = await ask(
+    const results = await callAll(
       work,
       stores.filter(store => !slow.includes(store)),
     );
     for (const store of slow) {
-      if (ends && answers.some(ends)) break;
-      answers.push(await answerOf(store, work));
+      if (isFatal && results.some(isFatal)) break;
+      results.push(await callStore(store, work));
     }
-    return answers;
+    return results;
   };
   const report = (problems: readonly KeyStoreProblem[]): void => {
     for (const problem of problems) notify(options.onProblem, problem);
   };
 
   /** A store that timed out is not retried, because its first attempt is still running. */
-  const saveInEnough = async (keys: ClusterKeys): Promise<Answer<void>[]> => {
-    let answers = await askInTurn(store => store.save(keys));
+  const saveInEnough = async (keys: ClusterKeys): Promise<StoreResult<void>[]> => {
+    let results = await callPromptingLast(store => store.save(keys));
     const toRetry = (): KeyStore[] =>
-      storedIn(answers).length >= atLeast
+      storedIn(results).length >= atLeast
         ? []
         : stores.filter(({ name }) =>
-            answers.some(({ store, error }) => store === name && isTransient(error)),
+            results.some(({ store, error }) => store === name && isTransient(error)),
           );
-    if (toRetry().length === 0) return answers;
+    if (toRetry().length === 0) return results;
     for await (const _ of retries({ clock })) {
-      const retried = await ask(store => retrySave(store, keys), toRetry());
-      answers = answers.map(answer => retried.find(({ store }) => store === answer.store) ?? answer);
+      const retried = await callAll(store => retrySave(store, keys), toRetry());
+      results = results.map(result => retried.find(({ store }) => store === result.store) ?? result);
       if (toRetry().length === 0) break;
     }
-    return answers;
+    return results;
   };
   /** After a save, only the stores that took the keys can have the root token. */
   let holding = stores;
@@ -129,16 +139,16 @@ export function keyStores(
    * Calls the stores whose keys match the result of `load`, and those that cannot be read. An outvoted store
    * is skipped, because it has another key generation.
    */
-  const askAgreeing = async <Value>(
+  const callAgreeing = async <Value>(
     work: (store: KeyStore, keys: ClusterKeys) => Promise<Value> | undefined,
   ) => {
-    const found = foundIn(await ask(store => store.load()));
+    const found = foundIn(await callAll(store => store.load()));
     const { keys, others } = found.length > 0 ? chooseKeys(found, atLeast) : { keys: {}, others: [] };
-    const answers = await ask(async store =>
+    const results = await callAll(async store =>
       others.some(other => other.store === store.name) ? undefined : await work(store, keys),
     );
-    report(problemsOf(answers, keys));
-    return answers.flatMap(({ value }) => value ?? []);
+    report(problemsOf(results, keys));
+    return results.flatMap(({ value }) => value ?? []);
   };
 
   return {
@@ -156,19 +166,19 @@ export function keyStores(
     },
     async prepare(call) {
       // Ctrl-C at a prompt cancels the whole operation, instead of counting as one failed store.
-      const isCancelled = ({ store, error }: Answer<void>): boolean =>
+      const isCancelled = ({ store, error }: StoreResult<void>): boolean =>
         isVaultError(error, 'ABORTED') &&
         (call?.signal?.aborted || stores.some(({ name, asksPeople }) => name === store && asksPeople));
-      const answers = await askInTurn(
+      const results = await callPromptingLast(
         store => store.prepare(call),
-        answer => isTaken(answer) || isCancelled(answer),
+        result => holdsKeysAlready(result) || isCancelled(result),
       );
-      const cancelled = answers.find(isCancelled);
+      const cancelled = results.find(isCancelled);
       if (cancelled !== undefined) throw cancelled.error;
-      refuseSamePlace(stores); // Stores that were passed as promises have their names by now.
-      refuseOtherSchemes(stores);
-      const problems = problemsOf(answers, {});
-      const taken = answers.find(isTaken);
+      rejectSameLocation(stores); // Stores that were passed as promises have their names by now.
+      rejectMixedSchemes(stores);
+      const problems = problemsOf(results, {});
+      const taken = results.find(holdsKeysAlready);
       if (taken !== undefined)
         throw new KeysExistError('keyStores', listProblems(problems), { cause: taken.error });
       if (stores.length - problems.length < atLeast) {
@@ -179,9 +189,9 @@ export function keyStores(
       report(problems);
     },
     async save(keys) {
-      const answers = await saveInEnough(keys);
-      const problems = problemsOf(answers, keys);
-      const stored = storedIn(answers);
+      const results = await saveInEnough(keys);
+      const problems = problemsOf(results, keys);
+      const stored = storedIn(results);
       if (stored.length >= atLeast) {
         holding = stores.filter(({ name }) => stored.includes(name));
         return report(problems);
@@ -189,13 +199,13 @@ export function keyStores(
       const have = stored.length === 0 ? 'no store has the keys' : `only ${stored.join(', ')} has the keys`;
       throw new KeysNotStoredError(
         `keyStores: ${have}, and ${atLeast} must: ${listProblems(problems)}. Keep the keys, repair the stores and save the same keys again`,
-        { stored, unknown: answers.filter(({ late }) => late).map(({ store }) => store) },
+        { stored, unknown: results.filter(({ timedOut }) => timedOut).map(({ store }) => store) },
       );
     },
     async load() {
-      const answers = await ask(store => store.load());
-      const problems = problemsOf(answers, {});
-      const found = foundIn(answers);
+      const results = await callAll(store => store.load());
+      const problems = problemsOf(results, {});
+      const found = foundIn(results);
       if (found.length === 0) {
         // A successful save reaches `atLeast` stores. If fewer than that failed, it cannot be hidden in them
         // alone.
@@ -207,7 +217,7 @@ export function keyStores(
         throw new VaultError('NOT_CONVERGED', message, { retryable: true });
       }
       const { keys, others } = chooseKeys(found, atLeast);
-      const empty = answers.filter(answer => !('error' in answer) && answer.value === undefined);
+      const empty = results.filter(result => !('error' in result) && result.value === undefined);
       report([
         ...problems,
         ...others,
@@ -216,34 +226,35 @@ export function keyStores(
       return keys;
     },
     async saveMark(mark) {
-      await askAgreeing(async (store, keys) => {
-        const isMarked = (await store.loadMark?.())?.generation !== undefined;
-        if (!isMarked && !(await hasOtherEnvelopes(store, keys))) await store.saveMark?.(mark);
+      await callAgreeing(async (store, keys) => {
+        const hasGeneration = (await store.loadMark?.())?.generation !== undefined;
+        if (!hasGeneration && !(await holdsOtherShares(store, keys))) await store.saveMark?.(mark);
       });
     },
     async loadMark() {
-      const marks = await askAgreeing(store => store.loadMark?.());
-      if (marks.some(one => marks.some(other => compareShares(one, other) === 'different'))) return undefined;
+      const marks = await callAgreeing(store => store.loadMark?.());
+      if (marks.some(one => marks.some(other => compareKeyGenerations(one, other) === 'different')))
+        return undefined;
       return marks.find(mark => mark.generation !== undefined) ?? marks[0];
     },
     async loadChecks() {
-      return (await ask(async store => await store.loadChecks?.())).flatMap(({ value }) => value ?? []);
+      return (await callAll(async store => await store.loadChecks?.())).flatMap(({ value }) => value ?? []);
     },
     async excludeCluster(clusterId) {
-      await ask(async store => await store.excludeCluster?.(clusterId));
+      await callAll(async store => await store.excludeCluster?.(clusterId));
     },
     async hasOtherHolders() {
-      return (await ask(async store => await store.hasOtherHolders?.())).some(({ value }) => value);
+      return (await callAll(async store => await store.hasOtherHolders?.())).some(({ value }) => value);
     },
   };
 }
 
-function storedIn(answers: readonly Answer<void>[]): string[] {
-  return answers.filter(answer => !('error' in answer)).map(({ store }) => store);
+function storedIn(results: readonly StoreResult<void>[]): string[] {
+  return results.filter(result => !('error' in result)).map(({ store }) => store);
 }
 
 /** Wraps the promise of a store. If it rejects, that counts as one failed store, and the others continue. */
-function opening(store: Promise<KeyStore>, at: number): KeyStore {
+function pendingStore(store: Promise<KeyStore>, at: number): KeyStore {
   let open: KeyStore | undefined;
   store.then(
     opened => {
@@ -276,7 +287,7 @@ function opening(store: Promise<KeyStore>, at: number): KeyStore {
 }
 
 /** Rejects two stores with the same location, because both copies would be lost together. */
-function refuseSamePlace(stores: readonly KeyStore[]): void {
+function rejectSameLocation(stores: readonly KeyStore[]): void {
   for (const [at, { name }] of stores.entries()) {
     const first = stores.findIndex(other => other.name === name);
     if (first < at)
@@ -284,7 +295,7 @@ function refuseSamePlace(stores: readonly KeyStore[]): void {
   }
 }
 
-function refuseOtherSchemes(stores: readonly KeyStore[]): void {
+function rejectMixedSchemes(stores: readonly KeyStore[]): void {
   const first = stores.find(store => store.init !== undefined);
   for (const [at, { init }] of stores.entries())
     if (init !== undefined) checkStoreScheme(first, init, 'secret', `stores[${at}].init.`);

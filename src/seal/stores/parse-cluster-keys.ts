@@ -153,14 +153,14 @@ function checkTogether(
   name: string,
   reject: (problem: string, at: number) => Error,
 ): void {
-  const clear = shares.some(share => share.length <= shareBytes);
+  const isPlaintext = shares.some(share => share.length <= shareBytes);
   for (const [at, share] of shares.entries()) {
     const length = shares[0]?.length;
-    if (clear && share.length !== length)
+    if (isPlaintext && share.length !== length)
       throw reject(`${name}[${at}] has ${share.length} bytes and ${name}[0] has ${length}`, at);
-    const twin = shares.findIndex(
+    const firstIndex = shares.findIndex(
       other => other.length === share.length && other.every((byte, index) => byte === share[index]),
     );
-    if (twin < at) throw reject(`${name}[${at}] repeats ${name}[${twin}]`, at);
+    if (firstIndex < at) throw reject(`${name}[${at}] repeats ${name}[${firstIndex}]`, at);
   }
 }

@@ -55,7 +55,7 @@ export async function callOnKeys<Keys extends ClusterKeys>(
 
 /** Yields once for each retry, after its pause. */
 export async function* retries({ clock, signal }: RetryOptions): AsyncGenerator<void, void, undefined> {
-  const endsMs = clock.monotonicMs() + retryForMs;
+  const deadlineMs = clock.monotonicMs() + retryForMs;
   let isFrozen = false;
   // Real time ends a pause too: keys that are only in memory must not wait for a test clock that nobody advances.
   const schedule: Clock['schedule'] = (delayMs, callback) => {
@@ -75,7 +75,7 @@ export async function* retries({ clock, signal }: RetryOptions): AsyncGenerator<
       if (!isVaultError(error, 'ABORTED')) throw error;
     });
     yield;
-    if (isFrozen || signal?.aborted || clock.monotonicMs() >= endsMs) return;
+    if (isFrozen || signal?.aborted || clock.monotonicMs() >= deadlineMs) return;
   }
 }
 

@@ -1,22 +1,22 @@
 import type { Clock } from '../../core/clock.ts';
 import { waitAtMost } from '../../core/wait.ts';
-import type { Found } from './choose-keys.ts';
-import { hideKeys } from './hide-keys.ts';
+import type { StoredKeys } from './choose-keys.ts';
+import { redactKeys } from './hide-keys.ts';
 import type { ClusterKeys, KeyStore } from './key-store.ts';
 import type { KeyStoreProblem } from './store-problem.ts';
 
 /** The result of calling one store. */
-export interface Answer<Value> {
+export interface StoreResult<Value> {
   readonly store: string;
   readonly value?: Value;
   readonly error?: unknown;
-  readonly late?: boolean;
+  readonly timedOut?: boolean;
 }
 
-export async function answerOf<Value>(
+export async function callStore<Value>(
   store: KeyStore,
   work: (store: KeyStore) => Promise<Value>,
-): Promise<Answer<Value>> {
+): Promise<StoreResult<Value>> {
   try {
     return { store: store.name, value: await work(store) };
   } catch (error) {
@@ -24,29 +24,29 @@ export async function answerOf<Value>(
   }
 }
 
-export function isTaken({ error }: Answer<unknown>): boolean {
+export function holdsKeysAlready({ error }: StoreResult<unknown>): boolean {
   return (error as Error | undefined)?.name === 'KeysExistError';
 }
 
-export async function askOne<Value>(
+export async function callWithTimeout<Value>(
   store: KeyStore,
   work: (store: KeyStore) => Promise<Value>,
   timeoutMs: number,
   clock: Clock,
-): Promise<Answer<Value>> {
-  const answered = await waitAtMost(timeoutMs, answerOf(store, work), { clock });
-  return answered?.value ?? { store: store.name, late: true, error: undefined };
+): Promise<StoreResult<Value>> {
+  const settled = await waitAtMost(timeoutMs, callStore(store, work), { clock });
+  return settled?.value ?? { store: store.name, timedOut: true, error: undefined };
 }
 
-export function problemsOf(answers: readonly Answer<unknown>[], keys: ClusterKeys): KeyStoreProblem[] {
-  return answers
-    .filter(answer => 'error' in answer)
-    .map(({ store, error, late }) => ({
+export function problemsOf(results: readonly StoreResult<unknown>[], keys: ClusterKeys): KeyStoreProblem[] {
+  return results
+    .filter(result => 'error' in result)
+    .map(({ store, error, timedOut }) => ({
       store,
-      problem: late ? 'did not respond in time' : hideKeys(error, keys),
+      problem: timedOut ? 'did not respond in time' : redactKeys(error, keys),
     }));
 }
 
-export function foundIn(answers: readonly Answer<ClusterKeys | undefined>[]): Found[] {
-  return answers.flatMap(({ store, value }) => (value === undefined ? [] : [{ store, keys: value }]));
+export function foundIn(results: readonly StoreResult<ClusterKeys | undefined>[]): StoredKeys[] {
+  return results.flatMap(({ store, value }) => (value === undefined ? [] : [{ store, keys: value }]));
 }

@@ -38,7 +38,7 @@ export function vaultKeyStore(source: ClientOrSession<VaultClient>, mount: strin
   const place = `${mount.replace(/\/+$/, '')}/${path.replace(/^\/+/, '')}`;
   const name = `${vault.nodes[0]} ${place}`;
 
-  const look = async (): Promise<Content> => {
+  const readContent = async (): Promise<Content> => {
     const found = await kv.read(path).catch((error: unknown) => {
       if (isVaultError(error, 'NOT_FOUND')) return undefined;
       throw error;
@@ -58,10 +58,10 @@ export function vaultKeyStore(source: ClientOrSession<VaultClient>, mount: strin
   };
 
   /** Writes `data`, which may replace only a reservation, and returns when it can be read back. */
-  const write = async (data: ClusterKeys | typeof reserved, isThere: (now: Content) => boolean) => {
+  const write = async (data: ClusterKeys | typeof reserved, isWritten: (now: Content) => boolean) => {
     for (let attempt = 1; ; attempt++) {
-      const before = await look();
-      if (isThere(before)) return;
+      const before = await readContent();
+      if (isWritten(before)) return;
       if (before.keys !== undefined) throw keysExist(name);
       try {
         const { deletion_time } = await kv.write(path, data, { cas: before.version });
@@ -74,11 +74,11 @@ export function vaultKeyStore(source: ClientOrSession<VaultClient>, mount: strin
         // Someone else wrote concurrently, or the write was applied and its response was lost. Read the path
         // again.
         if (isVaultError(error, 'INVALID_INPUT') || attempt === 3) throw error;
-        if (!isVaultError(error, 'CHECK_AND_SET_FAILED') && !isThere(await look())) throw error;
+        if (!isVaultError(error, 'CHECK_AND_SET_FAILED') && !isWritten(await readContent())) throw error;
       }
     }
     // A standby may be a moment behind.
-    await pollUntil(look, isThere, {
+    await pollUntil(readContent, isWritten, {
       clock: vault.clock,
       where: 'vaultKeyStore',
       timeoutMs: 10_000,
@@ -88,7 +88,7 @@ export function vaultKeyStore(source: ClientOrSession<VaultClient>, mount: strin
   };
 
   let excluded: string | undefined;
-  const refuseOwnCluster = async (): Promise<void> => {
+  const rejectOwnCluster = async (): Promise<void> => {
     if (excluded === undefined) return;
     const status = await vault
       .withNamespace('')
@@ -111,8 +111,8 @@ export function vaultKeyStore(source: ClientOrSession<VaultClient>, mount: strin
       excluded = clusterId;
     },
     async prepare() {
-      await refuseOwnCluster();
-      const { keys, version } = await look();
+      await rejectOwnCluster();
+      const { keys, version } = await readContent();
       if (keys !== undefined) throw keysExist(name);
       await write(reserved, now => now.keys === undefined && now.version > version);
       if (version > 0) return;
@@ -123,18 +123,18 @@ export function vaultKeyStore(source: ClientOrSession<VaultClient>, mount: strin
       });
     },
     async save(keys) {
-      await refuseOwnCluster();
+      await rejectOwnCluster();
       await write(keys, now => now.keys !== undefined && compareKeys(keys, now.keys) === undefined);
     },
     async load() {
-      return (await look()).keys;
+      return (await readContent()).keys;
     },
     async saveMark(mark) {
-      const { keys, data, version } = await look();
+      const { keys, data, version } = await readContent();
       if (keys !== undefined) await kv.write(path, { ...data, mark: parseMark(mark) }, { cas: version });
     },
     async loadMark() {
-      return parseMark((await look()).data?.['mark']);
+      return parseMark((await readContent()).data?.['mark']);
     },
   };
 }

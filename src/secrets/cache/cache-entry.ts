@@ -17,7 +17,7 @@ export class CacheEntry {
   pending: ApprovalPendingError | undefined;
   readonly names: { readonly mount: string; readonly path: string };
   readonly #keep: CacheKeeping;
-  readonly #steadyMs: number;
+  readonly #monotonicMs: number;
   readonly #wallMs: number;
   #data: SecretData | undefined;
   #bytes: Uint8Array | undefined;
@@ -26,7 +26,7 @@ export class CacheEntry {
   constructor(clock: Clock, keep: CacheKeeping, { mount, path }: CacheEntry['names']) {
     this.names = { mount, path };
     this.#keep = keep;
-    this.#steadyMs = clock.monotonicMs();
+    this.#monotonicMs = clock.monotonicMs();
     this.#wallMs = clock.nowMs();
   }
 
@@ -38,7 +38,7 @@ export class CacheEntry {
 
   /** Uses whichever clock advanced more, because the monotonic clock stops while the machine is suspended. */
   ageMs(clock: Clock): number {
-    return Math.max(clock.monotonicMs() - this.#steadyMs, clock.nowMs() - this.#wallMs);
+    return Math.max(clock.monotonicMs() - this.#monotonicMs, clock.nowMs() - this.#wallMs);
   }
 
   read<Data>(from: CachedSecret['from'], ageMs: number): CachedSecret<Data> {

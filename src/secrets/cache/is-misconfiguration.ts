@@ -1,5 +1,5 @@
 import { isVaultError } from '../../core/errors.ts';
-import { isTrustFailure, transportErrorCode } from '../../http/transport.ts';
+import { isTlsFailure, transportErrorCode } from '../../http/transport.ts';
 
 /** Matches the errors for a role that does not exist, or that does not allow this service account. */
 const wrongRole =
@@ -23,7 +23,7 @@ export function isMisconfiguration(error: unknown): boolean {
       return true;
     case 'NETWORK':
       // An expired certificate is an outage of the server: no setting of the client is wrong.
-      return isTrustFailure(error.cause) && transportErrorCode(error.cause) !== 'CERT_HAS_EXPIRED';
+      return isTlsFailure(error.cause) && transportErrorCode(error.cause) !== 'CERT_HAS_EXPIRED';
     default:
       return false;
   }

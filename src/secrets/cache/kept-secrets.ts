@@ -9,7 +9,7 @@ interface Limits {
 }
 
 /** The entries of a cache. Expired entries are removed, and the least recently used if there are too many. */
-export class KeptSecrets {
+export class CacheEntries {
   readonly #clock: Clock;
   readonly #limits: Limits;
   readonly #entries = new Map<string, CacheEntry>();
@@ -33,7 +33,7 @@ export class KeptSecrets {
     // Eviction comes first, because the new entry has not been used yet and would be the one evicted.
     while (this.#entries.size >= this.#limits.maxEntries) this.#evictOne();
     this.#entries.set(key, entry);
-    this.#planSweep(this.lifeMs(entry));
+    this.#planSweep(this.maxAgeMsOf(entry));
   }
 
   delete(key: string): void {
@@ -56,7 +56,7 @@ export class KeptSecrets {
    * Returns the maximum age of an entry. A read that awaits approval is kept until its wrapping token
    * expires.
    */
-  lifeMs({ pending }: CacheEntry): number {
+  maxAgeMsOf({ pending }: CacheEntry): number {
     return pending === undefined ? this.#limits.maxAgeMs : pending.ttlSeconds * 1000;
   }
 
@@ -79,7 +79,7 @@ export class KeptSecrets {
     this.#cancelSweep = undefined;
     let nextMs = Number.POSITIVE_INFINITY;
     for (const [key, entry] of this.#entries) {
-      const leftMs = this.lifeMs(entry) - entry.ageMs(this.#clock);
+      const leftMs = this.maxAgeMsOf(entry) - entry.ageMs(this.#clock);
       if (leftMs < 0) this.delete(key);
       else nextMs = Math.min(nextMs, leftMs);
     }

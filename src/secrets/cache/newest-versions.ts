@@ -10,23 +10,23 @@ const rememberMs = 60_000;
 /** The newest version of each secret that was written or read in the last minute. */
 export class NewestVersions {
   readonly #clock: Clock;
-  readonly #most: number;
+  readonly #maxEntries: number;
   readonly #seen = new Map<string, { readonly info: Kv2VersionInfo; readonly atMs: number }>();
 
-  constructor(clock: Clock, most: number) {
+  constructor(clock: Clock, maxEntries: number) {
     this.#clock = clock;
-    this.#most = most;
+    this.#maxEntries = maxEntries;
   }
 
   /** Records a version. Returns false if a newer one is known, as for a response from a lagging standby. */
-  note(secret: string, info: Kv2VersionInfo): boolean {
+  record(secret: string, info: Kv2VersionInfo): boolean {
     const atMs = this.#clock.monotonicMs();
     const known = this.#seen.get(secret);
     if (known !== undefined && atMs - known.atMs < rememberMs && isOlder(info, known.info)) return false;
     this.#seen.delete(secret);
     this.#seen.set(secret, { info, atMs });
     const [first] = this.#seen.keys();
-    if (this.#seen.size > this.#most && first !== undefined) this.#seen.delete(first);
+    if (this.#seen.size > this.#maxEntries && first !== undefined) this.#seen.delete(first);
     return true;
   }
 

@@ -21,13 +21,13 @@ const outageCodes: ReadonlySet<VaultErrorCode> = new Set<VaultErrorCode>([
 ]);
 
 /** Whether a read failed without a response about the secret. "Denied" and "not found" are such responses. */
-export function isUnanswered(error: unknown): error is VaultError {
+export function isUnavailable(error: unknown): error is VaultError {
   return isVaultError(error) && outageCodes.has(error.code);
 }
 
 /** Whether a fallback may stand in for a failed read. It must not hide a wrong setting. */
 export function isOutage(error: unknown): error is VaultError {
-  return isUnanswered(error) && !isMisconfiguration(error);
+  return isUnavailable(error) && !isMisconfiguration(error);
 }
 
 /** Whether a failure affects the whole server. A rate limit, for example, may affect only one path. */
@@ -37,7 +37,7 @@ function isDown(error: unknown): boolean {
 }
 
 /** How long a read with a fallback waits for a server that sends no usable response. */
-const silenceMs = 5000;
+const fallbackAfterMs = 5000;
 /**
  * A failure that takes this long delays readers. After a faster one, the next reader can afford to try again.
  */
@@ -116,7 +116,7 @@ export class Outage {
       stopListening?.();
     }
     this.#remember(read);
-    return new VaultError('TIMEOUT', `${this.#where}: no response within ${silenceMs} ms`, {
+    return new VaultError('TIMEOUT', `${this.#where}: no response within ${fallbackAfterMs} ms`, {
       retryable: true,
     });
   }
@@ -126,13 +126,13 @@ export class Outage {
     const nowMs = this.#clock.monotonicMs();
     const tookMs = nowMs - read.progressMs;
     if (!isOutage(error)) this.#respondedMs = nowMs;
-    if (isOutage(error) && tookMs >= (isDown(error) ? noticeableMs : silenceMs)) this.#remember(read);
+    if (isOutage(error) && tookMs >= (isDown(error) ? noticeableMs : fallbackAfterMs)) this.#remember(read);
     else this.#untilMs = Number.NEGATIVE_INFINITY;
   }
 
   #waitMs({ progressMs }: RunningRead): number {
     const nowMs = this.#clock.monotonicMs();
-    return nowMs < this.#untilMs ? 0 : progressMs + silenceMs - nowMs;
+    return nowMs < this.#untilMs ? 0 : progressMs + fallbackAfterMs - nowMs;
   }
 
   /** Records an outage, unless another read got a response while this one was hanging or failing. */

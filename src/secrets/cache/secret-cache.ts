@@ -19,9 +19,9 @@ import { CacheEntry, type CacheKeeping } from './cache-entry.ts';
 import type { CacheClient, CacheEvent, CacheHolder, SecretCacheOptions } from './cache-options.ts';
 import { CachedKv1, CachedKv2, trim } from './cached-kv.ts';
 import type { CachedRequest, CachedSecret, CacheStore } from './cached-secret.ts';
-import { KeptSecrets } from './kept-secrets.ts';
+import { CacheEntries } from './kept-secrets.ts';
 import { NewestVersions } from './newest-versions.ts';
-import { isOutage, isUnanswered, Outage, type RunningRead, watchReachability } from './outage.ts';
+import { isOutage, isUnavailable, Outage, type RunningRead, watchReachability } from './outage.ts';
 
 /**
  * Returns a cache for secrets of the KV engine. Reads are served from memory for `ttlMs`, and concurrent
@@ -65,14 +65,14 @@ export class SecretCache {
   readonly #clock: Clock;
   readonly #ttlMs: number;
   readonly #keep: CacheKeeping;
-  readonly #kept: KeptSecrets;
-  readonly #flights = new Map<string, Flight>();
+  readonly #entries: CacheEntries;
+  readonly #inFlight = new Map<string, InFlightRead>();
   readonly #feed = new EventFeed<CacheEvent>();
   readonly #newest: NewestVersions;
   readonly #store: CacheStore = {
     give: request => this.#read(request),
     forget: secret => this.#forget(secret),
-    wrote: (secret, info) => void this.#newest.note(secret, info),
+    wrote: (secret, info) => void this.#newest.record(secret, info),
   };
 
   constructor(source: CacheClient | CacheHolder, options: SecretCacheOptions = {}) {
@@ -91,7 +91,7 @@ export class SecretCache {
     this.#outage = new Outage(this.#clock, 'secretCache', this.#session);
     this.#ttlMs = checkNumber('ttlMs', ttlMs, { min: 0, max: Number.POSITIVE_INFINITY });
     this.#keep = keep;
-    this.#kept = new KeptSecrets(this.#clock, {
+    this.#entries = new CacheEntries(this.#clock, {
       maxAgeMs: checkNumber('maxAgeMs', maxAgeMs, { min: ttlMs, max: Number.POSITIVE_INFINITY }),
       maxEntries: checkNumber('maxEntries', maxEntries, { min: 1, max: Number.POSITIVE_INFINITY }),
       onEvict: entry => this.#emit('evicted', entry.names, entry.ageMs(this.#clock)),
@@ -105,7 +105,7 @@ export class SecretCache {
 
   /** The number of secrets in the cache, and of reads that wait for approval. */
   get size(): number {
-    return this.#kept.size;
+    return this.#entries.size;
   }
 
   /** The events of this cache, for a `for await` loop. See {@link CacheEvent}. */
@@ -125,10 +125,10 @@ export class SecretCache {
 
   /** Removes all secrets, and overwrites their bytes. The results of reads in flight are not cached. */
   clear(): void {
-    this.#kept.clear();
+    this.#entries.clear();
     this.#newest.clear();
-    for (const flight of this.#flights.values()) flight.keeps = false;
-    this.#flights.clear();
+    for (const joinOrStartRead of this.#inFlight.values()) joinOrStartRead.cacheable = false;
+    this.#inFlight.clear();
   }
 
   /**
@@ -149,29 +149,29 @@ export class SecretCache {
 
   #read<Data>(request: CachedRequest<Data>): Promise<CachedSecret<Data>> {
     const key = `${request.secret}\0${request.version ?? ''}\0${this.#identity}`;
-    const entry = this.#kept.get(key);
+    const entry = this.#entries.get(key);
     if (entry === undefined) return this.#fetch(key, request);
     const ageMs = entry.ageMs(this.#clock);
-    if (ageMs > this.#kept.lifeMs(entry)) {
-      this.#kept.delete(key);
+    if (ageMs > this.#entries.maxAgeMsOf(entry)) {
+      this.#entries.delete(key);
       return this.#fetch(key, request);
     }
     entry.used = true;
     if (entry.pending !== undefined) return Promise.reject(entry.pending);
     if (ageMs <= this.#ttlMs) return Promise.resolve(entry.read<Data>('cache', ageMs));
     if (request.options?.stale !== true) return this.#fetch(key, request);
-    this.#leaveRunning(this.#flight(key, request), request);
+    this.#leaveRunning(this.#joinOrStartRead(key, request), request);
     this.#emit('stale', request, ageMs);
     return Promise.resolve(entry.read<Data>('stale', ageMs));
   }
 
   #forget(secret: string): void {
     const prefix = `${secret}\0`;
-    this.#kept.deleteAll(prefix);
-    for (const [key, flight] of this.#flights) {
+    this.#entries.deleteAll(prefix);
+    for (const [key, joinOrStartRead] of this.#inFlight) {
       if (!key.startsWith(prefix)) continue;
-      flight.keeps = false;
-      this.#flights.delete(key);
+      joinOrStartRead.cacheable = false;
+      this.#inFlight.delete(key);
     }
   }
 
@@ -187,23 +187,23 @@ export class SecretCache {
     if (this.#closed.signal.aborted)
       throw new VaultError('ABORTED', 'secretCache: this cache is closed; create a new one');
     const { fallback, signal } = request.options ?? {};
-    const flight = this.#flight(key, request);
-    const answer = (): Promise<CachedSecret<Data>> =>
-      waitFor(flight.done as Promise<CachedSecret<Data>>, { signal, where: 'secretCache' });
+    const joinOrStartRead = this.#joinOrStartRead(key, request);
+    const awaitResponse = (): Promise<CachedSecret<Data>> =>
+      waitFor(joinOrStartRead.done as Promise<CachedSecret<Data>>, { signal, where: 'secretCache' });
     let code: VaultErrorCode;
     try {
-      const reason = fallback === undefined ? undefined : await this.#outage.wait(flight, signal);
-      if (reason === undefined) return await answer();
+      const reason = fallback === undefined ? undefined : await this.#outage.wait(joinOrStartRead, signal);
+      if (reason === undefined) return await awaitResponse();
       code = reason.code;
-      this.#leaveRunning(flight, request);
+      this.#leaveRunning(joinOrStartRead, request);
     } catch (error) {
-      if (!isUnanswered(error)) throw error;
+      if (!isUnavailable(error)) throw error;
       code = error.code;
       this.#emit('refresh-failed', request, 0, code);
       if (fallback === undefined || !isOutage(error)) throw error;
     }
     const data = await this.#fallBack(fallback, request);
-    if (data === undefined) return await answer();
+    if (data === undefined) return await awaitResponse();
     this.#emit('fallback', request, 0, code);
     return { data, metadata: undefined, from: 'fallback', ageMs: 0 };
   }
@@ -229,10 +229,10 @@ export class SecretCache {
   /**
    * Lets a request continue after its reader got a stale value or a fallback. Its failure becomes an event.
    */
-  #leaveRunning<Data>(flight: Flight, request: CachedRequest<Data>): void {
-    if (flight.inBackground) return;
-    flight.inBackground = true;
-    flight.done.catch((error: unknown) => {
+  #leaveRunning<Data>(joinOrStartRead: InFlightRead, request: CachedRequest<Data>): void {
+    if (joinOrStartRead.inBackground) return;
+    joinOrStartRead.inBackground = true;
+    joinOrStartRead.done.catch((error: unknown) => {
       const code = isVaultError(error) ? error.code : undefined;
       this.#emit('refresh-failed', request, 0, code, approvalOf(error));
     });
@@ -242,56 +242,60 @@ export class SecretCache {
    * Returns the request in flight for a key, or starts one. A reader that aborts leaves it running for the
    * others.
    */
-  #flight<Data>(key: string, request: CachedRequest<Data>): Flight {
-    let flight = this.#flights.get(key);
-    if (flight === undefined) {
-      flight = {
-        keeps: true,
+  #joinOrStartRead<Data>(key: string, request: CachedRequest<Data>): InFlightRead {
+    let joinOrStartRead = this.#inFlight.get(key);
+    if (joinOrStartRead === undefined) {
+      joinOrStartRead = {
+        cacheable: true,
         inBackground: false,
         progressMs: this.#clock.monotonicMs(),
         done: undefined as never,
         ...watchReachability(),
       };
-      flight.done = this.#load(key, request, flight);
-      this.#flights.set(key, flight);
+      joinOrStartRead.done = this.#load(key, request, joinOrStartRead);
+      this.#inFlight.set(key, joinOrStartRead);
     }
-    return flight;
+    return joinOrStartRead;
   }
 
-  async #load<Data>(key: string, request: CachedRequest<Data>, flight: Flight): Promise<CachedSecret> {
+  async #load<Data>(
+    key: string,
+    request: CachedRequest<Data>,
+    joinOrStartRead: InFlightRead,
+  ): Promise<CachedSecret> {
     const entry = new CacheEntry(this.#clock, this.#keep, request);
     const identity = this.#identity;
     try {
-      const { onUnreachable } = flight;
+      const { onUnreachable } = joinOrStartRead;
       const call = { timeoutMs: request.options?.timeoutMs, signal: this.#closed.signal, onUnreachable };
       const { data, metadata } = await request.load(call);
-      this.#outage.ended(flight);
+      this.#outage.ended(joinOrStartRead);
       // If the session logged in as someone else meanwhile, the response may belong to either identity.
-      if (this.#identity !== identity) flight.keeps = false;
+      if (this.#identity !== identity) joinOrStartRead.cacheable = false;
       // A lagging standby may respond with an older version than the one in the cache.
       const isNewest = request.version === undefined && metadata !== undefined;
-      if (isNewest && !this.#newest.note(request.secret, metadata)) flight.keeps = false;
+      if (isNewest && !this.#newest.record(request.secret, metadata)) joinOrStartRead.cacheable = false;
       if (data === null) {
-        if (flight.keeps) this.#kept.delete(key);
+        if (joinOrStartRead.cacheable) this.#entries.delete(key);
       } else {
         entry.fill(data as SecretData, metadata);
-        if (flight.keeps) this.#kept.set(key, entry);
+        if (joinOrStartRead.cacheable) this.#entries.set(key, entry);
       }
       this.#emit('read', request, 0);
       if (data === null) return { data, metadata, from: 'server', ageMs: 0 };
       return entry.read('server', 0);
     } catch (error) {
-      this.#outage.ended(flight, error);
-      if (this.#identity !== identity) flight.keeps = false;
+      this.#outage.ended(joinOrStartRead, error);
+      if (this.#identity !== identity) joinOrStartRead.cacheable = false;
       // After "denied" or "not found", the cached secret must not be served any more.
-      if (flight.keeps && !isUnanswered(error)) this.#kept.delete(key);
-      if (flight.keeps && isVaultError(error, 'APPROVAL_PENDING')) {
+      if (joinOrStartRead.cacheable && !isUnavailable(error)) this.#entries.delete(key);
+      if (joinOrStartRead.cacheable && isVaultError(error, 'APPROVAL_PENDING')) {
         entry.pending = error as unknown as ApprovalPendingError;
-        this.#kept.set(key, entry);
+        this.#entries.set(key, entry);
       }
       throw error;
     } finally {
-      if (this.#flights.get(key) === flight) this.#flights.delete(key);
+      if (this.#inFlight.get(key) === joinOrStartRead) this.#inFlight.delete(key);
     }
   }
 
@@ -309,12 +313,12 @@ export class SecretCache {
 }
 
 /** One request in flight, shared by all readers that wait for it. */
-interface Flight extends RunningRead {
+interface InFlightRead extends RunningRead {
   /**
    * Whether the response may be cached. It is false if, for example, a write has outdated it before it
    * arrived.
    */
-  keeps: boolean;
+  cacheable: boolean;
   inBackground: boolean;
   done: Promise<CachedSecret>;
   readonly onUnreachable: (error: VaultError) => void;

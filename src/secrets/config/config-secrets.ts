@@ -66,7 +66,7 @@ function secretReader(
       }
       return { secret, optional: optional === true, value: (await changes.newest())?.data };
     } catch (error) {
-      throw naming(secret, error);
+      throw withSecretPath(secret, error);
     }
   };
 }
@@ -101,7 +101,7 @@ function notASecret(where: string): InvalidInputError {
 }
 
 /** Adds the path of the secret, as `from` spells it, to a permission error. */
-function naming(secret: string, error: unknown): unknown {
+function withSecretPath(secret: string, error: unknown): unknown {
   if (error instanceof PermissionDeniedError)
     return new PermissionDeniedError(error.code, error, `loadConfig needs a token that may read ${secret}`);
   return error;

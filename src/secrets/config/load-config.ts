@@ -1,5 +1,5 @@
 import { InvalidInputError } from '../../core/errors.ts';
-import { Handover } from '../../core/handover.ts';
+import { ChangeNotifier } from '../../core/handover.ts';
 import { stringifyJson } from '../../core/json.ts';
 import { onAbort } from '../../core/on-abort.ts';
 import { sessionOf } from '../../core/session-link.ts';
@@ -136,7 +136,7 @@ export async function loadConfig<Config>(
 
   const first = await poller.open(start);
   let { version } = first;
-  const listener = new Handover(version, deliver, {
+  const listener = new ChangeNotifier(version, deliver, {
     clock,
     onError: error => report.listenerFailed(error),
   });

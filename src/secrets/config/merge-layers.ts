@@ -27,8 +27,8 @@ export function isRecord(value: unknown): value is Readonly<Record<string, unkno
 /** Leaves out the layers without a value, and those that a later one replaces. */
 function inEffect(layers: readonly Layer[]): readonly Layer[] {
   const given = layers.filter(({ value }) => value !== undefined);
-  const lastWhole = given.findLastIndex(({ value }) => !isRecord(value));
-  return given.slice(Math.min(lastWhole + 1, given.length - 1));
+  const lastNonObject = given.findLastIndex(({ value }) => !isRecord(value));
+  return given.slice(Math.min(lastNonObject + 1, given.length - 1));
 }
 
 function ownField(value: unknown, key: PropertyKey): unknown {

@@ -8,7 +8,9 @@ export function differencesOf(original: StoredSecret, copy: StoredSecret): reado
   const [was = '', is = ''] = [original, copy].map(({ secret }) => secret.metadata?.deletion_time);
   const found: string[] = [];
   if (was !== is && !(Math.abs(Date.parse(was) - Date.parse(is)) < toleranceMs))
-    found.push(`the original ${ending(was)}, but the copy ${ending(is)}; rewrite or delete the copy in time`);
+    found.push(
+      `the original ${describeExpiry(was)}, but the copy ${describeExpiry(is)}; rewrite or delete the copy in time`,
+    );
   const lifetime = lifetimeOf(original.metadata);
   if (lifetime !== undefined && lifetime !== lifetimeOf(copy.metadata))
     found.push(`the copy lacks delete_version_after of ${lifetime}; set it if later versions must expire`);
@@ -22,6 +24,6 @@ export function lacksCustomMetadata(original: StoredSecret, copy: StoredSecret):
   return entries.some(([name, value]) => copy.metadata?.custom_metadata?.[name] !== value);
 }
 
-function ending(time: string): string {
+function describeExpiry(time: string): string {
   return time === '' ? 'never expires' : `expires at ${time}`;
 }

@@ -2,7 +2,7 @@ import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { notify } from '../../core/notify.ts';
 import type { Requester } from '../../routes.ts';
 import type { AnyKvSecret } from '../kv/any-kv.ts';
-import { concurrencyOf, isAboutPath, type WalkOptions } from '../kv/walk-folders.ts';
+import { concurrencyOf, isPathSpecificError, type WalkOptions } from '../kv/walk-folders.ts';
 import { mapInOrder } from '../map-in-order.ts';
 import type { SecretData } from '../routes.ts';
 import { openFolder, pathsIn, readLive } from './open-folder.ts';
@@ -72,7 +72,7 @@ export async function* readFolder<Data extends object = SecretData>(
       const secret = await readLive(folder.kv, path, { signal, timeoutMs });
       return secret && { path, ...secret };
     } catch (error) {
-      if (onError === undefined || !isAboutPath(error)) throw error;
+      if (onError === undefined || !isPathSpecificError(error)) throw error;
       onError(error, path);
       return undefined;
     }

@@ -3,7 +3,7 @@ import { InvalidInputError, isVaultError, type VaultError } from '../../core/err
 import { notify } from '../../core/notify.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import { withOptions } from '../../http/request/with-options.ts';
-import { asFolder, concurrencyOf, isAboutPath } from '../kv/walk-folders.ts';
+import { asFolder, concurrencyOf, isPathSpecificError } from '../kv/walk-folders.ts';
 import type { LeaderReader } from '../leader-reader.ts';
 import { mapInOrder } from '../map-in-order.ts';
 import { explainEmptySource } from './empty-source.ts';
@@ -118,7 +118,7 @@ async function transferFolder(
     } catch (error) {
       if (!isVaultError(error)) throw error;
       fail(error, path);
-      stopped ||= !isAboutPath(error);
+      stopped ||= !isPathSpecificError(error);
     }
   };
   const transfers = mapInOrder(paths, { concurrency }, path =>

@@ -28,12 +28,12 @@ export async function writeCopy(
   const lifetime = lifetimeOf(wanted);
   // `delete_version_after` applies only to later writes. If the original version does not expire, it is
   // therefore set after the copy is written.
-  const ends = Boolean(secret.metadata?.deletion_time);
+  const expires = Boolean(secret.metadata?.deletion_time);
   const settings = {
     max_versions: wanted?.max_versions || undefined,
     cas_required: wanted?.cas_required || undefined,
     metadata_cas_required: wanted?.metadata_cas_required || undefined,
-    delete_version_after: ends ? lifetime : undefined,
+    delete_version_after: expires ? lifetime : undefined,
     custom_metadata: wanted?.custom_metadata ?? undefined,
   };
   // Nothing is sent for default settings, so that most copies need no permission to write metadata.
@@ -46,7 +46,7 @@ export async function writeCopy(
     if (isVaultError(error, 'CHECK_AND_SET_FAILED')) return;
     throw error;
   }
-  if (ends || lifetime === undefined) return;
+  if (expires || lifetime === undefined) return;
   const metadata_cas = (await kv.readMetadata(path, call)).current_metadata_version;
   await kv.writeMetadata(path, { delete_version_after: lifetime, metadata_cas }, call);
 }

@@ -3,7 +3,7 @@ import { afterLastArgument, checkOptions } from '../../http/request/check-option
 import type { CallOptions, Requester } from '../../routes.ts';
 import type { KvSecret, SecretData, SecretInput } from '../routes.ts';
 import { knownMount } from './known-versions.ts';
-import { askVersion, kvVersion } from './kv-version.ts';
+import { kvVersion, lookUpVersion } from './kv-version.ts';
 import { Kv1 } from './kv1.ts';
 import { Kv2, type Kv2WriteOptions } from './kv2.ts';
 
@@ -48,7 +48,7 @@ export class AnyKv {
       return secret;
     } catch (error) {
       // The version is unknown and the v2 read failed, but a KV v1 engine may still have the secret.
-      if (!isRefusal(error) && !isVaultError(error, 'NOT_FOUND')) throw error;
+      if (!isDeniedOrUnsupported(error) && !isVaultError(error, 'NOT_FOUND')) throw error;
       const again =
         version === 'denied'
           ? knownMount(requester, mount).version
@@ -88,15 +88,15 @@ export class AnyKv {
     call: (kv: Kv1 | Kv2) => Promise<Result>,
   ): Promise<Result> {
     const [requester, mount] = [this.#requester, this.#mount];
-    const ask = () =>
-      askVersion(requester, mount, { signal: options?.signal, timeoutMs: options?.timeoutMs });
+    const lookUp = () =>
+      lookUpVersion(requester, mount, { signal: options?.signal, timeoutMs: options?.timeoutMs });
     const quick = await kvVersion(requester, mount, options);
-    if ((quick === 'unanswered' ? await ask() : quick) === 1) {
+    if ((quick === 'unanswered' ? await lookUp() : quick) === 1) {
       try {
         return await call(new Kv1(requester, mount));
       } catch (error) {
         // After an upgrade to KV v2, the old paths no longer exist, or the policy no longer allows them.
-        if (!isRefusal(error) || (await ask()) !== 2) throw error;
+        if (!isDeniedOrUnsupported(error) || (await lookUp()) !== 2) throw error;
       }
     }
     // KV v2 is also assumed if the version lookup was denied. If the call is denied too, its error says why.
@@ -104,6 +104,6 @@ export class AnyKv {
   }
 }
 
-function isRefusal(error: unknown): boolean {
+function isDeniedOrUnsupported(error: unknown): boolean {
   return isVaultError(error, 'UNSUPPORTED_BY_SERVER') || isVaultError(error, 'PERMISSION_DENIED');
 }

@@ -21,7 +21,7 @@ export interface KnownMount {
   /**
    * The lookups in flight. Clients do not share them, because one token may be denied where another is not.
    */
-  readonly asking: WeakMap<Requester, Promise<KvVersion | 'denied' | 'unanswered'>>;
+  readonly lookups: WeakMap<Requester, Promise<KvVersion | 'denied' | 'unanswered'>>;
 }
 
 interface Place {
@@ -33,7 +33,7 @@ const places = new WeakMap<Requester, Place>();
 const known = new WeakMap<object, Map<string, KnownMount>>();
 
 /** Bounds the memory of a program that creates a mount or a namespace for each customer. */
-const mostMounts = 10_000;
+const maxMounts = 10_000;
 
 /** Lets a client share the KV versions of mounts with all clients of the same pipeline and namespace. */
 export function shareKvVersions(client: Requester, place: Place): void {
@@ -46,17 +46,17 @@ export function knownMount(client: Requester, mount: string): KnownMount {
   const mounts = known.get(pipeline ?? client) ?? new Map<string, KnownMount>();
   known.set(pipeline ?? client, mounts);
   const key = `${namespace}\0${mount}`;
-  const record = mounts.get(key) ?? { clock: pipeline?.options.clock ?? systemClock, asking: new WeakMap() };
-  if (mounts.size >= mostMounts) mounts.clear();
+  const record = mounts.get(key) ?? { clock: pipeline?.options.clock ?? systemClock, lookups: new WeakMap() };
+  if (mounts.size >= maxMounts) mounts.clear();
   mounts.set(key, record);
   return record;
 }
 
-const mostWrites = 100;
+const maxWrites = 100;
 
 /** Notes a successful write to an engine of version 2. */
-export function noteWrite(known: KnownMount, path: string, version: Kv2VersionInfo): void {
+export function recordWrite(known: KnownMount, path: string, version: Kv2VersionInfo): void {
   known.version = 2;
-  if (known.written === undefined || known.written.size >= mostWrites) known.written = new Map();
+  if (known.written === undefined || known.written.size >= maxWrites) known.written = new Map();
   known.written.set(path, { ...version });
 }

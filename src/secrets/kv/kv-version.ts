@@ -53,22 +53,22 @@ export async function kvVersion(
   const { version, timedOutMs, clock } = known;
   if (version !== undefined && version === (expected ?? version)) return version;
   if (timedOutMs !== undefined && clock.monotonicMs() - timedOutMs < pauseMs) return version ?? 'unanswered';
-  let asking = known.asking.get(client);
-  if (asking === undefined) {
+  let lookup = known.lookups.get(client);
+  if (lookup === undefined) {
     const limitMs = Math.min(timeoutMs, longestWaitMs);
-    asking = askVersion(client, mount, { timeoutMs: limitMs, answerTimeoutMs: limitMs, retryWaits: false })
-      .catch((error: unknown) => withoutAnswer(known, error))
-      .finally(() => known.asking.delete(client));
-    known.asking.set(client, asking);
+    lookup = lookUpVersion(client, mount, { timeoutMs: limitMs, answerTimeoutMs: limitMs, retryWaits: false })
+      .catch((error: unknown) => handleLookupFailure(known, error))
+      .finally(() => known.lookups.delete(client));
+    known.lookups.set(client, lookup);
   }
-  return await waitFor(asking, { signal, where });
+  return await waitFor(lookup, { signal, where });
 }
 
 /**
  * Looks up the version with the usual retries. Returns `denied` if the token or a gateway does not allow the
  * lookup.
  */
-export async function askVersion(
+export async function lookUpVersion(
   client: Requester,
   mount: string,
   call: Omit<Call, 'route'>,
@@ -98,7 +98,7 @@ const busyCodes: ReadonlySet<VaultErrorCode> = new Set<VaultErrorCode>([
   'SEALED',
 ]);
 
-function withoutAnswer(known: KnownMount, error: unknown): KvVersion | 'unanswered' {
+function handleLookupFailure(known: KnownMount, error: unknown): KvVersion | 'unanswered' {
   // An error without a route comes from the input or the session, so the caller's request would fail in the
   // same way.
   if (!isVaultError(error) || !('route' in error)) throw error;

@@ -30,7 +30,7 @@ export class Kv1 {
     checkOptions(surplus, afterLastArgument);
     checkOptions(options, { kv: true, rejects: ['wrapTtl', 'version'] });
     const call = { ...this.#at(path, options), needs: ['data'] };
-    return (await told(this.#requester.request('GET /{+kv1}/{+path}', call))).data as Data;
+    return (await explainWrongVersion(this.#requester.request('GET /{+kv1}/{+path}', call))).data as Data;
   }
 
   /**
@@ -45,7 +45,7 @@ export class Kv1 {
     checkStorable('data', data, false);
     const call = { ...this.#at(path, options), body: data, repeat: 'safe' } as const;
     await this.#check('POST /{+kv1}/{+path}', path, call);
-    await told(this.#requester.request('POST /{+kv1}/{+path}', call));
+    await explainWrongVersion(this.#requester.request('POST /{+kv1}/{+path}', call));
   }
 
   /**
@@ -56,7 +56,7 @@ export class Kv1 {
     checkOptions(options, { kv: true, rejects: ['cas', 'version', 'versions'] });
     const call = { ...this.#at(path, options), repeat: 'safe' } as const;
     await this.#check('DELETE /{+kv1}/{+path}', path, call);
-    await told(this.#requester.request('DELETE /{+kv1}/{+path}', call));
+    await explainWrongVersion(this.#requester.request('DELETE /{+kv1}/{+path}', call));
   }
 
   /**
@@ -67,9 +67,9 @@ export class Kv1 {
     checkOptions(options, { kv: true, rejects: ['wrapTtl'] });
     const call = this.#at(path, options);
     if (path === '' || path === '/')
-      return await told(listKeys(this.#requester.request('LIST /{+kv1}', call)));
+      return await explainWrongVersion(listKeys(this.#requester.request('LIST /{+kv1}', call)));
     await this.#check('LIST /{+kv1}/{+path}', path, call);
-    return await told(listKeys(this.#requester.request('LIST /{+kv1}/{+path}', call)));
+    return await explainWrongVersion(listKeys(this.#requester.request('LIST /{+kv1}/{+path}', call)));
   }
 
   /**
@@ -77,7 +77,7 @@ export class Kv1 {
    * The check runs each time, because the mount may have been upgraded.
    */
   async #check(route: string, path: string, call: CallOptions & Pick<Call, 'params'>): Promise<void> {
-    if (partsOfVersion2.test(path)) await requireVersion(this.#requester, this.#mount, 1, { ...call, route });
+    if (kv2Prefixes.test(path)) await requireVersion(this.#requester, this.#mount, 1, { ...call, route });
   }
 
   #at(
@@ -88,19 +88,19 @@ export class Kv1 {
   }
 }
 
-const partsOfVersion2 = /^\/?(config|data|metadata|detailed-metadata|subkeys|delete|undelete|destroy)(\/|$)/;
+const kv2Prefixes = /^\/?(config|data|metadata|detailed-metadata|subkeys|delete|undelete|destroy)(\/|$)/;
 
 /** Turns the 404 of a KV v2 engine, which explains itself in a warning, into an error about the version. */
-async function told<Value>(answer: Promise<Value>): Promise<Value> {
+async function explainWrongVersion<Value>(response: Promise<Value>): Promise<Value> {
   try {
-    return await answer;
+    return await response;
   } catch (error) {
     if (!isVaultError(error, 'NOT_FOUND')) throw error;
-    const refusal = error as unknown as ResponseError;
-    if (!refusal.warnings.some(text => text.includes('versioned K/V'))) throw error;
+    const notFound = error as unknown as ResponseError;
+    if (!notFound.warnings.some(text => text.includes('versioned K/V'))) throw error;
     throw new UnsupportedByServerError(
       'UNSUPPORTED_BY_SERVER',
-      refusal,
+      notFound,
       'the engine is of version 2; use vault.kv',
     );
   }

@@ -28,12 +28,12 @@ export async function findLostResponse(
 ): Promise<{ readonly data: Kv2VersionInfo } | undefined> {
   // A write that timed out may still be running, and a read can overtake it. Without `cas`, a retry could
   // then write a second version.
-  const mayDouble = write.cas === undefined && failure !== undefined && isTimeout(failure);
-  for (let lookups = mayDouble ? lookupsAfterTimeout : 1; lookups > 0; lookups--) {
+  const mayDuplicate = write.cas === undefined && failure !== undefined && isTimeout(failure);
+  for (let lookups = mayDuplicate ? lookupsAfterTimeout : 1; lookups > 0; lookups--) {
     const data = await findLostWrite(write, evidence);
     if (data !== undefined) return { data };
   }
-  if (mayDouble) throw failure;
+  if (mayDuplicate) throw failure;
   return undefined;
 }
 

@@ -8,7 +8,7 @@ import {
   NotFoundError,
   type ResponseErrorFields,
 } from '../../http/errors/error-from-response.ts';
-import { checkRefusal } from '../../http/errors/intermediary.ts';
+import { checkRejectionIsFromVault } from '../../http/errors/intermediary.ts';
 import type { Call, Reply } from '../../http/request/call.ts';
 import { afterLastArgument, checkOptions } from '../../http/request/check-options.ts';
 import { type ListOptions, listPages } from '../../http/response/list-keys.ts';
@@ -28,7 +28,7 @@ import type {
 import { unlessMissing } from '../unless-missing.ts';
 import { CallTimer } from './call-timer.ts';
 import type { Evidence, LostWrite } from './find-lost-write.ts';
-import { knownMount, noteWrite } from './known-versions.ts';
+import { knownMount, recordWrite } from './known-versions.ts';
 import { requireVersion, wrongVersion } from './kv-version.ts';
 import { findLostResponse, writeBody } from './kv2-write.ts';
 
@@ -225,11 +225,11 @@ export class Kv2 {
     checkOptions(options, { kv: true, rejects: ['wrapTtl'] });
     const { after, limit, ...rest } = options;
     const call = this.#at(path, rest);
-    const ask = (query: PageQuery) =>
+    const requestPage = (query: PageQuery) =>
       path === '' || path === '/'
         ? this.#request('LIST /{+kv2}/metadata', { ...call, query })
         : this.#request('LIST /{+kv2}/metadata/{+path}', { ...call, query });
-    return await listPages(this.#requester, ask, { after, limit });
+    return await listPages(this.#requester, requestPage, { after, limit });
   }
 
   /** Returns the settings of the engine. Wire: `GET /{kv2}/config`. Token: read. Retried: yes. */
@@ -270,7 +270,7 @@ export class Kv2 {
     };
     if (data?.metadata !== undefined) return { secret: data, reply };
     if (status !== 404) throw wrongVersion(2);
-    checkRefusal(reply, body, { route: readRoute, params, node, attempts: 1 });
+    checkRejectionIsFromVault(reply, body, { route: readRoute, params, node, attempts: 1 });
     const fields = notFound(params, node, errors, warnings);
     if (fields.errors.length > 0) throw errorFromResponse(fields);
     await this.#check({ ...options, route: readRoute, params });
@@ -310,12 +310,12 @@ export class Kv2 {
       latest: () => known.written?.get(path),
     };
     const findLost: Call['findLost'] = failure => findLostResponse(write, evidence, failure);
-    const answer = await this.#requester.request(route, Object.assign(call, { findLost }));
+    const response = await this.#requester.request(route, Object.assign(call, { findLost }));
     // A KV v1 engine can get this far only if the version lookup had no result.
-    if (answer?.data?.version === undefined)
+    if (response?.data?.version === undefined)
       throw wrongVersion(2, '; the data was stored there below "data/"');
-    noteWrite(known, path, answer.data);
-    return answer.data;
+    recordWrite(known, path, response.data);
+    return response.data;
   }
 
   /**
@@ -323,19 +323,19 @@ export class Kv2 {
    */
   async #request<Route extends Kv2Route>(route: Route, call: CallOf<Route>): Promise<ReplyOf<Route>> {
     const checked = await this.#check({ ...call, route });
-    const answer = this.#requester.request(route, ...([call] as unknown as CallArguments<Route>));
-    if (checked) return await answer;
+    const response = this.#requester.request(route, ...([call] as unknown as CallArguments<Route>));
+    if (checked) return await response;
     // The version lookup got no response, but the request is retried for longer and may outlast the outage.
     // The version is therefore checked again afterwards.
-    await unlessMissing(answer);
+    await unlessMissing(response);
     await this.#check({ ...call, route });
-    return await answer;
+    return await response;
   }
 
   /** Checks the version of the engine only if nothing was found. */
-  async #read<Data>(answer: Promise<Envelope<Data>>, next: Call): Promise<Data> {
+  async #read<Data>(response: Promise<Envelope<Data>>, next: Call): Promise<Data> {
     try {
-      return (await answer).data;
+      return (await response).data;
     } catch (error) {
       if (isVaultError(error, 'NOT_FOUND')) await this.#check(next);
       throw error;

@@ -40,7 +40,7 @@ export function concurrencyOf({ concurrency = 8 }: Pick<WalkOptions, 'concurrenc
 }
 
 /** Returns whether an error affects only one path, unlike an outage, so that other paths may still work. */
-export function isAboutPath(error: unknown): error is VaultError {
+export function isPathSpecificError(error: unknown): error is VaultError {
   const codes = [
     'PERMISSION_DENIED',
     'APPROVAL_PENDING',
@@ -65,7 +65,7 @@ export async function* walkFolders(
       if (folder === '/') throw new InvalidInputError('path', 'has an empty segment ("//")');
       return (await list(folder, { signal, timeoutMs })).map(name => folder + name);
     } catch (error) {
-      if (folder === top || onError === undefined || !isAboutPath(error)) throw error;
+      if (folder === top || onError === undefined || !isPathSpecificError(error)) throw error;
       onError(error, folder);
       return [];
     }

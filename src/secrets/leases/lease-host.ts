@@ -1,7 +1,7 @@
 import type { VaultErrorCode } from '../../core/errors.ts';
 import type { PendingApproval } from '../../http/errors/approval-pending.ts';
 import type { RenewalConfig } from '../../renewal/config.ts';
-import type { TokenTie } from '../../renewal/token-follower.ts';
+import type { TokenBinding } from '../../renewal/token-follower.ts';
 import type { LeaseClient, LeaseEvent, LeaseIssue } from './lease.ts';
 
 /** What a `LeaseSet` needs from each of its leases. */
@@ -24,7 +24,7 @@ export interface LeaseHost {
   /** Runs overdue work after a process freeze or a suspend, without waiting for a timer. */
   catchUp(): void;
   /** Returns a binding to the token that `issue` is about to use. */
-  tie(issue: LeaseIssue<unknown>): TokenTie;
+  bind(issue: LeaseIssue<unknown>): TokenBinding;
   /** Calls `wake` of the lease at this time. */
   plan(lease: HostedLease, wakeMs: number): void;
   remove(lease: HostedLease): void;

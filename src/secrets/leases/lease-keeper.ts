@@ -8,7 +8,7 @@ import { sessionOf } from '../../core/session-link.ts';
 import type { RenewalConfig } from '../../renewal/config.ts';
 import { ElapsedTime } from '../../renewal/elapsed-time.ts';
 import { never } from '../../renewal/state.ts';
-import { noTie, TokenFollower, type TokenTie } from '../../renewal/token-follower.ts';
+import { noBinding, type TokenBinding, TokenFollower } from '../../renewal/token-follower.ts';
 import { DueQueue } from './due-queue.ts';
 import type { LeaseClient, LeaseEvent, LeaseHolder, LeaseIssue } from './lease.ts';
 import type { HostedLease, LeaseFailure, LeaseHost } from './lease-host.ts';
@@ -112,12 +112,12 @@ export class LeaseKeeper implements LeaseHost {
    * and the leases expire by themselves.
    */
   async #revokeAll(queue: HostedLease[]): Promise<void> {
-    const silence = this.#giveUp;
-    const wait = (): (() => void) => this.#clock.schedule(longestSilenceMs, () => silence.abort());
+    const giveUp = this.#giveUp;
+    const wait = (): (() => void) => this.#clock.schedule(revokeStallMs, () => giveUp.abort());
     let cancel = wait();
     const worker = async (): Promise<void> => {
       for (let lease = queue.pop(); lease !== undefined; lease = queue.pop()) {
-        if (!(await lease.revokeLeft(silence.signal))) continue;
+        if (!(await lease.revokeLeft(giveUp.signal))) continue;
         cancel();
         cancel = wait();
       }
@@ -149,9 +149,9 @@ export class LeaseKeeper implements LeaseHost {
     this.#arm();
   }
 
-  tie(issue: LeaseIssue<unknown>): TokenTie {
+  bind(issue: LeaseIssue<unknown>): TokenBinding {
     const session = sessionOf<LeaseHolder>(issue) ?? this.#holder;
-    return session === undefined ? noTie : (this.#followers.get(session) ?? this.#follow(session)).tie();
+    return session === undefined ? noBinding : (this.#followers.get(session) ?? this.#follow(session)).bind();
   }
 
   plan(lease: HostedLease, wakeMs: number): void {
@@ -197,13 +197,13 @@ export class LeaseKeeper implements LeaseHost {
   }
 
   #arm(): void {
-    const steadyMs = this.#due.nextMs - this.#time.sleptMs;
-    if (steadyMs === this.#armedForMs) return;
+    const monotonicDueMs = this.#due.nextMs - this.#time.sleptMs;
+    if (monotonicDueMs === this.#armedForMs) return;
     this.#cancelTimer?.();
     this.#cancelTimer = undefined;
-    this.#armedForMs = steadyMs;
-    if (steadyMs === never || this.#closed) return;
-    const delayMs = Math.max(0, Math.ceil(steadyMs - this.#clock.monotonicMs()));
+    this.#armedForMs = monotonicDueMs;
+    if (monotonicDueMs === never || this.#closed) return;
+    const delayMs = Math.max(0, Math.ceil(monotonicDueMs - this.#clock.monotonicMs()));
     this.#cancelTimer = this.#clock.schedule(Math.min(delayMs, longestSleepMs), () => {
       this.#armedForMs = never;
       this.catchUp();
@@ -226,7 +226,7 @@ export class LeaseKeeper implements LeaseHost {
 }
 
 const tokenChanges = ['login', 'token-lost', 'token-expired', 'closed'];
-const longestSilenceMs = 10_000;
+const revokeStallMs = 10_000;
 
 /** Timers stop while a machine is suspended, so the wall clock is read at least this often. */
 const longestSleepMs = 60_000;

@@ -11,10 +11,10 @@ import type { Requester } from '../../routes.ts';
  */
 export function leaseGrant(
   name: string,
-  answer: Pick<Envelope, 'lease_duration' | 'renewable'>,
+  response: Pick<Envelope, 'lease_duration' | 'renewable'>,
   sentMs: number,
 ): Grant {
-  return { ...lifetimeOf(name, answer, sentMs), uses: undefined, batch: false, replaceable: true };
+  return { ...lifetimeOf(name, response, sentMs), uses: undefined, batch: false, replaceable: true };
 }
 
 /** Renews a lease. Without `incrementMs`, the server decides for how long. */
@@ -30,7 +30,7 @@ export async function renewLease(
 }
 
 /** Whether the server responded to a renewal or a lookup that the lease has expired or does not exist. */
-export function isDeadLeaseError(error: unknown): boolean {
+export function isInvalidLeaseError(error: unknown): boolean {
   return (
     isVaultError(error, 'INVALID_REQUEST') &&
     /lease not found|lease (is )?expired|invalid lease/.test(error.message)
@@ -38,9 +38,9 @@ export function isDeadLeaseError(error: unknown): boolean {
 }
 
 /** Looks up whether a lease has expired or was revoked. Returns false unless the server confirms that. */
-export function hasEnded(vault: Requester, lease_id: string): Promise<boolean> {
+export function isLeaseInvalid(vault: Requester, lease_id: string): Promise<boolean> {
   const call = { body: { lease_id }, repeat: 'safe', retryWaits: false, timeoutMs: 10_000 } as const;
-  return vault.send({ ...call, route: 'POST /sys/leases/lookup' }).then(() => false, isDeadLeaseError);
+  return vault.send({ ...call, route: 'POST /sys/leases/lookup' }).then(() => false, isInvalidLeaseError);
 }
 
 /** Revokes a lease, with `token` in place of the client's own if there is one. */

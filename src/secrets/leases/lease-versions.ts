@@ -1,12 +1,12 @@
 import type { Clock } from '../../core/clock.ts';
-import { Handover } from '../../core/handover.ts';
-import type { TokenTie } from '../../renewal/token-follower.ts';
+import { ChangeNotifier } from '../../core/handover.ts';
+import type { TokenBinding } from '../../renewal/token-follower.ts';
 
 /** One set of credentials. */
 export interface LeaseVersion<Data> {
   readonly data: Data;
   readonly leaseId: string;
-  readonly tie: TokenTie;
+  readonly binding: TokenBinding;
   /** When the lease expires or expired. */
   expiresMs: number;
   holds: number;
@@ -27,9 +27,9 @@ export class LeaseVersions<Data> {
    * Maps each replaced version to the function that cancels its `revokeAfterMs` timer, once that is running.
    */
   readonly #replaced = new Map<LeaseVersion<Data>, (() => void) | undefined>();
-  readonly #listeners = new Map<unknown, Handover<LeaseVersion<Data>>>();
+  readonly #listeners = new Map<unknown, ChangeNotifier<LeaseVersion<Data>>>();
   /** Includes listeners that were unsubscribed during a call, until that call finishes. */
-  readonly #handovers = new Set<Handover<LeaseVersion<Data>>>();
+  readonly #handovers = new Set<ChangeNotifier<LeaseVersion<Data>>>();
 
   constructor(first: LeaseVersion<Data>, options: LeaseVersionsOptions<Data>) {
     this.newest = first;
@@ -37,8 +37,8 @@ export class LeaseVersions<Data> {
   }
 
   /** The listeners that fail or hang. */
-  get lagging(): readonly Handover<LeaseVersion<Data>>[] {
-    return [...this.#listeners.values()].filter(({ lags }) => lags);
+  get lagging(): readonly ChangeNotifier<LeaseVersion<Data>>[] {
+    return [...this.#listeners.values()].filter(({ isLagging }) => isLagging);
   }
 
   /**
@@ -66,7 +66,7 @@ export class LeaseVersions<Data> {
     const { clock } = this.#options;
     const options = { clock, onError, onSettled: () => this.#dropUnused() };
     const handover =
-      this.#listeners.get(listener) ?? new Handover(this.newest, ({ data }) => listener(data), options);
+      this.#listeners.get(listener) ?? new ChangeNotifier(this.newest, ({ data }) => listener(data), options);
     this.#listeners.set(listener, handover);
     this.#handovers.add(handover);
     return () => {

@@ -5,12 +5,18 @@ import { approvalOf } from '../../http/errors/approval-pending.ts';
 import { uncached } from '../../http/request/uncached.ts';
 import { classifyLogin, classifyRenewal } from '../../renewal/classify-failure.ts';
 import type { PlainRenewalEvent, RenewalEffect, RenewalEvent } from '../../renewal/event.ts';
-import { type Grant, initialRenewal, never, type RenewalState, stuck } from '../../renewal/state.ts';
+import {
+  type Grant,
+  initialRenewal,
+  loginsSuspended,
+  never,
+  type RenewalState,
+} from '../../renewal/state.ts';
 import { step } from '../../renewal/step.ts';
 import type { CallOptions } from '../../routes.ts';
 import type { LeaseIssue, RenewingLease } from './lease.ts';
 import type { HostedLease, LeaseHost } from './lease-host.ts';
-import { hasEnded, isDeadLeaseError, leaseGrant, renewLease } from './lease-requests.ts';
+import { isInvalidLeaseError, isLeaseInvalid, leaseGrant, renewLease } from './lease-requests.ts';
 import { type LeaseVersion, LeaseVersions } from './lease-versions.ts';
 
 /**
@@ -28,7 +34,7 @@ export class LiveLease<Data> implements RenewingLease<Data>, HostedLease {
   #controller: AbortController | undefined;
   #verifying: Promise<void> | undefined;
   #problem: unknown;
-  #ended = false;
+  #stopped = false;
   /** The versions that had not been revoked when the lease was stopped. */
   #left: readonly LeaseVersion<Data>[] = [];
 
@@ -49,13 +55,13 @@ export class LiveLease<Data> implements RenewingLease<Data>, HostedLease {
 
   get expiresAt(): Date | undefined {
     this.#host.catchUp();
-    return this.#host.dateOf(Math.min(this.#expiresMs, this.#tokenEndsMs));
+    return this.#host.dateOf(Math.min(this.#expiresMs, this.#tokenExpiresMs));
   }
 
   get usable(): boolean {
     this.#host.catchUp();
     const { newest, lagging } = this.#versions;
-    return this.#works(newest) && lagging.every(({ taken }) => this.#works(taken));
+    return this.#works(newest) && lagging.every(({ accepted }) => this.#works(accepted));
   }
 
   get problem(): unknown {
@@ -86,27 +92,27 @@ export class LiveLease<Data> implements RenewingLease<Data>, HostedLease {
     const { clock } = this.#host.vault;
     const wait = { clock, signal, where: this.#name };
     let leftMs = checkTimeLimit('timeoutMs', timeoutMs);
-    if (verify && !this.#ended) this.#verifying ??= this.#verify();
+    if (verify && !this.#stopped) this.#verifying ??= this.#verify();
     for (;;) {
       this.#host.catchUp();
       const { newest } = this.#versions;
       const works = this.#works(newest);
       if (works && !(verify && this.#verifying)) return newest.data;
-      if (this.#ended)
+      if (this.#stopped)
         throw new VaultError('SESSION_CLOSED', `${this.#name}: closed or revoked; issue a new lease`);
       if (leftMs <= 0) throw notReadyError(this.#name, timeoutMs, this.#problem);
       if (this.#waiting.size === 0) this.#step({ type: 'wanted' });
-      if (!works && this.#state.refused && this.#state.work === undefined) throw this.#problem;
+      if (!works && this.#state.loginsRejected && this.#state.work === undefined) throw this.#problem;
       // The wait is split into short slices, so that a process freeze does not use up the timeout.
-      const pieceMs = Math.min(leftMs, 1000);
+      const sliceMs = Math.min(leftMs, 1000);
       const fromMs = clock.monotonicMs();
       let wake = (): void => {};
       const changed = new Promise<void>(resolve => {
         wake = resolve;
       });
       this.#waiting.add(wake);
-      await waitAtMost(pieceMs, changed, wait).finally(() => this.#waiting.delete(wake));
-      leftMs -= Math.min(pieceMs, clock.monotonicMs() - fromMs);
+      await waitAtMost(sliceMs, changed, wait).finally(() => this.#waiting.delete(wake));
+      leftMs -= Math.min(sliceMs, clock.monotonicMs() - fromMs);
     }
   }
 
@@ -126,8 +132,8 @@ export class LiveLease<Data> implements RenewingLease<Data>, HostedLease {
 
   /** Stops all renewals. */
   stop(): void {
-    if (this.#ended) return;
-    this.#ended = true;
+    if (this.#stopped) return;
+    this.#stopped = true;
     this.#controller?.abort();
     this.#left = this.#versions.close();
     this.#wakeWaiting();
@@ -142,21 +148,21 @@ export class LiveLease<Data> implements RenewingLease<Data>, HostedLease {
 
   /** After `stop`, releases the holds on the tokens that created the credentials. */
   release(): void {
-    for (const { tie } of this.#left) tie.release();
+    for (const { binding } of this.#left) binding.release();
   }
 
   wake(): void {
-    if (this.#versions.newest.tie.leftMs() === 0) this.#lose();
+    if (this.#versions.newest.binding.leftMs() === 0) this.#lose();
     this.#step({ type: 'tick' });
   }
 
   /** Issues new credentials if the token that created the current ones is invalid or was replaced. */
   followToken(): void {
-    const { tie } = this.#versions.newest;
-    if (tie.leftMs() === 0) this.#lose();
-    if (!tie.outdated()) return;
+    const { binding } = this.#versions.newest;
+    if (binding.leftMs() === 0) this.#lose();
+    if (!binding.outdated()) return;
     // While issuing is suspended, forcing it would create another request that needs control group approval.
-    this.#step(stuck(this.#state) ? { type: 'tick' } : { type: 'ask', reason: 'changed' });
+    this.#step(loginsSuspended(this.#state) ? { type: 'tick' } : { type: 'ask', reason: 'changed' });
   }
 
   get #versions(): LeaseVersions<Data> {
@@ -164,14 +170,14 @@ export class LiveLease<Data> implements RenewingLease<Data>, HostedLease {
     return this.#issued as LeaseVersions<Data>;
   }
 
-  get #tokenEndsMs(): number {
+  get #tokenExpiresMs(): number {
     return this.#state.token === undefined
       ? never
-      : this.#host.nowMs() + Math.ceil(this.#versions.newest.tie.leftMs());
+      : this.#host.nowMs() + Math.ceil(this.#versions.newest.binding.leftMs());
   }
 
   #works(version: LeaseVersion<Data>): boolean {
-    return !this.#ended && version.tie.works() && this.#host.nowMs() < version.expiresMs;
+    return !this.#stopped && version.binding.works() && this.#host.nowMs() < version.expiresMs;
   }
 
   #lose(): void {
@@ -184,7 +190,7 @@ export class LiveLease<Data> implements RenewingLease<Data>, HostedLease {
   }
 
   #step(event: PlainRenewalEvent, arrived?: LeaseVersion<Data>): void {
-    if (this.#ended) return;
+    if (this.#stopped) return;
     const host = this.#host;
     const waiting = this.#waiting.size > 0;
     const full = { ...event, atMs: host.nowMs(), jitter: host.vault.random(), waiting } as RenewalEvent;
@@ -192,13 +198,13 @@ export class LiveLease<Data> implements RenewingLease<Data>, HostedLease {
     const newest = state.lastSerial === this.#state.lastSerial ? this.#issued?.newest : arrived;
     if (newest !== undefined) newest.expiresMs = state.token?.expiresMs ?? -never;
     this.#state = state;
-    for (const effect of effects) this.#carryOut(effect, arrived);
-    if (this.#issued === undefined || this.#ended) return;
-    host.plan(this, Math.min(this.#state.wakeMs, this.#tokenEndsMs));
+    for (const effect of effects) this.#applyEffect(effect, arrived);
+    if (this.#issued === undefined || this.#stopped) return;
+    host.plan(this, Math.min(this.#state.wakeMs, this.#tokenExpiresMs));
     this.#wakeWaiting();
   }
 
-  #carryOut(effect: RenewalEffect, arrived: LeaseVersion<Data> | undefined): void {
+  #applyEffect(effect: RenewalEffect, arrived: LeaseVersion<Data> | undefined): void {
     switch (effect.type) {
       case 'login':
         // The first credentials are requested by `first` itself.
@@ -245,13 +251,13 @@ export class LiveLease<Data> implements RenewingLease<Data>, HostedLease {
     });
     host.emit('issued', this.#name, this.#expiresMs);
     // If the process was frozen, the credentials may be invalid by the time they arrive.
-    if (this.#state.token !== undefined && arrived.tie.leftMs() > 0) this.#issued.handOver();
+    if (this.#state.token !== undefined && arrived.binding.leftMs() > 0) this.#issued.handOver();
   }
 
   #failed(type: 'issue-failed' | 'renewal-failed', error: unknown, code: VaultErrorCode): void {
     // A renewal error must not replace the error of a request that awaits control group approval, which is
     // needed to unwrap the response later.
-    if (type === 'issue-failed' || !stuck(this.#state)) this.#problem = error;
+    if (type === 'issue-failed' || !loginsSuspended(this.#state)) this.#problem = error;
     const stale = type === 'issue-failed' && this.#isStale;
     this.#host.emit(type, this.#name, this.#expiresMs, { code, approval: approvalOf(error), stale });
   }
@@ -265,16 +271,16 @@ export class LiveLease<Data> implements RenewingLease<Data>, HostedLease {
   }
 
   async #issueAgain(work: number): Promise<void> {
-    if (this.#ended || this.#state.work?.id !== work) return;
+    if (this.#stopped || this.#state.work?.id !== work) return;
     this.#controller = new AbortController();
     const { signal } = this.#controller;
     try {
       const { version, grant } = await this.#request({ signal });
-      if (this.#ended) return await this.#discard(version);
+      if (this.#stopped) return await this.#discard(version);
       this.#step({ type: 'loginDone', work, grant }, version);
       this.followToken(); // The token may have changed during the request.
     } catch (error) {
-      if (this.#ended || signal.aborted) return;
+      if (this.#stopped || signal.aborted) return;
       const failure = classifyLogin(error);
       this.#step({ type: 'loginFailed', work, failure });
       this.#failed('issue-failed', error, failure.code);
@@ -282,53 +288,53 @@ export class LiveLease<Data> implements RenewingLease<Data>, HostedLease {
   }
 
   async #renew(work: number): Promise<void> {
-    if (this.#ended || this.#state.work?.id !== work) return;
+    if (this.#stopped || this.#state.work?.id !== work) return;
     this.#controller = new AbortController();
     const { signal } = this.#controller;
     const { config, vault } = this.#host;
     const sentMs = this.#host.nowMs();
     try {
-      const answer = await renewLease(vault, this.leaseId, config.incrementMs, signal);
+      const response = await renewLease(vault, this.leaseId, config.incrementMs, signal);
       // The response to an aborted renewal is ignored, because the next renewal is already scheduled.
-      if (this.#ended || this.#state.work?.id !== work) return;
-      this.#step({ type: 'renewDone', work, grant: leaseGrant(this.#name, answer, sentMs) });
-      if (this.#state.trouble === undefined) this.#problem = undefined;
+      if (this.#stopped || this.#state.work?.id !== work) return;
+      this.#step({ type: 'renewDone', work, grant: leaseGrant(this.#name, response, sentMs) });
+      if (this.#state.lastFailure === undefined) this.#problem = undefined;
       this.#host.emit('renewed', this.#name, this.#expiresMs);
       if (this.#state.plan.reason !== 'changed') this.followToken();
     } catch (error) {
-      if (this.#ended || signal.aborted) return;
+      if (this.#stopped || signal.aborted) return;
       const failure = classifyRenewal(error);
       this.#step({ type: 'renewFailed', work, failure });
       this.#failed('renewal-failed', error, failure.code);
-      if (isDeadLeaseError(error)) this.#lose();
+      if (isInvalidLeaseError(error)) this.#lose();
     }
   }
 
   async #verify(): Promise<void> {
     const { leaseId } = this;
-    if ((await hasEnded(this.#host.vault, leaseId)) && leaseId === this.leaseId) this.#lose();
+    if ((await isLeaseInvalid(this.#host.vault, leaseId)) && leaseId === this.leaseId) this.#lose();
     this.#verifying = undefined;
     this.#wakeWaiting();
   }
 
   async #request(call: CallOptions): Promise<{ version: LeaseVersion<Data>; grant: Grant }> {
     const issue = this.#issue;
-    const tie = this.#host.tie(issue);
+    const binding = this.#host.bind(issue);
     const sentMs = this.#host.nowMs();
     let version: LeaseVersion<Data> | undefined;
     try {
-      const answer = await issue(uncached(call));
-      tie.answered();
+      const response = await issue(uncached(call));
+      binding.requestFinished();
       version = {
-        leaseId: this.#newLeaseId(answer?.lease_id, answer?.data),
-        data: answer.data,
-        tie,
+        leaseId: this.#newLeaseId(response?.lease_id, response?.data),
+        data: response.data,
+        binding,
         expiresMs: 0,
         holds: 0,
       };
-      return { version, grant: leaseGrant(this.#name, answer, sentMs) };
+      return { version, grant: leaseGrant(this.#name, response, sentMs) };
     } catch (error) {
-      if (version === undefined) tie.release();
+      if (version === undefined) binding.release();
       else void this.#discard(version);
       throw error;
     }
@@ -348,9 +354,9 @@ export class LiveLease<Data> implements RenewingLease<Data>, HostedLease {
     );
   }
 
-  async #discard({ leaseId, tie }: LeaseVersion<Data>): Promise<void> {
+  async #discard({ leaseId, binding }: LeaseVersion<Data>): Promise<void> {
     await this.#revoke(leaseId);
-    tie.release();
+    binding.release();
   }
 
   async #revoke(leaseId: string, signal?: AbortSignal): Promise<boolean> {

@@ -1,8 +1,8 @@
 import { AppRoleApi, type AppRoleCredentials, underEitherName } from '../../auth/approle.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { sleep } from '../../core/wait.ts';
-import { type AuthMethod, refusedAlready } from './auth-method.ts';
-import { type Credential, type ReadyCredential, readyCredential } from './credential-source.ts';
+import { type AuthMethod, alreadyRejectedError } from './auth-method.ts';
+import { type Credential, type NormalizedCredential, normalizeCredential } from './credential-source.ts';
 
 export interface AppRoleMethodOptions {
   readonly roleId: Credential;
@@ -37,37 +37,37 @@ export function appRole(
   options: AppRoleCredentials<Credential> & Pick<AppRoleMethodOptions, 'mount'>,
 ): AuthMethod {
   const { mount = 'approle' } = options;
-  const roleId = readyCredential(...underEitherName(options, 'roleId', 'role_id'));
+  const roleId = normalizeCredential(...underEitherName(options, 'roleId', 'role_id'));
   const [name, givenSecretId] = underEitherName(options, 'secretId', 'secret_id');
-  const secretId = givenSecretId === undefined ? undefined : readyCredential(name, givenSecretId);
-  const parts = [roleId, secretId].filter((part): part is ReadyCredential => part !== undefined);
+  const secretId = givenSecretId === undefined ? undefined : normalizeCredential(name, givenSecretId);
+  const parts = [roleId, secretId].filter((part): part is NormalizedCredential => part !== undefined);
   const constant = parts.every(part => part.constant);
-  let refused: string | undefined;
-  let proven: string | undefined;
+  let rejected: string | undefined;
+  let lastAccepted: string | undefined;
 
   return {
     name: 'approle',
     async login({ vault, clock, signal, reason, mfa }) {
-      if (reason === 'asked') refused = undefined;
-      const context = { vault, signal, refused: refused !== undefined };
+      if (reason === 'asked') rejected = undefined;
+      const context = { vault, signal, refused: rejected !== undefined };
       const role = await roleId.read(context);
       const secret = await secretId?.read(context);
       const pair = `${role.reveal()} ${secret?.reveal()}`;
-      if (pair === refused) throw refusedAlready('approle: this secret_id', constant);
-      let mayBeNew = typeof givenSecretId === 'function' && pair !== proven;
+      if (pair === rejected) throw alreadyRejectedError('approle: this secret_id', constant);
+      let mayBeNew = typeof givenSecretId === 'function' && pair !== lastAccepted;
       for (;;) {
         try {
           const credentials = { role_id: role, secret_id: secret };
           const auth = await new AppRoleApi(vault, mount).login(credentials, { signal, mfa });
-          refused = undefined;
-          proven = pair;
+          rejected = undefined;
+          lastAccepted = pair;
           for (const part of parts) part.accepted();
           return auth;
         } catch (error) {
           // A late response to an aborted login must not affect later logins.
           if (!isVaultError(error, 'CREDENTIALS_REJECTED') || signal.aborted) throw error;
           if (!mayBeNew) {
-            refused = pair;
+            rejected = pair;
             throw error;
           }
         }

@@ -92,7 +92,7 @@ export interface GrantedToken extends Partial<AuthInfo> {
  * Returns the error for credentials that the server rejected before. `constant` means that they cannot
  * change.
  */
-export function refusedAlready(what: string, constant: boolean): CredentialsError {
+export function alreadyRejectedError(what: string, constant: boolean): CredentialsError {
   const message = `${what} was rejected by the server, ${
     constant
       ? 'and it is a fixed value; pass a function or a file so that it can change'

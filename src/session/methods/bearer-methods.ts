@@ -1,7 +1,7 @@
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
 import type { Secret } from '../../core/secret.ts';
 import type { AuthMethod } from './auth-method.ts';
-import { type Credential, type ReadyCredential, readyCredential } from './credential-source.ts';
+import { type Credential, type NormalizedCredential, normalizeCredential } from './credential-source.ts';
 import { type MountOption, mountOf, optionalText, requiredText } from './login-options.ts';
 import { type LoginRequest, sendLogin } from './send-login.ts';
 
@@ -30,7 +30,10 @@ export interface JwtMethodOptions extends MountOption {
 export function jwt(options: JwtMethodOptions): AuthMethod {
   const mount = mountOf('jwt', options);
   const role = optionalText('role', options.role);
-  return bearerMethod({ type: 'jwt', mount }, readyCredential('jwt', options.jwt), jwt => ({ role, jwt }));
+  return bearerMethod({ type: 'jwt', mount }, normalizeCredential('jwt', options.jwt), jwt => ({
+    role,
+    jwt,
+  }));
 }
 
 export interface KubernetesMethodOptions extends MountOption {
@@ -62,10 +65,14 @@ export function kubernetes(options: KubernetesMethodOptions): AuthMethod {
   }
   const ifDenied =
     "check the role's service accounts, namespaces and audience, and that the server can call the TokenReview API";
-  return bearerMethod({ type: 'kubernetes', mount, ifDenied }, readyCredential('jwt', options.jwt), jwt => ({
-    role,
-    jwt,
-  }));
+  return bearerMethod(
+    { type: 'kubernetes', mount, ifDenied },
+    normalizeCredential('jwt', options.jwt),
+    jwt => ({
+      role,
+      jwt,
+    }),
+  );
 }
 
 export interface GithubMethodOptions extends MountOption {
@@ -86,10 +93,10 @@ export interface GithubMethodOptions extends MountOption {
  */
 export function github(options: GithubMethodOptions): AuthMethod {
   const mount = mountOf('github', options);
-  const refusals = /: 401 |not part of required org/;
+  const rejections = /: 401 |not part of required org/;
   return bearerMethod(
-    { type: 'github', mount, refusals },
-    readyCredential('token', options.token),
+    { type: 'github', mount, rejections },
+    normalizeCredential('token', options.token),
     token => ({ token }),
   );
 }
@@ -100,7 +107,7 @@ export function github(options: GithubMethodOptions): AuthMethod {
  */
 export function bearerMethod(
   request: Omit<LoginRequest, 'body'>,
-  source: ReadyCredential,
+  source: NormalizedCredential,
   bodyOf: (token: Secret) => object,
 ): AuthMethod {
   let refused = false;

@@ -22,6 +22,6 @@ export interface CertMethodOptions extends MountOption {
 export function cert(options: CertMethodOptions = {}): AuthMethod {
   const mount = mountOf('cert', options);
   const body = { name: optionalText('role', options.role) };
-  const refusals = /failed to verify client's certificate/;
-  return { name: 'cert', login: context => sendLogin(context, { type: 'cert', mount, body, refusals }) };
+  const rejections = /failed to verify client's certificate/;
+  return { name: 'cert', login: context => sendLogin(context, { type: 'cert', mount, body, rejections }) };
 }

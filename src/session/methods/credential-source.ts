@@ -34,7 +34,7 @@ export type Credential =
   | CredentialSource;
 
 /** A credential of any kind, in normalized form. `constant` is true for a fixed value. */
-export interface ReadyCredential {
+export interface NormalizedCredential {
   readonly constant: boolean;
   read(context: CredentialContext): Promise<Secret>;
   watch(changed: () => void): () => void;
@@ -46,11 +46,11 @@ export interface ReadyCredential {
  *
  * @param textOf - Validates a value and returns its text. By default, white space is rejected.
  */
-export function readyCredential(
+export function normalizeCredential(
   where: string,
   credential: Credential | undefined,
   textOf: (where: string, value: unknown) => string = credentialText,
-): ReadyCredential {
+): NormalizedCredential {
   const constant = typeof credential === 'string' || credential instanceof Secret;
   if (constant) textOf(where, credential);
   const source: CredentialSource = constant

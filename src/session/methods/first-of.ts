@@ -36,9 +36,9 @@ export function firstOf(...methods: readonly AuthMethod[]): AuthMethod {
     ...(loginMs > 0 && { loginMs }),
     async login(context) {
       if (context.reason === 'asked') givenUp.clear();
-      const refusals: string[] = [];
+      const failures: string[] = [];
       let noLockout = true;
-      let askAgain = false;
+      let mayRetry = false;
       let denied: VaultError | undefined;
       let unavailable: ProviderUnavailable | undefined;
       for (const method of methods) {
@@ -52,17 +52,17 @@ export function firstOf(...methods: readonly AuthMethod[]): AuthMethod {
           else if (kind === 'transient' && isVaultError(error)) throw error;
           // If such a method were skipped, every later login would start another approval.
           if (isVaultError(error, 'APPROVAL_PENDING') || error instanceof MfaRequiredError) throw error;
-          if (kind !== 'hopeless') askAgain = true;
+          if (kind !== 'hopeless') mayRetry = true;
           else if (method.loginMs !== undefined) givenUp.set(method, error);
           if (kind === 'denied') {
             denied = error as VaultError;
             noLockout &&= 'noLockout' in denied;
           }
           context.skipped(method.name, error);
-          refusals.push(isVaultError(error) ? error.message : `${method.name}: its source failed`);
+          failures.push(isVaultError(error) ? error.message : `${method.name}: its source failed`);
         }
       }
-      const message = `none of the methods worked: ${refusals.join('; ')}`;
+      const message = `none of the methods worked: ${failures.join('; ')}`;
       if (denied !== undefined) {
         throw Object.assign(
           new VaultError('LOGIN_FAILED', message, { cause: denied }),
@@ -70,7 +70,7 @@ export function firstOf(...methods: readonly AuthMethod[]): AuthMethod {
         );
       }
       if (unavailable !== undefined) throw new ProviderUnavailable(unavailable.code, message);
-      throw new CredentialsError(message, { remedy: askAgain ? 'ask-again' : 'none' });
+      throw new CredentialsError(message, { remedy: mayRetry ? 'ask-again' : 'none' });
     },
     watch(changed) {
       const stops = methods.map(method => method.watch?.(changed));

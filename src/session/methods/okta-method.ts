@@ -2,7 +2,7 @@ import { toHex } from '../../core/bytes.ts';
 import { notify } from '../../core/notify.ts';
 import { sleep } from '../../core/wait.ts';
 import type { AuthMethod, LoginContext } from './auth-method.ts';
-import { type Credential, readyCredential } from './credential-source.ts';
+import { type Credential, normalizeCredential } from './credential-source.ts';
 import { mountOf, optionalText } from './login-options.ts';
 import { type PasswordMethodOptions, passwordMethod } from './password-methods.ts';
 import { anonymous, sendLogin } from './send-login.ts';
@@ -30,7 +30,7 @@ export interface OktaMethodOptions extends PasswordMethodOptions {
 export function okta(options: OktaMethodOptions): AuthMethod {
   const mount = mountOf('okta', options);
   const provider = optionalText('provider', options.provider);
-  const codes = options.totp === undefined ? undefined : readyCredential('totp', options.totp);
+  const codes = options.totp === undefined ? undefined : normalizeCredential('totp', options.totp);
   const { onChallenge } = options;
   // E0000004 is Okta's code for a wrong name or password.
   const rejection = /E0000004|authentication failed|multi-factor authentication/i;
@@ -38,9 +38,9 @@ export function okta(options: OktaMethodOptions): AuthMethod {
   return passwordMethod('okta', options, rejection, async (context, request) => {
     const totp = await codes?.read({ vault: context.vault, signal: context.signal, refused: false });
     const nonce = toHex(crypto.getRandomValues(new Uint8Array(16)));
-    const answered = new AbortController();
+    const finished = new AbortController();
     if (onChallenge !== undefined) {
-      challengeOf({ ...context, signal: answered.signal }, mount, nonce).then(
+      challengeOf({ ...context, signal: finished.signal }, mount, nonce).then(
         number => notify(onChallenge, number),
         () => {}, // The login finished without a number challenge.
       );
@@ -48,7 +48,7 @@ export function okta(options: OktaMethodOptions): AuthMethod {
     try {
       return await sendLogin(context, { ...request, body: { ...request.body, totp, provider, nonce } });
     } finally {
-      answered.abort();
+      finished.abort();
     }
   });
 }

@@ -2,8 +2,8 @@ import type { AuthInfo } from '../../core/envelope.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { Secret } from '../../core/secret.ts';
 import { InvalidRequestError, type ResponseErrorFields } from '../../http/errors/error-from-response.ts';
-import { type AuthMethod, type LoginContext, refusedAlready } from './auth-method.ts';
-import { type Credential, readyCredential } from './credential-source.ts';
+import { type AuthMethod, alreadyRejectedError, type LoginContext } from './auth-method.ts';
+import { type Credential, normalizeCredential } from './credential-source.ts';
 import { type MountOption, mountOf, requiredText } from './login-options.ts';
 import { type LoginRequest, sendLogin } from './send-login.ts';
 
@@ -34,7 +34,7 @@ export function userpass(options: PasswordMethodOptions): AuthMethod {
     /invalid username or password|invalid credentials/,
     (context, request) =>
       // Vault responds with this error to a name that no user can have, such as an email address.
-      sendLogin(context, { ...request, refusals: /failed to determine alias name/ }),
+      sendLogin(context, { ...request, rejections: /failed to determine alias name/ }),
   );
 }
 
@@ -73,26 +73,26 @@ export function passwordMethod(
 ): AuthMethod {
   const mount = mountOf(type, options);
   const username = requiredText('username', options.username);
-  const source = readyCredential('password', options.password, passwordText);
-  let refused: Secret | undefined;
+  const source = normalizeCredential('password', options.password, passwordText);
+  let rejected: Secret | undefined;
 
   return {
     name: type,
     async login(context) {
       const { vault, signal, reason } = context;
-      if (reason === 'asked') refused = undefined;
-      const password = await source.read({ vault, signal, refused: refused !== undefined });
-      if (password.reveal() === refused?.reveal())
-        throw refusedAlready(`${type}: this password`, source.constant);
+      if (reason === 'asked') rejected = undefined;
+      const password = await source.read({ vault, signal, refused: rejected !== undefined });
+      if (password.reveal() === rejected?.reveal())
+        throw alreadyRejectedError(`${type}: this password`, source.constant);
       try {
         const auth = await send(context, { type, mount, username, body: { password } });
-        refused = undefined;
+        rejected = undefined;
         source.accepted();
         return auth;
       } catch (error) {
         if (!isRejection(error, rejection, password)) throw error;
         // A late response to an aborted login must not affect later logins.
-        if (!signal.aborted) refused = password;
+        if (!signal.aborted) rejected = password;
         throw new InvalidRequestError('CREDENTIALS_REJECTED', error, undefined);
       }
     },
@@ -104,8 +104,8 @@ function isRejection(error: unknown, rejection: RegExp, password: Secret): error
   if (!isVaultError(error) || !('errors' in error)) return false;
   // Redaction also removes a password such as "user" from the server's own text, so it is put back for the
   // match.
-  const words = (error.errors as readonly string[]).join('\n');
-  return rejection.test(words.replaceAll('[not shown]', () => password.reveal()));
+  const serverMessage = (error.errors as readonly string[]).join('\n');
+  return rejection.test(serverMessage.replaceAll('[not shown]', () => password.reveal()));
 }
 
 /** Unlike a token, a password may contain white space. */

@@ -21,7 +21,7 @@ export interface LoginRequest {
   /** A hint on what to check after a 403, for which servers often give no reason. */
   readonly ifDenied?: string | undefined;
   /** Matches the rejections that this auth method reports with status 500, as if the server had failed. */
-  readonly refusals?: RegExp;
+  readonly rejections?: RegExp;
 }
 
 /** Sends a request without a token. */
@@ -41,10 +41,10 @@ export async function sendLogin(context: LoginContext, request: LoginRequest): P
     auth = (reply.body as { auth: AuthInfo }).auth;
   } catch (error) {
     if (!isVaultError(error) || !('errors' in error)) throw error;
-    const refusal = await explained(context, request, error as ResponseError);
+    const rejection = await explainLoginError(context, request, error as ResponseError);
     // Among these methods, only userpass and ldap have a user lockout. For the others, the session may try
     // new credentials at once.
-    throw type === 'userpass' || type === 'ldap' ? refusal : Object.assign(refusal, { noLockout: true });
+    throw type === 'userpass' || type === 'ldap' ? rejection : Object.assign(rejection, { noLockout: true });
   }
   return await completeLogin(vault, describeRequest(call), auth, { signal, mfa });
 }
@@ -54,18 +54,18 @@ function callOf(method: string, { type, mount, username }: LoginRequest, signal:
   return { route, params: { [type]: mount, username }, authority: anonymous, signal };
 }
 
-async function explained(
+async function explainLoginError(
   { vault, signal }: LoginContext,
   request: LoginRequest,
   error: ResponseError,
 ): Promise<ResponseError> {
-  if (error.code === 'SERVER_ERROR' && request.refusals?.test(error.errors.join('\n'))) {
+  if (error.code === 'SERVER_ERROR' && request.rejections?.test(error.errors.join('\n'))) {
     return new InvalidRequestError('INVALID_REQUEST', error, undefined);
   }
   if (error.code !== 'PERMISSION_DENIED') return error;
   // A GET of the login path, for a user who is not locked out, is denied only if nothing is mounted there.
   const probe = callOf('GET', { ...request, username: request.username && 'mount-check' }, signal);
-  const answer = await vault.send({ ...probe, repeat: 'never' }).catch((why: unknown) => why);
-  if (isVaultError(answer, 'PERMISSION_DENIED')) return new AuthMountMissingError(error);
+  const response = await vault.send({ ...probe, repeat: 'never' }).catch((why: unknown) => why);
+  if (isVaultError(response, 'PERMISSION_DENIED')) return new AuthMountMissingError(error);
   return new PermissionDeniedError(error.code, error, request.ifDenied);
 }

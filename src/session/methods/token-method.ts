@@ -2,9 +2,9 @@ import { CredentialsError } from '../../auth/credentials-error.ts';
 import type { TokenInfo } from '../../auth/routes.ts';
 import { isVaultError } from '../../core/errors.ts';
 import type { Secret } from '../../core/secret.ts';
-import { isDeadTokenError } from '../../renewal/classify-failure.ts';
-import { type AuthMethod, refusedAlready } from './auth-method.ts';
-import { type Credential, readyCredential } from './credential-source.ts';
+import { isInvalidTokenError } from '../../renewal/classify-failure.ts';
+import { type AuthMethod, alreadyRejectedError } from './auth-method.ts';
+import { type Credential, normalizeCredential } from './credential-source.ts';
 
 /**
  * Returns a login method for {@link openSession} that uses an existing token. The token is a string, a
@@ -23,27 +23,27 @@ import { type Credential, readyCredential } from './credential-source.ts';
  * ```
  */
 export function tokenMethod(token: Credential): AuthMethod {
-  const source = readyCredential('token', token);
-  let refused: Secret | undefined;
+  const source = normalizeCredential('token', token);
+  let rejected: Secret | undefined;
   let last: Secret | undefined;
 
   return {
     name: 'token',
     async login({ vault, signal, reason }) {
-      if (reason === 'asked') refused = undefined;
+      if (reason === 'asked') rejected = undefined;
       // A request in flight may need the last use of this token, which a lookup would consume.
-      if (reason === 'uses') refused = last;
-      const secret = await source.read({ vault, signal, refused: refused !== undefined });
+      if (reason === 'uses') rejected = last;
+      const secret = await source.read({ vault, signal, refused: rejected !== undefined });
       const client_token = secret.reveal();
-      if (refused?.reveal() === client_token) {
-        throw refusedAlready('token: the token has no uses left or', source.constant);
+      if (rejected?.reveal() === client_token) {
+        throw alreadyRejectedError('token: the token has no uses left or', source.constant);
       }
       const route = 'GET /auth/token/lookup-self';
       try {
         const authority = { current: () => client_token };
         const { body } = await vault.send({ route, needs: ['data'], authority, signal });
         const { data } = body as { data: TokenInfo };
-        refused = undefined;
+        rejected = undefined;
         last = secret;
         source.accepted();
         return {
@@ -60,10 +60,10 @@ export function tokenMethod(token: Credential): AuthMethod {
       } catch (error) {
         if (!isVaultError(error, 'PERMISSION_DENIED')) throw error;
         // If a policy denies the lookup, the token is valid, but its expiry is unknown.
-        if (!isDeadTokenError(error)) {
+        if (!isInvalidTokenError(error)) {
           return { client_token, given: true, lease_duration: 0, renewable: false };
         }
-        refused = secret;
+        rejected = secret;
         throw new CredentialsError(
           'token: the server does not know this token: it is revoked, expired or from another cluster',
           {

@@ -6,7 +6,7 @@ import {
   type Credential,
   type CredentialContext,
   type CredentialSource,
-  readyCredential,
+  normalizeCredential,
 } from './credential-source.ts';
 
 export interface WrappedSecretIdOptions {
@@ -45,30 +45,30 @@ export function wrappedSecretId(options: WrappedSecretIdOptions): CredentialSour
   const { role, mount = 'approle' } = options;
   if (typeof role !== 'string' || role === '')
     throw new InvalidInputError('role', 'must be the name of the role');
-  const source = readyCredential('wrappingToken', options.wrappingToken);
+  const source = normalizeCredential('wrappingToken', options.wrappingToken);
   const remedy = source.constant ? 'none' : 'ask-again';
-  let opened: Secret | undefined;
-  let usedUp: Secret | undefined;
-  let opening: Promise<Secret> | undefined;
+  let secretId: Secret | undefined;
+  let consumedToken: Secret | undefined;
+  let unwrapping: Promise<Secret> | undefined;
 
   return {
     async read(context) {
-      if (opened !== undefined && !context.refused) return opened;
+      if (secretId !== undefined && !context.refused) return secretId;
       // A token can be unwrapped only once, so callers share one attempt, and an aborted login does not abort
       // the unwrap request.
-      opening ??= open(context).finally(() => {
-        opening = undefined;
+      unwrapping ??= unwrap(context).finally(() => {
+        unwrapping = undefined;
       });
-      return await waitFor(opening, { signal: context.signal, where: 'wrapped secret_id' });
+      return await waitFor(unwrapping, { signal: context.signal, where: 'wrapped secret_id' });
     },
     watch: changed => source.watch(changed),
     accepted: () => source.accepted(),
   };
 
-  async function open(context: CredentialContext): Promise<Secret> {
+  async function unwrap(context: CredentialContext): Promise<Secret> {
     const wrappingToken = await source.read(context);
-    if (usedUp?.reveal() === wrappingToken.reveal()) {
-      if (opened !== undefined) return opened;
+    if (consumedToken?.reveal() === wrappingToken.reveal()) {
+      if (secretId !== undefined) return secretId;
       throw new CredentialsError(
         'wrapped secret_id: this wrapping token was used already; create a new one',
         {
@@ -80,19 +80,19 @@ export function wrappedSecretId(options: WrappedSecretIdOptions): CredentialSour
     const { vault, signal } = context;
     const token = wrappingToken.reveal();
     try {
-      const made = await vault.send({
+      const lookup = await vault.send({
         route: 'POST /sys/wrapping/lookup',
         body: { token },
         repeat: 'safe',
         signal,
       });
-      const path = (made.body as { data?: { creation_path?: unknown } } | undefined)?.data?.creation_path;
-      if (!madeByRole(path, mount, role)) {
-        usedUp = wrappingToken;
+      const path = (lookup.body as { data?: { creation_path?: unknown } } | undefined)?.data?.creation_path;
+      if (!isCreationPathOfRole(path, mount, role)) {
+        consumedToken = wrappingToken;
         throw tampered(`was created at ${String(path)}, not at auth/${mount}/role/${role}/secret-id`, remedy);
       }
       // From here on the token may have been consumed, unless the request is never sent.
-      usedUp = wrappingToken;
+      consumedToken = wrappingToken;
       const authority = { current: () => token };
       const unwrapped = await vault.send({
         route: 'POST /sys/wrapping/unwrap',
@@ -101,15 +101,15 @@ export function wrappedSecretId(options: WrappedSecretIdOptions): CredentialSour
       });
       const id = (unwrapped.body as { data?: { secret_id?: unknown } | null } | undefined)?.data?.secret_id;
       if (typeof id !== 'string') throw tampered('contains no secret_id', remedy);
-      opened = new Secret(id);
-      return opened;
+      secretId = new Secret(id);
+      return secretId;
     } catch (error) {
       // A request that fails during an election has rarely consumed the token. If it has, the lookup of the
       // next login detects that.
-      if (isVaultError(error) && (Object(error).unsent === true || isOfBusyCluster(error)))
-        usedUp = undefined;
+      if (isVaultError(error) && (Object(error).unsent === true || isClusterUnavailable(error)))
+        consumedToken = undefined;
       if (!isVaultError(error, 'WRAPPING_TOKEN_INVALID') || error instanceof CredentialsError) throw error;
-      usedUp = wrappingToken;
+      consumedToken = wrappingToken;
       throw new CredentialsError(
         'wrapped secret_id: the wrapping token was used already, or has expired. If you did not use it, somebody else has the secret_id: destroy it by its accessor',
         { code: 'WRAPPING_TOKEN_INVALID', remedy, cause: error },
@@ -118,12 +118,12 @@ export function wrappedSecretId(options: WrappedSecretIdOptions): CredentialSour
   }
 }
 
-function isOfBusyCluster({ code }: VaultError): boolean {
+function isClusterUnavailable({ code }: VaultError): boolean {
   return code === 'NO_ACTIVE_NODE' || code === 'RATE_LIMITED' || code === 'SEALED';
 }
 
 /** Compares a creation path with that of the role. Mounts are case-sensitive, but role names are not. */
-function madeByRole(path: unknown, mount: string, role: string): boolean {
+function isCreationPathOfRole(path: unknown, mount: string, role: string): boolean {
   if (typeof path !== 'string') return false;
   const before = `auth/${mount}/role/`;
   return (

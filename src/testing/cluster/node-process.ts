@@ -8,7 +8,7 @@ import { elect } from './election.ts';
 import { closureOf, reloadNamespaces } from './namespace-seals.ts';
 import { freshState, type NodeState } from './node-state.ts';
 import { ownDisk } from './own-disk.ts';
-import { PastStore } from './past-store.ts';
+import { LaggingStore } from './past-store.ts';
 import type { RaftGroup } from './raft-group.ts';
 import { reloadUnsealKey } from './reload-keys.ts';
 import { canStart, hasOtherSeal, migrateKeys } from './seal-migration.ts';
@@ -188,7 +188,7 @@ export class NodeProcess implements FakeNode {
     const write = appliedWrite(this);
     if (this.#copy?.write === write && this.#copy.writes === store.writes) return this.#copy.core;
     const before = new Map([...changes.before(write), ...(state.staleMemory ?? [])]);
-    const core = this.#coreOver(group, new PastStore(store, before, state.memory));
+    const core = this.#coreOver(group, new LaggingStore(store, before, state.memory));
     core.namespaces.closure = namespace => closureOf(this, namespace);
     core.audit.fails = (device, phase) => world.auditFails(this.id, device, phase);
     this.#copy = { write, writes: store.writes, core };

@@ -1,6 +1,6 @@
 import { Below, type CoreStore } from '../storage/store.ts';
 import type { Json } from '../wire/json.ts';
-import { PassOnToActive } from './pass-on-to-active.ts';
+import { ForwardToActive } from './pass-on-to-active.ts';
 
 /** Each node counts failed logins in its own memory. */
 const inMemory = /\/lockout\//;
@@ -9,7 +9,7 @@ const inMemory = /\/lockout\//;
  * A read-only view of the storage without its latest writes: the data of a standby. A write throws, so that the
  * active node gets it. Valid until the next write to the storage.
  */
-export class PastStore implements CoreStore {
+export class LaggingStore implements CoreStore {
   readonly #now: CoreStore;
   readonly #before: ReadonlyMap<string, Json | undefined>;
   readonly #memory: Map<string, Json>;
@@ -31,13 +31,13 @@ export class PastStore implements CoreStore {
   }
 
   put(key: string, value: Json): void {
-    if (!inMemory.test(key)) throw new PassOnToActive();
+    if (!inMemory.test(key)) throw new ForwardToActive();
     this.#memory.set(key, value);
   }
 
   /** A successful login does not reset the count of a standby, because the active node issues the token. */
   delete(key: string): void {
-    if (!inMemory.test(key)) throw new PassOnToActive();
+    if (!inMemory.test(key)) throw new ForwardToActive();
   }
 
   list(prefix: string): string[] {
@@ -57,7 +57,7 @@ export class PastStore implements CoreStore {
   }
 
   deletePrefix(prefix: string): void {
-    if (this.keys(prefix).length > 0) throw new PassOnToActive();
+    if (this.keys(prefix).length > 0) throw new ForwardToActive();
   }
 
   version(): number {

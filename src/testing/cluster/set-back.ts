@@ -4,7 +4,7 @@ import type { World } from './world.ts';
  * Called when a test set the time back, or when its fake timers ended. What nodes wait for keeps its distance,
  * because real servers use a clock that never goes back. Stored dates, such as the expiry of a token, stay.
  */
-export function setBack({ nodes, groups }: Pick<World, 'nodes' | 'groups'>, byMs: number): void {
+export function rewindTimers({ nodes, groups }: Pick<World, 'nodes' | 'groups'>, byMs: number): void {
   for (const { state } of [...nodes, ...groups]) shift(state, byMs);
   for (const { changes } of groups) changes.setBack(byMs);
 }

@@ -8,7 +8,7 @@ import { absentMembers, leaveBehind } from './own-disk.ts';
 import type { GroupState, RaftGroup } from './raft-group.ts';
 import { keyringOf, reloadKeys } from './reload-keys.ts';
 import { hasOtherSeal } from './seal-migration.ts';
-import { setBack } from './set-back.ts';
+import { rewindTimers } from './set-back.ts';
 import { openSealedEntries, putRestored } from './snapshot-entries.ts';
 import { keepingStandbyMemory } from './stale-memory.ts';
 import { statusChanged } from './status-changed.ts';
@@ -24,7 +24,7 @@ interface Due {
 /** Runs everything that has fallen due since the last request, in the order of its times. */
 export function settle(world: World): void {
   const backMs = world.clock.takeStepBack();
-  if (backMs > 0) setBack(world, backMs);
+  if (backMs > 0) rewindTimers(world, backMs);
   const now = world.clock.now();
   const isQuiet = !world.faults.onStorage && areSettled(world.nodes);
   if (!isQuiet) noteDisks(world);

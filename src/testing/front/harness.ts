@@ -36,7 +36,7 @@ import type { WireOutcome, WireRequest } from '../wire/message.ts';
 import { jsonReply } from '../wire/reply.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
 import { engineCatalog } from './engine-catalog.ts';
-import { LeaveSignal } from './leave-signal.ts';
+import { RequestSignal } from './leave-signal.ts';
 import { serveRequest } from './serve-request.ts';
 
 export interface HarnessOptions {
@@ -230,7 +230,7 @@ export class Harness implements World {
     served: Served,
     signal: AbortSignal | undefined,
   ): Promise<Exchanged> {
-    const leave = new LeaveSignal(this.life, signal);
+    const leave = new RequestSignal(this.life, signal);
     try {
       let { outcome, lateMs } = served;
       while (outcome.kind === 'wait') {

@@ -9,7 +9,7 @@ import type { WireRequest } from '../wire/message.ts';
  * has to be stored. Until then they refuse a role, mount or version that their copy does not have yet, and treat
  * missing things as deleted.
  */
-export function judgesHere(node: FakeNode, wire: WireRequest, path: string): boolean {
+export function validatesOnStandby(node: FakeNode, wire: WireRequest, path: string): boolean {
   const { state, world } = node;
   if (!hasStandbyReads(world) || !state.fed) return false;
   if (world.timing.standbyLagMs === 0 && state.appliedAt === undefined) return false;

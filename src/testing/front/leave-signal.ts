@@ -2,7 +2,7 @@ import { onAbort } from '../../core/on-abort.ts';
 import type { Life } from '../controls/life.ts';
 
 /** One signal for a request that waits: it fires when the caller aborts, and when the fake is disposed. */
-export class LeaveSignal {
+export class RequestSignal {
   readonly #controller = new AbortController();
   readonly #forgetLife: () => void;
   readonly #forgetCaller: (() => void) | undefined;

@@ -1,4 +1,4 @@
-import { PassOnToActive } from '../cluster/pass-on-to-active.ts';
+import { ForwardToActive } from '../cluster/pass-on-to-active.ts';
 import { hasStandbyReads } from '../cluster/standby-reads.ts';
 import type { FakeNode, World } from '../cluster/world.ts';
 import { asksForHelp, clientToken } from '../server/read-request.ts';
@@ -6,7 +6,7 @@ import type { ServerCore } from '../server/server-core.ts';
 import type { WireRequest, WireResponse } from '../wire/message.ts';
 import { errorsReply, redirectReply } from '../wire/reply.ts';
 import { auditForwarded } from './audit-on-standby.ts';
-import { judgesHere } from './judges-here.ts';
+import { validatesOnStandby } from './judges-here.ts';
 import { countRequest, type RateVerdict } from './rate-limit.ts';
 
 /** Serves a request with the data that `core` has. */
@@ -65,11 +65,11 @@ function ownAnswer(
   serve: ServeLogical,
 ): WireResponse | 'attempted' | undefined {
   const isOwnMatter = hasStandbyReads(node.world) && ownMatter.test(path);
-  if (!isOwnMatter && !readsHere(node, wire, path) && !judgesHere(node, wire, path)) return undefined;
+  if (!isOwnMatter && !readsHere(node, wire, path) && !validatesOnStandby(node, wire, path)) return undefined;
   try {
     return serve(node, isOwnMatter ? node.core : node.copy, wire, path);
   } catch (error) {
-    if (error instanceof PassOnToActive) return 'attempted';
+    if (error instanceof ForwardToActive) return 'attempted';
     throw error;
   }
 }

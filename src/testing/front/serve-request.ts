@@ -1,6 +1,6 @@
 import { corsVerdict } from '../cluster/cors.ts';
 import { onActive } from '../cluster/on-active.ts';
-import { PassOnToActive } from '../cluster/pass-on-to-active.ts';
+import { ForwardToActive } from '../cluster/pass-on-to-active.ts';
 import { settle } from '../cluster/settle.ts';
 import { crashStandbysWithout } from '../cluster/versions.ts';
 import type { FakeNode } from '../cluster/world.ts';
@@ -203,7 +203,7 @@ function answerOf(exchange: LogicalExchange): Answer | undefined {
     audit('response', { answer, wrapInfo });
     return asksToWrap && wrapInfo ? { wrapInfo } : answer;
   } catch (thrown) {
-    if (thrown instanceof PassOnToActive) audit('response', { isForwarded: true });
+    if (thrown instanceof ForwardToActive) audit('response', { isForwarded: true });
     const error = thrown instanceof StorageFailure ? unwritten(exchange, thrown) : thrown;
     if (error instanceof Refusal) audit('response', { refusal: error });
     throw error;

@@ -2,7 +2,7 @@ import { InvalidInputError } from '../../core/errors.ts';
 import type { Batch } from '../cluster/change-log.ts';
 import type { NodeState } from '../cluster/node-state.ts';
 import type { GroupState, RaftGroup } from '../cluster/raft-group.ts';
-import { setBack } from '../cluster/set-back.ts';
+import { rewindTimers } from '../cluster/set-back.ts';
 import type { FakeNode } from '../cluster/world.ts';
 import type { Engine } from '../endpoint/engine.ts';
 import type { StoreMark } from '../storage/store.ts';
@@ -72,7 +72,7 @@ export function resetState(harness: Harness, to: StateMark): void {
   }
   const { clock } = harness;
   clock.takeStepBack();
-  if (atMs > clock.now()) setBack(harness, atMs - clock.now());
+  if (atMs > clock.now()) rewindTimers(harness, atMs - clock.now());
   harness.resets.add(undefined);
   clock.wake();
 }

@@ -1,4 +1,10 @@
-import { isWeaker, matches, type PathPattern, type Wildcards, wildcardsOf } from '../../hcl/path-pattern.ts';
+import {
+  hasLowerPriority,
+  matches,
+  type PathPattern,
+  type Wildcards,
+  wildcardsOf,
+} from '../../hcl/path-pattern.ts';
 import { anyNames } from '../wire/any-names.ts';
 import { type FakeFlavor, vaultFlavors } from '../wire/flavor.ts';
 import type { JsonObject } from '../wire/json.ts';
@@ -166,7 +172,8 @@ export class CompiledAcl {
     };
     const parts = path.split('/');
     for (const candidate of this.#segments) {
-      if (matches(candidate, parts) && (best === undefined || isWeaker(best, candidate))) best = candidate;
+      if (matches(candidate, parts) && (best === undefined || hasLowerPriority(best, candidate)))
+        best = candidate;
     }
     return best?.rule;
   }

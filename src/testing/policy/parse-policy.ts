@@ -13,7 +13,7 @@ import {
 import { HclError, type HclItem, type HclObject, type HclValue } from '../../hcl/hcl-tree.ts';
 import { parseHcl } from '../../hcl/parse-hcl.ts';
 import { pathPattern } from '../../hcl/path-pattern.ts';
-import { blockKeys, capabilityNames, oldStyle } from '../../hcl/policy-words.ts';
+import { blockKeys, capabilityNames, legacyCapabilities } from '../../hcl/policy-words.ts';
 import type { FakeFlavor } from '../wire/flavor.ts';
 import { DurationError, parseServerDuration } from '../wire/go-duration.ts';
 import { goQuote } from '../wire/go-quote.ts';
@@ -199,7 +199,9 @@ function finishBlock(
   }
   const names = [...block.capabilities];
   if (block.policy !== '') {
-    const old = Object.hasOwn(oldStyle, block.policy) ? oldStyle[block.policy] : undefined;
+    const old = Object.hasOwn(legacyCapabilities, block.policy)
+      ? legacyCapabilities[block.policy]
+      : undefined;
     if (old === undefined) throw new HclError(`${where} invalid policy ${goQuote(block.policy)}`);
     names.push(...old);
   }

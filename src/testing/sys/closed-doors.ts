@@ -40,7 +40,7 @@ const routes = endpoints({
 });
 
 /** Paths that a typical server configuration leaves disabled. */
-export const closedDoorRoutes: RouteTable = routes;
+export const disabledRoutes: RouteTable = routes;
 
 /** A configuration can enable access to the raw storage. The fake's storage is not in a server's format. */
 function rawStorage(call: Pick<Call, 'node' | 'request'>): never {

@@ -1,7 +1,7 @@
 import type { Engine, RouteTable } from '../endpoint/engine.ts';
 import { auditRoutes } from './audit.ts';
 import { capabilityRoutes } from './capabilities.ts';
-import { closedDoorRoutes } from './closed-doors.ts';
+import { disabledRoutes } from './closed-doors.ts';
 import { corsRoutes } from './cors.ts';
 import { enterpriseOnlyRoutes } from './enterprise-only.ts';
 import { internalRoutes } from './internal.ts';
@@ -61,7 +61,7 @@ export const sysEngine: Engine = {
       ...withCeremoniesOfVault2(rekeyRoutes),
       ...rotateRootRoutes,
       ...generateRootRoutes,
-      ...closedDoorRoutes,
+      ...disabledRoutes,
       ...corsRoutes,
       ...counterRoutes,
       ...enterpriseOnlyRoutes(),

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, it } from 'vitest';
-import { playLives } from '../../model/cluster/play.ts';
+import { playHistories } from '../../model/cluster/play.ts';
 import { serverSite } from '../../model/cluster/server-site.ts';
 import { describeOnServers } from '../../servers/vitest/index.ts';
 import { startTransitSeal, type TransitSeal } from '../live/transit-seal.ts';
@@ -15,7 +15,7 @@ describeOnServers('the lives of the fake, shorter', flavor => {
     'life %i keeps the five laws',
     { timeout: 1_800_000, retry: 0 },
     async (seed, { expect }) => {
-      const met = await playLives({
+      const met = await playHistories({
         site: () => serverSite(flavor, kms),
         seed,
         length: 5,

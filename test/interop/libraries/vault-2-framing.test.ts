@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import { nodeTransport } from '../../../src/node/index.ts';
 import { startCluster } from '../../servers/index.ts';
-import { ways } from '../../unit/node/transports.ts';
+import { transports } from '../../unit/node/transports.ts';
 
 test('the answer of Vault 2 to an oversized token is read, though only its connection ends it', async () => {
   await using cluster = await startCluster({ flavor: 'vault-2.0.1', storage: 'inmem' });
   const request = { origin: cluster.first.address, method: 'GET', path: '/v1/sys/init', streams: false };
-  for (const [, way] of ways) {
+  for (const [, way] of transports) {
     const transport = nodeTransport(way);
     const response = await transport({ ...request, headers: { 'X-Vault-Token': 'a'.repeat(20_000) } });
     expect(response.header('content-length') ?? response.header('transfer-encoding')).toBeUndefined();

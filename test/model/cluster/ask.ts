@@ -59,46 +59,46 @@ export async function until<Found>(
 /** Asked first, since it usually still leads. */
 const lastLeader = new WeakMap<Beginning, string>();
 
-export async function leader(life: Beginning): Promise<string> {
-  const last = lastLeader.get(life);
-  const ids = [...running(life)].sort((a, b) => Number(b === last) - Number(a === last));
-  const found = await until(life, 'a leader', async () => {
-    for (const id of ids) if ((await ask(life, id, 'sys/leader')).is_self) return id;
+export async function leader(model: Beginning): Promise<string> {
+  const last = lastLeader.get(model);
+  const ids = [...running(model)].sort((a, b) => Number(b === last) - Number(a === last));
+  const found = await until(model, 'a leader', async () => {
+    for (const id of ids) if ((await ask(model, id, 'sys/leader')).is_self) return id;
     return undefined;
   });
-  lastLeader.set(life, found);
+  lastLeader.set(model, found);
   return found;
 }
 
 /** The leader's answer, whatever elections come between. */
-export function askLeader(life: Beginning, path: string, body?: object): Promise<Answer> {
-  return until(life, `an answer to ${path}`, async () => {
-    const answer = await ask(life, await leader(life), path, body);
+export function askLeader(model: Beginning, path: string, body?: object): Promise<Answer> {
+  return until(model, `an answer to ${path}`, async () => {
+    const answer = await ask(model, await leader(model), path, body);
     return [200, 204, 400, 403, 404].includes(answer.status) && answer;
   });
 }
 
 /** Waits until these nodes have what the leader has, or have sealed themselves over it, or cannot read it. */
-export async function caughtUp(life: Beginning, ids: readonly string[]): Promise<void> {
-  const { raft_applied_index: goal = 0 } = await askLeader(life, 'sys/leader');
+export async function caughtUp(model: Beginning, ids: readonly string[]): Promise<void> {
+  const { raft_applied_index: goal = 0 } = await askLeader(model, 'sys/leader');
   for (const id of ids) {
-    await until(life, `${id} to catch up`, async () => {
-      const answer = await ask(life, id, 'sys/leader');
+    await until(model, `${id} to catch up`, async () => {
+      const answer = await ask(model, id, 'sys/leader');
       return (
         (answer.raft_applied_index ?? 0) >= goal ||
         lacksKey(answer) ||
-        (await ask(life, id, 'sys/seal-status')).sealed
+        (await ask(model, id, 'sys/seal-status')).sealed
       );
     });
   }
 }
 
-export async function keyringTerm(life: Beginning): Promise<number> {
-  return (await askLeader(life, 'sys/key-status')).data?.term ?? 0;
+export async function keyringTerm(model: Beginning): Promise<number> {
+  return (await askLeader(model, 'sys/key-status')).data?.term ?? 0;
 }
 
-export async function leaderVersion(life: Beginning): Promise<string | undefined> {
-  return (await askLeader(life, 'sys/seal-status')).version;
+export async function leaderVersion(model: Beginning): Promise<string | undefined> {
+  return (await askLeader(model, 'sys/seal-status')).version;
 }
 
 /** A node lacks the key of a term, or has another key for it because a restore has made the keyrings diverge. */
@@ -108,17 +108,17 @@ export function lacksKey({ errors }: Answer): boolean {
 
 /** Types shares into a sealed node, as holders do. Returns whether they unsealed it. */
 export async function typeShares(
-  life: Beginning,
+  model: Beginning,
   id: string,
   shares: readonly string[],
   pause?: () => Promise<void>,
 ): Promise<boolean> {
   for (const key of shares) {
-    const { status, sealed, errors } = await ask(life, id, 'sys/unseal', { key });
+    const { status, sealed, errors } = await ask(model, id, 'sys/unseal', { key });
     if (status !== 200 && status !== 400) throw new Error(`${id} takes no shares: ${errors ?? 'no answer'}`);
     if (sealed !== true) return sealed === false;
     await pause?.();
   }
-  await ask(life, id, 'sys/unseal', { reset: true });
+  await ask(model, id, 'sys/unseal', { reset: true });
   return false;
 }

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { KeyStore } from '../../../src/seal/stores/key-store.ts';
 import { openAge, readIdentity } from '../../unit/node/keys/age/open-age.ts';
-import { type Beginning, type Life, type Scheme, type ShareSet, voidSets, wasTold } from './model.ts';
+import { type Beginning, type Model, type Scheme, type ShareSet, voidSets, wasTold } from './model.ts';
 
 /** Made by age-keygen for this test. */
 const holders = [
@@ -60,15 +60,15 @@ function inEnvelopes(path: string): string[] {
 export const firstScheme: Scheme = { shares: 3, threshold: 2 };
 
 /** Another set counts now. The old one is destroyed unless its keepers were told otherwise: holders have only their letter. */
-export function replaceValid(life: Life, next: ShareSet): void {
-  const { valid: old, stopped, site, heard } = life;
+export function replaceValid(model: Model, next: ShareSet): void {
+  const { valid: old, stopped, site, heard } = model;
   if (next === old) return;
-  life.valid = next;
+  model.valid = next;
   if (stopped && heard.some(line => line.includes(site.address(stopped)) && /missed.*shares/.test(line)))
-    life.neededByStopped = [...life.neededByStopped, old];
+    model.neededByStopped = [...model.neededByStopped, old];
   old.destroyed =
-    life.birth.custody === 'key file'
-      ? !wasTold(life, /keep the .*shares.*backups/i)
+    model.birth.custody === 'key file'
+      ? !wasTold(model, /keep the .*shares.*backups/i)
       : !readFileSync(join(old.path, 'key-share-Alice.txt'), 'utf8').includes('backup');
 }
 
@@ -80,14 +80,14 @@ export function noteGeneration(
 }
 
 /** Destroys the void sets that no manifest names. A generation that no report has named may be of any set. */
-export function destroyUnneeded(life: Life): void {
-  const needed = life.backups.map(({ generation = '' }) =>
-    life.sets.find(set => set.generations.has(generation)),
+export function destroyUnneeded(model: Model): void {
+  const needed = model.backups.map(({ generation = '' }) =>
+    model.sets.find(set => set.generations.has(generation)),
   );
   if (needed.includes(undefined)) return;
-  for (const set of voidSets(life)) {
-    if (set.destroyed || needed.includes(set) || life.neededByStopped.includes(set)) continue;
+  for (const set of voidSets(model)) {
+    if (set.destroyed || needed.includes(set) || model.neededByStopped.includes(set)) continue;
     set.destroyed = true;
-    life.met('old shares destroyed');
+    model.met('old shares destroyed');
   }
 }

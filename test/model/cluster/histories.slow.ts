@@ -1,7 +1,7 @@
 /** `VAULT_LIFECYCLE_LIVES=5000` plays more lives, and `VAULT_LIFECYCLE_SEED` other ones. */
 import { expect, it } from 'vitest';
 import { fakeSite } from './fake-site.ts';
-import { allSteps, playLives } from './play.ts';
+import { allSteps, playHistories } from './play.ts';
 import { type Product, today } from './product.ts';
 
 const numRuns = Number(process.env['VAULT_LIFECYCLE_LIVES'] ?? 60);
@@ -33,7 +33,7 @@ const rare = ['restore rejects a newer version', 'restore seals the nodes'];
 it(`${numRuns} lives of 30 steps keep the five laws, and meet every situation`, {
   timeout: numRuns * 60_000,
 }, async () => {
-  const { 'whole life': whole, ...met } = await playLives({ site: fakeSite, numRuns });
+  const { 'whole life': whole, ...met } = await playHistories({ site: fakeSite, numRuns });
   console.table(met);
   expect(whole).toBe(numRuns);
   const usual = Object.keys(met).filter(name => !rare.includes(name));
@@ -53,7 +53,7 @@ it.each([
   };
   const product = { ...today, [name]: silent };
   await expect(
-    playLives({ site: fakeSite, product, only, length: 4, seed: 1, endOnFailure: true }),
+    playHistories({ site: fakeSite, product, only, length: 4, seed: 1, endOnFailure: true }),
   ).rejects.toThrow(broken);
 });
 
@@ -64,7 +64,7 @@ it('a restore that does not name the stale standbys breaks the fifth law', async
   };
   const site = (seed: number) => fakeSite(seed, 'openbao-2.7');
   await expect(
-    playLives({ site, product, only: ['restore'], length: 2, seed: 1, endOnFailure: true }),
+    playHistories({ site, product, only: ['restore'], length: 2, seed: 1, endOnFailure: true }),
   ).rejects.toThrow(
     /law 5: through node\d, team-1\/app gives 403 instead of "of team 1"; team-2\/app gives \d+ instead of 403/,
   );
@@ -92,6 +92,6 @@ it.each<[string, string, RegExp, Partial<Product>]>([
 ])('%s breaks a law', async (_, name, broken, fault) => {
   const product = { ...today, ...fault };
   await expect(
-    playLives({ site: fakeSite, product, only: [name], length: 2, seed: 1, endOnFailure: true }),
+    playHistories({ site: fakeSite, product, only: [name], length: 2, seed: 1, endOnFailure: true }),
   ).rejects.toThrow(broken);
 });

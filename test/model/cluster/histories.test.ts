@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import { fakeSite } from './fake-site.ts';
 import { everyKind, playHistory } from './history.ts';
-import { allSteps, playLives } from './play.ts';
+import { allSteps, playHistories } from './play.ts';
 
 it('two dozen lives of 30 steps keep the five laws', { timeout: 600_000 }, async () => {
-  const met = await playLives({ site: fakeSite, numRuns: 24, seed: 1 });
+  const met = await playHistories({ site: fakeSite, numRuns: 24, seed: 1 });
   expect(met['whole life']).toBe(24);
   expect(allSteps.filter(({ name }) => !met[name])).toEqual([]);
 });

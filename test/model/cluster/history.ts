@@ -6,7 +6,7 @@ import fc from 'fast-check';
 import { messageOf } from '../../../src/core/is-error.ts';
 import { snapshotEntries } from '../../../src/raft/archive/index.ts';
 import { keyringTerm } from './ask.ts';
-import type { Birth, Life } from './model.ts';
+import type { Birth, Model } from './model.ts';
 import { allSteps, live } from './play.ts';
 import { today } from './product.ts';
 import { machines, type Site } from './site.ts';
@@ -38,7 +38,7 @@ export interface Outcome {
   /** The `core/upgrade/` records of the snapshot that the step restored. Servers keep each for two minutes after a rotation. */
   readonly upgradeKeys: readonly string[];
   /** What the laws found to be true after it. */
-  readonly cluster: Pick<Life, 'release' | 'seal' | 'members' | 'stopped' | 'team'> & {
+  readonly cluster: Pick<Model, 'release' | 'seal' | 'members' | 'stopped' | 'team'> & {
     readonly term: number;
   };
 }
@@ -64,36 +64,36 @@ export async function playHistory(site: Site, { seed, length }: History): Promis
   const commands = fc.sample(fc.oneof(...steps), { seed, numRuns: 10 * length, unbiased: true });
   const outcomes: Outcome[] = [];
   let met: string[] = [];
-  await live({ site, product: today, birth, length, met: situation => met.push(situation) }, async life => {
+  await live({ site, product: today, birth, length, met: situation => met.push(situation) }, async model => {
     for (const command of commands) {
-      if (!command.check(life)) continue;
+      if (!command.check(model)) continue;
       const step = String(command)
         .trim()
         .replace(/,?"kill":\{.*?\}/, '');
       met = [];
-      await command.run(life, undefined).catch((cause: unknown) => {
+      await command.run(model, undefined).catch((cause: unknown) => {
         const story = [...outcomes.map(outcome => outcome.step), step].join('\n  ');
         throw new Error(`step ${outcomes.length + 1} of seed ${seed}: ${messageOf(cause)}\n  ${story}`, {
           cause,
         });
       });
-      const { release, seal, members, stopped, team, heard } = life;
-      const cluster = { release, seal, members, stopped, team, term: await keyringTerm(life) };
+      const { release, seal, members, stopped, team, heard } = model;
+      const cluster = { release, seal, members, stopped, team, term: await keyringTerm(model) };
       // Vault's leader may seal itself before the standbys do, and a race decides whether they follow.
       const told = met.includes('restore seals the nodes')
         ? heard.filter(line => line.startsWith('restoreSnapshot:'))
         : // Another race decides whether an OpenBao node that joins after a restore replays the log from before it.
           heard.filter(line => !/joins after a restore/.test(line));
       const upgradeKeys = met.some(name => /^restore (back|for)wards$/.test(name))
-        ? await upgradeKeysOf(life)
+        ? await upgradeKeysOf(model)
         : [];
-      outcomes.push({ step, met, told: told.map(line => generalize(life, line)), upgradeKeys, cluster });
+      outcomes.push({ step, met, told: told.map(line => generalize(model, line)), upgradeKeys, cluster });
     }
   });
   return outcomes;
 }
 
-async function upgradeKeysOf({ store, lineage }: Life): Promise<string[]> {
+async function upgradeKeysOf({ store, lineage }: Model): Promise<string[]> {
   const keys: string[] = [];
   for await (const { key } of snapshotEntries(store.read(lineage.at(-1) as string)))
     if (key.startsWith('core/upgrade/')) keys.push(key);
@@ -101,7 +101,7 @@ async function upgradeKeysOf({ store, lineage }: Life): Promise<string[]> {
 }
 
 /** Elections decide which node has which role, and whether a new version is already known to lead when an upgrade fails. */
-function generalize({ site }: Life, line: string): string {
+function generalize({ site }: Model, line: string): string {
   return machines
     .reduce((text, id) => text.replaceAll(site.address(id), id), line)
     .replaceAll(/node\d/g, 'NODE')

@@ -10,36 +10,36 @@
 import { verifySnapshot } from '../../../src/raft/archive/index.ts';
 import { combine, parseShare } from '../../../src/shamir/index.ts';
 import { ask, askLeader, caughtUp, leader, typeShares, until } from './ask.ts';
-import { type Backup, type Life, law, running, voidSets } from './model.ts';
+import { type Backup, invariant, type Model, running, voidSets } from './model.ts';
 import { bringBack, createToken, logIn, restart, unseal } from './operator.ts';
 
-export async function checkLaws(life: Life): Promise<void> {
-  await logIn(life);
-  await checkReads(life);
-  const { aside } = life.site;
+export async function checkInvariants(model: Model): Promise<void> {
+  await logIn(model);
+  await checkReads(model);
+  const { aside } = model.site;
   const afterRestart = async (): Promise<void> => {
-    await checkShares(life);
-    await checkBeliefs(life);
+    await checkShares(model);
+    await checkBeliefs(model);
   };
   // A restart hides what a process holds in memory. Where it cannot be undone, it follows only every fifth step and the last.
   if (aside) await aside(afterRestart);
-  else await (life.stepsLeft % 5 === 0 ? afterRestart() : checkBeliefs(life));
-  await checkBackups(life);
+  else await (model.stepsLeft % 5 === 0 ? afterRestart() : checkBeliefs(model));
+  await checkBackups(model);
 }
 
 /** A standby applies a write a moment after the leader, so each node is polled. Stale memory never heals by itself. */
-async function checkReads(life: Life): Promise<void> {
-  const reader = { site: life.site, token: await createToken(life, 'ordinary', '1h') };
+async function checkReads(model: Model): Promise<void> {
+  const reader = { site: model.site, token: await createToken(model, 'ordinary', '1h') };
   const expected = new Map<string, string | number>([
-    ['secret/app', life.secret],
+    ['secret/app', model.secret],
     ['sys/mounts', 403],
   ]);
-  for (let team = 1; team <= life.teams; team++)
-    expected.set(`team-${team}/app`, team === life.team ? `of team ${team}` : 403);
-  for (const id of running(life)) {
+  for (let team = 1; team <= model.teams; team++)
+    expected.set(`team-${team}/app`, team === model.team ? `of team ${team}` : 403);
+  for (const id of running(model)) {
     let wrong: string[] = [];
     await until(
-      life,
+      model,
       () => `law 5: through ${id}, ${wrong.join('; ')}`,
       async () => {
         wrong = [];
@@ -55,52 +55,56 @@ async function checkReads(life: Life): Promise<void> {
   }
 }
 
-async function checkShares(life: Life): Promise<void> {
-  const { stopped, seal } = life;
-  await restart(life, running(life));
-  for (const id of running(life))
-    await (seal === 'shamir' ? tryAllSets(life, id) : unseal(life, id, life.valid));
-  if (seal !== 'shamir') await tryAllSets(life, await sealLeader(life));
-  await caughtUp(life, running(life));
+async function checkShares(model: Model): Promise<void> {
+  const { stopped, seal } = model;
+  await restart(model, running(model));
+  for (const id of running(model))
+    await (seal === 'shamir' ? tryAllSets(model, id) : unseal(model, id, model.valid));
+  if (seal !== 'shamir') await tryAllSets(model, await sealLeader(model));
+  await caughtUp(model, running(model));
   if (stopped === undefined) return;
-  await bringBack(life, stopped);
+  await bringBack(model, stopped);
   if (seal === 'shamir') {
-    await restart(life, [stopped]);
-    await tryAllSets(life, stopped);
+    await restart(model, [stopped]);
+    await tryAllSets(model, stopped);
   }
-  await life.site.stop(stopped);
+  await model.site.stop(stopped);
 }
 
 /** Recovery shares unseal a node that was sealed by hand. */
-function sealLeader(life: Life): Promise<string> {
-  return until(life, 'the leader to seal', async () => {
-    const id = await leader(life);
-    await ask(life, id, 'sys/seal', {});
-    return (await ask(life, id, 'sys/seal-status')).sealed && id;
+function sealLeader(model: Model): Promise<string> {
+  return until(model, 'the leader to seal', async () => {
+    const id = await leader(model);
+    await ask(model, id, 'sys/seal', {});
+    return (await ask(model, id, 'sys/seal-status')).sealed && id;
   });
 }
 
-async function tryAllSets(life: Life, id: string): Promise<void> {
-  for (const { shares } of voidSets(life))
-    law(1, !(await typeShares(life, id, shares)), 'void shares open a node');
-  law(1, await typeShares(life, id, life.valid.shares), `the valid shares do not open ${id}`);
+async function tryAllSets(model: Model, id: string): Promise<void> {
+  for (const { shares } of voidSets(model))
+    invariant(1, !(await typeShares(model, id, shares)), 'void shares open a node');
+  invariant(1, await typeShares(model, id, model.valid.shares), `the valid shares do not open ${id}`);
 }
 
-async function checkBeliefs(life: Life): Promise<void> {
-  const { type, t, n } = await askLeader(life, 'sys/seal-status');
-  const { threshold, shares } = life.valid.scheme;
-  law(
+async function checkBeliefs(model: Model): Promise<void> {
+  const { type, t, n } = await askLeader(model, 'sys/seal-status');
+  const { threshold, shares } = model.valid.scheme;
+  invariant(
     4,
-    type === life.seal && t === threshold && n === shares,
+    type === model.seal && t === threshold && n === shares,
     'the seal or the scheme is not the reported one',
   );
-  const servers = (await askLeader(life, 'sys/storage/raft/configuration')).data?.config?.servers;
-  law(3, servers !== undefined, 'the administrator cannot list the members');
+  const servers = (await askLeader(model, 'sys/storage/raft/configuration')).data?.config?.servers;
+  invariant(3, servers !== undefined, 'the administrator cannot list the members');
   const members = servers.map(server => server.node_id);
-  law(4, `${members.sort()}` === `${[...life.members].sort()}`, 'the members are not the reported ones');
-  law(
+  invariant(
     4,
-    (await askLeader(life, 'secret/app')).data?.value === life.secret,
+    `${members.sort()}` === `${[...model.members].sort()}`,
+    'the members are not the reported ones',
+  );
+  invariant(
+    4,
+    (await askLeader(model, 'secret/app')).data?.value === model.secret,
     'the data is not the reported one',
   );
 }
@@ -108,15 +112,15 @@ async function checkBeliefs(life: Life): Promise<void> {
 const opened = new WeakSet<Backup>();
 
 /** Recovery shares open no file. They are needed once their backup is restored, and the first law tries them then. */
-async function checkBackups({ backups, store }: Life): Promise<void> {
+async function checkBackups({ backups, store }: Model): Promise<void> {
   const names = await store.list();
   for (const backup of backups) {
     const { name, set, seal } = backup;
-    law(4, names.includes(name), 'a backup is gone, and nobody said so');
-    law(2, !set.destroyed, 'the shares of a kept backup were destroyed');
+    invariant(4, names.includes(name), 'a backup is gone, and nobody said so');
+    invariant(2, !set.destroyed, 'the shares of a kept backup were destroyed');
     if (seal !== 'shamir' || opened.has(backup)) continue;
     const { ok } = await verifySnapshot(store.read(name), { unsealKey: combine(set.shares.map(parseShare)) });
-    law(2, ok, 'a backup does not open with the shares of its time');
+    invariant(2, ok, 'a backup does not open with the shares of its time');
     opened.add(backup);
   }
 }

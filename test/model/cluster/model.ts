@@ -1,5 +1,5 @@
 import type { Product } from './product.ts';
-import type { Shelf, ShelfKind } from './shelf.ts';
+import type { BackupStorage, BackupStorageKind } from './shelf.ts';
 import type { Release, SealType, Site } from './site.ts';
 
 export interface Scheme {
@@ -48,7 +48,7 @@ export interface Birth {
   readonly seal: SealType;
   readonly custody: 'key file' | 'envelopes';
   readonly adminExpires: boolean;
-  readonly shelf: ShelfKind;
+  readonly shelf: BackupStorageKind;
   /** Whether scripts are killed where a step says so. */
   readonly killsScripts: boolean;
 }
@@ -59,7 +59,7 @@ export interface Beginning {
   readonly product: Product;
   readonly birth: Birth;
   readonly folder: string;
-  readonly shelf: Shelf;
+  readonly shelf: BackupStorage;
   /** Everything that reports and errors have said during this step. */
   heard: string[];
   /** Counts a situation, so that a test can tell that its lives have met it. */
@@ -73,7 +73,7 @@ export interface Beginning {
 }
 
 /** The model: what the operator believes. It changes by their own deeds and by what they are told, never by a look inside. */
-export interface Life extends Beginning {
+export interface Model extends Beginning {
   valid: ShareSet;
   /** All but `valid` were called void. */
   readonly sets: ShareSet[];
@@ -107,10 +107,10 @@ export function running({ members, stopped }: Beginning): readonly string[] {
   return members.filter(id => id !== stopped);
 }
 
-export function voidSets({ sets, valid }: Life): readonly ShareSet[] {
+export function voidSets({ sets, valid }: Model): readonly ShareSet[] {
   return sets.filter(set => set !== valid);
 }
 
-export function law(number: 1 | 2 | 3 | 4 | 5, holds: boolean, otherwise: string): asserts holds {
+export function invariant(number: 1 | 2 | 3 | 4 | 5, holds: boolean, otherwise: string): asserts holds {
   if (!holds) throw new Error(`law ${number}: ${otherwise}`);
 }

@@ -8,11 +8,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { messageOf } from '../../../src/core/is-error.ts';
-import type { Beginning, Birth, Life } from './model.ts';
+import type { Beginning, Birth, Model } from './model.ts';
 import { changeTeam, createToken, logIn, writeSecret } from './operator.ts';
 import { type Product, today } from './product.ts';
 import { type Kill, kills } from './script.ts';
-import { createShelf } from './shelf.ts';
+import { createBackupStorage } from './shelf.ts';
 import { machines, type Site } from './site.ts';
 import { type Command, type Step, seldom } from './step.ts';
 import { backUp, backupSteps } from './steps/backups.ts';
@@ -35,7 +35,7 @@ export const allSteps: readonly Step[] = [
   ...rollbackSteps,
 ];
 
-export interface Lives extends Pick<fc.Parameters, 'seed' | 'numRuns' | 'endOnFailure'> {
+export interface PlayOptions extends Pick<fc.Parameters, 'seed' | 'numRuns' | 'endOnFailure'> {
   readonly site: (seed: number) => Promise<Site>;
   /** Of each life. Default 30. */
   readonly length?: number;
@@ -55,8 +55,8 @@ const births: fc.Arbitrary<Birth> = fc.record({
 });
 
 /** Returns how often each step and situation was met. Throws with the shortest life that breaks a law. */
-export async function playLives(lives: Lives): Promise<Record<string, number>> {
-  const { site, length = 30, only, product = today, ...parameters } = lives;
+export async function playHistories(options: PlayOptions): Promise<Record<string, number>> {
+  const { site, length = 30, only, product = today, ...parameters } = options;
   const counts: Record<string, number> = {};
   const commands = new EnoughCommands(
     allSteps.filter(({ name }) => only?.includes(name) ?? true),
@@ -66,9 +66,9 @@ export async function playLives(lives: Lives): Promise<Record<string, number>> {
     const met = (situation: string): void => {
       counts[situation] = (counts[situation] ?? 0) + 1;
     };
-    await live({ site: await site(birth.seed), product, birth, met, kill, length }, async model => {
-      await fc.asyncModelRun(() => ({ model, real: undefined }), drawn);
-      if (model.stepsLeft === 0) met('whole life');
+    await live({ site: await site(birth.seed), product, birth, met, kill, length }, async state => {
+      await fc.asyncModelRun(() => ({ model: state, real: undefined }), drawn);
+      if (state.stepsLeft === 0) met('whole life');
     });
   });
   await fc.assert(property, { ...parameters, unbiased: true, includeErrorInReport: true });
@@ -84,12 +84,12 @@ interface Setting extends Pick<Beginning, 'site' | 'product' | 'birth' | 'met'> 
 /** Bootstraps a cluster, plays steps on it, and closes the site. An error gets the last advice and the servers' logs. */
 export async function live(
   { kill, length, ...setting }: Setting,
-  play: (life: Life) => Promise<void>,
+  play: (model: Model) => Promise<void>,
 ): Promise<void> {
   const { site, birth } = setting;
-  const life: Beginning = {
+  const model: Beginning = {
     ...setting,
-    shelf: createShelf(birth.shelf, site),
+    shelf: createBackupStorage(birth.shelf, site),
     folder: mkdtempSync(join(tmpdir(), 'life-')),
     heard: [],
     members: machines.slice(0, 3),
@@ -99,21 +99,21 @@ export async function live(
     token: undefined,
   };
   try {
-    await play(await begin(life, kill, length));
+    await play(await begin(model, kill, length));
   } catch (cause) {
-    const story = [messageOf(cause), ...life.heard].join('\n  told: ');
+    const story = [messageOf(cause), ...model.heard].join('\n  told: ');
     throw new Error(`${story}\n${site.logs?.() ?? ''}`, { cause });
   } finally {
     await site.close();
-    rmSync(life.folder, { recursive: true });
+    rmSync(model.folder, { recursive: true });
   }
 }
 
-async function begin(beginning: Beginning, kill: Kill | undefined, stepsLeft: number): Promise<Life> {
+async function begin(beginning: Beginning, kill: Kill | undefined, stepsLeft: number): Promise<Model> {
   // These envelopes keep no root token, so only a script with a key file can be resumed.
   const valid = await firstBootstrap(beginning, beginning.birth.custody === 'key file' ? kill : undefined);
   const store = beginning.shelf.open();
-  const life: Life = Object.assign(beginning, {
+  const model: Model = Object.assign(beginning, {
     valid,
     sets: [valid],
     neededByStopped: [],
@@ -129,12 +129,12 @@ async function begin(beginning: Beginning, kill: Kill | undefined, stepsLeft: nu
     lastingToken: undefined,
     stepsLeft,
   });
-  await logIn(life);
-  await writeSecret(life, 'first');
-  await changeTeam(life);
-  life.lastingToken = await createToken(life, 'admin', '720h');
-  if (life.birth.seed % 4 > 0) await backUp(life);
-  return life;
+  await logIn(model);
+  await writeSecret(model, 'first');
+  await changeTeam(model);
+  model.lastingToken = await createToken(model, 'admin', '720h');
+  if (model.birth.seed % 4 > 0) await backUp(model);
+  return model;
 }
 
 /** `fc.commands` has no least length. This draws three times what a life needs, since not every step fits every moment. */

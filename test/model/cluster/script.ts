@@ -44,25 +44,25 @@ export type Ending<Report> =
   | { readonly killed: true };
 
 export function connect(
-  life: Beginning,
-  { through, clock }: Process = { clock: life.site.clock, through: transport => transport },
+  model: Beginning,
+  { through, clock }: Process = { clock: model.site.clock, through: transport => transport },
 ): Script {
-  const transport = through(life.site.transport);
+  const transport = through(model.site.transport);
   const client = (ids: readonly string[]): VaultClient => {
-    const [address = '', ...nodes] = ids.map(life.site.address);
-    return new life.product.VaultClient({
+    const [address = '', ...nodes] = ids.map(model.site.address);
+    return new model.product.VaultClient({
       address,
       nodes,
-      token: life.token,
+      token: model.token,
       transport,
       clock,
       random: () => 0.5,
     });
   };
   return {
-    vault: client(life.members),
+    vault: client(model.members),
     get store() {
-      return life.shelf.open(through);
+      return model.shelf.open(through);
     },
     node: id => ({ id, vault: client([id]) }),
   };
@@ -70,23 +70,23 @@ export function connect(
 
 /** Runs a script, and lets the operator read its report or its error. A killed one never runs another line. */
 export async function runScript<Report>(
-  life: Beginning,
+  model: Beginning,
   work: (script: Script) => Promise<Report>,
   kill?: Kill,
 ): Promise<Ending<Report>> {
   try {
     const ending = await new Promise<Ending<Report>>((resolve, reject) => {
       const machine =
-        kill && life.birth.killsScripts
-          ? mortal(life.site, kill, () => resolve({ killed: true }))
+        kill && model.birth.killsScripts
+          ? mortal(model.site, kill, () => resolve({ killed: true }))
           : undefined;
-      work(connect(life, machine)).then(report => resolve({ report }), reject);
+      work(connect(model, machine)).then(report => resolve({ report }), reject);
     });
-    if ('report' in ending) life.heard.push(...(Object(ending.report).nextSteps ?? []));
+    if ('report' in ending) model.heard.push(...(Object(ending.report).nextSteps ?? []));
     return ending;
   } catch (error) {
     if (!(error instanceof Error && 'code' in error)) throw error;
-    life.heard.push(error.message);
+    model.heard.push(error.message);
     return { code: String(error.code) };
   }
 }
@@ -96,19 +96,22 @@ const unsteady = ['NOT_CONVERGED', 'NO_ACTIVE_NODE', 'TIMEOUT'];
 
 /** Runs a script again if it was killed or the cluster was unsteady, as the manual says. */
 export async function runToEnd<Report>(
-  life: Beginning,
+  model: Beginning,
   work: (script: Script, again: { readonly takeOver: boolean }) => Promise<Report>,
   kill?: Kill,
 ): Promise<Ending<Report>> {
   for (let run = 1; ; run++) {
     const takeOver = run > 1;
-    const ending = await runScript(life, script => work(script, { takeOver }), takeOver ? undefined : kill);
+    const ending = await runScript(model, script => work(script, { takeOver }), takeOver ? undefined : kill);
     if ('report' in ending || run === 3) return ending;
-    if ('code' in ending && (!unsteady.includes(ending.code) || wasTold(life, /is not empty|data directory/)))
+    if (
+      'code' in ending &&
+      (!unsteady.includes(ending.code) || wasTold(model, /is not empty|data directory/))
+    )
       return ending;
-    life.met('code' in ending ? 'unsteady cluster' : 'killed script');
-    life.heard.push('(another run)');
-    await life.site.pass(2000);
+    model.met('code' in ending ? 'unsteady cluster' : 'killed script');
+    model.heard.push('(another run)');
+    await model.site.pass(2000);
   }
 }
 

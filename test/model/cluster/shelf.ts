@@ -6,20 +6,20 @@ import { S3StandIn } from '../../unit/node/bucket/s3-stand-in.ts';
 import { byHand } from '../../unit/node/bucket/tools.ts';
 import type { Site } from './site.ts';
 
-export type ShelfKind = 'memory' | 'bucket' | 'locked bucket';
+export type BackupStorageKind = 'memory' | 'bucket' | 'locked bucket';
 
 /** It outlasts one month of a life, but not two. */
 export const lockMs: number = 40 * 86_400_000;
 
 /** Where the backups of a life are kept. */
-export interface Shelf {
+export interface BackupStorage {
   /** The store as a new process has it. Its requests go `through` that process, which may be killed. */
   open(through?: (transport: Transport) => Transport): BackupStore;
   /** Deletes a name as another program would. */
   deleteByHand(name: string): Promise<unknown>;
 }
 
-export function createShelf(kind: ShelfKind, { clock }: Site): Shelf {
+export function createBackupStorage(kind: BackupStorageKind, { clock }: Site): BackupStorage {
   if (kind === 'memory') {
     const store = new MemoryStore();
     return { open: () => store, deleteByHand: name => store.delete(name) };

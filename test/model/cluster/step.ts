@@ -1,9 +1,9 @@
 import fc from 'fast-check';
-import { checkLaws } from './invariants.ts';
-import type { Life } from './model.ts';
+import { checkInvariants } from './invariants.ts';
+import type { Model } from './model.ts';
 
 /** The second argument of a command is not used: a life has both the beliefs and the site. */
-export type Command = fc.AsyncCommand<Life, undefined>;
+export type Command = fc.AsyncCommand<Model, undefined>;
 
 export interface Step {
   readonly name: string;
@@ -15,8 +15,8 @@ interface Description<Choices> {
   /** How often it is drawn, compared with others. Default 1. */
   readonly weight?: number;
   readonly choices: { readonly [Name in keyof Choices]: fc.Arbitrary<Choices[Name]> };
-  readonly when?: (life: Readonly<Life>) => boolean;
-  readonly run: (life: Life, choices: Choices) => Promise<void>;
+  readonly when?: (model: Readonly<Model>) => boolean;
+  readonly run: (model: Model, choices: Choices) => Promise<void>;
 }
 
 /** One thing that can happen in a life. The laws are checked after it. */
@@ -26,13 +26,13 @@ export function step<Choices>(
 ): Step {
   const arbitrary = fc.record<Choices>(choices).map(
     (chosen): Command => ({
-      check: life => life.stepsLeft > 0 && when(life),
-      async run(life) {
-        life.stepsLeft--;
-        life.heard = [];
-        life.met(name);
-        await run(life, chosen as Choices);
-        await checkLaws(life);
+      check: model => model.stepsLeft > 0 && when(model),
+      async run(model) {
+        model.stepsLeft--;
+        model.heard = [];
+        model.met(name);
+        await run(model, chosen as Choices);
+        await checkInvariants(model);
       },
       toString: () => `\n${name} ${JSON.stringify(chosen)}`,
     }),

@@ -1,5 +1,5 @@
 import type { ClusterRig } from './cluster-rig.ts';
-import { law } from './invariant-error.ts';
+import { invariant } from './invariant-error.ts';
 
 /** A leader whose quorum is gone serves for this long. */
 const leaseMs = 2600;
@@ -8,27 +8,27 @@ const leaseMs = 2600;
 export function checkNow(rig: ClusterRig): void {
   const { cluster } = rig;
   const active = cluster.nodes.filter(node => node.active);
-  law(
+  invariant(
     active.length <= 1,
     'at most one node is active',
     active.map(({ id }) => id),
   );
   const { term, leader, servers } = cluster.inspect.raft();
   rig.traceLaws.check(rig);
-  law((active[0]?.id ?? leader) === leader, 'the node that is active is the leader', { leader, term });
+  invariant((active[0]?.id ?? leader) === leader, 'the node that is active is the leader', { leader, term });
   if (leader === undefined) return;
   const known = rig.leaders.get(term);
-  law(known === undefined || known === leader, 'a term has one leader', { term, known, leader });
+  invariant(known === undefined || known === leader, 'a term has one leader', { term, known, leader });
   rig.leaders.set(term, leader);
   const node = cluster.node(leader);
-  law(node.alive && !node.sealed, 'a leader runs and is unsealed', { leader });
-  law(
+  invariant(node.alive && !node.sealed, 'a leader runs and is unsealed', { leader });
+  invariant(
     servers.some(({ id, voter }) => id === leader && voter),
     'a leader is a voter',
     { leader, servers },
   );
   if (rig.calmMs <= leaseMs) return;
-  law(quorumBehind(rig, leader), 'a leader has a quorum behind it', { leader, servers });
+  invariant(quorumBehind(rig, leader), 'a leader has a quorum behind it', { leader, servers });
 }
 
 /** Whether enough voters run, are unsealed and are linked with this node. */
@@ -61,30 +61,30 @@ export async function checkArithmetic(rig: ClusterRig, leader: string): Promise<
   const { servers } = (configured.body.data as { config: { servers: ConfiguredServer[] } }).config;
   const autopilot = state.body.data as unknown as AutopilotState;
   const voters = servers.filter(one => one.voter).map(one => one.node_id);
-  law(
+  invariant(
     same(voters, autopilot.voters) && autopilot.voters[0] === autopilot.leader,
     'autopilot names the voters of the configuration, the leader first',
     { voters, autopilot: autopilot.voters },
   );
-  law(
+  invariant(
     same(
       servers.map(one => one.node_id),
       Object.keys(autopilot.servers),
     ),
     'autopilot knows every server of the configuration',
   );
-  law(
+  invariant(
     servers.filter(one => one.leader).length === 1 && servers.find(one => one.leader)?.voter === true,
     'one server of the configuration leads, a voter',
   );
   const healthy = voters.filter(id => autopilot.servers[id]?.healthy).length;
   const quorum = Math.floor(voters.length / 2) + 1;
-  law(
+  invariant(
     autopilot.failure_tolerance === Math.max(0, healthy - quorum),
     'the failure tolerance is what healthy voters exceed the quorum by',
     { healthy, quorum, says: autopilot.failure_tolerance },
   );
-  law(
+  invariant(
     autopilot.healthy === Object.values(autopilot.servers).every(server => server.healthy),
     'the cluster is healthy when every server is',
   );
@@ -115,11 +115,15 @@ export async function checkSealed(rig: ClusterRig, id: string): Promise<void> {
   ]);
   const { status, body } = await rig.ask(id, 'GET', path);
   if (status === undefined || !rig.cluster.node(id).sealed) return;
-  law(status === 503 && body.errors?.[0] === 'Vault is sealed', 'a sealed node says that it is sealed', {
-    path,
-    status,
-    errors: body.errors,
-  });
+  invariant(
+    status === 503 && body.errors?.[0] === 'Vault is sealed',
+    'a sealed node says that it is sealed',
+    {
+      path,
+      status,
+      errors: body.errors,
+    },
+  );
 }
 
 /** Every request that was answered stands in the audit log, with the answer, under this token's hash. */
@@ -138,13 +142,15 @@ export async function checkAudit(rig: ClusterRig, leader: string): Promise<void>
     seen.set(id, count);
     if (entry.type === 'request') count.requests++;
     else count.responses++;
-    law(count.responses <= count.requests, 'an audited answer follows its audited request', { id });
+    invariant(count.responses <= count.requests, 'an audited answer follows its audited request', { id });
     const sent = entry.request.client_token;
-    law(sent === undefined || sent === token, 'an audited token is its hash', { path: entry.request.path });
+    invariant(sent === undefined || sent === token, 'an audited token is its hash', {
+      path: entry.request.path,
+    });
   }
   for (const id of rig.answered) {
     const count = seen.get(id);
-    law(
+    invariant(
       count?.requests === 1 && count.responses === 1,
       'an answered request is audited once, and its answer',
       {

@@ -1,6 +1,6 @@
 import { checkArithmetic, checkSealed } from './cluster-invariants.ts';
 import type { ClusterRig, Reply } from './cluster-rig.ts';
-import { law } from './invariant-error.ts';
+import { invariant } from './invariant-error.ts';
 import type { Held, Written } from './secret-model.ts';
 import { cleanUp } from './trace-invariants.ts';
 
@@ -201,7 +201,7 @@ function outcomeOf({ status, lost, body }: Reply): Written {
     return { kind: 'not-done' };
   if (status === 500 && text.startsWith('local node not active')) return { kind: 'not-done' };
   // A token is not known to a node that never had the storage of this cluster.
-  law(status === undefined || status === 500, 'a write is refused only for a reason', { status, text });
+  invariant(status === undefined || status === 500, 'a write is refused only for a reason', { status, text });
   return { kind: 'unknown' };
 }
 
@@ -228,7 +228,7 @@ function stepDown(rig: ClusterRig): void {
   const before = rig.cluster.inspect.raft();
   rig.disturb('step down', () => rig.cluster.stepDown());
   const after = rig.cluster.inspect.raft();
-  law(
+  invariant(
     before.leader === undefined || after.leader !== before.leader || after.term > before.term,
     'a leader that stepped down leads no more',
     { before, after },
@@ -259,7 +259,7 @@ export async function unseal(rig: ClusterRig, id: string): Promise<void> {
     // 500: it was removed from the cluster meanwhile
     if (once.status !== 200 || ![200, 400].includes(twice.status ?? 0) || !rig.cluster.node(id).sealed)
       continue;
-    law(twice.body['progress'] === once.body['progress'], 'a share that is entered twice counts once', {
+    invariant(twice.body['progress'] === once.body['progress'], 'a share that is entered twice counts once', {
       once: once.body['progress'],
       twice: twice.body['progress'] ?? twice.status,
     });
@@ -320,7 +320,7 @@ async function restore(rig: ClusterRig): Promise<void> {
   const since = rig.cluster.trace().slice(accepted);
   const applied = since.findIndex(({ kind }) => kind === 'restored');
   const elected = since.findIndex(({ kind }) => kind === 'elected');
-  law(
+  invariant(
     applied === -1 || elected === -1 || applied < elected,
     'a restore is lost with the leader that took it',
   );

@@ -7,9 +7,9 @@ import {
   type Flavor,
 } from '../../../src/testing/index.ts';
 import { Chance } from './chance.ts';
-import { law } from './invariant-error.ts';
+import { invariant } from './invariant-error.ts';
 import { SecretModel } from './secret-model.ts';
-import { TraceLaws } from './trace-invariants.ts';
+import { TraceInvariants } from './trace-invariants.ts';
 
 export interface Reply {
   /** Undefined: there was no answer, for the reason in `lost`. */
@@ -51,7 +51,7 @@ export class ClusterRig {
   readonly answered: string[] = [];
   /** Servers that were removed because the run asked for it. */
   readonly removals: Set<WorldEvent> = new Set();
-  readonly traceLaws: TraceLaws;
+  readonly traceLaws: TraceInvariants;
   #changedMs: number;
   #words = 0;
   #index = '';
@@ -82,7 +82,7 @@ export class ClusterRig {
     this.keys = init.keys;
     this.#changedMs = this.now;
     this.cluster.seed({ mounts: { kv: { type: 'kv', options: { version: '2' } } } });
-    this.traceLaws = new TraceLaws(
+    this.traceLaws = new TraceInvariants(
       this.cluster.inspect
         .raft()
         .servers.filter(({ voter }) => voter)
@@ -224,7 +224,7 @@ export class ClusterRig {
       return { status: response.status, lost: undefined, body: parsed, bytes };
     } catch (error) {
       const code = (error as { readonly code?: unknown } | null)?.code;
-      law(typeof code === 'string', 'a request ends with an answer or a network error', String(error));
+      invariant(typeof code === 'string', 'a request ends with an answer or a network error', String(error));
       return { status: undefined, lost: code, body: {}, bytes: Buffer.concat(parts) };
     }
   }

@@ -1,7 +1,7 @@
 import { checkArithmetic, checkAudit, checkNow, couldLead } from './cluster-invariants.ts';
 import { heal, joinNode, ops, readSecret, restart, unseal, weights, wipe } from './cluster-ops.ts';
 import { ClusterRig } from './cluster-rig.ts';
-import { LawBroken, law } from './invariant-error.ts';
+import { InvariantError, invariant } from './invariant-error.ts';
 
 export interface RunReport {
   readonly seed: number;
@@ -38,7 +38,7 @@ export async function runCluster(
     at = 'the recovery';
     await recover(rig);
   } catch (error) {
-    if (!(error instanceof LawBroken)) throw new Error(`seed ${seed}, at ${at}`, { cause: error });
+    if (!(error instanceof InvariantError)) throw new Error(`seed ${seed}, at ${at}`, { cause: error });
     broken = `seed ${seed}, at ${at}: ${error.message}`;
   }
   for (const line of rig.cluster.audit.lines()) rig.say(line);
@@ -78,7 +78,7 @@ async function recover(rig: ClusterRig): Promise<void> {
   for (const { id, alive } of cluster.nodes) if (!alive) restart(rig, id);
   rig.pass(3000);
   for (const id of rig.serverIds()) if (cluster.node(id).sealed) await unseal(rig, id);
-  law(couldLead(rig), 'a quorum of voters is up again', cluster.inspect.raft());
+  invariant(couldLead(rig), 'a quorum of voters is up again', cluster.inspect.raft());
   cluster.clock.advanceUntil(() => cluster.leader() !== undefined, '1m');
   for (const id of rig.ids) {
     if (rig.serverIds().includes(id)) continue;
@@ -88,25 +88,29 @@ async function recover(rig: ClusterRig): Promise<void> {
   rig.pass(60_000);
   checkNow(rig);
   const leader = cluster.leader();
-  law(leader !== undefined, 'the cluster has a leader again');
-  law(
+  invariant(leader !== undefined, 'the cluster has a leader again');
+  invariant(
     rig.ids.every(id => rig.serverIds().includes(id)),
     'every node is a member again',
     { members: rig.serverIds() },
   );
   await checkArithmetic(rig, leader.id);
   const { body } = await rig.ask(leader.id, 'GET', 'sys/storage/raft/autopilot/state');
-  law(body.data?.['healthy'] === true, 'the cluster is healthy again', body.data);
+  invariant(body.data?.['healthy'] === true, 'the cluster is healthy again', body.data);
   for (const key of ['k0', 'k1', 'k2', 'k3']) {
     const held = await readSecret(rig, leader.id, key);
-    law(held !== undefined, 'the leader answers a read again');
+    invariant(held !== undefined, 'the leader answers a read again');
     for (const id of rig.ids) {
       const there = await readSecret(rig, id, key);
-      law(there?.version === held.version && there.word === held.word, `${id} holds what the leader holds`, {
-        key,
-        held,
-        there,
-      });
+      invariant(
+        there?.version === held.version && there.word === held.word,
+        `${id} holds what the leader holds`,
+        {
+          key,
+          held,
+          there,
+        },
+      );
     }
   }
   await checkAudit(rig, leader.id);

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { lawMutants } from './mutants.ts';
+import { mutants } from './mutants.ts';
 
-test.each(lawMutants)('the mistake "$what" can still be made in $file', ({ file, from }) => {
+test.each(mutants)('the mistake "$what" can still be made in $file', ({ file, from }) => {
   const source = readFileSync(new URL(`../../../src/testing/${file}`, import.meta.url), 'utf8');
   expect(source).toContain(from);
 });

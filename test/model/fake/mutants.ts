@@ -1,5 +1,5 @@
 /** One mistake in the fake that a law of the clusters must notice. */
-export interface LawMutant {
+export interface Mutant {
   /** Below `src/testing/`. */
   readonly file: string;
   readonly what: string;
@@ -7,7 +7,7 @@ export interface LawMutant {
   readonly to: string;
 }
 
-export const lawMutants: readonly LawMutant[] = [
+export const mutants: readonly Mutant[] = [
   {
     file: 'cluster/quorum.ts',
     what: 'one voter is a quorum',

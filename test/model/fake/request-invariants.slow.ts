@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { Flavor } from '../../../src/testing/index.ts';
 import type { Step } from '../../fidelity/scenario.ts';
 import { anyStep } from '../fuzz/operations.ts';
-import { flavors, LawServer } from './server-under-test.ts';
+import { flavors, ServerUnderTest } from './server-under-test.ts';
 import { trials } from './trials.ts';
 
 // the root token is needed to the end
@@ -14,7 +14,7 @@ describe.each(flavors)('any requests to %s', flavor => {
   it('are in the audit log with their answers, and sys/audit-hash confirms the hashes', async () => {
     await fc.assert(
       fc.asyncProperty(steps, async drawn => {
-        const server = new LawServer(flavor);
+        const server = new ServerUnderTest(flavor);
         await server.enableAudit();
         await server.prepare();
         for (const step of drawn) await checkAudited(server, step);
@@ -36,7 +36,7 @@ describe.each(flavors)('any requests to %s', flavor => {
   it('list the same with LIST and with GET and list=true', async () => {
     await fc.assert(
       fc.asyncProperty(steps, async drawn => {
-        const server = new LawServer(flavor);
+        const server = new ServerUnderTest(flavor);
         await server.prepare();
         for (const step of drawn) await server.take(step);
         for (const path of listable) {
@@ -52,7 +52,7 @@ describe.each(flavors)('any requests to %s', flavor => {
   it('create a state that a snapshot restores, whatever happened later', async () => {
     await fc.assert(
       fc.asyncProperty(steps, steps, async (before, after) => {
-        const server = new LawServer(flavor, { raft: true });
+        const server = new ServerUnderTest(flavor, { raft: true });
         await server.prepare();
         for (const step of before) await server.take(step);
         // what lives for a second or two is gone before, not while the restore is under way
@@ -68,8 +68,8 @@ describe.each(flavors)('any requests to %s', flavor => {
   });
 
   it('only learn from a sealed server that it is sealed, or that the request is invalid', async () => {
-    const server = new LawServer(flavor);
-    const open = new LawServer(flavor);
+    const server = new ServerUnderTest(flavor);
+    const open = new ServerUnderTest(flavor);
     for (const each of [server, open]) await each.prepare();
     await server.ask('PUT', 'sys/seal');
     await fc.assert(
@@ -114,7 +114,7 @@ function textOf(state: unknown): string {
   return JSON.stringify(state, (_key, value) => (typeof value === 'bigint' ? `${value}n` : value));
 }
 
-async function checkAudited(server: LawServer, step: Step): Promise<void> {
+async function checkAudited(server: ServerUnderTest, step: Step): Promise<void> {
   const { audit, inspect } = server.fake;
   const token = server.tokenOf(step);
   audit.clear();
@@ -164,7 +164,7 @@ interface AuditEntry {
 }
 
 async function transcript(flavor: Flavor, seed: number, drawn: readonly Step[]): Promise<string[]> {
-  const server = new LawServer(flavor, { seed });
+  const server = new ServerUnderTest(flavor, { seed });
   await server.enableAudit();
   await server.prepare();
   const said: string[] = [];
@@ -175,7 +175,7 @@ async function transcript(flavor: Flavor, seed: number, drawn: readonly Step[]):
   return [...said, ...server.fake.audit.lines()];
 }
 
-async function snapshotOf(server: LawServer): Promise<Uint8Array> {
+async function snapshotOf(server: ServerUnderTest): Promise<Uint8Array> {
   const response = await server.fake.transport({
     origin: 'http://127.0.0.1:8200',
     method: 'GET',
@@ -187,7 +187,7 @@ async function snapshotOf(server: LawServer): Promise<Uint8Array> {
   return Buffer.concat(parts);
 }
 
-async function restore(server: LawServer, archive: Uint8Array): Promise<void> {
+async function restore(server: ServerUnderTest, archive: Uint8Array): Promise<void> {
   const response = await server.fake.transport({
     origin: 'http://127.0.0.1:8200',
     method: 'POST',

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { noteFigure } from '../../fidelity/figures.ts';
-import { type LawMutant, lawMutants } from './mutants.ts';
+import { type Mutant, mutants } from './mutants.ts';
 
 const { values, positionals } = parseArgs({
   options: { runs: { type: 'string', default: '300' } },
@@ -16,7 +16,7 @@ const { values, positionals } = parseArgs({
 });
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const copy = mkdtempSync(join(tmpdir(), 'mutants-'));
-const wanted = lawMutants.filter(({ what, file }) => `${file} ${what}`.includes(positionals[0] ?? ''));
+const wanted = mutants.filter(({ what, file }) => `${file} ${what}`.includes(positionals[0] ?? ''));
 
 try {
   for (const part of ['src', 'test/model/fake', 'test/fidelity', 'package.json', 'tsconfig.json']) {
@@ -27,7 +27,7 @@ try {
   if (untouched !== undefined) throw new Error(`a law breaks without any change: ${untouched}`);
   const survivors = wanted.filter(mutant => !kill(mutant));
   console.log(`${wanted.length - survivors.length} of ${wanted.length} seen within ${values.runs} runs`);
-  if (wanted.length === lawMutants.length) {
+  if (wanted.length === mutants.length) {
     noteFigure(
       'wrong fakes that the cluster laws see',
       `${wanted.length - survivors.length} of ${wanted.length}, each within ${values.runs} runs`,
@@ -40,7 +40,7 @@ try {
 }
 
 /** Whether a law notices the change. */
-function kill({ file, what, from, to }: LawMutant): boolean {
+function kill({ file, what, from, to }: Mutant): boolean {
   const path = join(copy, 'src/testing', file);
   const source = readFileSync(path, 'utf8');
   const at = source.indexOf(from);

@@ -1,4 +1,4 @@
-import { law } from './invariant-error.ts';
+import { invariant } from './invariant-error.ts';
 
 /** What a key can hold: its version and the word in it; version 0 is none. */
 export interface Held {
@@ -39,13 +39,17 @@ export class SecretModel {
         return;
       case 'refused-cas': {
         const others = before.filter(one => one.version !== cas);
-        law(others.length > 0, `a write with the right cas of ${key} is not refused`, { cas, before });
+        invariant(others.length > 0, `a write with the right cas of ${key} is not refused`, { cas, before });
         this.#held.set(key, others);
         return;
       }
       case 'confirmed': {
         const made = after.filter(one => one.version === written.version);
-        law(made.length > 0, `a confirmed write of ${key} follows what was there`, { written, cas, before });
+        invariant(made.length > 0, `a confirmed write of ${key} follows what was there`, {
+          written,
+          cas,
+          before,
+        });
         this.#held.set(key, made.slice(0, 1));
       }
     }
@@ -54,7 +58,7 @@ export class SecretModel {
   /** A read that the active node answered. */
   read(key: string, found: Held): void {
     const same = this.heldBy(key).filter(one => one.version === found.version && one.word === found.word);
-    law(same.length > 0, `what ${key} holds was written and confirmed last`, {
+    invariant(same.length > 0, `what ${key} holds was written and confirmed last`, {
       found,
       possible: this.heldBy(key),
     });
@@ -67,7 +71,7 @@ export class SecretModel {
     const before = this.#seen.get(place) ?? 0;
     const restores = version < before && this.#restored !== undefined && !this.#restored.has(place);
     if (restores) this.#restored?.add(place);
-    law(version >= before || restores, `reads of ${key} on ${node} do not go back in time`, {
+    invariant(version >= before || restores, `reads of ${key} on ${node} do not go back in time`, {
       version,
       before,
     });

@@ -26,7 +26,7 @@ export interface Answered {
 }
 
 /** One fake server with an audit device, whose time stands until it is moved. */
-export class LawServer {
+export class ServerUnderTest {
   readonly fake: Fake;
   readonly rootToken: string;
   readonly #running: Running;

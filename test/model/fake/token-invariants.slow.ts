@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { flavors, LawServer } from './server-under-test.ts';
+import { flavors, ServerUnderTest } from './server-under-test.ts';
 import { trials } from './trials.ts';
 
 const operations = ['create', 'read', 'update', 'delete', 'list', 'deny'] as const;
@@ -55,7 +55,7 @@ describe.each(flavors)('tokens of %s', flavor => {
     });
     await fc.assert(
       fc.asyncProperty(lives, async ({ ttl, explicit, mountMax, renewals }) => {
-        const server = new LawServer(flavor);
+        const server = new ServerUnderTest(flavor);
         await server.ask('POST', 'sys/auth/token/tune', {
           body: { default_lease_ttl: '1s', max_lease_ttl: mountMax },
         });
@@ -85,7 +85,7 @@ describe.each(flavors)('tokens of %s', flavor => {
     });
     await fc.assert(
       fc.asyncProperty(births, fc.nat(20), async (born, chosen) => {
-        const server = new LawServer(flavor);
+        const server = new ServerUnderTest(flavor);
         const family: { token: string; parent: number | undefined }[] = [];
         for (const { parent, orphan } of born) {
           const above = family.length === 0 ? undefined : parent % family.length;
@@ -125,7 +125,7 @@ describe.each(flavors)('tokens of %s', flavor => {
     const data = fc.dictionary(fc.constantFrom('a', 'b'), fc.string(), { minKeys: 1 });
     await fc.assert(
       fc.asyncProperty(data, fc.nat(2), fc.boolean(), async (secret, rewraps, self) => {
-        const server = new LawServer(flavor);
+        const server = new ServerUnderTest(flavor);
         const wrapped = await server.ask('POST', 'sys/wrapping/wrap', {
           body: secret,
           headers: { 'X-Vault-Wrap-TTL': '60' },
@@ -152,26 +152,30 @@ async function withPolicies(
   flavor: (typeof flavors)[number],
   one: string,
   other: string,
-): Promise<LawServer> {
-  const server = new LawServer(flavor);
+): Promise<ServerUnderTest> {
+  const server = new ServerUnderTest(flavor);
   await server.ask('POST', 'sys/mounts/k', { body: { type: 'kv', options: { version: '1' } } });
   await server.ask('PUT', 'sys/policies/acl/one', { body: { policy: one } });
   await server.ask('PUT', 'sys/policies/acl/other', { body: { policy: other } });
   return server;
 }
 
-async function tokenWith(server: LawServer, policies: readonly string[]): Promise<string> {
+async function tokenWith(server: ServerUnderTest, policies: readonly string[]): Promise<string> {
   const { body } = await server.ask('POST', 'auth/token/create', { body: { policies, ttl: '1h' } });
   return body.auth?.client_token ?? '';
 }
 
-async function capabilities(server: LawServer, token: string, path: string): Promise<readonly string[]> {
+async function capabilities(
+  server: ServerUnderTest,
+  token: string,
+  path: string,
+): Promise<readonly string[]> {
   const { body } = await server.ask('POST', 'sys/capabilities-self', { token, body: { paths: [path] } });
   return (body.data?.['capabilities'] as readonly string[] | undefined) ?? [];
 }
 
 /** Each operation on a path, allowed or not, beside what the server says of it. */
-async function checkPath(server: LawServer, token: string, path: string): Promise<void> {
+async function checkPath(server: ServerUnderTest, token: string, path: string): Promise<void> {
   const granted = await capabilities(server, token, path);
   const allows = async (method: string, body?: unknown): Promise<boolean> => {
     const { status } = await server.ask(method, path, { token, ...(body !== undefined && { body }) });

@@ -1,6 +1,6 @@
 import type { WorldEvent } from '../../../src/testing/cluster/world.ts';
 import type { ClusterRig } from './cluster-rig.ts';
-import { law } from './invariant-error.ts';
+import { invariant } from './invariant-error.ts';
 
 /** How long who stepped down does not stand for election. */
 const sitOutMs = 10_000;
@@ -11,7 +11,7 @@ export const cleanUp = { min_quorum: 3, dead_server_last_contact_threshold: '1m'
 const deadMs = 60_000;
 
 /** What happened to a cluster, followed event by event. */
-export class TraceLaws {
+export class TraceInvariants {
   readonly #voters: Set<string>;
   readonly #joined: Map<string, number> = new Map();
   readonly #steppedDown: Map<string, number> = new Map();
@@ -45,10 +45,14 @@ export class TraceLaws {
         return;
       case 'promoted': {
         const joined = this.#joined.get(node) ?? 0;
-        law(atMs - joined >= stabilizationMs, 'a server is promoted when it was stable for long enough', {
-          node,
-          after: atMs - joined,
-        });
+        invariant(
+          atMs - joined >= stabilizationMs,
+          'a server is promoted when it was stable for long enough',
+          {
+            node,
+            after: atMs - joined,
+          },
+        );
         this.#voters.add(node);
         return;
       }
@@ -66,7 +70,7 @@ export class TraceLaws {
         return;
       case 'elected': {
         const since = atMs - (this.#steppedDown.get(node) ?? Number.NEGATIVE_INFINITY);
-        law(since >= sitOutMs, 'who stepped down is not elected for a while', { node, since });
+        invariant(since >= sitOutMs, 'who stepped down is not elected for a while', { node, since });
         return;
       }
       default:
@@ -77,11 +81,14 @@ export class TraceLaws {
     const { node, atMs } = event;
     const wasVoter = this.#voters.delete(node);
     if (rig.removals.has(event)) return;
-    law(!wasVoter || this.#voters.size >= cleanUp.min_quorum, 'dead servers leave the least quorum', {
+    invariant(!wasVoter || this.#voters.size >= cleanUp.min_quorum, 'dead servers leave the least quorum', {
       node,
       voters: [...this.#voters],
     });
     const missed = atMs - (this.#inTouch.get(node) ?? 0);
-    law(missed >= deadMs, 'a server is dead when it was out of touch for long enough', { node, missed });
+    invariant(missed >= deadMs, 'a server is dead when it was out of touch for long enough', {
+      node,
+      missed,
+    });
   }
 }

@@ -6,7 +6,7 @@ import type { BootstrapRun } from '../../../src/lifecycle/bootstrap/bootstrap-ru
 import { findLockout } from '../../../src/lifecycle/bootstrap/changes/lockout.ts';
 import { watchCluster } from '../../../src/lifecycle/watch/watch-cluster.ts';
 import { keepUnsealed } from '../../../src/seal/keep-unsealed.ts';
-import { readClusterMark } from '../../../src/seal/marks/read-cluster-mark.ts';
+import { readKeyGeneration } from '../../../src/seal/marks/read-cluster-mark.ts';
 import { rekeyCluster } from '../../../src/seal/rekey/rekey-cluster.ts';
 import { generateRootToken } from '../../../src/seal/root-token/generate-root-token.ts';
 import { untilReplicated } from '../../../src/seal/until-replicated.ts';
@@ -55,7 +55,7 @@ it('keepUnsealed reports an invalid token, and does not take the node for unreac
 
 it('a wrong call for a snapshot is not taken for a cluster without a key generation', async () => {
   const { vault } = openCluster(rejecting(/raft\/snapshot$/));
-  expect(await failure(readClusterMark(await findLeader(vault)))).toBe(mistake);
+  expect(await failure(readKeyGeneration(await findLeader(vault)))).toBe(mistake);
 });
 
 it('generateRootToken does not warn of a lost token when its last share was never sent', async () => {

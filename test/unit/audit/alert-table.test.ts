@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { kinds } from '../../../src/audit/alert.ts';
+import { alertTypeInfo } from '../../../src/audit/alert.ts';
 import { type AuditLogEntry, auditAlerts } from '../../../src/audit/index.ts';
 import { all, entryOf } from './logs.ts';
 
@@ -62,7 +62,7 @@ const cases: Record<string, readonly (string | AuditLogEntry[])[]> = {
 };
 
 it("the manual's table has each type of alert, and each of its rules has a case", () => {
-  expect([...new Set(rules.map(({ type }) => type))]).toEqual(Object.keys(kinds));
+  expect([...new Set(rules.map(({ type }) => type))]).toEqual(Object.keys(alertTypeInfo));
   expect(rules.map(({ name }) => name)).toEqual(Object.keys(cases));
 });
 

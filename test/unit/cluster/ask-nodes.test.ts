@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
-import { askNodes } from '../../../src/cluster/ask-nodes.ts';
+import { queryNodes } from '../../../src/cluster/ask-nodes.ts';
 import { ScriptedCluster } from '../lifecycle/scripted-cluster.ts';
 
 it('every node gives one answer, and the error of one that is sealed or away is its answer', async () => {
   const cluster = new ScriptedCluster('leader', 'sealed', 'dead');
-  const answers = await askNodes(cluster.client(), (node, call) => node.request('GET /sys/leader', call));
+  const answers = await queryNodes(cluster.client(), (node, call) => node.request('GET /sys/leader', call));
   expect(answers.map(({ address }) => address)).toEqual(cluster.nodes.map(node => node.address));
-  expect(answers.map(({ answer, error }) => answer?.is_self ?? error?.code)).toEqual([
+  expect(answers.map(({ response: answer, error }) => answer?.is_self ?? error?.code)).toEqual([
     true,
     'SEALED',
     'NETWORK',
@@ -16,7 +16,7 @@ it('every node gives one answer, and the error of one that is sealed or away is 
 it('a node that hangs is given up after its time, and its requests with it', async () => {
   let hanging: AbortSignal | undefined;
   const cluster = new ScriptedCluster('leader', 'standby');
-  const [first, second] = await askNodes(
+  const [first, second] = await queryNodes(
     cluster.client(),
     async (node, { signal }) => {
       if (node.nodes[0] === cluster.nodes[0]?.address) return 'here';
@@ -25,7 +25,7 @@ it('a node that hangs is given up after its time, and its requests with it', asy
     },
     { nodeTimeoutMs: 20 },
   );
-  expect(first?.answer).toBe('here');
+  expect(first?.response).toBe('here');
   expect(second?.error).toMatchObject({
     code: 'TIMEOUT',
     message: `${second?.address}: no complete response within 20 ms`,
@@ -35,9 +35,9 @@ it('a node that hangs is given up after its time, and its requests with it', asy
 
 it('it rejects when it is aborted, and for a mistake in the question', async () => {
   const vault = new ScriptedCluster('leader', 'standby').client();
-  await expect(askNodes(vault, async () => 'here', { signal: AbortSignal.abort() })).rejects.toMatchObject({
+  await expect(queryNodes(vault, async () => 'here', { signal: AbortSignal.abort() })).rejects.toMatchObject({
     code: 'ABORTED',
   });
   const mistake = new TypeError('no such thing');
-  await expect(askNodes(vault, () => Promise.reject(mistake))).rejects.toBe(mistake);
+  await expect(queryNodes(vault, () => Promise.reject(mistake))).rejects.toBe(mistake);
 });

@@ -83,7 +83,7 @@ describe('pollUntil', () => {
 
   it('leaves a look behind after lookMs and goes on with the next, which may succeed', async () => {
     let looks = 0;
-    const polling = poll(() => (++looks === 1 ? hang() : Promise.resolve(true)), { lookMs: 1000 });
+    const polling = poll(() => (++looks === 1 ? hang() : Promise.resolve(true)), { pollTimeoutMs: 1000 });
     await pass(1100);
     expect(await polling).toBe(true);
     expect(looks).toBe(2);

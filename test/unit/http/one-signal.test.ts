@@ -3,10 +3,10 @@ import { expect, test } from 'vitest';
 import { fetchTransport, VaultClient } from '../../../src/index.ts';
 import { nodeTransport } from '../../../src/node/transport/node-transport.ts';
 import { heldBack } from '../node/loopback.ts';
-import { ways } from '../node/transports.ts';
+import { transports } from '../node/transports.ts';
 
 test.each([
-  ...ways.map(([name, options]) => [name, nodeTransport(options)] as const),
+  ...transports.map(([name, options]) => [name, nodeTransport(options)] as const),
   ['fetch', fetchTransport()] as const,
 ])('fifteen requests add one listener to their signal, over %s', async (_name, transport) => {
   const { origin: address, asked } = await heldBack();

@@ -6,7 +6,7 @@ import { RequestTimer } from '../../../src/http/request-timer.ts';
 import { type ListResponse, paginate } from '../../../src/http/response/paginate.ts';
 import { Consistency } from '../../../src/http/routing/consistency.ts';
 import { EnterpriseIndex } from '../../../src/http/routing/enterprise-index.ts';
-import { type AskNode, NodeQuestions } from '../../../src/http/routing/node-questions.ts';
+import { NodeProbes, type QueryNode } from '../../../src/http/routing/node-probes.ts';
 import type { Transport } from '../../../src/http/transport.ts';
 import { failure } from '../../support/failure.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
@@ -58,26 +58,26 @@ describe('a list under a pagination limit', () => {
 it('does not wait for a question that a gateway drops, until it is answered again', async () => {
   const view = { is_self: true };
   const ask = vi
-    .fn<AskNode>()
+    .fn<QueryNode>()
     .mockRejectedValueOnce(new VaultError('TIMEOUT', 'no answer'))
     .mockResolvedValue(view);
-  const questions = new NodeQuestions(ask);
-  await questions.leader(address);
-  questions.served();
-  expect(await Promise.all([questions.leader(address), questions.leader(address)])).toEqual([
+  const probes = new NodeProbes(ask);
+  await probes.leader(address);
+  probes.requestSucceeded();
+  expect(await Promise.all([probes.leader(address), probes.leader(address)])).toEqual([
     'unanswered',
     'unanswered',
   ]);
   expect(ask).toHaveBeenCalledTimes(2);
   await new Promise(setImmediate);
-  expect(await questions.leader(address)).toBe(view);
+  expect(await probes.leader(address)).toBe(view);
 });
 
 it('remembers the highest readable index of Vault Enterprise for a minute', async () => {
   const clock = new VirtualClock();
   const index = new EnterpriseIndex(clock);
   const highest = btoa('v1:cluster:10:0:');
-  for (const header of [highest, btoa('v1:cluster:9:0:'), '***']) index.wrote(address, header);
+  for (const header of [highest, btoa('v1:cluster:9:0:'), '***']) index.recordWrite(address, header);
   expect(index.headers([address])).toEqual({ 'X-Vault-Index': highest });
   await clock.advance(60_001);
   expect(index.headers([address])).toBeUndefined();
@@ -134,8 +134,8 @@ it('refuses two different lifetimes for one wrap, and sends nothing', async () =
 });
 
 it('goes on without an answer when a question to a node throws', async () => {
-  const questions = new NodeQuestions(vi.fn<AskNode>().mockRejectedValue(new RangeError('a bug')));
-  expect(await questions.leader(address)).toBe('unanswered');
+  const probes = new NodeProbes(vi.fn<QueryNode>().mockRejectedValue(new RangeError('a bug')));
+  expect(await probes.leader(address)).toBe('unanswered');
 });
 
 it('passes on a bug in the answer of a custom transport, and does not repeat the request', async () => {
@@ -154,7 +154,7 @@ it('passes on a bug in the answer of a custom transport, and does not repeat the
 
 it('keeps the first reason for which a request was broken off', () => {
   const breakOff = vi.fn();
-  const timer = new RequestTimer({ breakOff, timeoutMs: undefined, signal: undefined });
+  const timer = new RequestTimer({ abort: breakOff, timeoutMs: undefined, signal: undefined });
   timer.end('first');
   timer.end('second');
   expect([timer.reason, breakOff.mock.calls]).toEqual(['first', [['first']]]);
@@ -172,17 +172,17 @@ it('does not return a list whose names were deleted between two pages', async ()
 
 it('does not remember the indexes of clusters without end', async () => {
   const consistency = new Consistency(manualClock());
-  const questions = new NodeQuestions(async () => ({}));
+  const probes = new NodeProbes(async () => ({}));
   const originOf = (n: number): string => `http://node${n}:8200`;
   const indexOf = async (n: number) => {
     const request = {
       origins: [originOf(n)],
       exchange: { route: 'GET /a', node: originOf(n), attempts: 1 },
-      questions,
+      probes,
     };
     return (await consistency.target({ ...request, reads: 'own-writes' })).index?.value;
   };
   for (let n = 0; n <= 1000; n++)
-    consistency.wrote(originOf(n), btoa(JSON.stringify({ cluster: `c${n}`, value: '7' })), undefined);
+    consistency.recordWrite(originOf(n), btoa(JSON.stringify({ cluster: `c${n}`, value: '7' })), undefined);
   expect([await indexOf(0), await indexOf(1000)]).toEqual([undefined, 7n]);
 });

@@ -8,7 +8,7 @@ import { bootstrapCluster, openSnapshot, recoverSecrets } from '../../../src/lif
 import { withRootToken } from '../../../src/seal/index.ts';
 import { moveFolder } from '../../../src/secrets/index.ts';
 import { createFakeCluster, type FakeFlavor } from '../../../src/testing/index.ts';
-import { answerOf } from '../../support/answer-of.ts';
+import { responseOf } from '../../support/answer-of.ts';
 import { snapshotOf } from './opening/random-tree.ts';
 
 /** `vault` reaches the server through a gateway that rejects what `blocks` matches; `root` reaches it directly. */
@@ -22,7 +22,7 @@ async function behindGateway(
   const transport: Transport = async request => {
     if (!blocks(request)) return await cluster.transport(request);
     blocked.push(request.path);
-    return answerOf(403, '<h1>Forbidden</h1>');
+    return responseOf(403, '<h1>Forbidden</h1>');
   };
   const options = { address: cluster.node('node1').url, token: keys.rootToken };
   const root = new VaultClient({ ...options, transport: cluster.transport });

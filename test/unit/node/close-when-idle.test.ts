@@ -5,7 +5,7 @@ import {
 } from '../../../src/node/transport/node-transport.ts';
 import { createCertificateAuthority } from '../../servers/certificate-authority.ts';
 import { loopback, patiently } from './loopback.ts';
-import { ways } from './transports.ts';
+import { transports } from './transports.ts';
 
 const { caPem, issue } = createCertificateAuthority();
 const { certificatePem: cert, keyPem: key } = issue();
@@ -14,7 +14,7 @@ const tls = { cert, key };
 beforeEach(() => void vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval', 'performance'] }));
 afterEach(() => void vi.useRealTimers());
 
-describe.each(ways)('over %s', (_way, way) => {
+describe.each(transports)('over %s', (_way, way) => {
   const nodeTransport = (options?: NodeTransportOptions) => makeTransport({ ...way, ...options });
 
   test.each(['http', 'https'])(

@@ -1,15 +1,15 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { greatestAgeMs } from '../../../src/node/transport/connection-expiry.ts';
+import { maxAgeMs } from '../../../src/node/transport/connection-expiry.ts';
 import { type NodeTransportOptions, nodeTransport } from '../../../src/node/transport/node-transport.ts';
 import { createCertificateAuthority } from '../../servers/certificate-authority.ts';
 import { bodyOf, loopback } from './loopback.ts';
-import { ways } from './transports.ts';
+import { transports } from './transports.ts';
 
 const { caPem: ca, issue } = createCertificateAuthority();
 const { certificatePem: cert, keyPem: key } = issue();
 
-describe.each(ways)('over %s', (_way, way) => {
+describe.each(transports)('over %s', (_way, way) => {
   /** `ask` has the server answer with this status and body, and returns the client's port. Status 0 waits for `held`. */
   async function connect(options?: NodeTransportOptions) {
     const held: (() => void)[] = [];
@@ -89,7 +89,7 @@ describe.each(ways)('over %s', (_way, way) => {
     onTestFinished(() => void vi.useRealTimers());
     const { ask } = await connect();
     const first = await ask();
-    vi.advanceTimersByTime(greatestAgeMs - 1);
+    vi.advanceTimersByTime(maxAgeMs - 1);
     expect(await ask()).toBe(first);
     vi.advanceTimersByTime(1);
     expect(await ask()).not.toBe(first);

@@ -15,7 +15,7 @@ import {
 import { failureOf } from '../../support/failure.ts';
 import { testTimeOfPieces } from '../http/time-of-pieces.ts';
 import { bodyOf, heldBack, loopback, patiently, rawLoopback, stopTime, whileTimePasses } from './loopback.ts';
-import { ways } from './transports.ts';
+import { transports } from './transports.ts';
 
 const get = { method: 'GET', path: '/v1/x', headers: {}, streams: false } as const;
 const getStream = { ...get, streams: true } as const;
@@ -24,7 +24,7 @@ function answerOk(_request: IncomingMessage, response: ServerResponse): void {
   response.end('{"a":1}');
 }
 
-describe.each(ways)('over %s', (_way, way) => {
+describe.each(transports)('over %s', (_way, way) => {
   const nodeTransport = (options?: NodeTransportOptions) => makeTransport({ ...way, ...options });
 
   async function send(origin: string, request: Partial<TransportRequest> = {}): Promise<string> {

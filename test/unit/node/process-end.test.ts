@@ -8,7 +8,7 @@ import { build } from 'esbuild';
 import { expect, onTestFinished, test } from 'vitest';
 import { createCertificateAuthority } from '../../servers/certificate-authority.ts';
 import { loopback } from './loopback.ts';
-import { ways } from './transports.ts';
+import { transports } from './transports.ts';
 
 const authority = createCertificateAuthority();
 const { certificatePem: cert, keyPem: key } = authority.issue();
@@ -36,7 +36,7 @@ async function run(program: string, way: object, origin: string): Promise<string
   return (await promisify(execFile)(process.execPath, [outfile], { timeout: 60_000 })).stdout.trim();
 }
 
-test.each(ways.flatMap(([name, way]) => ['http', 'https'].map(scheme => [scheme, name, way] as const)))(
+test.each(transports.flatMap(([name, way]) => ['http', 'https'].map(scheme => [scheme, name, way] as const)))(
   'over %s by %s, a process ends while connections are idle, and not while an answer is awaited',
   async (scheme, _name, way) => {
     const { origin, server } = await loopback(

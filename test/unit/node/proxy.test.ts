@@ -12,7 +12,7 @@ import { createCertificateAuthority } from '../../servers/certificate-authority.
 import { failure } from '../../support/failure.ts';
 import { loopback } from './loopback.ts';
 import { shown } from './shown.ts';
-import { ways } from './transports.ts';
+import { transports } from './transports.ts';
 
 const authority = createCertificateAuthority();
 const { certificatePem: cert, keyPem: key } = authority.issue({ dnsNames: ['vault.test'] });
@@ -47,7 +47,7 @@ async function proxyTo(origin: string): Promise<{ readonly address: string; read
   return { address: `127.0.0.1:${(server.address() as AddressInfo).port}`, asked };
 }
 
-describe.each(ways)('over %s', (_way, way) => {
+describe.each(transports)('over %s', (_way, way) => {
   const nodeTransport = (options?: NodeTransportOptions) => makeTransport({ ...way, ...options });
 
   test('https goes through a tunnel, which is kept, and the certificate is that of the node', async () => {

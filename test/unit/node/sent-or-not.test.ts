@@ -6,9 +6,9 @@ import { nodeTransport } from '../../../src/node/transport/node-transport.ts';
 import { createCertificateAuthority } from '../../servers/certificate-authority.ts';
 import { failure } from '../../support/failure.ts';
 import { loopback } from './loopback.ts';
-import { ways } from './transports.ts';
+import { transports } from './transports.ts';
 
-test.each(ways)(
+test.each(transports)(
   'a write whose answer is no TLS record is not called unsent, over %s',
   async (_way, options) => {
     const authority = createCertificateAuthority();

@@ -2,7 +2,7 @@ import { randomBytes, randomUUID } from 'node:crypto';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { shownPath } from '../../../src/node/files/shown-path.ts';
+import { redactPath } from '../../../src/node/files/shown-path.ts';
 import { fileSink, fileSource } from '../../../src/node/files/snapshot-file.ts';
 import { spool } from '../../../src/node/files/spool.ts';
 import { failure } from '../../support/failure.ts';
@@ -21,7 +21,7 @@ test.each([
   'package.json',
   'daily.snap',
 ])('shows the path %s', path => {
-  expect(shownPath(path)).toBe(path);
+  expect(redactPath(path)).toBe(path);
 });
 
 test('shows no credential that was passed in place of a path', () => {
@@ -36,7 +36,7 @@ test('shows no credential that was passed in place of a path', () => {
       `-----BEGIN PRIVATE KEY-----\n${bytes.toString('base64')}\n-----END PRIVATE KEY-----\n`,
     ];
     for (const credential of credentials)
-      expect(shownPath(credential)).toBe('(name not shown, it may be a credential)');
+      expect(redactPath(credential)).toBe('(name not shown, it may be a credential)');
   }
 });
 

@@ -9,7 +9,7 @@ test('an answer without an end is broken off before it is longer than a text can
   const watch = new RequestTimer({
     timeoutMs: undefined,
     signal: undefined,
-    breakOff: reason => incoming.destroy(reason as Error),
+    abort: reason => incoming.destroy(reason as Error),
   });
   const text = readTextBody(incoming, watch, { method: 'GET' });
   const piece = Buffer.alloc(2 ** 27);

@@ -12,7 +12,7 @@ import {
 import { createCertificateAuthority } from '../../servers/certificate-authority.ts';
 import { failure } from '../../support/failure.ts';
 import { loopback, rawLoopback } from './loopback.ts';
-import { ways } from './transports.ts';
+import { transports } from './transports.ts';
 
 const ca = createCertificateAuthority();
 const stranger = createCertificateAuthority('another CA');
@@ -20,7 +20,7 @@ const { caPem } = ca;
 const server = ca.issue();
 const tls = { cert: server.certificatePem, key: server.keyPem };
 
-describe.each(ways)('over %s', (_way, way) => {
+describe.each(transports)('over %s', (_way, way) => {
   const nodeTransport = (options?: NodeTransportOptions) => makeTransport({ ...way, ...options });
 
   async function read(origin: string, options?: TlsOptions): Promise<string> {

@@ -3,11 +3,11 @@ import { expect, test } from 'vitest';
 import { VaultClient } from '../../../src/index.ts';
 import { nodeTransport } from '../../../src/node/index.ts';
 import { loopback } from './loopback.ts';
-import { ways } from './transports.ts';
+import { transports } from './transports.ts';
 
 const { version } = JSON.parse(readFileSync(new URL('../../../package.json', import.meta.url), 'utf8'));
 
-test.each(ways)("over %s, the User-Agent has this version, or is the caller's", async (_way, way) => {
+test.each(transports)("over %s, the User-Agent has this version, or is the caller's", async (_way, way) => {
   const seen: unknown[] = [];
   const { origin: address } = await loopback((request, response) => {
     seen.push(request.headersDistinct['user-agent']);

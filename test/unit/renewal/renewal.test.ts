@@ -298,7 +298,7 @@ describe('the renewal state machine', () => {
     run.at(0, { type: 'open' });
     const failure = { kind: 'rejected', code: 'CREDENTIALS_REJECTED' } as const;
     expect(kinds(run.at(0, { type: 'loginFailed', work: 1, failure }))).toEqual(['refuseCallers']);
-    expect(run.state.refused).toBe(true);
+    expect(run.state.loginsRejected).toBe(true);
     expect(kinds(run.at(1, { type: 'wanted' }, { waiting: true }))).toEqual(['refuseCallers']);
   });
 
@@ -324,7 +324,7 @@ describe('the renewal state machine', () => {
     expect(run.state).toMatchObject({
       token: undefined,
       work: undefined,
-      trouble: failure,
+      lastFailure: failure,
     } satisfies Partial<RenewalState>);
     expect(run.state.wakeMs).toBe(Number.POSITIVE_INFINITY);
     expect(kinds(run.at(2 * hour, { type: 'wanted' }, { waiting: true }))).toEqual(['refuseCallers']);
@@ -342,14 +342,14 @@ describe('the renewal state machine', () => {
     expect(kinds(run.at(renewal, { type: 'tick' }))).toEqual(['renew']);
     const sealed = { kind: 'transient', code: 'SEALED' } as const;
     run.at(renewal, { type: 'renewFailed', work: 3, failure: sealed });
-    expect(run.state.trouble).toBe(failure);
+    expect(run.state.lastFailure).toBe(failure);
     // Past the time at which a login would be tried instead.
     expect(kinds(run.at(hour * 0.95, { type: 'tick' }))).toEqual(['renew']);
     run.at(hour * 0.95, { type: 'renewDone', work: 4, grant: granted(hour * 0.95, { ttlMs: hour / 2 }) });
     expect(run.state).toMatchObject({
       condition: 'degraded',
-      trouble: failure,
-      refused: true,
+      lastFailure: failure,
+      loginsRejected: true,
     } satisfies Partial<RenewalState>);
     // The renewal gave less: a login would be next.
     expect(run.state.wakeMs).toBe(hour * 1.45);
@@ -358,8 +358,8 @@ describe('the renewal state machine', () => {
     run.at(hour * 2, { type: 'loginDone', work: 5, grant: granted(hour * 2) });
     expect(run.state).toMatchObject({
       condition: 'fresh',
-      refused: false,
-      trouble: undefined,
+      loginsRejected: false,
+      lastFailure: undefined,
     } satisfies Partial<RenewalState>);
   });
 
@@ -708,7 +708,7 @@ describe(`the laws of the renewal state machine, in ${trials} runs`, () => {
             must(state.work?.kind === running, 'the machine knows what is under way');
             const { token, plan } = state;
             if (usable(token, nowMs) && token.expiresMs < Infinity && state.work === undefined) {
-              const can = token.renewable && mayLookUp(token) && !token.capped && !state.unrenewed;
+              const can = token.renewable && mayLookUp(token) && !token.capped && !state.renewalNeedsApproval;
               const isPlanned =
                 (plan.action === 'renew' && plan.atMs < Infinity) || state.renewAtMs < Infinity;
               must(
@@ -719,8 +719,8 @@ describe(`the laws of the renewal state machine, in ${trials} runs`, () => {
             // A token that works, or a login on the way, or a stated reason why there is none.
             if (!usable(state.token, nowMs)) {
               const onTheWay = state.work?.kind === 'login' || state.plan.atMs < Number.POSITIVE_INFINITY;
-              must(onTheWay || state.refused, 'never stuck without a token');
-              must(onTheWay || state.trouble !== undefined, 'no token has a stated reason');
+              must(onTheWay || state.loginsRejected, 'never stuck without a token');
+              must(onTheWay || state.lastFailure !== undefined, 'no token has a stated reason');
             }
             if (event.type === 'loginFailed') {
               const again = effects.some(({ type }) => type === 'login' || type === 'renew');
@@ -731,7 +731,7 @@ describe(`the laws of the renewal state machine, in ${trials} runs`, () => {
               state.plan.atMs < Number.POSITIVE_INFINITY &&
               // A login that someone asked for is not repeated: what is planned is what the token needs.
               state.plan.reason !== 'expiring' &&
-              !state.refused
+              !state.loginsRejected
             ) {
               const bound = Math.max(
                 run.config.maxDelayMs,

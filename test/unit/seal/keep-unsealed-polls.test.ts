@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
 import { type KeepUnsealedOptions, keepUnsealed } from '../../../src/seal/keep-unsealed.ts';
-import { answerOf } from '../../support/answer-of.ts';
+import { responseOf } from '../../support/answer-of.ts';
 import { wrongShare } from '../../support/wrong-share.ts';
 import { openCluster } from './open-cluster.ts';
 
@@ -32,11 +32,11 @@ async function eventsOf(
     }
     if (request.path.endsWith('/unseal')) events.push(`${second()}:share`);
     if (word === 'ctrl-c' && request.onCertificate) stop.abort();
-    if (/^\d+$/.test(word)) return answerOf(Number(word), '');
+    if (/^\d+$/.test(word)) return responseOf(Number(word), '');
     if (word.startsWith('E')) throw Object.assign(new Error(word), { code: word });
     const response = await send(request);
     if (word !== 'ctrl-c') return response;
-    return answerOf(200, (await response.text()).replace('"sealed":false', '"sealed":true'));
+    return responseOf(200, (await response.text()).replace('"sealed":false', '"sealed":true'));
   });
   const operator = new VaultClient({ address: fake.node('node2').url, transport: fake.transport });
   fake.clock.freeze();

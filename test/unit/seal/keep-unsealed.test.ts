@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { keepUnsealed } from '../../../src/seal/keep-unsealed.ts';
 import { storedShares } from '../../../src/seal/stores/stored-shares.ts';
-import { answerOf } from '../../support/answer-of.ts';
+import { responseOf } from '../../support/answer-of.ts';
 import { failure } from '../../support/failure.ts';
 import { wrongShare } from '../../support/wrong-share.ts';
 import { memoryStore } from './memory-store.ts';
@@ -18,7 +18,7 @@ it.each([
   let backMs: number | undefined;
   const { fake, vault, keys } = openCluster(send => async request => {
     if (backMs !== undefined && fake.clock.now() < backMs) {
-      if (typeof fault === 'number') return answerOf(fault, '');
+      if (typeof fault === 'number') return responseOf(fault, '');
       throw Object.assign(new Error(fault), { code: fault });
     }
     const answer = await send(request);

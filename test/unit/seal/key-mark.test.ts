@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { compareShares, type KeyMark, parseMark } from '../../../src/seal/marks/key-mark.ts';
-import { markOfRecords } from '../../../src/seal/marks/mark-records.ts';
+import { compareKeyGenerations, type KeyMark, parseMark } from '../../../src/seal/marks/key-mark.ts';
+import { keyGenerationOfRecords } from '../../../src/seal/marks/mark-records.ts';
 
 const mark: KeyMark = {
   clusterId: 'a',
@@ -22,13 +22,16 @@ it.each([
   ['another cluster', { generation: undefined, clusterId: 'b' }, 'different'],
 ])('compares shares across %s', (_, change, expected) => {
   const other = { ...mark, ...change };
-  expect([compareShares(mark, other), compareShares(other, mark)]).toEqual([expected, expected]);
+  expect([compareKeyGenerations(mark, other), compareKeyGenerations(other, mark)]).toEqual([
+    expected,
+    expected,
+  ]);
 });
 
 it('takes a damaged mark for an unknown one', () => {
   for (const value of [null, 'x', { ...mark, shares: '5' }])
-    expect(compareShares(parseMark(value), mark)).toBe('unknown');
-  expect(markOfRecords(new Map())).toBeUndefined();
+    expect(compareKeyGenerations(parseMark(value), mark)).toBe('unknown');
+  expect(keyGenerationOfRecords(new Map())).toBeUndefined();
 });
 
 it('keeps the stored form of a generation', () => {
@@ -39,5 +42,5 @@ it('keeps the stored form of a generation', () => {
     ['core/hsm/barrier-unseal-keys', Buffer.from('2a041a027631', 'hex')],
     ['core/recovery-key', Buffer.from('abc')],
   ]);
-  expect(markOfRecords(records, 'a')).toEqual({ ...mark, generation: '00000000-ba7816bf' });
+  expect(keyGenerationOfRecords(records, 'a')).toEqual({ ...mark, generation: '00000000-ba7816bf' });
 });

@@ -9,7 +9,7 @@ import { seededRandom } from '../../../src/testing/controls/seeded-random.ts';
 import { createFakeCluster, type FakeCluster } from '../../../src/testing/index.ts';
 import { openByShares } from '../../../src/testing/storage/open-by-shares.ts';
 import type { Storage } from '../../../src/testing/storage/storage.ts';
-import { answerOf } from '../../support/answer-of.ts';
+import { responseOf } from '../../support/answer-of.ts';
 import { movingClock } from '../../support/moving-clock.ts';
 import { memoryStore } from './memory-store.ts';
 
@@ -99,7 +99,7 @@ describe.each(['openbao-2.7', 'vault-1.21'] as const)('a rekey of %s that breaks
         broken ??= error;
       }
       if (dead) return await never;
-      if (isStruck && disaster === 'proxy gives up') return answerOf(502, 'Bad Gateway');
+      if (isStruck && disaster === 'proxy gives up') return responseOf(502, 'Bad Gateway');
       if (isStruck && answerIsLost && disaster === 'leader killed')
         throw Object.assign(new Error('socket hang up'), { code: 'ECONNRESET' });
       return response;

@@ -6,7 +6,7 @@ import { rotateKeyring } from '../../../src/seal/rotate-keyring.ts';
 import { rehearseShares } from '../../../src/seal/shares/rehearse-shares.ts';
 import { formatShare } from '../../../src/shamir/share-text.ts';
 import { split } from '../../../src/shamir/split.ts';
-import { answerOf } from '../../support/answer-of.ts';
+import { responseOf } from '../../support/answer-of.ts';
 import { failure } from '../../support/failure.ts';
 import { wrongShare } from '../../support/wrong-share.ts';
 import { networkError } from '../http/scripted-transport.ts';
@@ -59,7 +59,7 @@ it('keeps the old shares when the server refuses the new ones', async () => {
   const { vault, keys } = openCluster(
     send => async request =>
       request.method === 'POST' && request.path.endsWith('/verify') && ++sent === 3
-        ? answerOf(400, '{"errors":["rekey verification failed; incorrect key shares supplied"]}')
+        ? responseOf(400, '{"errors":["rekey verification failed; incorrect key shares supplied"]}')
         : await send(request),
   );
   const error = await failure(rekeyCluster(vault, { ...scheme, shares: keys, keyStore: memoryStore() }));
@@ -97,7 +97,7 @@ it('does not replace compromised shares while the leader keeps changing', async 
   const { vault, keys } = openCluster(send => async request => {
     const answer = await send(request);
     if (!request.path.endsWith('/sys/leader')) return answer;
-    return answerOf(
+    return responseOf(
       200,
       JSON.stringify({ ...JSON.parse(await answer.text()), active_time: new Date(term++) }),
     );
@@ -111,7 +111,8 @@ it('does not replace compromised shares while the leader keeps changing', async 
 
 it('does not report a rotation of the encryption key that had no effect', async () => {
   const { vault } = openCluster(
-    send => async request => (request.path.includes('/sys/rotate') ? answerOf(204, '') : await send(request)),
+    send => async request =>
+      request.path.includes('/sys/rotate') ? responseOf(204, '') : await send(request),
   );
   await expect(rotateKeyring(vault, { timeoutMs: 5000 })).rejects.toThrow('still has term 1');
 });

@@ -5,7 +5,7 @@ import { generateRootToken } from '../../../src/seal/root-token/generate-root-to
 import { revokeRootToken } from '../../../src/seal/root-token/revoke-root-token.ts';
 import { withRootToken } from '../../../src/seal/root-token/with-root-token.ts';
 import { sysKeys } from '../../../src/sys/sys-keys.ts';
-import { answerOf } from '../../support/answer-of.ts';
+import { responseOf } from '../../support/answer-of.ts';
 import { failure } from '../../support/failure.ts';
 import { networkError } from '../http/scripted-transport.ts';
 import { openCluster } from './open-cluster.ts';
@@ -15,7 +15,7 @@ function failing(end: string, status: number, message: string, times = Number.PO
   return (send: Transport): Transport =>
     async request =>
       request.path.endsWith(end) && failed++ < times
-        ? answerOf(status, JSON.stringify({ errors: [message] }))
+        ? responseOf(status, JSON.stringify({ errors: [message] }))
         : await send(request);
 }
 

@@ -9,9 +9,9 @@ import {
   rehearseShares,
   rekeyCluster,
 } from '../../../src/seal/index.ts';
-import { readClusterMark } from '../../../src/seal/marks/read-cluster-mark.ts';
+import { readKeyGeneration } from '../../../src/seal/marks/read-cluster-mark.ts';
 import { createFakeCluster } from '../../../src/testing/index.ts';
-import { answerOf } from '../../support/answer-of.ts';
+import { responseOf } from '../../support/answer-of.ts';
 import { failure } from '../../support/failure.ts';
 import { movingClock } from '../../support/moving-clock.ts';
 import { memoryStore } from './memory-store.ts';
@@ -26,10 +26,10 @@ function clusterWith(route: RegExp, change: Change) {
       async request => {
         const fields = route.test(`${request.method} ${request.path}`) ? change(request) : undefined;
         if (fields === undefined) return await send(request);
-        if (typeof fields === 'number') return answerOf(fields, '{"errors":["refused"]}');
+        if (typeof fields === 'number') return responseOf(fields, '{"errors":["refused"]}');
         const body = JSON.parse(await (await send(request)).text());
         Object.assign(body.data ?? body, fields);
-        return answerOf(200, JSON.stringify(body));
+        return responseOf(200, JSON.stringify(body));
       },
   );
 }
@@ -80,7 +80,7 @@ describe('a rekey', () => {
     const cluster = openCluster(
       send => async request =>
         request.method === 'POST' && request.path.endsWith('/verify')
-          ? answerOf(200, '{"data":{"started":true,"nonce":"n"}}')
+          ? responseOf(200, '{"data":{"started":true,"nonce":"n"}}')
           : await send(request),
     );
     expect((await failure(rekey(cluster))).code).toBe('SHARES_REJECTED');
@@ -95,7 +95,7 @@ it('a date policy that may not be read is an error, not an unknown date', async 
 it('an aborted snapshot is an error, not an unknown generation', async () => {
   const stop = new AbortController();
   const { vault } = clusterWith(/snapshot$/, () => void stop.abort());
-  expect((await failure(readClusterMark(vault, stop.signal))).code).toBe('ABORTED');
+  expect((await failure(readKeyGeneration(vault, stop.signal))).code).toBe('ABORTED');
 });
 
 it.each([{ initialized: false }, { removed_from_cluster: true }])(
@@ -180,7 +180,7 @@ describe('a seal migration', () => {
     const cluster = openCluster(send => async request => {
       if (!request.path.endsWith('/step-down')) return await send(request);
       asked++;
-      return answerOf(204, '');
+      return responseOf(204, '');
     });
     await expect(migrate(cluster, 3, 20_000)).rejects.toThrow('another node to take over from node1');
     expect(asked).toBe(2);

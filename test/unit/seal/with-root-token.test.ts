@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
 import type { Transport } from '../../../src/http/transport.ts';
-import { revokeSurely } from '../../../src/seal/root-token/with-root-token.ts';
-import { answerOf } from '../../support/answer-of.ts';
+import { revokeWithRetries } from '../../../src/seal/root-token/with-root-token.ts';
+import { responseOf } from '../../support/answer-of.ts';
 import { failure } from '../../support/failure.ts';
 import { openCluster } from './open-cluster.ts';
 
@@ -13,11 +13,11 @@ it('revokes a root token that a standby has not heard of yet', async () => {
   const transport: Transport = async request => {
     const mayBeStale = !Object.keys(request.headers).some(name => /^x-vault-index$/i.test(name));
     return request.origin === standby && request.path.endsWith('/lookup-self') && mayBeStale
-      ? answerOf(403, '{"errors":["permission denied"]}')
+      ? responseOf(403, '{"errors":["permission denied"]}')
       : await options.transport(request);
   };
   const root = new VaultClient({ ...options, address: standby, nodes: [leader], transport, reads: 'any' });
   expect((await failure(root.auth.token.lookupSelf())).code).toBe('PERMISSION_DENIED');
-  await revokeSurely(root, 'withRootToken');
+  await revokeWithRetries(root, 'withRootToken');
   expect((await failure(root.withNode(leader).auth.token.lookupSelf())).code).toBe('PERMISSION_DENIED');
 });

@@ -1,6 +1,6 @@
 import { VaultClient } from '../../../src/client.ts';
 import type { Transport } from '../../../src/http/transport.ts';
-import { answerOf } from '../../support/answer-of.ts';
+import { responseOf } from '../../support/answer-of.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { openCluster } from '../seal/open-cluster.ts';
 
@@ -20,7 +20,7 @@ export async function kvOnFake(version: '1' | '2'): Promise<KvOnFake> {
   const answers: KvOnFake['answers'] = new Map();
   const transport: Transport = async request => {
     const answer = answers.get(`${request.method} ${request.path.replace('/v1/', '')}`);
-    return answer ? answerOf(answer[0], JSON.stringify(answer[1])) : await options.transport(request);
+    return answer ? responseOf(answer[0], JSON.stringify(answer[1])) : await options.transport(request);
   };
   return {
     clock,

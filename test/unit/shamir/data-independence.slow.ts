@@ -3,9 +3,9 @@ import { type Profiler, Session } from 'node:inspector';
 import v8 from 'node:v8';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Dice } from './accidents.ts';
-import { instrument, loadRoom, roomCode } from './observed-module.ts';
+import { instrument, loadModule, moduleCode } from './observed-module.ts';
 
-type Room = ReturnType<typeof loadRoom>;
+type Shamir = ReturnType<typeof loadModule>;
 
 /** A secret, the random bytes its split drew, and the damage done to its shares. */
 interface Material {
@@ -42,24 +42,24 @@ const coordinates = new Dice(1).bytes(600);
 const damage = new Dice(2).bytes(6_000);
 
 /** Everything the room does with secrets, on one material. `watch` gets the name of each step before it runs. */
-function work(room: Room, shape: Shape, material: Material, watch: (step: string) => void): void {
+function work(shamir: Shamir, shape: Shape, material: Material, watch: (step: string) => void): void {
   const { threshold } = shape;
   const random = (bytes: Uint8Array): void => {
     bytes.set(material.drawn);
     bytes.set(coordinates.subarray(0, bytes.length - material.drawn.length), material.drawn.length);
   };
   watch('split');
-  const shares = room.split(material.secret, shape, { random });
+  const shares = shamir.split(material.secret, shape, { random });
   watch('combine');
-  room.combine(shares.slice(-threshold));
+  shamir.combine(shares.slice(-threshold));
   watch('combine with surplus');
-  room.combine(shares, { threshold });
+  shamir.combine(shares, { threshold });
   watch('reissue');
-  room.reissue(shares, { threshold, x: 250 });
+  shamir.reissue(shares, { threshold, x: 250 });
   watch('recover');
-  room.recover(shares, { threshold });
+  shamir.recover(shares, { threshold });
   watch('diagnose');
-  room.diagnose(shares, { threshold });
+  shamir.diagnose(shares, { threshold });
   // The same errors on top of other shares: what recover and diagnose do may depend on them, and on nothing else.
   const wrong = shares.map((share, index) =>
     index % 4 === 1
@@ -67,22 +67,22 @@ function work(room: Room, shape: Shape, material: Material, watch: (step: string
       : share,
   );
   watch('recover with wrong shares');
-  room.recover(wrong, { threshold });
+  shamir.recover(wrong, { threshold });
   watch('diagnose with wrong shares');
-  room.diagnose(wrong, { threshold });
+  shamir.diagnose(wrong, { threshold });
   const typo = shares.map((share, index) =>
     index === 2 ? share.map((byte, at) => (at === 0 ? byte ^ 4 : byte)) : share,
   );
   watch('recover with a mistyped share');
-  room.recover(typo, { threshold });
+  shamir.recover(typo, { threshold });
   watch('refused surplus');
-  expect(() => room.combine(typo, { threshold })).toThrow();
+  expect(() => shamir.combine(typo, { threshold })).toThrow();
   watch('formatShare');
   const texts = shares.map(
-    share => [room.formatShare(share, 'hex'), room.formatShare(share, 'base64')] as const,
+    share => [shamir.formatShare(share, 'hex'), shamir.formatShare(share, 'base64')] as const,
   );
   watch('parseShare of hex');
-  for (const [hex] of texts) room.parseShare(hex);
+  for (const [hex] of texts) shamir.parseShare(hex);
   watch('end');
 }
 
@@ -125,7 +125,7 @@ describe('block coverage of V8, with the count of every block', { timeout: 240_0
     return steps;
   }
 
-  const code = roomCode();
+  const code = moduleCode();
 
   it.each(shapes)(
     'is the same for zero, full and random secrets ($shares/$threshold, $length bytes)',
@@ -133,7 +133,7 @@ describe('block coverage of V8, with the count of every block', { timeout: 240_0
       const all = materials(shape.length, (shape.threshold - 1) * shape.length);
       const seen = Object.entries(all).map(([name, material]) => {
         const filename = `observed-room-${shape.length}-${name}.js`;
-        const steps = coverageOf(filename, take => work(loadRoom(code, filename), shape, material, take));
+        const steps = coverageOf(filename, take => work(loadModule(code, filename), shape, material, take));
         return [name, steps] as const;
       });
       const [, first] = seen[0]!;
@@ -151,10 +151,10 @@ describe('block coverage of V8, with the count of every block', { timeout: 240_0
   );
 
   it('differs for products by tables with a shortcut for 0 (control)', () => {
-    const leaky = roomCode('./leaky-module.ts');
+    const leaky = moduleCode('./leaky-module.ts');
     const run = (byte: number, filename: string): string | undefined =>
       coverageOf(filename, take => {
-        const { combine } = loadRoom(leaky, filename);
+        const { combine } = loadModule(leaky, filename);
         take('combine');
         combine([1, 2, 3].map(x => Uint8Array.of(byte, byte, x)));
         take('end');
@@ -168,18 +168,18 @@ describe('the sequence of all indices', { timeout: 240_000 }, () => {
   /** For each step how many indices there were, and a hash of them in order. */
   function tracesOf(
     code: string,
-    run: (room: Room, watch: (step: string) => void) => void,
+    run: (shamir: Shamir, watch: (step: string) => void) => void,
   ): Record<string, string> {
     const traces: Record<string, string> = {};
     let numbers: number[] = [];
     let current = 'load';
-    const room = loadRoom(code, 'traced-room.js', {
+    const shamir = loadModule(code, 'traced-room.js', {
       index: value => {
         if (typeof value === 'number') numbers.push(value);
       },
       made: () => {},
     });
-    run(room, step => {
+    run(shamir, step => {
       traces[current] =
         `${numbers.length} ${createHash('sha256').update(Float64Array.from(numbers)).digest('hex')}`;
       current = step;
@@ -188,7 +188,7 @@ describe('the sequence of all indices', { timeout: 240_000 }, () => {
     return traces;
   }
 
-  const code = instrument(roomCode());
+  const code = instrument(moduleCode());
 
   it.each(shapes.slice(0, -1))(
     'is the same for zero, full and random secrets ($shares/$threshold, $length bytes)',
@@ -196,7 +196,7 @@ describe('the sequence of all indices', { timeout: 240_000 }, () => {
       const all = materials(shape.length, (shape.threshold - 1) * shape.length);
       const seen = Object.entries(all).map(
         ([name, material]) =>
-          [name, tracesOf(code, (room, watch) => work(room, shape, material, watch))] as const,
+          [name, tracesOf(code, (shamir, watch) => work(shamir, shape, material, watch))] as const,
       );
       const [, first] = seen[0]!;
       expect(Number(first['combine']!.split(' ')[0])).toBeGreaterThan(shape.length);
@@ -205,7 +205,7 @@ describe('the sequence of all indices', { timeout: 240_000 }, () => {
   );
 
   it('differs for products by tables (control)', () => {
-    const leaky = instrument(roomCode('./leaky-module.ts'));
+    const leaky = instrument(moduleCode('./leaky-module.ts'));
     const run = (byte: number): string | undefined =>
       tracesOf(leaky, ({ combine }, watch) => {
         watch('combine');

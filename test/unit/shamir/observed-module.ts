@@ -3,7 +3,7 @@ import vm from 'node:vm';
 import { buildSync } from 'esbuild';
 import ts from 'typescript';
 
-type Room = typeof import('../../../src/shamir/index.ts');
+type Shamir = typeof import('../../../src/shamir/index.ts');
 
 /** What an observed room reports while it works. */
 export interface Observer {
@@ -17,7 +17,7 @@ const movers = new Set(['fill', 'set', 'subarray', 'slice', 'copyWithin', 'charC
 const makers = new Set(['Uint8Array', 'Uint16Array', 'Int32Array']);
 
 /** The room as one plain script, the way esbuild writes it for users; `entry` is a path from this folder. */
-export function roomCode(entry = '../../../src/shamir/index.ts'): string {
+export function moduleCode(entry = '../../../src/shamir/index.ts'): string {
   const built = buildSync({
     entryPoints: [fileURLToPath(new URL(entry, import.meta.url))],
     bundle: true,
@@ -29,7 +29,7 @@ export function roomCode(entry = '../../../src/shamir/index.ts'): string {
 }
 
 /** Loads the script under a file name of its own, so that its coverage can be told from everything else. */
-export function loadRoom(code: string, filename: string, observer?: Observer): Room {
+export function loadModule(code: string, filename: string, observer?: Observer): Shamir {
   const wrapped = `(function (module, exports, __index, __made) {${code}\n})`;
   const run = vm.runInThisContext(wrapped, { filename }) as (...args: unknown[]) => void;
   const module = { exports: {} };
@@ -44,7 +44,7 @@ export function loadRoom(code: string, filename: string, observer?: Observer): R
     return value;
   };
   run(module, module.exports, index, made);
-  return module.exports as Room;
+  return module.exports as Shamir;
 }
 
 /** Rewrites the script so that it reports to `__index` and `__made`. */

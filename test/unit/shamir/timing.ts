@@ -3,15 +3,15 @@
 // |t| below 4.5 is no evidence of a leak. A table-based combine in the same run shows that one would be seen.
 
 import { Dice } from './accidents.ts';
-import { loadRoom, roomCode } from './observed-module.ts';
+import { loadModule, moduleCode } from './observed-module.ts';
 
 const samples = Number(process.env['VAULT_LIFECYCLE_SAMPLES'] ?? 40_000);
 const limit = 4.5;
 const control = 50;
 const dice = new Dice(Number(process.env['VAULT_LIFECYCLE_SEED'] ?? Date.now() % 1_000_000));
 
-const room = loadRoom(roomCode(), 'timed-room.js');
-const leaky = loadRoom(roomCode('./leaky-module.ts'), 'timed-leaky-room.js');
+const shamir = loadModule(moduleCode(), 'timed-room.js');
+const leaky = loadModule(moduleCode('./leaky-module.ts'), 'timed-leaky-room.js');
 
 type Work = (input: Uint8Array[]) => unknown;
 type Kind = 'fixed' | 'random';
@@ -31,7 +31,7 @@ function shares(kind: Kind): Uint8Array[] {
 
 /** Consistent shares of a secret that is zero or random. */
 function allShares(kind: Kind): Uint8Array[] {
-  return room.split(secret(kind), scheme, { random: steadyRandom });
+  return shamir.split(secret(kind), scheme, { random: steadyRandom });
 }
 
 function secret(kind: Kind): Uint8Array {
@@ -90,12 +90,12 @@ function moments(list: readonly number[]): Moments {
 }
 
 const cases: readonly (readonly [string, (kind: Kind) => Uint8Array[], Work])[] = [
-  ['split 5/3', kind => [secret(kind)], ([bytes]) => room.split(bytes!, scheme, { random: steadyRandom })],
-  ['combine 3', shares, list => room.combine(list)],
-  ['combine 5 of threshold 3', allShares, list => room.combine(list, scheme)],
-  ['reissue', shares, list => room.reissue(list, { threshold: 3, x: 9 })],
-  ['recover', allShares, list => room.recover(list, scheme)],
-  ['diagnose', allShares, list => room.diagnose(list, scheme)],
+  ['split 5/3', kind => [secret(kind)], ([bytes]) => shamir.split(bytes!, scheme, { random: steadyRandom })],
+  ['combine 3', shares, list => shamir.combine(list)],
+  ['combine 5 of threshold 3', allShares, list => shamir.combine(list, scheme)],
+  ['reissue', shares, list => shamir.reissue(list, { threshold: 3, x: 9 })],
+  ['recover', allShares, list => shamir.recover(list, scheme)],
+  ['diagnose', allShares, list => shamir.diagnose(list, scheme)],
 ];
 
 console.log(`Node ${process.version}, ${samples} samples for each case`);

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { Dice } from './accidents.ts';
-import { instrument, loadRoom, roomCode } from './observed-module.ts';
+import { instrument, loadModule, moduleCode } from './observed-module.ts';
 
 type Bytes = Uint8Array | Int32Array | Uint16Array;
 
@@ -8,7 +8,7 @@ type Bytes = Uint8Array | Int32Array | Uint16Array;
 const publicPlaces = new Set(['makeTables/exp', 'makeTables/log', '/denominators']);
 
 let made: { array: Bytes; where: string }[] = [];
-const room = loadRoom(instrument(roomCode()), 'wiping-room.js', {
+const shamir = loadModule(instrument(moduleCode()), 'wiping-room.js', {
   index: () => {},
   made: (array, where) => made.push({ array, where }),
 });
@@ -25,7 +25,7 @@ function leftOver(returned: readonly unknown[]): string[] {
 
 const dice = new Dice(5);
 const secret = dice.bytes(100).map(byte => byte | 1);
-const shares = room.split(secret, { shares: 9, threshold: 4 });
+const shares = shamir.split(secret, { shares: 9, threshold: 4 });
 const wrong = (count: number): Uint8Array[] =>
   shares.map((share, index) => (index < count ? Uint8Array.from([...dice.bytes(100), share[100]!]) : share));
 const mistyped = shares.map((share, index) =>
@@ -48,7 +48,7 @@ describe('what the library made and does not hand over is overwritten', () => {
 
   it('after split, for short secrets and for long ones that are cut into pieces', () => {
     for (const length of [1, 32, 33, 1_000, 70_001]) {
-      const result = room.split(new Uint8Array(length).fill(0x77), { shares: 6, threshold: 4 });
+      const result = shamir.split(new Uint8Array(length).fill(0x77), { shares: 6, threshold: 4 });
       expect(made.map(({ where }) => where)).toContain('split/entropy');
       expect(leftOver(result)).toEqual([]);
       made = [...kernel];
@@ -56,7 +56,7 @@ describe('what the library made and does not hand over is overwritten', () => {
   });
 
   it('after split into so many shares that it uses tables', () => {
-    expect(leftOver(room.split(secret, { shares: 60, threshold: 4 }))).toEqual([]);
+    expect(leftOver(shamir.split(secret, { shares: 60, threshold: 4 }))).toEqual([]);
   });
 
   it('after split, when the source of randomness throws after it filled some bytes', () => {
@@ -64,19 +64,19 @@ describe('what the library made and does not hand over is overwritten', () => {
       bytes.fill(9);
       throw new Error('no entropy');
     };
-    expect(() => room.split(secret, { shares: 3, threshold: 2 }, { random })).toThrow('no entropy');
+    expect(() => shamir.split(secret, { shares: 3, threshold: 2 }, { random })).toThrow('no entropy');
     expect(leftOver([])).toEqual([]);
   });
 
   it('after split, when the source of randomness repeats itself until it is given up', () => {
     const random = (bytes: Uint8Array): void => void bytes.fill(0xff);
-    expect(() => room.split(secret, { shares: 3, threshold: 2 }, { random })).toThrow('repeats itself');
+    expect(() => shamir.split(secret, { shares: 3, threshold: 2 }, { random })).toThrow('repeats itself');
     expect(leftOver([])).toEqual([]);
   });
 
   it('after split, when memory for the shares runs out halfway', () => {
     let arrays = 0;
-    const failing = loadRoom(instrument(roomCode()), 'failing-room.js', {
+    const failing = loadModule(instrument(moduleCode()), 'failing-room.js', {
       index: () => {},
       made: (array, where) => {
         made.push({ array, where });
@@ -92,16 +92,16 @@ describe('what the library made and does not hand over is overwritten', () => {
   });
 
   it('after combine, with and without surplus, and when the surplus does not fit', () => {
-    const results = [room.combine(shares), room.combine(shares, { threshold: 4 })];
+    const results = [shamir.combine(shares), shamir.combine(shares, { threshold: 4 })];
     expect(results).toEqual([secret, secret]);
-    expect(() => room.combine(mistyped, { threshold: 4 })).toThrow();
+    expect(() => shamir.combine(mistyped, { threshold: 4 })).toThrow();
     expect(made.map(({ where }) => where)).toContain('syndromes/checks');
     expect(leftOver(results)).toEqual([]);
   });
 
   it('after reissue, also when the shares do not fit', () => {
-    const result = room.reissue(shares, { threshold: 4, x: 77 });
-    expect(() => room.reissue(mistyped, { threshold: 4, x: 77 })).toThrow();
+    const result = shamir.reissue(shares, { threshold: 4, x: 77 });
+    expect(() => shamir.reissue(mistyped, { threshold: 4, x: 77 })).toThrow();
     expect(leftOver([result])).toEqual([]);
   });
 
@@ -113,18 +113,18 @@ describe('what the library made and does not hand over is overwritten', () => {
     ['unique', () => mistyped],
   ] as const)('after recover and diagnose that say %s', (status, given) => {
     const list = given();
-    const recovered = room.recover(list, { threshold: 4 });
-    const diagnosed = room.diagnose(list, { threshold: 4 });
+    const recovered = shamir.recover(list, { threshold: 4 });
+    const diagnosed = shamir.diagnose(list, { threshold: 4 });
     expect([recovered.status, diagnosed.status]).toEqual([status, status]);
     expect(leftOver([recovered.secret])).toEqual([]);
   });
 
   it('after parseShare, also of a wrong text; what it returns is its only copy in bytes', () => {
-    const hex = room.formatShare(shares[0]!, 'hex');
-    const result = room.parseShare(hex);
-    expect(() => room.parseShare(`${hex}0`)).toThrow();
-    expect(() => room.parseShare(hex.replace(/.$/, '!'))).toThrow();
-    expect(() => room.parseShare('zzzzzzz=')).toThrow();
+    const hex = shamir.formatShare(shares[0]!, 'hex');
+    const result = shamir.parseShare(hex);
+    expect(() => shamir.parseShare(`${hex}0`)).toThrow();
+    expect(() => shamir.parseShare(hex.replace(/.$/, '!'))).toThrow();
+    expect(() => shamir.parseShare('zzzzzzz=')).toThrow();
     expect(made.map(({ where }) => where)).toContain('parseShare/codes');
     expect(leftOver([result])).toEqual([]);
   });
@@ -133,7 +133,7 @@ describe('what the library made and does not hand over is overwritten', () => {
 describe('the secret', () => {
   it('is never formed by diagnose or reissue: no array holds it at any step', { timeout: 240_000 }, () => {
     const small = dice.bytes(16);
-    const given = room.split(small, { shares: 7, threshold: 3 });
+    const given = shamir.split(small, { shares: 7, threshold: 3 });
     const damaged = given.map((share, index) =>
       index < 2 ? Uint8Array.from([...dice.bytes(16), share[16]!]) : share,
     );
@@ -143,7 +143,7 @@ describe('the secret', () => {
     const look = (): void => {
       for (const { array, where } of arrays) if (indexOfRun(array, small) >= 0) holders.add(where);
     };
-    const watched = loadRoom(instrument(roomCode()), 'watched-room.js', {
+    const watched = loadModule(instrument(moduleCode()), 'watched-room.js', {
       index: (_, where) => {
         if (where.startsWith('store/') && ++steps % 4 === 0) look();
       },

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { files, imports, tell } from '../../support/source-imports.ts';
+import { describeImport, files, imports } from '../../support/source-imports.ts';
 
 /**
  * The folders of the fake from the ground up, each with those it may import from, types included. A row names only
@@ -145,7 +145,7 @@ describe('a folder of the fake', () => {
 
   test('imports only from the folders of its row', () => {
     const wrong = found.filter(({ folder, target }) => !arrows[folder]?.includes(target));
-    expect(wrong.map(tell)).toEqual([]);
+    expect(wrong.map(describeImport)).toEqual([]);
   });
 
   test('has a row that names only folders above it, and only those it needs', () => {

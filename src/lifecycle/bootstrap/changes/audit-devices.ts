@@ -5,17 +5,17 @@ import { isBlocked } from '../../../http/errors/intermediary.ts';
 import type { AuditDevice, AuditRequest } from '../../../sys/routes.ts';
 import type { BootstrapRun } from '../bootstrap-run.ts';
 import { type BootstrapChange, slashed } from './change.ts';
-import { compareFields, type Forms, flag, optionFields, text } from './compare-fields.ts';
+import { compareFields, flag, type Normalizers, optionFields, text } from './compare-fields.ts';
 
 /**
  * `uri`, `headers` and `prefix` are left out so that they stay hidden: they can contain the API key of a log
  * service.
  */
-const forms: Forms = {
+const normalizers: Normalizers = {
   type: text,
   description: text,
   local: flag,
-  ...optionFields<Forms[string]>({
+  ...optionFields<Normalizers[string]>({
     file_path: text,
     mode: value => text(value ?? '0600'),
     format: value => value ?? 'json',
@@ -42,12 +42,12 @@ export async function applyAudit(
     const creation = {
       action: 'create',
       ...subject,
-      fields: compareFields(forms, fieldsOf(device)),
+      fields: compareFields(normalizers, fieldsOf(device)),
     } as const;
     const found = present?.[subject.name];
     if (found === undefined) {
       if (await enable(run, vault, creation, device)) continue;
-      ledger.stop(
+      ledger.addFatalConflict(
         subject,
         creation.fields,
         `audit device ${subject.name}: this server takes audit devices from its configuration only; add an audit "${device.type}" "${path}" stanza there on every node and send SIGHUP`,
@@ -56,15 +56,15 @@ export async function applyAudit(
     }
     // Initialization created this device from the server's configuration.
     if (ledger.isNewCluster) ledger.record(creation);
-    const fields = compareFields(forms, fieldsOf(device), fieldsOf(found));
+    const fields = compareFields(normalizers, fieldsOf(device), fieldsOf(found));
     if (found.type === device.type)
-      ledger.leave(
+      ledger.addConflict(
         subject,
         fields,
         'a device cannot be changed. Add one at another path, then remove this one',
       );
     else
-      ledger.stop(
+      ledger.addFatalConflict(
         subject,
         fields,
         `audit device ${subject.name} is of type ${found.type}, not ${device.type}`,
@@ -79,9 +79,9 @@ async function enable(
   change: BootstrapChange,
   device: AuditRequest,
 ): Promise<boolean> {
-  if (run.ledger.planOnly && (await wouldRefuse(run, vault, change.name))) return false;
+  if (run.ledger.planOnly && (await wouldReject(run, vault, change.name))) return false;
   try {
-    await run.ledger.make(change, () => vault.sys.audit.enable(change.name.slice(0, -1), device, run.call));
+    await run.ledger.apply(change, () => vault.sys.audit.enable(change.name.slice(0, -1), device, run.call));
     return true;
   } catch (error) {
     if (isVaultError(error) && /declarative, config-based audit/.test(error.message)) return false;
@@ -89,7 +89,7 @@ async function enable(
   }
 }
 
-async function wouldRefuse(
+async function wouldReject(
   { ledger, call }: BootstrapRun,
   vault: VaultClient,
   name: string,

@@ -1,9 +1,9 @@
 import type { VaultClient } from '../../../client.ts';
 import type { BootstrapRun } from '../bootstrap-run.ts';
-import { compareFields, count, type Forms, flag, seconds, splitFields } from './compare-fields.ts';
+import { compareFields, count, flag, type Normalizers, seconds, splitFields } from './compare-fields.ts';
 
 /** Servers treat 0 as their default value, so it is normalized to that. */
-const forms: Forms = {
+const normalizers: Normalizers = {
   cleanup_dead_servers: flag,
   dead_server_last_contact_threshold: value => seconds(value) || 86_400,
   disable_upgrade_migration: flag,
@@ -21,13 +21,16 @@ export async function applyAutopilot(run: BootstrapRun, vault: VaultClient): Pro
   const { autopilot } = vault.raft;
   const subject = { kind: 'autopilot', name: '' };
   const old = await ledger.readOld(() =>
-    run.pastElection('autopilot', call => autopilot.configuration(call)),
+    run.retryDuringElection('autopilot', call => autopilot.configuration(call)),
   );
   const found = typeof old === 'object' ? old : undefined;
-  const [fields, ignored] = splitFields(compareFields(forms, wanted, found), name => !found || name in found);
-  ledger.leave(subject, ignored, 'this server has no such setting. Take it out of the plan');
-  await ledger.make({ action: 'update', ...subject, fields }, () =>
-    run.pastElection('autopilot', call => autopilot.configure(wanted, call)),
+  const [fields, ignored] = splitFields(
+    compareFields(normalizers, wanted, found),
+    name => !found || name in found,
+  );
+  ledger.addConflict(subject, ignored, 'this server has no such setting. Take it out of the plan');
+  await ledger.apply({ action: 'update', ...subject, fields }, () =>
+    run.retryDuringElection('autopilot', call => autopilot.configure(wanted, call)),
   );
   for (const [name, value] of Object.entries(wanted)) {
     if (fields[name]?.from && value !== false && seconds(value) === 0)

@@ -2,26 +2,26 @@ import { type Duration, durationMs } from '../../../core/duration.ts';
 import type { Fields } from './change.ts';
 
 /** Normalizes a value, so that equivalent spellings compare as equal. */
-type Form = (value: unknown) => unknown;
+type Normalizer = (value: unknown) => unknown;
 /**
  * The normalizers by field name. Only these fields are shown in reports. Any other is compared unchanged and
  * hidden, because it may be a secret.
  */
-export type Forms = Readonly<Record<string, Form>>;
+export type Normalizers = Readonly<Record<string, Normalizer>>;
 
 /**
  * Returns the fields that `wanted` sets and that differ from `found`. Without `found`, it returns all of
  * them.
  */
-export function compareFields(forms: Forms, wanted: object, found?: object): Fields {
+export function compareFields(normalizers: Normalizers, wanted: object, found?: object): Fields {
   const old = new Map(Object.entries(found ?? {}));
   const different = Object.entries(wanted).flatMap(([name, value]) => {
     if (value === undefined) return [];
-    const form = Object.hasOwn(forms, name) ? forms[name] : undefined;
-    const to = (form ?? asIs)(value);
-    const from = found && (form ?? asIs)(old.get(name));
+    const normalize = Object.hasOwn(normalizers, name) ? normalizers[name] : undefined;
+    const to = (normalize ?? asIs)(value);
+    const from = found && (normalize ?? asIs)(old.get(name));
     if (canonical(from) === canonical(to)) return [];
-    const show = (each: unknown): unknown => (form ? each : '(hidden)');
+    const show = (each: unknown): unknown => (normalize ? each : '(hidden)');
     return [[name, { ...(from !== undefined && { from: show(from) }), to: show(to) }]];
   });
   return Object.fromEntries(different);
@@ -70,7 +70,7 @@ export function seconds(value: unknown): unknown {
 }
 
 /** Returns a normalizer for an unordered list. Servers also accept a comma-separated string. */
-export function setOf(each: (item: string) => string = text): Form {
+export function setOf(each: (item: string) => string = text): Normalizer {
   return value => {
     const items: unknown[] = Array.isArray(value) ? value : text(value).split(',');
     return [...new Set(items.map(item => each(text(item).trim())))].filter(item => item !== '').sort();

@@ -24,7 +24,7 @@ export class Ledger {
   }
 
   /** Records a change, and writes it unless this is a dry run. An update without fields is skipped. */
-  async make<Result>(change: BootstrapChange, write: () => Promise<Result>): Promise<Result | undefined> {
+  async apply<Result>(change: BootstrapChange, write: () => Promise<Result>): Promise<Result | undefined> {
     if (isEmpty(change)) return undefined;
     const result = this.planOnly ? undefined : await write();
     this.record(change);
@@ -66,7 +66,7 @@ export class Ledger {
   }
 
   /** Records a conflict that does not stop the run, unless it has no fields. */
-  leave(subject: Subject, fields: Conflict['fields'], advice: string): void {
+  addConflict(subject: Subject, fields: Conflict['fields'], advice: string): void {
     const names = Object.keys(fields).join(', ');
     if (names === '') return;
     const message = `${`${subject.kind} ${subject.name}`.trim()} differs from the plan in ${names}: ${advice}`;
@@ -74,7 +74,7 @@ export class Ledger {
   }
 
   /** Records a conflict that prevents the run from finishing. */
-  stop(subject: Subject, fields: Conflict['fields'], message: string): void {
+  addFatalConflict(subject: Subject, fields: Conflict['fields'], message: string): void {
     this.conflicts.push({ ...subject, fields, stopsRun: true, message });
   }
 

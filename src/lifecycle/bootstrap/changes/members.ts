@@ -16,7 +16,7 @@ export async function compareMembers(
   const { ledger } = run;
   const configuration =
     run.hasRaft && !ledger.isNewCluster
-      ? await run.pastElection('members', call => vault.raft.configuration(call))
+      ? await run.retryDuringElection('members', call => vault.raft.configuration(call))
       : undefined;
   for (const [index, node] of run.nodes.entries()) {
     const status = run.statuses[index] as SealStatus;
@@ -27,7 +27,7 @@ export async function compareMembers(
       ledger.planOnly &&
       !ledger.isNewCluster &&
       (await findObstacle(run, vault, node, status, server?.voter));
-    if (obstacle) ledger.stop(subject, {}, `${addressOf(node)} ${obstacle}`);
+    if (obstacle) ledger.addFatalConflict(subject, {}, `${addressOf(node)} ${obstacle}`);
     else if (!status.initialized || (run.hasRaft && server === undefined)) {
       ledger.record({ action: 'create', ...subject, fields: { address: { to: addressOf(node) } } });
     } else {

@@ -8,8 +8,8 @@ import type { BootstrapRun } from '../bootstrap-run.ts';
 import { type Fields, type Subject, slashed } from './change.ts';
 import {
   compareFields,
-  type Forms,
   flag,
+  type Normalizers,
   optionFields,
   seconds,
   setOf,
@@ -20,7 +20,7 @@ import {
 const ttl = (value: unknown): unknown => (value === 'system' ? 0 : seconds(value));
 
 /** The settings that a run tunes on an existing engine. None of them affects the engine's data. */
-const tunable: Forms = {
+const tunable: Normalizers = {
   description: text,
   default_lease_ttl: ttl,
   max_lease_ttl: ttl,
@@ -31,7 +31,7 @@ const tunable: Forms = {
   allowed_response_headers: setOf(),
 };
 
-const forms: Forms = {
+const normalizers: Normalizers = {
   ...tunable,
   type: text,
   'options.version': value => text(value) || '1',
@@ -54,15 +54,15 @@ export async function applyMounts(
   for (const [path, request] of Object.entries(mounts)) {
     const subject = { kind: 'mount', name: slashed(path) };
     const found = present?.[subject.name];
-    const fields = compareFields(forms, fieldsOf(request), found && fieldsOf(found));
+    const fields = compareFields(normalizers, fieldsOf(request), found && fieldsOf(found));
     const other = fields['type'] ?? fields['options.version'];
     if (found === undefined) {
-      await ledger.make({ action: 'create', ...subject, fields }, () =>
+      await ledger.apply({ action: 'create', ...subject, fields }, () =>
         vault.sys.mounts.enable(path, request, call),
       );
     } else if (other !== undefined) {
       const what = 'type' in fields ? 'type' : 'version';
-      ledger.stop(
+      ledger.addFatalConflict(
         subject,
         fields,
         `secrets engine ${subject.name} is of ${what} ${other.from}, not ${other.to}`,
@@ -80,20 +80,20 @@ async function tune(
   different: Fields,
 ): Promise<void> {
   const [fields, fixed] = splitFields(different, name => name in tunable);
-  ledger.leave(
+  ledger.addConflict(
     subject,
     fixed,
     'a bootstrap sets that only when it enables an engine. Change the engine or the plan',
   );
   const settings = Object.fromEntries(Object.entries(fields).map(([name, { to }]) => [name, to]));
   try {
-    await ledger.make({ action: 'update', ...subject, fields }, () =>
+    await ledger.apply({ action: 'update', ...subject, fields }, () =>
       vault.sys.mounts.tune(subject.name, settings, call),
     );
   } catch (error) {
     // The engine works without this change, and the administrator may lack permission to tune it.
     if (!isVaultError(error, 'PERMISSION_DENIED') && !isVaultError(error, 'INVALID_REQUEST')) throw error;
-    ledger.leave(
+    ledger.addConflict(
       subject,
       fields,
       `tune it yourself, because the server rejected the change (${error.message})`,
@@ -105,7 +105,7 @@ function fieldsOf(mount: MountRequest | MountInfo): object {
   const { description, local, seal_wrap, external_entropy_access, plugin_version } = mount;
   const { type, version } = asListed(mount);
   // Servers ignore or do not list the rest of `config`.
-  const [config] = splitFields<unknown>({ ...mount.config }, name => name in forms);
+  const [config] = splitFields<unknown>({ ...mount.config }, name => name in normalizers);
   const options = optionFields({ ...mount.options, version });
   return {
     type,

@@ -5,7 +5,7 @@ import { productOf } from '../../../core/product.ts';
 import { lintPolicy } from '../../../policy/lint-policy.ts';
 import type { PolicyRequest } from '../../../sys/routes.ts';
 import type { BootstrapRun } from '../bootstrap-run.ts';
-import { compareFields, type Forms, flag, text } from './compare-fields.ts';
+import { compareFields, flag, type Normalizers, text } from './compare-fields.ts';
 
 /** The policies that servers create themselves and include in their list. */
 export const builtInPolicies: readonly string[] = ['root', 'default', 'default-ceiling'];
@@ -20,7 +20,7 @@ const unset = {
   allow_wildcards_in_identity_templates: false,
 };
 
-const forms: Forms = {
+const normalizers: Normalizers = {
   policy: policyText,
   expiration: text,
   allow_slashes_in_identity_templates: flag,
@@ -40,14 +40,14 @@ export async function applyPolicies(
     const old = await ledger.readOld(() => vault.sys.policies.read(name, call));
     const fields =
       typeof old === 'object'
-        ? compareFields(forms, { ...unset, ...request }, old)
-        : compareFields(forms, request);
+        ? compareFields(normalizers, { ...unset, ...request }, old)
+        : compareFields(normalizers, request);
     const action = old === 'absent' && name !== 'default' ? 'create' : 'update';
-    await ledger.make({ action, kind: 'policy', name, fields }, () =>
+    await ledger.apply({ action, kind: 'policy', name, fields }, () =>
       vault.sys.policies.write(name, request, call),
     );
     if (!ledger.planOnly || !('policy' in fields)) continue;
-    const problems = refusalsOf(policyText(request.policy), productOf(await vault.sys.health(call)));
+    const problems = lintErrorsOf(policyText(request.policy), productOf(await vault.sys.health(call)));
     ledger.notes.push(...problems.map(problem => `fix policy ${name} before the run: ${problem}`));
   }
 }
@@ -67,7 +67,7 @@ function policyText(value: unknown): string {
   return plain.replaceAll('\r\n', '\n').trim() || plain;
 }
 
-function refusalsOf(policy: string, product: 'openbao' | 'vault'): string[] {
+function lintErrorsOf(policy: string, product: 'openbao' | 'vault'): string[] {
   try {
     return lintPolicy(policy, { product })
       .filter(({ rule, severity }) => rule === 'refused' && severity === 'error')

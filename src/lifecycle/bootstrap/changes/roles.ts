@@ -8,8 +8,8 @@ import { slashed } from './change.ts';
 import {
   compareFields,
   count,
-  type Forms,
   flag,
+  type Normalizers,
   seconds,
   setOf,
   splitFields,
@@ -18,7 +18,7 @@ import {
 import { policyName } from './policies.ts';
 
 /** `role_id` is left out so that it stays hidden: it is half of a role's credentials, or all of them. */
-const forms: Forms = {
+const normalizers: Normalizers = {
   bind_secret_id: flag,
   local_secret_ids: flag,
   secret_id_bound_cidrs: setOf(network),
@@ -50,11 +50,15 @@ export async function applyAppRoles(
     const request = { type: 'approle' };
     const fields = compareFields({ type: text }, request, found);
     if (found === undefined) {
-      await ledger.make({ action: 'create', ...subject, fields }, () =>
+      await ledger.apply({ action: 'create', ...subject, fields }, () =>
         vault.sys.auth.enable(mount, request, call),
       );
     } else if (found.type !== 'approle') {
-      ledger.stop(subject, fields, `auth method ${subject.name} is of type ${found.type}, not approle`);
+      ledger.addFatalConflict(
+        subject,
+        fields,
+        `auth method ${subject.name} is of type ${found.type}, not approle`,
+      );
       continue;
     }
     for (const [role, request] of Object.entries(roles))
@@ -83,13 +87,13 @@ async function applyRole(
   const subject = { kind: 'role', name: roleName(mount, role) };
   const old = isNewMount ? 'absent' : await ledger.readOld(() => readRole(run, vault, planned));
   const found = typeof old === 'object' ? old : undefined;
-  const different = compareFields(forms, withNewNames(request), found);
+  const different = compareFields(normalizers, withNewNames(request), found);
   const lacksBinding =
     'token_strictly_bind_ip' in different && productOf(await vault.sys.health(run.call)) === 'vault';
   const [ignored, fields] = splitFields(different, name =>
     found ? !(name in found) : lacksBinding && name === 'token_strictly_bind_ip',
   );
-  ledger.leave(
+  ledger.addConflict(
     subject,
     splitFields(ignored, name => ignored[name]?.to !== false)[0],
     'this server has no such setting. Take it out of the plan',
@@ -101,7 +105,7 @@ async function applyRole(
   const write = found === undefined ? planned : withoutLocal(planned);
   // A role that could not be read may not exist, so it is written even if the plan sets no fields.
   const isNew = old === 'absent' || (old === 'unknown' && Object.keys(fields).length === 0);
-  await ledger.make({ action: isNew ? 'create' : 'update', ...subject, fields }, () =>
+  await ledger.apply({ action: isNew ? 'create' : 'update', ...subject, fields }, () =>
     writeRole(run, vault, write),
   );
 }
@@ -135,10 +139,10 @@ function withoutLocal(planned: PlannedRole): PlannedRole {
 }
 
 function checkLocal({ ledger }: BootstrapRun, { mount, role, request }: PlannedRole, found: object): void {
-  const fields = compareFields(forms, { local_secret_ids: request.local_secret_ids }, found);
+  const fields = compareFields(normalizers, { local_secret_ids: request.local_secret_ids }, found);
   const has = fields['local_secret_ids']?.from;
   if (has === undefined) return;
-  ledger.stop(
+  ledger.addFatalConflict(
     { kind: 'role', name: roleName(mount, role) },
     fields,
     `role ${role} of ${slashed(mount)} has local_secret_ids: ${has}, which can only be chosen when a role is created`,

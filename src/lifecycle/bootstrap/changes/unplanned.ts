@@ -45,9 +45,9 @@ export async function findUnplanned(
   return [
     ...others('member', raft?.servers.map(({ node_id }) => node_id) ?? []),
     ...others('audit', Object.keys(await vault.sys.audit.list(call))),
-    ...others('mount', madeByPeople(await vault.sys.mounts.list(call))),
+    ...others('mount', userMounts(await vault.sys.mounts.list(call))),
     ...policies,
-    ...others('auth', madeByPeople(methods)),
+    ...others('auth', userMounts(methods)),
     ...others('role', roles),
   ];
 }
@@ -69,6 +69,6 @@ async function isDatePolicy(
   }
 }
 
-function madeByPeople(table: MountTable): string[] {
+function userMounts(table: MountTable): string[] {
   return Object.entries(table).flatMap(([path, { type }]) => (builtInType.test(type) ? [] : [path]));
 }

@@ -1,6 +1,6 @@
 import type { Check } from '../check.ts';
 import type { Inspection } from '../inspection.ts';
-import { type Failure, freeName } from '../verdict.ts';
+import { type Failure, unusedName } from '../verdict.ts';
 
 const secretField =
   /password|passphrase|^(?:client_)?(?:token|secret)$|^secret_(?:id|key)$|private_key|^(?:jwt|plaintext|data)$/i;
@@ -129,7 +129,7 @@ export const auditChecks: readonly Check[] = [
       const { leader } = it;
       // sys/leader is not audited, and is requested at the same time. If it fails too, the node or the
       // network is slow, and the audit devices are not to blame.
-      const answers =
+      const isResponsive =
         leader && !unseen.some(({ node, path }) => node === leader.address && path === 'sys/leader');
       const { code, reason } = auditDevices.unseen ?? {};
       // Unauthenticated requests are audited too. If one was denied in time, auditing works, and the timeout
@@ -137,7 +137,7 @@ export const auditChecks: readonly Check[] = [
       const probe = leader?.settings.value?.withoutToken.find(({ path }) => path === 'sys/metrics');
       const isLogin = code === 'TIMEOUT' && probe?.value === false;
       if (
-        answers &&
+        isResponsive &&
         !isLogin &&
         !members.value &&
         !autopilot.value &&
@@ -164,5 +164,5 @@ function enable(it: Inspection, name: string, option: string): Failure {
   if (it.survey.product !== 'vault')
     return { advice: 'OpenBao takes audit devices as audit blocks in the configuration of every node.' };
   const taken = it.see(it.survey.auditDevices)?.map(({ path }) => path.replace(/\/.*/, '')) ?? [];
-  return { command: ['audit', 'enable', `-path=${freeName(name, taken)}`, 'file', option] };
+  return { command: ['audit', 'enable', `-path=${unusedName(name, taken)}`, 'file', option] };
 }

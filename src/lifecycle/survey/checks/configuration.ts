@@ -11,7 +11,7 @@ export const configurationChecks: readonly Check[] = [
     title: 'Raw storage and introspection are off',
     advice: 'Remove the option from the configuration, and restart the node.',
     run(it) {
-      refuse(it, /^(?:raw_storage|introspection)_endpoint$/);
+      failIfEnabled(it, /^(?:raw_storage|introspection)_endpoint$/);
       for (const [name, isOn] of it.ofNodeSettings(({ devRawStorage }) => devRawStorage))
         if (isOn) it.fail(`${name} serves sys/raw, as every dev server does`);
     },
@@ -54,7 +54,10 @@ export const configurationChecks: readonly Check[] = [
     title: 'No safeguard is turned off',
     advice: 'Remove the option from the configuration, and restart the node.',
     run: it =>
-      refuse(it, /^(?:disable_(?:cache|clustering|sealwrap|printable_check)$|unsafe_(?!allow_api_audit))/),
+      failIfEnabled(
+        it,
+        /^(?:disable_(?:cache|clustering|sealwrap|printable_check)$|unsafe_(?!allow_api_audit))/,
+      ),
   },
   {
     id: 'CFG-5',
@@ -117,7 +120,7 @@ export const configurationChecks: readonly Check[] = [
   },
 ];
 
-function refuse(it: NodesInspection, options: RegExp): void {
+function failIfEnabled(it: NodesInspection, options: RegExp): void {
   for (const [name, { enabled }] of it.configs())
     for (const option of enabled) if (options.test(option)) it.fail(`${name} has ${option}`);
 }

@@ -39,8 +39,8 @@ export const keyChecks: readonly Check[] = [
       'OpenBao: see LSN-2. Vault 2: remove enable_unauthenticated_access. Vault 1: upgrade, or block the paths in a proxy.',
     run(it) {
       for (const [name, { withoutToken }, node] of it.ofNodes(({ settings }) => settings))
-        for (const [path, answers] of it.each(withoutToken.filter(isCeremony), node))
-          if (answers) it.fail(`${name} serves ${path} without a token`);
+        for (const [path, isPublic] of it.each(withoutToken.filter(isCeremony), node))
+          if (isPublic) it.fail(`${name} serves ${path} without a token`);
     },
   },
   {

@@ -1,7 +1,7 @@
-import { coversEveryone, isLoopback, isUnspecified } from '../addresses.ts';
+import { coversAllAddresses, isLoopback, isUnspecified } from '../addresses.ts';
 import type { Check } from '../check.ts';
 import { type NodesInspection, nameOf } from '../inspection.ts';
-import { bare } from '../match-members.ts';
+import { hostAndPort } from '../match-members.ts';
 import type { SurveyedListener } from '../types/node.ts';
 import { isCeremony } from './keys.ts';
 
@@ -70,20 +70,20 @@ export const listenerChecks: readonly Check[] = [
     advice: "Set api_addr and cluster_addr to https:// and the node's own name, and restart it.",
     run(it) {
       // The configuration does not show an address that came from the environment, or that the server chose.
-      const heard = it.see(it.survey.haNodes) ?? [];
+      const haNodes = it.see(it.survey.haNodes) ?? [];
       const configs = Array.from(it.configs(), ([, config]) => config);
       const forClients = [
-        ...heard.map(node => node.api_address),
+        ...haNodes.map(node => node.api_address),
         ...configs.map(config => config.apiAddress),
       ];
       const forNodes = [
-        ...heard.map(node => node.cluster_address),
+        ...haNodes.map(node => node.cluster_address),
         ...configs.map(config => config.clusterAddress),
         ...(it.see(it.survey.members) ?? []).map(({ address }) => address),
       ];
       // A cluster on one machine works with loopback addresses.
       const isLocal = it.nodes.every(({ address }) => isLoopback(address) || address.startsWith('unix:'));
-      for (const address of [...forClients, ...forNodes].map(bare)) {
+      for (const address of [...forClients, ...forNodes].map(hostAndPort)) {
         if (isUnspecified(address))
           it.fail(`a node advertises ${address}, which other hosts cannot connect to`);
         else if (isLoopback(address))
@@ -105,7 +105,7 @@ export const listenerChecks: readonly Check[] = [
       const issuers = new Map(
         Array.from(
           it.ofNodes(node => node.certificate),
-          ([name, shown]) => [shown?.issuer, name],
+          ([name, certificate]) => [certificate?.issuer, name],
         ),
       );
       if (issuers.has(undefined)) it.unknown(`${issuers.get(undefined)} is reached without TLS`);
@@ -146,7 +146,7 @@ export const listenerChecks: readonly Check[] = [
       'List only your proxies in x_forwarded_for_authorized_addrs or proxy_protocol_authorized_addrs. Restart the node.',
     run(it) {
       for (const [name, { trustedProxies }] of listeners(it))
-        if (coversEveryone(trustedProxies)) it.fail(`${name} trusts ${trustedProxies.join(', ')}`);
+        if (coversAllAddresses(trustedProxies)) it.fail(`${name} trusts ${trustedProxies.join(', ')}`);
     },
   },
   {
@@ -157,11 +157,11 @@ export const listenerChecks: readonly Check[] = [
     advice: 'Remove the unauthenticated_*_access options from the listener, and restart the node.',
     run(it) {
       for (const [name, { withoutToken }, node] of it.ofNodes(({ settings }) => settings))
-        for (const [path, answers] of it.each(
+        for (const [path, isPublic] of it.each(
           withoutToken.filter(entry => !isCeremony(entry)),
           node,
         ))
-          if (answers) it.fail(`${name} serves ${path} without a token`);
+          if (isPublic) it.fail(`${name} serves ${path} without a token`);
     },
   },
 ];

@@ -1,11 +1,11 @@
-import { coversEveryone } from '../addresses.ts';
+import { coversAllAddresses } from '../addresses.ts';
 import type { Check } from '../check.ts';
 import {
-  doubtBatchTokens,
   failSecretId,
   failToken,
   issuedTokens,
   loginTokens,
+  reportUnknownBatchTokens,
   secretIds,
   staysValidText,
 } from '../grants/issued.ts';
@@ -13,15 +13,15 @@ import {
   durationText,
   issuesBatchTokens,
   leaseTimes,
+  lifetimeText,
   loginLifetime,
   remainingLifetime,
-  spanText,
 } from '../grants/lifetime.ts';
 import { loginRoles, policiesOf } from '../grants/login-roles.ts';
-import { anotherWayIn, Rights } from '../grants/rights.ts';
+import { lockoutPrecondition, NamespacePolicies } from '../grants/rights.ts';
 import type { NamespaceInspection } from '../inspection.ts';
 import type { SeenList } from '../seen.ts';
-import { longestSeconds } from '../survey-mounts.ts';
+import { defaultMaxTtlSeconds } from '../survey-mounts.ts';
 import { loginTypes } from '../survey-namespace.ts';
 import type { SurveyedAppRole, SurveyedLoginRole } from '../types/credentials.ts';
 
@@ -40,15 +40,15 @@ export const loginChecks: readonly Check[] = [
     title: 'Secret IDs expire',
     advice: `First make sure that the service gets new secret IDs in time. ${replaceSecretIds}`,
     run(it) {
-      const rights = new Rights(it);
+      const permissions = new NamespacePolicies(it);
       for (const [path, role] of it.each(it.here.appRoles))
-        if (role.bind_secret_id && role.secret_id_ttl === 0 && !isEmergency(rights, role))
+        if (role.bind_secret_id && role.secret_id_ttl === 0 && !isBreakGlass(permissions, role))
           it.fail(`the secret IDs of ${path} never expire`, {
             command: ['write', path, 'secret_id_ttl=720h'],
-            onlyIf: rights.beforeLimiting(policiesOf(role)),
+            onlyIf: permissions.preconditionFor(policiesOf(role)),
           });
       for (const [id, role] of secretIds(it))
-        if (!id.secret_id_ttl && !isEmergency(rights, role)) failSecretId(it, id, 'never expires');
+        if (!id.secret_id_ttl && !isBreakGlass(permissions, role)) failSecretId(it, id, 'never expires');
     },
   },
   {
@@ -59,17 +59,17 @@ export const loginChecks: readonly Check[] = [
     advice:
       'Set secret_id_bound_cidrs to the network of the service, which also binds the secret IDs that exist. Or, if it gets a new secret ID for each login, limit the uses, and replace those that exist:',
     run(it) {
-      const rights = new Rights(it);
+      const permissions = new NamespacePolicies(it);
       for (const [path, role] of it.each(it.here.appRoles))
         if (
           role.bind_secret_id &&
           role.secret_id_num_uses === 0 &&
           !isBound(role) &&
-          !isEmergency(rights, role)
+          !isBreakGlass(permissions, role)
         )
           it.fail(`a secret ID of ${path} works any number of times, from anywhere`, {
             command: ['write', path, 'secret_id_num_uses=1'],
-            onlyIf: rights.beforeLimiting(policiesOf(role)),
+            onlyIf: permissions.preconditionFor(policiesOf(role)),
           });
       for (const [id, role] of secretIds(it)) {
         // A login must match the CIDRs of both the secret ID and the role. For the token, the secret ID's
@@ -77,7 +77,7 @@ export const loginChecks: readonly Check[] = [
         const ofToken = id.token_bound_cidrs.length > 0 ? id.token_bound_cidrs : role.token_bound_cidrs;
         const isLimited =
           id.secret_id_num_uses > 0 || [id.cidr_list, role.secret_id_bound_cidrs, ofToken].some(restricts);
-        if (!isLimited && !isEmergency(rights, role))
+        if (!isLimited && !isBreakGlass(permissions, role))
           failSecretId(it, id, 'works any number of times, from anywhere');
       }
     },
@@ -90,12 +90,12 @@ export const loginChecks: readonly Check[] = [
     advice:
       'The service needs a secret ID after this. Then revoke the tokens of the role: anyone may have logged in.',
     run(it) {
-      const rights = new Rights(it);
+      const permissions = new NamespacePolicies(it);
       for (const [path, role] of it.each(it.here.appRoles))
         if (!role.bind_secret_id && !isBound(role))
           it.fail(`${path} needs no secret ID, from any network`, {
             command: ['write', path, 'bind_secret_id=true'],
-            onlyIf: rights.beforeLimiting(policiesOf(role)),
+            onlyIf: permissions.preconditionFor(policiesOf(role)),
           });
     },
   },
@@ -105,7 +105,7 @@ export const loginChecks: readonly Check[] = [
     severity: 'high',
     title: 'AppRole tokens are short-lived and not administrators',
     advice: shortAndNarrow,
-    run: it => judgeTokens(it, ['approle'], it.here.appRoles),
+    run: it => checkLoginTokens(it, ['approle'], it.here.appRoles),
   },
   {
     id: 'AUT-1',
@@ -147,24 +147,24 @@ export const loginChecks: readonly Check[] = [
         // The server rejects a maximum TTL below the default TTL, so a longer default must be lowered too.
         const fields = [
           'max_lease_ttl',
-          ...(config.default_lease_ttl > longestSeconds ? ['default_lease_ttl'] : []),
+          ...(config.default_lease_ttl > defaultMaxTtlSeconds ? ['default_lease_ttl'] : []),
         ];
-        if (seconds > longestSeconds)
-          it.fail(`a token of ${path} may last ${spanText(seconds)}`, {
+        if (seconds > defaultMaxTtlSeconds)
+          it.fail(`a token of ${path} may last ${lifetimeText(seconds)}`, {
             advice: 'Tokens that exist keep their expiry. Revoke those that have longer left.',
             command: [
               'write',
               `sys/${path}tune`,
-              ...fields.map(field => `${field}=${durationText(longestSeconds)}`),
+              ...fields.map(field => `${field}=${durationText(defaultMaxTtlSeconds)}`),
             ],
             // The change also shortens existing tokens, and the holder of a token from the token store cannot
             // simply log in again.
-            onlyIf: path === 'auth/token/' ? anotherWayIn : undefined,
+            onlyIf: path === 'auth/token/' ? lockoutPrecondition : undefined,
           });
       }
-      const rights = new Rights(it);
+      const permissions = new NamespacePolicies(it);
       for (const token of issuedTokens(it))
-        if (token.ttl > longestSeconds) failToken(it, rights, token, staysValidText(token.ttl));
+        if (token.ttl > defaultMaxTtlSeconds) failToken(it, permissions, token, staysValidText(token.ttl));
     },
   },
   {
@@ -173,63 +173,67 @@ export const loginChecks: readonly Check[] = [
     severity: 'high',
     title: 'Tokens of Kubernetes, JWT and certificate logins are short-lived and not administrators',
     advice: shortAndNarrow,
-    run: it => judgeTokens(it, loginTypes, loginRoles(it)),
+    run: it => checkLoginTokens(it, loginTypes, loginRoles(it)),
   },
 ];
 
-function judgeTokens(
+function checkLoginTokens(
   it: NamespaceInspection,
   types: readonly string[],
   roles: SeenList<SurveyedLoginRole & Partial<SurveyedAppRole>>,
 ): void {
-  const rights = new Rights(it);
+  const permissions = new NamespacePolicies(it);
   const limit = Math.ceil(it.limits.loginHours * 3600);
   const isExempt = (policies: readonly string[]): boolean =>
-    types.includes('approle') && rights.onlyGeneratesRoot(policies);
+    types.includes('approle') && permissions.onlyGeneratesRoot(policies);
   for (const [path, role] of it.each(roles)) {
     const policies = policiesOf(role);
     if (isExempt(policies)) continue;
-    if (issuesBatchTokens(it, path, role)) doubtBatchTokens(it, path);
+    if (issuesBatchTokens(it, path, role)) reportUnknownBatchTokens(it, path);
     const { first = 0, total = 0 } = loginLifetime(it, path, role) ?? {};
-    const renewed = total > first ? `, and ${spanText(total)} if it is renewed` : '';
+    const renewed = total > first ? `, and ${lifetimeText(total)} if it is renewed` : '';
     const kept = Object.entries(role.resetByWrite ?? {}).map(([field, value]) => `${field}=${value}`);
     // Some auth methods reject every write to a role while its period exceeds the mount's maximum TTL.
     if (role.token_period > first) kept.push(`token_period=${durationText(first)}`);
     if (total > limit)
-      it.fail(`a token of ${path} lasts ${spanText(first)}${renewed}`, {
+      it.fail(`a token of ${path} lasts ${lifetimeText(first)}${renewed}`, {
         severity: first > limit ? 'high' : 'medium',
         advice: replaceTokens,
         // token_explicit_max_ttl caps all other TTLs, and also limits periodic tokens.
         command: ['write', path, `token_explicit_max_ttl=${durationText(limit)}`, ...kept],
         // If the role's secret IDs expire or run out of uses, the token may be its holder's only remaining
         // credential.
-        onlyIf: role.secret_id_ttl || role.secret_id_num_uses ? rights.beforeLimiting(policies) : undefined,
+        onlyIf:
+          role.secret_id_ttl || role.secret_id_num_uses ? permissions.preconditionFor(policies) : undefined,
       });
-    const power = unintendedPower(rights, policies);
-    if (power !== undefined) it.fail(`${path} grants ${power}`, { advice: replaceTokens });
+    const privilege = unintendedPrivilege(permissions, policies);
+    if (privilege !== undefined) it.fail(`${path} grants ${privilege}`, { advice: replaceTokens });
   }
   for (const [token, role] of loginTokens(it, types, roles)) {
     if (isExempt(token.policies)) continue;
     const seconds = remainingLifetime(it, token, role);
     if (seconds > limit)
-      failToken(it, rights, token, staysValidText(seconds), token.ttl > limit ? 'high' : 'medium');
-    const power = unintendedPower(rights, token.policies);
-    if (power !== undefined) failToken(it, rights, token, `has ${power}`);
+      failToken(it, permissions, token, staysValidText(seconds), token.ttl > limit ? 'high' : 'medium');
+    const privilege = unintendedPrivilege(permissions, token.policies);
+    if (privilege !== undefined) failToken(it, permissions, token, `has ${privilege}`);
   }
 }
 
-function unintendedPower(rights: Rights, policies: readonly string[]): string | undefined {
-  const others = policies.filter(name => !rights.isAdmin(name));
-  const power = rights.powerOf(others);
-  return power && `"${others.join('", "')}", which lets a token ${power}`;
+function unintendedPrivilege(
+  permissions: NamespacePolicies,
+  policies: readonly string[],
+): string | undefined {
+  const others = policies.filter(name => !permissions.isAdmin(name));
+  const privilege = permissions.adminPrivilegeOf(others);
+  return privilege && `"${others.join('", "')}", which lets a token ${privilege}`;
 }
 
 /**
  * Break-glass roles are exempt, because they must still work years later and from any machine, and are
  * useless without key shares.
  */
-function isEmergency(rights: Rights, role: SurveyedAppRole): boolean {
-  return rights.onlyGeneratesRoot(policiesOf(role));
+function isBreakGlass(permissions: NamespacePolicies, role: SurveyedAppRole): boolean {
+  return permissions.onlyGeneratesRoot(policiesOf(role));
 }
 
 function isBound(role: SurveyedAppRole): boolean {
@@ -237,5 +241,5 @@ function isBound(role: SurveyedAppRole): boolean {
 }
 
 function restricts(networks: readonly string[] | null): boolean {
-  return Boolean(networks?.length && !coversEveryone(networks));
+  return Boolean(networks?.length && !coversAllAddresses(networks));
 }

@@ -46,8 +46,8 @@ export const mountChecks: readonly Check[] = [
       'Install and register the plugin, and restart the nodes. Do not disable the mount: that deletes its data.',
     run(it) {
       for (const table of [it.here.mounts, it.here.authMethods])
-        for (const { path, type, answers } of it.see(table) ?? [])
-          if (it.see(answers ?? olderSurvey('whether mounts respond')) === false)
+        for (const { path, type, answers: responds } of it.see(table) ?? [])
+          if (it.see(responds ?? olderSurvey('whether mounts respond')) === false)
             it.fail(`${path} is mounted but does not respond: its plugin "${type}" is missing or fails`);
     },
   },

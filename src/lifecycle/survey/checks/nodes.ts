@@ -1,6 +1,6 @@
 import type { Check } from '../check.ts';
 import { nameOf } from '../inspection.ts';
-import { isOpen } from '../survey-node.ts';
+import { isUnsealed } from '../survey-node.ts';
 
 export const nodeChecks: readonly Check[] = [
   {
@@ -12,7 +12,7 @@ export const nodeChecks: readonly Check[] = [
     run(it) {
       for (const node of it.nodes) {
         if (node.cutOff) it.fail(`${nameOf(node)} cannot reach the leader`);
-        else if (!isOpen(node) && node.state !== 'sealed')
+        else if (!isUnsealed(node) && node.state !== 'sealed')
           it.fail(`${nameOf(node)} is ${node.state}${node.problem ? `: ${node.problem}` : ''}`);
       }
     },
@@ -25,7 +25,7 @@ export const nodeChecks: readonly Check[] = [
     advice:
       'Do not initialize, wipe or restore anything yet. planRecovery(survey) returns the least destructive steps.',
     run(it) {
-      const nodes = it.someNodes;
+      const nodes = it.surveyedNodes;
       const { autopilot } = it.survey;
       // Only a leader can report the autopilot state, even through a standby, so a response proves that there
       // is one.
@@ -37,7 +37,7 @@ export const nodeChecks: readonly Check[] = [
         it.unknown(`it follows ${named.follows}, which is not among the nodes of the client`, named);
       else
         it.fail(
-          `no node is active; ${nodes.filter(isOpen).length} of ${nodes.length} are reachable and unsealed`,
+          `no node is active; ${nodes.filter(isUnsealed).length} of ${nodes.length} are reachable and unsealed`,
         );
     },
   },

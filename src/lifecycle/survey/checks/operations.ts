@@ -1,9 +1,9 @@
-import { compareShares, describeMark, type KeyMark } from '../../../seal/marks/key-mark.ts';
+import { compareKeyGenerations, describeKeyGeneration, type KeyMark } from '../../../seal/marks/key-mark.ts';
 import type { BackupManifest } from '../../backups/backup-manifest.ts';
 import type { Check } from '../check.ts';
 import type { Inspection } from '../inspection.ts';
 import { olderSurvey, type Seen } from '../seen.ts';
-import { freeName } from '../verdict.ts';
+import { unusedName } from '../verdict.ts';
 
 export const operationChecks: readonly Check[] = [
   {
@@ -40,7 +40,7 @@ export const operationChecks: readonly Check[] = [
           ? `there is a rate limit only for ${paths.join(', ')}`
           : 'there is no rate limit quota',
         {
-          command: ['write', `sys/quotas/rate-limit/${freeName('global', names)}`, 'rate=1000'],
+          command: ['write', `sys/quotas/rate-limit/${unusedName('global', names)}`, 'rate=1000'],
         },
       );
     },
@@ -68,8 +68,8 @@ export const operationChecks: readonly Check[] = [
       else if (newest === undefined) it.fail('there is no verified backup of this cluster');
       else if (!isRecent(newest)) it.fail(`the newest backup was taken at ${newest}`);
       else {
-        doubtIfAhead(it, 'the newest backup', newest);
-        judgeShares(
+        reportFutureDate(it, 'the newest backup', newest);
+        checkBackupShares(
           it,
           own.filter(({ takenAt }) => isRecent(takenAt)),
         );
@@ -88,7 +88,7 @@ export const operationChecks: readonly Check[] = [
       if (lastDrillAt === undefined) it.manual(`${drill}, and pass its date as "lastDrillAt"`);
       else if (it.daysSince(lastDrillAt) > it.limits.drillAgeDays)
         it.fail(`the last drill was ${Math.floor(it.daysSince(lastDrillAt))} days ago`);
-      else doubtIfAhead(it, 'the last drill', lastDrillAt);
+      else reportFutureDate(it, 'the last drill', lastDrillAt);
     },
   },
   {
@@ -126,16 +126,16 @@ export const operationChecks: readonly Check[] = [
  * Checks that a recent backup uses the current key shares. A restored backup needs the shares from the time
  * it was taken, and their holders may have destroyed them after a rekey.
  */
-function judgeShares(it: Inspection, recent: readonly BackupManifest[]): void {
+function checkBackupShares(it: Inspection, recent: readonly BackupManifest[]): void {
   const seen: Seen<KeyMark> | undefined =
     it.settings && (it.settings.keyMark ?? olderSurvey('the generation of the key shares'));
-  const seal = it.someNodes.find(({ state }) => state === 'active')?.seal.value;
+  const seal = it.surveyedNodes.find(({ state }) => state === 'active')?.seal.value;
   const current = seen?.value ?? (seal && { seal: seal.type, shares: seal.n, threshold: seal.t });
-  const results = recent.map(({ mark }) => compareShares(mark, current));
+  const results = recent.map(({ mark }) => compareKeyGenerations(mark, current));
   if (results.includes('same')) return;
   if (current !== undefined && !results.includes('unknown'))
     it.fail(
-      `every recent backup needs key shares that were replaced; the cluster has ${describeMark(current)}`,
+      `every recent backup needs key shares that were replaced; the cluster has ${describeKeyGeneration(current)}`,
       {
         advice: 'Keep the old key shares as long as you keep the backups that need them.',
       },
@@ -152,7 +152,7 @@ function judgeShares(it: Inspection, recent: readonly BackupManifest[]): void {
  * Reports a date in the future as unknown, because a wrong year or clock would otherwise pass until that
  * date. One day of tolerance allows for time zones.
  */
-function doubtIfAhead(it: Inspection, what: string, time: Date | string): void {
+function reportFutureDate(it: Inspection, what: string, time: Date | string): void {
   if (it.daysSince(time) < -1)
     it.unknown(`${what} is dated ${new Date(time).toISOString()}, after the survey; check that date`);
 }

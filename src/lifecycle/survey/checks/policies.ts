@@ -1,9 +1,9 @@
 import { anyName } from '../../../policy/patterns.ts';
 import type { Check } from '../check.ts';
-import { doubtBatchTokens, failToken, loginTokens } from '../grants/issued.ts';
+import { failToken, loginTokens, reportUnknownBatchTokens } from '../grants/issued.ts';
 import { issuesBatchTokens } from '../grants/lifetime.ts';
 import { loginRoles, policiesOf } from '../grants/login-roles.ts';
-import { Rights } from '../grants/rights.ts';
+import { NamespacePolicies } from '../grants/rights.ts';
 import { isKv } from '../survey-mounts.ts';
 import { loginTypes } from '../survey-namespace.ts';
 
@@ -27,10 +27,10 @@ export const policyChecks: readonly Check[] = [
     advice:
       'Narrow the policy, and revoke the tokens and secret IDs that were created with its privileges. If it is meant for administrators, name it in adminPolicies.',
     run(it) {
-      const rights = new Rights(it);
-      for (const name of rights.names()) {
-        const power = rights.isAdmin(name) ? undefined : rights.powerOf([name]);
-        if (power !== undefined) it.fail(`the policy "${name}" lets a token ${power}`);
+      const permissions = new NamespacePolicies(it);
+      for (const name of permissions.names()) {
+        const privilege = permissions.isAdmin(name) ? undefined : permissions.adminPrivilegeOf([name]);
+        if (privilege !== undefined) it.fail(`the policy "${name}" lets a token ${privilege}`);
       }
     },
   },
@@ -41,7 +41,7 @@ export const policyChecks: readonly Check[] = [
     title: 'The default policy has no added permissions',
     advice: 'Move these rules into a policy of their own.',
     run(it) {
-      for (const { path, capabilities } of new Rights(it).blocksOf('default') ?? []) {
+      for (const { path, capabilities } of new NamespacePolicies(it).blocksOf('default') ?? []) {
         const usual: readonly string[] = shipped.find(([pattern]) => pattern.test(path))?.[1] ?? [];
         const added = capabilities.filter(capability => !usual.includes(capability));
         if (added.length > 0 && !added.includes('deny'))
@@ -57,9 +57,9 @@ export const policyChecks: readonly Check[] = [
     advice:
       'Give each service a folder, and allow only that. If you take a policy from a role, revoke the tokens that have it.',
     run(it) {
-      const rights = new Rights(it);
+      const permissions = new NamespacePolicies(it);
       const mounts = it
-        .reach()
+        .subtree()
         .flatMap(([namespace, { mounts }]) =>
           (it.see(mounts) ?? [])
             .filter(isKv)
@@ -67,7 +67,7 @@ export const policyChecks: readonly Check[] = [
         );
       if (mounts.length === 0) return;
       const readBy = (policies: readonly string[]): readonly string[] => {
-        const grants = rights.grantsOf(policies.filter(policy => !rights.isAdmin(policy)));
+        const grants = permissions.grantsOf(policies.filter(policy => !permissions.isAdmin(policy)));
         return mounts
           .filter(({ path, version }) =>
             grants.at(path + (version === '2' ? 'data/' : '') + anyName)?.capabilities.has('read'),
@@ -77,14 +77,14 @@ export const policyChecks: readonly Check[] = [
       const roles = [...it.here.appRoles, ...loginRoles(it)];
       for (const [name, role] of it.each(roles)) {
         for (const path of readBy(policiesOf(role))) it.fail(`${name} can read all of ${path}`);
-        if (issuesBatchTokens(it, name, role)) doubtBatchTokens(it, name);
+        if (issuesBatchTokens(it, name, role)) reportUnknownBatchTokens(it, name);
       }
       for (const [token, role] of loginTokens(it, ['approle', ...loginTypes], roles)) {
         // A mount that was already reported for the role is skipped, because narrowing the role's policy also
         // restricts its tokens.
         const ofRole = role === undefined ? [] : readBy(policiesOf(role));
         for (const path of readBy(token.policies))
-          if (!ofRole.includes(path)) failToken(it, rights, token, `can read all of ${path}`);
+          if (!ofRole.includes(path)) failToken(it, permissions, token, `can read all of ${path}`);
       }
     },
   },

@@ -2,7 +2,7 @@ import { durationMs } from '../../../core/duration.ts';
 import type { Check } from '../check.ts';
 import { type Inspection, type NodesInspection, nameOf } from '../inspection.ts';
 import type { SurveyedNode } from '../survey.ts';
-import { isOpen } from '../survey-node.ts';
+import { isUnsealed } from '../survey-node.ts';
 
 export const raftChecks: readonly Check[] = [
   {
@@ -48,9 +48,9 @@ export const raftChecks: readonly Check[] = [
       for (const { id, healthy, last_contact } of Object.values(state.servers)) {
         // Autopilot takes a few seconds to notice a failure. A node that is down may have no ID, in which
         // case it could be any unmatched member.
-        const node = it.someNodes.find(one => one.id === id);
-        const down = (node ? [node] : it.someNodes.filter(one => one.id === undefined)).find(
-          one => !isOpen(one),
+        const node = it.surveyedNodes.find(one => one.id === id);
+        const down = (node ? [node] : it.surveyedNodes.filter(one => one.id === undefined)).find(
+          one => !isUnsealed(one),
         );
         if (!healthy)
           it.fail(`autopilot reports ${id} as unhealthy; the last contact was ${last_contact} ago`);
@@ -74,7 +74,7 @@ export const raftChecks: readonly Check[] = [
         if (members.value === null && expectedMembers?.length)
           it.fail('the storage is not raft, so there are no members');
       } else if (expectedMembers === undefined) {
-        const known = new Set(it.someNodes.map(({ id }) => id));
+        const known = new Set(it.surveyedNodes.map(({ id }) => id));
         for (const id of ids)
           if (!known.has(id)) it.unknown(`the member ${id} matches no node of the client`);
       } else {
@@ -119,11 +119,11 @@ export const raftChecks: readonly Check[] = [
     advice: 'Finish the upgrade. For a node that lags, check its disk and its network to the leader.',
     run(it) {
       reportDifferences(it, 'runs', node => node.version);
-      const most = it.see(it.survey.autopilotConfiguration)?.max_trailing_logs;
-      if (most === undefined) return;
+      const maxLag = it.see(it.survey.autopilotConfiguration)?.max_trailing_logs;
+      if (maxLag === undefined) return;
       for (const node of it.nodes) {
         if (node.lagEntries === undefined) it.unknown('its lag is not known', node);
-        else if (node.lagEntries > most)
+        else if (node.lagEntries > maxLag)
           it.fail(`${nameOf(node)} is ${node.lagEntries} entries behind the leader`);
       }
     },

@@ -99,6 +99,6 @@ export const sealChecks: readonly Check[] = [
 function schemes(it: NodesInspection): readonly Omit<SealStatus, 'nonce'>[] {
   const found = [...it.ofNodes(({ seal }) => seal)].flatMap(([, seal]) => (seal.initialized ? seal : []));
   if (found.length === 0) it.unknown('no initialized node responds');
-  const open = found.filter(({ sealed }) => !sealed);
-  return open.length > 0 ? open : found;
+  const unsealed = found.filter(({ sealed }) => !sealed);
+  return unsealed.length > 0 ? unsealed : found;
 }

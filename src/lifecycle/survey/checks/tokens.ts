@@ -1,13 +1,19 @@
 import type { Check } from '../check.ts';
 import type { FindingSeverity } from '../finding.ts';
-import { doubtBatchTokens, failToken, issuedTokens, loginTokens, staysValidText } from '../grants/issued.ts';
-import { durationText, remainingLifetime, spanText, tokenRoleLifetime } from '../grants/lifetime.ts';
+import {
+  failToken,
+  issuedTokens,
+  loginTokens,
+  reportUnknownBatchTokens,
+  staysValidText,
+} from '../grants/issued.ts';
+import { durationText, lifetimeText, remainingLifetime, tokenRoleLifetime } from '../grants/lifetime.ts';
 import { loginRoles } from '../grants/login-roles.ts';
-import { anotherWayIn, Rights } from '../grants/rights.ts';
+import { lockoutPrecondition, NamespacePolicies } from '../grants/rights.ts';
 import { allows, hasLists, isOpenEnded, narrowerLists } from '../grants/token-roles.ts';
 import type { NamespaceInspection } from '../inspection.ts';
 import { olderSurvey } from '../seen.ts';
-import { longestSeconds } from '../survey-mounts.ts';
+import { defaultMaxTtlSeconds } from '../survey-mounts.ts';
 import { loginTypes } from '../survey-namespace.ts';
 import type { SurveyedToken, SurveyedTokenRole } from '../types/credentials.ts';
 
@@ -21,9 +27,10 @@ export const tokenChecks: readonly Check[] = [
     title: 'No root token exists',
     advice: 'Revoking a token also revokes the tokens that it created.',
     run(it) {
-      const rights = new Rights(it);
+      const permissions = new NamespacePolicies(it);
       for (const token of tokens(it))
-        if (token.isRoot) report(it, rights, token, 'is a root token', token.expires ? 'high' : 'critical');
+        if (token.isRoot)
+          report(it, permissions, token, 'is a root token', token.expires ? 'high' : 'critical');
     },
   },
   {
@@ -33,8 +40,8 @@ export const tokenChecks: readonly Check[] = [
     title: 'Every token expires',
     advice: 'First give its user another way to log in.',
     run(it) {
-      const rights = new Rights(it);
-      for (const token of tokens(it)) if (!token.expires) report(it, rights, token, 'never expires');
+      const permissions = new NamespacePolicies(it);
+      for (const token of tokens(it)) if (!token.expires) report(it, permissions, token, 'never expires');
     },
   },
   {
@@ -46,7 +53,7 @@ export const tokenChecks: readonly Check[] = [
     run(it) {
       // A token's period can come from its role, so this records a gap if the roles could not be read.
       tokenRoles(it);
-      const rights = new Rights(it);
+      const permissions = new NamespacePolicies(it);
       // A token lookup does not show a period that was added to the login role after the token was issued.
       const periodic = loginTokens(it, ['approle', ...loginTypes], [...it.here.appRoles, ...loginRoles(it)])
         .filter(([token, role]) => !Number.isFinite(remainingLifetime(it, token, role)))
@@ -54,7 +61,7 @@ export const tokenChecks: readonly Check[] = [
         .filter(token => !token.renewsForever);
       for (const token of [...tokens(it).filter(token => token.renewsForever), ...periodic])
         if (it.daysSince(token.createdAt) > it.limits.tokenAgeDays)
-          report(it, rights, token, 'is periodic and has no parent');
+          report(it, permissions, token, 'is periodic and has no parent');
     },
   },
   {
@@ -65,19 +72,20 @@ export const tokenChecks: readonly Check[] = [
     advice:
       'Add the policies that the role needs to allowed_policies. Tokens that exist keep their policies and expiry: revoke and replace them.',
     run(it) {
-      const rights = new Rights(it);
+      const permissions = new NamespacePolicies(it);
       for (const [path, role] of tokenRoles(it)) {
-        judgePolicies(it, rights, path, role);
-        judgeLifetime(it, rights, path, role);
-        if (role.token_type?.endsWith('batch')) doubtBatchTokens(it, path);
+        checkRolePolicies(it, permissions, path, role);
+        checkRoleLifetime(it, permissions, path, role);
+        if (role.token_type?.endsWith('batch')) reportUnknownBatchTokens(it, path);
       }
       for (const token of issuedTokens(it)) {
         if (!token.role?.startsWith('auth/token/')) continue;
-        const powerful = powerfulAmong(token.policies, rights);
-        if (powerful.length > 0)
-          failToken(it, rights, token, `has administrator privileges: "${powerful.join('", "')}"`);
+        const privileged = privilegedAmong(token.policies, permissions);
+        if (privileged.length > 0)
+          failToken(it, permissions, token, `has administrator privileges: "${privileged.join('", "')}"`);
         // A renewal applies the role's current limits, so only the token's remaining TTL can exceed them.
-        if (token.ttl > longestSeconds) failToken(it, rights, token, staysValidText(token.ttl), 'medium');
+        if (token.ttl > defaultMaxTtlSeconds)
+          failToken(it, permissions, token, staysValidText(token.ttl), 'medium');
       }
     },
   },
@@ -101,51 +109,65 @@ function tokenRoles(it: NamespaceInspection): readonly [string, SurveyedTokenRol
 }
 
 /** The policies that a caller can get from a role without having them. */
-function policiesFor(role: SurveyedTokenRole, rights: Rights): readonly string[] {
+function policiesFor(role: SurveyedTokenRole, permissions: NamespacePolicies): readonly string[] {
   if (!hasLists(role)) return [];
-  return [...new Set([...(role.allowed_policies ?? []), ...rights.names()])].filter(name =>
+  return [...new Set([...(role.allowed_policies ?? []), ...permissions.names()])].filter(name =>
     allows(role, name),
   );
 }
 
-function powerfulAmong(policies: readonly string[], rights: Rights): readonly string[] {
-  const alone = policies.filter(name => rights.isAdmin(name) || rights.powerOf([name]));
-  return alone.length === 0 && rights.powerOf(policies) ? policies.filter(name => name !== 'default') : alone;
+function privilegedAmong(policies: readonly string[], permissions: NamespacePolicies): readonly string[] {
+  const alone = policies.filter(name => permissions.isAdmin(name) || permissions.adminPrivilegeOf([name]));
+  return alone.length === 0 && permissions.adminPrivilegeOf(policies)
+    ? policies.filter(name => name !== 'default')
+    : alone;
 }
 
-function judgePolicies(it: NamespaceInspection, rights: Rights, path: string, role: SurveyedTokenRole): void {
-  const granted = policiesFor(role, rights);
-  const powerful = powerfulAmong(granted, rights);
+function checkRolePolicies(
+  it: NamespaceInspection,
+  permissions: NamespacePolicies,
+  path: string,
+  role: SurveyedTokenRole,
+): void {
+  const granted = policiesFor(role, permissions);
+  const privileged = privilegedAmong(granted, permissions);
   const fix = {
-    command: ['write', path, ...narrowerLists(role, powerful)],
-    onlyIf: rights.beforeLimiting(granted),
+    command: ['write', path, ...narrowerLists(role, privileged)],
+    onlyIf: permissions.preconditionFor(granted),
   };
   if (isOpenEnded(role)) it.fail(`${path} grants every policy that it does not forbid`, fix);
-  if (powerful.length > 0)
-    it.fail(`${path} grants administrator privileges: "${powerful.join('", "')}"`, fix);
+  if (privileged.length > 0)
+    it.fail(`${path} grants administrator privileges: "${privileged.join('", "')}"`, fix);
   if (role.orphan && !hasLists(role))
     it.fail(`${path} creates orphan tokens with any policy of its caller`, {
       command: ['write', path, 'allowed_policies=default'],
-      onlyIf: anotherWayIn,
+      onlyIf: lockoutPrecondition,
     });
 }
 
-function judgeLifetime(it: NamespaceInspection, rights: Rights, path: string, role: SurveyedTokenRole): void {
+function checkRoleLifetime(
+  it: NamespaceInspection,
+  permissions: NamespacePolicies,
+  path: string,
+  role: SurveyedTokenRole,
+): void {
   const { service, batch } = tokenRoleLifetime(it, role);
   const seconds = Math.max(service, batch);
-  if (seconds <= longestSeconds) return;
-  const end = Math.min(role.token_explicit_max_ttl || month, month);
-  it.fail(`${path} issues tokens that can last ${spanText(seconds)}`, {
+  if (seconds <= defaultMaxTtlSeconds) return;
+  const explicitMaxTtl = Math.min(role.token_explicit_max_ttl || month, month);
+  it.fail(`${path} issues tokens that can last ${lifetimeText(seconds)}`, {
     severity: 'medium',
     command: [
       'write',
       path,
-      `token_explicit_max_ttl=${durationText(end)}`,
-      ...(batch > longestSeconds ? ['token_type=service'] : []),
+      `token_explicit_max_ttl=${durationText(explicitMaxTtl)}`,
+      ...(batch > defaultMaxTtlSeconds ? ['token_type=service'] : []),
     ],
     // The change also expires existing tokens. If the role has no policy lists, those tokens have their
     // creator's policies, which may be an administrator's.
-    onlyIf: hasLists(role) ? rights.beforeLimiting(policiesFor(role, rights)) : anotherWayIn,
+    onlyIf: hasLists(role)
+      ? permissions.preconditionFor(policiesFor(role, permissions))
+      : lockoutPrecondition,
   });
 }
 
@@ -158,12 +180,12 @@ function tokens(it: NamespaceInspection): readonly SurveyedToken[] {
 
 function report(
   it: NamespaceInspection,
-  rights: Rights,
+  permissions: NamespacePolicies,
   token: SurveyedToken,
   problem: string,
   severity?: FindingSeverity,
 ): void {
   const command = token.accessor ? ['token', 'revoke', '-accessor', token.accessor] : undefined;
-  const onlyIf = token.policies ? rights.beforeLimiting(token.policies) : anotherWayIn;
+  const onlyIf = token.policies ? permissions.preconditionFor(token.policies) : lockoutPrecondition;
   it.fail(`"${token.displayName}" of ${token.createdAt} ${problem}`, { severity, command, onlyIf });
 }

@@ -9,7 +9,7 @@ import type {
 import type { SurveyedMount } from '../types/settings.ts';
 import type { Failure } from '../verdict.ts';
 import { durationText } from './lifetime.ts';
-import type { Rights } from './rights.ts';
+import type { NamespacePolicies } from './rights.ts';
 
 /** Returns the existing secret IDs, each with the current settings of its role. */
 export function secretIds(it: NamespaceInspection): readonly [SurveyedSecretId, SurveyedAppRole][] {
@@ -58,13 +58,13 @@ export function loginTokens(
 }
 
 /** Servers do not store batch tokens, so nothing shows what a role allowed when it issued them. */
-export function doubtBatchTokens(it: NamespaceInspection, role: string): void {
+export function reportUnknownBatchTokens(it: NamespaceInspection, role: string): void {
   it.unknown(`the batch tokens of ${it.namespace}${role}, which no API lists`);
 }
 
 export function failToken(
   it: NamespaceInspection,
-  rights: Rights,
+  permissions: NamespacePolicies,
   token: IssuedToken,
   problem: string,
   severity?: Failure['severity'],
@@ -73,7 +73,7 @@ export function failToken(
   it.fail(`the token "${token.displayName}" of ${token.createdAt}${issuer} ${problem}`, {
     severity,
     command: ['token', 'revoke', '-accessor', token.accessor],
-    onlyIf: rights.beforeLimiting(token.policies) ?? 'its client can get a new token',
+    onlyIf: permissions.preconditionFor(token.policies) ?? 'its client can get a new token',
   });
 }
 

@@ -1,5 +1,5 @@
 import type { Inspection, NamespaceInspection } from '../inspection.ts';
-import { longestSeconds } from '../survey-mounts.ts';
+import { defaultMaxTtlSeconds } from '../survey-mounts.ts';
 import type { IssuedToken, SurveyedLoginRole, SurveyedTokenRole } from '../types/credentials.ts';
 import type { LeaseTimes, SurveyedMount } from '../types/settings.ts';
 
@@ -17,11 +17,11 @@ export function loginLifetime(
   const mount = mountAt(it, path);
   const times = mount && leaseTimes(it, mount);
   if (mount === undefined || times === undefined) return undefined;
-  const end = role.token_explicit_max_ttl || forever;
-  const most = Math.min(times.max_lease_ttl, role.token_max_ttl || forever, end);
-  const first = Math.min(role.token_period || role.token_ttl || times.default_lease_ttl, most);
+  const explicitMaxTtl = role.token_explicit_max_ttl || forever;
+  const maxTtl = Math.min(times.max_lease_ttl, role.token_max_ttl || forever, explicitMaxTtl);
+  const first = Math.min(role.token_period || role.token_ttl || times.default_lease_ttl, maxTtl);
   if (isBatch(mount.token_type, role.token_type)) return { first, total: first };
-  return { first, total: role.token_period ? end : most };
+  return { first, total: role.token_period ? explicitMaxTtl : maxTtl };
 }
 
 /**
@@ -38,8 +38,8 @@ export function remainingLifetime(
   const mount = mountAt(it, token.role ?? '');
   const times = mount && leaseTimes(it, mount);
   if (times === undefined) return token.ttl;
-  const most = role.token_period ? forever : Math.min(times.max_lease_ttl, role.token_max_ttl || forever);
-  return Math.max(token.ttl, Math.min(most, token.explicit_max_ttl || forever) - token.ageSeconds);
+  const maxTtl = role.token_period ? forever : Math.min(times.max_lease_ttl, role.token_max_ttl || forever);
+  return Math.max(token.ttl, Math.min(maxTtl, token.explicit_max_ttl || forever) - token.ageSeconds);
 }
 
 /** Whether a login with this role gets a batch token. */
@@ -56,14 +56,16 @@ export function tokenRoleLifetime(
   role: SurveyedTokenRole,
 ): { readonly service: number; readonly batch: number } {
   const mount = mountAt(it, 'auth/token/');
-  const most = (mount && leaseTimes(it, mount))?.max_lease_ttl ?? 0;
-  const end = role.token_explicit_max_ttl || forever;
+  const maxTtl = (mount && leaseTimes(it, mount))?.max_lease_ttl ?? 0;
+  const explicitMaxTtl = role.token_explicit_max_ttl || forever;
   const service =
-    role.token_period && role.renewable !== false ? end : Math.min(most, role.token_period || forever, end);
+    role.token_period && role.renewable !== false
+      ? explicitMaxTtl
+      : Math.min(maxTtl, role.token_period || forever, explicitMaxTtl);
   // A batch token ignores the limits of its role.
   return {
     service: role.token_type === 'batch' ? 0 : service,
-    batch: role.token_type === 'service' ? 0 : most,
+    batch: role.token_type === 'service' ? 0 : maxTtl,
   };
 }
 
@@ -86,8 +88,8 @@ function configuredTimes(it: Inspection): LeaseTimes | undefined {
   const config = it.see(it.see(it.leader?.settings)?.config);
   return (
     config && {
-      default_lease_ttl: config.defaultLeaseSeconds || longestSeconds,
-      max_lease_ttl: config.maxLeaseSeconds || longestSeconds,
+      default_lease_ttl: config.defaultLeaseSeconds || defaultMaxTtlSeconds,
+      max_lease_ttl: config.maxLeaseSeconds || defaultMaxTtlSeconds,
     }
   );
 }
@@ -108,7 +110,7 @@ function isBatch(ofMount: string | undefined, ofRole: string | undefined): boole
 }
 
 /** Formats a lifetime for a message. */
-export function spanText(seconds: number): string {
+export function lifetimeText(seconds: number): string {
   return seconds === forever ? 'forever' : durationText(seconds);
 }
 

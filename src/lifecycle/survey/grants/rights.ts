@@ -1,7 +1,7 @@
 import { isVaultError } from '../../../core/errors.ts';
 import { Grants } from '../../../policy/grants.ts';
 import { covers, exampleOf, mayReach } from '../../../policy/patterns.ts';
-import { powerOf } from '../../../policy/powers.ts';
+import { privilegeOf } from '../../../policy/powers.ts';
 import { type PolicyBlock, readPolicy } from '../../../policy/read-policy.ts';
 import type { NamespaceInspection } from '../inspection.ts';
 import { notAsked, type Seen } from '../seen.ts';
@@ -9,20 +9,20 @@ import { policiesOf, policyName } from './login-roles.ts';
 
 const folder = 'sys/policies/acl';
 const rootGeneration = ['sys/generate-root/update', 'sys/generate-root-token/update'];
-const emergencyPath =
+const breakGlassPath =
   /^(?:sys\/generate-root(?:-token)?\/(?:attempt|update)|auth\/token\/(?:lookup|renew|revoke)-self)$/;
 
-export const anotherWayIn = 'every administrator has another way to log in';
+export const lockoutPrecondition = 'every administrator has another way to log in';
 
 /**
  * Evaluates the policies of one namespace. Querying a policy that the survey could not read makes the check
  * `unknown`.
  */
-export class Rights {
+export class NamespacePolicies {
   readonly #it: NamespaceInspection;
   readonly #texts: ReadonlyMap<string, Seen<string>>;
   readonly #blocks = new Map<string, readonly PolicyBlock[] | undefined>();
-  readonly #powers = new Map<string, string | undefined>();
+  readonly #privileges = new Map<string, string | undefined>();
 
   constructor(it: NamespaceInspection) {
     this.#it = it;
@@ -58,18 +58,20 @@ export class Rights {
    * Describes an administrator privilege that these policies grant together, in this namespace or a
    * descendant. Returns `undefined` if they grant none.
    */
-  powerOf(names: readonly string[]): string | undefined {
-    return this.#ownPower(names) ?? this.#powerByLogin(names);
+  adminPrivilegeOf(names: readonly string[]): string | undefined {
+    return this.#directPrivilege(names) ?? this.#privilegeThroughLogin(names);
   }
 
   /**
    * Returns the precondition for restricting a token or role with these policies, if that could lock an
    * administrator out.
    */
-  beforeLimiting(names: readonly string[]): string | undefined {
-    const mayBeAdmin = names.some(name => this.isAdmin(name) || !this.blocksOf(name) || this.powerOf([name]));
+  preconditionFor(names: readonly string[]): string | undefined {
+    const mayBeAdmin = names.some(
+      name => this.isAdmin(name) || !this.blocksOf(name) || this.adminPrivilegeOf([name]),
+    );
     const isComplete = this.#it.here.policies.every(({ unseen }) => unseen === undefined);
-    if (mayBeAdmin || !isComplete || this.powerOf(names)) return anotherWayIn;
+    if (mayBeAdmin || !isComplete || this.adminPrivilegeOf(names)) return lockoutPrecondition;
     return this.#mayGenerateRoot(names) ? 'there is another login that may generate a root token' : undefined;
   }
 
@@ -77,7 +79,7 @@ export class Rights {
   onlyGeneratesRoot(names: readonly string[]): boolean {
     const isNarrow = (name: string): boolean =>
       this.blocksOf(name)?.every(
-        ({ path, capabilities }) => emergencyPath.test(path) || capabilities.includes('deny'),
+        ({ path, capabilities }) => breakGlassPath.test(path) || capabilities.includes('deny'),
       ) === true;
     return !names.includes('root') && names.every(isNarrow) && this.#mayGenerateRoot(names);
   }
@@ -87,44 +89,45 @@ export class Rights {
     return rootGeneration.some(path => grants.at(path)?.capabilities.has('update'));
   }
 
-  #ownPower(names: readonly string[]): string | undefined {
+  #directPrivilege(names: readonly string[]): string | undefined {
     const key = JSON.stringify(names);
-    if (!this.#powers.has(key)) this.#powers.set(key, this.#findPower(names));
-    return this.#powers.get(key);
+    if (!this.#privileges.has(key)) this.#privileges.set(key, this.#findPrivilege(names));
+    return this.#privileges.get(key);
   }
 
   /** Anyone who can create a secret ID has the privileges of its role, because a role ID is not a secret. */
-  #powerByLogin(names: readonly string[]): string | undefined {
+  #privilegeThroughLogin(names: readonly string[]): string | undefined {
     const blocks = names.flatMap(name => this.blocksOf(name) ?? []);
     const writable = blocks.filter(
       ({ path, capabilities }) => capabilities.includes('update') && /(?:secret-id|[*+])$/.test(path),
     );
-    for (const [namespace, settings] of this.#it.reach()) {
+    for (const [namespace, settings] of this.#it.subtree()) {
       if (!writable.some(({ path }) => mayReach(path, `${namespace}auth/*`))) continue;
       const grants = new Grants(blocks);
-      const there = namespace === '' ? this : new Rights(this.#it.below([namespace, settings]));
+      const there =
+        namespace === '' ? this : new NamespacePolicies(this.#it.descendant([namespace, settings]));
       for (const [path, role] of this.#it.each(settings.appRoles)) {
         const grant = ['secret-id', 'custom-secret-id']
           .map(endpoint => grants.at(`${namespace}${path}/${endpoint}`))
           .find(one => one?.capabilities.has('update'));
         const policies = policiesOf(role);
-        if (grant && (policies.some(name => there.isAdmin(name)) || there.#ownPower(policies)))
+        if (grant && (policies.some(name => there.isAdmin(name)) || there.#directPrivilege(policies)))
           return `log in as an administrator, with a new secret ID of ${namespace}${path} (${grant.path})`;
       }
     }
     return undefined;
   }
 
-  #findPower(names: readonly string[]): string | undefined {
+  #findPrivilege(names: readonly string[]): string | undefined {
     if (names.includes('root')) return 'do everything';
     const all = names.flatMap(name => this.blocksOf(name) ?? []);
-    for (const [namespace] of this.#it.reach()) {
-      const blocks = namespace === '' ? all : inside(namespace, all);
+    for (const [namespace] of this.#it.subtree()) {
+      const blocks = namespace === '' ? all : blocksInNamespace(namespace, all);
       const grants = new Grants(blocks);
       for (const block of blocks)
         for (const own of namespace === '' ? names : [undefined]) {
-          const power = powerOf(block, grants, own);
-          if (power !== undefined) return `${power} (${namespace}${block.path})`;
+          const privilege = privilegeOf(block, grants, own);
+          if (privilege !== undefined) return `${privilege} (${namespace}${block.path})`;
         }
     }
     return undefined;
@@ -152,7 +155,7 @@ export class Rights {
  * Returns the blocks that govern paths in a descendant namespace, with their paths made relative to that
  * namespace.
  */
-function inside(namespace: string, blocks: readonly PolicyBlock[]): readonly PolicyBlock[] {
+function blocksInNamespace(namespace: string, blocks: readonly PolicyBlock[]): readonly PolicyBlock[] {
   const grants = new Grants(blocks);
   const depth = namespace.split('/').length - 1;
   return blocks.flatMap(block => {

@@ -19,7 +19,7 @@ export function writeHeader(stanzas: readonly Stanza[], fileKey: Uint8Array): Bu
     for (let at = 0; at <= text.length; at += columns) lines.push(text.slice(at, at + columns));
   }
   const signed = `${lines.join('\n')}\n---`;
-  return Buffer.from(`${signed} ${base64Text(sign(Buffer.from(signed), fileKey))}\n`);
+  return Buffer.from(`${signed} ${base64Text(headerMac(Buffer.from(signed), fileKey))}\n`);
 }
 
 /** Base64 without padding. */
@@ -27,7 +27,7 @@ export function base64Text(bytes: Uint8Array): string {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('base64').replace(/=+$/, '');
 }
 
-export function sign(header: Buffer, fileKey: Uint8Array): Buffer {
+export function headerMac(header: Buffer, fileKey: Uint8Array): Buffer {
   const key = new Uint8Array(hkdfSync('sha256', fileKey, '', 'header', 32));
   const mac = createHmac('sha256', key).update(header).digest();
   key.fill(0);

@@ -8,13 +8,13 @@ export const chunkBytes: number = 1 << 16;
 export function sealPayload(content: Uint8Array, fileKey: Uint8Array): Buffer {
   const salt = randomBytes(nonceBytes);
   const key = payloadKey(fileKey, salt);
-  const pieces: Buffer[] = [salt];
+  const chunks: Buffer[] = [salt];
   for (let at = 0; at === 0 || at < content.length; at += chunkBytes) {
     const isLast = at + chunkBytes >= content.length;
-    pieces.push(encrypt(key, chunkNonce(at / chunkBytes, isLast), content.subarray(at, at + chunkBytes)));
+    chunks.push(encrypt(key, chunkNonce(at / chunkBytes, isLast), content.subarray(at, at + chunkBytes)));
   }
   key.fill(0);
-  return Buffer.concat(pieces);
+  return Buffer.concat(chunks);
 }
 
 export function payloadKey(fileKey: Uint8Array, salt: Uint8Array): Uint8Array {

@@ -1,5 +1,5 @@
 import { randomBytes, scrypt } from 'node:crypto';
-import { encrypt, noNonce } from './cipher.ts';
+import { encrypt, zeroNonce } from './cipher.ts';
 import { base64Text, type Stanza } from './header.ts';
 
 const label = 'age-encryption.org/v1/scrypt';
@@ -18,7 +18,7 @@ export async function wrapWithPassphrase(fileKey: Uint8Array, passphrase: string
       error === null ? resolve(key) : reject(error),
     );
   });
-  const body = encrypt(wrapKey, noNonce, fileKey);
+  const body = encrypt(wrapKey, zeroNonce, fileKey);
   wrapKey.fill(0);
   return { args: ['scrypt', base64Text(salt), String(workFactor)], body };
 }

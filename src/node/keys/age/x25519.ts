@@ -1,11 +1,11 @@
 import { createPublicKey, diffieHellman, generateKeyPairSync, hkdfSync, type KeyObject } from 'node:crypto';
 import { InvalidInputError } from '../../../core/errors.ts';
 import { decodeBech32 } from './bech32.ts';
-import { encrypt, noNonce } from './cipher.ts';
+import { encrypt, zeroNonce } from './cipher.ts';
 import { base64Text, type Stanza } from './header.ts';
 
 // The ASN.1 (SPKI) prefix of a 32-byte X25519 public key.
-const publicHead = Buffer.from('302a300506032b656e032100', 'hex');
+const spkiPrefix = Buffer.from('302a300506032b656e032100', 'hex');
 const info = 'age-encryption.org/v1/X25519';
 
 /**
@@ -18,7 +18,7 @@ export function readRecipient(text: string, where: string): Uint8Array {
   const key = typeof text === 'string' ? decodeBech32(bareKey(text)) : undefined;
   if (key?.prefix === 'age' && key.bytes.length === 32) {
     // A low-order point yields a shared secret that anyone can compute.
-    if (agree(generateKeyPairSync('x25519').privateKey, key.bytes) !== undefined) return key.bytes;
+    if (sharedSecret(generateKeyPairSync('x25519').privateKey, key.bytes) !== undefined) return key.bytes;
     throw new InvalidInputError(
       where,
       'is an insecure public key (a low-order point); generate a new one with age-keygen',
@@ -51,7 +51,7 @@ function bareKey(text: string): string {
 /** Returns whether two public keys belong to the same secret key, even if they are encoded differently. */
 export function isSameRecipient(one: Uint8Array, other: Uint8Array): boolean {
   const { privateKey } = generateKeyPairSync('x25519');
-  const [mine, theirs] = [agree(privateKey, one), agree(privateKey, other)];
+  const [mine, theirs] = [sharedSecret(privateKey, one), sharedSecret(privateKey, other)];
   return mine !== undefined && theirs !== undefined && mine.equals(theirs);
 }
 
@@ -59,18 +59,18 @@ export function isSameRecipient(one: Uint8Array, other: Uint8Array): boolean {
 export function wrapFileKey(fileKey: Uint8Array, recipient: Uint8Array): Stanza {
   const { privateKey, publicKey } = generateKeyPairSync('x25519');
   const share = rawPublicKey(publicKey);
-  const secret = agree(privateKey, recipient);
+  const secret = sharedSecret(privateKey, recipient);
   if (secret === undefined)
     throw new InvalidInputError('recipient', 'is an insecure public key (a low-order point)');
   const wrapKey = deriveWrapKey(secret, share, recipient);
-  const body = encrypt(wrapKey, noNonce, fileKey);
+  const body = encrypt(wrapKey, zeroNonce, fileKey);
   wrapKey.fill(0);
   return { args: ['X25519', base64Text(share)], body };
 }
 
 /** Returns the Diffie-Hellman shared secret, or `undefined` for a low-order point. */
-export function agree(privateKey: KeyObject, point: Uint8Array): Buffer | undefined {
-  const key = Buffer.concat([publicHead, point]);
+export function sharedSecret(privateKey: KeyObject, point: Uint8Array): Buffer | undefined {
+  const key = Buffer.concat([spkiPrefix, point]);
   const publicKey = createPublicKey({ key, format: 'der', type: 'spki' });
   try {
     const secret = diffieHellman({ privateKey, publicKey });
@@ -88,5 +88,5 @@ export function deriveWrapKey(secret: Buffer, share: Uint8Array, recipient: Uint
 }
 
 export function rawPublicKey(key: KeyObject): Buffer {
-  return key.export({ format: 'der', type: 'spki' }).subarray(publicHead.length);
+  return key.export({ format: 'der', type: 'spki' }).subarray(spkiPrefix.length);
 }

@@ -66,7 +66,12 @@ export function checkName(where: 'name' | 'namespace', value: unknown): string {
 
 /** Validates the options, and takes the defaults from the pod. It sends no requests. */
 export function connectionOf(options: KubernetesKeyStoreOptions): Connection {
-  const { address = '', namespace, token, tls } = options.address === undefined ? ofPod(options) : options;
+  const {
+    address = '',
+    namespace,
+    token,
+    tls,
+  } = options.address === undefined ? withPodDefaults(options) : options;
   if (!/^https:\/\/[^@?#\s]+$/.test(address) || !URL.canParse(address))
     throw new InvalidInputError('address', 'must start with https://, and have no password and no query');
   if (token === undefined && tls?.cert === undefined)
@@ -80,7 +85,7 @@ export function connectionOf(options: KubernetesKeyStoreOptions): Connection {
   };
 }
 
-function ofPod(options: KubernetesKeyStoreOptions): KubernetesKeyStoreOptions {
+function withPodDefaults(options: KubernetesKeyStoreOptions): KubernetesKeyStoreOptions {
   const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port } = process.env;
   if (!host || !port)
     throw new InvalidInputError(

@@ -6,10 +6,10 @@ import {
   RateLimitedError,
   ServerError,
 } from '../../../http/errors/error-from-response.ts';
-import { isTrustFailure, transportErrorCode } from '../../../http/transport.ts';
+import { isTlsFailure, transportErrorCode } from '../../../http/transport.ts';
 
 /** A response of the API server. The body of an error response has the kind `Status`. */
-export interface Answer {
+export interface ApiResponse {
   readonly status: number;
   readonly body: {
     readonly kind?: unknown;
@@ -19,8 +19,8 @@ export interface Answer {
   };
 }
 
-interface Asked {
-  readonly place: string;
+interface RequestContext {
+  readonly location: string;
   readonly node: string;
   readonly verb: string;
   readonly attempts: number;
@@ -28,18 +28,19 @@ interface Asked {
   readonly isQuotable: boolean;
 }
 
-export function refused({ status, body }: Answer, asked: Asked): VaultError {
-  const { place, node, verb, attempts, isQuotable } = asked;
+export function responseError({ status, body }: ApiResponse, context: RequestContext): VaultError {
+  const { location, node, verb, attempts, isQuotable } = context;
   const isStatus = body.kind === 'Status';
   const errors = isStatus && isQuotable && typeof body.message === 'string' ? [body.message] : [];
-  const route = `${place}: ${verb}`;
+  const route = `${location}: ${verb}`;
   const fields = { status, errors, warnings: [], route, node, requestId: undefined, attempts };
-  const later = { retryable: true };
-  if (status === 429) return new RateLimitedError('RATE_LIMITED', fields, 'try again later', later);
-  if (status >= 500) return new ServerError('SERVER_ERROR', fields, 'check the API server and etcd', later);
+  const retryable = { retryable: true };
+  if (status === 429) return new RateLimitedError('RATE_LIMITED', fields, 'try again later', retryable);
+  if (status >= 500)
+    return new ServerError('SERVER_ERROR', fields, 'check the API server and etcd', retryable);
   // The update of the namespace's resource quota can conflict while other objects are being created.
   if (status === 409 && body.reason === 'Conflict' && body.details?.kind !== 'secrets')
-    return new ServerError('SERVER_ERROR', fields, 'another change conflicted; try again later', later);
+    return new ServerError('SERVER_ERROR', fields, 'another change conflicted; try again later', retryable);
   if (status === 401)
     return new InvalidRequestError(
       'CREDENTIALS_REJECTED',
@@ -58,15 +59,15 @@ export function refused({ status, body }: Answer, asked: Asked): VaultError {
   return new InvalidRequestError('INVALID_REQUEST', fields, 'check the admission rules of the namespace');
 }
 
-export function unanswered(place: string, cause: unknown): VaultError {
+export function networkError(location: string, cause: unknown): VaultError {
   const why = transportErrorCode(cause) ?? 'no connection';
-  if (isTrustFailure(cause))
+  if (isTlsFailure(cause))
     return new VaultError(
       'NETWORK',
-      `${place}: TLS failed (${why}); pass the CA of the API server as "tls.ca"`,
+      `${location}: TLS failed (${why}); pass the CA of the API server as "tls.ca"`,
       { cause },
     );
-  const message = `${place}: the API server is unreachable (${why}); check "address" and the network policies`;
+  const message = `${location}: the API server is unreachable (${why}); check "address" and the network policies`;
   return new VaultError(why === 'TRANSPORT_TIMEOUT' ? 'TIMEOUT' : 'NETWORK', message, {
     retryable: true,
     cause,

@@ -40,10 +40,10 @@ export function kubernetesKeyStore(name: string, options: KubernetesKeyStoreOpti
   checkOptions(options, { rejects: ['planOnly'] });
   checkOptionNames('kubernetesKeyStore', options, optionNames);
   const api = new SecretApi(name, options);
-  const { place } = api;
+  const { location } = api;
   const load = async (signal?: AbortSignal): Promise<ClusterKeys | undefined> => {
     const secret = await api.get(signal);
-    return secret && keysIn(secret, place);
+    return secret && keysIn(secret, location);
   };
 
   /**
@@ -58,10 +58,10 @@ export function kubernetesKeyStore(name: string, options: KubernetesKeyStoreOpti
   };
 
   return {
-    name: place,
+    name: location,
     async prepare({ signal } = {}) {
       if ((await load(signal)) ?? (await create(dataOf({}), { dryRun: true, signal })))
-        throw keysExist(place);
+        throw keysExist(location);
     },
     async save(keys) {
       const checked = checkClusterKeys(keys, 'keys');
@@ -69,9 +69,9 @@ export function kubernetesKeyStore(name: string, options: KubernetesKeyStoreOpti
       if (stored === undefined) {
         const problem =
           'was deleted right after it was created; stop what deletes it, and save the keys again';
-        throw new VaultError('KEYS_NOT_HANDED_OVER', `${place}: ${problem}`);
+        throw new VaultError('KEYS_NOT_HANDED_OVER', `${location}: ${problem}`);
       }
-      if (compareKeys(checked, stored) !== undefined) throw keysExist(place);
+      if (compareKeys(checked, stored) !== undefined) throw keysExist(location);
     },
     load: () => load(),
     async saveMark(mark) {
@@ -88,9 +88,12 @@ function dataOf(keys: ClusterKeys): SecretObject['data'] {
   return { [entry]: Buffer.from(`${JSON.stringify(keys, undefined, 2)}\n`).toString('base64') };
 }
 
-function keysIn({ data }: SecretObject, place: string): ClusterKeys {
+function keysIn({ data }: SecretObject, location: string): ClusterKeys {
   const content = data?.[entry];
   if (typeof content !== 'string')
-    throw new InvalidInputError(place, `exists, but has no entry "${entry}"; use a name that no secret has`);
-  return parseClusterKeys(decodeText(Buffer.from(content, 'base64'), place), place);
+    throw new InvalidInputError(
+      location,
+      `exists, but has no entry "${entry}"; use a name that no secret has`,
+    );
+  return parseClusterKeys(decodeText(Buffer.from(content, 'base64'), location), location);
 }

@@ -4,7 +4,7 @@ import { isVaultError, type VaultError } from '../../../core/errors.ts';
 import { abortedError } from '../../../core/on-abort.ts';
 import { sleep } from '../../../core/wait.ts';
 import { type Connection, checkName, connectionOf, type KubernetesKeyStoreOptions } from './connection.ts';
-import { type Answer, refused, unanswered } from './failures.ts';
+import { type ApiResponse, networkError, responseError } from './failures.ts';
 
 /** The parts of a Kubernetes secret that are used here. */
 export interface SecretObject {
@@ -24,7 +24,7 @@ interface Request {
 }
 
 /** The delays between the attempts of one request. Together they outlast a restart of the API server. */
-const pausesMs = [500, 1000, 2000, 4000, 8000];
+const retryDelaysMs = [500, 1000, 2000, 4000, 8000];
 
 /**
  * The requests for one Kubernetes secret. Each is safe to retry, because a second `create` cannot replace the
@@ -32,7 +32,7 @@ const pausesMs = [500, 1000, 2000, 4000, 8000];
  */
 export class SecretApi {
   /** Identifies the secret in error messages. */
-  readonly place: string;
+  readonly location: string;
   readonly #name: string;
   readonly #connection: Connection;
   readonly #timeoutMs: number;
@@ -43,7 +43,7 @@ export class SecretApi {
     this.#clock = options.clock ?? systemClock;
     this.#name = checkName('name', name);
     this.#connection = connectionOf(options);
-    this.place = `${this.#connection.origin} secret ${this.#connection.namespace}/${name}`;
+    this.location = `${this.#connection.origin} secret ${this.#connection.namespace}/${name}`;
   }
 
   /** Returns `undefined` only if Kubernetes itself says that this secret does not exist. */
@@ -71,29 +71,35 @@ export class SecretApi {
   async #send(request: Request): Promise<SecretObject | undefined> {
     for (let attempt = 1; ; attempt++) {
       try {
-        const answer = await this.#exchange(request);
-        if (answer.status < 300 && answer.body.kind === 'Secret') return answer.body as SecretObject;
-        if (request.verb === 'get' && this.#isMissing(answer)) return undefined;
-        throw this.#refusal(request, answer, attempt);
+        const response = await this.#exchange(request);
+        if (response.status < 300 && response.body.kind === 'Secret') return response.body as SecretObject;
+        if (request.verb === 'get' && this.#isMissing(response)) return undefined;
+        throw this.#errorFor(request, response, attempt);
       } catch (error) {
-        const pauseMs = pausesMs[attempt - 1];
-        if (pauseMs === undefined || !isVaultError(error) || !error.retryable) throw error;
-        await sleep(this.#clock, pauseMs, { signal: request.signal, where: this.place });
+        const delayMs = retryDelaysMs[attempt - 1];
+        if (delayMs === undefined || !isVaultError(error) || !error.retryable) throw error;
+        await sleep(this.#clock, delayMs, { signal: request.signal, where: this.location });
       }
     }
   }
 
-  #isMissing({ status, body: { details } }: Answer): boolean {
+  #isMissing({ status, body: { details } }: ApiResponse): boolean {
     return status === 404 && details?.kind === 'secrets' && details.name === this.#name;
   }
 
-  #refusal({ verb, dryRun }: Request, answer: Answer, attempts: number): VaultError {
+  #errorFor({ verb, dryRun }: Request, response: ApiResponse, attempts: number): VaultError {
     // Admission controllers see the entire secret when it is written, and their messages may quote it.
     const isQuotable = verb === 'get' || dryRun === true;
-    return refused(answer, { place: this.place, node: this.#connection.origin, verb, attempts, isQuotable });
+    return responseError(response, {
+      location: this.location,
+      node: this.#connection.origin,
+      verb,
+      attempts,
+      isQuotable,
+    });
   }
 
-  async #exchange({ verb, body, dryRun, signal }: Request): Promise<Answer> {
+  async #exchange({ verb, body, dryRun, signal }: Request): Promise<ApiResponse> {
     const { origin, namespace, transport } = this.#connection;
     const token = await this.#connection.token();
     const path = `/api/v1/namespaces/${namespace}/secrets${verb === 'create' ? '' : `/${this.#name}`}`;
@@ -118,7 +124,7 @@ export class SecretApi {
       });
       return { status: response.status, body: parseObject(await response.text()) };
     } catch (error) {
-      throw signal?.aborted ? abortedError(signal, this.place) : unanswered(this.place, error);
+      throw signal?.aborted ? abortedError(signal, this.location) : networkError(this.location, error);
     }
   }
 }

@@ -1,5 +1,5 @@
 /** A response that is not strictly valid HTTP/1.1. It is discarded, and its connection is closed. */
-export class InvalidAnswer extends Error {
+export class InvalidResponse extends Error {
   readonly code = 'INVALID_HTTP';
   /** Appended to the error message that users see. */
   readonly advice: string;
@@ -11,7 +11,7 @@ export class InvalidAnswer extends Error {
 }
 
 /** The connection was closed before the response was complete. */
-export class CutOff extends Error {
+export class PrematureClose extends Error {
   /** The code that Node uses for this condition. */
   readonly code = 'ECONNRESET';
 

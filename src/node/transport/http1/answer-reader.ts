@@ -1,6 +1,6 @@
 import { TransportTooLarge } from '../../../http/transport.ts';
-import { CutOff, InvalidAnswer } from './answer-errors.ts';
-import { AnswerHead, longestHead } from './answer-head.ts';
+import { InvalidResponse, PrematureClose } from './answer-errors.ts';
+import { maxHeadBytes, ResponseHead } from './answer-head.ts';
 import { ChunkLines } from './chunk-lines.ts';
 
 const beginning = 'HTTP/1.';
@@ -11,52 +11,52 @@ const lineFeed = 10;
  * Parses one response from the data of a connection, however that data is split. It copies the bytes that it
  * retains, because the connection reuses its buffer.
  */
-export class AnswerReader {
+export class ResponseReader {
   readonly #method: string;
-  readonly #mostBytes: number;
-  #head: AnswerHead | undefined;
+  readonly #maxBytes: number;
+  #head: ResponseHead | undefined;
   #headBytes = 0;
   #chunkLines: ChunkLines | undefined;
   /** The bytes of a head that is not complete yet. */
-  #rest: Buffer | undefined;
-  readonly #pieces: Buffer[] = [];
+  #partialHead: Buffer | undefined;
+  readonly #bodyParts: Buffer[] = [];
   #bodyBytes = 0;
   /** The number of bytes that remain in the body, or in its current chunk. */
-  #left = 0;
+  #remainingBytes = 0;
 
-  constructor(method: string, mostBytes: number) {
+  constructor(method: string, maxBytes: number) {
     this.#method = method;
-    this.#mostBytes = mostBytes;
+    this.#maxBytes = maxBytes;
   }
 
   /** The head, once `read` has returned true. */
-  get head(): AnswerHead {
-    return this.#head as AnswerHead;
+  get head(): ResponseHead {
+    return this.#head as ResponseHead;
   }
 
   /**
    * Consumes the next bytes, or `null` when the connection has ended. It returns true once the response is
    * complete, and throws if the response is truncated, invalid or followed by extra bytes.
    */
-  read(piece: Buffer | null): boolean {
-    if (piece === null) {
-      if (this.#left === Number.POSITIVE_INFINITY) return true;
-      throw new CutOff();
+  read(data: Buffer | null): boolean {
+    if (data === null) {
+      if (this.#remainingBytes === Number.POSITIVE_INFINITY) return true;
+      throw new PrematureClose();
     }
-    const bytes = this.#rest === undefined ? piece : Buffer.concat([this.#rest, piece]);
-    this.#rest = undefined;
+    const bytes = this.#partialHead === undefined ? data : Buffer.concat([this.#partialHead, data]);
+    this.#partialHead = undefined;
     const at = this.#head === undefined ? this.#readHead(bytes) : 0;
     if (this.#head === undefined) return false;
     const end = this.#head.length === undefined ? this.#readChunks(bytes, at) : this.#take(bytes, at);
     if (end === undefined) return false;
-    if (end < bytes.length) throw new InvalidAnswer('is followed by unexpected bytes');
+    if (end < bytes.length) throw new InvalidResponse('is followed by unexpected bytes');
     return true;
   }
 
   /** Returns the body. Call it before the buffer that was last passed to `read` is reused. */
   text(): string {
-    const pieces = this.#pieces;
-    return (pieces.length === 1 ? (pieces[0] as Buffer) : Buffer.concat(pieces)).toString();
+    const bodyParts = this.#bodyParts;
+    return (bodyParts.length === 1 ? (bodyParts[0] as Buffer) : Buffer.concat(bodyParts)).toString();
   }
 
   /** Reads the head, skipping interim (1xx) responses, and returns the offset at which the body begins. */
@@ -64,17 +64,18 @@ export class AnswerReader {
     for (let at = 0; ; ) {
       const end = bytes.indexOf(headEnd, at);
       const head = (end < 0 ? bytes.length : end + headEnd.length) - at;
-      if (this.#headBytes + head > longestHead) throw new InvalidAnswer('has a head of more than 16 KB');
+      if (this.#headBytes + head > maxHeadBytes) throw new InvalidResponse('has a head of more than 16 KB');
       if (end < 0) {
-        checkPart(bytes.toString('latin1', at));
-        this.#rest = Buffer.from(bytes.subarray(at));
+        checkPartialHead(bytes.toString('latin1', at));
+        this.#partialHead = Buffer.from(bytes.subarray(at));
         return at;
       }
       this.#headBytes += head;
-      const read = new AnswerHead(bytes.toString('latin1', at, end + 2), this.#method);
+      const read = new ResponseHead(bytes.toString('latin1', at, end + 2), this.#method);
       at = end + headEnd.length;
       if (read.status < 200) {
-        if (read.status === 101 || read.keptMs === 0) throw new InvalidAnswer('changes or ends the protocol');
+        if (read.status === 101 || read.keepAliveMs === 0)
+          throw new InvalidResponse('changes or ends the protocol');
         // This is an interim response, and the final one is still to come.
         continue;
       }
@@ -85,12 +86,12 @@ export class AnswerReader {
   }
 
   #expect(bytes: number): void {
-    this.#left = bytes;
+    this.#remainingBytes = bytes;
     this.#checkSize(bytes === Number.POSITIVE_INFINITY ? 0 : bytes);
   }
 
   #checkSize(more: number): void {
-    if (this.#bodyBytes + more > this.#mostBytes) throw new TransportTooLarge(this.#mostBytes);
+    if (this.#bodyBytes + more > this.#maxBytes) throw new TransportTooLarge(this.#maxBytes);
   }
 
   /**
@@ -98,14 +99,14 @@ export class AnswerReader {
    * bytes are needed.
    */
   #take(bytes: Buffer, at: number): number | undefined {
-    const end = Math.min(at + this.#left, bytes.length);
-    this.#left -= end - at;
-    const piece = bytes.subarray(at, end);
-    const isLast = this.#left === 0 && this.head.length !== undefined;
-    if (end > at) this.#pieces.push(isLast ? piece : Buffer.from(piece));
+    const end = Math.min(at + this.#remainingBytes, bytes.length);
+    this.#remainingBytes -= end - at;
+    const data = bytes.subarray(at, end);
+    const isLast = this.#remainingBytes === 0 && this.head.length !== undefined;
+    if (end > at) this.#bodyParts.push(isLast ? data : Buffer.from(data));
     this.#bodyBytes += end - at;
     this.#checkSize(0);
-    return this.#left === 0 ? end : undefined;
+    return this.#remainingBytes === 0 ? end : undefined;
   }
 
   #readChunks(bytes: Buffer, begin: number): number | undefined {
@@ -122,9 +123,9 @@ export class AnswerReader {
 }
 
 /** Rejects text that cannot become a valid head, instead of waiting for an end that may never arrive. */
-function checkPart(text: string): void {
+function checkPartialHead(text: string): void {
   if (!beginning.startsWith(text.slice(0, beginning.length))) {
-    throw new InvalidAnswer('has a status line or a header that is not valid');
+    throw new InvalidResponse('has a status line or a header that is not valid');
   }
-  if (/\r[^\n]|[^\r]\n/.test(text)) throw new InvalidAnswer('has a line that does not end with CR LF');
+  if (/\r[^\n]|[^\r]\n/.test(text)) throw new InvalidResponse('has a line that does not end with CR LF');
 }

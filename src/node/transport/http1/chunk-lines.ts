@@ -1,5 +1,5 @@
-import { InvalidAnswer } from './answer-errors.ts';
-import { fieldLine, longestHead, token } from './answer-head.ts';
+import { InvalidResponse } from './answer-errors.ts';
+import { fieldLine, maxHeadBytes, token } from './answer-head.ts';
 
 const quoted = String.raw`"(?:[\t !#-\[\]-~\x80-\xff]|\\[\t -~\x80-\xff])*"`;
 const extension = String.raw`[\t ]*;[\t ]*${token}(?:[\t ]*=[\t ]*(?:${token}|${quoted}))?`;
@@ -21,7 +21,8 @@ export class ChunkLines {
   read(part: string): number | undefined {
     this.#text += part;
     const text = this.#text;
-    if (text.length > longestHead) throw new InvalidAnswer('has more than 16 KB between or after its chunks');
+    if (text.length > maxHeadBytes)
+      throw new InvalidResponse('has more than 16 KB between or after its chunks');
     if (!part.endsWith('\n')) return 0;
     check(text.endsWith('\r\n'));
     if (this.#expects === 'trailers') {
@@ -43,5 +44,5 @@ export class ChunkLines {
 }
 
 function check(isValid: boolean): void {
-  if (!isValid) throw new InvalidAnswer('has a chunk that is not valid');
+  if (!isValid) throw new InvalidResponse('has a chunk that is not valid');
 }

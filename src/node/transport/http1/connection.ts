@@ -1,19 +1,19 @@
 import type { Socket } from 'node:net';
 import type { ConnectionExpiry } from '../connection-expiry.ts';
 import { tuneSocket } from '../keep-alive.ts';
-import { CutOff } from './answer-errors.ts';
-import type { AnswerHead } from './answer-head.ts';
-import type { Caller, Dial } from './dial.ts';
+import { PrematureClose } from './answer-errors.ts';
+import type { ResponseHead } from './answer-head.ts';
+import type { Dial, SocketListener } from './dial.ts';
 import type { Exchange } from './exchange.ts';
 
 /**
  * The operating system accepts a request of this size in one write, even if a TLS socket reports the write as
  * finished only after the response has arrived.
  */
-export const shortBytes: number = 16 * 1024;
+export const smallRequestBytes: number = 16 * 1024;
 
 /** The pool, as a connection sees it. */
-export interface Owner {
+export interface ConnectionOwner {
   readonly expiry: ConnectionExpiry;
   /** Called when the connection can take a request. */
   ready(connection: Connection): void;
@@ -24,20 +24,20 @@ export interface Owner {
  * One connection, with at most one request in flight. It is reused only after a complete and valid response.
  * Anything else closes it, so that a response can never be delivered to the wrong request.
  */
-export class Connection implements Caller {
+export class Connection implements SocketListener {
   /** The waiting request that this connection is reserved for. */
-  meantFor: Exchange | undefined;
+  reservedFor: Exchange | undefined;
   /** False until the connection is established, including any TLS handshake. */
   isOpen = false;
   isClosed = false;
   /** When the last response was received. */
-  usedMs = 0;
+  lastUsedMs = 0;
   readonly hasExpired: () => boolean;
-  readonly #owner: Owner;
+  readonly #owner: ConnectionOwner;
   #socket: Socket | undefined;
   #exchange: Exchange | undefined;
 
-  constructor(owner: Owner) {
+  constructor(owner: ConnectionOwner) {
     this.#owner = owner;
     this.hasExpired = owner.expiry.track();
   }
@@ -52,12 +52,12 @@ export class Connection implements Caller {
 
   /** Reserves the connection for a waiting request, and keeps the process alive in the meantime. */
   reserve(exchange: Exchange): void {
-    this.meantFor = exchange;
+    this.reservedFor = exchange;
     this.#socket?.ref();
   }
 
   /** Assigns a request to this connection. `write` sends it. */
-  carry(exchange: Exchange): void {
+  assign(exchange: Exchange): void {
     this.#exchange = exchange;
     exchange.connection = this;
   }
@@ -73,11 +73,11 @@ export class Connection implements Caller {
   }
 
   /** Lets the process exit even though the connection is open. */
-  rest(): void {
+  unref(): void {
     this.#socket?.unref();
   }
 
-  close(reason: unknown = new CutOff()): void {
+  close(reason: unknown = new PrematureClose()): void {
     if (this.isClosed) return;
     this.isClosed = true;
     this.#socket?.destroy();
@@ -116,7 +116,7 @@ export class Connection implements Caller {
       this.close();
       return;
     }
-    let head: AnswerHead | undefined;
+    let head: ResponseHead | undefined;
     try {
       head = exchange.read(bytes);
     } catch (error) {
@@ -124,9 +124,9 @@ export class Connection implements Caller {
     }
     if (head === undefined) return;
     this.#exchange = undefined;
-    this.#owner.expiry.noteAnswer(head.status, exchange.finish());
-    this.usedMs = performance.now();
-    if (this.#staysOpen(head) && !this.hasExpired()) this.#owner.ready(this);
+    this.#owner.expiry.recordResponse(head.status, exchange.finish());
+    this.lastUsedMs = performance.now();
+    if (this.#canReuse(head) && !this.hasExpired()) this.#owner.ready(this);
     else this.close();
   }
 
@@ -134,13 +134,13 @@ export class Connection implements Caller {
    * Returns whether the connection can be reused. If the peer, often a proxy, announces an idle timeout, this
    * arranges to close the connection before the peer does.
    */
-  #staysOpen({ keptMs }: AnswerHead): boolean {
+  #canReuse({ keepAliveMs }: ResponseHead): boolean {
     const socket = this.#socket as Socket;
-    const leftMs = keptMs - 1000;
+    const leftMs = keepAliveMs - 1000;
     // If the server responded before the entire request was sent, it would parse the remainder as the next
     // request.
-    if (leftMs <= 0 || socket.writableLength > shortBytes) return false;
-    if (keptMs < Number.POSITIVE_INFINITY && socket.timeout !== leftMs) socket.setTimeout(leftMs);
+    if (leftMs <= 0 || socket.writableLength > smallRequestBytes) return false;
+    if (keepAliveMs < Number.POSITIVE_INFINITY && socket.timeout !== leftMs) socket.setTimeout(leftMs);
     return true;
   }
 }

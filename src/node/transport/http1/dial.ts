@@ -1,11 +1,11 @@
 import type { OnReadOpts, Socket } from 'node:net';
 import type { ConnectionOptions, TLSSocket } from 'node:tls';
-import { explain } from '../explain-certificates.ts';
+import { explainSocketErrors } from '../explain-certificates.ts';
 import type { NodeAddress } from '../node-address.ts';
 import type { HttpProxy } from '../proxy.ts';
 
 /** Receives the socket of a new connection, and its data. */
-export interface Caller {
+export interface SocketListener {
   /** Called with the socket while it is still connecting. */
   created(error: Error | null, socket?: Socket): void;
   /** Called with received data, in a buffer that is reused afterwards. */
@@ -13,40 +13,40 @@ export interface Caller {
 }
 
 /** Opens a connection to a node. */
-export type Dial = (caller: Caller) => void;
+export type Dial = (listener: SocketListener) => void;
 
 /** The size of a TLS record. Most responses are much shorter. */
-const readAtOnce = 16 * 1024;
+const readBufferBytes = 16 * 1024;
 
 /** Returns a function that opens connections to a node, all with the same TLS settings. */
 export function dialTo(address: NodeAddress, tls: ConnectionOptions, proxy: HttpProxy | undefined): Dial {
   const { host, port, socketPath, secure, servername } = address;
-  const place = socketPath === undefined ? { host, port } : { path: socketPath };
+  const endpoint = socketPath === undefined ? { host, port } : { path: socketPath };
   if (!secure) {
     const { connect } = process.getBuiltinModule('node:net');
-    return caller => caller.created(null, connect({ ...place, onread: into(caller) }));
+    return listener => listener.created(null, connect({ ...endpoint, onread: readOptions(listener) }));
   }
   const { connect } = process.getBuiltinModule('node:tls');
   const tunnel = proxy?.tunnelTo(address.node);
   /** The TLS session of the last handshake. Resuming it shortens the next one. */
   let session: Buffer | undefined;
-  return caller => {
-    const onread = into(caller);
-    const options = { ...place, onread, servername, ALPNProtocols: ['http/1.1'], ...tls, session };
-    const begun = (socket: TLSSocket): void => {
-      explain(socket);
+  return listener => {
+    const onread = readOptions(listener);
+    const options = { ...endpoint, onread, servername, ALPNProtocols: ['http/1.1'], ...tls, session };
+    const onSocket = (socket: TLSSocket): void => {
+      explainSocketErrors(socket);
       socket.on('session', next => {
         session = next;
       });
       socket.once('error', () => {
         session = undefined;
       });
-      caller.created(null, socket);
+      listener.created(null, socket);
     };
-    if (tunnel === undefined) begun(connect(options));
+    if (tunnel === undefined) onSocket(connect(options));
     else
       tunnel(options, (error, socket) =>
-        error === null ? begun(socket as TLSSocket) : caller.created(error),
+        error === null ? onSocket(socket as TLSSocket) : listener.created(error),
       );
   };
 }
@@ -55,12 +55,12 @@ export function dialTo(address: NodeAddress, tls: ConnectionOptions, proxy: Http
  * Reuses one read buffer per connection. By default, Node allocates 64 KB for every read, which costs more
  * than the read itself.
  */
-function into(caller: Caller): OnReadOpts {
-  const buffer = Buffer.allocUnsafeSlow(readAtOnce);
+function readOptions(listener: SocketListener): OnReadOpts {
+  const buffer = Buffer.allocUnsafeSlow(readBufferBytes);
   return {
     buffer,
     callback(length) {
-      caller.read(buffer.subarray(0, length));
+      listener.read(buffer.subarray(0, length));
       return true;
     },
   };

@@ -1,15 +1,15 @@
 import { RequestTimer } from '../../../http/request-timer.ts';
 import type { TransportRequest, TransportResponse } from '../../../http/transport.ts';
-import { longestText } from '../text-body.ts';
-import type { AnswerHead } from './answer-head.ts';
-import { AnswerReader } from './answer-reader.ts';
+import { maxStringLength } from '../text-body.ts';
+import type { ResponseHead } from './answer-head.ts';
+import { ResponseReader } from './answer-reader.ts';
 
 /** The caller that is waiting for a response. */
-export interface Asker {
+export interface ResponseWaiter {
   resolve(response: TransportResponse): void;
   reject(reason: unknown): void;
   /** The pool is notified after a timeout, or when the caller aborts. */
-  readonly pool: { gaveUp(exchange: Exchange, reason: unknown): void };
+  readonly pool: { cancel(exchange: Exchange, reason: unknown): void };
 }
 
 /** The part of a connection that the pool needs to cancel the request on it. */
@@ -27,23 +27,23 @@ export class Exchange {
   /** The connection that the request is assigned to, or `undefined` while it waits for one. */
   connection: AssignedConnection | undefined;
   isSent = false;
-  readonly #answer: AnswerReader;
-  readonly #asker: Asker;
+  readonly #reader: ResponseReader;
+  readonly #waiter: ResponseWaiter;
   readonly #timer: RequestTimer;
 
-  constructor(bytes: string, request: TransportRequest, asker: Asker) {
-    const { method, timeoutMs, totalTimeoutMs, signal, maxTextBytes = longestText } = request;
+  constructor(bytes: string, request: TransportRequest, waiter: ResponseWaiter) {
+    const { method, timeoutMs, totalTimeoutMs, signal, maxTextBytes = maxStringLength } = request;
     this.bytes = bytes;
     this.encoding = request.body === undefined ? 'latin1' : 'utf8';
-    this.#asker = asker;
-    this.#answer = new AnswerReader(method, Math.min(maxTextBytes, longestText));
+    this.#waiter = waiter;
+    this.#reader = new ResponseReader(method, Math.min(maxTextBytes, maxStringLength));
     this.#timer = new RequestTimer({
       timeoutMs,
       totalTimeoutMs,
       signal,
-      breakOff: reason => {
-        asker.reject(reason);
-        asker.pool.gaveUp(this, reason);
+      abort: reason => {
+        waiter.reject(reason);
+        waiter.pool.cancel(this, reason);
       },
       isUnsent: () => !this.isSent,
     });
@@ -51,25 +51,25 @@ export class Exchange {
 
   /** Starts its timeouts. */
   begin(): void {
-    this.#timer.again();
+    this.#timer.refresh();
   }
 
   /**
    * Consumes bytes of the response, or `null` when the connection has ended. Returns the head once the
    * response is complete, and throws if it is invalid.
    */
-  read(bytes: Buffer | null): AnswerHead | undefined {
-    if (this.#answer.read(bytes)) return this.#answer.head;
-    this.#timer.again();
+  read(bytes: Buffer | null): ResponseHead | undefined {
+    if (this.#reader.read(bytes)) return this.#reader.head;
+    this.#timer.refresh();
     return undefined;
   }
 
   /** Delivers the response to the caller, and returns its body. */
   finish(): string {
     this.#timer.stop();
-    const { head } = this.#answer;
-    const text = this.#answer.text();
-    this.#asker.resolve({
+    const { head } = this.#reader;
+    const text = this.#reader.text();
+    this.#waiter.resolve({
       status: head.status,
       header: name => head.header(name),
       text: async () => text,
@@ -80,7 +80,7 @@ export class Exchange {
 
   fail(reason: unknown): void {
     this.#timer.stop();
-    this.#asker.reject(reason);
+    this.#waiter.reject(reason);
   }
 }
 

@@ -9,12 +9,12 @@ import { writeRequest } from './write-request.ts';
  * Returns a transport that uses this package's own HTTP/1.1 client if the request and response bodies are
  * strings, and `fallback` for all other requests.
  */
-export function overHttp1(destination: Destination, otherwise: Transport): Transport {
+export function http1Transport(destination: Destination, fallback: Transport): Transport {
   const { address, settings, maxSockets, proxy, expiry } = destination;
   let pool: Pool | undefined;
   return request => {
     const bytes = request.streams === false ? writeRequest(request, address) : undefined;
-    if (bytes === undefined) return otherwise(request);
+    if (bytes === undefined) return fallback(request);
     return new Promise((resolve, reject) => {
       request.signal?.throwIfAborted();
       pool ??= new Pool(dialTo(address, settings, proxy), maxSockets, expiry);

@@ -1,7 +1,7 @@
 import { TransportTimeout } from '../../../http/transport.ts';
 import { ConnectionExpiry } from '../connection-expiry.ts';
 import { sweepEveryMs } from '../keep-alive.ts';
-import { Connection, type Owner, shortBytes } from './connection.ts';
+import { Connection, type ConnectionOwner, smallRequestBytes } from './connection.ts';
 import type { Dial } from './dial.ts';
 import type { Exchange } from './exchange.ts';
 
@@ -15,15 +15,15 @@ const freshMs = 1000;
  * Waits for the next turn of the event loop. It avoids `setImmediate`, which the fake timers of test runners
  * replace.
  */
-function afterEvents(): Promise<void> {
+function nextTurn(): Promise<void> {
   return process.getBuiltinModule('node:timers/promises').scheduler.yield();
 }
 
 /** The connections to one node, and the requests that wait for one. */
-export class Pool implements Owner {
+export class Pool implements ConnectionOwner {
   readonly expiry: ConnectionExpiry;
   readonly #dial: Dial;
-  readonly #most: number;
+  readonly #maxSockets: number;
   /** The idle connections, the most recently used one last. */
   readonly #idle: Connection[] = [];
   /**
@@ -39,10 +39,10 @@ export class Pool implements Owner {
   #count = 0;
   #sweeper: ReturnType<typeof setInterval> | undefined;
 
-  constructor(dial: Dial, most: number, expiry: ConnectionExpiry = new ConnectionExpiry()) {
+  constructor(dial: Dial, maxSockets: number, expiry: ConnectionExpiry = new ConnectionExpiry()) {
     this.expiry = expiry;
     this.#dial = dial;
-    this.#most = most;
+    this.#maxSockets = maxSockets;
   }
 
   /** Sends a request over an idle connection, or over the first one that becomes available. */
@@ -55,14 +55,14 @@ export class Pool implements Owner {
       this.#wait(exchange, spare);
       if (spare === undefined) this.#openMore();
       else this.#spare.delete(spare);
-    } else if (performance.now() - connection.usedMs < freshMs) {
-      this.#carry(connection, exchange);
+    } else if (performance.now() - connection.lastUsedMs < freshMs) {
+      this.#dispatch(connection, exchange);
     } else {
       // The process may have been suspended or busy. After two turns of the event loop, it has seen whether
       // the server closed the connection in the meantime.
       this.#wait(exchange, connection);
-      void afterEvents()
-        .then(afterEvents)
+      void nextTurn()
+        .then(nextTurn)
         .then(() => connection.isClosed || this.ready(connection));
     }
     // The timers start last, so that setting them up overlaps with the work of the server.
@@ -70,7 +70,7 @@ export class Pool implements Owner {
   }
 
   /** Cleans up after a request that timed out or was aborted. */
-  gaveUp(exchange: Exchange, reason: unknown): void {
+  cancel(exchange: Exchange, reason: unknown): void {
     if (exchange.isSent && reason instanceof TransportTimeout) this.expiry.expireAll();
     const connection = exchange.connection ?? this.#waiting.get(exchange);
     this.#waiting.delete(exchange);
@@ -78,13 +78,13 @@ export class Pool implements Owner {
   }
 
   ready(connection: Connection): void {
-    const own = connection.meantFor;
+    const own = connection.reservedFor;
     if (own !== undefined) this.#spare.delete(connection);
-    connection.meantFor = undefined;
+    connection.reservedFor = undefined;
     const next = own !== undefined && this.#waiting.has(own) ? own : this.#oldest();
     if (next === undefined) {
       this.#idle.push(connection);
-      connection.rest();
+      connection.unref();
       this.#sweeper ??= setInterval(() => this.#sweep(), sweepEveryMs).unref();
       return;
     }
@@ -92,11 +92,11 @@ export class Pool implements Owner {
     // process alive.
     const other = this.#waiting.get(next);
     if (other !== undefined && other !== connection) {
-      other.rest();
+      other.unref();
       this.#spare.add(other);
     }
     this.#waiting.delete(next);
-    this.#carry(connection, next);
+    this.#dispatch(connection, next);
   }
 
   closed(connection: Connection, reason: unknown): void {
@@ -104,7 +104,7 @@ export class Pool implements Owner {
     this.#spare.delete(connection);
     const at = this.#idle.indexOf(connection);
     if (at >= 0) this.#idle.splice(at, 1);
-    const exchange = connection.meantFor;
+    const exchange = connection.reservedFor;
     if (exchange !== undefined && this.#waiting.get(exchange) === connection) {
       this.#waiting.delete(exchange);
       if (connection.isOpen) this.send(exchange);
@@ -117,11 +117,12 @@ export class Pool implements Owner {
    * Sends a request over a connection. While other requests are in flight, the writes of one event loop turn
    * are batched, because alternating between reads and writes takes almost twice the CPU time.
    */
-  #carry(connection: Connection, exchange: Exchange): void {
-    connection.carry(exchange);
-    if (this.#count - this.#idle.length === 1 || exchange.bytes.length > shortBytes) connection.write();
+  #dispatch(connection: Connection, exchange: Exchange): void {
+    connection.assign(exchange);
+    if (this.#count - this.#idle.length === 1 || exchange.bytes.length > smallRequestBytes)
+      connection.write();
     else if (this.#unwritten.push(connection) === 1) {
-      void afterEvents().then(() => {
+      void nextTurn().then(() => {
         for (const each of this.#unwritten.splice(0)) each.write();
       });
     }
@@ -138,7 +139,7 @@ export class Pool implements Owner {
 
   #openMore(): void {
     for (const [exchange, connection] of this.#waiting) {
-      if (this.#count >= this.#most) return;
+      if (this.#count >= this.#maxSockets) return;
       if (connection !== undefined) continue;
       const opened = new Connection(this);
       this.#wait(exchange, opened);
@@ -149,7 +150,7 @@ export class Pool implements Owner {
 
   #sweep(): void {
     const sinceMs = performance.now() - sweepEveryMs;
-    for (const connection of [...this.#idle]) if (connection.usedMs <= sinceMs) connection.close();
+    for (const connection of [...this.#idle]) if (connection.lastUsedMs <= sinceMs) connection.close();
     if (this.#idle.length > 0) return;
     clearInterval(this.#sweeper);
     this.#sweeper = undefined;

@@ -6,7 +6,7 @@ import { userAgent } from '../user-agent.ts';
  * Matches the header names that a caller may set. This excludes the headers that control framing and the
  * connection.
  */
-const ownName =
+const allowedHeaderName =
   /^(?!(?:connection|content-length|expect|host|keep-alive|te|trailer|transfer-encoding|upgrade)$)[!#$%&'*+.^`|~\w-]+$/i;
 const value = /^[\t\x20-\x7e]*$/;
 const method = /^[A-Z]+$/;
@@ -24,7 +24,7 @@ export function writeRequest(request: TransportRequest, address: NodeAddress): s
   let hasUserAgent = false;
   for (const name in headers) {
     const text = headers[name] as string;
-    if (!ownName.test(name) || !value.test(text)) return undefined;
+    if (!allowedHeaderName.test(name) || !value.test(text)) return undefined;
     head += `${name}: ${text}\r\n`;
     hasUserAgent ||= /^user-agent$/i.test(name);
   }

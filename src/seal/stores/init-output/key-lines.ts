@@ -63,9 +63,9 @@ export class KeyLines {
       for (const word of wordsOf(line)) {
         if (known.includes(word)) continue;
         // Values of 32 bytes are ignored, because notes often contain checksums and other keys of that size.
-        const isWhole = isShare(word) && (looksRandom(word) || word.length > 64);
+        const isComplete = isShare(word) && (looksRandom(word) || word.length > 64);
         const isPart = isAbove && found > 0 && found < made && looksRandom(word);
-        if (mayHaveShare && !/^.{43}=$/.test(word) && (isWhole || isPart))
+        if (mayHaveShare && !/^.{43}=$/.test(word) && (isComplete || isPart))
           throw this.error(
             index,
             'has a key share, or part of one, that is not where "operator init" prints it. Restore its label, such as "Unseal Key 2:", or put "#" before it',

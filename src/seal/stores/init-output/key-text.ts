@@ -45,7 +45,7 @@ export function isShare(text: string): boolean {
   const bytes = bytesOf(text);
   if (bytes === undefined) return false;
   // A cluster with one share prints its key of 32 bytes. Shamir's scheme adds a byte.
-  return startsAsPgp(bytes) ? isWholePgp(bytes) : bytes.length === 32 || bytes.length === 33;
+  return startsAsPgp(bytes) ? isCompletePgp(bytes) : bytes.length === 32 || bytes.length === 33;
 }
 
 /** Returns whether this may be a complete share of another kind, such as one that its owner has encrypted. */
@@ -74,7 +74,7 @@ export function isToken(text: string): boolean {
   if (/^(?:hv)?s\.[\w.-]{24,}$/.test(text)) return text.length >= (statedLength(text) ?? 0);
   if (isUuid(text)) return true;
   const bytes = bytesOf(text);
-  return bytes !== undefined && startsAsPgp(bytes) && isWholePgp(bytes);
+  return bytes !== undefined && startsAsPgp(bytes) && isCompletePgp(bytes);
 }
 
 /** Returns whether this begins as the tokens of {@link isToken} do. */
@@ -86,12 +86,15 @@ export function startsAsToken(text: string): boolean {
 /**
  * Joins the first words into one value, if they are the pieces of one: mail programs and terminals wrap long lines.
  */
-export function joinPieces(words: readonly string[], isWhole: (text: string) => boolean): string | undefined {
+export function joinPieces(
+  words: readonly string[],
+  isComplete: (text: string) => boolean,
+): string | undefined {
   let joined = '';
   for (const word of words) {
     joined += word;
     if (joined.length > longestKey) break;
-    if (isWhole(joined)) return joined;
+    if (isComplete(joined)) return joined;
   }
   return undefined;
 }
@@ -128,7 +131,7 @@ function startsAsPgp(bytes: Uint8Array): boolean {
  * Returns whether a PGP message is complete, by following its packet lengths (RFC 9580, 4.2.1). The last
  * packet holds the encrypted data, and must end exactly where the input ends.
  */
-function isWholePgp(bytes: Uint8Array): boolean {
+function isCompletePgp(bytes: Uint8Array): boolean {
   let at = 0;
   const next = (): number => bytes[at++] ?? Number.NaN;
   while (at < bytes.length) {

@@ -140,9 +140,10 @@ function readToken(file: KeyLines, entry: Entry): string | undefined {
   if (token !== undefined) {
     // A long token that does not state its length may continue on the next line, or after a damaged
     // character.
-    const mayGoOn = token.startsWith('hvs.CAES') && statedLength(token) === undefined;
+    const mayContinue = token.startsWith('hvs.CAES') && statedLength(token) === undefined;
     const after = text.slice(text.indexOf(first) + first.length);
-    if (!mayGoOn || (token === first && !/^\S+\w/.test(after) && !looksRandom(below[0] ?? ''))) return token;
+    if (!mayContinue || (token === first && !/^\S+\w/.test(after) && !looksRandom(below[0] ?? '')))
+      return token;
   } else if (entry.isExact) {
     // Old servers, and those in development mode, have tokens of any form.
     const value = /^:\s*["'`“]?(\S+?)["'`”]?\s*$/.exec(text)?.[1];

@@ -2,7 +2,7 @@ import { toBase64, toHex } from '../../../core/bytes.ts';
 import { changeRootKey } from '../../cluster/change-keys.ts';
 import type { RekeyAttempt } from '../../cluster/key-ceremony.ts';
 import { coreOf, nodeOf } from '../../cluster/node-of.ts';
-import { PassOnToActive } from '../../cluster/pass-on-to-active.ts';
+import { ForwardToActive } from '../../cluster/pass-on-to-active.ts';
 import type { FakeNode } from '../../cluster/world.ts';
 import type { Covering } from '../../endpoint/covering.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
@@ -200,7 +200,7 @@ function update(node: FakeNode, { part, nonce }: Part): JsonObject {
   if (nonce !== attempt.nonce) {
     throw refuse(`incorrect nonce supplied; nonce for rotation is ${JSON.stringify(attempt.nonce)}`);
   }
-  if (!node.isActive && isLastPart(node, attempt)) throw new PassOnToActive();
+  if (!node.isActive && isLastPart(node, attempt)) throw new ForwardToActive();
   const step = addRekeyPart(node, attempt, part);
   switch (step.kind) {
     case 'duplicate':

@@ -53,9 +53,9 @@ async function runService(vault: VaultClient, path: string): Promise<void> {
 }
 
 async function askCloud(): Promise<void> {
-  const { askProvider } = await import('../../../../src/node/logins/ask-provider.ts');
+  const { requestProvider } = await import('../../../../src/node/logins/ask-provider.ts');
   const headers = { 'x-vault-token': 'in-place-of-a-header-for-a-cloud' };
-  await askProvider('test', {
+  await requestProvider('test', {
     url: `${origins[0]}/v1/sys/init`,
     headers,
     signal: new AbortController().signal,

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { firstScheme, keyStoreAt, readSet } from '../custody.ts';
-import { type Beginning, law, type ShareSet, wasTold } from '../model.ts';
+import { type Beginning, invariant, type ShareSet, wasTold } from '../model.ts';
 import { startStopped } from '../operator.ts';
 import { type Ending, type Kill, kills, reportOf, runToEnd } from '../script.ts';
 import { anyOne, pick, type Step, step } from '../step.ts';
@@ -9,22 +9,22 @@ const everything =
   'path "*" { capabilities = ["create", "read", "update", "patch", "delete", "list", "sudo"] }';
 
 async function bootstrap(
-  life: Beginning,
+  model: Beginning,
   place: Pick<ShareSet, 'path' | 'scheme'>,
   kill?: Kill,
 ): Promise<Ending<unknown>> {
-  const { logins, birth } = life;
+  const { logins, birth } = model;
   const { shares, threshold } = place.scheme;
-  life.token = undefined;
+  model.token = undefined;
   const ending = await runToEnd(
-    life,
+    model,
     async ({ node }) =>
-      await life.product.bootstrapCluster(life.members.map(node), {
+      await model.product.bootstrapCluster(model.members.map(node), {
         init:
-          life.seal === 'shamir'
+          model.seal === 'shamir'
             ? { secret_shares: shares, secret_threshold: threshold }
             : { recovery_shares: shares, recovery_threshold: threshold },
-        keyStore: await keyStoreAt(life, place),
+        keyStore: await keyStoreAt(model, place),
         autopilot: { server_stabilization_time: '1s' },
         mounts: { secret: { type: 'kv' } },
         policies: { admin: everything },
@@ -48,46 +48,46 @@ async function bootstrap(
       }),
     kill,
   );
-  const end = /administrator's .*?expires at ([\d:.T-]+Z)/.exec(life.heard.join('\n'))?.[1];
+  const end = /administrator's .*?expires at ([\d:.T-]+Z)/.exec(model.heard.join('\n'))?.[1];
   if (end && logins['admin']) logins['admin'].endsMs ??= Date.parse(end);
   return ending;
 }
 
 /** Makes the cluster. If the keys were lost with a killed script, it starts over as the error advises. */
-export async function firstBootstrap(life: Beginning, kill: Kill | undefined): Promise<ShareSet> {
-  const { site, members } = life;
-  const place = { path: join(life.folder, 'first'), scheme: firstScheme };
-  await Promise.all(members.map(id => site.start(id, life.seal)));
-  const ending = await bootstrap(life, place, kill);
-  if (kill && 'code' in ending && wasTold(life, /data directory/)) {
-    law(
+export async function firstBootstrap(model: Beginning, kill: Kill | undefined): Promise<ShareSet> {
+  const { site, members } = model;
+  const place = { path: join(model.folder, 'first'), scheme: firstScheme };
+  await Promise.all(members.map(id => site.start(id, model.seal)));
+  const ending = await bootstrap(model, place, kill);
+  if (kill && 'code' in ending && wasTold(model, /data directory/)) {
+    invariant(
       4,
-      (await (await keyStoreAt(life, place)).load()) === undefined,
+      (await (await keyStoreAt(model, place)).load()) === undefined,
       'an error gives up a cluster whose keys are stored',
     );
     await Promise.all(members.map(site.wipe));
-    return await firstBootstrap(life, undefined);
+    return await firstBootstrap(model, undefined);
   }
   reportOf(ending);
-  return readSet(life, place);
+  return readSet(model, place);
 }
 
 export const bootstrapSteps: readonly Step[] = [
   step('bootstrap again', {
     choices: { keys: anyOne, kill: kills(60) },
-    async run(life, { keys, kill }) {
-      await startStopped(life);
-      const set = pick(life.sets, keys);
-      reportOf(await bootstrap(life, set, kill));
-      if (set === life.valid) return;
-      life.met('bootstrap with outdated keys');
-      const sameScheme = JSON.stringify(set.scheme) === JSON.stringify(life.valid.scheme);
-      law(
+    async run(model, { keys, kill }) {
+      await startStopped(model);
+      const set = pick(model.sets, keys);
+      reportOf(await bootstrap(model, set, kill));
+      if (set === model.valid) return;
+      model.met('bootstrap with outdated keys');
+      const sameScheme = JSON.stringify(set.scheme) === JSON.stringify(model.valid.scheme);
+      invariant(
         4,
-        sameScheme || wasTold(life, /plan asks for/),
+        sameScheme || wasTold(model, /plan asks for/),
         'a bootstrap passes a scheme that the cluster does not have',
       );
-      law(4, wasTold(life, /outdated/), 'a bootstrap passes an outdated key store');
+      invariant(4, wasTold(model, /outdated/), 'a bootstrap passes an outdated key store');
     },
   }),
 ];

@@ -1,20 +1,20 @@
 import fc from 'fast-check';
 import type { Transport } from '../../../../src/http/transport.ts';
 import { ask, caughtUp, leader, typeShares, until } from '../ask.ts';
-import { type Life, law, running, wasTold } from '../model.ts';
+import { invariant, type Model, running, wasTold } from '../model.ts';
 import { restartAndUnseal, startStopped } from '../operator.ts';
 import { connect, type Kill, kills, reportOf, runToEnd, type Script } from '../script.ts';
 import { machines } from '../site.ts';
 import { anyOne, pick, type Step, step } from '../step.ts';
 
-const spare = ({ members }: Life): string => machines.find(id => !members.includes(id)) as string;
+const spare = ({ members }: Model): string => machines.find(id => !members.includes(id)) as string;
 
-export function sharesToJoin({ seal, valid }: Life): { readonly shares?: readonly string[] } {
+export function sharesToJoin({ seal, valid }: Model): { readonly shares?: readonly string[] } {
   return seal === 'shamir' ? { shares: valid.shares } : {};
 }
 
 export async function changeMembers(
-  life: Life,
+  model: Model,
   {
     joins,
     leaves,
@@ -23,40 +23,40 @@ export async function changeMembers(
   change: (script: Script) => Promise<unknown>,
 ): Promise<void> {
   if (joins) {
-    await life.site.start(joins, life.seal);
-    life.members = [...life.members, joins];
+    await model.site.start(joins, model.seal);
+    model.members = [...model.members, joins];
   }
-  let ending = await runToEnd(life, change, kill);
+  let ending = await runToEnd(model, change, kill);
   if ('code' in ending && ending.code === 'QUORUM_AT_RISK') {
-    if (life.stopped === undefined) life.met('unsteady cluster');
-    await startStopped(life);
-    ending = await runToEnd(life, change);
+    if (model.stopped === undefined) model.met('unsteady cluster');
+    await startStopped(model);
+    ending = await runToEnd(model, change);
   }
   // On a busy machine, a node of Vault can mark itself as removed while it joins.
-  if ('code' in ending && joins && wasTold(life, /was removed from its cluster/)) {
-    life.met('unsteady cluster');
-    await life.site.wipe(joins);
-    await life.site.start(joins, life.seal);
-    ending = await runToEnd(life, change);
+  if ('code' in ending && joins && wasTold(model, /was removed from its cluster/)) {
+    model.met('unsteady cluster');
+    await model.site.wipe(joins);
+    await model.site.start(joins, model.seal);
+    ending = await runToEnd(model, change);
   }
-  if (!wasTold(life, /there is no member/)) reportOf(ending);
+  if (!wasTold(model, /there is no member/)) reportOf(ending);
   if (leaves === undefined) return;
-  await life.site.wipe(leaves);
-  life.members = life.members.filter(id => id !== leaves);
-  if (life.stopped === leaves)
-    Object.assign(life, { stopped: undefined, neededByStopped: [], stoppedNeedsRestart: false });
+  await model.site.wipe(leaves);
+  model.members = model.members.filter(id => id !== leaves);
+  if (model.stopped === leaves)
+    Object.assign(model, { stopped: undefined, neededByStopped: [], stoppedNeedsRestart: false });
 }
 
 /** "Standbys after a restore" of docs/recovery.md says so. `nextSteps` says so only if the mounts differ, not the policies. */
-export async function restartJoined(life: Life, id: string): Promise<void> {
-  if (!life.site.isOpenBao || !life.wasRestored) return;
-  await restartAndUnseal(life, [id]);
-  await caughtUp(life, [id]);
+export async function restartJoined(model: Model, id: string): Promise<void> {
+  if (!model.site.isOpenBao || !model.wasRestored) return;
+  await restartAndUnseal(model, [id]);
+  await caughtUp(model, [id]);
 }
 
 /** Restarts a node as a service manager does, while `keepUnsealed` is watching it. */
-async function restartGracefully(life: Life, id: string): Promise<void> {
-  const { site, product, valid } = life;
+async function restartGracefully(model: Model, id: string): Promise<void> {
+  const { site, product, valid } = model;
   const polls = { answered: 0, failed: 0 };
   const through =
     (transport: Transport): Transport =>
@@ -73,10 +73,10 @@ async function restartGracefully(life: Life, id: string): Promise<void> {
   // The second poll from now began after this moment, and the first has been judged by then.
   const twoMore = async (kind: keyof typeof polls): Promise<void> => {
     const goal = polls[kind] + 2;
-    await until(life, 'keepUnsealed to poll', async () => polls[kind] >= goal);
+    await until(model, 'keepUnsealed to poll', async () => polls[kind] >= goal);
   };
   const events: string[] = [];
-  await using _keeping = product.keepUnsealed(connect(life, { clock: site.clock, through }).node(id).vault, {
+  await using _keeping = product.keepUnsealed(connect(model, { clock: site.clock, through }).node(id).vault, {
     shares: valid.shares,
     hold: () => false,
     // It is short enough to meet the moment in which a leader that stops says that it is sealed.
@@ -86,9 +86,9 @@ async function restartGracefully(life: Life, id: string): Promise<void> {
   await twoMore('answered');
   await site.terminate(id);
   await twoMore('failed');
-  await site.start(id, life.seal);
+  await site.start(id, model.seal);
   await until(
-    life,
+    model,
     () => `law 4: keepUnsealed to unseal ${id} after SIGTERM; it reported [${events}]`,
     async () => events.includes('opened'),
   );
@@ -98,67 +98,67 @@ export const nodeSteps: readonly Step[] = [
   step('stop a node', {
     weight: 2,
     choices: { which: anyOne },
-    when: life => life.stopped === undefined,
-    async run(life, { which }) {
-      life.stopped = pick(life.members, which);
-      await life.site.stop(life.stopped);
+    when: model => model.stopped === undefined,
+    async run(model, { which }) {
+      model.stopped = pick(model.members, which);
+      await model.site.stop(model.stopped);
     },
   }),
 
-  step('start a node', { choices: {}, when: life => life.stopped !== undefined, run: startStopped }),
+  step('start a node', { choices: {}, when: model => model.stopped !== undefined, run: startStopped }),
 
   step('add a node', {
     choices: { kill: kills(50) },
-    when: life => life.members.length === 3,
-    async run(life, { kill }) {
-      const joins = spare(life);
-      await changeMembers(life, { joins, kill }, ({ vault, node }) =>
-        life.product.addNode(vault, node(joins), sharesToJoin(life)),
+    when: model => model.members.length === 3,
+    async run(model, { kill }) {
+      const joins = spare(model);
+      await changeMembers(model, { joins, kill }, ({ vault, node }) =>
+        model.product.addNode(vault, node(joins), sharesToJoin(model)),
       );
-      await restartJoined(life, joins);
+      await restartJoined(model, joins);
     },
   }),
 
   step('remove a node', {
     weight: 2,
     choices: { which: anyOne, kill: kills(30) },
-    when: life => life.members.length === 4,
-    run(life, { which, kill }) {
-      const leaves = pick(life.members, which);
-      return changeMembers(life, { leaves, kill }, ({ vault }) =>
-        life.product.removeNode(vault, leaves, { stepDown: true }),
+    when: model => model.members.length === 4,
+    run(model, { which, kill }) {
+      const leaves = pick(model.members, which);
+      return changeMembers(model, { leaves, kill }, ({ vault }) =>
+        model.product.removeNode(vault, leaves, { stepDown: true }),
       );
     },
   }),
 
   step('replace a node', {
     choices: { which: anyOne, kill: kills(80) },
-    when: life => life.members.length === 3,
-    async run(life, { which, kill }) {
-      const [joins, leaves] = [spare(life), pick(life.members, which)];
-      await changeMembers(life, { joins, leaves, kill }, ({ vault, node }) =>
-        life.product.replaceNode(
+    when: model => model.members.length === 3,
+    async run(model, { which, kill }) {
+      const [joins, leaves] = [spare(model), pick(model.members, which)];
+      await changeMembers(model, { joins, leaves, kill }, ({ vault, node }) =>
+        model.product.replaceNode(
           vault,
-          { oldId: leaves, node: node(joins), join: sharesToJoin(life) },
+          { oldId: leaves, node: node(joins), join: sharesToJoin(model) },
           { stepDown: true },
         ),
       );
-      await restartJoined(life, joins);
+      await restartJoined(model, joins);
     },
   }),
 
   step('SIGTERM under keepUnsealed', {
     choices: { role: fc.constantFrom('leader', 'leader', 'standby') },
-    when: life => life.seal === 'shamir',
-    async run(life, { role }) {
-      const active = await leader(life);
-      life.met(`SIGTERM to a ${role}`);
+    when: model => model.seal === 'shamir',
+    async run(model, { role }) {
+      const active = await leader(model);
+      model.met(`SIGTERM to a ${role}`);
       await restartGracefully(
-        life,
+        model,
         role === 'leader'
           ? active
           : pick(
-              running(life).filter(id => id !== active),
+              running(model).filter(id => id !== active),
               0,
             ),
       );
@@ -167,14 +167,14 @@ export const nodeSteps: readonly Step[] = [
 
   step('restart under keepUnsealed', {
     choices: { which: anyOne, shares: anyOne },
-    when: life => life.seal === 'shamir',
-    async run(life, { which, shares }) {
-      const id = pick(running(life), which);
-      const set = pick(life.sets, shares);
+    when: model => model.seal === 'shamir',
+    async run(model, { which, shares }) {
+      const id = pick(running(model), which);
+      const set = pick(model.sets, shares);
       const events: string[] = [];
       const stop = new AbortController();
-      await life.site.start(id, life.seal);
-      const keeping = life.product.keepUnsealed(connect(life).node(id).vault, {
+      await model.site.start(id, model.seal);
+      const keeping = model.product.keepUnsealed(connect(model).node(id).vault, {
         shares: set.shares,
         hold: () => false,
         signal: stop.signal,
@@ -182,20 +182,20 @@ export const nodeSteps: readonly Step[] = [
       });
       const nextEvent = async (): Promise<void> => {
         const count = events.length;
-        await until(life, 'keepUnsealed', async () => events.length > count);
+        await until(model, 'keepUnsealed', async () => events.length > count);
       };
       try {
         await nextEvent();
-        const { sealed } = await ask(life, id, 'sys/seal-status');
-        law(
+        const { sealed } = await ask(model, id, 'sys/seal-status');
+        invariant(
           4,
-          events.includes('opened') === !sealed && sealed === (set !== life.valid),
+          events.includes('opened') === !sealed && sealed === (set !== model.valid),
           'keepUnsealed misjudges shares',
         );
         if (sealed)
-          law(
+          invariant(
             1,
-            await typeShares(life, id, life.valid.shares, nextEvent),
+            await typeShares(model, id, model.valid.shares, nextEvent),
             'keepUnsealed keeps the holders from unsealing',
           );
       } finally {

@@ -1,22 +1,22 @@
 import fc from 'fast-check';
 import { askLeader } from '../ask.ts';
-import { type Backup, type Life, law, type ShareSet, wasTold } from '../model.ts';
+import { type Backup, invariant, type Model, type ShareSet, wasTold } from '../model.ts';
 import { writeSecret } from '../operator.ts';
 import { kills, reportOf, runScript, runToEnd, type Script } from '../script.ts';
 import { anyOne, pick, type Step, step } from '../step.ts';
 
 /** With auto-unseal the key service opens it, and the shares are only checked. */
-function open({ product, site }: Life, { store }: Script, backup: Backup, { shares }: ShareSet) {
+function open({ product, site }: Model, { store }: Script, backup: Backup, { shares }: ShareSet) {
   const seal = backup.seal === 'shamir' ? undefined : site.keyService;
   return product.openSnapshot(() => store.read(backup.name), { shares, seal });
 }
 
 const losses = ['overwritten', 'deleted', 'engine disabled'] as const;
 
-async function lose(life: Life, loss: (typeof losses)[number]): Promise<void> {
-  if (loss === 'overwritten') return await writeSecret(life, 'a mistake');
+async function lose(model: Model, loss: (typeof losses)[number]): Promise<void> {
+  if (loss === 'overwritten') return await writeSecret(model, 'a mistake');
   reportOf(
-    await runToEnd(life, ({ vault }) =>
+    await runToEnd(model, ({ vault }) =>
       vault.delete(loss === 'deleted' ? 'secret/app' : 'sys/mounts/secret'),
     ),
   );
@@ -25,45 +25,53 @@ async function lose(life: Life, loss: (typeof losses)[number]): Promise<void> {
 export const recoverySteps: readonly Step[] = [
   step('open a backup', {
     choices: { which: anyOne, shares: anyOne },
-    when: life => life.backups.length > 0,
-    async run(life, { which, shares }) {
-      const [backup, set] = [pick(life.backups, which), pick(life.sets, shares)];
-      const ending = await runScript(life, async script => {
-        await using opened = await open(life, script, backup, set);
+    when: model => model.backups.length > 0,
+    async run(model, { which, shares }) {
+      const [backup, set] = [pick(model.backups, which), pick(model.sets, shares)];
+      const ending = await runScript(model, async script => {
+        await using opened = await open(model, script, backup, set);
         return { ...(await opened.prove()), ...(await opened.secrets('secret').get('app')) };
       });
       if (set !== backup.set) {
-        life.met('backup refuses other shares');
-        return law(
+        model.met('backup refuses other shares');
+        return invariant(
           4,
           'code' in ending && /SHARES_REJECTED|INVALID_INPUT/.test(ending.code),
           'a backup opens with shares of another time',
         );
       }
       const { ok, data } = reportOf(ending);
-      law(2, ok && data['value'] === backup.secret, 'a backup does not have the secret of its time');
+      invariant(2, ok && data['value'] === backup.secret, 'a backup does not have the secret of its time');
     },
   }),
 
   step('recover a secret', {
     choices: { which: anyOne, loss: fc.constantFrom(...losses), kill: kills(8) },
-    when: life => life.backups.length > 0,
-    async run(life, { which, loss, kill }) {
-      const backup = pick(life.backups, which);
-      if (backup.set !== life.valid) life.met('recovery across a rekey');
-      if (backup.seal !== life.seal) life.met('recovery across a migration');
-      await lose(life, loss);
-      await using opened = reportOf(await runScript(life, script => open(life, script, backup, backup.set)));
+    when: model => model.backups.length > 0,
+    async run(model, { which, loss, kill }) {
+      const backup = pick(model.backups, which);
+      if (backup.set !== model.valid) model.met('recovery across a rekey');
+      if (backup.seal !== model.seal) model.met('recovery across a migration');
+      await lose(model, loss);
+      await using opened = reportOf(
+        await runScript(model, script => open(model, script, backup, backup.set)),
+      );
       const recover = async (how: { planOnly?: true; overwrite?: true }): Promise<string | undefined> => {
         const plan = { mount: 'secret', path: 'app', ...how };
-        reportOf(await runToEnd(life, ({ vault }) => life.product.recoverSecrets(vault, opened, plan), kill));
-        return (await askLeader(life, 'secret/app')).data?.value;
+        reportOf(
+          await runToEnd(model, ({ vault }) => model.product.recoverSecrets(vault, opened, plan), kill),
+        );
+        return (await askLeader(model, 'secret/app')).data?.value;
       };
-      law(4, (await recover({ planOnly: true })) !== backup.secret, 'the plan of a recovery writes');
+      invariant(4, (await recover({ planOnly: true })) !== backup.secret, 'the plan of a recovery writes');
       const value = await recover({});
-      law(4, loss !== 'overwritten' || value === life.secret, 'a recovery overwrites without being told to');
-      if (wasTold(life, /pass "overwrite"/)) await recover({ overwrite: true });
-      life.secret = backup.secret;
+      invariant(
+        4,
+        loss !== 'overwritten' || value === model.secret,
+        'a recovery overwrites without being told to',
+      );
+      if (wasTold(model, /pass "overwrite"/)) await recover({ overwrite: true });
+      model.secret = backup.secret;
     },
   }),
 ];

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { manifestName } from '../../../../src/lifecycle/backups/backup-manifest.ts';
 import { bytesOf } from '../../../unit/node/bucket/s3-stand-in.ts';
 import { ask, caughtUp, leader, typeShares } from '../ask.ts';
-import { type Backup, type Life, law, running, wasTold } from '../model.ts';
+import { type Backup, invariant, type Model, running, wasTold } from '../model.ts';
 import { logIn, restartAndUnseal, startStopped } from '../operator.ts';
 import { reportOf, runScript, runToEnd } from '../script.ts';
 import { type Step, step } from '../step.ts';
@@ -12,18 +12,18 @@ import { changeMembers, restartJoined, sharesToJoin } from './nodes.ts';
 
 const hasNotLed = /has not led, so no data is lost/;
 
-function hasTwoVersions({ site: { versions } }: Life): boolean {
+function hasTwoVersions({ site: { versions } }: Model): boolean {
   return versions.first !== versions.newest;
 }
 
-function lastOldBackup({ backups, site }: Life): Backup | undefined {
+function lastOldBackup({ backups, site }: Model): Backup | undefined {
   return backups.findLast(({ version }) => version === site.versions.first);
 }
 
 /** The new version does not start on one node. Returns the nodes that were stopped, in their order. */
-async function failUpgrade(life: Life, failsAt: number): Promise<readonly string[]> {
-  const { site, product, valid, seal } = life;
-  const stored = await life.store.list();
+async function failUpgrade(model: Model, failsAt: number): Promise<readonly string[]> {
+  const { site, product, valid, seal } = model;
+  const stored = await model.store.list();
   const touched: string[] = [];
   const restart = async ({ id }: { readonly id: string }): Promise<void> => {
     site.install('newest');
@@ -32,56 +32,56 @@ async function failUpgrade(life: Life, failsAt: number): Promise<readonly string
     await site.start(id, seal);
   };
   const plan = { to: site.versions.newest, restart, shares: valid.shares };
-  const ending = await runScript(life, ({ vault, store }) =>
+  const ending = await runScript(model, ({ vault, store }) =>
     product.upgradeCluster(vault, { ...plan, backup: store }, { pauseMs: 0 }),
   );
-  law(
+  invariant(
     4,
-    'code' in ending && wasTold(life, /the service does not start/),
+    'code' in ending && wasTold(model, /the service does not start/),
     'an upgrade does not name its failure',
   );
-  life.stopped = touched.at(-1);
-  const name = (await life.store.list()).find(one => one.endsWith('.snap') && !stored.includes(one));
-  law(2, name !== undefined, 'a failed upgrade leaves no backup');
-  law(
+  model.stopped = touched.at(-1);
+  const name = (await model.store.list()).find(one => one.endsWith('.snap') && !stored.includes(one));
+  invariant(2, name !== undefined, 'a failed upgrade leaves no backup');
+  invariant(
     4,
-    wasTold(life, hasNotLed) || wasTold(life, new RegExp(`restore ${name} by force`)),
+    wasTold(model, hasNotLed) || wasTold(model, new RegExp(`restore ${name} by force`)),
     'a failed upgrade names no rollback',
   );
-  const manifest = JSON.parse(Buffer.from(await bytesOf(life.store.read(manifestName(name)))).toString());
-  await noteBackup(life, { ...manifest, snapshot: name });
+  const manifest = JSON.parse(Buffer.from(await bytesOf(model.store.read(manifestName(name)))).toString());
+  await noteBackup(model, { ...manifest, snapshot: name });
   return touched;
 }
 
 /** Returns false if it has to stop, because the new version may have led meanwhile. */
-async function rollBackInPlace(life: Life, touched: readonly string[]): Promise<boolean> {
-  const { site, product, valid } = life;
+async function rollBackInPlace(model: Model, touched: readonly string[]): Promise<boolean> {
+  const { site, product, valid } = model;
   site.install('first');
-  await startStopped(life);
+  await startStopped(model);
   for (const id of touched.slice(0, -1)) {
     const plan = { to: site.versions.newest, restart() {}, shares: valid.shares };
     const { nextSteps } = reportOf(
-      await runToEnd(life, ({ vault, store }) =>
+      await runToEnd(model, ({ vault, store }) =>
         product.upgradeCluster(vault, { ...plan, backup: store }, { planOnly: true }),
       ),
     );
     if (!hasNotLed.test(String(nextSteps))) return false;
     await site.terminate(id);
-    await restartAndUnseal(life, [id]);
-    await caughtUp(life, running(life));
+    await restartAndUnseal(model, [id]);
+    await caughtUp(model, running(model));
   }
-  life.met('rollback in place');
+  model.met('rollback in place');
   return true;
 }
 
 /** This is "Every disk is lost" of docs/recovery.md, on the old version. */
-async function rollBackByRestore(life: Life, backup: Backup): Promise<void> {
-  life.met('rollback by restore');
-  const { site, product } = life;
-  const [first = '', ...others] = life.members;
-  await Promise.all(life.members.map(site.wipe));
+async function rollBackByRestore(model: Model, backup: Backup): Promise<void> {
+  model.met('rollback by restore');
+  const { site, product } = model;
+  const [first = '', ...others] = model.members;
+  await Promise.all(model.members.map(site.wipe));
   site.install('first');
-  Object.assign(life, {
+  Object.assign(model, {
     members: [first],
     stopped: undefined,
     neededByStopped: [],
@@ -89,63 +89,63 @@ async function rollBackByRestore(life: Life, backup: Backup): Promise<void> {
     release: 'first',
     seal: backup.seal,
     valid: backup.set,
-  } satisfies Partial<Life>);
-  await initializeEmpty(life, first);
+  } satisfies Partial<Model>);
+  await initializeEmpty(model, first);
   reportOf(
-    await runToEnd(life, ({ vault, store }) =>
+    await runToEnd(model, ({ vault, store }) =>
       product.restoreSnapshot(vault, () => store.read(backup.name), { force: true }),
     ),
   );
-  noteRestored(life, backup);
-  await restartAndUnseal(life, [first]);
-  await logIn(life);
+  noteRestored(model, backup);
+  await restartAndUnseal(model, [first]);
+  await logIn(model);
   for (const joins of others)
-    await changeMembers(life, { joins }, ({ vault, node }) =>
-      product.addNode(vault, node(joins), sharesToJoin(life)),
+    await changeMembers(model, { joins }, ({ vault, node }) =>
+      product.addNode(vault, node(joins), sharesToJoin(model)),
     );
-  for (const id of others) await restartJoined(life, id);
+  for (const id of others) await restartJoined(model, id);
 }
 
 /** Creates a cluster of one node, whose keys are needed only until the restore. */
-async function initializeEmpty(life: Life, id: string): Promise<void> {
-  await life.site.start(id, life.seal);
+async function initializeEmpty(model: Model, id: string): Promise<void> {
+  await model.site.start(id, model.seal);
   const scheme =
-    life.seal === 'shamir'
+    model.seal === 'shamir'
       ? { secret_shares: 1, secret_threshold: 1 }
       : { recovery_shares: 1, recovery_threshold: 1 };
-  const { root_token, keys = [] } = await ask(life, id, 'sys/init', scheme);
+  const { root_token, keys = [] } = await ask(model, id, 'sys/init', scheme);
   if (root_token === undefined) throw new Error(`${id} was not initialized`);
-  life.token = root_token;
-  if (life.seal === 'shamir') await typeShares(life, id, keys);
-  await leader(life);
+  model.token = root_token;
+  if (model.seal === 'shamir') await typeShares(model, id, keys);
+  await leader(model);
 }
 
-async function checkOldVersion(life: Life): Promise<void> {
-  for (const id of life.members) {
-    const { version } = await ask(life, id, 'sys/seal-status');
-    law(4, version === life.site.versions.first, `the rollback left ${id} behind`);
+async function checkOldVersion(model: Model): Promise<void> {
+  for (const id of model.members) {
+    const { version } = await ask(model, id, 'sys/seal-status');
+    invariant(4, version === model.site.versions.first, `the rollback left ${id} behind`);
   }
 }
 
 export const rollbackSteps: readonly Step[] = [
   step('failed upgrade', {
     choices: { at: fc.constantFrom('last standby', 'leader') },
-    when: life => hasTwoVersions(life) && life.release === 'first',
-    async run(life, { at }) {
-      await startStopped(life);
-      const touched = await failUpgrade(life, life.members.length - (at === 'leader' ? 1 : 2));
-      const isBack = wasTold(life, hasNotLed) && (await rollBackInPlace(life, touched));
-      if (!isBack) await rollBackByRestore(life, lastOldBackup(life) as Backup);
-      await checkOldVersion(life);
+    when: model => hasTwoVersions(model) && model.release === 'first',
+    async run(model, { at }) {
+      await startStopped(model);
+      const touched = await failUpgrade(model, model.members.length - (at === 'leader' ? 1 : 2));
+      const isBack = wasTold(model, hasNotLed) && (await rollBackInPlace(model, touched));
+      if (!isBack) await rollBackByRestore(model, lastOldBackup(model) as Backup);
+      await checkOldVersion(model);
     },
   }),
 
   step('roll back an upgrade', {
     choices: {},
-    when: life => hasTwoVersions(life) && life.release === 'newest' && lastOldBackup(life) !== undefined,
-    async run(life) {
-      await rollBackByRestore(life, lastOldBackup(life) as Backup);
-      await checkOldVersion(life);
+    when: model => hasTwoVersions(model) && model.release === 'newest' && lastOldBackup(model) !== undefined,
+    async run(model) {
+      await rollBackByRestore(model, lastOldBackup(model) as Backup);
+      await checkOldVersion(model);
     },
   }),
 ];

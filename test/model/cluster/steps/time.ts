@@ -8,11 +8,11 @@ const monthMs = 28 * 86_400_000;
 export const timeSteps: readonly Step[] = [
   step('months pass', {
     choices: { months: fc.integer({ min: 1, max: 4 }) },
-    async run(life, { months }) {
+    async run(model, { months }) {
       for (let month = 0; month < months; month++) {
-        if (life.logins['admin']?.endsMs !== undefined) await renewAdmin(life, connect(life).vault);
-        await life.site.pass(monthMs);
-        await logIn(life);
+        if (model.logins['admin']?.endsMs !== undefined) await renewAdmin(model, connect(model).vault);
+        await model.site.pass(monthMs);
+        await logIn(model);
       }
     },
   }),

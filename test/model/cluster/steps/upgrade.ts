@@ -1,14 +1,14 @@
 import { ask, leaderVersion } from '../ask.ts';
-import { type Life, law, wasTold } from '../model.ts';
+import { invariant, type Model, wasTold } from '../model.ts';
 import { startStopped } from '../operator.ts';
 import { type Kill, kills, reportOf, runScript, runToEnd } from '../script.ts';
 import { type Step, step } from '../step.ts';
 import { noteBackup } from './backups.ts';
 
 /** Upgrades where the site has a newer version, and restarts every node otherwise. */
-async function upgrade(life: Life, kill: Kill | undefined): Promise<void> {
-  const { site, product, valid, seal } = life;
-  const version = await leaderVersion(life);
+async function upgrade(model: Model, kill: Kill | undefined): Promise<void> {
+  const { site, product, valid, seal } = model;
+  const version = await leaderVersion(model);
   const to = site.versions.newest === version ? undefined : site.versions.newest;
   const restarted = new Set<string>();
   const restart = async ({ id }: { readonly id: string }): Promise<void> => {
@@ -18,41 +18,41 @@ async function upgrade(life: Life, kill: Kill | undefined): Promise<void> {
     await site.start(id, seal);
   };
   const plan = { to, restart, shares: valid.shares };
-  if (life.stopped !== undefined) {
-    await runScript(life, ({ vault, store }) => product.upgradeCluster(vault, { ...plan, backup: store }));
-    law(
+  if (model.stopped !== undefined) {
+    await runScript(model, ({ vault, store }) => product.upgradeCluster(vault, { ...plan, backup: store }));
+    invariant(
       4,
-      restarted.size === 0 && wasTold(life, /does not respond/),
+      restarted.size === 0 && wasTold(model, /does not respond/),
       'an upgrade begins while a member is down',
     );
-    await startStopped(life);
+    await startStopped(model);
   }
   const { backup } = reportOf(
     await runToEnd(
-      life,
+      model,
       ({ vault, store }, again) =>
         product.upgradeCluster(vault, { ...plan, backup: store }, { ...again, pauseMs: 0 }),
       kill,
     ),
   );
-  for (const id of life.members) {
-    const now = await ask(life, id, 'sys/seal-status');
-    law(
+  for (const id of model.members) {
+    const now = await ask(model, id, 'sys/seal-status');
+    invariant(
       4,
       restarted.has(id) && now.sealed === false && now.version === (to ?? version),
       `the upgrade left ${id} behind`,
     );
   }
-  law(
+  invariant(
     2,
     backup !== undefined && backup.version === version,
     'an upgrade leaves no backup of the old version',
   );
-  await noteBackup(life, backup);
-  life.release = 'newest';
-  if (to !== undefined) life.met('newer version');
+  await noteBackup(model, backup);
+  model.release = 'newest';
+  if (to !== undefined) model.met('newer version');
 }
 
 export const upgradeSteps: readonly Step[] = [
-  step('upgrade', { choices: { kill: kills(200) }, run: (life, { kill }) => upgrade(life, kill) }),
+  step('upgrade', { choices: { kill: kills(200) }, run: (model, { kill }) => upgrade(model, kill) }),
 ];

@@ -4,7 +4,7 @@ import { gzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { isVaultError } from '../../../../src/core/errors.ts';
-import { openKeyring } from '../../../../src/lifecycle/opening/keyring.ts';
+import { decryptKeyring } from '../../../../src/lifecycle/opening/keyring.ts';
 import { parseConfig, parseMetadata } from '../../../../src/lifecycle/opening/kv2-metadata.ts';
 import { parseMounts } from '../../../../src/lifecycle/opening/mounts.ts';
 import { openSnapshot } from '../../../../src/lifecycle/opening/open-snapshot.ts';
@@ -73,7 +73,7 @@ it.each<[string, Uint8Array, (record: string, bytes: Uint8Array) => unknown]>([
   [
     'a keyring',
     Buffer.from(`{"Keys":[{"Term":1,"Value":"${'A'.repeat(43)}="}]}`),
-    (record, bytes) => openKeyring(key(), record, sealRecord(key(), 1, record, bytes)),
+    (record, bytes) => decryptKeyring(key(), record, sealRecord(key(), 1, record, bytes)),
   ],
 ])('the parser of %s reads changed bytes, or calls them an unknown layout', async (_, valid, parse) => {
   const endings = new Set<string>();

@@ -1,6 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { InvalidInputError, VaultError } from '../../../../src/core/errors.ts';
-import { optionalRequest, unknownIfRefused } from '../../../../src/lifecycle/snapshots/optional-request.ts';
+import {
+  optionalRequest,
+  undefinedIfRejected,
+} from '../../../../src/lifecycle/snapshots/optional-request.ts';
 import { restoreSnapshot } from '../../../../src/lifecycle/snapshots/restore-snapshot.ts';
 import { failure } from '../../../support/failure.ts';
 import { VirtualClock } from '../../../support/virtual-clock.ts';
@@ -62,8 +65,8 @@ it('a snapshot of Vault 1.x restores into OpenBao with force, and the report war
 
 it("a refusal counts as unknown, and this package's own INVALID_INPUT does not", async () => {
   const mistake = new InvalidInputError('query', 'is wrong');
-  expect(unknownIfRefused(new VaultError('PERMISSION_DENIED', 'denied'))).toBeUndefined();
-  expect(() => unknownIfRefused(mistake)).toThrow(mistake);
+  expect(undefinedIfRejected(new VaultError('PERMISSION_DENIED', 'denied'))).toBeUndefined();
+  expect(() => undefinedIfRejected(mistake)).toThrow(mistake);
   const node = new ScriptedCluster('leader').client();
   await expect(optionalRequest(node, () => Promise.reject(mistake), undefined)).rejects.toBe(mistake);
 });

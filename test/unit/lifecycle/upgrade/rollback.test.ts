@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { unsealNode } from '../../../../src/lifecycle/index.ts';
 import type { UpgradePlan } from '../../../../src/lifecycle/upgrade/upgrade-plan.ts';
-import { answerOf } from '../../../support/answer-of.ts';
+import { responseOf } from '../../../support/answer-of.ts';
 import { type OldFake, oldFake, rewriting } from './old-fake.ts';
 
 const restore = /never start \S+ on this data: restore before-\S+\.snap/.source;
@@ -81,7 +81,7 @@ it.each([403, 404, 500])('it is unknown if the history responds with %i', async 
   const old = await oldFake();
   const vault = old.connect(async request =>
     request.path.includes('version-history')
-      ? answerOf(status, '{"errors":[]}')
+      ? responseOf(status, '{"errors":[]}')
       : await old.fake.transport(request),
   );
   await expect(old.upgrade(failingAt(old, 'node3'), {}, vault)).rejects.toThrow(isUnknown);
@@ -126,7 +126,7 @@ it('the first backup stays the one to restore while it is unknown', async () => 
   const old = await oldFake();
   const vault = old.connect(async request =>
     request.path.includes('version-history')
-      ? answerOf(403, '{"errors":[]}')
+      ? responseOf(403, '{"errors":[]}')
       : await old.fake.transport(request),
   );
   const plan = failingAt(old, 'node3');

@@ -5,7 +5,7 @@ import { openSession, tokenMethod, type VaultClient } from '../../../../src/inde
 import { unsealNode } from '../../../../src/lifecycle/index.ts';
 import type { UpgradeProgress } from '../../../../src/lifecycle/upgrade/upgrade-plan.ts';
 import { changesBetween } from '../../../../src/lifecycle/upgrade/version-changes.ts';
-import { answerOf } from '../../../support/answer-of.ts';
+import { responseOf } from '../../../support/answer-of.ts';
 import { failure } from '../../../support/failure.ts';
 import { wrongShare } from '../../../support/wrong-share.ts';
 import { type OldFake, oldFake, rewriting } from './old-fake.ts';
@@ -26,7 +26,7 @@ function replacing({ fake, connect }: OldFake, from: string | RegExp, to: string
 
 function failingOn({ fake, connect }: OldFake, path: string): VaultClient {
   return connect(async request =>
-    request.path.includes(path) ? answerOf(400, '{"errors":["broken"]}') : await fake.transport(request),
+    request.path.includes(path) ? responseOf(400, '{"errors":["broken"]}') : await fake.transport(request),
   );
 }
 
@@ -257,7 +257,7 @@ describe('the run waits, and does not give up', () => {
     const vault = connect(async request => {
       if (request.origin !== fake.node('node2').url || fake.clock.now() >= untilMs)
         return await fake.transport(request);
-      if (body !== undefined) return answerOf(200, body);
+      if (body !== undefined) return responseOf(200, body);
       throw Object.assign(new Error('refused'), { code: 'ECONNREFUSED' });
     });
     const onProgress = ({ step, id }: UpgradeProgress): void => {

@@ -4,7 +4,7 @@ import type { Transport } from '../../../../src/http/transport.ts';
 import { VaultClient } from '../../../../src/index.ts';
 import { bootstrapCluster } from '../../../../src/lifecycle/index.ts';
 import { createFakeCluster } from '../../../../src/testing/index.ts';
-import { answerOf } from '../../../support/answer-of.ts';
+import { responseOf } from '../../../support/answer-of.ts';
 import { failure } from '../../../support/failure.ts';
 import { movingClock } from '../../../support/moving-clock.ts';
 import { type OldFake, oldFake, rewriting } from './old-fake.ts';
@@ -51,7 +51,7 @@ describe('Vault Enterprise', () => {
     const old = await oldFake({ product: 'vault' });
     const broken: Transport = async request =>
       request.path.includes('autopilot/configuration')
-        ? answerOf(400, '{"errors":["broken"]}')
+        ? responseOf(400, '{"errors":["broken"]}')
         : await old.fake.transport(request);
     const vault = enterprise(old, both, true, broken);
     await expect(old.upgrade({}, {}, vault)).rejects.toThrow('broken');
@@ -67,7 +67,7 @@ describe('Vault Enterprise', () => {
     const vault = connect(request => {
       paths.push(request.path);
       return request.path.includes('sys/namespaces')
-        ? Promise.resolve(answerOf(404, '{"errors":[]}'))
+        ? Promise.resolve(responseOf(404, '{"errors":[]}'))
         : licensed(request);
     });
     await upgrade({}, { planOnly }, vault);

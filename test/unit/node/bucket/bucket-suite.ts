@@ -150,7 +150,7 @@ function withLock(newBucket: NewBucket): void {
     await expect(store.delete('a')).rejects.toThrow('is locked');
     const query = { versionId: header('x-amz-version-id') };
     await expect(
-      byHand(options, { method: 'DELETE', name: 'a', query, right: 's3:DeleteObjectVersion' }),
+      byHand(options, { method: 'DELETE', name: 'a', query, permission: 's3:DeleteObjectVersion' }),
     ).rejects.toThrow(/: 40[03] .*Object Lock/);
     expect(await holds(store, 'a', bytes)).toBe(true);
   });

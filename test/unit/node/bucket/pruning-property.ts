@@ -187,7 +187,12 @@ async function addUnfinished(
   for (const one of names) {
     if (typeof place !== 'string') {
       const client = new BucketClient(place);
-      const { xml } = await client.send({ method: 'POST', name: one, query: { uploads: '' }, right: 's3:*' });
+      const { xml } = await client.send({
+        method: 'POST',
+        name: one,
+        query: { uploads: '' },
+        permission: 's3:*',
+      });
       aborts.push(() => abortUpload(client, { name: one, uploadId: textOf(xml, 'UploadId') as string }));
     } else {
       writeFileSync(join(place, one), 'half');

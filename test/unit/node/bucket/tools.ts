@@ -55,9 +55,9 @@ export async function holds(store: BackupStore, name: string, bytes: Uint8Array)
 /** Sends a request past the store, as another program would. */
 export async function byHand(
   options: BackupBucketOptions,
-  request: Omit<BucketRequest, 'right'> & { readonly right?: string },
+  request: Omit<BucketRequest, 'permission'> & { readonly permission?: string },
 ): Promise<TransportResponse> {
-  return (await new BucketClient(options).send({ right: 's3:*', ...request })).response;
+  return (await new BucketClient(options).send({ permission: 's3:*', ...request })).response;
 }
 
 /** Returns the keys that the server itself lists. */

@@ -6,9 +6,9 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { VaultClient } from '../../../../src/client.ts';
 import { Secret } from '../../../../src/core/secret.ts';
 import { bootstrapCluster, keyStores, rekeyCluster } from '../../../../src/lifecycle/index.ts';
-import { HiddenLines } from '../../../../src/node/keys/hidden-lines.ts';
+import { HiddenInput } from '../../../../src/node/keys/hidden-lines.ts';
 import { type HolderFilesOptions, holderFiles, shareFiles } from '../../../../src/node/keys/index.ts';
-import { askPassphrase } from '../../../../src/node/keys/passphrase.ts';
+import { promptPassphrase } from '../../../../src/node/keys/passphrase.ts';
 import { createFakeCluster } from '../../../../src/testing/index.ts';
 import { failure } from '../../../support/failure.ts';
 import { VirtualClock } from '../../../support/virtual-clock.ts';
@@ -34,9 +34,9 @@ const storeWith = (options: Partial<HolderFilesOptions>, passphrase: unknown = t
 
 async function answer(...typed: (string | Buffer)[]) {
   const { input, output } = keyboard(...typed);
-  const lines = new HiddenLines(input, { where: 'test', keepsTabs: true });
+  const lines = new HiddenInput(input, { where: 'test', keepsTabs: true });
   return {
-    passphrase: await askPassphrase('Bob', { lines, output, signal: undefined }),
+    passphrase: await promptPassphrase('Bob', { lines, output, signal: undefined }),
     shown: output.shown,
   };
 }
@@ -58,10 +58,10 @@ it.each([
 it('never takes what one holder typed too often as the passphrase of the next', async () => {
   const other = 'canary words of Carol';
   const { input, output } = keyboard(`${good}\r`, `${`${good}\r`.repeat(3)}can`, `${other}\r`, `${other}\r`);
-  const terminal = { lines: new HiddenLines(input, { where: 'test' }), output, signal: undefined };
-  expect(await askPassphrase('Bob', terminal)).toBe(good);
+  const terminal = { lines: new HiddenInput(input, { where: 'test' }), output, signal: undefined };
+  expect(await promptPassphrase('Bob', terminal)).toBe(good);
   expect(output.shown).toMatch(/Thank you, Bob\. Please wait\.\n$/);
-  expect(await askPassphrase('Carol', terminal)).toBe(other);
+  expect(await promptPassphrase('Carol', terminal)).toBe(other);
 });
 
 it('refuses a holder with a key and a passphrase, and takes an empty key for none', () => {

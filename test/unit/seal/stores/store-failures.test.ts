@@ -3,7 +3,7 @@ import { VaultClient } from '../../../../src/client.ts';
 import { keyStores } from '../../../../src/seal/stores/key-stores.ts';
 import { checkStoreScheme } from '../../../../src/seal/stores/store-scheme.ts';
 import { vaultKeyStore } from '../../../../src/seal/stores/vault-key-store.ts';
-import { answerOf } from '../../../support/answer-of.ts';
+import { responseOf } from '../../../support/answer-of.ts';
 import { failure } from '../../../support/failure.ts';
 import { memoryStore } from '../memory-store.ts';
 import { openCluster } from '../open-cluster.ts';
@@ -17,7 +17,7 @@ describe('vaultKeyStore', () => {
       address: vault.nodes[0] as string,
       transport: async request =>
         `${request.method} ${request.path}` === route
-          ? answerOf(status, JSON.stringify(body))
+          ? responseOf(status, JSON.stringify(body))
           : await options.transport(request),
     });
     const store = vaultKeyStore(client, 'safe', 'keys');

@@ -3,16 +3,16 @@ import { describe, expect, it } from 'vitest';
 import { engineCatalog } from '../../../../src/testing/front/engine-catalog.ts';
 
 /** The routes of a room, as its contract spells them. */
-function routesOf(room: string): string[] {
-  const text = readFileSync(new URL(`../../../../src/${room}/routes.ts`, import.meta.url), 'utf8');
+function routesOf(module: string): string[] {
+  const text = readFileSync(new URL(`../../../../src/${module}/routes.ts`, import.meta.url), 'utf8');
   return [...text.matchAll(/^ {2}'([A-Z]+ \/[^']+)':/gm)].map(match => match[1] ?? '');
 }
 
 describe('the engines and the contract', () => {
   const served = new Set(engineCatalog.loaded.flatMap(engine => Object.keys(engine.routes)));
 
-  it.each(['auth', 'secrets'])('serve every route of the %s room under its own name', room => {
-    const routes = routesOf(room);
+  it.each(['auth', 'secrets'])('serve every route of the %s room under its own name', module => {
+    const routes = routesOf(module);
     expect(routes.length).toBeGreaterThan(15);
     expect(routes.filter(route => !served.has(route))).toEqual([]);
   });

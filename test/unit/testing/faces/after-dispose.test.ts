@@ -27,7 +27,7 @@ describe('a single fake that was disposed', () => {
     await vault[Symbol.asyncDispose]();
     const { transport } = vault;
     const asked = { origin: vault.url, method: 'GET', path: '/v1/sys/health', headers: {}, body: undefined };
-    const doors: readonly (readonly [string, () => unknown])[] = [
+    const adapters: readonly (readonly [string, () => unknown])[] = [
       ['fetch', () => vault.fetch('/v1/sys/health')],
       ['fetch', () => vault.fetch('http://nobody.invalid/v1/sys/health')],
       ['transport', () => transport({ ...asked, signal: undefined, timeoutMs: undefined })],
@@ -54,7 +54,7 @@ describe('a single fake that was disposed', () => {
       ['fault.probability', () => fault.probability(1)],
       ['fault.until', () => fault.until(1)],
     ];
-    for (const [where, ask] of doors) expect(await said(ask)).toBe(gone(where));
+    for (const [where, ask] of adapters) expect(await said(ask)).toBe(gone(where));
   });
 
   it('can be disposed again, and its logs can be read', async () => {
@@ -143,7 +143,7 @@ describe('a fake cluster that was disposed', () => {
     const balanced = cluster.lb();
     const [node] = cluster.nodes;
     await cluster[Symbol.asyncDispose]();
-    const doors: readonly (readonly [string, () => unknown])[] = [
+    const adapters: readonly (readonly [string, () => unknown])[] = [
       ['fetch', () => balanced('/v1/sys/health')],
       ['fetch', () => node?.fetch('/v1/sys/health')],
       ['lb', () => cluster.lb()],
@@ -162,6 +162,6 @@ describe('a fake cluster that was disposed', () => {
       ['lag', () => cluster.lag('node2', 1)],
       ['heal', () => cluster.heal()],
     ];
-    for (const [where, ask] of doors) expect(await said(ask)).toBe(gone(where));
+    for (const [where, ask] of adapters) expect(await said(ask)).toBe(gone(where));
   });
 });

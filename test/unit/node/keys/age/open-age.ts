@@ -2,16 +2,16 @@ import { createDecipheriv, createPrivateKey, createPublicKey, timingSafeEqual } 
 import { InvalidInputError } from '../../../../../src/core/errors.ts';
 import { begin, end, writeArmor } from '../../../../../src/node/keys/age/armor.ts';
 import { decodeBech32 } from '../../../../../src/node/keys/age/bech32.ts';
-import { algorithm, noNonce, tagBytes } from '../../../../../src/node/keys/age/cipher.ts';
+import { algorithm, tagBytes, zeroNonce } from '../../../../../src/node/keys/age/cipher.ts';
 import {
   base64Text,
   columns,
+  headerMac,
   type Stanza,
-  sign,
   versionLine,
 } from '../../../../../src/node/keys/age/header.ts';
 import { chunkBytes, chunkNonce, nonceBytes, payloadKey } from '../../../../../src/node/keys/age/payload.ts';
-import { agree, deriveWrapKey, rawPublicKey } from '../../../../../src/node/keys/age/x25519.ts';
+import { deriveWrapKey, rawPublicKey, sharedSecret } from '../../../../../src/node/keys/age/x25519.ts';
 
 const secretHead = Buffer.from('302e020100300506032b656e04220420', 'hex');
 
@@ -61,11 +61,11 @@ function unwrapFileKey({ args, body }: Stanza, identity: Uint8Array): Buffer | u
   const secretKey = Buffer.concat([secretHead, identity]);
   const privateKey = createPrivateKey({ key: secretKey, format: 'der', type: 'pkcs8' });
   secretKey.fill(0);
-  const secret = agree(privateKey, share);
+  const secret = sharedSecret(privateKey, share);
   if (secret === undefined)
     throw new InvalidInputError('age', 'the header is damaged: a recipient has a point of low order');
   const wrapKey = deriveWrapKey(secret, share, rawPublicKey(createPublicKey(privateKey)));
-  const fileKey = decrypt(wrapKey, noNonce, body);
+  const fileKey = decrypt(wrapKey, zeroNonce, body);
   wrapKey.fill(0);
   return fileKey;
 }
@@ -140,7 +140,7 @@ function readHeader(file: Buffer): Header {
   const mac = line.startsWith('--- ') ? readBase64(line.slice(4)) : undefined;
   if (mac?.length !== 32 || stanzas.length === 0) throw damaged('its last line is not well formed');
   const signed = file.subarray(0, length - line.length - 1 + 3);
-  return { stanzas, length, isGenuine: fileKey => timingSafeEqual(sign(signed, fileKey), mac) };
+  return { stanzas, length, isGenuine: fileKey => timingSafeEqual(headerMac(signed, fileKey), mac) };
 }
 
 /** The bytes; `undefined` for anything that `base64Text` would not write. */
