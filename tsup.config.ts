@@ -13,7 +13,7 @@ const core = [
 ];
 const client = [...core, 'src/http/index.ts', 'src/index.ts'];
 const shamir = [...core, 'src/shamir/index.ts'];
-const fake = [...shamir, 'src/testing/faces/fake-cluster.ts'];
+const fake = [...shamir, 'src/testing/api/fake-cluster.ts'];
 
 /** The files that package.json names, each with the rooms that it loads as a whole. */
 const entries: Readonly<Record<string, readonly string[]>> = {

@@ -14,7 +14,7 @@ import {
 import { kv2Records } from '../src/testing/storage/kv2-records.ts';
 import { Store } from '../src/testing/storage/store.ts';
 import { type FlavorId, initAndUnseal, startCluster } from '../test/servers/index.ts';
-import { editSnapshot, type SnapshotEditor } from '../test/unit/lifecycle/opening/edit-snapshot.ts';
+import { editSnapshot, type SnapshotEditor } from '../test/unit/lifecycle/snapshot-reader/edit-snapshot.ts';
 
 export interface Shape {
   readonly flavor: FlavorId;

@@ -1,5 +1,5 @@
 // One measurement of open-snapshot.ts, in a new process: JOB FILE SHARE PATH.
-import { openSnapshot } from '../src/lifecycle/opening/open-snapshot.ts';
+import { openSnapshot } from '../src/lifecycle/snapshot-reader/open-snapshot.ts';
 import { fileSource } from '../src/node/index.ts';
 import { verifySnapshot } from '../src/raft/archive/verify-snapshot.ts';
 

@@ -10,7 +10,7 @@ const quick = [
   'reads',
   'http',
   'fake',
-  'fake-doors',
+  'fake-adapters',
   'shamir',
   'archive',
   'bootstrap',

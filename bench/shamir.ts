@@ -2,7 +2,7 @@
 // Every round measures all of them in turn, so that a busy machine slows all; ratios are medians over the rounds.
 import { randomBytes } from 'node:crypto';
 import { cpus } from 'node:os';
-import { buildModule } from './shamir/build-room.ts';
+import { buildModule } from './shamir/build-module.ts';
 import { interleave, median, type Work } from './shamir/measure.ts';
 import { type Contestant, peers } from './shamir/peers.ts';
 

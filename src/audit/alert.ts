@@ -1,6 +1,6 @@
 import { type Caller, callerOf, printable, redactedPathOf } from './caller.ts';
 import type { AuditLogEntry } from './entry.ts';
-import { isWrite, timeMsOf } from './request-facts.ts';
+import { isWrite, timeMsOf } from './entry-predicates.ts';
 
 export type AlertType =
   | 'root-token'

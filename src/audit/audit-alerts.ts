@@ -1,12 +1,12 @@
 import { InvalidInputError } from '../core/errors.ts';
-import { alertTypesOf, mayAlertOnlyInResponse } from './acts.ts';
 import { type AlertType, type AuditAlert, type AuditAlertStatus, alertOf, alertTypeInfo } from './alert.ts';
+import { alertTypesOf, mayAlertOnlyInResponse } from './alert-rules.ts';
 import { burstDetector, type DenialLimit } from './denial-bursts.ts';
 import { type AuditLogEntry, checkEntries, checkEntry, type Entries } from './entry.ts';
+import { isAllowed, isDenied, isFailedLogin, timeMsOf } from './entry-predicates.ts';
 import { ForwardedRequests } from './forwarded-requests.ts';
 import { type EntryPredicate, pathFilter } from './path-filter.ts';
-import { oncePerRequest } from './recent.ts';
-import { isAllowed, isDenied, isFailedLogin, timeMsOf } from './request-facts.ts';
+import { oncePerRequest } from './recent-map.ts';
 
 export interface AuditAlertOptions {
   /**

@@ -1,5 +1,5 @@
 import type { AuditLogEntry } from './entry.ts';
-import { fullPath, roleOf } from './request-facts.ts';
+import { fullPath, roleOf } from './entry-predicates.ts';
 
 /** The sender of a request, as recorded in the log. It contains no secrets and no control characters. */
 export interface Caller {

@@ -1,8 +1,8 @@
 import { checkInteger, checkNumber } from '../core/check-number.ts';
 import { InvalidInputError } from '../core/errors.ts';
+import { timeMsOf } from './entry-predicates.ts';
 import type { EntryPredicate } from './path-filter.ts';
-import { RecentMap } from './recent.ts';
-import { timeMsOf } from './request-facts.ts';
+import { RecentMap } from './recent-map.ts';
 
 export interface DenialLimit {
   /** The number of denials that counts as a burst. Default 20, at most 10,000. */

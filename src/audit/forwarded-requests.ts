@@ -1,6 +1,6 @@
 import type { AuditLogEntry, Entries } from './entry.ts';
-import { RecentMap } from './recent.ts';
-import { fullPath, mayBeForwarded, timeMsOf } from './request-facts.ts';
+import { fullPath, mayBeForwarded, timeMsOf } from './entry-predicates.ts';
+import { RecentMap } from './recent-map.ts';
 
 /** The entries that one node logged for one request. A forwarded request has two copies, one per node. */
 interface RequestCopy {

@@ -2,7 +2,7 @@ import { checkInteger } from '../core/check-number.ts';
 import { InvalidInputError } from '../core/errors.ts';
 import { type AuditLogEntry, isEntry } from './entry.ts';
 import { type FoundEntries, findEntries, keyOf } from './find-entries.ts';
-import { bracketBalance, isPartOfObject, opensDocument } from './json-pieces.ts';
+import { bracketBalance, isPartOfObject, opensDocument } from './json-fragments.ts';
 import { LineSplitter } from './line-splitter.ts';
 import { type LinePart, parseObject, partOfCriLine, partOfDockerRecord } from './unwrap-line.ts';
 

@@ -1,7 +1,7 @@
 import { InvalidInputError } from '../core/errors.ts';
 import { matches, wildcardsOf } from '../hcl/path-pattern.ts';
 import type { AuditLogEntry } from './entry.ts';
-import { fullPath, isWrite, pathInMount } from './request-facts.ts';
+import { fullPath, isWrite, pathInMount } from './entry-predicates.ts';
 
 export type EntryPredicate = (entry: AuditLogEntry) => boolean;
 

@@ -4,9 +4,9 @@ import { notify } from '../core/notify.ts';
 import { abortedError } from '../core/on-abort.ts';
 import { type ByteSource, chunksOf } from '../raft/archive/byte-source.ts';
 import { isIncomplete, markIncomplete, mayLoseEntry } from './data-loss.ts';
+import { decodeLog } from './decode-log.ts';
 import type { AuditLogEntry } from './entry.ts';
 import { LogParser, lineLimit, noEntryError, type SkippedLine } from './log-parser.ts';
-import { decodeLog } from './plain-bytes.ts';
 
 export interface AuditLogOptions {
   /** The maximum length of a line. Longer lines are skipped. Default 32 MiB, at most 256 MiB. */

@@ -1,8 +1,16 @@
 import { type Caller, callerOf, redactedPathOf } from './caller.ts';
 import { type AuditLogEntry, checkEntries, checkEntry, type Entries } from './entry.ts';
+import {
+  fullPath,
+  hasFailed,
+  isAllowed,
+  isDenied,
+  isForwarded,
+  isRead,
+  timeMsOf,
+} from './entry-predicates.ts';
 import { pathFilter } from './path-filter.ts';
-import { RecentMap } from './recent.ts';
-import { fullPath, hasFailed, isAllowed, isDenied, isForwarded, isRead, timeMsOf } from './request-facts.ts';
+import { RecentMap } from './recent-map.ts';
 
 /** A summary of the reads of one path by one token from one address. It is plain JSON and safe to print. */
 export interface PathReader {

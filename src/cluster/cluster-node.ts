@@ -1,6 +1,6 @@
 import type { VaultClient } from '../client.ts';
 import { InvalidInputError } from '../core/errors.ts';
-import { singleNodeAddress } from './one-node.ts';
+import { singleNodeAddress } from './single-node.ts';
 
 /** One node of a cluster: its ID, and a client that connects only to that node. */
 export interface ClusterNode {

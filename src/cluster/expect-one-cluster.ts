@@ -2,7 +2,7 @@ import type { VaultClient } from '../client.ts';
 import { systemClock } from '../core/clock.ts';
 import { VaultError } from '../core/errors.ts';
 import type { SealStatus } from '../sys/routes.ts';
-import { queryNodes } from './ask-nodes.ts';
+import { queryNodes } from './query-nodes.ts';
 
 /** The seal status of one node, or the code of the error that its request failed with. */
 export interface NodeStatus {

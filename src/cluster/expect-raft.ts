@@ -1,7 +1,7 @@
 import type { VaultClient } from '../client.ts';
 import { VaultError } from '../core/errors.ts';
 import type { SealStatus } from '../sys/routes.ts';
-import { type QueryNodesOptions, queryNodes } from './ask-nodes.ts';
+import { type QueryNodesOptions, queryNodes } from './query-nodes.ts';
 
 /** Returns whether a node uses integrated storage. A node that reports no storage type is assumed to. */
 export function storesInRaft({ storage_type }: SealStatus): boolean {

@@ -1,7 +1,7 @@
 import type { VaultClient } from '../client.ts';
 import { type ClientOrSession, clientOf } from '../core/client-of.ts';
 import { isVaultError } from '../core/errors.ts';
-import { checkDurations } from './check-waits.ts';
+import { checkDurations } from './check-durations.ts';
 import { searchLeader } from './leader-search.ts';
 import { type LeaderView, noLeaderError } from './no-leader.ts';
 import { type SealedCluster, sealedCluster } from './sealed-cluster.ts';

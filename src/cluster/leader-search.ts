@@ -1,14 +1,14 @@
 import type { VaultClient } from '../client.ts';
 import { type PollOptions, pollUntil } from '../core/poll.ts';
 import type { Leader } from '../sys/routes.ts';
+import type { LeaderView } from './no-leader.ts';
 import {
   defaultNodeTimeoutMs,
   longerNodeTimeoutMs,
   type QueryNodesOptions,
   queryNodes,
   slowNodeTimeoutMs,
-} from './ask-nodes.ts';
-import type { LeaderView } from './no-leader.ts';
+} from './query-nodes.ts';
 
 type Nodes = VaultClient | readonly VaultClient[];
 

@@ -70,7 +70,7 @@ export {
   vaultKeyStore,
   withRootToken,
 } from '../seal/index.ts';
-export type { KeyMark } from '../seal/marks/key-mark.ts';
+export type { KeyMark } from '../seal/key-generation/key-mark.ts';
 export type { BackupLeasePlan } from './backups/backup-lease.ts';
 export { type BackupManifest, parseManifest } from './backups/backup-manifest.ts';
 export type {
@@ -113,27 +113,27 @@ export {
   type RotateSecretIdOptions,
   rotateSecretId,
 } from './credentials/rotate-secret-id.ts';
-export { addNode } from './members/add-node.ts';
-export { demoteNode, promoteNode, removeNode } from './members/change-member.ts';
-export { explainAutopilot } from './members/explain-autopilot.ts';
-export { type JoinOptions, type JoinPlan, joinNode } from './members/join-node.ts';
-export type { MembershipOptions, MembershipResult } from './members/membership-options.ts';
-export { type Peer, writePeersJson } from './members/peers-json.ts';
-export { planRecovery } from './members/plan-recovery.ts';
-export type { MembershipChange, MembershipPlan, QuorumView } from './members/quorum.ts';
-export { QuorumAtRiskError } from './members/quorum-at-risk-error.ts';
+export { type Peer, writePeersJson } from './disaster-recovery/peers-json.ts';
+export { planRecovery } from './disaster-recovery/plan-recovery.ts';
 export type {
   RecoveryAction,
   RecoveryPlan,
   RecoverySituation,
   TroubledNode,
-} from './members/recovery-plan.ts';
-export { renderRunbook } from './members/render-runbook.ts';
+} from './disaster-recovery/recovery-plan.ts';
+export { renderRunbook } from './disaster-recovery/render-runbook.ts';
+export { addNode } from './members/add-node.ts';
+export { demoteNode, promoteNode, removeNode } from './members/change-member.ts';
+export { explainAutopilot } from './members/explain-autopilot.ts';
+export { type JoinOptions, type JoinPlan, joinNode } from './members/join-node.ts';
+export type { MembershipOptions, MembershipResult } from './members/membership-options.ts';
+export type { MembershipChange, MembershipPlan, QuorumView } from './members/quorum.ts';
+export { QuorumAtRiskError } from './members/quorum-at-risk-error.ts';
 export { replaceNode } from './members/replace-node.ts';
-export { type OpenSnapshotOptions, openSnapshot } from './opening/open-snapshot.ts';
-export type { OpenedSnapshot, SnapshotProof } from './opening/snapshot-types.ts';
-export { recoverSecrets } from './recovery/recover-secrets.ts';
-export type { RecoverSecretsOptions, RecoverSecretsReport } from './recovery/recovery-types.ts';
+export { recoverSecrets } from './secret-recovery/recover-secrets.ts';
+export type { RecoverSecretsOptions, RecoverSecretsReport } from './secret-recovery/recovery-types.ts';
+export { type OpenSnapshotOptions, openSnapshot } from './snapshot-reader/open-snapshot.ts';
+export type { OpenedSnapshot, SnapshotProof } from './snapshot-reader/snapshot-types.ts';
 export { DrillFailedError } from './snapshots/drill-failed-error.ts';
 export { restoreDrill } from './snapshots/restore-drill.ts';
 export type {

@@ -2,7 +2,6 @@ import { InvalidInputError } from '../core/errors.ts';
 import type { LintContext, LintRule, PolicyFinding, PolicyMount } from './finding.ts';
 import { Grants } from './grants.ts';
 import { readPolicy } from './read-policy.ts';
-import { findRejections } from './refusals/find-refusals.ts';
 import { denyOverridden } from './rules/deny-overridden.ts';
 import { escalation } from './rules/escalation.ts';
 import { hiddenList } from './rules/hidden-list.ts';
@@ -10,6 +9,7 @@ import { kvPrefix } from './rules/kv-prefix.ts';
 import { missingSudo } from './rules/missing-sudo.ts';
 import { tooBroad } from './rules/too-broad.ts';
 import { unreachable } from './rules/unreachable.ts';
+import { findRejections } from './validation/find-rejections.ts';
 
 export interface LintOptions {
   /**

@@ -12,8 +12,8 @@ import {
   pathPattern,
   valuesOf,
 } from '../hcl/index.ts';
-import { blockKeys, capabilityNames, legacyCapabilities } from '../hcl/policy-words.ts';
-import { lastValue, parameters } from './refusals/values.ts';
+import { blockKeys, capabilityNames, legacyCapabilities } from '../hcl/policy-keywords.ts';
+import { lastValue, parameters } from './validation/values.ts';
 
 /** One `path` block of a policy. */
 export interface PolicyBlock {

@@ -9,7 +9,7 @@ import {
   isWrite,
   pathInMount,
   roleOf,
-} from '../audit/request-facts.ts';
+} from '../audit/entry-predicates.ts';
 import { InvalidInputError } from '../core/errors.ts';
 import { sudoPaths } from '../core/sudo-paths.ts';
 import type { Capability, Need } from './needs.ts';

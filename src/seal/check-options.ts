@@ -1,4 +1,4 @@
-import { checkDurations } from '../cluster/check-waits.ts';
+import { checkDurations } from '../cluster/check-durations.ts';
 import { checkOptions } from '../http/request/check-options.ts';
 
 /** Checks the options that all key procedures share. None supports a dry run or response wrapping. */

@@ -1,7 +1,7 @@
 import type { VaultClient } from '../client.ts';
-import { eachNode } from '../cluster/ask-nodes.ts';
-import { checkDurations } from '../cluster/check-waits.ts';
-import { singleNodeAddress } from '../cluster/one-node.ts';
+import { checkDurations } from '../cluster/check-durations.ts';
+import { eachNode } from '../cluster/query-nodes.ts';
+import { singleNodeAddress } from '../cluster/single-node.ts';
 import { type ClientOrSession, clientOf } from '../core/client-of.ts';
 import { eitherSignal } from '../core/either-signal.ts';
 import { InvalidInputError, isVaultError } from '../core/errors.ts';
@@ -11,7 +11,7 @@ import { sleep } from '../core/wait.ts';
 import { withOptions } from '../http/request/with-options.ts';
 import { checkSealOptions } from './check-options.ts';
 import { isShuttingDown } from './is-shutting-down.ts';
-import { RejectedSets } from './shares/refused-sets.ts';
+import { RejectedSets } from './shares/rejected-sets.ts';
 import type { ShareSource } from './shares/share-source.ts';
 import { unsealOnce } from './unseal-node.ts';
 

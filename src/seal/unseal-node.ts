@@ -1,5 +1,5 @@
 import type { VaultClient } from '../client.ts';
-import { singleNodeAddress } from '../cluster/one-node.ts';
+import { singleNodeAddress } from '../cluster/single-node.ts';
 import { type ClientOrSession, clientOf } from '../core/client-of.ts';
 import { isVaultError, VaultError } from '../core/errors.ts';
 import { isError } from '../core/is-error.ts';
@@ -11,7 +11,7 @@ import { checkSealOptions } from './check-options.ts';
 import { SharesRejectedError } from './errors.ts';
 import { explainRejection, missedRekeyAdvice } from './rejection.ts';
 import { findWorkingShares, type SubmitOutcome } from './shares/find-working-shares.ts';
-import type { RejectedSets } from './shares/refused-sets.ts';
+import type { RejectedSets } from './shares/rejected-sets.ts';
 import { ShareIntake, type TakenShare } from './shares/share-intake.ts';
 import type { ShareSource } from './shares/share-source.ts';
 

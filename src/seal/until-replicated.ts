@@ -1,6 +1,6 @@
 import type { VaultClient } from '../client.ts';
 import { appliedIndexOf } from '../cluster/applied-index.ts';
-import { eachNode, queryNodes, slowNodeTimeoutMs } from '../cluster/ask-nodes.ts';
+import { eachNode, queryNodes, slowNodeTimeoutMs } from '../cluster/query-nodes.ts';
 import { pollUntil } from '../core/poll.ts';
 import type { Leader } from '../sys/routes.ts';
 

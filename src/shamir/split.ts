@@ -122,8 +122,8 @@ function poolSize(shares: number): number {
 }
 
 function draw(random: Random, bytes: Uint8Array): void {
-  const answer: unknown = random(bytes);
-  if ((answer as Partial<Promise<void>> | undefined)?.then) {
+  const result: unknown = random(bytes);
+  if ((result as Partial<Promise<void>> | undefined)?.then) {
     throw new InvalidInputError('options.random', 'must fill the bytes before it returns, not in a promise');
   }
 }

@@ -1,10 +1,15 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
-import { openSnapshot } from '../../src/lifecycle/opening/open-snapshot.ts';
-import { accessOf, openKv } from '../../src/lifecycle/opening/snapshot-view.ts';
-import { recoverSecrets } from '../../src/lifecycle/recovery/recover-secrets.ts';
+import { recoverSecrets } from '../../src/lifecycle/secret-recovery/recover-secrets.ts';
+import { openSnapshot } from '../../src/lifecycle/snapshot-reader/open-snapshot.ts';
+import { accessOf, openKv } from '../../src/lifecycle/snapshot-reader/snapshot-view.ts';
 import { rekeyCluster } from '../../src/seal/rekey/rekey-cluster.ts';
-import { compareTree, enableKv, growTree, snapshotOf } from '../unit/lifecycle/opening/random-tree.ts';
+import {
+  compareTree,
+  enableKv,
+  growTree,
+  snapshotOf,
+} from '../unit/lifecycle/snapshot-reader/random-tree.ts';
 import { memoryStore } from '../unit/seal/memory-store.ts';
 import { failure } from './refusal.ts';
 import { type ReadySubject, startReady, unique } from './shared.ts';

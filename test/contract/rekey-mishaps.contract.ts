@@ -6,7 +6,7 @@ import { rekeyCluster } from '../../src/seal/rekey/rekey-cluster.ts';
 import { rehearseShares } from '../../src/seal/shares/rehearse-shares.ts';
 import type { ClusterKeys } from '../../src/seal/stores/key-store.ts';
 import { sysKeys } from '../../src/sys/sys-keys.ts';
-import { responseOf } from '../support/answer-of.ts';
+import { responseOf } from '../support/response-of.ts';
 import { memoryStore } from '../unit/seal/memory-store.ts';
 import { failure } from './refusal.ts';
 import { type ReadySubject, startReady } from './shared.ts';

@@ -6,7 +6,7 @@ import { generateRootToken } from '../../src/seal/root-token/generate-root-token
 import { revokeRootToken } from '../../src/seal/root-token/revoke-root-token.ts';
 import { withRootToken } from '../../src/seal/root-token/with-root-token.ts';
 import { sysKeys } from '../../src/sys/sys-keys.ts';
-import { responseOf } from '../support/answer-of.ts';
+import { responseOf } from '../support/response-of.ts';
 import { wrongShare } from '../support/wrong-share.ts';
 import { failure } from './refusal.ts';
 import { type ReadySubject, sharedNode, startReady, unique } from './shared.ts';

@@ -1,5 +1,5 @@
 import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { planRecovery } from '../../src/lifecycle/members/plan-recovery.ts';
+import { planRecovery } from '../../src/lifecycle/disaster-recovery/plan-recovery.ts';
 import {
   auditCluster,
   type ClusterSurvey,

@@ -1,6 +1,6 @@
+import { ChangeNotifier } from '../../core/change-notifier.ts';
 import type { Clock } from '../../core/clock.ts';
 import { InvalidInputError } from '../../core/errors.ts';
-import { ChangeNotifier } from '../../core/handover.ts';
 import type { ElapsedTime } from '../../renewal/elapsed-time.ts';
 import { noBinding, type TokenBinding } from '../../renewal/token-follower.ts';
 import type { CertificateVersion } from './certificate-types.ts';

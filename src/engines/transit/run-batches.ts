@@ -5,10 +5,10 @@ import { abortedError } from '../../core/on-abort.ts';
 import type { CallOptions } from '../../routes.ts';
 import { mapInOrder } from '../../secrets/map-in-order.ts';
 import type { Endpoints } from '../endpoints.ts';
-import { splitBatches } from './cut-batches.ts';
 import { encodeItem, encodeOptions, type Fields } from './encode-fields.ts';
 import type { Operation } from './operations.ts';
 import { sendBatch } from './send-batch.ts';
+import { splitBatches } from './split-batches.ts';
 import type { TransitBatchOptions, TransitItems, TransitResults } from './transit-types.ts';
 
 /** Sends any number of items in batches, and yields their results in order. */

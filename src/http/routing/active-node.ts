@@ -1,4 +1,4 @@
-import type { NodeProbes } from './node-questions.ts';
+import type { NodeProbes } from './node-probes.ts';
 
 export type ActiveNode =
   /** The active node. */

@@ -4,7 +4,7 @@ import { RequestFailedError } from '../errors/failures.ts';
 import type { Reads } from '../request/call.ts';
 import { type ActiveNode, findActiveNode } from './active-node.ts';
 import { EnterpriseIndex } from './enterprise-index.ts';
-import type { NodeInfo, NodeProbes } from './node-questions.ts';
+import type { NodeInfo, NodeProbes } from './node-probes.ts';
 import { headersForIndex, maxIndex, parseRaftIndex, type RaftIndex } from './raft-index.ts';
 
 /** The node for an attempt, and the headers that make its response recent enough. */

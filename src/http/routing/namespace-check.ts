@@ -1,7 +1,7 @@
 import { describeRequest, type Exchange } from '../errors/describe-request.ts';
 import { RequestFailedError } from '../errors/failures.ts';
 import type { PreparedRequest } from '../request/prepare.ts';
-import type { NodeProbes } from './node-questions.ts';
+import type { NodeProbes } from './node-probes.ts';
 
 /**
  * Rejects requests to a namespace if the server does not support namespaces. The community edition of Vault

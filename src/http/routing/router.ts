@@ -9,7 +9,7 @@ import type { Attempt } from '../retry/attempt.ts';
 import type { TransportResponse } from '../transport.ts';
 import type { Consistency, Target } from './consistency.ts';
 import { NamespaceCheck } from './namespace-check.ts';
-import { NodeProbes, type QueryNode } from './node-questions.ts';
+import { NodeProbes, type QueryNode } from './node-probes.ts';
 
 interface Success {
   readonly node: string;

@@ -1,5 +1,5 @@
 import { InvalidInputError } from '../../core/errors.ts';
-import { parseMark } from '../../seal/marks/key-mark.ts';
+import { parseMark } from '../../seal/key-generation/key-mark.ts';
 import type { SnapshotFacts } from '../snapshots/snapshot-sink.ts';
 
 /**

@@ -1,5 +1,5 @@
 import type { VaultClient } from '../../client.ts';
-import { checkDurations } from '../../cluster/check-waits.ts';
+import { checkDurations } from '../../cluster/check-durations.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { checkOptions } from '../../http/request/check-options.ts';

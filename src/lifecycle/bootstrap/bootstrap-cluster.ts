@@ -21,13 +21,13 @@ import { findLogin, isTokenValid, type Login } from './find-login.ts';
 import { dropsRootToken, expectNoEarlierCluster, initSeed, keyStoreOf } from './init-seed.ts';
 import { joinOthers } from './join-others.ts';
 import { KnownKeys } from './known-keys.ts';
-import { unsealMember, unsealMembers } from './open-members.ts';
-import { checkStorage, unsealOthers } from './other-storage.ts';
+import { checkStorage, unsealOthers } from './non-raft-storage.ts';
 import { reachNodes } from './reach-nodes.ts';
 import { reviewPlaintextCopy, reviewScheme } from './review-keys.ts';
 import { type RootOutcome, revokeRoot } from './revoke-root.ts';
 import { howToGetRootToken, rootTokenNotStored, stepsWithoutRootToken } from './root-token-advice.ts';
 import { recordKeyGeneration, reviewStoredKeys } from './stored-generation.ts';
+import { unsealMember, unsealMembers } from './unseal-members.ts';
 import { untilUsable } from './until-usable.ts';
 
 export type { AppRoleCredentials } from './bootstrap-plan.ts';

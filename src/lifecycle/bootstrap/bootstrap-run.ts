@@ -1,4 +1,4 @@
-import { checkDurations } from '../../cluster/check-waits.ts';
+import { checkDurations } from '../../cluster/check-durations.ts';
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';

@@ -1,5 +1,5 @@
 import { VaultError, type VaultErrorOptions } from '../../core/errors.ts';
-import { redactKeys } from '../../seal/stores/hide-keys.ts';
+import { redactKeys } from '../../seal/stores/redact-keys.ts';
 import type { InitResult } from '../../sys/routes.ts';
 
 /**

@@ -6,7 +6,7 @@ import { pollUntil } from '../../core/poll.ts';
 import type { RaftConfiguration } from '../../raft/routes.ts';
 import { NotConvergedError } from '../../seal/errors.ts';
 import { joinNode } from '../members/join-node.ts';
-import { isAboutNodeId } from '../members/listing.ts';
+import { isAboutNodeId } from '../members/join-tracker.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
 import type { KnownKeys } from './known-keys.ts';
 

@@ -1,5 +1,5 @@
-import { type NodeResult, queryNodes } from '../../cluster/ask-nodes.ts';
 import type { ClusterNode } from '../../cluster/cluster-node.ts';
+import { type NodeResult, queryNodes } from '../../cluster/query-nodes.ts';
 import { VaultError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
 import type { SealStatus } from '../../sys/routes.ts';

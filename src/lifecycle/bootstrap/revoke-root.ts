@@ -6,10 +6,10 @@ import { pollUntil } from '../../core/poll.ts';
 import { NotConvergedError } from '../../seal/errors.ts';
 import { revokeRootToken } from '../../seal/root-token/revoke-root-token.ts';
 import { findAdminLimit } from './admin-lifetime.ts';
+import { findMissingPermissions } from './admin-permissions.ts';
 import type { BootstrapPlan } from './bootstrap-plan.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
 import type { Login } from './find-login.ts';
-import { findMissingPermissions } from './prove-admin.ts';
 
 /** Whether the root token was revoked, and what its owner should do if it was kept. */
 export interface RootOutcome {

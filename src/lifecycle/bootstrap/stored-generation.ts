@@ -1,8 +1,12 @@
 import type { VaultClient } from '../../client.ts';
 import { isVaultError } from '../../core/errors.ts';
-import { decryptChecksums, importUnsealKey } from '../../raft/archive/sealed-sums.ts';
-import { compareKeyGenerations, describeKeyGeneration, type KeyMark } from '../../seal/marks/key-mark.ts';
-import { readCoreRecords, readKeyGeneration } from '../../seal/marks/read-cluster-mark.ts';
+import { decryptChecksums, importUnsealKey } from '../../raft/archive/sealed-checksums.ts';
+import {
+  compareKeyGenerations,
+  describeKeyGeneration,
+  type KeyMark,
+} from '../../seal/key-generation/key-mark.ts';
+import { readCoreRecords, readKeyGeneration } from '../../seal/key-generation/read-key-generation.ts';
 import type { ClusterKeys } from '../../seal/stores/key-store.ts';
 import { unsealKeyOf } from '../snapshots/unseal-key.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';

@@ -10,7 +10,7 @@ import { Secret } from '../../core/secret.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import { withOptions } from '../../http/request/with-options.ts';
 import type { CallOptions } from '../../routes.ts';
-import { untilSecretIdReplicated, verifySecretId } from './prove-secret-id.ts';
+import { untilSecretIdReplicated, verifySecretId } from './verify-secret-id.ts';
 
 export interface RotateSecretIdOptions extends CallOptions {
   readonly role: string;

@@ -9,10 +9,10 @@ import type { MembershipOptions, MembershipResult } from './membership-options.t
 import { addSteps, stepReporter } from './membership-progress.ts';
 import { describePlan, type MembershipPlan } from './quorum.ts';
 import { QuorumAtRiskError } from './quorum-at-risk-error.ts';
+import { pollLeader, raftLeader } from './raft-leader.ts';
 import { resumable } from './resumable.ts';
 import { settledPlan } from './settled-plan.ts';
 import { staleMountSteps } from './stale-mounts.ts';
-import { pollLeader, raftLeader } from './through-leader.ts';
 
 type Join = Omit<JoinPlan, 'member'>;
 type AddOptions = Omit<MembershipOptions, 'stepDown'>;

@@ -4,15 +4,15 @@ import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.t
 import { pollUntil } from '../../core/poll.ts';
 import type { RaftConfiguration } from '../../raft/routes.ts';
 import type { CallOptions } from '../../routes.ts';
+import { expectAllNodes, leaderRefusal, leaderRefusals } from './leader-refusals.ts';
 import type { MembershipOptions, MembershipResult } from './membership-options.ts';
 import { changeSteps, stepReporter } from './membership-progress.ts';
 import { describePlan, type MembershipChange } from './quorum.ts';
 import { QuorumAtRiskError } from './quorum-at-risk-error.ts';
-import { expectAllNodes, leaderRefusal, leaderRefusals } from './refusals-of-leader.ts';
+import { pollLeader, raftLeader, stepDownAndWait } from './raft-leader.ts';
 import { type MembershipStatus, removalCheck } from './removal-check.ts';
 import { resumable } from './resumable.ts';
 import { settledPlan } from './settled-plan.ts';
-import { pollLeader, raftLeader, stepDownAndWait } from './through-leader.ts';
 
 /**
  * Removes a node from a cluster, unless that would lose the quorum. Returns when neither the raft

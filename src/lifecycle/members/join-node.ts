@@ -1,5 +1,5 @@
 import type { VaultClient } from '../../client.ts';
-import { checkDurations } from '../../cluster/check-waits.ts';
+import { checkDurations } from '../../cluster/check-durations.ts';
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { expectRaft, expectRaftStorage, storesInRaft } from '../../cluster/expect-raft.ts';
 import { leaderAmong } from '../../cluster/find-leader.ts';
@@ -15,7 +15,7 @@ import type { ShareSource } from '../../seal/shares/share-source.ts';
 import { type UnsealProgress, unsealOnce } from '../../seal/unseal-node.ts';
 import type { SealStatus } from '../../sys/routes.ts';
 import { expectMemberDown, expectOwnChallenge } from './check-node-id.ts';
-import { JoinTracker } from './listing.ts';
+import { JoinTracker } from './join-tracker.ts';
 
 export interface JoinPlan {
   /**

@@ -6,14 +6,14 @@ import { checkOptions } from '../../http/request/check-options.ts';
 import { addMember, checkMisplacedOptions, expectMember, withNewNode } from './add-node.ts';
 import { removeNode } from './change-member.ts';
 import type { JoinPlan } from './join-node.ts';
+import { expectAllNodes, leaderRefusal } from './leader-refusals.ts';
 import type { MembershipOptions, MembershipResult } from './membership-options.ts';
 import { partOfReplacement } from './membership-progress.ts';
 import { describePlan } from './quorum.ts';
 import { QuorumAtRiskError } from './quorum-at-risk-error.ts';
-import { expectAllNodes, leaderRefusal } from './refusals-of-leader.ts';
+import { raftLeader } from './raft-leader.ts';
 import { resumable } from './resumable.ts';
 import { settledPlan } from './settled-plan.ts';
-import { raftLeader } from './through-leader.ts';
 
 /**
  * Replaces a dead or running node with a new one. The new node joins first, so that the failure tolerance

@@ -1,7 +1,7 @@
 import type { VaultClient } from '../../client.ts';
 import { toHex } from '../../core/bytes.ts';
 import { VaultError } from '../../core/errors.ts';
-import { leaderPrefix, rootKeyCopies } from '../../seal/marks/mark-records.ts';
+import { leaderPrefix, rootKeyCopies } from '../../seal/key-generation/key-records.ts';
 import { optionalRequest } from './optional-request.ts';
 
 type Records = ReadonlyMap<string, Uint8Array>;

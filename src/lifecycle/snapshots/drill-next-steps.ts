@@ -1,4 +1,4 @@
-import { describeKeyGeneration, type KeyMark } from '../../seal/marks/key-mark.ts';
+import { describeKeyGeneration, type KeyMark } from '../../seal/key-generation/key-mark.ts';
 import { describeSeal } from './key-change.ts';
 
 /** Returns the next steps after a drill that succeeded with the given number of key shares. */

@@ -1,5 +1,9 @@
 import { VaultError } from '../../core/errors.ts';
-import { compareKeyGenerations, describeKeyGeneration, type KeyMark } from '../../seal/marks/key-mark.ts';
+import {
+  compareKeyGenerations,
+  describeKeyGeneration,
+  type KeyMark,
+} from '../../seal/key-generation/key-mark.ts';
 
 export interface RestoredShares {
   /**

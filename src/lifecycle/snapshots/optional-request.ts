@@ -1,5 +1,5 @@
 import type { VaultClient } from '../../client.ts';
-import { type NodeCall, queryNode, slowNodeTimeoutMs } from '../../cluster/ask-nodes.ts';
+import { type NodeCall, queryNode, slowNodeTimeoutMs } from '../../cluster/query-nodes.ts';
 import { isVaultError, type VaultErrorCode } from '../../core/errors.ts';
 
 /** How a server, a gateway or a mock rejects a request. */

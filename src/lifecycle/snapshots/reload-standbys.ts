@@ -1,6 +1,6 @@
 import type { VaultClient } from '../../client.ts';
-import { queryNodes, slowNodeTimeoutMs } from '../../cluster/ask-nodes.ts';
 import { findLeader } from '../../cluster/find-leader.ts';
+import { queryNodes, slowNodeTimeoutMs } from '../../cluster/query-nodes.ts';
 import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
 import { type PollOptions, pollUntil } from '../../core/poll.ts';
 import { sleep } from '../../core/wait.ts';

@@ -1,5 +1,5 @@
 import type { VaultClient } from '../../client.ts';
-import { checkDurations } from '../../cluster/check-waits.ts';
+import { checkDurations } from '../../cluster/check-durations.ts';
 import { addressOf, checkNodes } from '../../cluster/cluster-node.ts';
 import { findLeader, isLeaderUnavailable } from '../../cluster/find-leader.ts';
 import { systemClock } from '../../core/clock.ts';
@@ -8,7 +8,7 @@ import { notify } from '../../core/notify.ts';
 import { pollUntil } from '../../core/poll.ts';
 import type { Secret } from '../../core/secret.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
-import type { KeyMark } from '../../seal/marks/key-mark.ts';
+import type { KeyMark } from '../../seal/key-generation/key-mark.ts';
 import { rehearseShares } from '../../seal/shares/rehearse-shares.ts';
 import { unsealNode } from '../../seal/unseal-node.ts';
 import { joinNode } from '../members/join-node.ts';

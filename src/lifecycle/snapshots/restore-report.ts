@@ -1,6 +1,6 @@
 import { VaultError } from '../../core/errors.ts';
 import type { GoodSnapshot } from '../../raft/archive/verdict.ts';
-import type { ApplyStatus } from './apply-watch.ts';
+import type { ApplyStatus } from './apply-watcher.ts';
 import { changesSeal, describeSeal, type RestoredShares } from './key-change.ts';
 import type { ApplyOutcome } from './until-applied.ts';
 

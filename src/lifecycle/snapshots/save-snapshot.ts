@@ -1,11 +1,11 @@
 import { nativeChecksums } from '#platform';
 import type { VaultClient } from '../../client.ts';
-import { slowNodeTimeoutMs } from '../../cluster/ask-nodes.ts';
-import { checkDurations } from '../../cluster/check-waits.ts';
+import { checkDurations } from '../../cluster/check-durations.ts';
 import { expectOneCluster } from '../../cluster/expect-one-cluster.ts';
 import { expectRaftStorage } from '../../cluster/expect-raft.ts';
 import { isLeaderUnavailable, leaderFor } from '../../cluster/find-leader.ts';
 import { queryLeaderViews } from '../../cluster/leader-search.ts';
+import { slowNodeTimeoutMs } from '../../cluster/query-nodes.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import type { Clock } from '../../core/clock.ts';
 import { VaultError } from '../../core/errors.ts';

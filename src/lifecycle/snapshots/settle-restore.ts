@@ -1,7 +1,7 @@
 import type { VaultClient } from '../../client.ts';
 import type { GoodSnapshot } from '../../raft/archive/verdict.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
-import type { ApplyWatcher } from './apply-watch.ts';
+import type { ApplyWatcher } from './apply-watcher.ts';
 import { changesSeal, type RestoredShares, shareSteps } from './key-change.ts';
 import { reloadStandbys } from './reload-standbys.ts';
 import { type RestoreSnapshotOptions, reportProgress } from './restore-options.ts';

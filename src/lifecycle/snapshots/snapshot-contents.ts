@@ -1,7 +1,7 @@
 import { noteOrigin, type SnapshotOrigin } from '../../raft/archive/snapshot-origin.ts';
 import { type StateReader, stateReader } from '../../raft/archive/state-entries.ts';
-import type { KeyMark } from '../../seal/marks/key-mark.ts';
-import { isKeyRecord, keyGenerationOfRecords } from '../../seal/marks/mark-records.ts';
+import type { KeyMark } from '../../seal/key-generation/key-mark.ts';
+import { isKeyRecord, keyGenerationOfRecords } from '../../seal/key-generation/key-records.ts';
 
 /**
  * Collects the information that can be read from a snapshot without a key, while a verifier reads it. It

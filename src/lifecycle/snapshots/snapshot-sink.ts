@@ -1,6 +1,6 @@
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
 import { isError } from '../../core/is-error.ts';
-import type { KeyMark } from '../../seal/marks/key-mark.ts';
+import type { KeyMark } from '../../seal/key-generation/key-mark.ts';
 
 /** The properties of a snapshot that was fully verified. */
 export interface SnapshotFacts {

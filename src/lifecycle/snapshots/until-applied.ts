@@ -1,7 +1,7 @@
 import type { VaultClient } from '../../client.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
-import type { ApplyStatus, ApplyWatcher } from './apply-watch.ts';
+import type { ApplyStatus, ApplyWatcher } from './apply-watcher.ts';
 
 /**
  * The outcome of a restore whose upload the leader accepted.

@@ -14,7 +14,7 @@ import { sealChecks } from './checks/seals.ts';
 import { tokenChecks } from './checks/tokens.ts';
 import { versionChecks } from './checks/versions.ts';
 import type { AuditOptions, Finding } from './finding.ts';
-import type { ClusterSurvey } from './survey.ts';
+import type { ClusterSurvey } from './types/survey.ts';
 import { printableLines, severities, Verdict } from './verdict.ts';
 
 /**

@@ -1,7 +1,7 @@
 import { checkNumber } from '../../core/check-number.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import type { AuditLimits, AuditOptions } from './finding.ts';
-import type { ClusterSurvey } from './survey.ts';
+import type { ClusterSurvey } from './types/survey.ts';
 
 const defaultLimits: Required<AuditLimits> = {
   certificateDays: 30,

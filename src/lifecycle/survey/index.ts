@@ -4,7 +4,6 @@ export { auditCluster } from './audit-cluster.ts';
 export type { AuditLimits, AuditOptions, Finding, FindingSeverity, IgnoredFinding } from './finding.ts';
 export type { RecoveryOptions } from './recovery-situation.ts';
 export type { Seen, SeenList, Unseen } from './seen.ts';
-export type { ClusterSurvey, LeaderSurvey, SurveyedAuditDevice, SurveyedNode } from './survey.ts';
 export { type SurveyOptions, surveyCluster } from './survey-cluster.ts';
 export { surveyPolicy } from './survey-policy.ts';
 export type { SurveyedAppRole, SurveyedMfa, SurveyedToken, SurveyedTokenRole } from './types/credentials.ts';
@@ -16,3 +15,4 @@ export type {
   SurveyedListener,
 } from './types/node.ts';
 export type { ClusterSettings, SurveyedMount } from './types/settings.ts';
+export type { ClusterSurvey, LeaderSurvey, SurveyedAuditDevice, SurveyedNode } from './types/survey.ts';

@@ -1,8 +1,8 @@
 import type { AuditLimits, AuditOptions } from './finding.ts';
 import type { Seen, SeenList } from './seen.ts';
-import type { ClusterSurvey, SurveyedNode } from './survey.ts';
 import type { NodeSettings, SurveyedConfig } from './types/node.ts';
 import type { ClusterSettings, NamespaceSettings } from './types/settings.ts';
+import type { ClusterSurvey, SurveyedNode } from './types/survey.ts';
 import type { Failure, Verdict } from './verdict.ts';
 
 export interface Audit {

@@ -1,5 +1,5 @@
-import type { LeaderSurvey, SurveyedNode } from './survey.ts';
 import { isUnsealed } from './survey-node.ts';
+import type { LeaderSurvey, SurveyedNode } from './types/survey.ts';
 
 /**
  * Assigns each node the ID of its raft member. No endpoint reports a node's own ID, so nodes are matched by

@@ -1,9 +1,9 @@
 import type { VaultClient } from '../../client.ts';
-import { allFields, type SurveyReader } from './look.ts';
 import { notAsked, type SeenList } from './seen.ts';
-import type { SurveyedNode } from './survey.ts';
+import { allFields, type SurveyReader } from './survey-reader.ts';
 import { surveyedConfig } from './surveyed-config.ts';
 import type { NodeSettings, SurveyedHost } from './types/node.ts';
+import type { SurveyedNode } from './types/survey.ts';
 
 interface HostInfo {
   readonly memory: { readonly swaptotal?: number; readonly swapTotal?: number };

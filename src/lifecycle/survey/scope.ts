@@ -1,7 +1,7 @@
 import { hostAndPort } from './match-members.ts';
 import { notAsked, olderSurvey, type Seen, type SeenList } from './seen.ts';
-import type { ClusterSurvey, Gap, SurveyedNode } from './survey.ts';
 import type { NamespaceSettings } from './types/settings.ts';
+import type { ClusterSurvey, Gap, SurveyedNode } from './types/survey.ts';
 
 type Roster = Pick<ClusterSurvey, 'nodes' | 'storage' | 'members' | 'haNodes'>;
 

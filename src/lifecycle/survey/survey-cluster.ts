@@ -1,19 +1,19 @@
 import type { VaultClient } from '../../client.ts';
-import { eachNode } from '../../cluster/ask-nodes.ts';
+import { eachNode } from '../../cluster/query-nodes.ts';
 import { checkNumber } from '../../core/check-number.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { systemClock } from '../../core/clock.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
-import { readWithDeadline, type SurveyReader } from './look.ts';
 import { matchMembers } from './match-members.ts';
 import { nodeSettings } from './node-settings.ts';
 import { unsurveyedMembers } from './scope.ts';
 import { notAsked } from './seen.ts';
-import type { ClusterSurvey, Gap, LeaderSurvey, SurveyedNode } from './survey.ts';
 import { surveyLeader, withoutLeader } from './survey-leader.ts';
 import { isUnsealed, statusOnly, surveyNode, surveyPosition } from './survey-node.ts';
+import { readWithDeadline, type SurveyReader } from './survey-reader.ts';
 import { surveySettings } from './survey-settings.ts';
+import type { ClusterSurvey, Gap, LeaderSurvey, SurveyedNode } from './types/survey.ts';
 
 /** Options of {@link surveyCluster}. */
 export interface SurveyOptions {

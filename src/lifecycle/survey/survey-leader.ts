@@ -1,10 +1,10 @@
 import type { VaultClient } from '../../client.ts';
 import type { AutopilotConfiguration, AutopilotState, RaftConfiguration } from '../../raft/routes.ts';
 import type { AuditDevice, AuditDevices, HaNode } from '../../sys/routes.ts';
-import { allFields, type SurveyReader } from './look.ts';
 import type { Seen, Unseen } from './seen.ts';
-import type { LeaderSurvey, SurveyedAuditDevice } from './survey.ts';
+import { allFields, type SurveyReader } from './survey-reader.ts';
 import { isOn } from './surveyed-config.ts';
+import type { LeaderSurvey, SurveyedAuditDevice } from './types/survey.ts';
 
 /** Reads members, autopilot and audit devices from the leader, or through a standby. */
 export function surveyLeader(

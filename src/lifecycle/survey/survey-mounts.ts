@@ -1,8 +1,8 @@
 import type { VaultClient } from '../../client.ts';
 import { ResponseError } from '../../http/errors/error-from-response.ts';
 import type { MountTable } from '../../sys/routes.ts';
-import type { SurveyReader } from './look.ts';
 import type { Seen } from './seen.ts';
+import type { SurveyReader } from './survey-reader.ts';
 import type { SurveyedMount } from './types/settings.ts';
 
 /** The default and maximum lease TTL of a server that configures neither: 32 days. */

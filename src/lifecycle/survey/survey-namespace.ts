@@ -1,8 +1,8 @@
 import type { VaultClient } from '../../client.ts';
 import type { Policy } from '../../sys/routes.ts';
-import { allFields, type RequestBudget, type SurveyReader } from './look.ts';
 import { notAsked, type SeenList } from './seen.ts';
 import { listPaths, surveyMounts } from './survey-mounts.ts';
+import { allFields, type RequestBudget, type SurveyReader } from './survey-reader.ts';
 import { surveySecretIds } from './survey-secret-ids.ts';
 import { surveyTokens } from './survey-tokens.ts';
 import { surveyedAppRole, surveyedLoginRole, surveyedMfa, surveyedTokenRole } from './surveyed-roles.ts';

@@ -3,10 +3,10 @@ import { productOf } from '../../core/product.ts';
 import { isTlsFailure } from '../../http/transport.ts';
 import { type Health, readHealth } from '../../sys/health.ts';
 import type { SealStatus } from '../../sys/routes.ts';
-import type { SurveyReader } from './look.ts';
 import { nodeCertificate } from './node-certificate.ts';
 import { notAsked, type Unseen } from './seen.ts';
-import type { SurveyedNode } from './survey.ts';
+import type { SurveyReader } from './survey-reader.ts';
+import type { SurveyedNode } from './types/survey.ts';
 
 export const statusOnly: { readonly unseen: Unseen } = notAsked(
   'a survey with depth "status" reads no settings',

@@ -1,8 +1,8 @@
 import type { SecretIdInfo } from '../../auth/routes.ts';
 import type { VaultClient } from '../../client.ts';
 import { isVaultError } from '../../core/errors.ts';
-import type { RequestBudget, SurveyReader } from './look.ts';
 import { notAsked, type Seen, type SeenList } from './seen.ts';
+import type { RequestBudget, SurveyReader } from './survey-reader.ts';
 import type { SurveyedAppRole, SurveyedSecretId } from './types/credentials.ts';
 
 /** The maximum number of secret IDs that one survey looks up, across all namespaces. */

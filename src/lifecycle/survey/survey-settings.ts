@@ -1,15 +1,15 @@
 import type { VaultClient } from '../../client.ts';
 import { type Duration, durationMs } from '../../core/duration.ts';
-import { readKeyGeneration } from '../../seal/marks/read-cluster-mark.ts';
+import { readKeyGeneration } from '../../seal/key-generation/read-key-generation.ts';
 import type { KeyStatus } from '../../sys/routes.ts';
-import { allFields, pickFields, type SurveyReader } from './look.ts';
 import { lacksNamespaces } from './scope.ts';
 import { notAsked, type SeenList } from './seen.ts';
-import type { SurveyedNode } from './survey.ts';
 import { surveyNamespace, surveyNamespaces } from './survey-namespace.ts';
+import { allFields, pickFields, type SurveyReader } from './survey-reader.ts';
 import { maxSecretIds } from './survey-secret-ids.ts';
 import { surveyedToken } from './survey-tokens.ts';
 import type { ClusterSettings, LeaseTimes, NamespaceSettings } from './types/settings.ts';
+import type { SurveyedNode } from './types/survey.ts';
 
 interface Metrics {
   readonly Counters: readonly { readonly Name: string; readonly Sum: number }[];

@@ -1,9 +1,9 @@
 import type { TokenInfo } from '../../auth/routes.ts';
 import type { VaultClient } from '../../client.ts';
 import { isVaultError } from '../../core/errors.ts';
-import type { SurveyReader } from './look.ts';
 import { notAsked, type Seen, type SeenList } from './seen.ts';
 import { defaultMaxTtlSeconds, listPaths } from './survey-mounts.ts';
+import type { SurveyReader } from './survey-reader.ts';
 import type { IssuedToken, SurveyedToken, SurveyedTokenRole } from './types/credentials.ts';
 import type { SurveyedMount } from './types/settings.ts';
 

@@ -1,4 +1,4 @@
-import { pickFields } from './look.ts';
+import { pickFields } from './survey-reader.ts';
 import type {
   SurveyedAppRole,
   SurveyedLoginRole,

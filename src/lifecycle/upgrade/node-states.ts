@@ -1,6 +1,6 @@
 import type { VaultClient } from '../../client.ts';
-import { eachNode, queryNode } from '../../cluster/ask-nodes.ts';
 import { isActive } from '../../cluster/leader-search.ts';
+import { eachNode, queryNode } from '../../cluster/query-nodes.ts';
 import { sleep } from '../../core/wait.ts';
 import type { SealStatus } from '../../sys/routes.ts';
 import type { UpgradeRun } from './upgrade-run.ts';

@@ -9,13 +9,13 @@ import { checkAdmin } from './check-admin.ts';
 import { checkEnterprise } from './check-enterprise.ts';
 import { awaitsUnseal, checkNodes, isUpgraded, nodesDownError } from './check-nodes.ts';
 import { identifyMembers, type MemberState } from './identify-members.ts';
-import { findRollbackBackup, takeRollbackBackup } from './kept-backup.ts';
 import { isUnsealed, type NodeState } from './node-states.ts';
 import type { CheckedNodes, PreparedUpgrade } from './preflight-types.ts';
-import { verifyReplication } from './prove-replication.ts';
 import { isPluginMissing, type Mount, readMounts } from './read-mounts.ts';
 import { findLeadership } from './rollback.ts';
+import { findRollbackBackup, takeRollbackBackup } from './rollback-backup.ts';
 import { type UpgradeRun, where } from './upgrade-run.ts';
+import { verifyReplication } from './verify-replication.ts';
 import { changesEdition } from './versions.ts';
 
 /**

@@ -1,4 +1,4 @@
-import { queryNode } from '../../cluster/ask-nodes.ts';
+import { queryNode } from '../../cluster/query-nodes.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { readNode, readNodes } from './node-states.ts';
 import type { PreparedUpgrade } from './preflight-types.ts';

@@ -11,7 +11,6 @@ import { nextSteps } from './next-steps.ts';
 import { isUnsealed } from './node-states.ts';
 import type { PreparedUpgrade } from './preflight-types.ts';
 import { prepareUpgrade } from './prepare-upgrade.ts';
-import { verifyReplication } from './prove-replication.ts';
 import { isPluginMissing, readMounts } from './read-mounts.ts';
 import { restartNode, verifyAndUnseal } from './restart-node.ts';
 import { rollbackOf, withRollback } from './rollback.ts';
@@ -23,6 +22,7 @@ import {
   type UpgradeReport,
 } from './upgrade-plan.ts';
 import { type UpgradeRun, where } from './upgrade-run.ts';
+import { verifyReplication } from './verify-replication.ts';
 
 /**
  * Upgrades a running cluster one node at a time, with the leader last. Without `to`, it performs a rolling

@@ -1,5 +1,5 @@
 import type { VaultClient } from '../../client.ts';
-import { type NodeCall, queryNode } from '../../cluster/ask-nodes.ts';
+import { type NodeCall, queryNode } from '../../cluster/query-nodes.ts';
 import { isVaultError, type VaultError, type VaultErrorCode } from '../../core/errors.ts';
 import type { AutopilotState } from '../../raft/routes.ts';
 import { type HealthState, readHealth } from '../../sys/health.ts';

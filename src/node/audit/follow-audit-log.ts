@@ -10,7 +10,7 @@ import { type ClosableLoop, closableLoop } from '../../core/closable-loop.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
 import { unreadable } from '../files/read-small-file.ts';
-import { redactPath } from '../files/shown-path.ts';
+import { redactPath } from '../files/redact-path.ts';
 import { type FileEvent, LogFollower } from './log-follower.ts';
 import { readPosition } from './position-file.ts';
 

@@ -1,8 +1,8 @@
 import { type FileHandle, open } from 'node:fs/promises';
+import { timeMsOf } from '../../audit/entry-predicates.ts';
 import { gunzip, isGzip } from '../../audit/gunzip.ts';
 import { LogParser } from '../../audit/log-parser.ts';
-import { rejectUnsupportedFormat } from '../../audit/other-formats.ts';
-import { timeMsOf } from '../../audit/request-facts.ts';
+import { rejectUnsupportedFormat } from '../../audit/unsupported-formats.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { ignoreMissing } from '../files/disk-file.ts';
 

@@ -3,8 +3,8 @@ import { parseObject } from '../../audit/unwrap-line.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { decodeText } from '../files/decode-text.ts';
 import { readSmallFile } from '../files/read-small-file.ts';
+import { withoutPath } from '../files/redact-path.ts';
 import { replaceFile } from '../files/replace-file.ts';
-import { withoutPath } from '../files/shown-path.ts';
 import type { FileIdentity } from './log-file.ts';
 
 /**

@@ -6,7 +6,7 @@ import { heartbeatTimeoutMs } from '../files/partial-file.ts';
 import { BucketClient } from './bucket-client.ts';
 import { BucketObjects } from './bucket-objects.ts';
 import { type BackupBucketOptions, checkBucketOptions } from './bucket-options.ts';
-import { alreadyExistsError, ObjectWriter } from './object-writing.ts';
+import { alreadyExistsError, ObjectWriter } from './object-writer.ts';
 import { probeBucket } from './probe-bucket.ts';
 import { readObject } from './read-object.ts';
 import { sweepUploads } from './sweep-uploads.ts';

@@ -1,5 +1,5 @@
 import { InvalidInputError } from '../../core/errors.ts';
-import { providerAddress } from '../logins/ask-provider.ts';
+import { providerAddress } from '../logins/provider-request.ts';
 import { awsDomainOf, isAwsRegion } from '../logins/sts-address.ts';
 import type { BackupBucketOptions } from './bucket-options.ts';
 

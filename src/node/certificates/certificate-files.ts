@@ -1,8 +1,8 @@
 import { join, resolve } from 'node:path';
+import { ChangeNotifier } from '../../core/change-notifier.ts';
 import { checkNumber } from '../../core/check-number.ts';
 import { systemClock } from '../../core/clock.ts';
 import { InvalidInputError } from '../../core/errors.ts';
-import { ChangeNotifier } from '../../core/handover.ts';
 import { messageOf } from '../../core/is-error.ts';
 import { notify } from '../../core/notify.ts';
 import { abortedError, onAbort } from '../../core/on-abort.ts';

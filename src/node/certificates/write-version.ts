@@ -4,7 +4,7 @@ import { basename, join } from 'node:path';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import type { CertificateVersion } from '../../engines/pki/certificate-types.ts';
 import { diskError, findExisting, syncFile, syncFolder } from '../files/disk-file.ts';
-import { redactPath } from '../files/shown-path.ts';
+import { redactPath } from '../files/redact-path.ts';
 
 const prefix = '.certificate-';
 const versionName = /^\.certificate-[A-Za-z0-9]{6}$/;

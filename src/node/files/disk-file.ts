@@ -2,7 +2,7 @@ import { fsync, type Stats } from 'node:fs';
 import { type FileHandle, link, lstat, open, rename } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
-import { redactPath, withoutPath } from './shown-path.ts';
+import { redactPath, withoutPath } from './redact-path.ts';
 
 /** The number of bytes to buffer for one write. Larger batches use more memory and save almost no time. */
 const batchBytes = 1 << 19;

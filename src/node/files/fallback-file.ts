@@ -1,7 +1,7 @@
 import { InvalidInputError } from '../../core/errors.ts';
 import { parseJson } from '../../core/json.ts';
+import { redactPath } from './redact-path.ts';
 import { readSettledFile } from './settled-file.ts';
-import { redactPath } from './shown-path.ts';
 
 const maxBytes = 1_048_576;
 

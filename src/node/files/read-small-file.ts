@@ -1,6 +1,6 @@
 import { closeSync, createReadStream, fstatSync, openSync, readSync } from 'node:fs';
 import { InvalidInputError } from '../../core/errors.ts';
-import { withoutPath } from './shown-path.ts';
+import { withoutPath } from './redact-path.ts';
 
 /**
  * Reads an entire file, or throws if it is larger than `maxBytes`. The limit also protects against a device

@@ -1,7 +1,7 @@
 import { stat } from 'node:fs/promises';
 import { decodeText } from './decode-text.ts';
 import { readSmallFile, unreadable } from './read-small-file.ts';
-import { redactPath } from './shown-path.ts';
+import { redactPath } from './redact-path.ts';
 
 /** A file that was modified more recently than this may still be being written. */
 const settledMs = 100;

@@ -12,7 +12,7 @@ import {
   syncFolder,
 } from './disk-file.ts';
 import { partialPath, removeLeftovers, startHeartbeat } from './partial-file.ts';
-import { redactPath, withoutPath } from './shown-path.ts';
+import { redactPath, withoutPath } from './redact-path.ts';
 
 /**
  * Returns a sink that stores a snapshot in a file that only its owner can read. The snapshot is written under

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { InvalidInputError } from '../../core/errors.ts';
 import { waitFor } from '../../core/wait.ts';
 import { BatchedFile, diskError } from './disk-file.ts';
-import { redactPath, withoutPath } from './shown-path.ts';
+import { redactPath, withoutPath } from './redact-path.ts';
 
 export interface SpoolOptions {
   /**

@@ -5,8 +5,8 @@ import { checkNumber } from '../../core/check-number.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { Secret } from '../../core/secret.ts';
 import type { CredentialSource } from '../../session/methods/credential-source.ts';
+import { redactPath } from './redact-path.ts';
 import { readSettledFile } from './settled-file.ts';
-import { redactPath } from './shown-path.ts';
 
 export interface CredentialFileOptions {
   /** How often to check whether the file has changed. Default 1000. */

@@ -1,7 +1,7 @@
 import { InvalidInputError } from '../../core/errors.ts';
 import { waitFor } from '../../core/wait.ts';
 import { type FileKey, passphraseFileKey, sealAge, sealWithFileKey } from './age/age-file.ts';
-import { HiddenInput } from './hidden-lines.ts';
+import { HiddenInput } from './hidden-input.ts';
 import type { CheckedHolder } from './holders.ts';
 import { checkPassphrase, promptPassphrase } from './passphrase.ts';
 import { writePgpMessage } from './pgp-text.ts';

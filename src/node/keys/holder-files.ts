@@ -7,7 +7,7 @@ import { InvalidInputError } from '../../core/errors.ts';
 import type { ClusterKeys, KeyStore, KeyStoreScheme } from '../../lifecycle/index.ts';
 import { EnvelopeFolder } from './envelope-folder.ts';
 import { type Envelope, EnvelopeSealer, fileNames } from './envelopes.ts';
-import type { LineInput } from './hidden-lines.ts';
+import type { LineInput } from './hidden-input.ts';
 import { type LetterFacts, withKeyGeneration, writeShareLetter, writeTokenLetter } from './holder-letter.ts';
 import {
   type HolderList,

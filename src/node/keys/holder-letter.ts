@@ -1,4 +1,4 @@
-import type { KeyMark } from '../../seal/marks/key-mark.ts';
+import type { KeyMark } from '../../seal/key-generation/key-mark.ts';
 
 /** The details that appear in a holder's letter. None of them is secret. */
 export interface LetterFacts {

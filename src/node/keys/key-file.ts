@@ -8,7 +8,7 @@ import {
   KeysExistError,
   parseClusterKeys,
 } from '../../lifecycle/index.ts';
-import { type KeyMark, parseMark } from '../../seal/marks/key-mark.ts';
+import { type KeyMark, parseMark } from '../../seal/key-generation/key-mark.ts';
 import { reservesSpace } from '../../seal/stores/reserve-space.ts';
 import { decodeText } from '../files/decode-text.ts';
 import { findExisting } from '../files/disk-file.ts';

@@ -1,6 +1,6 @@
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
 import { waitFor } from '../../core/wait.ts';
-import type { HiddenInput } from './hidden-lines.ts';
+import type { HiddenInput } from './hidden-input.ts';
 
 const minCharacters = 12;
 /** age reads the passphrase as one line, and some terminals limit a line to 1024 bytes. */

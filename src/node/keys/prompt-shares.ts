@@ -1,6 +1,6 @@
 import { InvalidInputError } from '../../core/errors.ts';
 import { askShares, type HeldShare, type ShareQuestion } from '../../lifecycle/index.ts';
-import { HiddenInput, type LineInput } from './hidden-lines.ts';
+import { HiddenInput, type LineInput } from './hidden-input.ts';
 
 export interface PromptSharesOptions {
   /** The number of shares that the cluster requires. */

@@ -2,8 +2,8 @@ import { CredentialsError } from '../../auth/credentials-error.ts';
 import { credentialText, reveal } from '../../core/secret.ts';
 import type { Environment } from '../environment/environment.ts';
 import { watchedCredential } from '../files/watched-credential.ts';
-import { parseStringFields, providerAddress, requestProvider } from './ask-provider.ts';
 import type { AwsCredentials, AwsMethodOptions } from './aws-options.ts';
+import { parseStringFields, providerAddress, requestProvider } from './provider-request.ts';
 import { stsAddressOf, stsAddressOfPod } from './sts-address.ts';
 
 export type { AwsCredentials };

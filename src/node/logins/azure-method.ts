@@ -7,7 +7,7 @@ import { sendLogin } from '../../session/methods/send-login.ts';
 import type { Environment } from '../environment/environment.ts';
 import { watchedCredential } from '../files/watched-credential.ts';
 import { pemBlocks } from '../transport/pem.ts';
-import { parseStringFields, providerAddress, requestProvider } from './ask-provider.ts';
+import { parseStringFields, providerAddress, requestProvider } from './provider-request.ts';
 import { rsaKey, signJwt } from './sign-jwt.ts';
 
 /** Where the workload runs, with the server's field names. Roles can be bound to these values. */

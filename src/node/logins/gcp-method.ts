@@ -10,7 +10,7 @@ import {
 import { sendLogin } from '../../session/methods/send-login.ts';
 import type { Environment } from '../environment/environment.ts';
 import { watchedCredential } from '../files/watched-credential.ts';
-import { parseStringFields, providerAddress, requestProvider } from './ask-provider.ts';
+import { parseStringFields, providerAddress, requestProvider } from './provider-request.ts';
 import { rsaKey, signJwt } from './sign-jwt.ts';
 
 export interface GcpMethodOptions extends MountOption {

@@ -1,9 +1,9 @@
 import type { TlsOptions, Transport } from '../../http/transport.ts';
 import { ConnectionExpiry } from './connection-expiry.ts';
-import { http1Transport } from './http1/over-http1.ts';
+import { http1Transport } from './http1/http1-transport.ts';
 import { Interceptors } from './interceptors.ts';
 import { parseNodeAddress } from './node-address.ts';
-import { nodeHttpTransport } from './over-node-http.ts';
+import { nodeHttpTransport } from './node-http-transport.ts';
 import type { HttpProxy } from './proxy.ts';
 import { tlsSettings } from './tls-settings.ts';
 

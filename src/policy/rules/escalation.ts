@@ -1,5 +1,5 @@
 import type { LintContext, Problem } from '../finding.ts';
-import { privilegeOf } from '../powers.ts';
+import { privilegeOf } from '../privileges.ts';
 import type { PolicyBlock } from '../read-policy.ts';
 
 /** Reports a block that allows privilege escalation: a token can grant permissions that it does not have. */

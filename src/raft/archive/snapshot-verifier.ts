@@ -2,7 +2,7 @@ import { concatBytes, InvalidInputError, toHex } from '../../core/index.ts';
 import type { Crc32 } from './crc32.ts';
 import { gzipReader } from './gzip-reader.ts';
 import { DamagedArchiveError, problem, type SnapshotMemberName, type SnapshotProblem } from './problem.ts';
-import { decryptChecksums, importUnsealKey } from './sealed-sums.ts';
+import { decryptChecksums, importUnsealKey } from './sealed-checksums.ts';
 import { sha256 as ownSha256, type Sha256 } from './sha256.ts';
 import { type ChecksummedMember, parseSha256Sums, sameChecksums } from './sha256sums.ts';
 import { parseSnapshotMeta, type SnapshotMeta } from './snapshot-meta.ts';

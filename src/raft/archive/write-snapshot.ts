@@ -1,7 +1,7 @@
 import { checkNumber } from '../../core/check-number.ts';
 import { InvalidInputError, toHex } from '../../core/index.ts';
 import { type GzipCompression, gzipChunks } from './gzip-writer.ts';
-import { checkSeal, encryptChecksums } from './sealed-sums.ts';
+import { checkSeal, encryptChecksums } from './sealed-checksums.ts';
 import { type Sha256, sha256 } from './sha256.ts';
 import { type ChecksummedMember, formatSha256Sums } from './sha256sums.ts';
 import { formatSnapshotMeta, type SnapshotMeta } from './snapshot-meta.ts';

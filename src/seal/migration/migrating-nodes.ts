@@ -1,6 +1,6 @@
-import { queryNode } from '../../cluster/ask-nodes.ts';
 import type { ClusterNode } from '../../cluster/cluster-node.ts';
 import { isActive } from '../../cluster/leader-search.ts';
+import { queryNode } from '../../cluster/query-nodes.ts';
 import { isVaultError } from '../../core/errors.ts';
 import type { SealStatus } from '../../sys/routes.ts';
 

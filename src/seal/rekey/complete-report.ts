@@ -1,8 +1,8 @@
 import { activeNode } from '../../cluster/active-node.ts';
 import { messageOf } from '../../core/is-error.ts';
 import { notify } from '../../core/notify.ts';
-import type { KeyMark } from '../marks/key-mark.ts';
-import { readKeyGeneration } from '../marks/read-cluster-mark.ts';
+import type { KeyMark } from '../key-generation/key-mark.ts';
+import { readKeyGeneration } from '../key-generation/read-key-generation.ts';
 import { stepsAfterRotation } from '../rotate-keyring.ts';
 import { writeShareDate } from '../shares/share-date.ts';
 import type { KeyStore } from '../stores/key-store.ts';

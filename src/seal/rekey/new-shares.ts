@@ -2,8 +2,8 @@ import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.t
 import { diagnose } from '../../shamir/diagnose.ts';
 import type { RekeyResult } from '../../sys/key-routes.ts';
 import type { TakenShare } from '../shares/share-intake.ts';
-import { redactKeys } from '../stores/hide-keys.ts';
 import type { ClusterKeys } from '../stores/key-store.ts';
+import { redactKeys } from '../stores/redact-keys.ts';
 import { callOnKeys, type RetryOptions, saveKeys } from '../stores/save-keys.ts';
 import type { RekeyPlan } from './rekey-plan.ts';
 

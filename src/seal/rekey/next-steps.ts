@@ -1,4 +1,4 @@
-import { describeKeyGeneration, type KeyMark } from '../marks/key-mark.ts';
+import { describeKeyGeneration, type KeyMark } from '../key-generation/key-mark.ts';
 import { stepsAfterRotation } from '../rotate-keyring.ts';
 import type { Replication } from '../until-replicated.ts';
 import type { RekeyOutcome } from './rekey-report.ts';

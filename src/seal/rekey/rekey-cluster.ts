@@ -4,7 +4,7 @@ import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { notify } from '../../core/notify.ts';
 import { ceremonyCall } from '../ceremony.ts';
 import type { CeremonyListener } from '../ceremony-event.ts';
-import { readKeyGeneration } from '../marks/read-cluster-mark.ts';
+import { readKeyGeneration } from '../key-generation/read-key-generation.ts';
 import { checkStoreScheme } from '../stores/store-scheme.ts';
 import { completeReport } from './complete-report.ts';
 import { sharesOf } from './new-shares.ts';

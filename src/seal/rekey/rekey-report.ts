@@ -1,5 +1,5 @@
 import { notify } from '../../core/notify.ts';
-import type { KeyMark } from '../marks/key-mark.ts';
+import type { KeyMark } from '../key-generation/key-mark.ts';
 import type { RekeyCall } from './rekey-attempt.ts';
 
 export interface RekeyReport {

@@ -4,7 +4,7 @@ import { notify } from '../../core/notify.ts';
 import type { RekeyResult } from '../../sys/key-routes.ts';
 import { currentScheme } from '../current-scheme.ts';
 import { SharesRejectedError } from '../errors.ts';
-import type { KeyMark } from '../marks/key-mark.ts';
+import type { KeyMark } from '../key-generation/key-mark.ts';
 import { explainRejection } from '../rejection.ts';
 import { findWorkingShares } from '../shares/find-working-shares.ts';
 import type { ShareSource } from '../shares/share-source.ts';

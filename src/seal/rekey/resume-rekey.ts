@@ -3,22 +3,22 @@ import { onActiveNode } from '../../cluster/active-node.ts';
 import { VaultError } from '../../core/errors.ts';
 import { currentScheme } from '../current-scheme.ts';
 import { SharesRejectedError } from '../errors.ts';
-import type { KeyMark } from '../marks/key-mark.ts';
+import type { KeyMark } from '../key-generation/key-mark.ts';
 import { findWorkingShares, thresholdOf } from '../shares/find-working-shares.ts';
 import type { ShareIntake, TakenShare } from '../shares/share-intake.ts';
 import type { ShareSource } from '../shares/share-source.ts';
 import { openIntake, takeShares } from '../shares/take-shares.ts';
-import { checkAllSupplied, saveAgain } from './new-shares.ts';
-import { RekeyAttempt, type RekeyCall } from './rekey-attempt.ts';
-import type { RekeyPlan } from './rekey-plan.ts';
-import { newSharesAreValid, type RekeyOutcome } from './rekey-report.ts';
-import { rekeyRoutes } from './rekey-routes.ts';
 import {
   checkSharesMatchStore,
   rejectChangedPlan,
   rejectCompromisedStore,
   rejectCurrentShares,
-} from './used-store.ts';
+} from './check-stored-shares.ts';
+import { checkAllSupplied, saveAgain } from './new-shares.ts';
+import { RekeyAttempt, type RekeyCall } from './rekey-attempt.ts';
+import type { RekeyPlan } from './rekey-plan.ts';
+import { newSharesAreValid, type RekeyOutcome } from './rekey-report.ts';
+import { rekeyRoutes } from './rekey-routes.ts';
 import { stopIfAborted, type Verification, verifyNewShares } from './verify-new-shares.ts';
 
 /** Resumes a rekey that was interrupted after it had stored `newShares`. */

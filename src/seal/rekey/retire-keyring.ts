@@ -1,7 +1,7 @@
 import type { VaultClient } from '../../client.ts';
 import { onActiveNode } from '../../cluster/active-node.ts';
 import { pollUntil } from '../../core/poll.ts';
-import { readCoreRecords } from '../marks/read-cluster-mark.ts';
+import { readCoreRecords } from '../key-generation/read-key-generation.ts';
 import { addEncryptionKey } from '../rotate-keyring.ts';
 import { untilReplicated } from '../until-replicated.ts';
 import type { RekeyCall } from './rekey-attempt.ts';

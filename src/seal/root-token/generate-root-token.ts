@@ -1,5 +1,5 @@
 import type { VaultClient } from '../../client.ts';
-import { queryNodes } from '../../cluster/ask-nodes.ts';
+import { queryNodes } from '../../cluster/query-nodes.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { notify } from '../../core/notify.ts';
 import { pollUntil } from '../../core/poll.ts';

@@ -1,6 +1,6 @@
 import type { VaultClient } from '../../client.ts';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
-import { compareKeyGenerations, type KeyMark, parseMark } from '../marks/key-mark.ts';
+import { compareKeyGenerations, type KeyMark, parseMark } from '../key-generation/key-mark.ts';
 
 /**
  * Servers do not record when key shares were created, so the date is kept in a policy that grants nothing.

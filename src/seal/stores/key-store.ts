@@ -1,6 +1,6 @@
 import { InvalidInputError } from '../../core/errors.ts';
 import type { InitResult } from '../../sys/routes.ts';
-import type { KeyMark } from '../marks/key-mark.ts';
+import type { KeyMark } from '../key-generation/key-mark.ts';
 
 /**
  * The keys of a cluster, as servers return them. A rekey returns no root token, and a cluster with

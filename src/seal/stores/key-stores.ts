@@ -1,12 +1,13 @@
-import { checkDurations } from '../../cluster/check-waits.ts';
+import { checkDurations } from '../../cluster/check-durations.ts';
 import { checkInteger } from '../../core/check-number.ts';
 import { type Clock, systemClock } from '../../core/clock.ts';
 import { InvalidInputError, isVaultError, VaultError, type VaultErrorOptions } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
-import { compareKeyGenerations } from '../marks/key-mark.ts';
+import { compareKeyGenerations } from '../key-generation/key-mark.ts';
 import { chooseKeys, holdsOtherShares } from './choose-keys.ts';
 import { type ClusterKeys, type KeyStore, KeysExistError } from './key-store.ts';
 import { isTransient, retries, retrySave } from './save-keys.ts';
+import { type KeyStoreProblem, listProblems } from './store-problem.ts';
 import {
   callStore,
   callWithTimeout,
@@ -14,8 +15,7 @@ import {
   holdsKeysAlready,
   problemsOf,
   type StoreResult,
-} from './store-answers.ts';
-import { type KeyStoreProblem, listProblems } from './store-problem.ts';
+} from './store-results.ts';
 import { checkStoreScheme } from './store-scheme.ts';
 
 export type { KeyStoreProblem };

@@ -3,7 +3,7 @@ import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
 import { isBlocked } from '../../http/errors/intermediary.ts';
-import { parseMark } from '../marks/key-mark.ts';
+import { parseMark } from '../key-generation/key-mark.ts';
 import { compareKeys } from './compare-keys.ts';
 import { type ClusterKeys, type KeyStore, KeysExistError, keysExist } from './key-store.ts';
 import { checkClusterKeys } from './parse-cluster-keys.ts';

@@ -15,11 +15,11 @@ import {
 import { checkOptions } from '../../http/request/check-options.ts';
 import type { Requester } from '../../routes.ts';
 import type { SecretData } from '../routes.ts';
+import { CacheEntries } from './cache-entries.ts';
 import { CacheEntry, type CacheKeeping } from './cache-entry.ts';
 import type { CacheClient, CacheEvent, CacheHolder, SecretCacheOptions } from './cache-options.ts';
 import { CachedKv1, CachedKv2, trim } from './cached-kv.ts';
 import type { CachedRequest, CachedSecret, CacheStore } from './cached-secret.ts';
-import { CacheEntries } from './kept-secrets.ts';
 import { NewestVersions } from './newest-versions.ts';
 import { isOutage, isUnavailable, Outage, type RunningRead, watchReachability } from './outage.ts';
 

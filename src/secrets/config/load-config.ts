@@ -1,5 +1,5 @@
+import { ChangeNotifier } from '../../core/change-notifier.ts';
 import { InvalidInputError } from '../../core/errors.ts';
-import { ChangeNotifier } from '../../core/handover.ts';
 import { stringifyJson } from '../../core/json.ts';
 import { onAbort } from '../../core/on-abort.ts';
 import { sessionOf } from '../../core/session-link.ts';

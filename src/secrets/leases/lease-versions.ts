@@ -1,5 +1,5 @@
+import { ChangeNotifier } from '../../core/change-notifier.ts';
 import type { Clock } from '../../core/clock.ts';
-import { ChangeNotifier } from '../../core/handover.ts';
 import type { TokenBinding } from '../../renewal/token-follower.ts';
 
 /** One set of credentials. */

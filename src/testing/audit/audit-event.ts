@@ -1,5 +1,5 @@
-import type { Answer, WrapInfo } from '../endpoint/answer.ts';
 import type { LogicalRequest } from '../endpoint/logical-request.ts';
+import type { Answer, WrapInfo } from '../endpoint/logical-response.ts';
 import type { Decision } from '../policy/decision.ts';
 
 /** A request or a response for the audit log. */

@@ -1,6 +1,6 @@
 import type { LogicalRequest } from '../endpoint/logical-request.ts';
 import type { Facts } from '../wire/flavor.ts';
-import { multiError } from '../wire/refusal.ts';
+import { multiError } from '../wire/server-error.ts';
 import type { AuditEvent } from './audit-event.ts';
 
 /** How a line describes the end of a request. */

@@ -1,4 +1,4 @@
-import type { AuthBlock } from '../endpoint/answer.ts';
+import type { AuthBlock } from '../endpoint/logical-response.ts';
 import type { Decision } from '../policy/decision.ts';
 import type { Namespace } from '../records/namespace.ts';
 import type { TokenEntry } from '../records/token.ts';

@@ -1,7 +1,7 @@
 import type { LogicalRequest } from '../endpoint/logical-request.ts';
 import type { AuditedHeaders } from '../records/audit-device.ts';
-import { anyNames } from '../wire/any-names.ts';
 import { writeGoJson } from '../wire/go-json-write.ts';
+import { anyNames } from '../wire/null-prototype.ts';
 import type { AuditEvent } from './audit-event.ts';
 import {
   type AuditStyle,

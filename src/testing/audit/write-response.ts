@@ -1,5 +1,5 @@
-import type { Answer, WrapInfo } from '../endpoint/answer.ts';
-import { isFrameWarning } from '../endpoint/frame-warnings.ts';
+import type { Answer, WrapInfo } from '../endpoint/logical-response.ts';
+import { isFrameWarning } from '../endpoint/parameter-warnings.ts';
 import { struct, writeGoJson } from '../wire/go-json-write.ts';
 import type { Json, JsonObject } from '../wire/json.ts';
 import type { AuditEvent } from './audit-event.ts';

@@ -1,6 +1,6 @@
 import { InvalidInputError } from '../../core/errors.ts';
 import { type AuditSpec, enableAudit } from '../server/enable-audit.ts';
-import { Refusal } from '../wire/refusal.ts';
+import { Refusal } from '../wire/server-error.ts';
 import type { FakeNode } from './world.ts';
 
 /** Applies the audit devices of the configuration when a node becomes active. */

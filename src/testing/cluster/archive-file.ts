@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { bytesField, delimited, readBlob, readVarint, writeBlob } from '../storage/protobuf.ts';
 import { openBytes, sealBytes } from '../storage/seal-bytes.ts';
 import type { Facts } from '../wire/flavor.ts';
-import { refuse, refuseMulti } from '../wire/refusal.ts';
+import { refuse, refuseMulti } from '../wire/server-error.ts';
 import type { RawEntry } from './snapshot-entries.ts';
 
 export interface ArchiveMeta {

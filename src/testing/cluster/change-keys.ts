@@ -12,8 +12,8 @@ import {
   type SealConfig,
 } from '../storage/barrier.ts';
 import type { Storage } from '../storage/storage.ts';
+import { absentMembers, leaveBehind } from './local-seal-records.ts';
 import { namespaceKeys } from './namespace-seals.ts';
-import { absentMembers, leaveBehind } from './own-disk.ts';
 import type { FakeNode } from './world.ts';
 
 /** The keys of an unsealed node's cluster, or of an open namespace with its own seal. */

@@ -1,5 +1,5 @@
 import { sealConfig, sealType } from '../storage/barrier.ts';
-import { Refusal, refuse } from '../wire/refusal.ts';
+import { Refusal, refuse } from '../wire/server-error.ts';
 import { sameBytes } from './key-ceremony.ts';
 import { kmsKey } from './kms.ts';
 import type { PendingJoin } from './node-state.ts';

@@ -10,7 +10,7 @@ import {
   sealConfig,
 } from '../storage/barrier.ts';
 import type { JsonObject } from '../wire/json.ts';
-import { refuse } from '../wire/refusal.ts';
+import { refuse } from '../wire/server-error.ts';
 import { sameBytes } from './key-ceremony.ts';
 import type { NamespaceSeal } from './node-state.ts';
 import type { FakeNode } from './world.ts';

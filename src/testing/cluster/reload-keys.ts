@@ -7,7 +7,7 @@ import {
   openRootKey,
   type UnsealKeyCopy,
 } from '../storage/barrier.ts';
-import { ownDisk } from './own-disk.ts';
+import { ownDisk } from './local-seal-records.ts';
 import { endMigration } from './seal-migration.ts';
 import { copiesOfKeys } from './snapshot-entries.ts';
 import type { FakeNode } from './world.ts';

@@ -1,6 +1,6 @@
 import { putRecoveryKey, putRootKey, putSealConfig, sealConfig, sealType } from '../storage/barrier.ts';
 import { kmsKey } from './kms.ts';
-import { leaveBehind, ownDisk } from './own-disk.ts';
+import { leaveBehind, ownDisk } from './local-seal-records.ts';
 import type { FakeNode } from './world.ts';
 
 /** Whether a server starts: data of an auto-unseal needs that seal in the configuration, enabled or disabled. */

@@ -1,9 +1,9 @@
 import { combineParts, isRecoveryKey, openRootKey } from '../storage/barrier.ts';
-import { wrongRecoveryKey } from '../storage/open-by-shares.ts';
-import { refuse } from '../wire/refusal.ts';
+import { wrongRecoveryKey } from '../storage/recover-root-key.ts';
+import { refuse } from '../wire/server-error.ts';
 import { finishJoin } from './join.ts';
 import { sameBytes } from './key-ceremony.ts';
-import { ownDisk } from './own-disk.ts';
+import { ownDisk } from './local-seal-records.ts';
 import { kmsKeyOfData } from './seal-migration.ts';
 import { openSealedEntries } from './snapshot-entries.ts';
 import { statusChanged } from './status-changed.ts';

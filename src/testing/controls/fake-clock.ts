@@ -2,7 +2,7 @@ import type { Clock } from '../../core/clock.ts';
 import { durationMs } from '../../core/duration.ts';
 import { onAbort } from '../../core/on-abort.ts';
 import { aFunction, aStep, checkArgument } from './check-argument.ts';
-import { Life } from './life.ts';
+import { Life } from './disposal.ts';
 
 /** A duration, in milliseconds or as a string such as `'30s'` or `'1h30m'`. */
 export type ClockStep = number | string;

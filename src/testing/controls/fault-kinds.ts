@@ -2,7 +2,7 @@ import type { WireResponse } from '../wire/message.ts';
 import { aFunction, aStep, checkArgument, either, oneOf, type Rule, wholeNumber } from './check-argument.ts';
 import { type ClockStep, stepMs } from './fake-clock.ts';
 import type { Fault } from './fault.ts';
-import type { Effect, ResetPhase } from './strike.ts';
+import type { Effect, ResetPhase } from './fault-effect.ts';
 
 /** The faults that can be injected into matching requests. */
 export interface FaultKinds {

@@ -1,7 +1,7 @@
 import type { Rule } from './check-argument.ts';
 import { aChance, aStep, checkArgument, wholeNumber } from './check-argument.ts';
+import type { Life } from './disposal.ts';
 import { type ClockStep, type FakeClock, stepMs } from './fake-clock.ts';
-import type { Life } from './life.ts';
 import type { Random } from './seeded-random.ts';
 
 /** An injected fault. The methods that restrict when it triggers can be chained. */

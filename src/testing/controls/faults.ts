@@ -1,10 +1,11 @@
 import { InvalidInputError } from '../../core/errors.ts';
 import type { Buggify, BuggifySite } from './buggify.ts';
 import { aStep, aString, checkArgument, checkMembers, oneOf, positive } from './check-argument.ts';
+import type { Life } from './disposal.ts';
 import { type ClockStep, type FakeClock, stepMs } from './fake-clock.ts';
 import { type Fault, SetFault } from './fault.ts';
+import { type Effect, noStrike, type Strike, strikeByChance, strikeOf } from './fault-effect.ts';
 import { type FaultKinds, faultKinds } from './fault-kinds.ts';
-import type { Life } from './life.ts';
 import {
   checkMatch,
   checkNode,
@@ -13,7 +14,6 @@ import {
   requestMatches,
 } from './request-match.ts';
 import type { Random } from './seeded-random.ts';
-import { type Effect, noStrike, type Strike, strikeByChance, strikeOf } from './strike.ts';
 
 /** The servers that faults are set on. */
 interface FaultyServers {

@@ -1,5 +1,5 @@
 import type { Facts } from '../wire/flavor.ts';
-import { refuse } from '../wire/refusal.ts';
+import { refuse } from '../wire/server-error.ts';
 
 /** Refuses a number of random bytes that the server does not hand out. */
 export function checkRandomBytes(count: number, { openbao, vault2 }: Facts): void {

@@ -1,8 +1,8 @@
-import { anyNames } from '../wire/any-names.ts';
 import type { Facts } from '../wire/flavor.ts';
 import { DurationError, fieldSeconds } from '../wire/go-duration.ts';
 import type { Json, JsonObject } from '../wire/json.ts';
-import { refuse } from '../wire/refusal.ts';
+import { anyNames } from '../wire/null-prototype.ts';
+import { refuse } from '../wire/server-error.ts';
 import { timeProblem } from '../wire/time-problem.ts';
 import {
   frameDecoder,

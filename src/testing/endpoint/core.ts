@@ -6,7 +6,7 @@ import type { TokenEntry } from '../records/token.ts';
 import type { Storage } from '../storage/storage.ts';
 import type { Facts } from '../wire/flavor.ts';
 import type { JsonObject } from '../wire/json.ts';
-import type { AuthBlock } from './answer.ts';
+import type { AuthBlock } from './logical-response.ts';
 
 /** The state of the server, as far as endpoints may use it. */
 export interface Core {

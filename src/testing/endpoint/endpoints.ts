@@ -1,7 +1,7 @@
 import type { FakeFlavor } from '../wire/flavor.ts';
-import type { Answer } from './answer.ts';
 import type { Call, Endpoint, ParamsOf } from './engine.ts';
 import type { Fields, InputOf } from './fields.ts';
+import type { Answer } from './logical-response.ts';
 
 export interface EndpointSpec<R, F extends Fields> {
   readonly fields: F;

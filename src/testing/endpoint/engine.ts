@@ -3,10 +3,10 @@ import type { Mount } from '../records/mount.ts';
 import type { TokenEntry } from '../records/token.ts';
 import type { Storage } from '../storage/storage.ts';
 import type { FakeFlavor } from '../wire/flavor.ts';
-import type { Answer, EngineLease, LoginGrant, RenewedLease, SecretLease } from './answer.ts';
 import type { Core } from './core.ts';
 import type { Fields, InputOf } from './fields.ts';
 import type { LogicalRequest } from './logical-request.ts';
+import type { Answer, EngineLease, LoginGrant, RenewedLease, SecretLease } from './logical-response.ts';
 
 export type NamesOf<R> = R extends `${string}{${infer P}}${infer Rest}`
   ? (P extends `+${infer Q}` ? Q : P) | NamesOf<Rest>

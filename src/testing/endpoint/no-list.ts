@@ -1,4 +1,4 @@
-import { refuseMulti } from '../wire/refusal.ts';
+import { refuseMulti } from '../wire/server-error.ts';
 
 /** For paths that accept a trailing `/` but cannot be listed. */
 export const noList: { readonly fields: Record<never, never>; run(): never } = {

@@ -1,4 +1,4 @@
-import { Refusal, refuse } from '../wire/refusal.ts';
+import { Refusal, refuse } from '../wire/server-error.ts';
 import { convertFields } from './convert-fields.ts';
 import type { Call } from './engine.ts';
 import type { Fields, InputOf } from './fields.ts';

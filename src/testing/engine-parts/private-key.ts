@@ -1,5 +1,5 @@
 import type { Random } from '../controls/seeded-random.ts';
-import { refuse } from '../wire/refusal.ts';
+import { refuse } from '../wire/server-error.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
 import { toPem } from '../x509/der.ts';
 import { curvePem, newScalar } from './ecdsa.ts';

@@ -1,5 +1,5 @@
 import type { Json, JsonObject } from '../wire/json.ts';
-import { refuse } from '../wire/refusal.ts';
+import { refuse } from '../wire/server-error.ts';
 
 /** A claim by name, or by JSON pointer if the name starts with `/`. */
 export function claimAt(claims: JsonObject, name: string): Json | undefined {

@@ -1,7 +1,7 @@
 import { constants, createPublicKey, type KeyObject, verify } from 'node:crypto';
 import { GoSyntaxError, parseGoJson } from '../wire/go-json-parse.ts';
 import type { JsonObject } from '../wire/json.ts';
-import { refuse } from '../wire/refusal.ts';
+import { refuse } from '../wire/server-error.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
 
 /** The algorithms that a configuration may allow. Default: all. */

@@ -1,9 +1,9 @@
-import type { Answer } from '../endpoint/answer.ts';
 import { endpoints } from '../endpoint/endpoints.ts';
 import type { Call, Engine } from '../endpoint/engine.ts';
+import type { Answer } from '../endpoint/logical-response.ts';
 import type { Storage } from '../storage/storage.ts';
 import type { JsonObject } from '../wire/json.ts';
-import { refuse, refuseMulti } from '../wire/refusal.ts';
+import { refuse, refuseMulti } from '../wire/server-error.ts';
 import { folderOf } from './list-page.ts';
 
 /** The part of the storage that belongs to the caller. */

@@ -1,5 +1,5 @@
-import type { Answer } from '../endpoint/answer.ts';
 import type { Call } from '../endpoint/engine.ts';
+import type { Answer } from '../endpoint/logical-response.ts';
 import type { Storage } from '../storage/storage.ts';
 
 export const pageFields = { after: 'string', limit: 'int' } as const;

@@ -1,9 +1,9 @@
-import type { LoginGrant } from '../endpoint/answer.ts';
 import type { Call } from '../endpoint/engine.ts';
+import type { LoginGrant } from '../endpoint/logical-response.ts';
 import type { TokenEntry } from '../records/token.ts';
 import { inCidrs } from '../server/cidr.ts';
 import { sanitizePolicies } from '../server/sanitize-policies.ts';
-import { type Refusal, refuse, refuseMulti } from '../wire/refusal.ts';
+import { type Refusal, refuse, refuseMulti } from '../wire/server-error.ts';
 import type { TokenSettings } from './token-fields.ts';
 
 /** Denies a login from an address that the role does not allow. */

@@ -1,7 +1,7 @@
 import type { Call } from '../endpoint/engine.ts';
 import { goDuration } from '../wire/go-time.ts';
 import type { JsonObject } from '../wire/json.ts';
-import { type Refusal, refuse } from '../wire/refusal.ts';
+import { type Refusal, refuse } from '../wire/server-error.ts';
 import type { UnsupportedByFake } from '../wire/unsupported.ts';
 import type { TokenSettings } from './token-fields.ts';
 

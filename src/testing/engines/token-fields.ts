@@ -2,7 +2,7 @@ import type { FieldValue } from '../endpoint/fields.ts';
 import { type Facts, type FakeFlavor, vaultFlavors } from '../wire/flavor.ts';
 import { goQuote } from '../wire/go-quote.ts';
 import type { JsonObject } from '../wire/json.ts';
-import { refuse } from '../wire/refusal.ts';
+import { refuse } from '../wire/server-error.ts';
 import { AddressError, parseAddresses } from './parse-addresses.ts';
 
 /** The token settings that roles of all auth methods share. */

@@ -1,5 +1,5 @@
 import { ByteQueue } from './byte-queue.ts';
-import { BrokenBody } from './http-refusal.ts';
+import { BrokenBody } from './http-error.ts';
 
 /** Reads one request body from the queue. */
 export interface BodyReader {

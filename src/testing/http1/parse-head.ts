@@ -1,4 +1,4 @@
-import { HttpRefusal, malformed } from './http-refusal.ts';
+import { HttpRefusal, malformed } from './http-error.ts';
 
 /** A parsed request line with its headers. */
 export interface RequestHead {

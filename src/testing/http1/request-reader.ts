@@ -1,6 +1,6 @@
 import { type BodyReader, ChunkedBody, LengthBody } from './body-reader.ts';
 import { ByteQueue } from './byte-queue.ts';
-import { BrokenBody, HttpRefusal, malformed } from './http-refusal.ts';
+import { BrokenBody, HttpRefusal, malformed } from './http-error.ts';
 import { parseHead, type RequestHead } from './parse-head.ts';
 
 export interface RequestLimits {

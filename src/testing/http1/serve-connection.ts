@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream';
 import type { WireResponse } from '../wire/message.ts';
-import type { HttpRefusal } from './http-refusal.ts';
+import type { HttpRefusal } from './http-error.ts';
 import type { RequestHead } from './parse-head.ts';
 import { type ReadRequest, type ReadStep, type RequestLimits, RequestReader } from './request-reader.ts';
 import { continueBytes, type WrittenResponse, writeRefusal, writeResponse } from './write-response.ts';

@@ -1,5 +1,5 @@
 import type { WireResponse } from '../wire/message.ts';
-import type { HttpRefusal } from './http-refusal.ts';
+import type { HttpRefusal } from './http-error.ts';
 import { statusText } from './status-text.ts';
 
 export interface WrittenResponse {

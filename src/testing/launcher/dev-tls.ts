@@ -1,8 +1,8 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { makeCertificate } from '../doors/certificate.ts';
-import type { TlsFiles } from '../doors/tls-files.ts';
+import { makeCertificate } from '../adapters/certificate.ts';
+import type { TlsFiles } from '../adapters/tls-files.ts';
 
 export interface DevTls {
   readonly files: TlsFiles;

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
-import type { Listening } from '../doors/listen.ts';
-import type { TlsFiles } from '../doors/tls-files.ts';
-import type { FakeVault } from '../faces/fake-vault.ts';
+import type { Listening } from '../adapters/listen.ts';
+import type { TlsFiles } from '../adapters/tls-files.ts';
+import type { FakeVault } from '../api/fake-vault.ts';
 import type { ConfiguredListener } from '../server-config/index.ts';
 import type { FakeFlavor } from '../wire/flavor.ts';
 import { LauncherProblem } from './launcher-io.ts';

@@ -1,7 +1,7 @@
 import type { Facts } from '../wire/flavor.ts';
-import { defaultAddress, getJson, tlsOptions } from './ask-server.ts';
 import { type LauncherIo, LauncherProblem } from './launcher-io.ts';
 import { FlagError, type ReadFlags, readFlags } from './read-flags.ts';
+import { defaultAddress, getJson, tlsOptions } from './request-server.ts';
 import { clientFlags } from './server-flags.ts';
 import { serverEnv } from './server-options.ts';
 import { statusHeaders } from './status-headers.ts';

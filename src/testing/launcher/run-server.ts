@@ -1,20 +1,20 @@
 import { rmSync, writeFileSync } from 'node:fs';
+import { openDiagnostics } from '../api/fake.ts';
+import { createFakeVault, type FakeVault } from '../api/fake-vault.ts';
 import type { StorageType } from '../cluster/world.ts';
-import { openDiagnostics } from '../faces/fake.ts';
-import { createFakeVault, type FakeVault } from '../faces/fake-vault.ts';
 import type { ServerConfig } from '../server-config/index.ts';
 import type { Facts, FakeFlavor } from '../wire/flavor.ts';
 import { writeClusterJson } from './cluster-json.ts';
+import { slowDown } from './dev-latency.ts';
 import { type DevTls, makeDevTls } from './dev-tls.ts';
-import { followFake } from './follow-fake.ts';
 import { type LauncherIo, LauncherProblem } from './launcher-io.ts';
+import { followFake } from './log-events.ts';
 import type { ServerLog } from './log-line.ts';
 import { openListeners, type WantedListener } from './open-listeners.ts';
 import { openLog } from './open-log.ts';
 import { runThreeNodes } from './run-three-nodes.ts';
 import { devText, serverBanner, startedText } from './server-banner.ts';
 import { readServerOptions, type ServerOptions, serverEnv } from './server-options.ts';
-import { slowDown } from './slow-down.ts';
 import { storeToken } from './store-token.ts';
 import { untilSignal } from './until-signal.ts';
 

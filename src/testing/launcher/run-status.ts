@@ -1,9 +1,9 @@
 import type { RequestOptions } from 'node:https';
 import type { Facts } from '../wire/flavor.ts';
-import { defaultAddress, getJson, tlsOptions } from './ask-server.ts';
 import type { LauncherIo } from './launcher-io.ts';
 import { LauncherProblem } from './launcher-io.ts';
 import { FlagError, type ReadFlags, readFlags } from './read-flags.ts';
+import { defaultAddress, getJson, tlsOptions } from './request-server.ts';
 import { clientFlags } from './server-flags.ts';
 import { serverEnv } from './server-options.ts';
 import { curlLine, type StatusHeaders, statusHeaders } from './status-headers.ts';

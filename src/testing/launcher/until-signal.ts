@@ -1,4 +1,4 @@
-import type { Fake } from '../faces/fake.ts';
+import type { Fake } from '../api/fake.ts';
 import type { Facts, FakeFlavor } from '../wire/flavor.ts';
 import type { LauncherIo } from './launcher-io.ts';
 import type { ServerLog } from './log-line.ts';

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 import { text as readText } from 'node:stream/consumers';
-import { endWithRunner } from './end-with-runner.ts';
+import { endWithRunner } from './exit-with-runner.ts';
 import { launch } from './launch.ts';
 import type { LauncherSignal } from './launcher-io.ts';
 

@@ -1,2 +1,2 @@
 /** Mock Service Worker handlers that are backed by a fake. This module must not import msw. */
-export { type MswHttp, type MswNode, mswHandlers } from '../doors/msw.ts';
+export { type MswHttp, type MswNode, mswHandlers } from '../adapters/msw.ts';

@@ -1,5 +1,5 @@
 import { HclError } from '../../hcl/hcl-tree.ts';
-import { multiError } from '../wire/refusal.ts';
+import { multiError } from '../wire/server-error.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
 import { type GoMap, type GoValue, goKindOf, goText, goTypeName } from './go-value.ts';
 import { readHcl } from './read-hcl.ts';

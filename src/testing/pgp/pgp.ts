@@ -1,4 +1,4 @@
-import { LazyPart } from '../endpoint/lazy-part.ts';
+import { LazyPart } from '../endpoint/lazy-module.ts';
 import type { WireRequest } from '../wire/message.ts';
 
 /** OpenPGP keys and messages, loaded by the first request that has one. */

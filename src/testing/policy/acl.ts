@@ -5,14 +5,14 @@ import {
   type Wildcards,
   wildcardsOf,
 } from '../../hcl/path-pattern.ts';
-import { anyNames } from '../wire/any-names.ts';
 import { type FakeFlavor, vaultFlavors } from '../wire/flavor.ts';
 import type { JsonObject } from '../wire/json.ts';
+import { anyNames } from '../wire/null-prototype.ts';
 import { firstRule, mergeRule, type Rule, type Verdict } from './acl-rule.ts';
 import type { AclQuestion, Operation } from './decision.ts';
+import { refusalOf } from './denial-reason.ts';
 import type { Capability, Permissions } from './policy.ts';
-import { refusalOf } from './rule-refusal.ts';
-import { shownRule } from './shown-rule.ts';
+import { shownRule } from './rule-json.ts';
 
 /** One block of one policy, with its templates filled in. */
 export interface AclBlock {

@@ -1,7 +1,7 @@
 import { pathPattern } from '../../hcl/path-pattern.ts';
 import type { Facts, FakeFlavor } from '../wire/flavor.ts';
 import type { JsonObject } from '../wire/json.ts';
-import { refuse } from '../wire/refusal.ts';
+import { refuse } from '../wire/server-error.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
 import { type AclBlock, CompiledAcl } from './acl.ts';
 import type { Verdict } from './acl-rule.ts';

@@ -10,7 +10,7 @@ import {
 import { HclError, type HclItem, type HclValue } from '../../hcl/hcl-tree.ts';
 import { type FakeFlavor, vaultFlavors } from '../wire/flavor.ts';
 import { goQuote } from '../wire/go-quote.ts';
-import { multiError } from '../wire/refusal.ts';
+import { multiError } from '../wire/server-error.ts';
 import type { Capability } from './policy.ts';
 
 /**

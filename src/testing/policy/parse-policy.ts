@@ -13,11 +13,11 @@ import {
 import { HclError, type HclItem, type HclObject, type HclValue } from '../../hcl/hcl-tree.ts';
 import { parseHcl } from '../../hcl/parse-hcl.ts';
 import { pathPattern } from '../../hcl/path-pattern.ts';
-import { blockKeys, capabilityNames, legacyCapabilities } from '../../hcl/policy-words.ts';
+import { blockKeys, capabilityNames, legacyCapabilities } from '../../hcl/policy-keywords.ts';
 import type { FakeFlavor } from '../wire/flavor.ts';
 import { DurationError, parseServerDuration } from '../wire/go-duration.ts';
 import { goQuote } from '../wire/go-quote.ts';
-import { multiError } from '../wire/refusal.ts';
+import { multiError } from '../wire/server-error.ts';
 import { readControlGroup } from './control-group.ts';
 import type { Capability, ParameterRules, PathBlock } from './policy.ts';
 import { isTemplate } from './templates.ts';

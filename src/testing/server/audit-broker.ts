@@ -3,7 +3,7 @@ import { auditHash, formatAuditLine } from '../audit/index.ts';
 import type { AuditDevice, AuditedHeaders } from '../records/audit-device.ts';
 import type { CoreStore } from '../storage/store.ts';
 import type { Facts } from '../wire/flavor.ts';
-import { refuse } from '../wire/refusal.ts';
+import { refuse } from '../wire/server-error.ts';
 
 const prefix = 'core/audit/';
 const headersKey = 'core/audited-headers';

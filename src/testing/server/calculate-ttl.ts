@@ -1,5 +1,5 @@
 import { shortDuration } from '../wire/go-time.ts';
-import { refuse } from '../wire/refusal.ts';
+import { refuse } from '../wire/server-error.ts';
 
 export interface TtlQuestion {
   /** Seconds. 0 or absent: not asked for. */

@@ -1,7 +1,7 @@
 import type { Facts } from '../wire/flavor.ts';
 import { DurationError, fieldSeconds } from '../wire/go-duration.ts';
 import { goQuote } from '../wire/go-quote.ts';
-import { multiError, refuse } from '../wire/refusal.ts';
+import { multiError, refuse } from '../wire/server-error.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
 
 type Options = Readonly<Record<string, string>>;

@@ -1,6 +1,6 @@
 import { DroppedConnection } from '../wire/dropped-connection.ts';
 import type { Facts } from '../wire/flavor.ts';
-import { refuse } from '../wire/refusal.ts';
+import { refuse } from '../wire/server-error.ts';
 import type { LogicalInput } from './read-request.ts';
 
 /**

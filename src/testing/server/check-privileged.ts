@@ -1,7 +1,7 @@
 import type { LogicalRequest } from '../endpoint/logical-request.ts';
 import type { Decision } from '../policy/decision.ts';
 import type { WireRequest } from '../wire/message.ts';
-import { multiError, Refusal, refuse, refuseMulti } from '../wire/refusal.ts';
+import { multiError, Refusal, refuse, refuseMulti } from '../wire/server-error.ts';
 import { inCidrs } from './cidr.ts';
 import { clientToken } from './read-request.ts';
 import { rootNamespace } from './root-namespace.ts';

@@ -1,5 +1,5 @@
 import type { AuditDevice } from '../records/audit-device.ts';
-import { type Refusal, refuse } from '../wire/refusal.ts';
+import { type Refusal, refuse } from '../wire/server-error.ts';
 import { parseGoBool } from '../wire/weak-decode.ts';
 import { checkHttpOptions, checkSocketOptions } from './check-audit-target.ts';
 import type { ServerCore } from './server-core.ts';

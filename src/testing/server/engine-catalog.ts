@@ -1,5 +1,5 @@
 import type { Engine } from '../endpoint/engine.ts';
-import type { LazyPart } from '../endpoint/lazy-part.ts';
+import type { LazyPart } from '../endpoint/lazy-module.ts';
 import type { Mount } from '../records/mount.ts';
 
 /** An engine whose code is loaded when the first request needs it. */

@@ -5,7 +5,7 @@ import type { Entity, EntityAlias, Group } from '../records/identity.ts';
 import type { Mount } from '../records/mount.ts';
 import type { CoreStore } from '../storage/store.ts';
 import type { Facts } from '../wire/flavor.ts';
-import { refuse } from '../wire/refusal.ts';
+import { refuse } from '../wire/server-error.ts';
 import { entityByAlias, entityOfToken, putEntity, reread } from './entity-records.ts';
 import { addMember, allGroups, directGroups, inheritedGroups, removeMember } from './group-records.ts';
 

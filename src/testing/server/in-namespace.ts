@@ -1,4 +1,4 @@
-import { refuse, refuseMulti } from '../wire/refusal.ts';
+import { refuse, refuseMulti } from '../wire/server-error.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
 import type { LogicalInput } from './read-request.ts';
 

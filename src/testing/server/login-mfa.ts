@@ -1,11 +1,11 @@
 import { fromBase64 } from '../../core/bytes.ts';
-import type { Answer, AuthBlock } from '../endpoint/answer.ts';
 import type { TokenSpec } from '../endpoint/core.ts';
 import type { LogicalRequest } from '../endpoint/logical-request.ts';
+import type { Answer, AuthBlock } from '../endpoint/logical-response.ts';
 import { DroppedConnection } from '../wire/dropped-connection.ts';
 import { struct } from '../wire/go-json-write.ts';
 import type { Json, JsonObject } from '../wire/json.ts';
-import { multiError, refuse } from '../wire/refusal.ts';
+import { multiError, refuse } from '../wire/server-error.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
 import {
   type LoginEnforcement,

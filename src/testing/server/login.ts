@@ -1,8 +1,8 @@
-import type { Answer, LoginGrant } from '../endpoint/answer.ts';
 import type { TokenSpec } from '../endpoint/core.ts';
 import type { LogicalRequest } from '../endpoint/logical-request.ts';
+import type { Answer, LoginGrant } from '../endpoint/logical-response.ts';
 import type { Mount } from '../records/mount.ts';
-import { refuse } from '../wire/refusal.ts';
+import { refuse } from '../wire/server-error.ts';
 import { secondFactorFor } from './login-mfa.ts';
 import type { ServerCore } from './server-core.ts';
 

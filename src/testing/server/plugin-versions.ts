@@ -1,6 +1,6 @@
 import type { Facts } from '../wire/flavor.ts';
 import { goQuote } from '../wire/go-quote.ts';
-import { refuse } from '../wire/refusal.ts';
+import { refuse } from '../wire/server-error.ts';
 import { type PluginType, pluginVersion } from './shipped-plugins.ts';
 
 /** Returns a `plugin_version` as servers write it, such as `v1.0.0` for `1`, or rejects it. */

@@ -4,7 +4,7 @@ import { DurationError, fieldSeconds } from '../wire/go-duration.ts';
 import type { JsonObject } from '../wire/json.ts';
 import type { WireRequest } from '../wire/message.ts';
 import { parseLogicalBody, queryMembers } from '../wire/parse-body.ts';
-import { Refusal, refuse, refuseMulti } from '../wire/refusal.ts';
+import { Refusal, refuse, refuseMulti } from '../wire/server-error.ts';
 import { parseGoBool } from '../wire/weak-decode.ts';
 
 /** What a request to a mounted engine asks for. */

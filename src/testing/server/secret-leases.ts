@@ -1,12 +1,12 @@
 import type { Random } from '../controls/seeded-random.ts';
-import type { SecretLease } from '../endpoint/answer.ts';
 import type { Engine, Place } from '../endpoint/engine.ts';
 import type { LogicalRequest } from '../endpoint/logical-request.ts';
+import type { SecretLease } from '../endpoint/logical-response.ts';
 import type { Mount } from '../records/mount.ts';
 import type { TokenEntry } from '../records/token.ts';
 import type { CoreStore } from '../storage/store.ts';
 import type { JsonObject } from '../wire/json.ts';
-import { Refusal, refuse } from '../wire/refusal.ts';
+import { Refusal, refuse } from '../wire/server-error.ts';
 import { calculateTtl } from './calculate-ttl.ts';
 import type { MountTable } from './mount-table.ts';
 

@@ -1,9 +1,9 @@
 import type { DatabaseListener } from '../controls/database-users.ts';
 import type { FakeClock } from '../controls/fake-clock.ts';
 import type { Random } from '../controls/seeded-random.ts';
-import type { LoginGrant } from '../endpoint/answer.ts';
 import type { Core } from '../endpoint/core.ts';
 import type { Endpoint, Engine, Place } from '../endpoint/engine.ts';
+import type { LoginGrant } from '../endpoint/logical-response.ts';
 import { endpointOf, routeIndexOf } from '../endpoint/route-index.ts';
 import type { Operation } from '../policy/decision.ts';
 import type { PolicyAcl } from '../policy/index.ts';

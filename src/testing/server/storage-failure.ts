@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { StorageFaultMode } from '../controls/faults.ts';
 import type { Storage } from '../storage/storage.ts';
-import { type Refusal, refuse, refuseMulti } from '../wire/refusal.ts';
+import { type Refusal, refuse, refuseMulti } from '../wire/server-error.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
 
 /** Thrown when a write to the storage fails. The client sees different errors, depending on what was written. */

@@ -1,13 +1,13 @@
 import { fromBase64, toBase64 } from '../../core/bytes.ts';
 import type { FakeClock } from '../controls/fake-clock.ts';
 import type { Random } from '../controls/seeded-random.ts';
-import type { AuthBlock, LoginGrant } from '../endpoint/answer.ts';
 import type { TokenSpec, Tokens } from '../endpoint/core.ts';
+import type { AuthBlock, LoginGrant } from '../endpoint/logical-response.ts';
 import type { Namespace } from '../records/namespace.ts';
 import type { TokenEntry } from '../records/token.ts';
 import type { CoreStore } from '../storage/store.ts';
 import type { Facts } from '../wire/flavor.ts';
-import { refuse } from '../wire/refusal.ts';
+import { refuse } from '../wire/server-error.ts';
 import { calculateTtl } from './calculate-ttl.ts';
 import type { IdentityStore } from './identity-store.ts';
 import type { MountTable } from './mount-table.ts';

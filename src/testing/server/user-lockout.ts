@@ -1,6 +1,6 @@
 import type { Call } from '../endpoint/engine.ts';
 import type { Storage } from '../storage/storage.ts';
-import { refuse } from '../wire/refusal.ts';
+import { refuse } from '../wire/server-error.ts';
 
 type Failures = { readonly count: number; readonly lastMs: number };
 

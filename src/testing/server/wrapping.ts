@@ -1,11 +1,11 @@
-import type { Answer, WrapInfo } from '../endpoint/answer.ts';
 import type { LogicalRequest } from '../endpoint/logical-request.ts';
+import type { Answer, WrapInfo } from '../endpoint/logical-response.ts';
 import type { Mount } from '../records/mount.ts';
 import type { Namespace } from '../records/namespace.ts';
 import type { TokenEntry } from '../records/token.ts';
 import { goTime } from '../wire/go-time.ts';
 import type { Json } from '../wire/json.ts';
-import { Refusal, refuse } from '../wire/refusal.ts';
+import { Refusal, refuse } from '../wire/server-error.ts';
 import type { ServerCore } from './server-core.ts';
 
 /** What is behind a wrapping token. */

@@ -1,10 +1,10 @@
 import { coreOf, nodeOf } from '../cluster/node-of.ts';
-import type { Covering } from '../endpoint/covering.ts';
 import { endpoints } from '../endpoint/endpoints.ts';
 import type { RouteTable } from '../endpoint/engine.ts';
+import type { Covering } from '../endpoint/route-coverage.ts';
 import { enableAudit } from '../server/enable-audit.ts';
 import type { Json } from '../wire/json.ts';
-import { refuse } from '../wire/refusal.ts';
+import { refuse } from '../wire/server-error.ts';
 
 /** The routes of the contract that this table implements. */
 export type AuditRoutes = `${string} /sys/audit${string}` | `${string} /sys/config/auditing${string}`;

@@ -1,12 +1,12 @@
 import { coreOf } from '../cluster/node-of.ts';
-import type { Answer } from '../endpoint/answer.ts';
-import type { Covering } from '../endpoint/covering.ts';
 import { endpoints } from '../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../endpoint/engine.ts';
+import type { Answer } from '../endpoint/logical-response.ts';
+import type { Covering } from '../endpoint/route-coverage.ts';
 import type { TokenEntry } from '../records/token.ts';
-import { anyNames } from '../wire/any-names.ts';
 import type { Json } from '../wire/json.ts';
-import { refuse, refuseMulti } from '../wire/refusal.ts';
+import { anyNames } from '../wire/null-prototype.ts';
+import { refuse, refuseMulti } from '../wire/server-error.ts';
 
 const pathFields = { paths: 'comma-strings', path: 'comma-strings' } as const;
 

@@ -1,7 +1,7 @@
 import { type CorsConfig, corsKey } from '../cluster/cors.ts';
 import { endpoints } from '../endpoint/endpoints.ts';
 import type { RouteTable } from '../endpoint/engine.ts';
-import { refuseMulti } from '../wire/refusal.ts';
+import { refuseMulti } from '../wire/server-error.ts';
 
 /** Headers that scripts in a browser may always send, in each product's order. */
 const openbaoHeaders = [

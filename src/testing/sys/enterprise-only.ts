@@ -1,7 +1,7 @@
 import type { Tokens } from '../endpoint/core.ts';
 import type { Call, Endpoint, RouteTable } from '../endpoint/engine.ts';
 import { type FakeFlavor, vaultFlavors } from '../wire/flavor.ts';
-import { type Refusal, refuse, refuseMulti } from '../wire/refusal.ts';
+import { type Refusal, refuse, refuseMulti } from '../wire/server-error.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
 import { readRouteListing } from './route-listing.ts';
 

@@ -1,12 +1,12 @@
 import { coreOf } from '../cluster/node-of.ts';
-import type { Covering } from '../endpoint/covering.ts';
 import { endpoints } from '../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../endpoint/engine.ts';
+import type { Covering } from '../endpoint/route-coverage.ts';
 import type { Mount } from '../records/mount.ts';
 import type { TokenEntry } from '../records/token.ts';
 import type { ServerCore } from '../server/server-core.ts';
 import type { Json, JsonObject } from '../wire/json.ts';
-import { refuse } from '../wire/refusal.ts';
+import { refuse } from '../wire/server-error.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
 import { mountInfo } from './mounts/mount-info.ts';
 

@@ -1,8 +1,8 @@
 import { coreOf } from '../cluster/node-of.ts';
-import type { Answer } from '../endpoint/answer.ts';
-import type { Covering } from '../endpoint/covering.ts';
 import { endpoints } from '../endpoint/endpoints.ts';
 import type { RouteTable } from '../endpoint/engine.ts';
+import type { Answer } from '../endpoint/logical-response.ts';
+import type { Covering } from '../endpoint/route-coverage.ts';
 import type { TokenEntry } from '../records/token.ts';
 import { rootNamespace } from '../server/root-namespace.ts';
 import type { StoredLease } from '../server/secret-leases.ts';
@@ -10,7 +10,7 @@ import type { ServerCore } from '../server/server-core.ts';
 import { vaultFlavors } from '../wire/flavor.ts';
 import { goTime } from '../wire/go-time.ts';
 import type { JsonObject } from '../wire/json.ts';
-import { refuse, refuseMulti } from '../wire/refusal.ts';
+import { refuse, refuseMulti } from '../wire/server-error.ts';
 
 const prefix = 'sys/expire/id/';
 

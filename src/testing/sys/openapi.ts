@@ -6,7 +6,7 @@ import type { Mount } from '../records/mount.ts';
 import type { Facts } from '../wire/flavor.ts';
 import { struct, writeGoJson } from '../wire/go-json-write.ts';
 import type { JsonObject } from '../wire/json.ts';
-import { refuse } from '../wire/refusal.ts';
+import { refuse } from '../wire/server-error.ts';
 import { unsupportedSysRoutes } from './unsupported-routes.ts';
 
 const fields = { generic_mount_paths: 'bool', context: 'string' } as const;

@@ -1,7 +1,7 @@
-import type { Answer } from '../endpoint/answer.ts';
 import type { Core } from '../endpoint/core.ts';
 import { endpoints } from '../endpoint/endpoints.ts';
 import type { RouteTable } from '../endpoint/engine.ts';
+import type { Answer } from '../endpoint/logical-response.ts';
 import { generatePassword, tryOut } from '../password-policy/generate-password.ts';
 import {
   type PasswordPolicy,
@@ -11,7 +11,7 @@ import {
 import { scanKeys } from '../server/scan-keys.ts';
 import { vaultFlavors } from '../wire/flavor.ts';
 import { decodeBase64 } from '../wire/go-base64.ts';
-import { refuseMulti } from '../wire/refusal.ts';
+import { refuseMulti } from '../wire/server-error.ts';
 
 const prefix = 'sys/password_policy/';
 

@@ -1,15 +1,15 @@
 import { coreOf } from '../cluster/node-of.ts';
-import type { Answer } from '../endpoint/answer.ts';
-import type { Covering } from '../endpoint/covering.ts';
 import { endpoints } from '../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../endpoint/engine.ts';
+import type { Answer } from '../endpoint/logical-response.ts';
+import type { Covering } from '../endpoint/route-coverage.ts';
 import { controlGroupPolicy, parsePolicy } from '../policy/index.ts';
 import type { StoredPolicy } from '../server/policy-store.ts';
-import { anyNames } from '../wire/any-names.ts';
 import type { Facts } from '../wire/flavor.ts';
 import { goTime } from '../wire/go-time.ts';
 import type { Json, JsonObject } from '../wire/json.ts';
-import { refuse } from '../wire/refusal.ts';
+import { anyNames } from '../wire/null-prototype.ts';
+import { refuse } from '../wire/server-error.ts';
 
 const openbao = ['openbao-2.7', 'openbao-2.6'] as const;
 

@@ -15,7 +15,7 @@ import type { ServerCore } from '../server/server-core.ts';
 import { checkName } from '../wire/check-name.ts';
 import { vaultFlavors } from '../wire/flavor.ts';
 import type { JsonObject } from '../wire/json.ts';
-import { refuse } from '../wire/refusal.ts';
+import { refuse } from '../wire/server-error.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
 
 /** Rate limits and their configuration. These editions have no limits for the number of leases. */

@@ -1,5 +1,5 @@
 import type { FakeNode } from '../cluster/world.ts';
-import type { Covering } from '../endpoint/covering.ts';
+import type { Covering } from '../endpoint/route-coverage.ts';
 import type { Facts } from '../wire/flavor.ts';
 import type { WireRequest, WireResponse } from '../wire/message.ts';
 import { errorsReply } from '../wire/reply.ts';

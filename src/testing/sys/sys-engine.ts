@@ -1,8 +1,8 @@
 import type { Engine, RouteTable } from '../endpoint/engine.ts';
 import { auditRoutes } from './audit.ts';
 import { capabilityRoutes } from './capabilities.ts';
-import { disabledRoutes } from './closed-doors.ts';
 import { corsRoutes } from './cors.ts';
+import { disabledRoutes } from './disabled-routes.ts';
 import { enterpriseOnlyRoutes } from './enterprise-only.ts';
 import { internalRoutes } from './internal.ts';
 import { withCeremoniesOfVault2 } from './keys/ceremonies-with-token.ts';

@@ -1,13 +1,13 @@
 import { createHash } from 'node:crypto';
-import type { Answer } from '../endpoint/answer.ts';
 import { checkRandomBytes } from '../endpoint/check-random-bytes.ts';
 import type { Core } from '../endpoint/core.ts';
 import { endpoints } from '../endpoint/endpoints.ts';
 import type { RouteTable } from '../endpoint/engine.ts';
-import { frameWarnings } from '../endpoint/frame-warnings.ts';
 import { hashAlgorithm } from '../endpoint/hash-algorithms.ts';
+import type { Answer } from '../endpoint/logical-response.ts';
+import { frameWarnings } from '../endpoint/parameter-warnings.ts';
 import { decodeBase64 } from '../wire/go-base64.ts';
-import { refuse } from '../wire/refusal.ts';
+import { refuse } from '../wire/server-error.ts';
 
 const hashFields = { input: 'string', algorithm: 'string', format: 'string' } as const;
 // `source` belongs to the longer paths; on the short one it is accepted and ignored

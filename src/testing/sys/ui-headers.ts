@@ -1,7 +1,7 @@
 import type { Core } from '../endpoint/core.ts';
 import { endpoints } from '../endpoint/endpoints.ts';
 import type { RouteTable } from '../endpoint/engine.ts';
-import { refuse } from '../wire/refusal.ts';
+import { refuse } from '../wire/server-error.ts';
 
 const prefix = 'core/ui/headers/';
 

@@ -1,11 +1,11 @@
 import { coreOf } from '../cluster/node-of.ts';
-import type { Covering } from '../endpoint/covering.ts';
 import { endpoints } from '../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../endpoint/engine.ts';
+import type { Covering } from '../endpoint/route-coverage.ts';
 import type { TokenEntry } from '../records/token.ts';
 import { keepWrapped, wrappedBy, wrappingToken } from '../server/wrapping.ts';
 import { goTime } from '../wire/go-time.ts';
-import { refuse } from '../wire/refusal.ts';
+import { refuse } from '../wire/server-error.ts';
 
 /** The routes of the contract that this table implements. */
 export type WrappingRoutes = `${string} /sys/wrapping/${string}`;

@@ -1,4 +1,4 @@
-import { refuseMulti } from './refusal.ts';
+import { refuseMulti } from './server-error.ts';
 
 /** Rejects a name that the pattern of the server's route does not match. */
 export function checkName(name: string): string {

@@ -1,8 +1,8 @@
-import { anyNames } from './any-names.ts';
 import type { Facts } from './flavor.ts';
 import { GoSyntaxError, parseGoJson, TooComplex } from './go-json-parse.ts';
 import type { Json, JsonObject } from './json.ts';
-import { type Refusal, refuse } from './refusal.ts';
+import { anyNames } from './null-prototype.ts';
+import { type Refusal, refuse } from './server-error.ts';
 import { Texts } from './weak-decode.ts';
 
 const utf8 = new TextDecoder('utf-8', { ignoreBOM: true });

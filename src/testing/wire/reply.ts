@@ -1,7 +1,7 @@
 import { struct, writeGoJson } from './go-json-write.ts';
 import type { Json } from './json.ts';
 import type { WireResponse } from './message.ts';
-import type { Refusal } from './refusal.ts';
+import type { Refusal } from './server-error.ts';
 
 const nothing = new Uint8Array();
 

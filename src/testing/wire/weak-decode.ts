@@ -1,7 +1,7 @@
-import { anyNames } from './any-names.ts';
 import type { Facts } from './flavor.ts';
 import { goQuote } from './go-quote.ts';
 import type { Json, JsonObject } from './json.ts';
+import { anyNames } from './null-prototype.ts';
 
 /** A value that cannot be converted, with the server's words. */
 export class Refused {

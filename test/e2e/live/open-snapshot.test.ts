@@ -1,10 +1,10 @@
 import { randomBytes } from 'node:crypto';
 import { expect, it } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
-import { openSnapshot } from '../../../src/lifecycle/opening/open-snapshot.ts';
+import { openSnapshot } from '../../../src/lifecycle/snapshot-reader/open-snapshot.ts';
 import { initAndUnseal, startCluster } from '../../servers/index.ts';
 import { describeOnServers } from '../../servers/vitest/index.ts';
-import { enableKv, snapshotOf } from '../../unit/lifecycle/opening/random-tree.ts';
+import { enableKv, snapshotOf } from '../../unit/lifecycle/snapshot-reader/random-tree.ts';
 
 describeOnServers('a snapshot of a server with auto-unseal', flavor => {
   async function snapshotUnder(type: string, settings: Readonly<Record<string, string>>) {

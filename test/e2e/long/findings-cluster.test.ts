@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { listBackups } from '../../../src/lifecycle/backups/list-backups.ts';
 import { takeBackup } from '../../../src/lifecycle/backups/take-backup.ts';
-import { planRecovery } from '../../../src/lifecycle/members/plan-recovery.ts';
+import { planRecovery } from '../../../src/lifecycle/disaster-recovery/plan-recovery.ts';
 import {
   type AuditOptions,
   auditCluster,

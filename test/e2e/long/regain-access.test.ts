@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { VaultClient } from '../../../src/client.ts';
 import { activeNode } from '../../../src/cluster/active-node.ts';
 import { findRootTokens, rekeyCluster, unsealNode, withRootToken } from '../../../src/seal/index.ts';
-import { readCoreRecords } from '../../../src/seal/marks/read-cluster-mark.ts';
+import { readCoreRecords } from '../../../src/seal/key-generation/read-key-generation.ts';
 import { describeOnServers } from '../../servers/vitest/index.ts';
 import { memoryStore } from '../../unit/seal/memory-store.ts';
 import { startHardenedCluster } from '../live/hardened-cluster.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { VaultClient } from '../../../src/index.ts';
 import { findGoodBackup, pruneBackups, takeBackup } from '../../../src/lifecycle/index.ts';
-import { openSnapshot } from '../../../src/lifecycle/opening/open-snapshot.ts';
+import { openSnapshot } from '../../../src/lifecycle/snapshot-reader/open-snapshot.ts';
 import { backupBucket } from '../../../src/node/bucket/backup-bucket.ts';
 import { textOf } from '../../../src/node/bucket/xml.ts';
 import { signAwsRequest } from '../../../src/node/logins/sign-aws-request.ts';

@@ -1,5 +1,5 @@
+import type { BackupStorage, BackupStorageKind } from './backup-storage.ts';
 import type { Product } from './product.ts';
-import type { BackupStorage, BackupStorageKind } from './shelf.ts';
 import type { Release, SealType, Site } from './site.ts';
 
 export interface Scheme {

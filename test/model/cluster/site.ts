@@ -1,6 +1,6 @@
 import type { Clock } from '../../../src/core/clock.ts';
 import type { Transport } from '../../../src/http/transport.ts';
-import type { AutoSeal } from '../../../src/lifecycle/opening/seals.ts';
+import type { AutoSeal } from '../../../src/lifecycle/snapshot-reader/seals.ts';
 
 export type SealType = 'shamir' | 'transit';
 

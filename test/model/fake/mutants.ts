@@ -69,13 +69,13 @@ export const mutants: readonly Mutant[] = [
     to: 'state.appliedAt = Math.min(byCount, byTime) - world.random.int(4);',
   },
   {
-    file: 'front/wanted-index.ts',
+    file: 'dispatch/consistency-headers.ts',
     what: 'a standby that is behind does not say so',
     from: 'BigInt(raftIndex(node))',
     to: 'BigInt(2 ** 50)',
   },
   {
-    file: 'front/serve-on-standby.ts',
+    file: 'dispatch/serve-on-standby.ts',
     what: 'a forwarded write is done twice',
     from: 'const forward = (): WireResponse => serve(active, active.core, wire, path);',
     to: "if (wire.method === 'POST') serve(active, active.core, wire, path);\n  const forward = (): WireResponse => serve(active, active.core, wire, path);",
@@ -87,7 +87,7 @@ export const mutants: readonly Mutant[] = [
     to: '',
   },
   {
-    file: 'front/sealed-reply.ts',
+    file: 'dispatch/sealed-reply.ts',
     what: 'a sealed node says something else',
     from: "errorsReply(503, 'Vault is sealed')",
     to: "errorsReply(500, 'internal error')",

@@ -6,7 +6,7 @@ import type { BootstrapRun } from '../../../src/lifecycle/bootstrap/bootstrap-ru
 import { findLockout } from '../../../src/lifecycle/bootstrap/changes/lockout.ts';
 import { watchCluster } from '../../../src/lifecycle/watch/watch-cluster.ts';
 import { keepUnsealed } from '../../../src/seal/keep-unsealed.ts';
-import { readKeyGeneration } from '../../../src/seal/marks/read-cluster-mark.ts';
+import { readKeyGeneration } from '../../../src/seal/key-generation/read-key-generation.ts';
 import { rekeyCluster } from '../../../src/seal/rekey/rekey-cluster.ts';
 import { generateRootToken } from '../../../src/seal/root-token/generate-root-token.ts';
 import { untilReplicated } from '../../../src/seal/until-replicated.ts';

@@ -8,7 +8,7 @@ import { isVaultError, openSession, type Session, tokenMethod, VaultClient } fro
 import { openSnapshot } from '../../../src/lifecycle/index.ts';
 import { createFakeVault } from '../../../src/testing/index.ts';
 import { MemoryStore } from '../../unit/lifecycle/memory-store.ts';
-import { snapshotOf } from '../../unit/lifecycle/opening/random-tree.ts';
+import { snapshotOf } from '../../unit/lifecycle/snapshot-reader/random-tree.ts';
 import { mountPki } from '../../unit/node/certificates/tools.ts';
 import { type Change, type Samples, sampleArguments } from './sample-arguments.ts';
 import type { Export, Signature } from './signatures.ts';

@@ -2,8 +2,8 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { fakeWithSecrets } from '../../unit/lifecycle/opening/fake-with-secrets.ts';
-import { snapshotOf } from '../../unit/lifecycle/opening/random-tree.ts';
+import { fakeWithSecrets } from '../../unit/lifecycle/snapshot-reader/fake-with-secrets.ts';
+import { snapshotOf } from '../../unit/lifecycle/snapshot-reader/random-tree.ts';
 import { operatorIn } from './run-operator.ts';
 
 it('recover shows a plan, writes only with --write, prints no secret and leaves no file', async () => {

@@ -1,4 +1,4 @@
-import { oidcRedirect } from '../../../src/testing/faces/oidc-redirect.ts';
+import { oidcRedirect } from '../../../src/testing/api/oidc-redirect.ts';
 import { type HttpStandIn, startHttpStandIn } from './http-stand-in.ts';
 import { jwtIssuer } from './jwt-issuer.ts';
 

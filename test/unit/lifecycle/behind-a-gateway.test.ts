@@ -8,8 +8,8 @@ import { bootstrapCluster, openSnapshot, recoverSecrets } from '../../../src/lif
 import { withRootToken } from '../../../src/seal/index.ts';
 import { moveFolder } from '../../../src/secrets/index.ts';
 import { createFakeCluster, type FakeFlavor } from '../../../src/testing/index.ts';
-import { responseOf } from '../../support/answer-of.ts';
-import { snapshotOf } from './opening/random-tree.ts';
+import { responseOf } from '../../support/response-of.ts';
+import { snapshotOf } from './snapshot-reader/random-tree.ts';
 
 /** `vault` reaches the server through a gateway that rejects what `blocks` matches; `root` reaches it directly. */
 async function behindGateway(

@@ -2,7 +2,7 @@ import { randomBytes, randomUUID } from 'node:crypto';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { redactPath } from '../../../src/node/files/shown-path.ts';
+import { redactPath } from '../../../src/node/files/redact-path.ts';
 import { fileSink, fileSource } from '../../../src/node/files/snapshot-file.ts';
 import { spool } from '../../../src/node/files/spool.ts';
 import { failure } from '../../support/failure.ts';

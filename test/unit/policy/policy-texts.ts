@@ -1,9 +1,9 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: HCL has the same signs
 
 import { isVaultError } from '../../../src/core/errors.ts';
-import { blockKeys, capabilityNames } from '../../../src/hcl/policy-words.ts';
+import { blockKeys, capabilityNames } from '../../../src/hcl/policy-keywords.ts';
 import { lintPolicy } from '../../../src/policy/index.ts';
-import { templateWords } from '../../../src/policy/refusals/keys-filter.ts';
+import { templateWords } from '../../../src/policy/validation/keys-filter.ts';
 
 const block = (more: string, capabilities = '"read", "list"'): string =>
   `path "kv/app" {\n  capabilities = [${capabilities}]\n  ${more}\n}\n`;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
 import { type KeepUnsealedOptions, keepUnsealed } from '../../../src/seal/keep-unsealed.ts';
-import { responseOf } from '../../support/answer-of.ts';
+import { responseOf } from '../../support/response-of.ts';
 import { wrongShare } from '../../support/wrong-share.ts';
 import { openCluster } from './open-cluster.ts';
 

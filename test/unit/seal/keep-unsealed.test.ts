@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { keepUnsealed } from '../../../src/seal/keep-unsealed.ts';
 import { storedShares } from '../../../src/seal/stores/stored-shares.ts';
-import { responseOf } from '../../support/answer-of.ts';
 import { failure } from '../../support/failure.ts';
+import { responseOf } from '../../support/response-of.ts';
 import { wrongShare } from '../../support/wrong-share.ts';
 import { memoryStore } from './memory-store.ts';
 import { openCluster } from './open-cluster.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { compareKeyGenerations, type KeyMark, parseMark } from '../../../src/seal/marks/key-mark.ts';
-import { keyGenerationOfRecords } from '../../../src/seal/marks/mark-records.ts';
+import { compareKeyGenerations, type KeyMark, parseMark } from '../../../src/seal/key-generation/key-mark.ts';
+import { keyGenerationOfRecords } from '../../../src/seal/key-generation/key-records.ts';
 
 const mark: KeyMark = {
   clusterId: 'a',

@@ -7,10 +7,10 @@ import { unsealNode } from '../../../src/seal/unseal-node.ts';
 import { parseShare } from '../../../src/shamir/share-text.ts';
 import { seededRandom } from '../../../src/testing/controls/seeded-random.ts';
 import { createFakeCluster, type FakeCluster } from '../../../src/testing/index.ts';
-import { openByShares } from '../../../src/testing/storage/open-by-shares.ts';
+import { openByShares } from '../../../src/testing/storage/recover-root-key.ts';
 import type { Storage } from '../../../src/testing/storage/storage.ts';
-import { responseOf } from '../../support/answer-of.ts';
 import { movingClock } from '../../support/moving-clock.ts';
+import { responseOf } from '../../support/response-of.ts';
 import { memoryStore } from './memory-store.ts';
 
 const trials = Number(process.env['VAULT_LIFECYCLE_TRIALS'] ?? 200);

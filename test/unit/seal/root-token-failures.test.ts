@@ -5,8 +5,8 @@ import { generateRootToken } from '../../../src/seal/root-token/generate-root-to
 import { revokeRootToken } from '../../../src/seal/root-token/revoke-root-token.ts';
 import { withRootToken } from '../../../src/seal/root-token/with-root-token.ts';
 import { sysKeys } from '../../../src/sys/sys-keys.ts';
-import { responseOf } from '../../support/answer-of.ts';
 import { failure } from '../../support/failure.ts';
+import { responseOf } from '../../support/response-of.ts';
 import { networkError } from '../http/scripted-transport.ts';
 import { openCluster } from './open-cluster.ts';
 

@@ -9,11 +9,11 @@ import {
   rehearseShares,
   rekeyCluster,
 } from '../../../src/seal/index.ts';
-import { readKeyGeneration } from '../../../src/seal/marks/read-cluster-mark.ts';
+import { readKeyGeneration } from '../../../src/seal/key-generation/read-key-generation.ts';
 import { createFakeCluster } from '../../../src/testing/index.ts';
-import { responseOf } from '../../support/answer-of.ts';
 import { failure } from '../../support/failure.ts';
 import { movingClock } from '../../support/moving-clock.ts';
+import { responseOf } from '../../support/response-of.ts';
 import { memoryStore } from './memory-store.ts';
 import { openCluster } from './open-cluster.ts';
 

@@ -2,8 +2,8 @@ import { expect, it } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
 import type { Transport } from '../../../src/http/transport.ts';
 import { revokeWithRetries } from '../../../src/seal/root-token/with-root-token.ts';
-import { responseOf } from '../../support/answer-of.ts';
 import { failure } from '../../support/failure.ts';
+import { responseOf } from '../../support/response-of.ts';
 import { openCluster } from './open-cluster.ts';
 
 it('revokes a root token that a standby has not heard of yet', async () => {

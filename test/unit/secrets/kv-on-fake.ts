@@ -1,6 +1,6 @@
 import { VaultClient } from '../../../src/client.ts';
 import type { Transport } from '../../../src/http/transport.ts';
-import { responseOf } from '../../support/answer-of.ts';
+import { responseOf } from '../../support/response-of.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { openCluster } from '../seal/open-cluster.ts';
 

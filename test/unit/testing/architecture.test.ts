@@ -48,7 +48,7 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
     'sys/keys',
     'sys/namespaces',
   ],
-  'front/help': ['wire', 'records', 'endpoint', 'sys'],
+  'dispatch/help': ['wire', 'records', 'endpoint', 'sys'],
   'engines/cert': ['wire', 'endpoint', 'engines', 'x509', 'engine-parts'],
   'engines/database': [
     'wire',
@@ -70,7 +70,7 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
   'engines/radius': ['wire', 'endpoint', 'server', 'engines', 'engines/directory'],
   'engines/ssh': ['wire', 'endpoint', 'engines', 'engine-parts'],
   'engines/cloud': ['wire', 'storage', 'endpoint', 'engines', 'engines/directory', 'engine-parts'],
-  front: [
+  dispatch: [
     'wire',
     'controls',
     'storage',
@@ -94,7 +94,7 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
     'sys/status',
     'sys/keys',
     'sys',
-    'front/help',
+    'dispatch/help',
     'engines/cloud',
     'engines/cert',
     'engines/database',
@@ -108,8 +108,8 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
     'engines/ssh',
   ],
   http1: ['wire'],
-  doors: ['wire', 'controls', 'cluster', 'x509', 'front', 'http1'],
-  faces: [
+  adapters: ['wire', 'controls', 'cluster', 'x509', 'dispatch', 'http1'],
+  api: [
     'wire',
     'controls',
     'records',
@@ -120,13 +120,13 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
     'sys/keys',
     'sys',
     'engines/directory',
-    'front',
-    'doors',
+    'dispatch',
+    'adapters',
   ],
-  '.': ['wire', 'controls', 'cluster', 'front', 'doors', 'faces'],
-  msw: ['doors'],
+  '.': ['wire', 'controls', 'cluster', 'dispatch', 'adapters', 'api'],
+  msw: ['adapters'],
   'server-config': ['wire', 'cluster'],
-  launcher: ['wire', 'cluster', 'doors', 'faces', 'server-config'],
+  launcher: ['wire', 'cluster', 'adapters', 'api', 'server-config'],
 };
 
 const below = 'testing/';

@@ -1,6 +1,6 @@
 import type { Check } from '../check.ts';
 import { durationText } from '../grants/lifetime.ts';
-import type { SurveyedNode } from '../survey.ts';
+import type { SurveyedNode } from '../types/survey.ts';
 import type { Command } from '../verdict.ts';
 
 const quarter = 90 * 86_400;

@@ -8,7 +8,7 @@ import {
   reportUnknownBatchTokens,
   secretIds,
   staysValidText,
-} from '../grants/issued.ts';
+} from '../grants/issued-credentials.ts';
 import {
   durationText,
   issuesBatchTokens,
@@ -18,7 +18,7 @@ import {
   remainingLifetime,
 } from '../grants/lifetime.ts';
 import { loginRoles, policiesOf } from '../grants/login-roles.ts';
-import { lockoutPrecondition, NamespacePolicies } from '../grants/rights.ts';
+import { lockoutPrecondition, NamespacePolicies } from '../grants/permissions.ts';
 import type { NamespaceInspection } from '../inspection.ts';
 import type { SeenList } from '../seen.ts';
 import { defaultMaxTtlSeconds } from '../survey-mounts.ts';

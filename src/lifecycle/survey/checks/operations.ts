@@ -1,4 +1,8 @@
-import { compareKeyGenerations, describeKeyGeneration, type KeyMark } from '../../../seal/marks/key-mark.ts';
+import {
+  compareKeyGenerations,
+  describeKeyGeneration,
+  type KeyMark,
+} from '../../../seal/key-generation/key-mark.ts';
 import type { BackupManifest } from '../../backups/backup-manifest.ts';
 import type { Check } from '../check.ts';
 import type { Inspection } from '../inspection.ts';

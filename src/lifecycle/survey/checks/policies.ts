@@ -1,9 +1,9 @@
 import { anyName } from '../../../policy/patterns.ts';
 import type { Check } from '../check.ts';
-import { failToken, loginTokens, reportUnknownBatchTokens } from '../grants/issued.ts';
+import { failToken, loginTokens, reportUnknownBatchTokens } from '../grants/issued-credentials.ts';
 import { issuesBatchTokens } from '../grants/lifetime.ts';
 import { loginRoles, policiesOf } from '../grants/login-roles.ts';
-import { NamespacePolicies } from '../grants/rights.ts';
+import { NamespacePolicies } from '../grants/permissions.ts';
 import { isKv } from '../survey-mounts.ts';
 import { loginTypes } from '../survey-namespace.ts';
 

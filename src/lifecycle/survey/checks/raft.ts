@@ -1,8 +1,8 @@
 import { durationMs } from '../../../core/duration.ts';
 import type { Check } from '../check.ts';
 import { type Inspection, type NodesInspection, nameOf } from '../inspection.ts';
-import type { SurveyedNode } from '../survey.ts';
 import { isUnsealed } from '../survey-node.ts';
+import type { SurveyedNode } from '../types/survey.ts';
 
 export const raftChecks: readonly Check[] = [
   {

@@ -6,10 +6,10 @@ import {
   loginTokens,
   reportUnknownBatchTokens,
   staysValidText,
-} from '../grants/issued.ts';
+} from '../grants/issued-credentials.ts';
 import { durationText, lifetimeText, remainingLifetime, tokenRoleLifetime } from '../grants/lifetime.ts';
 import { loginRoles } from '../grants/login-roles.ts';
-import { lockoutPrecondition, NamespacePolicies } from '../grants/rights.ts';
+import { lockoutPrecondition, NamespacePolicies } from '../grants/permissions.ts';
 import { allows, hasLists, isOpenEnded, narrowerLists } from '../grants/token-roles.ts';
 import type { NamespaceInspection } from '../inspection.ts';
 import { olderSurvey } from '../seen.ts';

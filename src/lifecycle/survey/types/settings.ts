@@ -1,4 +1,4 @@
-import type { KeyMark } from '../../../seal/marks/key-mark.ts';
+import type { KeyMark } from '../../../seal/key-generation/key-mark.ts';
 import type { MountInfo } from '../../../sys/routes.ts';
 import type { Seen, SeenList } from '../seen.ts';
 import type {

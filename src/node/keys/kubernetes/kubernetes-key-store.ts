@@ -1,6 +1,6 @@
 import { InvalidInputError, VaultError } from '../../../core/errors.ts';
 import { checkOptions } from '../../../http/request/check-options.ts';
-import { parseMark } from '../../../seal/marks/key-mark.ts';
+import { parseMark } from '../../../seal/key-generation/key-mark.ts';
 import { compareKeys } from '../../../seal/stores/compare-keys.ts';
 import { type ClusterKeys, type KeyStore, keysExist } from '../../../seal/stores/key-store.ts';
 import { checkClusterKeys, parseClusterKeys } from '../../../seal/stores/parse-cluster-keys.ts';

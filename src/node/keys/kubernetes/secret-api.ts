@@ -4,7 +4,7 @@ import { isVaultError, type VaultError } from '../../../core/errors.ts';
 import { abortedError } from '../../../core/on-abort.ts';
 import { sleep } from '../../../core/wait.ts';
 import { type Connection, checkName, connectionOf, type KubernetesKeyStoreOptions } from './connection.ts';
-import { type ApiResponse, networkError, responseError } from './failures.ts';
+import { type ApiResponse, networkError, responseError } from './errors.ts';
 
 /** The parts of a Kubernetes secret that are used here. */
 export interface SecretObject {

@@ -1,5 +1,5 @@
-import { InvalidResponse } from './answer-errors.ts';
-import { fieldLine, maxHeadBytes, token } from './answer-head.ts';
+import { InvalidResponse } from './response-errors.ts';
+import { fieldLine, maxHeadBytes, token } from './response-head.ts';
 
 const quoted = String.raw`"(?:[\t !#-\[\]-~\x80-\xff]|\\[\t -~\x80-\xff])*"`;
 const extension = String.raw`[\t ]*;[\t ]*${token}(?:[\t ]*=[\t ]*(?:${token}|${quoted}))?`;

@@ -1,10 +1,10 @@
 import type { Socket } from 'node:net';
 import type { ConnectionExpiry } from '../connection-expiry.ts';
 import { tuneSocket } from '../keep-alive.ts';
-import { PrematureClose } from './answer-errors.ts';
-import type { ResponseHead } from './answer-head.ts';
 import type { Dial, SocketListener } from './dial.ts';
 import type { Exchange } from './exchange.ts';
+import { PrematureClose } from './response-errors.ts';
+import type { ResponseHead } from './response-head.ts';
 
 /**
  * The operating system accepts a request of this size in one write, even if a TLS socket reports the write as

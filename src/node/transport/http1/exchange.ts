@@ -1,8 +1,8 @@
 import { RequestTimer } from '../../../http/request-timer.ts';
 import type { TransportRequest, TransportResponse } from '../../../http/transport.ts';
 import { maxStringLength } from '../text-body.ts';
-import type { ResponseHead } from './answer-head.ts';
-import { ResponseReader } from './answer-reader.ts';
+import type { ResponseHead } from './response-head.ts';
+import { ResponseReader } from './response-reader.ts';
 
 /** The caller that is waiting for a response. */
 export interface ResponseWaiter {

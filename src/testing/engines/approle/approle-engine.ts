@@ -1,8 +1,8 @@
-import type { Answer } from '../../endpoint/answer.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, Engine } from '../../endpoint/engine.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import { goQuote } from '../../wire/go-quote.ts';
-import { refuse, refuseMulti } from '../../wire/refusal.ts';
+import { refuse, refuseMulti } from '../../wire/server-error.ts';
 import { listPage, pageFields } from '../list-page.ts';
 import { tokenFieldsOnly } from '../token-fields.ts';
 import { logIn, nobody, renewedLogin } from './approle-login.ts';

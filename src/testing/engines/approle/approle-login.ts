@@ -1,10 +1,10 @@
-import type { Answer, LoginGrant } from '../../endpoint/answer.ts';
 import type { Call } from '../../endpoint/engine.ts';
+import type { Answer, LoginGrant } from '../../endpoint/logical-response.ts';
 import type { TokenEntry } from '../../records/token.ts';
 import { inCidrs } from '../../server/cidr.ts';
 import { checkLockout, countFailure, forgetFailures } from '../../server/user-lockout.ts';
 import { goQuote } from '../../wire/go-quote.ts';
-import { Refusal, refuse, refuseMulti } from '../../wire/refusal.ts';
+import { Refusal, refuse, refuseMulti } from '../../wire/server-error.ts';
 import { addressesOf } from '../token-fields.ts';
 import { type AppRole, readAppRole, roleOfId } from './approle-role.ts';
 import { checkSubset, dropSecretId, findSecretId, putSecretId, type SecretId } from './secret-id.ts';

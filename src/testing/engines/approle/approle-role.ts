@@ -1,12 +1,12 @@
-import type { Answer } from '../../endpoint/answer.ts';
 import type { Call } from '../../endpoint/engine.ts';
 import type { FieldValue } from '../../endpoint/fields.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import type { Storage } from '../../storage/storage.ts';
 import { DroppedConnection } from '../../wire/dropped-connection.ts';
 import type { Facts } from '../../wire/flavor.ts';
 import { goDuration } from '../../wire/go-time.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { refuse, refuseMulti } from '../../wire/refusal.ts';
+import { refuse, refuseMulti } from '../../wire/server-error.ts';
 import { firstWrongCidr } from '../parse-addresses.ts';
 import {
   mergeTokenSettings,

@@ -1,9 +1,9 @@
-import type { Answer } from '../../endpoint/answer.ts';
 import { type EndpointSpec, endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, Endpoint } from '../../endpoint/engine.ts';
 import type { Fields } from '../../endpoint/fields.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
-import { refuse, refuseMulti } from '../../wire/refusal.ts';
+import { refuse, refuseMulti } from '../../wire/server-error.ts';
 import { firstWrongCidr } from '../parse-addresses.ts';
 import { addressesOf } from '../token-fields.ts';
 import { type AppRole, checkPeriod, oldNames, putAppRole, readAppRole } from './approle-role.ts';

@@ -1,13 +1,13 @@
-import type { Answer } from '../../endpoint/answer.ts';
 import type { Core } from '../../endpoint/core.ts';
 import type { Call } from '../../endpoint/engine.ts';
 import type { FieldValue } from '../../endpoint/fields.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import type { Storage } from '../../storage/storage.ts';
-import { anyNames } from '../../wire/any-names.ts';
 import { goQuote, goQuoteList } from '../../wire/go-quote.ts';
 import { goTime } from '../../wire/go-time.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { Refusal, refuse, refuseMulti } from '../../wire/refusal.ts';
+import { anyNames } from '../../wire/null-prototype.ts';
+import { Refusal, refuse, refuseMulti } from '../../wire/server-error.ts';
 import { areSubset, firstWrongCidr } from '../parse-addresses.ts';
 import { type AppRole, readAppRole } from './approle-role.ts';
 

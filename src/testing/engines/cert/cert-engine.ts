@@ -3,7 +3,7 @@ import type { Call, Engine } from '../../endpoint/engine.ts';
 import { certificatesIn } from '../../engine-parts/certificates-in.ts';
 import { vaultFlavors } from '../../wire/flavor.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { Refusal, refuseMulti } from '../../wire/refusal.ts';
+import { Refusal, refuseMulti } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { listPage, pageFields } from '../list-page.ts';
 import { checkSamePolicies, limitsOf } from '../login-grant.ts';

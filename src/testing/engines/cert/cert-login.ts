@@ -1,8 +1,8 @@
 import { X509Certificate } from 'node:crypto';
-import type { Answer } from '../../endpoint/answer.ts';
 import type { Call } from '../../endpoint/engine.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { keyIdsOf } from '../../x509/extensions.ts';
 import { checkAddress, grantOf } from '../login-grant.ts';

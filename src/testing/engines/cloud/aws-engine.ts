@@ -1,11 +1,11 @@
-import type { Answer } from '../../endpoint/answer.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, Engine } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import { globMatches } from '../../engine-parts/glob-matches.ts';
 import { unsupportedRoute } from '../../engine-parts/settings.ts';
 import type { Json } from '../../wire/json.ts';
-import { refuse, refuseMulti } from '../../wire/refusal.ts';
+import { refuse, refuseMulti } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { findAccount } from '../directory/accounts.ts';
 import { checkAddress, grantOf, limitsOf } from '../login-grant.ts';

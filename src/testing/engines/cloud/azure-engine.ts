@@ -1,13 +1,13 @@
-import type { Answer } from '../../endpoint/answer.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, Engine } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import { audiencesOf, timeClaim } from '../../engine-parts/read-claims.ts';
 import { unsupportedRoute } from '../../engine-parts/settings.ts';
 import { goQuote, goQuoteList } from '../../wire/go-quote.ts';
 import { goTime } from '../../wire/go-time.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { refuse, refuseMulti } from '../../wire/refusal.ts';
+import { refuse, refuseMulti } from '../../wire/server-error.ts';
 import { checkAddress, grantOf, limitsOf } from '../login-grant.ts';
 import { oldNameRows } from '../old-token-fields.ts';
 import { enterpriseProblems, type Problem, scheduleProblem } from '../setting-rules.ts';

@@ -1,11 +1,11 @@
-import type { Answer } from '../../endpoint/answer.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import { verifyJwt } from '../../engine-parts/verify-jwt.ts';
 import type { Storage } from '../../storage/storage.ts';
 import { goQuoteList } from '../../wire/go-quote.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { refuse, refuseMulti } from '../../wire/refusal.ts';
+import { refuse, refuseMulti } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { listPage } from '../list-page.ts';
 import {

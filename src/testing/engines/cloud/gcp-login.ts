@@ -1,9 +1,9 @@
-import type { Answer } from '../../endpoint/answer.ts';
 import type { Call, Engine } from '../../endpoint/engine.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import { audiencesOf, claimAt, timeClaim } from '../../engine-parts/read-claims.ts';
 import { goQuoteList } from '../../wire/go-quote.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse } from '../../wire/server-error.ts';
 import { checkAddress, checkSamePolicies, grantOf, limitsOf } from '../login-grant.ts';
 import { claimsOf, configOf, listOf, requireUnset, roleOf } from './cloud-routes.ts';
 

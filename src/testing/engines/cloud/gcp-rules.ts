@@ -2,7 +2,7 @@ import { splitList } from '../../engine-parts/settings.ts';
 import { GoSyntaxError, parseGoJson } from '../../wire/go-json-parse.ts';
 import { goQuote, goQuoteList } from '../../wire/go-quote.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
-import { refuseMulti } from '../../wire/refusal.ts';
+import { refuseMulti } from '../../wire/server-error.ts';
 import { enterpriseProblems, type Problem, scheduleProblem } from '../setting-rules.ts';
 import { listOf, type SettingsWrite } from './cloud-routes.ts';
 import { metadataNames } from './gcp-login.ts';

@@ -1,6 +1,6 @@
 import { certificatesIn } from '../../engine-parts/certificates-in.ts';
 import type { Facts } from '../../wire/flavor.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { decodeProblem } from './decode-settings.ts';
 import type { AnyRole } from './records.ts';

@@ -1,12 +1,12 @@
-import type { Answer } from '../../endpoint/answer.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, Place, RouteTable } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
-import { frameWarnings } from '../../endpoint/frame-warnings.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
+import { frameWarnings } from '../../endpoint/parameter-warnings.ts';
 import { canonicalVersion, missingVersion } from '../../server/plugin-versions.ts';
 import { shipsWith } from '../../server/shipped-plugins.ts';
 import { type Facts, vaultFlavors } from '../../wire/flavor.ts';
-import { multiError, type Refusal, refuse } from '../../wire/refusal.ts';
+import { multiError, type Refusal, refuse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { listPage, pageFields } from '../list-page.ts';
 import { changeUser } from './change-user.ts';

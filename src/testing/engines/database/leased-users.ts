@@ -1,7 +1,7 @@
-import type { Answer, EngineLease, RenewedLease, SecretLease } from '../../endpoint/answer.ts';
 import type { Place } from '../../endpoint/engine.ts';
+import type { Answer, EngineLease, RenewedLease, SecretLease } from '../../endpoint/logical-response.ts';
 import { calculateTtl } from '../../server/calculate-ttl.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse } from '../../wire/server-error.ts';
 import { changeUser, type User } from './change-user.ts';
 import { newPassword } from './new-password.ts';
 import { newUsername } from './new-username.ts';

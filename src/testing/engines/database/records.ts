@@ -1,6 +1,6 @@
 import type { Place } from '../../endpoint/engine.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { multiError, Refusal } from '../../wire/refusal.ts';
+import { multiError, Refusal } from '../../wire/server-error.ts';
 
 export type Connection = {
   readonly plugin_name: string;

@@ -1,6 +1,6 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { RouteTable } from '../../endpoint/engine.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse } from '../../wire/server-error.ts';
 import { listPage, pageFields } from '../list-page.ts';
 import { checkCredential } from './check-credential.ts';
 import { createUser } from './leased-users.ts';

@@ -3,7 +3,7 @@ import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
 import { goTime } from '../../wire/go-time.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { listPage, pageFields } from '../list-page.ts';
 import { checkCredential } from './check-credential.ts';

@@ -1,8 +1,8 @@
-import type { Answer } from '../../endpoint/answer.ts';
 import type { Core } from '../../endpoint/core.ts';
 import type { Call, Engine } from '../../endpoint/engine.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import type { Storage } from '../../storage/storage.ts';
-import type { Refusal } from '../../wire/refusal.ts';
+import type { Refusal } from '../../wire/server-error.ts';
 import { checkAddress, checkSamePolicies, grantOf, limitsOf } from '../login-grant.ts';
 import type { LoginSettings } from '../login-settings.ts';
 

@@ -1,6 +1,6 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Engine } from '../../endpoint/engine.ts';
-import { refuse, refuseMulti } from '../../wire/refusal.ts';
+import { refuse, refuseMulti } from '../../wire/server-error.ts';
 import { urlProblem } from '../../wire/url-problem.ts';
 import { findAccount } from '../directory/accounts.ts';
 import { type Directory, logInAt, renewalAt } from '../directory/directory-login.ts';

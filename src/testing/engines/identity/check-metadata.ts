@@ -1,5 +1,5 @@
 import { goQuote } from '../../wire/go-quote.ts';
-import { multiError, refuse, refuseMulti } from '../../wire/refusal.ts';
+import { multiError, refuse, refuseMulti } from '../../wire/server-error.ts';
 import { customMetadataProblems } from '../custom-metadata.ts';
 
 type Metadata = Readonly<Record<string, string>>;

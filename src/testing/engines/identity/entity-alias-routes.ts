@@ -1,7 +1,7 @@
-import type { Answer } from '../../endpoint/answer.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import type { Entity, EntityAlias } from '../../records/identity.ts';
 import {
   allAliasIds,
@@ -16,7 +16,7 @@ import { momentMs, newEntity } from '../../server/identity-store.ts';
 import type { Facts } from '../../wire/flavor.ts';
 import { goQuote } from '../../wire/go-quote.ts';
 import type { Json } from '../../wire/json.ts';
-import { type Refusal, refuse } from '../../wire/refusal.ts';
+import { type Refusal, refuse } from '../../wire/server-error.ts';
 import { checkAliasMetadata } from './check-metadata.ts';
 import { loneAliasView, mountsOfList } from './identity-views.ts';
 

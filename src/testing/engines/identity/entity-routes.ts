@@ -1,8 +1,8 @@
-import type { Answer } from '../../endpoint/answer.ts';
 import type { Core } from '../../endpoint/core.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import { unusedInput } from '../../endpoint/unused-fields.ts';
 import type { Entity } from '../../records/identity.ts';
 import {
@@ -16,7 +16,7 @@ import {
 import { directGroups, removeMember } from '../../server/group-records.ts';
 import { newEntity } from '../../server/identity-store.ts';
 import type { Json } from '../../wire/json.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse } from '../../wire/server-error.ts';
 import { checkMetadata } from './check-metadata.ts';
 import { identityPolicies } from './identity-policies.ts';
 import { entityView, mountsOfList } from './identity-views.ts';

@@ -1,7 +1,7 @@
-import type { Answer } from '../../endpoint/answer.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import type { Group, GroupAlias } from '../../records/identity.ts';
 import {
   allGroups,
@@ -14,7 +14,7 @@ import {
 import { momentMs } from '../../server/identity-store.ts';
 import { goQuote } from '../../wire/go-quote.ts';
 import type { Json } from '../../wire/json.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse } from '../../wire/server-error.ts';
 import { newGroup } from './group-routes.ts';
 import { loneGroupAliasView, mountsOfList } from './identity-views.ts';
 

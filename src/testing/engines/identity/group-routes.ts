@@ -1,8 +1,8 @@
-import type { Answer } from '../../endpoint/answer.ts';
 import type { Core } from '../../endpoint/core.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import type { Group } from '../../records/identity.ts';
 import { readEntity } from '../../server/entity-records.ts';
 import {
@@ -17,7 +17,7 @@ import {
 import { unnamed } from '../../server/identity-store.ts';
 import { goQuote } from '../../wire/go-quote.ts';
 import type { Json } from '../../wire/json.ts';
-import { refuse, refuseMulti } from '../../wire/refusal.ts';
+import { refuse, refuseMulti } from '../../wire/server-error.ts';
 import { checkMetadata } from './check-metadata.ts';
 import { identityPolicies } from './identity-policies.ts';
 import { groupView, mountsOfList } from './identity-views.ts';

@@ -1,5 +1,5 @@
 import type { Facts } from '../../wire/flavor.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse } from '../../wire/server-error.ts';
 
 /** Policies of an entity or group as they are stored: sorted and deduplicated. Vault keeps upper case. */
 export function identityPolicies(policies: readonly string[], facts: Facts): readonly string[] {

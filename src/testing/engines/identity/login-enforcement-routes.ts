@@ -14,7 +14,7 @@ import {
 } from '../../server/mfa-records.ts';
 import { checkName } from '../../wire/check-name.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse } from '../../wire/server-error.ts';
 
 const fields = {
   mfa_method_ids: 'strings',

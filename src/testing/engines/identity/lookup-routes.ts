@@ -3,7 +3,7 @@ import type { RouteTable } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
 import { entityByAlias, entityByAliasId, entityByName, readEntity } from '../../server/entity-records.ts';
 import { groupByAlias, groupByAliasId, groupByName, readGroup } from '../../server/group-records.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse } from '../../wire/server-error.ts';
 import { entityView, groupView } from './identity-views.ts';
 
 const lookupFields = {

@@ -1,10 +1,10 @@
-import type { Answer } from '../../endpoint/answer.ts';
 import type { Call } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import type { Entity, EntityAlias } from '../../records/identity.ts';
 import { dropEntity, hideAlias, putEntity, readEntity, reread } from '../../server/entity-records.ts';
 import { addMember, directGroups, readGroup, removeMember } from '../../server/group-records.ts';
-import { multiError, refuse } from '../../wire/refusal.ts';
+import { multiError, refuse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 
 export const mergeFields = {

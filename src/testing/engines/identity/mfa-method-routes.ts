@@ -1,9 +1,9 @@
 import { fromBase64, toBase64 } from '../../../core/bytes.ts';
-import type { Answer } from '../../endpoint/answer.ts';
 import type { Core } from '../../endpoint/core.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import { unusedInput } from '../../endpoint/unused-fields.ts';
 import { readEntity } from '../../server/entity-records.ts';
 import {
@@ -18,7 +18,7 @@ import {
 } from '../../server/mfa-records.ts';
 import { type TotpAlgorithm, toBase32 } from '../../server/totp.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { refuse, refuseMulti } from '../../wire/refusal.ts';
+import { refuse, refuseMulti } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 
 const totpFields = {

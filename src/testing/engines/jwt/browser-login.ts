@@ -1,9 +1,9 @@
-import type { Answer } from '../../endpoint/answer.ts';
 import type { Call } from '../../endpoint/engine.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import { audiencesOf } from '../../engine-parts/read-claims.ts';
 import { goQuote } from '../../wire/go-quote.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { type Refusal, refuse } from '../../wire/refusal.ts';
+import { type Refusal, refuse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { checkAddress } from '../login-grant.ts';
 import { readConfig } from './jwt-config.ts';

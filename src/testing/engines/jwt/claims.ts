@@ -1,9 +1,9 @@
 import { globMatches } from '../../engine-parts/glob-matches.ts';
 import { audiencesOf, claimAt, invalidToken, textClaim, timeClaim } from '../../engine-parts/read-claims.ts';
 import type { VerifiedJwt } from '../../engine-parts/verify-jwt.ts';
-import { anyNames } from '../../wire/any-names.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { anyNames } from '../../wire/null-prototype.ts';
+import { refuse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import type { JwtConfig } from './jwt-config.ts';
 import type { JwtRole } from './jwt-role.ts';

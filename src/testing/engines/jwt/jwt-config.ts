@@ -6,7 +6,7 @@ import type { Storage } from '../../storage/storage.ts';
 import type { Facts } from '../../wire/flavor.ts';
 import { goQuote } from '../../wire/go-quote.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { urlProblem } from '../../wire/url-problem.ts';
 import { type Problem, rejectFirst } from '../setting-rules.ts';

@@ -1,9 +1,9 @@
-import type { LoginGrant } from '../../endpoint/answer.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, Engine } from '../../endpoint/engine.ts';
+import type { LoginGrant } from '../../endpoint/logical-response.ts';
 import { openbao } from '../../engine-parts/settings.ts';
 import type { TokenEntry } from '../../records/token.ts';
-import { refuseMulti } from '../../wire/refusal.ts';
+import { refuseMulti } from '../../wire/server-error.ts';
 import { listPage, pageFields } from '../list-page.ts';
 import { limitsOf } from '../login-grant.ts';
 import { tokenFieldsOnly } from '../token-fields.ts';

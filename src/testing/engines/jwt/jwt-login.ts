@@ -1,9 +1,9 @@
-import type { Answer } from '../../endpoint/answer.ts';
 import type { Call } from '../../endpoint/engine.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import { readPublicKey, verifyJwt } from '../../engine-parts/verify-jwt.ts';
 import { goQuote } from '../../wire/go-quote.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { Refusal, refuse } from '../../wire/refusal.ts';
+import { Refusal, refuse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { checkAddress, grantOf } from '../login-grant.ts';
 import { checkBoundClaims, checkToken, identityOf } from './claims.ts';

@@ -1,11 +1,11 @@
-import type { Answer } from '../../endpoint/answer.ts';
 import type { Call } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import type { Storage } from '../../storage/storage.ts';
 import type { Facts } from '../../wire/flavor.ts';
 import { goQuote } from '../../wire/go-quote.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { goPrint } from '../../wire/weak-decode.ts';
 import { mergeOldNames, oldTokenFields } from '../old-token-fields.ts';

@@ -1,7 +1,7 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { RouteTable } from '../../endpoint/engine.ts';
 import { goQuote } from '../../wire/go-quote.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { beginLogin, finishLogin, loginFailed } from './browser-login.ts';
 import { readConfig } from './jwt-config.ts';

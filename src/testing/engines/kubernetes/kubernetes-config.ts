@@ -1,7 +1,7 @@
 import type { Call } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
 import { hasTrailingData, readPublicKey, trailingData } from '../../engine-parts/verify-jwt.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 
 export const configFields = {

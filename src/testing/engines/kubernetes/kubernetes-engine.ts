@@ -1,7 +1,7 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Engine } from '../../endpoint/engine.ts';
 import { vaultFlavors } from '../../wire/flavor.ts';
-import { refuseMulti } from '../../wire/refusal.ts';
+import { refuseMulti } from '../../wire/server-error.ts';
 import { listPage, pageFields } from '../list-page.ts';
 import { limitsOf } from '../login-grant.ts';
 import { tokenFieldsOnly } from '../token-fields.ts';

@@ -1,11 +1,11 @@
-import type { Answer } from '../../endpoint/answer.ts';
 import type { Call } from '../../endpoint/engine.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import { globMatches } from '../../engine-parts/glob-matches.ts';
 import { audiencesOf, claimAt, timeClaim } from '../../engine-parts/read-claims.ts';
 import { readPublicKey, verifyJwt } from '../../engine-parts/verify-jwt.ts';
 import { goQuote } from '../../wire/go-quote.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { Refusal, refuse } from '../../wire/refusal.ts';
+import { Refusal, refuse } from '../../wire/server-error.ts';
 import { checkAddress, grantOf } from '../login-grant.ts';
 import type { KubernetesConfig } from './kubernetes-config.ts';
 import { type KubernetesRole, readRole } from './kubernetes-role.ts';

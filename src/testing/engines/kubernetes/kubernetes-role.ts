@@ -1,6 +1,6 @@
-import type { Answer } from '../../endpoint/answer.ts';
 import type { Call } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import type { Storage } from '../../storage/storage.ts';
 import type { Facts } from '../../wire/flavor.ts';
 import type { JsonObject } from '../../wire/json.ts';

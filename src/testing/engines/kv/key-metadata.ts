@@ -4,7 +4,7 @@ import type { Storage } from '../../storage/storage.ts';
 import { struct } from '../../wire/go-json-write.ts';
 import { goDuration, goTime } from '../../wire/go-time.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
-import { refuseMulti } from '../../wire/refusal.ts';
+import { refuseMulti } from '../../wire/server-error.ts';
 
 /** Who made the last change. Only Vault stores it. */
 export type Attribution = {

@@ -1,9 +1,9 @@
-import type { Answer } from '../../endpoint/answer.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, Engine } from '../../endpoint/engine.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import { DurationError, parseServerDuration } from '../../wire/go-duration.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
-import { refuse, refuseMulti } from '../../wire/refusal.ts';
+import { refuse, refuseMulti } from '../../wire/server-error.ts';
 import { folderOf, scanKeys } from '../list-page.ts';
 
 /** Accepts any parameter. Only OpenBao lists the ignored ones, and only if there is an answer. */

@@ -1,8 +1,8 @@
-import type { Answer } from '../../endpoint/answer.ts';
 import type { Call } from '../../endpoint/engine.ts';
-import { anyNames } from '../../wire/any-names.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { anyNames } from '../../wire/null-prototype.ts';
+import { refuse } from '../../wire/server-error.ts';
 import { invalidPath } from './invalid-path.ts';
 import {
   addVersion,

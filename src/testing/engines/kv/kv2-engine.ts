@@ -1,7 +1,7 @@
-import type { Answer } from '../../endpoint/answer.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, Engine } from '../../endpoint/engine.ts';
-import { refuseMulti } from '../../wire/refusal.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
+import { refuseMulti } from '../../wire/server-error.ts';
 import { listPage, pageFields } from '../list-page.ts';
 import { invalidPath, notFound } from './invalid-path.ts';
 import { readConfig, readKey, uint32 } from './key-metadata.ts';

@@ -1,10 +1,10 @@
-import type { Answer } from '../../endpoint/answer.ts';
 import type { Core } from '../../endpoint/core.ts';
 import type { Call } from '../../endpoint/engine.ts';
-import { anyNames } from '../../wire/any-names.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import { goDuration } from '../../wire/go-time.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
-import { multiError, refuse } from '../../wire/refusal.ts';
+import { anyNames } from '../../wire/null-prototype.ts';
+import { multiError, refuse } from '../../wire/server-error.ts';
 import { goPrint } from '../../wire/weak-decode.ts';
 import { customMetadataProblems } from '../custom-metadata.ts';
 import { folderOf, pageOf, scanKeys } from '../list-page.ts';

@@ -4,7 +4,7 @@ import { sanitizePolicies } from '../../server/sanitize-policies.ts';
 import { checkLockout, countFailure, forgetFailures } from '../../server/user-lockout.ts';
 import type { Storage } from '../../storage/storage.ts';
 import { vaultFlavors } from '../../wire/flavor.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { findAccount } from '../directory/accounts.ts';
 import { type Directory, logInAt, renewalAt } from '../directory/directory-login.ts';

@@ -1,7 +1,7 @@
 import { createPrivateKey, type KeyObject } from 'node:crypto';
 import { certificatesIn } from '../../engine-parts/certificates-in.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { refuseMulti } from '../../wire/refusal.ts';
+import { refuseMulti } from '../../wire/server-error.ts';
 import { templateProblem } from '../../wire/template-problem.ts';
 import { enterpriseProblems, type Problem, scheduleProblem } from '../setting-rules.ts';
 

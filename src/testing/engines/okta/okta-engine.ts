@@ -1,7 +1,7 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Engine } from '../../endpoint/engine.ts';
 import { sanitizePolicies } from '../../server/sanitize-policies.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse } from '../../wire/server-error.ts';
 import { urlProblem } from '../../wire/url-problem.ts';
 import { findAccount } from '../directory/accounts.ts';
 import { type Directory, logInAt, renewalAt } from '../directory/directory-login.ts';

@@ -4,12 +4,11 @@ import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
 import { unusedInput } from '../../endpoint/unused-fields.ts';
 import { newPrivateKey } from '../../engine-parts/private-key.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { type Signer, writeCertificate, writeSigningRequest } from '../../x509/documents.ts';
 import { alternativeNames, basicConstraints, keyUsage } from '../../x509/extensions.ts';
 import { distinguishedName } from '../../x509/names.ts';
-import { certificateData, encoded, expiryMsOf, keyData, serialOf } from './certificate-answer.ts';
 import {
   checkHashBits,
   checkKeyType,
@@ -19,6 +18,7 @@ import {
   readCsr,
   requestFields,
 } from './certificate-request.ts';
+import { certificateData, encoded, expiryMsOf, keyData, serialOf } from './certificate-response.ts';
 import { checkConstraints, checkNewName } from './check-authority.ts';
 import { rebuildCrl } from './crl.ts';
 import { importIssuers } from './import-issuers.ts';

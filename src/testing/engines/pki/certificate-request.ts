@@ -7,7 +7,7 @@ import { requireDefaults, splitList, withZeroes } from '../../engine-parts/setti
 import type { Facts } from '../../wire/flavor.ts';
 import { goQuote } from '../../wire/go-quote.ts';
 import { goDuration } from '../../wire/go-time.ts';
-import { refuse, refuseMulti } from '../../wire/refusal.ts';
+import { refuse, refuseMulti } from '../../wire/server-error.ts';
 import { timeProblem } from '../../wire/time-problem.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { urlProblem } from '../../wire/url-problem.ts';

@@ -1,11 +1,11 @@
-import type { Answer } from '../../endpoint/answer.ts';
 import { type EndpointSpec, endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import { unsupportedRoute } from '../../engine-parts/settings.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse } from '../../wire/server-error.ts';
 import { fromPem } from '../../x509/der.ts';
 import { listPage, pageFields, pageOf } from '../list-page.ts';
-import { authorityOf } from './certificate-answer.ts';
+import { authorityOf } from './certificate-response.ts';
 import type { Revocation } from './crl.ts';
 import { chainOf, findIssuer, noDefaultIssuer } from './issuers.ts';
 import { revocationTimes, revoke, storedSerial } from './revocation.ts';

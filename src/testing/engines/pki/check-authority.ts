@@ -1,7 +1,7 @@
 import type { Call } from '../../endpoint/engine.ts';
 import { unusedInput } from '../../endpoint/unused-fields.ts';
 import { goQuote } from '../../wire/go-quote.ts';
-import { refuse, refuseMulti } from '../../wire/refusal.ts';
+import { refuse, refuseMulti } from '../../wire/server-error.ts';
 import { firstWrongCidr } from '../parse-addresses.ts';
 
 /** Rejects the name of a new key or issuer. An empty name is not the same as none. */

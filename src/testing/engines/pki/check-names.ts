@@ -1,6 +1,6 @@
 import { globMatches } from '../../engine-parts/glob-matches.ts';
 import type { Facts } from '../../wire/flavor.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse } from '../../wire/server-error.ts';
 import type { AlternativeNames } from '../../x509/names.ts';
 import { hasEmptyLabel, isHostname } from './certificate-request.ts';
 import type { Role } from './pki-role.ts';

@@ -1,6 +1,6 @@
 import type { Facts } from '../../wire/flavor.ts';
 import { goQuote } from '../../wire/go-quote.ts';
-import { type Refusal, refuse, refuseMulti } from '../../wire/refusal.ts';
+import { type Refusal, refuse, refuseMulti } from '../../wire/server-error.ts';
 import { timeProblem } from '../../wire/time-problem.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { firstWrongCidr } from '../parse-addresses.ts';

@@ -1,7 +1,7 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import type { Answer } from '../../endpoint/answer.ts';
 import type { Call } from '../../endpoint/engine.ts';
-import { refuse } from '../../wire/refusal.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
+import { refuse } from '../../wire/server-error.ts';
 import { rebuildCrl } from './crl.ts';
 import { addIssuer, allIssuers, type Issuer } from './issuers.ts';
 import { urlWarnings } from './url-routes.ts';

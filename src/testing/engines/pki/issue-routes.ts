@@ -1,16 +1,15 @@
 import { createPublicKey } from 'node:crypto';
-import type { Answer } from '../../endpoint/answer.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import { unusedInput } from '../../endpoint/unused-fields.ts';
 import { newPrivateKey } from '../../engine-parts/private-key.ts';
 import { openbao } from '../../engine-parts/settings.ts';
 import { goTime } from '../../wire/go-time.ts';
-import { refuse, refuseMulti } from '../../wire/refusal.ts';
+import { refuse, refuseMulti } from '../../wire/server-error.ts';
 import { type SigningRequest, writeCertificate } from '../../x509/documents.ts';
 import { alternativeNames, basicConstraints, extendedKeyUsage, keyUsage } from '../../x509/extensions.ts';
 import { distinguishedName } from '../../x509/names.ts';
-import { authorityOf, certificateData, expiryMsOf, serialOf } from './certificate-answer.ts';
 import {
   checkKeyType,
   checkRequest,
@@ -20,6 +19,7 @@ import {
   readCsr,
   requestFields,
 } from './certificate-request.ts';
+import { authorityOf, certificateData, expiryMsOf, serialOf } from './certificate-response.ts';
 import { type AskedNames, checkNames } from './check-names.ts';
 import { chainOf, signingIssuer, urlExtensions } from './issuers.ts';
 import { type Role, usableRole } from './pki-role.ts';

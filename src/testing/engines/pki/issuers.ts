@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import type { Storage } from '../../storage/storage.ts';
-import { refuseMulti } from '../../wire/refusal.ts';
+import { refuseMulti } from '../../wire/server-error.ts';
 import { type Signer, signerOf } from '../../x509/documents.ts';
 import { authorityAccess, crlLocations } from '../../x509/extensions.ts';
 

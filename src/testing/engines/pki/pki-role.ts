@@ -13,7 +13,7 @@ import {
 } from '../../engine-parts/settings.ts';
 import { checkName } from '../../wire/check-name.ts';
 import { vaultFlavors } from '../../wire/flavor.ts';
-import { Refusal, refuse } from '../../wire/refusal.ts';
+import { Refusal, refuse } from '../../wire/server-error.ts';
 import { listPage, pageFields } from '../list-page.ts';
 import { checkHashBits, checkKeyType } from './certificate-request.ts';
 import { checkStoredSettings } from './check-role.ts';

@@ -1,10 +1,10 @@
-import type { Answer } from '../../endpoint/answer.ts';
 import type { Call } from '../../endpoint/engine.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import type { Storage } from '../../storage/storage.ts';
 import { goTime } from '../../wire/go-time.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { refuse, refuseMulti } from '../../wire/refusal.ts';
-import { expiryMsOf, serialOf } from './certificate-answer.ts';
+import { refuse, refuseMulti } from '../../wire/server-error.ts';
+import { expiryMsOf, serialOf } from './certificate-response.ts';
 import { type Revocation, rebuildCrl } from './crl.ts';
 import { parseCertificate } from './import-issuers.ts';
 import { allIssuers, isSignedBy } from './issuers.ts';

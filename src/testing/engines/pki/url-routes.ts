@@ -3,7 +3,7 @@ import type { RouteTable } from '../../endpoint/engine.ts';
 import { requireDefaults, withZeroes } from '../../engine-parts/settings.ts';
 import type { Storage } from '../../storage/storage.ts';
 import type { Facts } from '../../wire/flavor.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse } from '../../wire/server-error.ts';
 import { urlProblem } from '../../wire/url-problem.ts';
 import { type Urls, urlExtensions } from './issuers.ts';
 

@@ -1,11 +1,11 @@
 import { createHash, createPrivateKey } from 'node:crypto';
-import type { Answer } from '../../endpoint/answer.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import { splitList } from '../../engine-parts/settings.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { refuse, refuseMulti } from '../../wire/refusal.ts';
+import { refuse, refuseMulti } from '../../wire/server-error.ts';
 import { defaultAuthority } from './ssh-authority.ts';
 import { type CertificateContent, typeOf, writeCertificate } from './ssh-format.ts';
 import { type Role, usableRole } from './ssh-role.ts';

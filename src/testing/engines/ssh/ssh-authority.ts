@@ -1,10 +1,10 @@
 import { createPublicKey } from 'node:crypto';
-import type { Answer } from '../../endpoint/answer.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import { type KeyKind, newPrivateKey } from '../../engine-parts/private-key.ts';
 import { requireDefaults } from '../../engine-parts/settings.ts';
-import { refuse, refuseMulti } from '../../wire/refusal.ts';
+import { refuse, refuseMulti } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { lineOf, publicKeyOf } from './ssh-format.ts';
 

@@ -13,7 +13,7 @@ import {
 import { checkName } from '../../wire/check-name.ts';
 import { goQuote } from '../../wire/go-quote.ts';
 import type { Json } from '../../wire/json.ts';
-import { refuse, refuseMulti } from '../../wire/refusal.ts';
+import { refuse, refuseMulti } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { listPage, pageFields } from '../list-page.ts';
 import { firstWrongCidr } from '../parse-addresses.ts';

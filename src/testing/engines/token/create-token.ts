@@ -1,13 +1,13 @@
-import type { Answer } from '../../endpoint/answer.ts';
 import type { TokenSpec } from '../../endpoint/core.ts';
 import type { Call } from '../../endpoint/engine.ts';
 import type { FieldValue } from '../../endpoint/fields.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import { globMatches } from '../../policy/index.ts';
 import type { TokenEntry } from '../../records/token.ts';
 import { sanitizePolicies } from '../../server/sanitize-policies.ts';
 import { DurationError, parseServerDuration } from '../../wire/go-duration.ts';
 import { goQuote, goQuoteList } from '../../wire/go-quote.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import type { TokenRole } from './token-role.ts';
 

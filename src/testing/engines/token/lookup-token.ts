@@ -3,7 +3,7 @@ import type { Call } from '../../endpoint/engine.ts';
 import type { TokenEntry } from '../../records/token.ts';
 import { goTime } from '../../wire/go-time.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse } from '../../wire/server-error.ts';
 
 /** The answer of a token lookup. `id` is the token as it was sent. */
 export function tokenView(entry: TokenEntry, id: string, core: Core): JsonObject {

@@ -1,9 +1,9 @@
-import type { Answer } from '../../endpoint/answer.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, Engine } from '../../endpoint/engine.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import type { Namespace } from '../../records/namespace.ts';
 import type { TokenEntry } from '../../records/token.ts';
-import { Refusal, refuse, refuseMulti } from '../../wire/refusal.ts';
+import { Refusal, refuse, refuseMulti } from '../../wire/server-error.ts';
 import { createFields, createToken } from './create-token.ts';
 import { knownToken, tokenView } from './lookup-token.ts';
 import { readRole, roleFields, roleView, writeRole } from './token-role.ts';

@@ -5,7 +5,7 @@ import type { Storage } from '../../storage/storage.ts';
 import { DroppedConnection } from '../../wire/dropped-connection.ts';
 import { goQuote } from '../../wire/go-quote.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse } from '../../wire/server-error.ts';
 import { AddressError, parseAddresses } from '../parse-addresses.ts';
 
 /** A token role as it is stored. `period` and others are set if they were written under these old names. */

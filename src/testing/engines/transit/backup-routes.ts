@@ -1,13 +1,13 @@
-import type { Answer } from '../../endpoint/answer.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import { checkName } from '../../wire/check-name.ts';
 import { decodeBase64, toBase64 } from '../../wire/go-base64.ts';
 import { GoSyntaxError, parseGoJson } from '../../wire/go-json-parse.ts';
 import { writeGoJson } from '../../wire/go-json-write.ts';
 import type { Json } from '../../wire/json.ts';
 import { isObject } from '../../wire/parse-body.ts';
-import { refuse, refuseMulti } from '../../wire/refusal.ts';
+import { refuse, refuseMulti } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { toBackup } from './backup-format.ts';
 import { findKey } from './find-key.ts';

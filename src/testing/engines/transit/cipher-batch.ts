@@ -1,6 +1,6 @@
 import type { Facts } from '../../wire/flavor.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
-import { refuse, refuseMulti } from '../../wire/refusal.ts';
+import { refuse, refuseMulti } from '../../wire/server-error.ts';
 
 /** One item to encrypt, decrypt or rewrap. Strings as sent. */
 export interface CipherItem {

@@ -1,10 +1,10 @@
-import type { Answer } from '../../endpoint/answer.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import { checkName } from '../../wire/check-name.ts';
 import { vaultFlavors } from '../../wire/flavor.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { type CipherItem, checkContexts, emptyItem, readCipherBatch } from './cipher-batch.ts';
 import { cipherOptions, type Direction } from './cipher-options.ts';

@@ -1,12 +1,12 @@
 import { createHash } from 'node:crypto';
-import type { Answer } from '../../endpoint/answer.ts';
 import { checkRandomBytes } from '../../endpoint/check-random-bytes.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import { hashAlgorithm } from '../../endpoint/hash-algorithms.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import { toBase64 } from '../../wire/go-base64.ts';
 import { goQuote } from '../../wire/go-quote.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse } from '../../wire/server-error.ts';
 import { decodeInput, replacedByPath } from './request-input.ts';
 
 const sources = new Set(['platform', 'seal', 'all']);

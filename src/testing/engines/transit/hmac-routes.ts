@@ -1,9 +1,9 @@
-import type { Answer } from '../../endpoint/answer.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import { checkName } from '../../wire/check-name.ts';
 import type { Json } from '../../wire/json.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse } from '../../wire/server-error.ts';
 import { findKey } from './find-key.ts';
 import { hmacAlgorithm, hmacVersion, hmacWithKey } from './hmac-with-key.ts';
 import { batchAnswer, singleAnswer } from './item-results.ts';

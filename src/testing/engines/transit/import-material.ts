@@ -2,7 +2,7 @@ import { constants, createDecipheriv, createPrivateKey, type KeyObject, privateD
 import type { Random } from '../../controls/seeded-random.ts';
 import { ed25519Key } from '../../engine-parts/ed25519.ts';
 import { decodeBase64, toBase64 } from '../../wire/go-base64.ts';
-import { refuse, refuseMulti } from '../../wire/refusal.ts';
+import { refuse, refuseMulti } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { KeyFailure } from './key-failure.ts';
 import { type KeyTypeName, keyType } from './key-types.ts';

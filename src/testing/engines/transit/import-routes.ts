@@ -2,7 +2,7 @@ import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import { newRsaKey } from '../../engine-parts/rsa-key.ts';
 import { checkName } from '../../wire/check-name.ts';
-import { refuse, refuseMulti } from '../../wire/refusal.ts';
+import { refuse, refuseMulti } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { findKey } from './find-key.ts';
 import { importedVersion, unwrapImport } from './import-material.ts';

@@ -1,4 +1,4 @@
-import type { Answer } from '../../endpoint/answer.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import { struct } from '../../wire/go-json-write.ts';
 import type { JsonObject } from '../../wire/json.ts';
 import { KeyFailure } from './key-failure.ts';

@@ -1,8 +1,8 @@
-import type { Answer } from '../../endpoint/answer.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import { checkName } from '../../wire/check-name.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse } from '../../wire/server-error.ts';
 import { findKey } from './find-key.ts';
 import { periodTooShort, shortestRotation } from './key-routes.ts';
 import { type KeyVersion, keyView, putKey, type TransitKey } from './transit-key.ts';

@@ -1,6 +1,6 @@
 import { decodeBase64 } from '../../wire/go-base64.ts';
 
-import { type Refusal, refuse, refuseMulti } from '../../wire/refusal.ts';
+import { type Refusal, refuse, refuseMulti } from '../../wire/server-error.ts';
 
 /**
  * An error from a key. In a batch it is the `error` of one item. Otherwise it is the answer: in its own words, or

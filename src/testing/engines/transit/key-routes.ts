@@ -1,11 +1,11 @@
-import type { Answer } from '../../endpoint/answer.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import { ed25519Key } from '../../engine-parts/ed25519.ts';
 import { checkName } from '../../wire/check-name.ts';
 import { vaultFlavors } from '../../wire/flavor.ts';
 import { decodeBase64, toBase64 } from '../../wire/go-base64.ts';
-import { refuse, refuseMulti } from '../../wire/refusal.ts';
+import { refuse, refuseMulti } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { listPage, pageFields } from '../list-page.ts';
 import { bytesForContext } from './derived-key.ts';

@@ -1,11 +1,11 @@
-import type { Answer } from '../../endpoint/answer.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import { checkName } from '../../wire/check-name.ts';
 import { vaultFlavors } from '../../wire/flavor.ts';
 import { decodeBase64, toBase64 } from '../../wire/go-base64.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
-import { refuse, refuseMulti } from '../../wire/refusal.ts';
+import { refuse, refuseMulti } from '../../wire/server-error.ts';
 import { type CipherItem, checkContexts, emptyItem } from './cipher-batch.ts';
 import { cipherOptions } from './cipher-options.ts';
 import { decryptWithKey, encryptWithKey } from './encrypt-with-key.ts';

@@ -2,7 +2,7 @@ import { type HashAlgorithm, hashAlgorithm } from '../../endpoint/hash-algorithm
 import type { Facts } from '../../wire/flavor.ts';
 import { decodeBase64 } from '../../wire/go-base64.ts';
 import { goQuote } from '../../wire/go-quote.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse } from '../../wire/server-error.ts';
 import { base64OrFail, KeyFailure } from './key-failure.ts';
 import { keyType } from './key-types.ts';
 import { type SignOptions, saltAuto, saltEqualsHash } from './sign-with-key.ts';

@@ -1,6 +1,6 @@
 import type { Facts } from '../../wire/flavor.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
-import { Refusal, refuse, refuseMulti } from '../../wire/refusal.ts';
+import { Refusal, refuse, refuseMulti } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { goPrint } from '../../wire/weak-decode.ts';
 import { goType } from './cipher-batch.ts';

@@ -2,7 +2,7 @@ import type { Call } from '../../endpoint/engine.ts';
 import type { Storage } from '../../storage/storage.ts';
 import { goTime } from '../../wire/go-time.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse } from '../../wire/server-error.ts';
 import { KeyFailure } from './key-failure.ts';
 import { type KeyTypeName, keyType } from './key-types.ts';
 

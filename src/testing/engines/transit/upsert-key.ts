@@ -1,5 +1,5 @@
 import type { Call } from '../../endpoint/engine.ts';
-import { type Refusal, refuse, refuseMulti } from '../../wire/refusal.ts';
+import { type Refusal, refuse, refuseMulti } from '../../wire/server-error.ts';
 import { isUpsertOff } from './key-config.ts';
 import { orRefuse } from './key-failure.ts';
 import { isKeyType, type KeyTypeName, keyType } from './key-types.ts';

@@ -1,8 +1,8 @@
-import type { Answer } from '../../endpoint/answer.ts';
 import type { Call } from '../../endpoint/engine.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import { checkName } from '../../wire/check-name.ts';
 import type { Json } from '../../wire/json.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { findKey } from './find-key.ts';
 import { hmacAlgorithm, isHmacOfKey } from './hmac-with-key.ts';

@@ -1,10 +1,10 @@
-import type { Answer, LoginGrant } from '../../endpoint/answer.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, Engine } from '../../endpoint/engine.ts';
+import type { Answer, LoginGrant } from '../../endpoint/logical-response.ts';
 import type { TokenEntry } from '../../records/token.ts';
 import { sanitizePolicies } from '../../server/sanitize-policies.ts';
 import { checkLockout, countFailure, forgetFailures } from '../../server/user-lockout.ts';
-import { Refusal, refuse, refuseMulti } from '../../wire/refusal.ts';
+import { Refusal, refuse, refuseMulti } from '../../wire/server-error.ts';
 import { listPage, pageFields } from '../list-page.ts';
 import { checkAddress, grantOf, limitsOf } from '../login-grant.ts';
 import { tokenFieldsOnly } from '../token-fields.ts';

@@ -4,7 +4,7 @@ import type { FieldValue } from '../../endpoint/fields.ts';
 import type { Storage } from '../../storage/storage.ts';
 import type { Facts } from '../../wire/flavor.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { refuse, refuseMulti } from '../../wire/refusal.ts';
+import { refuse, refuseMulti } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import {
   addressesOf,

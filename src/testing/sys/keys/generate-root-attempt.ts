@@ -3,10 +3,10 @@ import { type GenerateRootAttempt, sameBytes } from '../../cluster/key-ceremony.
 import { kmsKeyOfData } from '../../cluster/seal-migration.ts';
 import type { FakeNode } from '../../cluster/world.ts';
 import { pgp } from '../../pgp/pgp.ts';
-import { openByShares, wrongRecoveryKey } from '../../storage/open-by-shares.ts';
+import { openByShares, wrongRecoveryKey } from '../../storage/recover-root-key.ts';
 import { DroppedConnection } from '../../wire/dropped-connection.ts';
-import { refuse } from '../../wire/refusal.ts';
-import { keyLengthProblem, readKeyPart } from './key-part.ts';
+import { refuse } from '../../wire/server-error.ts';
+import { keyLengthProblem, readKeyPart } from './key-share.ts';
 import { encryptTexts, readPgpKeys } from './pgp-shares.ts';
 
 export function otpLength({ world }: FakeNode): number {

@@ -1,10 +1,10 @@
 import { nodeOf } from '../../cluster/node-of.ts';
 import type { FakeNode } from '../../cluster/world.ts';
-import type { Covering } from '../../endpoint/covering.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { RouteTable } from '../../endpoint/engine.ts';
+import type { Covering } from '../../endpoint/route-coverage.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { Refusal, refuse, refuseMulti } from '../../wire/refusal.ts';
+import { Refusal, refuse, refuseMulti } from '../../wire/server-error.ts';
 import {
   addGenerateRootPart,
   exclusiveOr,

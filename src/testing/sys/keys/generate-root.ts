@@ -1,11 +1,11 @@
 import { onActive } from '../../cluster/on-active.ts';
 import type { FakeNode } from '../../cluster/world.ts';
-import type { CoveringPaths } from '../../endpoint/covering.ts';
+import type { CoveringPaths } from '../../endpoint/route-coverage.ts';
 import { struct } from '../../wire/go-json-write.ts';
 import type { WireRequest, WireResponse } from '../../wire/message.ts';
 import { parseRawBody } from '../../wire/parse-body.ts';
-import { refuse } from '../../wire/refusal.ts';
 import { emptyReply, errorsReply, jsonReply } from '../../wire/reply.ts';
+import { refuse } from '../../wire/server-error.ts';
 import {
   addGenerateRootPart,
   otpLength,

@@ -3,7 +3,7 @@ import { type RekeyAttempt, type RekeyVerification, sameBytes } from '../../clus
 import { kmsKeyOfData } from '../../cluster/seal-migration.ts';
 import type { FakeNode } from '../../cluster/world.ts';
 import { combineParts, type SealConfig, splitKey } from '../../storage/barrier.ts';
-import { openByShares, type ShareProblem } from '../../storage/open-by-shares.ts';
+import { openByShares, type ShareProblem } from '../../storage/recover-root-key.ts';
 import { giveOut, readPgpKeys } from './pgp-shares.ts';
 import { putBackup } from './rekey-backup.ts';
 

@@ -1,9 +1,9 @@
 import { toBase64, toHex } from '../../../core/bytes.ts';
 import type { PgpKeys } from '../../cluster/key-ceremony.ts';
-import type { Answer } from '../../endpoint/answer.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import type { Storage } from '../../storage/storage.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse } from '../../wire/server-error.ts';
 
 type Backup = {
   readonly nonce: string;

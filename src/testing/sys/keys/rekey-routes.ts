@@ -1,9 +1,9 @@
 import { coreOf } from '../../cluster/node-of.ts';
-import type { Answer } from '../../endpoint/answer.ts';
-import type { Covering } from '../../endpoint/covering.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, Endpoint, RouteTable } from '../../endpoint/engine.ts';
-import { refuse, refuseMulti } from '../../wire/refusal.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
+import type { Covering } from '../../endpoint/route-coverage.ts';
+import { refuse, refuseMulti } from '../../wire/server-error.ts';
 import { deleteBackup, readBackup } from './rekey-backup.ts';
 
 const onlyOpenbao = ['openbao-2.7', 'openbao-2.6'] as const;

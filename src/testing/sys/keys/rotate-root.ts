@@ -1,19 +1,19 @@
 import { toBase64, toHex } from '../../../core/bytes.ts';
 import { changeRootKey } from '../../cluster/change-keys.ts';
+import { ForwardToActive } from '../../cluster/forward-to-active.ts';
 import type { RekeyAttempt } from '../../cluster/key-ceremony.ts';
 import { coreOf, nodeOf } from '../../cluster/node-of.ts';
-import { ForwardToActive } from '../../cluster/pass-on-to-active.ts';
 import type { FakeNode } from '../../cluster/world.ts';
-import type { Covering } from '../../endpoint/covering.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
-import { type ShareProblem, wrongRecoveryKey } from '../../storage/open-by-shares.ts';
+import type { Covering } from '../../endpoint/route-coverage.ts';
+import { type ShareProblem, wrongRecoveryKey } from '../../storage/recover-root-key.ts';
 import type { Facts, FakeFlavor } from '../../wire/flavor.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { checkShareConfig } from './check-share-config.ts';
-import { readKeyPart } from './key-part.ts';
+import { readKeyPart } from './key-share.ts';
 import {
   addRekeyPart,
   addVerificationPart,

@@ -2,8 +2,8 @@ import { stepDown as giveUp } from '../../cluster/election.ts';
 import type { FakeNode } from '../../cluster/world.ts';
 import { checkPrivileged } from '../../server/check-privileged.ts';
 import type { WireRequest, WireResponse } from '../../wire/message.ts';
-import { refuse } from '../../wire/refusal.ts';
 import { emptyReply, redirectReply } from '../../wire/reply.ts';
+import { refuse } from '../../wire/server-error.ts';
 
 export function seal(node: FakeNode, wire: WireRequest): WireResponse {
   const { state, world } = node;

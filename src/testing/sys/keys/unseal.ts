@@ -3,8 +3,8 @@ import { addUnsealPart, dropUnsealParts } from '../../cluster/unseal.ts';
 import type { FakeNode } from '../../cluster/world.ts';
 import type { WireRequest, WireResponse } from '../../wire/message.ts';
 import { parseRawBody } from '../../wire/parse-body.ts';
-import { refuse } from '../../wire/refusal.ts';
 import { jsonReply } from '../../wire/reply.ts';
+import { refuse } from '../../wire/server-error.ts';
 import { sealStatus } from '../status/seal-status.ts';
 
 export function getSealStatus(node: FakeNode): WireResponse {

@@ -3,7 +3,7 @@ import { canonicalVersion, missingVersion } from '../../server/plugin-versions.t
 import type { Facts } from '../../wire/flavor.ts';
 import { goQuote } from '../../wire/go-quote.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
-import { refuse, refuseMulti } from '../../wire/refusal.ts';
+import { refuse, refuseMulti } from '../../wire/server-error.ts';
 import { isText, tunedTtl } from './mount-config.ts';
 
 type Plugin = Pick<Mount, 'class' | 'type'>;

@@ -1,11 +1,11 @@
 import { coreOf } from '../../cluster/node-of.ts';
-import type { Answer } from '../../endpoint/answer.ts';
 import type { Call } from '../../endpoint/engine.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import type { Mount } from '../../records/mount.ts';
 import { isAgentRegistry } from '../../server/built-ins.ts';
 import { deprecationStatus, shipsWith } from '../../server/shipped-plugins.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse } from '../../wire/server-error.ts';
 import { checkPluginVersion, checkTokenKey } from './check-mount-settings.ts';
 import { mountConfig } from './mount-config.ts';
 import { pathsOf } from './mount-paths.ts';

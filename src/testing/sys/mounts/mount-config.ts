@@ -3,7 +3,7 @@ import { defaultMountConfig } from '../../server/mount-table.ts';
 import type { Facts } from '../../wire/flavor.ts';
 import { DurationError, fieldSeconds } from '../../wire/go-duration.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse } from '../../wire/server-error.ts';
 
 export function mountConfig(kind: Mount['class'], sent: JsonObject, facts: Facts): MountConfig {
   const systemMaxSeconds = facts.systemTtls.maxSeconds;

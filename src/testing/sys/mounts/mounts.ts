@@ -1,11 +1,11 @@
 import { coreOf } from '../../cluster/node-of.ts';
-import type { Answer } from '../../endpoint/answer.ts';
-import type { Covering } from '../../endpoint/covering.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
+import type { Covering } from '../../endpoint/route-coverage.ts';
 import type { Mount } from '../../records/mount.ts';
 import type { Json } from '../../wire/json.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse } from '../../wire/server-error.ts';
 import { disableMount, enableMount } from './enable-mount.ts';
 import { mountInfo } from './mount-info.ts';
 import { pathsOf } from './mount-paths.ts';

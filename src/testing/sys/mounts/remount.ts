@@ -1,12 +1,12 @@
 import { coreOf } from '../../cluster/node-of.ts';
-import type { Covering } from '../../endpoint/covering.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { RouteTable } from '../../endpoint/engine.ts';
+import type { Covering } from '../../endpoint/route-coverage.ts';
 import { isAgentRegistry } from '../../server/built-ins.ts';
 import type { Facts } from '../../wire/flavor.ts';
 import { struct } from '../../wire/go-json-write.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse } from '../../wire/server-error.ts';
 
 const prefix = 'core/migration/';
 

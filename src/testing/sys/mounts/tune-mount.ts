@@ -1,11 +1,11 @@
 import { coreOf } from '../../cluster/node-of.ts';
-import type { Answer } from '../../endpoint/answer.ts';
 import type { Call } from '../../endpoint/engine.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import { unusedInput } from '../../endpoint/unused-fields.ts';
 import type { Mount } from '../../records/mount.ts';
 import { isAgentRegistry } from '../../server/built-ins.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse } from '../../wire/server-error.ts';
 import {
   checkLockoutConfig,
   checkPluginVersion,

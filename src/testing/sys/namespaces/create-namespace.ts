@@ -1,7 +1,7 @@
 import type { NamespaceEntry } from '../../server/namespace-store.ts';
 import { PolicyStore } from '../../server/policy-store.ts';
 import type { ServerCore } from '../../server/server-core.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse } from '../../wire/server-error.ts';
 
 const reserved = ['audit', 'auth', 'cubbyhole', 'identity', 'root', 'sys'];
 

@@ -2,7 +2,7 @@ import { isObject, tokenText, valuesOf } from '../../../hcl/decode-hcl.ts';
 import { HclError, type HclItem } from '../../../hcl/hcl-tree.ts';
 import { parseHcl } from '../../../hcl/parse-hcl.ts';
 import type { SealConfig } from '../../storage/barrier.ts';
-import { refuse, refuseMulti } from '../../wire/refusal.ts';
+import { refuse, refuseMulti } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { checkShareConfig } from '../keys/check-share-config.ts';
 

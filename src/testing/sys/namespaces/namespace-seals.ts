@@ -5,13 +5,13 @@ import {
   namespaceSealStatus,
 } from '../../cluster/namespace-seals.ts';
 import { coreOf, nodeOf } from '../../cluster/node-of.ts';
-import type { Answer } from '../../endpoint/answer.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import type { NamespaceEntry } from '../../server/namespace-store.ts';
 import { decodeBase64 } from '../../wire/go-base64.ts';
-import { refuse, refuseMulti } from '../../wire/refusal.ts';
-import { keyLengthProblem } from '../keys/key-part.ts';
+import { refuse, refuseMulti } from '../../wire/server-error.ts';
+import { keyLengthProblem } from '../keys/key-share.ts';
 import { checkNamespaceName } from './create-namespace.ts';
 import { removeNamespace } from './remove-namespace.ts';
 

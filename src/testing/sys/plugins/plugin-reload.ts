@@ -1,7 +1,7 @@
-import type { Answer } from '../../endpoint/answer.ts';
 import type { Call } from '../../endpoint/engine.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import { pluginNames } from '../../server/shipped-plugins.ts';
-import { multiError, Refusal, refuse } from '../../wire/refusal.ts';
+import { multiError, Refusal, refuse } from '../../wire/server-error.ts';
 
 type AnyCall = Pick<Call, 'core' | 'request'>;
 

@@ -1,6 +1,6 @@
-import type { Answer } from '../../endpoint/answer.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { RouteTable } from '../../endpoint/engine.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import { noList } from '../../endpoint/no-list.ts';
 import {
   deprecationStatus,
@@ -10,7 +10,7 @@ import {
 } from '../../server/shipped-plugins.ts';
 import { vaultFlavors } from '../../wire/flavor.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
-import { refuse, refuseMulti } from '../../wire/refusal.ts';
+import { refuse, refuseMulti } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { pluginInfo, pluginTypes } from './plugin-catalog.ts';
 import { reloadMounts, reloadPlugin } from './plugin-reload.ts';

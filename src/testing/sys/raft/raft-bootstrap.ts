@@ -1,14 +1,14 @@
 import { toBase64 } from '../../../core/bytes.ts';
 import { nodeOf } from '../../cluster/node-of.ts';
 import type { Random } from '../../controls/seeded-random.ts';
-import type { Covering } from '../../endpoint/covering.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
+import type { Covering } from '../../endpoint/route-coverage.ts';
 import { sealConfig } from '../../storage/barrier.ts';
 import { writeBlob } from '../../storage/protobuf.ts';
 import { sealBytes } from '../../storage/seal-bytes.ts';
 import { struct } from '../../wire/go-json-write.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 
 /** The routes of the contract that this table implements. */

@@ -2,8 +2,8 @@ import { join } from '../../cluster/join.ts';
 import type { FakeNode } from '../../cluster/world.ts';
 import type { WireRequest, WireResponse } from '../../wire/message.ts';
 import { parseRawBody } from '../../wire/parse-body.ts';
-import { refuse } from '../../wire/refusal.ts';
 import { errorsReply, jsonReply } from '../../wire/reply.ts';
+import { refuse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 
 export function raftJoin(node: FakeNode, wire: WireRequest): WireResponse {

@@ -5,15 +5,15 @@ import { nodeOf } from '../../cluster/node-of.ts';
 import type { AutopilotConfig, RaftGroup } from '../../cluster/raft-group.ts';
 import { advanceSeed, packEntries, snapshotEntries } from '../../cluster/snapshot-entries.ts';
 import type { FakeNode } from '../../cluster/world.ts';
-import type { Answer } from '../../endpoint/answer.ts';
-import type { Covering } from '../../endpoint/covering.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
+import type { Covering } from '../../endpoint/route-coverage.ts';
 import { vaultFlavors } from '../../wire/flavor.ts';
 import { struct } from '../../wire/go-json-write.ts';
 import { goDuration } from '../../wire/go-time.ts';
 import type { Json } from '../../wire/json.ts';
-import { refuse, refuseMulti } from '../../wire/refusal.ts';
+import { refuse, refuseMulti } from '../../wire/server-error.ts';
 
 /** The routes of the contract that this table implements. */
 export type RaftRoutes =

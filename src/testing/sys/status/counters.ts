@@ -1,11 +1,11 @@
-import type { Answer } from '../../endpoint/answer.ts';
 import type { Core } from '../../endpoint/core.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { RouteTable } from '../../endpoint/engine.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import { allEntities } from '../../server/entity-records.ts';
 import { vaultFlavors } from '../../wire/flavor.ts';
 import { struct } from '../../wire/go-json-write.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 
 const openbao = ['openbao-2.7', 'openbao-2.6'] as const;

@@ -2,8 +2,8 @@ import type { FakeNode } from '../../cluster/world.ts';
 import { struct } from '../../wire/go-json-write.ts';
 import type { JsonObject } from '../../wire/json.ts';
 import type { WireRequest, WireResponse } from '../../wire/message.ts';
-import { Refusal, refuse } from '../../wire/refusal.ts';
 import { emptyReply, jsonReply } from '../../wire/reply.ts';
+import { Refusal, refuse } from '../../wire/server-error.ts';
 import { parseGoBool } from '../../wire/weak-decode.ts';
 
 export function health(node: FakeNode, wire: WireRequest): WireResponse {

@@ -3,8 +3,8 @@ import type { FakeNode } from '../../cluster/world.ts';
 import { struct } from '../../wire/go-json-write.ts';
 import { goTime } from '../../wire/go-time.ts';
 import type { WireResponse } from '../../wire/message.ts';
-import { refuse } from '../../wire/refusal.ts';
 import { jsonReply } from '../../wire/reply.ts';
+import { refuse } from '../../wire/server-error.ts';
 
 export function leader(node: FakeNode): WireResponse {
   const { facts, state, world, group } = node;

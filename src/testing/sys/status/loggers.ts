@@ -3,7 +3,7 @@ import type { FakeNode } from '../../cluster/world.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import { noList } from '../../endpoint/no-list.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse } from '../../wire/server-error.ts';
 
 /** Loggers of every server, then those of one product. */
 const always = [

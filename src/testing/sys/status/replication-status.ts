@@ -1,8 +1,8 @@
 import type { FakeNode } from '../../cluster/world.ts';
 import { struct } from '../../wire/go-json-write.ts';
 import type { WireRequest, WireResponse } from '../../wire/message.ts';
-import { refuse } from '../../wire/refusal.ts';
 import { jsonReply } from '../../wire/reply.ts';
+import { refuse } from '../../wire/server-error.ts';
 
 /** Vault only. Needs no token, and is not audited. */
 export function replicationStatus({ state, initialized, world }: FakeNode, wire: WireRequest): WireResponse {

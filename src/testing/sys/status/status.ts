@@ -3,14 +3,14 @@ import { changeKeyringKey, type KeysInUse, keysInUse } from '../../cluster/chang
 import { coreOf, nodeOf } from '../../cluster/node-of.ts';
 import { versionHistory } from '../../cluster/version-history.ts';
 import type { FakeNode } from '../../cluster/world.ts';
-import type { Covering } from '../../endpoint/covering.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
+import type { Covering } from '../../endpoint/route-coverage.ts';
 import { putKeyring } from '../../storage/barrier.ts';
 import { struct } from '../../wire/go-json-write.ts';
 import { goDuration, goTime } from '../../wire/go-time.ts';
 import type { Json } from '../../wire/json.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse } from '../../wire/server-error.ts';
 
 /** The routes of the contract that this table implements. */
 export type StatusRoutes =

@@ -2,7 +2,7 @@ import type { Core } from '../../endpoint/core.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { RouteTable } from '../../endpoint/engine.ts';
 import { vaultFlavors } from '../../wire/flavor.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse } from '../../wire/server-error.ts';
 
 const only = vaultFlavors;
 const flagsKey = 'core/activation-flags';

@@ -53,7 +53,7 @@ async function runService(vault: VaultClient, path: string): Promise<void> {
 }
 
 async function askCloud(): Promise<void> {
-  const { requestProvider } = await import('../../../../src/node/logins/ask-provider.ts');
+  const { requestProvider } = await import('../../../../src/node/logins/provider-request.ts');
   const headers = { 'x-vault-token': 'in-place-of-a-header-for-a-cloud' };
   await requestProvider('test', {
     url: `${origins[0]}/v1/sys/init`,

@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import type { BackupManifest } from '../../../../src/lifecycle/index.ts';
 import { ask, askLeader, caughtUp, keyringTerm } from '../ask.ts';
+import { lockMs } from '../backup-storage.ts';
 import { destroyUnneeded, noteGeneration, replaceValid } from '../custody.ts';
 import { type Backup, invariant, type Model, running, wasTold } from '../model.ts';
 import { changeTeam, logIn, restartAndUnseal, startStopped, unseal, writeSecret } from '../operator.ts';
 import { type Kill, kills, reportOf, runScript, runToEnd } from '../script.ts';
-import { lockMs } from '../shelf.ts';
 import { anyOne, pick, type Step, step } from '../step.ts';
 
 export async function backUp(model: Model, kill?: Kill): Promise<void> {

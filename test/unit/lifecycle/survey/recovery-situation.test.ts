@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { planRecovery } from '../../../../src/lifecycle/members/plan-recovery.ts';
+import { planRecovery } from '../../../../src/lifecycle/disaster-recovery/plan-recovery.ts';
 import { type ClusterSurvey, surveyCluster } from '../../../../src/lifecycle/survey/index.ts';
 import type { FakeCluster } from '../../../../src/testing/index.ts';
 import { onFake } from './on-fake.ts';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { unsealNode } from '../../../../src/lifecycle/index.ts';
 import type { UpgradePlan } from '../../../../src/lifecycle/upgrade/upgrade-plan.ts';
-import { responseOf } from '../../../support/answer-of.ts';
+import { responseOf } from '../../../support/response-of.ts';
 import { type OldFake, oldFake, rewriting } from './old-fake.ts';
 
 const restore = /never start \S+ on this data: restore before-\S+\.snap/.source;

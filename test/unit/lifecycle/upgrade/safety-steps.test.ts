@@ -5,8 +5,8 @@ import { openSession, tokenMethod, type VaultClient } from '../../../../src/inde
 import { unsealNode } from '../../../../src/lifecycle/index.ts';
 import type { UpgradeProgress } from '../../../../src/lifecycle/upgrade/upgrade-plan.ts';
 import { changesBetween } from '../../../../src/lifecycle/upgrade/version-changes.ts';
-import { responseOf } from '../../../support/answer-of.ts';
 import { failure } from '../../../support/failure.ts';
+import { responseOf } from '../../../support/response-of.ts';
 import { wrongShare } from '../../../support/wrong-share.ts';
 import { type OldFake, oldFake, rewriting } from './old-fake.ts';
 

@@ -4,9 +4,9 @@ import type { Transport } from '../../../../src/http/transport.ts';
 import { VaultClient } from '../../../../src/index.ts';
 import { bootstrapCluster } from '../../../../src/lifecycle/index.ts';
 import { createFakeCluster } from '../../../../src/testing/index.ts';
-import { responseOf } from '../../../support/answer-of.ts';
 import { failure } from '../../../support/failure.ts';
 import { movingClock } from '../../../support/moving-clock.ts';
+import { responseOf } from '../../../support/response-of.ts';
 import { type OldFake, oldFake, rewriting } from './old-fake.ts';
 
 const planOnly = true;

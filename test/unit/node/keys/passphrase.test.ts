@@ -6,7 +6,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { VaultClient } from '../../../../src/client.ts';
 import { Secret } from '../../../../src/core/secret.ts';
 import { bootstrapCluster, keyStores, rekeyCluster } from '../../../../src/lifecycle/index.ts';
-import { HiddenInput } from '../../../../src/node/keys/hidden-lines.ts';
+import { HiddenInput } from '../../../../src/node/keys/hidden-input.ts';
 import { type HolderFilesOptions, holderFiles, shareFiles } from '../../../../src/node/keys/index.ts';
 import { promptPassphrase } from '../../../../src/node/keys/passphrase.ts';
 import { createFakeCluster } from '../../../../src/testing/index.ts';

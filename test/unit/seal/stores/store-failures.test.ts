@@ -3,8 +3,8 @@ import { VaultClient } from '../../../../src/client.ts';
 import { keyStores } from '../../../../src/seal/stores/key-stores.ts';
 import { checkStoreScheme } from '../../../../src/seal/stores/store-scheme.ts';
 import { vaultKeyStore } from '../../../../src/seal/stores/vault-key-store.ts';
-import { responseOf } from '../../../support/answer-of.ts';
 import { failure } from '../../../support/failure.ts';
+import { responseOf } from '../../../support/response-of.ts';
 import { memoryStore } from '../memory-store.ts';
 import { openCluster } from '../open-cluster.ts';
 

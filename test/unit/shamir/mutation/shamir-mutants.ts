@@ -170,8 +170,8 @@ export const mutants: readonly Mutant[] = [
   mutant(
     'split',
     'a source that answers later is taken',
-    'if ((answer as Partial<Promise<void>> | undefined)?.then)',
-    'if (answer === null)',
+    'if ((result as Partial<Promise<void>> | undefined)?.then)',
+    'if (result === null)',
   ),
   mutant(
     'split',

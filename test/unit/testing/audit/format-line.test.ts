@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { AuditEvent } from '../../../../src/testing/audit/audit-event.ts';
 import { auditHash, formatAuditLine } from '../../../../src/testing/audit/index.ts';
-import type { Answer, AuthBlock } from '../../../../src/testing/endpoint/answer.ts';
+import type { Answer, AuthBlock } from '../../../../src/testing/endpoint/logical-response.ts';
 import type { Operation } from '../../../../src/testing/policy/decision.ts';
 import type { AuditDevice } from '../../../../src/testing/records/audit-device.ts';
 import type { Mount } from '../../../../src/testing/records/mount.ts';

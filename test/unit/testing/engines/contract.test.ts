@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { engineCatalog } from '../../../../src/testing/front/engine-catalog.ts';
+import { engineCatalog } from '../../../../src/testing/dispatch/engine-catalog.ts';
 
 /** The routes of a room, as its contract spells them. */
 function routesOf(module: string): string[] {

@@ -4,13 +4,13 @@ import { NodeProcess } from '../../../../src/testing/cluster/node-process.ts';
 import type { RaftGroup } from '../../../../src/testing/cluster/raft-group.ts';
 import type { FakeNode } from '../../../../src/testing/cluster/world.ts';
 import { defaultTiming, type World } from '../../../../src/testing/cluster/world.ts';
+import { Life } from '../../../../src/testing/controls/disposal.ts';
 import { FakeClock } from '../../../../src/testing/controls/fake-clock.ts';
 import { Faults } from '../../../../src/testing/controls/faults.ts';
-import { Life } from '../../../../src/testing/controls/life.ts';
 import { seededRandom } from '../../../../src/testing/controls/seeded-random.ts';
-import { lazyParts } from '../../../../src/testing/endpoint/lazy-part.ts';
-import { engineCatalog } from '../../../../src/testing/front/engine-catalog.ts';
-import { serveLogical } from '../../../../src/testing/front/serve-request.ts';
+import { engineCatalog } from '../../../../src/testing/dispatch/engine-catalog.ts';
+import { serveLogical } from '../../../../src/testing/dispatch/serve-request.ts';
+import { lazyParts } from '../../../../src/testing/endpoint/lazy-module.ts';
 import { type Flavor, factsOf } from '../../../../src/testing/wire/flavor.ts';
 import type { WireResponse } from '../../../../src/testing/wire/message.ts';
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { createFakeVault } from '../../../../src/testing/index.ts';
-import { followFake } from '../../../../src/testing/launcher/follow-fake.ts';
+import { followFake } from '../../../../src/testing/launcher/log-events.ts';
 import { ServerLog } from '../../../../src/testing/launcher/log-line.ts';
 import { ask } from '../ask.ts';
 

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { makeCertificate } from '../../../../src/testing/doors/certificate.ts';
+import { makeCertificate } from '../../../../src/testing/adapters/certificate.ts';
 import { createFakeVault } from '../../../../src/testing/index.ts';
 import { flavors } from '../../../../src/testing/wire/flavor.ts';
 import { launcherIn } from './launched.ts';

@@ -1,0 +1,230 @@
+import { InvalidInputError } from '../../core/errors.ts';
+import { type RecoveryOptions, situationOf } from '../survey/recovery-situation.ts';
+import type { ClusterSurvey } from '../survey/types/survey.ts';
+import { planFindShares, planFromSurvivors, planWithoutSurvivors } from './recover-without-quorum.ts';
+import {
+  names,
+  plan,
+  type RecoveryPlan,
+  type RecoverySituation,
+  storageOf,
+  type TroubledNode,
+} from './recovery-plan.ts';
+
+/**
+ * Plans the disaster recovery of a cluster from a survey, and chooses the least invasive action that can
+ * restore service. It sends no requests and changes nothing. A node counts as lost only if `lost` names it.
+ * Use `renderRunbook` to format the plan.
+ *
+ * @throws {@link InvalidInputError} if `lost` names an unknown or a running node, or if the plan needs a
+ *   node's id and neither `survey` nor `earlier` has it.
+ *
+ * @example
+ * ```ts
+ * console.log(renderRunbook(planRecovery(await surveyCluster(vault), { lost: ['node3'] })));
+ * ```
+ */
+export function planRecovery(survey: ClusterSurvey, options?: RecoveryOptions): RecoveryPlan;
+/**
+ * Plans the disaster recovery of a cluster from your description of its nodes, and chooses the least invasive
+ * action that can restore service. It sends no requests and changes nothing. Use `renderRunbook` to format
+ * the plan.
+ *
+ * @throws {@link InvalidInputError} if there are no nodes.
+ */
+export function planRecovery(situation: RecoverySituation): RecoveryPlan;
+export function planRecovery(
+  known: ClusterSurvey | RecoverySituation,
+  options: RecoveryOptions = {},
+): RecoveryPlan {
+  if (!Array.isArray(known?.nodes))
+    throw new InvalidInputError(
+      'nodes',
+      'is missing; pass the result of "await surveyCluster(vault)", or { nodes }',
+    );
+  if (!('haNodes' in known)) return leastInvasivePlan(known);
+  const situation = situationOf(known, options);
+  try {
+    return leastInvasivePlan(situation);
+  } catch (error) {
+    // Only peers.json needs a cluster address, and it is never guessed.
+    if (!(error instanceof InvalidInputError) || situation.nodes.every(node => node.clusterAddress))
+      throw error;
+    throw new InvalidInputError(
+      'survey',
+      'does not show the node_id and the cluster address that peers.json needs; pass a survey from before as "earlier", or describe the nodes yourself',
+    );
+  }
+}
+
+function leastInvasivePlan(situation: RecoverySituation): RecoveryPlan {
+  const { nodes, sharesAtHand = true } = situation;
+  // These nodes may never have been voters. That only becomes clear once the others are unsealed.
+  const nonMembers = nodes.filter(({ state }) => state === 'removed' || state === 'uninitialized');
+  const voters = nodes.filter(node => node.voter !== false && !nonMembers.includes(node));
+  if (nodes.length === 0) throw new InvalidInputError('nodes', 'must name at least one node');
+  const quorum = Math.floor(voters.length / 2) + 1;
+  const inState = (...states: TroubledNode['state'][]): TroubledNode[] =>
+    nodes.filter(node => states.includes(node.state));
+  const votersIn = (...states: TroubledNode['state'][]): TroubledNode[] =>
+    voters.filter(node => states.includes(node.state));
+
+  const clusterIds = [...new Set(nodes.flatMap(node => node.clusterId ?? []))];
+  if (clusterIds.length > 1) return separateClusters(nodes, clusterIds);
+  if (nodes.every(node => node.state === 'uninitialized' || node.state === 'lost'))
+    return planWithoutSurvivors(situation);
+
+  const unsealed = votersIn('active', 'standby');
+  const leader = inState('active')[0];
+  if (leader !== undefined && unsealed.length >= quorum) return planWithLeader(situation, leader);
+  if (unsealed.length >= quorum) {
+    return plan(
+      'wait',
+      unsealed,
+      `${unsealed.length} of ${voters.length} voters are unsealed and ${quorum} are enough; an election takes up to half a minute`,
+      [
+        `wait 30 s and check again; if there is still no leader, read the server log of ${names(unsealed)}: only the log says which of these causes it is`,
+        ...causesOfNoLeader(unsealed, nonMembers, nodes),
+      ],
+    );
+  }
+  const sealed = votersIn('sealed');
+  if (unsealed.length + sealed.length >= quorum) {
+    if (!sharesAtHand) return planFindShares(sealed);
+    return plan(
+      'unseal',
+      sealed,
+      `${unsealed.length} of ${voters.length} voters are unsealed, ${quorum} are needed, and ${sealed.length} are only sealed`,
+      sealed.map(node => `unseal ${withLocation(node, `at ${node.address}`)} with the cluster's key shares`),
+    );
+  }
+  const unreachable = votersIn('unreachable');
+  if (unsealed.length + sealed.length + unreachable.length >= quorum) {
+    return plan(
+      'restart',
+      unreachable,
+      `${quorum} of ${voters.length} voters are needed; those that do not respond still have their disks`,
+      [
+        ...unreachable.map(
+          node => `start ${withLocation(node, `(${node.address})`)}, or fix the network to it`,
+        ),
+        ...[...sealed, ...unreachable].map(node => `unseal ${node.id} with the cluster's key shares`),
+      ],
+    );
+  }
+  const survivors = [...unsealed, ...sealed, ...unreachable];
+  // A non-voter has the data too, and peers.json can make it a voter.
+  const nonVoters = inState('active', 'standby', 'sealed', 'unreachable').filter(
+    node => !voters.includes(node),
+  );
+  if (survivors.length + nonVoters.length === 0) {
+    const removed = inState('removed');
+    if (removed.length === 0 || situation.snapshot !== undefined) return planWithoutSurvivors(situation);
+    return planFromSurvivors(situation, removed, 'only nodes that were removed still have data');
+  }
+  const reason =
+    survivors.length === 0
+      ? 'no voter has its data any more'
+      : `${quorum} of ${voters.length} voters are needed and only ${survivors.length} still have their data`;
+  return planFromSurvivors(situation, [...survivors, ...nonVoters], reason);
+}
+
+/** Lists why unsealed voters may have no leader, each cause with its line in the log. The API looks the same for all. */
+function causesOfNoLeader(
+  unsealed: readonly TroubledNode[],
+  nonMembers: readonly TroubledNode[],
+  nodes: readonly TroubledNode[],
+): string[] {
+  const causes = [
+    '"post-unseal setup failed": the node wins the election and cannot become active, for example because it cannot open the file of an audit device; fix what that line names',
+    '"not part of stable configuration": the node_id of the node has changed; restore the old one in its configuration, restart it and unseal it',
+  ];
+  const voteFailure = '"failed to make requestVote RPC"';
+  if (unsealed.length > 1)
+    causes.push(
+      `${voteFailure} for one of ${names(unsealed)}: check that the nodes reach each other on their cluster ports, at the addresses in that line`,
+    );
+  if (nonMembers.length > 0)
+    causes.push(
+      `${voteFailure} for ${names(nonMembers)}: the cluster still counts on these; plan again and call them "lost"`,
+    );
+  // Without a leader, a survey may not have been able to list the members.
+  if (nodes.length === 1 || nodes.some(node => node.clusterAddress === ''))
+    causes.push(
+      `${voteFailure} for another node: the cluster has more voters than this plan knows; plan again with all nodes`,
+    );
+  return causes;
+}
+
+function planWithLeader(
+  { nodes, sharesAtHand = true }: RecoverySituation,
+  leader: TroubledNode,
+): RecoveryPlan {
+  const others = nodes.filter(node => node !== leader);
+  const inState = (state: TroubledNode['state']): TroubledNode[] =>
+    others.filter(node => node.state === state);
+  const sealed = inState('sealed');
+  if (sealed.length > 0) {
+    if (!sharesAtHand) return planFindShares(sealed);
+    return plan(
+      'unseal',
+      sealed,
+      `${leader.id} leads; ${names(sealed)} only need their key shares`,
+      sealed.map(node => `unseal ${withLocation(node, `at ${node.address}`)}`),
+    );
+  }
+  const unreachable = inState('unreachable');
+  if (unreachable.length > 0) {
+    return plan(
+      'restart',
+      unreachable,
+      `${leader.id} leads; ${names(unreachable)} do not respond and still have their disks`,
+      unreachable.flatMap(node => [`start ${withLocation(node, `(${node.address})`)}`, `unseal ${node.id}`]),
+    );
+  }
+  const wiped = [...inState('removed'), ...inState('uninitialized')];
+  if (wiped.length > 0) {
+    return plan(
+      'wipe-and-rejoin',
+      wiped,
+      `${leader.id} leads; removed or empty: ${names(wiped)}`,
+      wiped.flatMap(node => [
+        node.state === 'removed'
+          ? `stop ${node.id}, move ${storageOf(node)} aside, start it with an empty one`
+          : `if the cluster still lists ${node.id}, remove it (removeNode): it is empty now`,
+        `join ${node.id} to ${leader.address} and unseal it with the cluster's key shares`,
+      ]),
+    );
+  }
+  const lost = inState('lost');
+  if (lost.length > 0) {
+    return plan(
+      'replace',
+      lost,
+      `${leader.id} leads; ${names(lost)} will not come back and still count as voters`,
+      lost.map(node => `replace ${node.id} with a new node (replaceNode), or remove it (removeNode)`),
+    );
+  }
+  return plan('nothing', [], `${leader.id} leads and every node is unsealed`, []);
+}
+
+/**
+ * Returns a node's id followed by its location. If the id is unknown, it is the address, which is not
+ * repeated.
+ */
+function withLocation({ id, address }: TroubledNode, location: string): string {
+  return id === address ? id : `${id} ${location}`;
+}
+
+function separateClusters(nodes: readonly TroubledNode[], clusterIds: readonly string[]): RecoveryPlan {
+  return plan(
+    'separate-clusters',
+    nodes,
+    `the nodes belong to ${clusterIds.length} clusters; no step may mix them`,
+    [
+      ...clusterIds.map(id => `cluster ${id}: ${names(nodes.filter(node => node.clusterId === id))}`),
+      'find out which of them holds the authoritative data; take a snapshot of each that is unsealed',
+      'stop the nodes of the other, keep their data directories, and plan again with the nodes of one cluster',
+    ],
+  );
+}

@@ -1,0 +1,154 @@
+import type { VaultClient } from '../../client.ts';
+import { appliedIndexOf } from '../../cluster/applied-index.ts';
+import { isLeaderUnavailable } from '../../cluster/find-leader.ts';
+import { queryLeaderViews } from '../../cluster/leader-search.ts';
+import type { LeaderView } from '../../cluster/no-leader.ts';
+import { eachNode, queryNodes } from '../../cluster/query-nodes.ts';
+import { systemClock } from '../../core/clock.ts';
+import { isVaultError } from '../../core/errors.ts';
+import { optionalRequest, undefinedIfRejected } from './optional-request.ts';
+
+/** The state of the nodes in one poll. */
+export interface ApplyStatus {
+  /** The nodes that have the restored data. */
+  readonly applied: readonly string[];
+  readonly sealed: readonly string[];
+  /** The nodes that do not respond, such as the leader while it applies the snapshot. */
+  readonly unresponsive: readonly string[];
+  /** The unresponsive nodes that cannot be connected to. */
+  readonly down: readonly string[];
+  readonly leader: { readonly address: string; readonly data: 'new' | 'old' | 'unknown' } | undefined;
+}
+
+interface Restore {
+  /** The node that received the snapshot. */
+  readonly leader: string;
+  readonly sentinel: string | undefined;
+  /** How long the network may take for a request to any node. */
+  readonly latencyMs: number;
+  /** How long the leader took for a request before the upload. */
+  readonly roundTripMs: number;
+  readonly signal: AbortSignal | undefined;
+}
+
+/** A node counts as unresponsive if it takes this much longer than network latency explains. */
+const unresponsiveMs = 1000;
+
+/**
+ * Writes a sentinel value to the token's cubbyhole. The restore replaces the cubbyhole too, so the sentinel's
+ * absence proves that the new data is in place. Returns its path, or `undefined` if the token has no
+ * cubbyhole or may not write to it.
+ */
+export async function setSentinel(
+  leader: VaultClient,
+  signal: AbortSignal | undefined,
+): Promise<string | undefined> {
+  const path = `restore-${Math.floor(leader.random() * 1e9).toString(36)}-${leader.clock.nowMs().toString(36)}`;
+  const body = { restore: 'pending' };
+  try {
+    await leader.request('POST /cubbyhole/{+path}', { params: { path }, body, signal });
+    return path;
+  } catch (error) {
+    return undefinedIfRejected(error);
+  }
+}
+
+/** Deletes the sentinel after a failed upload. */
+export async function removeSentinel(leader: VaultClient, path: string | undefined): Promise<void> {
+  if (path === undefined) return;
+  const params = { path };
+  await optionalRequest(
+    leader,
+    (node, call) => node.request('DELETE /cubbyhole/{+path}', { ...call, params }),
+    undefined,
+  );
+}
+
+/**
+ * Polls all nodes in parallel, with a short timeout, because the active node does not respond while it
+ * applies a snapshot.
+ */
+export class ApplyWatcher {
+  readonly #vault: VaultClient;
+  readonly #restore: Restore;
+  #sawUnresponsive = false;
+  /** The leader that was seen to have the snapshot, and its raft index at that time. */
+  #restored: { readonly leader: string; readonly index: bigint } | undefined;
+
+  constructor(vault: VaultClient, restore: Restore) {
+    this.#vault = vault;
+    this.#restore = restore;
+  }
+
+  async poll(): Promise<ApplyStatus> {
+    const { leader: uploadedTo, latencyMs, roundTripMs, signal } = this.#restore;
+    const limits = { signal, nodeTimeoutMs: unresponsiveMs + latencyMs };
+    const sentMs = systemClock.monotonicMs();
+    const queryNode = async (node: VaultClient): Promise<LeaderView> => {
+      const [view] = (await queryLeaderViews(node, limits)) as readonly [LeaderView];
+      const isLate = systemClock.monotonicMs() - sentMs > unresponsiveMs + roundTripMs;
+      if (view.address === uploadedTo && (isLate || view.leader === undefined)) this.#sawUnresponsive = true;
+      return view;
+    };
+    const [views, seals] = await Promise.all([
+      Promise.all(eachNode(this.#vault).map(queryNode)),
+      queryNodes(this.#vault, (node, call) => node.request('GET /sys/seal-status', call), limits),
+    ]);
+    // Only the current leader's data counts, because the node that received the upload may have died since.
+    const active = views.find(view => view.leader?.is_self === true);
+    const data = active && (await this.#dataOf(active.address));
+    if (active !== undefined && data !== undefined && this.#restored?.leader !== active.address) {
+      // The index is read again, because the first response may be from before the leader applied the
+      // snapshot.
+      const [after] =
+        data === 'new' ? await queryLeaderViews(this.#vault.withNode(active.address), limits) : [];
+      this.#restored = after?.leader && {
+        leader: active.address,
+        index: BigInt(after.leader.raft_committed_index ?? 0),
+      };
+    }
+    const target = this.#restored?.index;
+    // A node whose data belongs to another seal responds to `sys/seal-status` with 500.
+    const sealed = seals.flatMap(({ address, response }, at) =>
+      (response?.sealed ?? views[at]?.problem === 'SEALED') ? [address] : [],
+    );
+    return {
+      applied: views
+        .filter(({ leader: own }) => target !== undefined && own && appliedIndexOf(own) >= target)
+        .map(view => view.address),
+      sealed,
+      unresponsive: views
+        .filter(({ address, leader }) => leader === undefined && !sealed.includes(address))
+        .map(view => view.address),
+      down: views.filter(({ problem }) => problem === 'NETWORK').map(view => view.address),
+      leader: active && data && { address: active.address, data },
+    };
+  }
+
+  /**
+   * Returns which data the active node has. It has the snapshot's once the sentinel, or the token itself, no
+   * longer exists.
+   */
+  async #dataOf(active: string): Promise<'new' | 'old' | 'unknown' | undefined> {
+    if (this.#restored?.leader === active) return 'new';
+    const { leader, sentinel: path, latencyMs, signal } = this.#restore;
+    if (path === undefined) {
+      // Without a sentinel, the only evidence is that the node which received the upload stops responding
+      // until it has the new data. A short pause can go unnoticed.
+      return active === leader && this.#sawUnresponsive ? 'new' : 'unknown';
+    }
+    const call = {
+      params: { path },
+      timeoutMs: unresponsiveMs + latencyMs,
+      repeat: 'never',
+      signal,
+    } as const;
+    try {
+      await this.#vault.withNode(active).request('GET /cubbyhole/{+path}', call);
+      return 'old';
+    } catch (error) {
+      if (isVaultError(error, 'NOT_FOUND') || isVaultError(error, 'PERMISSION_DENIED')) return 'new';
+      return isLeaderUnavailable(error) ? undefined : undefinedIfRejected(error);
+    }
+  }
+}

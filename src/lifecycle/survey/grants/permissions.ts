@@ -1,0 +1,166 @@
+import { isVaultError } from '../../../core/errors.ts';
+import { Grants } from '../../../policy/grants.ts';
+import { covers, exampleOf, mayReach } from '../../../policy/patterns.ts';
+import { privilegeOf } from '../../../policy/privileges.ts';
+import { type PolicyBlock, readPolicy } from '../../../policy/read-policy.ts';
+import type { NamespaceInspection } from '../inspection.ts';
+import { notAsked, type Seen } from '../seen.ts';
+import { policiesOf, policyName } from './login-roles.ts';
+
+const folder = 'sys/policies/acl';
+const rootGeneration = ['sys/generate-root/update', 'sys/generate-root-token/update'];
+const breakGlassPath =
+  /^(?:sys\/generate-root(?:-token)?\/(?:attempt|update)|auth\/token\/(?:lookup|renew|revoke)-self)$/;
+
+export const lockoutPrecondition = 'every administrator has another way to log in';
+
+/**
+ * Evaluates the policies of one namespace. Querying a policy that the survey could not read makes the check
+ * `unknown`.
+ */
+export class NamespacePolicies {
+  readonly #it: NamespaceInspection;
+  readonly #texts: ReadonlyMap<string, Seen<string>>;
+  readonly #blocks = new Map<string, readonly PolicyBlock[] | undefined>();
+  readonly #privileges = new Map<string, string | undefined>();
+
+  constructor(it: NamespaceInspection) {
+    this.#it = it;
+    this.#texts = new Map(it.here.policies.map(entry => [entry.path, entry]));
+  }
+
+  /** All policies but `root`. */
+  names(): readonly string[] {
+    const paths = Array.from(this.#it.each(this.#it.here.policies), ([path]) => path);
+    return paths.map(path => path.slice(folder.length + 1)).filter(name => name !== 'root');
+  }
+
+  /** Whether a policy is listed in the `adminPolicies` option. */
+  isAdmin(name: string): boolean {
+    const { options, namespace } = this.#it;
+    return options.adminPolicies?.map(policyName).includes(policyName(namespace + name)) === true;
+  }
+
+  /**
+   * Returns a policy's path blocks: none if the policy does not exist, and `undefined` if it could not be
+   * read.
+   */
+  blocksOf(name: string): readonly PolicyBlock[] | undefined {
+    if (!this.#blocks.has(name)) this.#blocks.set(name, this.#read(name));
+    return this.#blocks.get(name);
+  }
+
+  grantsOf(names: readonly string[]): Grants {
+    return new Grants(names.flatMap(name => this.blocksOf(name) ?? []));
+  }
+
+  /**
+   * Describes an administrator privilege that these policies grant together, in this namespace or a
+   * descendant. Returns `undefined` if they grant none.
+   */
+  adminPrivilegeOf(names: readonly string[]): string | undefined {
+    return this.#directPrivilege(names) ?? this.#privilegeThroughLogin(names);
+  }
+
+  /**
+   * Returns the precondition for restricting a token or role with these policies, if that could lock an
+   * administrator out.
+   */
+  preconditionFor(names: readonly string[]): string | undefined {
+    const mayBeAdmin = names.some(
+      name => this.isAdmin(name) || !this.blocksOf(name) || this.adminPrivilegeOf([name]),
+    );
+    const isComplete = this.#it.here.policies.every(({ unseen }) => unseen === undefined);
+    if (mayBeAdmin || !isComplete || this.adminPrivilegeOf(names)) return lockoutPrecondition;
+    return this.#mayGenerateRoot(names) ? 'there is another login that may generate a root token' : undefined;
+  }
+
+  /** Whether these policies allow nothing but root token generation, which also requires key shares. */
+  onlyGeneratesRoot(names: readonly string[]): boolean {
+    const isNarrow = (name: string): boolean =>
+      this.blocksOf(name)?.every(
+        ({ path, capabilities }) => breakGlassPath.test(path) || capabilities.includes('deny'),
+      ) === true;
+    return !names.includes('root') && names.every(isNarrow) && this.#mayGenerateRoot(names);
+  }
+
+  #mayGenerateRoot(names: readonly string[]): boolean {
+    const grants = this.grantsOf(names);
+    return rootGeneration.some(path => grants.at(path)?.capabilities.has('update'));
+  }
+
+  #directPrivilege(names: readonly string[]): string | undefined {
+    const key = JSON.stringify(names);
+    if (!this.#privileges.has(key)) this.#privileges.set(key, this.#findPrivilege(names));
+    return this.#privileges.get(key);
+  }
+
+  /** Anyone who can create a secret ID has the privileges of its role, because a role ID is not a secret. */
+  #privilegeThroughLogin(names: readonly string[]): string | undefined {
+    const blocks = names.flatMap(name => this.blocksOf(name) ?? []);
+    const writable = blocks.filter(
+      ({ path, capabilities }) => capabilities.includes('update') && /(?:secret-id|[*+])$/.test(path),
+    );
+    for (const [namespace, settings] of this.#it.subtree()) {
+      if (!writable.some(({ path }) => mayReach(path, `${namespace}auth/*`))) continue;
+      const grants = new Grants(blocks);
+      const there =
+        namespace === '' ? this : new NamespacePolicies(this.#it.descendant([namespace, settings]));
+      for (const [path, role] of this.#it.each(settings.appRoles)) {
+        const grant = ['secret-id', 'custom-secret-id']
+          .map(endpoint => grants.at(`${namespace}${path}/${endpoint}`))
+          .find(one => one?.capabilities.has('update'));
+        const policies = policiesOf(role);
+        if (grant && (policies.some(name => there.isAdmin(name)) || there.#directPrivilege(policies)))
+          return `log in as an administrator, with a new secret ID of ${namespace}${path} (${grant.path})`;
+      }
+    }
+    return undefined;
+  }
+
+  #findPrivilege(names: readonly string[]): string | undefined {
+    if (names.includes('root')) return 'do everything';
+    const all = names.flatMap(name => this.blocksOf(name) ?? []);
+    for (const [namespace] of this.#it.subtree()) {
+      const blocks = namespace === '' ? all : blocksInNamespace(namespace, all);
+      const grants = new Grants(blocks);
+      for (const block of blocks)
+        for (const own of namespace === '' ? names : [undefined]) {
+          const privilege = privilegeOf(block, grants, own);
+          if (privilege !== undefined) return `${privilege} (${namespace}${block.path})`;
+        }
+    }
+    return undefined;
+  }
+
+  #read(name: string): readonly PolicyBlock[] | undefined {
+    const path = `${folder}/${name}`;
+    const absent = name.includes('{{')
+      ? notAsked(`which policy the template ${name} resolves to at login`)
+      : { value: '' };
+    // If the list of policies is incomplete, the survey has an `unseen` entry under the list's own path.
+    const text = this.#it.see(this.#texts.get(path) ?? this.#texts.get(folder) ?? absent);
+    if (text === undefined) return undefined;
+    try {
+      return text === '' ? [] : readPolicy(text);
+    } catch (error) {
+      if (!isVaultError(error)) throw error;
+      this.#it.unknown(`${this.#it.namespace}${path}: ${error.message}`);
+      return undefined;
+    }
+  }
+}
+
+/**
+ * Returns the blocks that govern paths in a descendant namespace, with their paths made relative to that
+ * namespace.
+ */
+function blocksInNamespace(namespace: string, blocks: readonly PolicyBlock[]): readonly PolicyBlock[] {
+  const grants = new Grants(blocks);
+  const depth = namespace.split('/').length - 1;
+  return blocks.flatMap(block => {
+    const path = block.path.split('/').slice(depth).join('/') || '*';
+    const example = namespace + exampleOf(path);
+    return covers(block.path, example) && grants.at(example)?.path === block.path ? { ...block, path } : [];
+  });
+}

@@ -1,0 +1,110 @@
+import { HclError, type HclItem, keyOf, parseHcl } from '../../hcl/index.ts';
+import { blockKeys, capabilityNames } from '../../hcl/policy-keywords.ts';
+import type { PolicyFinding, Product } from '../finding.ts';
+import type { PolicyBlock } from '../read-policy.ts';
+import { openbaoGroupProblems, vaultGroupProblems } from './control-group.ts';
+import { keysFilterProblem } from './keys-filter.ts';
+import { duration, integer, lastValue, parameters, string, strings, time, wrongShapes } from './values.ts';
+
+/** Vault 2.0 parses policies as 1.21 does, so one entry covers both. */
+const servers = [
+  { id: 'openbao-2.6', product: 'openbao', name: 'OpenBao 2.6' },
+  { id: 'openbao-2.7', product: 'openbao', name: 'OpenBao 2.7' },
+  { id: 'vault-1.21', product: 'vault', name: 'Vault' },
+] as const;
+
+type Server = (typeof servers)[number];
+type Rejection = Pick<PolicyFinding, 'path' | 'line' | 'message'>;
+
+const keysFilter = 'list_scan_response_keys_filter_path';
+
+const shapes = {
+  denied_parameters: parameters,
+  required_parameters: strings,
+  mfa_methods: strings,
+  subscribe_event_types: strings,
+  pagination_limit: integer,
+  expiration: time,
+  [keysFilter]: string,
+};
+
+/**
+ * Returns the reasons why servers would reject a policy. They are errors if all candidate servers reject it,
+ * and warnings otherwise.
+ */
+export function findRejections(
+  text: string,
+  blocks: readonly PolicyBlock[],
+  product: Product | undefined,
+): PolicyFinding[] {
+  const candidates = servers.filter(server => server.product === (product ?? server.product));
+  const found = new Map<string, Rejection & { readonly by: Set<string> }>();
+  const rejectingServers = new Set<Server>();
+  for (const server of candidates) {
+    for (const rejection of [
+      ...textRejections(text, server),
+      ...blocks.flatMap(block => blockRejections(block, server)),
+    ]) {
+      const key = JSON.stringify(rejection);
+      found.set(key, { ...rejection, by: new Set(found.get(key)?.by).add(server.name) });
+      rejectingServers.add(server);
+    }
+  }
+  return [...found.values()].map(({ by, message, ...place }) => ({
+    rule: 'refused',
+    severity: rejectingServers.size === candidates.length ? 'error' : 'warning',
+    ...place,
+    message: `refused by ${by.size === servers.length ? 'every server' : [...by].join(' and ')}: ${message}`,
+  }));
+}
+
+function textRejections(text: string, { product }: Server): Rejection[] {
+  const at = (line: number, message: string): Rejection => ({ path: '', line, message });
+  if (text === '') return [at(1, 'the policy is empty; write a comment if it should allow nothing')];
+  try {
+    return wrongShapes(parseHcl(text, product === 'vault'), { name: string }).map(problem => at(1, problem));
+  } catch (error) {
+    // The text has already been parsed without the check for duplicate keys, so this error is a duplicate
+    // key.
+    if (!(error instanceof HclError)) throw error;
+    return [at(Number(/ at (\d+):/.exec(error.message)?.[1] ?? 0), error.message)];
+  }
+}
+
+function blockRejections({ path, line, items, capabilities }: PolicyBlock, server: Server): Rejection[] {
+  // After a "deny", servers skip the remaining capabilities and most constraints.
+  const denies = capabilities.includes('deny');
+  const read = denies ? capabilities.slice(0, capabilities.indexOf('deny')) : capabilities;
+  const groups = items.filter(item => keyOf(item, 0) === 'control_group');
+  const problems = [
+    ...unsupported(
+      'key',
+      items.map(item => keyOf(item, 0)),
+      blockKeys[server.id],
+    ),
+    ...unsupported('capability', read, capabilityNames[server.id]),
+    ...wrongShapes(items, shapes),
+    ...(denies ? [] : limitProblems(items, capabilities)),
+    ...(server.id === 'openbao-2.7' ? groups.flatMap(openbaoGroupProblems) : []),
+    ...(server.product === 'vault' && !denies
+      ? groups.flatMap(group => vaultGroupProblems(group, capabilities))
+      : []),
+  ];
+  return problems.map(message => ({ path, line, message }));
+}
+
+function unsupported(kind: string, words: readonly string[], known: readonly string[]): string[] {
+  return words
+    .filter(word => !known.includes(word))
+    .map(word => `the ${kind} "${word}" is not supported; remove it`);
+}
+
+function limitProblems(items: readonly HclItem[], capabilities: readonly string[]): string[] {
+  const problems = wrongShapes(items, { min_wrapping_ttl: duration, max_wrapping_ttl: duration });
+  const min = lastValue(items, 'min_wrapping_ttl', duration);
+  const max = lastValue(items, 'max_wrapping_ttl', duration);
+  if (min && max && max < min) problems.push('"max_wrapping_ttl" must not be less than "min_wrapping_ttl"');
+  const template = lastValue(items, keysFilter, string);
+  const filterProblem = template && keysFilterProblem(template, capabilities);
+  return filterProblem ? [...problems, `"${keysFilter}" ${filterProblem}`] : problems;
+}

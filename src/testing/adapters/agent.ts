@@ -1,0 +1,72 @@
+import type { Agent, AgentOptions, ClientRequestArgs } from 'node:http';
+import type { Duplex } from 'node:stream';
+import type { FakeNode } from '../cluster/world.ts';
+import type { Harness } from '../dispatch/harness.ts';
+import { networkError } from './fetch.ts';
+import { MemorySocket } from './memory-socket.ts';
+import { serveHttp } from './serve-http.ts';
+
+type Connected = (error: Error | null, socket: Duplex) => void;
+
+/** What `http.request` and `https.request` pass to an agent. */
+interface Wanted extends ClientRequestArgs {
+  readonly servername?: string;
+}
+
+/**
+ * An `http.Agent` whose connections reach the nodes of one fake, without ports, sockets or TLS. It accepts `http:`
+ * and `https:` URLs and every method, and refuses other hosts.
+ */
+export function fakeAgent(harness: Harness, options: AgentOptions): Agent {
+  let ports = 49_152;
+  const open = new Set<MemorySocket>();
+  harness.life.onEnd(why => {
+    for (const server of open) server.breakLine(why('agent'));
+  });
+  const createConnection = (wanted: Wanted, connected?: Connected): Duplex | undefined => {
+    const url = urlOf(wanted);
+    const node = nodeAt(harness, url);
+    ports = ports === 65_535 ? 49_152 : ports + 1;
+    const [client, server] = MemorySocket.pair(ports, Number(url.port));
+    const gone = harness.life.refusal('agent');
+    if (gone !== undefined || node === undefined || !node.state.alive) {
+      connected?.(gone ?? networkError('ECONNREFUSED', url), client);
+      return undefined;
+    }
+    open.add(server);
+    server.once('close', () => open.delete(server));
+    serveHttp(harness, node, server, {
+      remoteAddress: '127.0.0.1',
+      remotePort: ports,
+      throws: true,
+      lingerMs: 0,
+      reset: error =>
+        server.breakLine(error instanceof Error ? error : networkError('ECONNRESET', undefined)),
+    });
+    return client;
+  };
+  // loads node:http only for those who use an agent
+  const { Agent } = process.getBuiltinModule('node:http');
+  // without a protocol, so that https.request accepts it too
+  return Object.assign(new Agent(options), { createConnection, protocol: undefined, defaultPort: undefined });
+}
+
+function urlOf({ host, hostname, port, protocol, _defaultAgent }: Wanted): URL {
+  const secure =
+    protocol === 'https:' || (_defaultAgent as { protocol?: string } | undefined)?.protocol === 'https:';
+  const name = host ?? hostname ?? '127.0.0.1';
+  const number = port === 80 && secure ? 443 : (port ?? (secure ? 443 : 80));
+  const bracketed = name.includes(':') && !name.startsWith('[') ? `[${name}]` : name;
+  return new URL(`${secure ? 'https' : 'http'}://${bracketed}:${number}`);
+}
+
+/** Ignores the scheme, and takes `localhost` for 127.0.0.1. */
+function nodeAt(harness: Harness, url: URL): FakeNode | undefined {
+  const places = [url.host, url.host.replace(/^localhost(?=:|$)/, '127.0.0.1')];
+  for (const place of places) {
+    const node =
+      harness.nodeAt(new URL(`http://${place}`).origin) ?? harness.nodeAt(new URL(`https://${place}`).origin);
+    if (node !== undefined) return node;
+  }
+  return undefined;
+}

@@ -1,0 +1,236 @@
+import type { FakeNode } from '../cluster/world.ts';
+import type { Harness } from '../dispatch/harness.ts';
+import type { WireRequest, WireResponse } from '../wire/message.ts';
+
+const most = 20;
+const noBody = new Uint8Array();
+const bodiless = new Set([101, 103, 204, 205, 304]);
+
+/**
+ * A `fetch` that reaches the nodes of one fake and nothing else. A path without a host goes to `home`; with
+ * `anyHost`, every address that is not a node's own does so too. Redirects, signals and errors work as in the
+ * platform's `fetch`.
+ */
+export function fakeFetch(
+  harness: Harness,
+  home: FakeNode | (() => FakeNode),
+  { anyHost = false }: { readonly anyHost?: boolean } = {},
+): typeof globalThis.fetch {
+  return async (input, init) => {
+    harness.life.check('fetch');
+    const node = typeof home === 'function' ? home() : home;
+    const asked = await readRequest(input, init, node.url);
+    return await send(harness, asked, 0, anyHost ? { origin: asked.url.origin, node } : undefined);
+  };
+}
+
+/** An address that leads to a node and is not its own, such as a load balancer's. */
+interface Front {
+  readonly origin: string;
+  readonly node: FakeNode;
+}
+
+interface Asked {
+  readonly url: URL;
+  readonly method: string;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: Uint8Array;
+  readonly redirect: RequestRedirect;
+  readonly signal: AbortSignal | undefined;
+}
+
+async function send(
+  harness: Harness,
+  asked: Asked,
+  redirects: number,
+  front: Front | undefined,
+): Promise<Response> {
+  const { url, signal } = asked;
+  if (signal?.aborted) throw signal.reason;
+  const node = harness.nodeAt(url.origin) ?? (url.origin === front?.origin ? front.node : undefined);
+  if (node === undefined) throw failed(networkError('ECONNREFUSED', url));
+  const outcome = await untilLeft(harness.exchange(node, toWire(asked), signal), signal);
+  if (outcome.kind === 'cut') {
+    const { partial, code, chance } = outcome;
+    if (partial)
+      return toResponse(harness, partial.response, asked, redirects, { bytes: partial.bytes, chance });
+    throw failed(networkError(code, url, chance));
+  }
+  const { response } = outcome;
+  const location = response.headers.find(([name]) => name.toLowerCase() === 'location')?.[1];
+  const moves = [301, 302, 303, 307, 308].includes(response.status) && location !== undefined;
+  if (!moves || asked.redirect === 'manual') return toResponse(harness, response, asked, redirects);
+  if (asked.redirect === 'error') throw failed(new Error('unexpected redirect'));
+  if (redirects >= most) throw failed(new Error('redirect count exceeded'));
+  return await send(
+    harness,
+    redirected(asked, response.status, new URL(location, url)),
+    redirects + 1,
+    front,
+  );
+}
+
+/**
+ * Keeps the process alive while a request waits that its caller can abort, as an open connection would. The timer of
+ * `AbortSignal.timeout` alone does not.
+ */
+async function untilLeft<T>(outcome: T | Promise<T>, signal: AbortSignal | undefined): Promise<T> {
+  if (signal === undefined || !(outcome instanceof Promise)) return outcome;
+  const connection = setInterval(() => {}, 60_000);
+  try {
+    return await outcome;
+  } finally {
+    clearInterval(connection);
+  }
+}
+
+function redirected(asked: Asked, status: number, url: URL): Asked {
+  const becomesGet =
+    status === 303 ? asked.method !== 'HEAD' : (status === 301 || status === 302) && asked.method === 'POST';
+  const headers: Record<string, string> = { ...asked.headers };
+  if (url.origin !== asked.url.origin) {
+    delete headers['authorization'];
+    delete headers['cookie'];
+  }
+  return becomesGet ? { ...asked, url, headers, method: 'GET', body: noBody } : { ...asked, url, headers };
+}
+
+async function readRequest(
+  input: string | URL | Request,
+  init: RequestInit | undefined,
+  base: string,
+): Promise<Asked> {
+  if (input instanceof Request) {
+    const merged = init === undefined ? input : new Request(input, init);
+    return {
+      url: new URL(merged.url),
+      method: merged.method,
+      headers: Object.fromEntries(merged.headers),
+      body: merged.body === null ? noBody : new Uint8Array(await merged.arrayBuffer()),
+      redirect: merged.redirect,
+      signal: merged.signal,
+    };
+  }
+  // an object of another class is not a path
+  const url = typeof input === 'string' ? new URL(input, base) : new URL(String(input));
+  if (url.username !== '' || url.password !== '') {
+    throw new TypeError(`Request cannot be constructed from a URL that includes credentials`);
+  }
+  const method = normalMethod(init?.method ?? 'GET');
+  const headers = readHeaders(init?.headers);
+  const given = init?.body ?? undefined;
+  if (given !== undefined && (method === 'GET' || method === 'HEAD')) {
+    throw new TypeError('Request with GET/HEAD method cannot have body.');
+  }
+  return {
+    url,
+    method,
+    headers,
+    body: given === undefined ? noBody : await readBody(given, headers),
+    redirect: init?.redirect ?? 'follow',
+    signal: init?.signal ?? undefined,
+  };
+}
+
+function normalMethod(method: string): string {
+  if (!/^[!#$%&'*+.^_`|~0-9A-Za-z-]+$/.test(method))
+    throw new TypeError(`'${method}' is not a valid HTTP method.`);
+  const upper = method.toUpperCase();
+  if (['CONNECT', 'TRACE', 'TRACK'].includes(upper))
+    throw new TypeError(`'${method}' HTTP method is unsupported.`);
+  return ['DELETE', 'GET', 'HEAD', 'OPTIONS', 'POST', 'PUT'].includes(upper) ? upper : method;
+}
+
+function readHeaders(given: RequestInit['headers'] | undefined): Record<string, string> {
+  const headers: Record<string, string> = {};
+  if (given === undefined) return headers;
+  // checks names and values as the platform does
+  for (const [name, value] of new Headers(given)) headers[name] = value;
+  return headers;
+}
+
+async function readBody(body: BodyInit, headers: Record<string, string>): Promise<Uint8Array> {
+  if (typeof body === 'string') {
+    headers['content-type'] ??= 'text/plain;charset=UTF-8';
+    return new TextEncoder().encode(body);
+  }
+  if (body instanceof Uint8Array) return body;
+  const response = new Response(body);
+  const type = response.headers.get('content-type');
+  if (type !== null) headers['content-type'] ??= type;
+  return new Uint8Array(await response.arrayBuffer());
+}
+
+function toWire({ url, method, headers, body }: Asked): WireRequest {
+  return {
+    method,
+    target: url.pathname + url.search,
+    headers,
+    body,
+    remoteAddress: '127.0.0.1',
+    remotePort: 49_152,
+  };
+}
+
+/** Where a body is cut off, and whether `buggify` did it. */
+interface BreaksOff {
+  readonly bytes: number;
+  readonly chance: string | undefined;
+}
+
+function toResponse(
+  { clock }: Harness,
+  wire: WireResponse,
+  asked: Asked,
+  redirects: number,
+  upTo?: BreaksOff,
+): Response {
+  const headers = new Headers(wire.headers as [string, string][]);
+  headers.set('Date', new Date(clock.now()).toUTCString());
+  const unsized = asked.method === 'HEAD' && wire.body.length === 0;
+  if (!wire.chunked && !bodiless.has(wire.status) && !unsized)
+    headers.set('Content-Length', String(wire.body.length));
+  const empty = bodiless.has(wire.status) || asked.method === 'HEAD';
+  const body = empty
+    ? null
+    : upTo === undefined
+      ? (wire.body as Uint8Array<ArrayBuffer>)
+      : cutStream(wire.body, upTo);
+  const response = new Response(body, { status: wire.status, headers });
+  Object.defineProperties(response, {
+    url: { value: asked.url.href },
+    redirected: { value: redirects > 0 },
+  });
+  return response;
+}
+
+/** A body that breaks off after this many bytes. */
+function cutStream(body: Uint8Array, { bytes, chance }: BreaksOff): ReadableStream<Uint8Array> {
+  let sent = false;
+  return new ReadableStream<Uint8Array>({
+    pull(controller) {
+      if (!sent && bytes > 0) controller.enqueue(body.subarray(0, bytes));
+      else
+        controller.error(
+          new TypeError('terminated', { cause: networkError('ECONNRESET', undefined, chance) }),
+        );
+      sent = true;
+    },
+  });
+}
+
+function failed(cause: Error): TypeError {
+  return new TypeError('fetch failed', { cause });
+}
+
+/** The error that Node reports for a failed connection. If `buggify` caused it, its cause names the seed. */
+export function networkError(
+  code: 'ECONNREFUSED' | 'ECONNRESET',
+  url: URL | undefined,
+  chance?: string,
+): Error {
+  const text =
+    code === 'ECONNREFUSED' ? `connect ECONNREFUSED ${url?.host ?? ''}`.trimEnd() : 'socket hang up';
+  const error = chance === undefined ? new Error(text) : new Error(text, { cause: new Error(chance) });
+  return Object.assign(error, { code, syscall: code === 'ECONNREFUSED' ? 'connect' : 'read' });
+}

@@ -1,0 +1,132 @@
+import { toHex } from '../../core/bytes.ts';
+import { InvalidInputError } from '../../core/errors.ts';
+import { fakeFetch } from '../adapters/fetch.ts';
+import { initialize } from '../cluster/initialize.ts';
+import { settle } from '../cluster/settle.ts';
+import { unsealWith } from '../cluster/unseal.ts';
+import type { FakeNode } from '../cluster/world.ts';
+import { checkMembers } from '../controls/check-argument.ts';
+import { rootNamespace } from '../server/root-namespace.ts';
+import { checkShareConfig } from '../sys/keys/check-share-config.ts';
+import type { FakeFlavor, Flavor } from '../wire/flavor.ts';
+import { Fake, openDiagnostics } from './fake.ts';
+import type { FakeVaultOptions } from './fake-options.ts';
+import { vaultRules } from './option-rules.ts';
+
+/** The hex-encoded key shares and the root token. Both are empty if the fake was created uninitialized. */
+export interface FakeKeys {
+  readonly unseal: readonly string[];
+  readonly root: string;
+}
+
+/** A fake Vault or OpenBao server that runs in this process. */
+export class FakeVault<F extends FakeFlavor = Flavor> extends Fake<F> {
+  readonly fetch: typeof globalThis.fetch;
+  readonly keys: FakeKeys;
+  readonly #node: FakeNode;
+
+  constructor(options: FakeVaultOptions<F> = {}) {
+    checkMembers('createFakeVault', options, vaultRules());
+    const url = new URL(options.url ?? 'http://127.0.0.1:8200').origin;
+    const dev = (options.state ?? 'dev') === 'dev';
+    const diagnostics = dev ? { ...openDiagnostics, ...options.diagnostics } : (options.diagnostics ?? {});
+    super({ ui: dev, ...options, diagnostics }, options.storage ?? 'inmem', [
+      { id: options.nodeId ?? 'node1', url },
+    ]);
+    const [node] = this.world.nodes;
+    this.#node = node as FakeNode;
+    this.fetch = fakeFetch(this.world, this.#node);
+    const state = options.state ?? 'dev';
+    if (state !== 'dev' && options.rootToken !== undefined) {
+      throw new InvalidInputError(
+        'createFakeVault.rootToken',
+        'only a fake with state "dev" accepts a root token',
+      );
+    }
+    this.keys = state === 'uninitialized' ? { unseal: [], root: '' } : this.#initialize(state, options);
+    this.made();
+  }
+
+  /** Whether the server is currently sealed. */
+  get sealed(): boolean {
+    settle(this.world);
+    return this.#node.state.sealed;
+  }
+
+  /** Simulates a restart of the server. It keeps its data and comes back sealed. */
+  restart(): void {
+    this.world.life.check('restart');
+    this.#node.restart();
+    this.clock.wake();
+  }
+
+  /** The server's URL: the one it was created with, or the one it listens on. */
+  get url(): string {
+    return this.#node.url;
+  }
+
+  #initialize(state: 'dev' | 'sealed', options: FakeVaultOptions<F>): FakeKeys {
+    const dev = state === 'dev';
+    const config = { shares: options.shares ?? (dev ? 1 : 5), threshold: options.threshold ?? (dev ? 1 : 3) };
+    checkShares('createFakeVault', config);
+    const { shares, unsealKey, rootKey, rootToken } = initialize(this.#node, config);
+    const unseal = shares.map(toHex);
+    if (!dev) return { unseal, root: rootToken };
+    unsealWith(this.#node, unsealKey, rootKey);
+    this.#node.becomeActiveNow();
+    return { unseal, root: this.#makeDev(rootToken, options.rootToken) };
+  }
+
+  /** As `-dev` does: mounts KV 2 at `secret/`, and replaces the root token by the chosen one. */
+  #makeDev(rootToken: string, chosen: string | undefined): string {
+    const { core } = this.#node;
+    const secret = core.mounts.add({
+      path: 'secret/',
+      type: 'kv',
+      description: 'key/value secret storage',
+      options: { version: '2' },
+    });
+    core.engineOf(secret)?.mounted?.(core.mounts.storage(secret), core);
+    const first = core.tokens.find(rootToken);
+    const mount = core.mounts.at('auth/token/');
+    if (chosen === undefined || first === undefined || mount === undefined) return rootToken;
+    core.tokens.issue({
+      id: chosen,
+      policies: ['root'],
+      path: 'auth/token/create',
+      displayName: 'token',
+      mount,
+      namespace: rootNamespace,
+    });
+    core.tokens.revoke(first);
+    return chosen;
+  }
+}
+
+/** Throws for what a server would refuse at its initialization. */
+export function checkShares(
+  where: string,
+  config: { readonly shares: number; readonly threshold: number },
+): void {
+  const problem = checkShareConfig({ ...config, pgpKeys: [] });
+  if (problem !== undefined) throw new InvalidInputError(where, `${problem}; give both shares and threshold`);
+}
+
+/**
+ * Creates a fake Vault or OpenBao server in this process. It needs no ports, timers or files.
+ *
+ * Connect to it with `vault.fetch`, with `vault.transport` for the client, with `vault.agent()` for
+ * `node:http`, through MSW, or on a real port after `vault.listen()`. Control time with `vault.clock`, and
+ * inject failures with `vault.faults`.
+ */
+export function createFakeVault<F extends FakeFlavor = Flavor>(
+  options?: FakeVaultOptions<F>,
+): FakeVault<Flavor | F>;
+/**
+ * Creates a fake Vault or OpenBao server in this process. This overload accepts only a {@link Flavor}, and is
+ * the signature that `ReturnType` and `Parameters` see.
+ */
+export function createFakeVault(options?: FakeVaultOptions): FakeVault;
+export function createFakeVault(options: FakeVaultOptions<FakeFlavor> = {}): FakeVault<FakeFlavor> {
+  return new FakeVault(options);
+}

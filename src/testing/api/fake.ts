@@ -1,0 +1,273 @@
+import { randomBytes } from 'node:crypto';
+import type { Agent, AgentOptions } from 'node:http';
+import { durationMs } from '../../core/duration.ts';
+import type { Transport } from '../../http/transport.ts';
+import { fakeAgent } from '../adapters/agent.ts';
+import type { Listening, ListenOptions } from '../adapters/listen.ts';
+import { fakeTransport } from '../adapters/transport.ts';
+import type { Diagnostics, StorageType, WorldEvent } from '../cluster/world.ts';
+import {
+  aFunction,
+  anObject,
+  aString,
+  checkArgument,
+  checkMembers,
+  either,
+} from '../controls/check-argument.ts';
+import type { DatabaseUserChange } from '../controls/database-users.ts';
+import type { FakeClock } from '../controls/fake-clock.ts';
+import type { Faults } from '../controls/faults.ts';
+import type { RequestLog } from '../controls/request-log.ts';
+import { markState, resetState, type StateMark } from '../dispatch/checkpoint.ts';
+import { Harness } from '../dispatch/harness.ts';
+import type { Facts, FakeFlavor, Flavor } from '../wire/flavor.ts';
+import { type AuditTap, auditTap } from './audit-tap.ts';
+import type { FakeOptions } from './fake-options.ts';
+import { type Inspector, inspector } from './inspector.ts';
+import { type SeedState, seedState } from './seed-state.ts';
+import { type DirectoryUsers, setDirectory } from './set-directory.ts';
+import { mountStub, type StubEngine, type StubHandler } from './stub-engine.ts';
+
+/** The base class of `FakeVault` and `FakeCluster`. */
+export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
+  /** @internal */
+  protected readonly world: Harness;
+  readonly clock: FakeClock;
+  readonly faults: Faults;
+  readonly requests: RequestLog;
+  readonly audit: AuditTap;
+  readonly inspect: Inspector;
+  /** A transport that connects to this fake. Pass it as the client's `transport` option. */
+  readonly transport: Transport;
+  /** The flavor that the fake was created with. */
+  readonly flavor: Flavor | F;
+  /** The seed in use. Pass it as `seed` to reproduce a run. */
+  readonly seedUsed: number | string;
+  #first: StateMark | undefined;
+  readonly #listening = new Set<Listening>();
+
+  constructor(
+    options: FakeOptions<F>,
+    storage: StorageType,
+    urls: readonly { readonly id: string; readonly url: string }[],
+  ) {
+    this.flavor = options.flavor ?? 'openbao-2.7';
+    this.seedUsed = options.seed ?? randomBytes(8).toString('hex');
+    this.world = new Harness({
+      flavor: this.flavor,
+      storage,
+      seed: this.seedUsed,
+      now: options.now,
+      unsupported: options.unsupported ?? 'throw',
+      timing: options.timing ?? {},
+      disableStandbyReads: options.disableStandbyReads ?? false,
+      unsafeAllowApiAudit: options.unsafeAllowApiAudit ?? false,
+      ui: options.ui ?? false,
+      diagnostics: { ...closed, ...options.diagnostics },
+      systemTtls: systemTtls(options),
+      audit: options.audit ?? [],
+      buggify: options.buggify ?? false,
+      urls,
+    });
+    this.clock = this.world.clock;
+    this.faults = this.world.faults;
+    this.requests = this.world.requests;
+    this.audit = auditTap(this.world);
+    this.inspect = inspector(this.world);
+    this.transport = fakeTransport(this.world);
+    // shown by console.log and test reporters
+    Object.defineProperty(this, Symbol.for('nodejs.util.inspect.custom'), { value: () => this.toString() });
+  }
+
+  /**
+   * @deprecated Exposes the fake's internals, which change with each flavor. Use `inspect`, `faults` and
+   * `stubEngine`.
+   */
+  // biome-ignore lint/suspicious/noExplicitAny: released subclasses must compile, whatever types they expect in there
+  protected get harness(): any {
+    return this.world;
+  }
+
+  /**
+   * Returns a one-line description for the output of a failed test, including the seed that reproduces the
+   * run.
+   */
+  toString(): string {
+    const { flavor, seedUsed, faults } = this;
+    const chance = faults.isLeftToChance ? 'buggify is on, ' : '';
+    return `fake of ${flavor} (${chance}seed ${JSON.stringify(seedUsed)})`;
+  }
+
+  /**
+   * Calls `listener` for every cluster event that `trace()` records. Returns a function that unsubscribes it.
+   */
+  onEvent(listener: (event: WorldEvent) => void): () => void {
+    checkArgument('onEvent', listener, aFunction);
+    return this.world.events.listen(listener);
+  }
+
+  /**
+   * Calls `listener` whenever a database engine creates, renews or revokes a user, or rotates a password. The
+   * listener acts as the database: if it throws, the change fails. It must be synchronous. Returns a function
+   * that unsubscribes it.
+   */
+  onDatabaseUser(listener: (change: DatabaseUserChange) => void): () => void {
+    checkArgument('onDatabaseUser', listener, aFunction);
+    this.world.databaseListeners.add(listener);
+    return () => void this.world.databaseListeners.delete(listener);
+  }
+
+  /**
+   * Sets the users of an `ldap`, `radius`, `okta`, `github` or `aws` auth method, in place of the external
+   * directory that a real server would query. Enable the method at `path` first. Each call replaces the
+   * previous users.
+   */
+  setDirectory(path: string, users: DirectoryUsers): void {
+    setDirectory(this.world, path, users);
+  }
+
+  /**
+   * Saves a checkpoint of the fake's entire state for `reset`. This is cheap, regardless of how much data is
+   * stored.
+   */
+  mark(): StateMark {
+    this.world.life.check('mark');
+    return markState(this.world);
+  }
+
+  /**
+   * Restores a checkpoint from `mark()`, or by default the state right after creation. The clock, the logs
+   * and the random number generator are not reset.
+   *
+   * @throws {@link InvalidInputError} for a checkpoint of another fake.
+   */
+  reset(to: StateMark | undefined = this.#first): void {
+    this.world.life.check('reset');
+    if (to !== undefined) resetState(this.world, to);
+  }
+
+  /**
+   * Creates mounts, policies, secrets, roles and tokens. The changes appear in neither the request log nor
+   * the audit log.
+   */
+  seed(state: SeedState): void {
+    this.world.life.check('seed');
+    checkMembers<SeedState>('seed', state, {
+      mounts: anObject,
+      auth: anObject,
+      policies: anObject,
+      kv: anObject,
+      approle: anObject,
+      tokens: anObject,
+    });
+    seedState(this.world, state);
+  }
+
+  /**
+   * Mounts your own engine at a path such as `aws` or `auth/kerberos`, to cover something that the fake does
+   * not support. The fake handles tokens, policies, auditing and response wrapping, and your handler produces
+   * the response. A `reset` to an earlier checkpoint removes the engine. If the path already has a mount of a
+   * type that the fake does not implement, the handler serves that mount.
+   *
+   * If the path is inside a mount, such as `identity/oidc`, the handler serves that path and everything below
+   * it, and the fake serves the rest. An existing mount keeps its type, description, options and TTLs.
+   *
+   * @throws {@link InvalidInputError} if the path is taken, or if no node is active.
+   */
+  stubEngine(path: string, engine: StubEngine | StubHandler): void {
+    this.world.life.check('stubEngine');
+    checkArgument('stubEngine path', path, aString);
+    checkArgument(
+      'stubEngine engine',
+      engine,
+      either(aFunction, { must: 'an object with a function "handle"', accepts: handles }),
+    );
+    mountStub(this.world, path, engine);
+  }
+
+  /** Returns the cluster events so far, such as elections, joins, promotions and process exits. */
+  trace(): readonly WorldEvent[] {
+    return this.world.events.entries;
+  }
+
+  /**
+   * Returns an agent for `http.request`, `https.request` and libraries built on them, such as axios, got and
+   * node-vault. It connects to this fake in memory, without opening a port. `options` are those of
+   * `http.Agent`.
+   */
+  agent(options: AgentOptions = {}): Agent {
+    this.world.life.check('agent');
+    return fakeAgent(this.world, options);
+  }
+
+  /**
+   * Listens on 127.0.0.1, with one port per node, until you call `close()` or dispose the fake. While it
+   * listens, `url`, redirects and `sys/leader` use these ports. Killing a node closes its port.
+   *
+   * @throws {@link InvalidInputError} if a port is in use, or if certificate and key do not match.
+   */
+  async listen(options: ListenOptions = {}): Promise<Listening> {
+    this.world.life.check('listen');
+    // loaded here, because sockets and TLS take as long to load as the rest of the fake
+    const { listen } = await import('../adapters/listen.ts');
+    const listening = await listen(this.world, options, () => this.#listening.delete(listening));
+    this.#listening.add(listening);
+    const gone = this.world.life.refusal('listen');
+    if (gone !== undefined) {
+      await listening.close();
+      throw gone;
+    }
+    return listening;
+  }
+
+  /**
+   * Disposes the fake and closes its ports and connections. Afterwards, requests, clock changes, faults and
+   * all other changes throw {@link InvalidInputError}. You can still read `requests`, `audit`, `trace()` and
+   * `inspect`.
+   */
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.world.life.end();
+    await Promise.all([...this.#listening].map(listening => listening.close()));
+  }
+
+  /**
+   * Saves the state that `reset` restores by default. Each subclass calls it at the end of its constructor.
+   */
+  protected made(): void {
+    this.#first = markState(this.world);
+  }
+}
+
+function handles(engine: unknown): boolean {
+  return anObject.accepts(engine) && typeof (engine as Partial<StubEngine>).handle === 'function';
+}
+
+const closed: Diagnostics = {
+  prometheus: false,
+  openMetrics: false,
+  introspection: false,
+  rawStorage: false,
+};
+
+/** All of them, as dev mode has it. */
+export const openDiagnostics: Diagnostics = {
+  prometheus: true,
+  openMetrics: true,
+  introspection: true,
+  rawStorage: true,
+};
+
+const defaultTtl = '768h';
+
+function systemTtls({
+  defaultLeaseTtl,
+  maxLeaseTtl,
+}: FakeOptions<FakeFlavor>): Facts['systemTtls'] | undefined {
+  if (defaultLeaseTtl === undefined && maxLeaseTtl === undefined) return undefined;
+  const seconds = (ttl: number | string, where: string): number =>
+    typeof ttl === 'number' ? ttl : Math.floor(durationMs(ttl, where) / 1000);
+  return {
+    defaultSeconds: seconds(defaultLeaseTtl ?? defaultTtl, 'defaultLeaseTtl'),
+    maxSeconds: seconds(maxLeaseTtl ?? defaultTtl, 'maxLeaseTtl'),
+  };
+}

@@ -1,0 +1,32 @@
+import type { Answer, WrapInfo } from '../endpoint/logical-response.ts';
+import type { Refusal } from '../wire/server-error.ts';
+import type { LogicalExchange } from './logical-exchange.ts';
+
+/** What became of a request, for its second line in the audit log. */
+export interface Audited {
+  readonly answer?: Answer | undefined;
+  readonly wrapInfo?: WrapInfo | undefined;
+  readonly refusal?: Refusal | undefined;
+  readonly isForwarded?: boolean | undefined;
+}
+
+/** Writes a request or its response to the audit devices. Throws the server's refusal if no device works. */
+export function auditExchange(
+  exchange: LogicalExchange,
+  phase: 'request' | 'response',
+  { answer, wrapInfo, refusal, isForwarded }: Audited,
+): void {
+  const { caller, core, decision, request } = exchange;
+  core.audit.log({
+    phase,
+    timeMs: core.now(),
+    request,
+    decision,
+    policies: caller ? core.tokens.policiesOf(caller) : [],
+    identityPolicies: caller ? core.identity.policiesOf(caller.entity_id) : [],
+    answer,
+    wrapInfo,
+    error: refusal === undefined ? undefined : (refusal.text ?? ''),
+    isForwarded,
+  });
+}

@@ -1,0 +1,78 @@
+import { InvalidInputError } from '../../core/errors.ts';
+import type { Batch } from '../cluster/change-log.ts';
+import type { NodeState } from '../cluster/node-state.ts';
+import type { GroupState, RaftGroup } from '../cluster/raft-group.ts';
+import { rewindTimers } from '../cluster/rewind-timers.ts';
+import type { FakeNode } from '../cluster/world.ts';
+import type { Engine } from '../endpoint/engine.ts';
+import type { StoreMark } from '../storage/store.ts';
+import type { Harness } from './harness.ts';
+
+// biome-ignore lint/suspicious/noExplicitAny: programs that name the type of a mark compile whatever is in it
+type Opaque = any;
+
+/** A checkpoint of a fake's entire state, to pass to `reset`. Its content is internal. */
+export interface StateMark {
+  readonly atMs: number;
+  readonly groups: Opaque;
+  readonly nodes: Opaque;
+  readonly stubs: Opaque;
+}
+
+interface KeptState {
+  readonly atMs: number;
+  readonly groups: readonly {
+    readonly group: RaftGroup;
+    readonly store: StoreMark;
+    readonly changes: readonly Batch[];
+    readonly state: GroupState;
+  }[];
+  readonly nodes: readonly { readonly node: FakeNode; readonly state: NodeState }[];
+  readonly stubs: readonly (readonly [mount: string, engine: Engine])[];
+}
+
+const marks = new WeakMap<StateMark, { readonly of: Harness; readonly kept: KeptState }>();
+
+/** Keeps the state of every node and cluster. The storage is shared until it is written, so this is cheap. */
+export function markState(harness: Harness): StateMark {
+  const { clock, groups, nodes, stubs } = harness;
+  const kept: KeptState = {
+    atMs: clock.now(),
+    groups: groups.map(group => ({
+      group,
+      store: group.store.mark(),
+      changes: group.changes.mark(),
+      state: structuredClone(group.state),
+    })),
+    nodes: nodes.map(node => ({ node, state: structuredClone(node.state) })),
+    stubs: [...stubs],
+  };
+  marks.set(kept, { of: harness, kept });
+  return kept;
+}
+
+/** Goes back to a mark. The clock, the logs and the random source go on. */
+export function resetState(harness: Harness, to: StateMark): void {
+  const mark = marks.get(to);
+  if (mark?.of !== harness)
+    throw new InvalidInputError('reset', 'this mark is not from this fake; pass what its mark() returned');
+  const { atMs, groups, nodes, stubs } = mark.kept;
+  harness.groups.splice(0, harness.groups.length, ...groups.map(({ group }) => group));
+  harness.keepOnly(nodes.map(({ node }) => node));
+  harness.stubs.clear();
+  for (const [mount, engine] of stubs) harness.stubs.set(mount, engine);
+  for (const { group, store, changes, state } of groups) {
+    group.store.reset(store);
+    group.changes.reset(changes);
+    group.state = structuredClone(state);
+  }
+  for (const { node, state } of nodes) {
+    node.state = structuredClone(state);
+    if (node.group) node.forget();
+  }
+  const { clock } = harness;
+  clock.takeStepBack();
+  if (atMs > clock.now()) rewindTimers(harness, atMs - clock.now());
+  harness.resets.add(undefined);
+  clock.wake();
+}

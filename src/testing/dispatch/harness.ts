@@ -1,0 +1,287 @@
+import { NodeProcess } from '../cluster/node-process.ts';
+import type { RaftGroup } from '../cluster/raft-group.ts';
+import type { FakeNode } from '../cluster/world.ts';
+import {
+  type AuditedLine,
+  type DeclaredAudit,
+  type Diagnostics,
+  defaultTiming,
+  type StorageType,
+  type Timing,
+  type World,
+  type WorldEvent,
+} from '../cluster/world.ts';
+import { Buggify, type BuggifySite } from '../controls/buggify.ts';
+import type { DatabaseListener } from '../controls/database-users.ts';
+import { Life } from '../controls/disposal.ts';
+import { EventLog } from '../controls/event-log.ts';
+import { FakeClock } from '../controls/fake-clock.ts';
+import { noStrike, type Strike } from '../controls/fault-effect.ts';
+import { type Disk, Faults } from '../controls/faults.ts';
+import {
+  type NeededAccess,
+  noteAccess,
+  RequestLog,
+  type ServedRequest,
+  servedRequest,
+} from '../controls/request-log.ts';
+import { type Random, seededRandom } from '../controls/seeded-random.ts';
+import type { Engine } from '../endpoint/engine.ts';
+import { lazyParts, PartIsLoading } from '../endpoint/lazy-module.ts';
+import { expectPgp } from '../pgp/pgp.ts';
+import type { EngineCatalog } from '../server/engine-catalog.ts';
+import { DroppedConnection } from '../wire/dropped-connection.ts';
+import { type Facts, type FakeFlavor, factsOf } from '../wire/flavor.ts';
+import type { WireOutcome, WireRequest } from '../wire/message.ts';
+import { jsonReply } from '../wire/reply.ts';
+import { UnsupportedByFake } from '../wire/unsupported.ts';
+import { engineCatalog } from './engine-catalog.ts';
+import { RequestSignal } from './request-signal.ts';
+import { serveRequest } from './serve-request.ts';
+
+export interface HarnessOptions {
+  readonly flavor: FakeFlavor;
+  readonly storage: StorageType;
+  readonly seed: number | string;
+  readonly now: (() => number) | undefined;
+  readonly unsupported: 'throw' | 'respond-501';
+  readonly timing: Partial<Timing>;
+  readonly disableStandbyReads: boolean;
+  readonly unsafeAllowApiAudit: boolean;
+  readonly ui: boolean;
+  readonly diagnostics: Diagnostics;
+  readonly systemTtls: Facts['systemTtls'] | undefined;
+  readonly audit: readonly DeclaredAudit[];
+  readonly buggify: boolean;
+  readonly urls: readonly { readonly id: string; readonly url: string }[];
+}
+
+/** What a client sees: an answer, or a connection that ends. */
+export type Exchanged = Exclude<WireOutcome, { readonly kind: 'wait' }>;
+
+interface Served {
+  readonly outcome: WireOutcome;
+  /** How much later the client sees it. */
+  readonly lateMs: number;
+}
+
+/** The nodes of one fake and everything around them: addresses, clock, faults, logs. Clients reach them by `exchange`. */
+export class Harness implements World {
+  /** Tells everything that waits when the fake is disposed. */
+  readonly life: Life = new Life();
+  readonly facts: Facts;
+  readonly clock: FakeClock;
+  readonly random: Random;
+  readonly timing: Timing;
+  readonly storageType: StorageType;
+  readonly disableStandbyReads: boolean;
+  readonly unsafeAllowApiAudit: boolean;
+  readonly ui: boolean;
+  readonly diagnostics: Diagnostics;
+  readonly engines: EngineCatalog = engineCatalog;
+  readonly stubs: Map<string, Engine> = new Map();
+  readonly databaseListeners: Set<DatabaseListener> = new Set();
+  readonly declaredAudit: readonly DeclaredAudit[];
+  readonly nodes: FakeNode[] = [];
+  readonly groups: RaftGroup[] = [];
+  readonly faults: Faults;
+  readonly requests: RequestLog = new RequestLog(this.nodes);
+  readonly seed: number | string;
+  readonly auditLines: EventLog<AuditedLine> = new EventLog();
+  readonly events: EventLog<WorldEvent> = new EventLog();
+  /** Resets of the state. They cause no other event, even if nodes start or end. */
+  readonly resets: EventLog<undefined> = new EventLog();
+  readonly #byOrigin = new Map<string, FakeNode>();
+  /** The URL that a node was created with, then those where it listens now. */
+  readonly #urls = new WeakMap<FakeNode, string[]>();
+  readonly #unsupported: 'throw' | 'respond-501';
+  /** How much later the present request is answered, because of a slow disk. */
+  #slowMs = 0;
+  /** The request that is being served. Seeding has none. */
+  #present: ServedRequest | undefined;
+
+  constructor(options: HarnessOptions) {
+    const facts = factsOf(options.flavor);
+    this.facts = options.systemTtls ? { ...facts, systemTtls: options.systemTtls } : facts;
+    this.clock = new FakeClock(options.now, this.life);
+    this.random = seededRandom(options.seed);
+    this.seed = options.seed;
+    this.timing = { ...defaultTiming, ...options.timing };
+    this.storageType = options.storage;
+    this.disableStandbyReads = options.disableStandbyReads;
+    this.unsafeAllowApiAudit = options.unsafeAllowApiAudit;
+    this.ui = options.ui;
+    this.diagnostics = options.diagnostics;
+    this.declaredAudit = options.audit;
+    this.#unsupported = options.unsupported;
+    this.faults = new Faults(
+      seededRandom(`${options.seed} faults`),
+      this.clock,
+      { nodes: this.nodes, life: this.life, disk: diskOf(options) },
+      options.buggify ? new Buggify(seededRandom(`${options.seed} buggify`), options.seed) : undefined,
+    );
+    for (const { id, url } of options.urls) this.addNode(id, url);
+  }
+
+  addNode(id: string, url: string): FakeNode {
+    const node = new NodeProcess(this, id, url);
+    this.nodes.push(node);
+    this.moveTo(node, url);
+    return node;
+  }
+
+  /** Removes the other nodes, and returns those that were removed to their addresses. */
+  keepOnly(nodes: readonly FakeNode[]): void {
+    for (const node of this.nodes) if (!nodes.includes(node)) node.state.alive = false;
+    for (const node of nodes) if (!this.nodes.includes(node)) this.#setUrl(node, node.url);
+    this.nodes.splice(0, this.nodes.length, ...nodes);
+  }
+
+  nodeAt(origin: string): FakeNode | undefined {
+    const node = this.#byOrigin.get(origin);
+    return node !== undefined && this.nodes.includes(node) ? node : undefined;
+  }
+
+  /** A node listens at this URL and names it in its answers from now on. Its old URL still leads there. */
+  moveTo(node: FakeNode, url: string): void {
+    this.#urls.set(node, [...(this.#urls.get(node) ?? []), url]);
+    this.#setUrl(node, url);
+  }
+
+  /** A node no longer listens at this URL. It names the last one where it still does, or its first. */
+  moveFrom(node: FakeNode, url: string): void {
+    const urls = this.#urls.get(node) ?? [];
+    const left = urls.toSpliced(urls.lastIndexOf(url), 1);
+    this.#urls.set(node, left);
+    this.#setUrl(node, left.at(-1) ?? url);
+  }
+
+  #setUrl(node: FakeNode, url: string): void {
+    this.#byOrigin.set(new URL(url).origin, node);
+    node.url = url;
+  }
+
+  addGroup(group: RaftGroup): number {
+    const { store, changes } = group;
+    store.afterWrite = (key, before) => {
+      if (this.nodes.length <= 1) return;
+      changes.add(store.writes, this.clock.now(), key, before, group.state.activeId);
+      for (const node of this.nodes) if (node.group === group) node.state.staleMemory?.delete(key);
+    };
+    return this.groups.push(group) - 1;
+  }
+
+  onAuditLine(line: AuditedLine): void {
+    this.auditLines.add(line);
+  }
+
+  auditFails(_node: string, device: string, phase: 'request' | 'response'): boolean {
+    return this.faults.auditFails(device, phase);
+  }
+
+  buggifies(site: BuggifySite): boolean {
+    return this.faults.buggifies(site);
+  }
+
+  onEvent(event: WorldEvent): void {
+    this.events.add(event);
+  }
+
+  onAllowed(access: NeededAccess): void {
+    if (this.#present) noteAccess(this.#present, access);
+  }
+
+  slow(byMs: number): void {
+    this.#slowMs = byMs;
+  }
+
+  /**
+   * Sends a request to a node: logs it, lets faults strike, and has it served. Returns the outcome at once, or a promise
+   * if the client has to wait. The promise rejects when `signal` fires. If it is a function, it is called only for a
+   * request that waits: making a signal costs as much as serving a request.
+   */
+  exchange(
+    node: FakeNode,
+    wire: WireRequest,
+    signal?: AbortSignal | (() => AbortSignal),
+  ): Exchanged | Promise<Exchanged> {
+    this.life.check('request');
+    if (wire.body.length > 0) expectPgp(wire);
+    // this one describes all engines; if it were served again for each, it would be audited again too
+    if (wire.target.includes('/sys/internal/specs/openapi')) this.engines.loadAll();
+    const { loading } = lazyParts;
+    if (loading) return loading.then(() => this.exchange(node, wire, signal));
+    const request = servedRequest(wire, node.id, this.clock.now());
+    this.requests.add(request);
+    const strike = this.faults.strike(request);
+    const served = this.#serve({ node, wire, request, strike });
+    return served.outcome.kind === 'wait' || served.lateMs > 0
+      ? this.#answerLater(
+          { node, wire, request, strike },
+          served,
+          typeof signal === 'function' ? signal() : signal,
+        )
+      : finished(request, strike, served.outcome);
+  }
+
+  /** The request was served already, unless the server has to wait: nothing of it happens after a reset. */
+  async #answerLater(
+    { node, wire, request, strike }: Sent,
+    served: Served,
+    signal: AbortSignal | undefined,
+  ): Promise<Exchanged> {
+    const leave = new RequestSignal(this.life, signal);
+    try {
+      let { outcome, lateMs } = served;
+      while (outcome.kind === 'wait') {
+        await (outcome.ready ?? this.clock.nextChange(outcome.untilMs, leave.signal));
+        ({ outcome, lateMs } = this.#serve({ node, wire, request, strike }));
+      }
+      if (lateMs > 0) await this.clock.sleep(this.clock.now() + lateMs, leave.signal);
+      return finished(request, strike, outcome);
+    } finally {
+      leave.stop();
+    }
+  }
+
+  #serve({ node, wire, request, strike: { instead, delayMs } }: Sent): Served {
+    this.#slowMs = 0;
+    const outcome = instead ?? this.#outcomeOf(node, wire, request);
+    return { outcome, lateMs: delayMs + this.#slowMs };
+  }
+
+  #outcomeOf(node: FakeNode, wire: WireRequest, request: ServedRequest): WireOutcome {
+    this.#present = request;
+    try {
+      return serveRequest(node, wire);
+    } catch (error) {
+      if (error instanceof DroppedConnection) return { kind: 'cut', code: 'ECONNRESET' };
+      if (error instanceof PartIsLoading) return { kind: 'wait', ready: lazyParts.loading };
+      if (!(error instanceof UnsupportedByFake)) throw error;
+      if (this.#unsupported === 'throw') throw error.toError();
+      return { kind: 'response', response: jsonReply(501, { errors: [error.toError().message] }) };
+    } finally {
+      this.#present = undefined;
+    }
+  }
+}
+
+interface Sent {
+  readonly node: FakeNode;
+  readonly wire: WireRequest;
+  readonly request: ServedRequest;
+  readonly strike: Strike;
+}
+
+/** A `wait` never gets here: the outcome is an answer or a cut connection. */
+function finished(request: ServedRequest, strike: Strike, outcome: WireOutcome): Exchanged {
+  const changed = (strike === noStrike ? outcome : strike.change(outcome)) as Exchanged;
+  if (changed.kind === 'response') request.status = changed.response.status;
+  return changed;
+}
+
+/** OpenBao 2.7 has no file storage, and how Vault's behaves on a broken disk was not observed. */
+function diskOf({ storage, flavor }: HarnessOptions): Disk {
+  if (storage === 'raft') return 'raft';
+  return storage === 'file' && flavor === 'openbao-2.6' ? 'files' : 'none';
+}

@@ -1,0 +1,285 @@
+import { corsVerdict } from '../cluster/cors.ts';
+import { ForwardToActive } from '../cluster/forward-to-active.ts';
+import { onActive } from '../cluster/on-active.ts';
+import { settle } from '../cluster/settle.ts';
+import { crashStandbysWithout } from '../cluster/versions.ts';
+import type { FakeNode } from '../cluster/world.ts';
+import type { Answer } from '../endpoint/logical-response.ts';
+import { type RouteHit, routeIndexOf } from '../endpoint/route-index.ts';
+import { checkLeaseId } from '../server/check-lease-id.ts';
+import { checkInNamespace } from '../server/in-namespace.ts';
+import { namespaceTarget } from '../server/namespace-target.ts';
+import { asksForHelp, type LogicalInput, readRequest } from '../server/read-request.ts';
+import type { ServerCore } from '../server/server-core.ts';
+import { StorageFailure } from '../server/storage-failure.ts';
+import { wrappingToken } from '../server/wrapping.ts';
+import { isCeremony } from '../sys/keys/ceremonies-with-token.ts';
+import type { WireOutcome, WireRequest, WireResponse } from '../wire/message.ts';
+import { emptyReply, errorReply, errorsReply } from '../wire/reply.ts';
+import { Refusal, refuse, refuseMulti } from '../wire/server-error.ts';
+import { UnsupportedByFake } from '../wire/unsupported.ts';
+import { type Audited, auditExchange } from './audit-exchange.ts';
+import { checkAccess } from './check-access.ts';
+import { checkTarget } from './check-target.ts';
+import { issueWhatWasGranted, withoutEmptyKeys, wrap } from './complete-response.ts';
+import { wantedIndex } from './consistency-headers.ts';
+import { onFaultyStorage } from './faulty-storage.ts';
+import { helpHit } from './help/path-help.ts';
+import { LogicalExchange, unmounted } from './logical-exchange.ts';
+import { namespaceRefusal } from './namespace-error.ts';
+import { countRequest } from './rate-limit.ts';
+import { runEndpoint } from './run-endpoint.ts';
+import { sealedReply } from './sealed-reply.ts';
+import { serveOnStandby } from './serve-on-standby.ts';
+import { serveRaw } from './serve-raw.ts';
+import { waitForCluster, waitForLines } from './wait-for-cluster.ts';
+import { isEmpty, isSnapshotPath, writeAnswer } from './write-response.ts';
+
+/**
+ * What happens to a request that has reached a server, step by step. Each step answers the request or lets it pass to
+ * the next one.
+ */
+export function serveRequest(node: FakeNode, wire: WireRequest): WireOutcome {
+  const { state, world } = node;
+
+  // 1. A process that was killed refuses connections, a paused one does not answer.
+  if (!state.alive) return refused;
+  if (state.paused) return { kind: 'wait' };
+
+  // 2. What has fallen due since the last request happens now: elections, promotions, expired tokens and leases.
+  settle(world);
+  if (!state.alive) return refused;
+
+  // 3. A request from a web page needs an allowed origin.
+  const cors = wire.headers['origin'] ? corsVerdict(node, wire) : undefined;
+  const outcome = cors?.instead ? answered(cors.instead) : serveTarget(node, wire);
+
+  const namespace = wire.headers['x-vault-namespace'];
+  const echoesNamespace = namespace && !(outcome.kind === 'response' && outcome.response.status === 413);
+  return withHeaders(outcome, [
+    ...(cors?.headers ?? []),
+    ...(echoesNamespace ? [['X-Vault-Namespace', namespace] as const] : []),
+  ]);
+}
+
+function serveTarget(node: FakeNode, wire: WireRequest): WireOutcome {
+  const { headers } = wire;
+
+  // 4. A standby that has not yet applied the writes the client wants to see refuses, or forwards.
+  if (headers['x-vault-index'] !== undefined || headers['x-vault-inconsistent'] !== undefined) {
+    const wanted = wantedIndex(node, wire);
+    if (wanted === 'forward') return forwardWhole(node, wire);
+    if (wanted) return answered(wanted);
+  }
+
+  // 5. The HTTP server in front refuses unreadable paths, redirects to clean ones, and answers outside of /v1/.
+  const path = checkTarget(wire, node);
+  if (typeof path !== 'string') return answered(path);
+
+  // 6. A server that loads a restored snapshot does not answer until it is done.
+  if (node.state.muteUntilMs > node.world.clock.now())
+    return { kind: 'wait', untilMs: node.state.muteUntilMs };
+
+  // 7. The active server counts the request against its rate limits.
+  const limit = node.isActive && node.hasRateLimits ? countRequest(node, wire, path) : undefined;
+  const outcome = limit?.refusal ? answered(limit.refusal) : servePath(node, wire, path);
+  return limit ? withHeaders(outcome, limit.headers) : outcome;
+}
+
+function servePath(node: FakeNode, wire: WireRequest, path: string): WireOutcome {
+  // 8. The namespace exists, is neither sealed nor locked, and has this path.
+  const closed = node.isOpen && mayBeInNamespace(node.core, wire) && namespaceRefusal(node, wire, path);
+  if (closed) return answered(closed);
+
+  if (asksForHelp(wire)) {
+    if (!node.isOpen) return answered(errorsReply(503, 'Vault is sealed'));
+    const untilMs = waitForLines(node, wire, path);
+    return untilMs === undefined ? answered(serveMounted(node, wire, path)) : { kind: 'wait', untilMs };
+  }
+
+  // 9. Some endpoints of sys/ also work on a sealed server: init, unseal, health and others.
+  // For a rekey and a root token, the version of the active server decides whether they are among them.
+  if (isCeremony(path) && node.reachableActive()?.facts.vault2 === !node.facts.vault2)
+    return forwardWhole(node, wire);
+  const raw = path.includes('sys/') ? serveRaw(node, wire, path) : undefined;
+  if (raw) return answered(raw);
+
+  // 10. All others need an unsealed server.
+  if (!node.isOpen) return answered(sealedReply(node, wire, path));
+
+  // 11. A write waits for a quorum, a forwarded request for the connection to the active server.
+  const isSteady = node.isActive && node.group?.state.leaseEndsMs === undefined;
+  const untilMs = isSteady ? undefined : waitForCluster(node, wire, path);
+  if (untilMs === Number.POSITIVE_INFINITY) return { kind: 'wait' };
+  if (untilMs !== undefined) return { kind: 'wait', untilMs };
+
+  return answered(serveMounted(node, wire, path));
+}
+
+/** Serves a request for a mounted engine: on the active server, or on a standby, which may forward it or redirect. */
+export function serveMounted(node: FakeNode, wire: WireRequest, path: string): WireResponse {
+  // 12. The active server serves it. A standby answers reads from its own copy and forwards the rest.
+  return node.isActive
+    ? serveLogical(node, node.core, wire, path)
+    : serveOnStandby(node, wire, path, serveLogical);
+}
+
+/** Serves a request for a mounted engine with the data that `core` has: the storage, or a standby's copy of it. */
+export function serveLogical(
+  node: FakeNode,
+  core: ServerCore,
+  wire: WireRequest,
+  path: string,
+): WireResponse {
+  let exchange: LogicalExchange;
+  try {
+    // 13. Namespace, operation and parameters are read, and path and operation lead to a mount and its endpoint.
+    const target = mayBeInNamespace(core, wire)
+      ? namespaceTarget(core, wire, path)
+      : { namespace: core.namespace, path };
+    if (target === undefined) return errorsReply(404, 'namespace not found');
+    const readsOwnBody = isSnapshotPath(target.path) || (core.facts.vault2 && isCeremony(target.path));
+    const input = readRequest(wire, target.path, readsOwnBody, core.facts);
+    if (input.path.startsWith('sys/leases/')) checkLeaseId(input, core.facts);
+    exchange = findEndpoint({ node, core: coreFor(core, target.namespace, input), wire }, input);
+  } catch (error) {
+    if (error instanceof Refusal) return errorReply(error);
+    throw error;
+  }
+  try {
+    const isFaulty = node.isActive && node.world.faults.onStorage;
+    return isFaulty ? onFaultyStorage(node, () => respond(exchange)) : respond(exchange);
+  } catch (error) {
+    // a real server's stack grows, this one's does not
+    if (error instanceof RangeError)
+      throw new UnsupportedByFake(`${wire.method} /${path} with a value nested this deeply`);
+    throw error;
+  }
+}
+
+function respond(exchange: LogicalExchange): WireResponse {
+  const { core } = exchange;
+  try {
+    return writeAnswer(exchange, answerOf(exchange));
+  } catch (error) {
+    if (error instanceof Refusal) return errorReply(error);
+    // the only write before the endpoint runs counts the uses of a token
+    if (error instanceof StorageFailure) return errorReply(refuseMulti('internal error'));
+    throw error;
+  } finally {
+    if (exchange.caller?.num_uses === -1) core.tokens.revoke(exchange.caller);
+  }
+}
+
+function answerOf(exchange: LogicalExchange): Answer | undefined {
+  const { core, input, mount, node } = exchange;
+  const audit = (phase: 'request' | 'response', what: Audited): void => {
+    if (core.audit.on) auditExchange(exchange, phase, what);
+  };
+  checkFirst(exchange);
+
+  // 14. The token is valid, and its policies allow the request.
+  const refusal = checkAccess(exchange);
+
+  // 15. The request is audited, also when it is refused.
+  audit('request', { refusal });
+  if (refusal) {
+    audit('response', { refusal });
+    throw refusal;
+  }
+  try {
+    // 16. The endpoint runs.
+    const writes = node.group?.store.writes;
+    let answer = runEndpoint(exchange);
+    if (mount && writes !== node.group?.store.writes) crashStandbysWithout(mount, node);
+    if (answer && exchange.isList) answer = withoutEmptyKeys(answer);
+
+    // 17. A login gets its token, a secret its lease, and the answer is wrapped if the client asked for it.
+    if (answer?.login || answer?.lease) answer = issueWhatWasGranted(exchange, answer);
+    const asksToWrap = input.wrapTtl > 0 && answer !== undefined && !isEmpty(answer) && !answer.wrapInfo;
+    const wrapInfo = asksToWrap ? wrap(exchange, answer as Answer) : answer?.wrapInfo;
+
+    // 18. The answer is audited before the client gets it.
+    audit('response', { answer, wrapInfo });
+    return asksToWrap && wrapInfo ? { wrapInfo } : answer;
+  } catch (thrown) {
+    if (thrown instanceof ForwardToActive) audit('response', { isForwarded: true });
+    const error = thrown instanceof StorageFailure ? unwritten(exchange, thrown) : thrown;
+    if (error instanceof Refusal) audit('response', { refusal: error });
+    throw error;
+  }
+}
+
+/** Refusals that come before the token is checked. */
+function checkFirst({ core, input, isList, operation }: LogicalExchange): void {
+  const { clientToken, data, path } = input;
+  if ((operation === 'update' || operation === 'patch') && path.endsWith('/'))
+    throw refuse("cannot write to a path ending in '/'");
+  if (/^sys\/wrapping\/(lookup|unwrap|rewrap)$/.test(path) && !isList)
+    wrappingToken(core, clientToken, data['token']);
+}
+
+function findEndpoint(
+  from: { readonly node: FakeNode; readonly core: ServerCore; readonly wire: WireRequest },
+  input: LogicalInput,
+): LogicalExchange {
+  const { core } = from;
+  const isUnloaded = core.namespace.path !== '' && core.namespaces.closure(core.namespace) === 'unloaded';
+  const mount = isUnloaded ? undefined : core.mounts.matching(input.path);
+  const engine = mount && core.servingEngineOf(mount, input.path);
+  const path = input.path.slice(mount?.path.length ?? 0);
+  let hit: RouteHit = { kind: 'no-path' };
+  if (engine && input.operation === 'help') hit = helpHit({ engine, facts: core.facts, path });
+  else if (engine) hit = routeIndexOf(engine, core.facts.flavor).find(path, input.operation);
+  return new LogicalExchange(from, input, { mount, hit });
+}
+
+/** Requests about the caller's own token are answered in the namespace of the token. */
+const aboutOwnToken = /^(auth\/token\/(lookup|renew|revoke)-self|sys\/wrapping\/(lookup|unwrap|rewrap))$/;
+
+/** The part of the server that belongs to a namespace. */
+function coreFor(core: ServerCore, namespace: ServerCore['namespace'], input: LogicalInput): ServerCore {
+  if (!core.hasNamespaces) return core;
+  const home = aboutOwnToken.test(input.path) ? core.tokens.find(input.clientToken)?.namespace : undefined;
+  const found = core.of(home ?? namespace);
+  if (found !== core && core.audit.on) throw new UnsupportedByFake('the audit of requests in a namespace');
+  if (found !== core && core.namespaces.closure(found.namespace) === 'open') checkInNamespace(input);
+  return found;
+}
+
+function mayBeInNamespace({ facts, hasNamespaces }: ServerCore, { headers }: WireRequest): boolean {
+  return facts.openbao && (headers['x-vault-namespace'] !== undefined || hasNamespaces);
+}
+
+/** The server's refusal when its storage did not take a write. */
+function unwritten(exchange: LogicalExchange, failure: StorageFailure): Refusal {
+  const { core, input, isList, mount = unmounted, operation, wire } = exchange;
+  if ((operation === 'read' || isList) && input.wrapTtl > 0) return new Refusal(500, 'internal error');
+  const type = mount.type === 'kv' ? `kv${mount.options?.['version'] ?? 1}` : mount.type;
+  return failure.refusal(`${operation} ${type}/${input.path.slice(mount.path.length)}`, {
+    asked: `${wire.method} /${input.path}`,
+    openbao: core.facts.openbao,
+  });
+}
+
+/** Forwards a request unchanged, even if it is about this server. */
+function forwardWhole(node: FakeNode, wire: WireRequest): WireOutcome {
+  let outcome: WireOutcome | undefined;
+  const response = onActive(node, wire, active => {
+    outcome = serveTarget(active, wire);
+    return emptyReply(200);
+  });
+  return outcome ?? answered(response);
+}
+
+const refused: WireOutcome = { kind: 'cut', code: 'ECONNREFUSED' };
+
+function answered(response: WireResponse): WireOutcome {
+  return { kind: 'response', response };
+}
+
+function withHeaders(outcome: WireOutcome, headers: WireResponse['headers']): WireOutcome {
+  if (outcome.kind !== 'response' || headers.length === 0) return outcome;
+  const { response } = outcome;
+  return answered({ ...response, headers: [...response.headers, ...headers] });
+}

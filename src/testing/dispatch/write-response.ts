@@ -1,0 +1,123 @@
+import { raftIndex } from '../cluster/applied-write.ts';
+import type { Answer, AuthBlock, WrapInfo } from '../endpoint/logical-response.ts';
+import { isFrameWarning } from '../endpoint/parameter-warnings.ts';
+import { endpointOf } from '../endpoint/route-index.ts';
+import type { Facts } from '../wire/flavor.ts';
+import { struct, writeGoJson } from '../wire/go-json-write.ts';
+import type { JsonObject } from '../wire/json.ts';
+import type { WireResponse } from '../wire/message.ts';
+import { emptyReply, errorsReply, jsonReply, rawReply, textReply } from '../wire/reply.ts';
+import type { LogicalExchange } from './logical-exchange.ts';
+
+/** Writes what an endpoint answered as HTTP: status, headers and the JSON that every answer has around its data. */
+export function writeAnswer(exchange: LogicalExchange, answer: Answer | undefined): WireResponse {
+  const response = writeBody(exchange, answer);
+  const { facts } = exchange.core;
+  const hasIndex = facts.tellsRaftIndex && exchange.node.world.storageType === 'raft';
+  return hasIndex ? withRaftIndex(exchange, response, answer?.raw !== undefined) : response;
+}
+
+function writeBody(exchange: LogicalExchange, answer: Answer | undefined): WireResponse {
+  const { core, operation } = exchange;
+  if (operation === 'help' && answer?.data) return jsonReply(200, answer.data);
+  if (answer?.wrapInfo) return textReply(200, `${wrappedEnvelope(answer.wrapInfo, core.facts)}\n`);
+  if (answer?.raw) return rawReply(answer.status ?? 200, answer.raw);
+  if (answer === undefined || isEmpty(answer)) {
+    if (answer?.status) return answer.status === 404 ? errorsReply(404) : emptyReply(answer.status);
+    const reads = ['read', 'list', 'scan', 'patch'].includes(operation);
+    return reads ? errorsReply(404) : emptyReply(204);
+  }
+  if (!answer.status && isEmptyList(exchange, answer)) {
+    // an empty list is 404, an empty scan is not
+    if (operation === 'list') return errorsReply(404);
+    return textReply(200, `${envelope(exchange, { ...answer, data: {} })}\n`);
+  }
+  // an answer with its own status is written by the engine: without some warnings, and without a newline
+  return answer.status === undefined
+    ? textReply(200, `${envelope(exchange, answer)}\n`)
+    : textReply(answer.status, envelope(exchange, withoutFrameWarnings(answer)));
+}
+
+/** Whether there is nothing to write. */
+export function isEmpty(answer: Answer): boolean {
+  return (
+    answer.data === undefined &&
+    answer.auth === undefined &&
+    answer.leaseId === undefined &&
+    answer.raw === undefined &&
+    answer.wrapInfo === undefined &&
+    !answer.warnings?.length
+  );
+}
+
+export function isEmptyList({ isList }: LogicalExchange, { data, warnings, listsOther }: Answer): boolean {
+  if (!isList || warnings?.length || listsOther) return false;
+  const keys = data?.['keys'];
+  return keys === undefined || keys === null || (Array.isArray(keys) && keys.length === 0);
+}
+
+function withoutFrameWarnings(answer: Answer): Answer {
+  const { warnings } = answer;
+  return warnings ? { ...answer, warnings: warnings.filter(warning => !isFrameWarning(warning)) } : answer;
+}
+
+/** The JSON around every answer: request id, lease, data, warnings, auth. */
+export function envelope({ core, hit, mount, request }: LogicalExchange, answer: Answer): string {
+  const { data = null, leaseId = '', renewable = false, leaseDuration = 0, auth } = answer;
+  const warnings = answer.warnings?.length ? answer.warnings : answer.listsNoWarnings ? [] : null;
+  let text = `{${answer.onTop && data ? onTop(data) : ''}"request_id":"${request.id}"`;
+  text += `,"lease_id":${writeGoJson(leaseId)},"renewable":${renewable},"lease_duration":${leaseDuration}`;
+  text += `,"data":${writeGoJson(data)},"wrap_info":null,"warnings":${writeGoJson(warnings)}`;
+  text += `,"auth":${auth ? writeGoJson(authMember(auth)) : 'null'}`;
+  if (!core.facts.mountType) return `${text}}`;
+  const isNameless = answer.status !== undefined || endpointOf(hit)?.unauthenticated;
+  return `${text},"mount_type":${writeGoJson(isNameless ? '' : (mount?.type ?? ''))}}`;
+}
+
+/** Old `sys/` routes repeat the members of `data` before those of the envelope. */
+function onTop(data: JsonObject): string {
+  const text = writeGoJson({ ...data }).slice(1, -1);
+  return text === '' ? '' : `${text},`;
+}
+
+/** A token without policies of its own has no `token_policies`. */
+function authMember(auth: AuthBlock): JsonObject {
+  return struct(auth.token_policies.length > 0 ? auth : { ...auth, token_policies: undefined });
+}
+
+/** The same JSON for an answer that is behind a wrapping token. */
+function wrappedEnvelope(wrapInfo: WrapInfo, facts: Facts): string {
+  const { token, accessor, ttl, creation_time, creation_path, wrapped_accessor } = wrapInfo;
+  return writeGoJson(
+    struct({
+      request_id: '',
+      lease_id: '',
+      renewable: false,
+      lease_duration: 0,
+      data: null,
+      wrap_info: struct({ token, accessor, ttl, creation_time, creation_path, wrapped_accessor }),
+      warnings: null,
+      auth: null,
+      mount_type: facts.mountType ? '' : undefined,
+    }),
+  );
+}
+
+/** OpenBao 2.7 tells clients how far its raft log is. They send it back to read their own writes from standbys. */
+function withRaftIndex(
+  { input, node, operation }: LogicalExchange,
+  response: WireResponse,
+  isRaw: boolean,
+): WireResponse {
+  const { group } = node;
+  const hasIndex = operation !== 'help' && (response.status < 300 || isRaw);
+  if (!hasIndex || group === undefined || isSnapshotPath(input.path)) return response;
+  const state = JSON.stringify({ cluster: group.cluster().id, value: String(raftIndex(node)) });
+  const index = Buffer.from(state).toString('base64');
+  return { ...response, headers: [...response.headers, ['X-Vault-Index', index]] };
+}
+
+/** Snapshots are sent and received as bytes, whatever their content type says. */
+export function isSnapshotPath(path: string): boolean {
+  return /^sys\/storage\/raft\/snapshot(-force)?$/.test(path);
+}

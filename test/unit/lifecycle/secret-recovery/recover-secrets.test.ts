@@ -1,0 +1,230 @@
+import { expect, it } from 'vitest';
+import { VaultClient } from '../../../../src/client.ts';
+import type { Transport } from '../../../../src/http/transport.ts';
+import { recoverSecrets } from '../../../../src/lifecycle/secret-recovery/recover-secrets.ts';
+import { versionName } from '../../../../src/lifecycle/snapshot-reader/kv2-names.ts';
+import { openSnapshot } from '../../../../src/lifecycle/snapshot-reader/open-snapshot.ts';
+import { unsealKeyOf } from '../../../../src/lifecycle/snapshots/unseal-key.ts';
+import { createFakeCluster } from '../../../../src/testing/index.ts';
+import { failure } from '../../../support/failure.ts';
+import { movingClock } from '../../../support/moving-clock.ts';
+import { editSnapshot } from '../snapshot-reader/edit-snapshot.ts';
+import { fakeWithSecrets } from '../snapshot-reader/fake-with-secrets.ts';
+import { snapshotOf } from '../snapshot-reader/random-tree.ts';
+
+const db = { mount: 'secret', path: 'app/db' };
+
+async function backedUp(before?: (vault: VaultClient) => Promise<unknown>) {
+  const { fake, vault, shares } = await fakeWithSecrets();
+  await before?.(vault);
+  const through = (transport: Transport) =>
+    new VaultClient({ address: fake.url, token: fake.keys.root, transport, retry: { attempts: 1 } });
+  return {
+    fake,
+    vault,
+    kv: vault.kv('secret'),
+    through,
+    backup: await openSnapshot(await snapshotOf(vault), { shares }),
+  };
+}
+
+it.each([1, 2, 3, 4])('a second run completes one that lost the answer to write %i', async last => {
+  const settings = { delete_version_after: '1h0m0s', custom_metadata: { a: 'b' } };
+  const { fake, vault, kv, through, backup } = await backedUp(vault =>
+    vault.kv('secret').writeMetadata('app/db', settings),
+  );
+  await vault.sys.mounts.disable('secret');
+  let writes = 0;
+  const breaking = through(async request => {
+    const answer = await fake.transport(request);
+    if (request.method !== 'GET' && ++writes === last) throw new Error('cut');
+    return answer;
+  });
+  await failure(recoverSecrets(breaking, backup, db));
+  expect((await recoverSecrets(vault, backup, db)).nextSteps).toEqual([]);
+  expect(await kv.readMetadata('app/db')).toMatchObject({
+    ...settings,
+    current_version: 1,
+    versions: { 1: { deletion_time: '' } },
+  });
+});
+
+it('a write of someone else between comparison and write stays', async () => {
+  const { fake, kv, through, backup } = await backedUp();
+  await kv.deleteMetadata('app/db');
+  const racing = through(async request => {
+    if (request.method !== 'GET') await kv.write('app/db', { word: 'theirs' });
+    return await fake.transport(request);
+  });
+  expect(await failure(recoverSecrets(racing, backup, db))).toMatchObject({ left: [{ reason: 'conflict' }] });
+  expect((await kv.get('app/db')).data).toEqual({ word: 'theirs' });
+});
+
+it('a deleted version is not pushed out without "overwrite"', async () => {
+  const { vault, kv, backup } = await backedUp(vault => vault.kv('secret').writeConfig({ max_versions: 1 }));
+  await kv.write('app/db', { word: 'newer' });
+  await kv.delete('app/db');
+  expect((await recoverSecrets(vault, backup, db)).secrets).toMatchObject([
+    { found: 'deleted', action: 'keep' },
+  ]);
+  await kv.undelete('app/db', [2]);
+  expect((await kv.get('app/db')).data).toEqual({ word: 'newer' });
+});
+
+it('an older version that was deleted comes back on request, under another name or into a folder', async () => {
+  const { vault, kv, backup } = await backedUp(async vault => {
+    await vault.kv('secret').delete('app/db');
+    await vault.kv('secret').write('app/db', { word: 'second' });
+  });
+  expect((await failure(recoverSecrets(vault, backup, { ...db, version: 1 }))).message).toContain(
+    'includeDeleted',
+  );
+  for (const path of ['found/', 'found/copy'])
+    expect(
+      (await recoverSecrets(vault, backup, { ...db, version: 1, includeDeleted: true, to: { path } }))
+        .nextSteps,
+    ).toEqual([]);
+  for (const path of ['found/db', 'found/copy'])
+    expect((await kv.get(path)).data).toEqual({ word: 'hunter2' });
+});
+
+it('a secret that has expired since the snapshot comes back, and the report names its new end', async () => {
+  const { fake, vault, backup } = await backedUp(async vault => {
+    await vault.kv('secret').writeMetadata('app/db', { delete_version_after: '1h' });
+    await vault.kv('secret').write('app/db', { word: 'short' });
+  });
+  fake.clock.advance(7_200_000);
+  expect(await recoverSecrets(vault, backup, db)).toMatchObject({
+    secrets: [{ found: 'deleted', action: 'write' }],
+    nextSteps: [expect.stringContaining('the copy expires at')],
+  });
+});
+
+it('another cluster and a moved engine need "to"', async () => {
+  const { vault, backup } = await backedUp();
+  const other = (await fakeWithSecrets(2)).vault;
+  await other.kv('secret').deleteMetadata('app/db');
+  expect((await failure(recoverSecrets(other, backup, db))).code).toBe('CLUSTER_MISMATCH');
+  expect((await recoverSecrets(other, backup, { ...db, to: { mount: 'secret' } })).secrets).toMatchObject([
+    { action: 'write' },
+  ]);
+  await vault.write('sys/remount', { from: 'secret', to: 'moved' });
+  expect((await failure(recoverSecrets(vault, backup, db))).message).toContain('was moved to moved/');
+});
+
+it('between the versions of KV, what would be rounded is left, and lost metadata is reported', async () => {
+  const { vault, backup } = await backedUp(async vault => {
+    await vault.kv1('one').write('app/db', { id: 2n ** 53n + 1n });
+    await vault.kv('secret').writeMetadata('app/db', { custom_metadata: { a: 'b' } });
+  });
+  const error = await failure(
+    recoverSecrets(vault, backup, { mount: 'one', path: '', to: { mount: 'secret', path: 'x' } }),
+  );
+  expect(error).toMatchObject({
+    done: ['app/mail'],
+    left: [{ path: 'app/db', error: { where: 'to.mount' } }],
+  });
+  const plan = { ...db, to: { mount: 'one' } };
+  expect((await recoverSecrets(vault, backup, plan)).secrets).toMatchObject([{ action: 'keep' }]);
+  expect((await recoverSecrets(vault, backup, { ...plan, overwrite: true })).nextSteps).toEqual([
+    expect.stringContaining('lacks custom_metadata'),
+  ]);
+});
+
+it('a name that the client does not send is named by the plan, and comes back under another', async () => {
+  const { fake, vault, shares } = await fakeWithSecrets();
+  const [path, headers] = ['app/a\u3164b', { 'X-Vault-Token': fake.keys.root }];
+  await fake.fetch(`${fake.url}/v1/one/${encodeURI(path)}`, { method: 'POST', headers, body: '{"a":1}' });
+  const backup = await openSnapshot(await snapshotOf(vault), { shares });
+  await vault.sys.mounts.disable('one');
+  expect(
+    await failure(recoverSecrets(vault, backup, { mount: 'one', path: '', planOnly: true })),
+  ).toMatchObject({
+    left: [{ path, error: { message: expect.stringContaining('another name in "to.path"') } }],
+  });
+  await recoverSecrets(vault, backup, { mount: 'one', path: `/${path}`, to: { path: 'app/ab' } });
+  expect(await vault.kv1('one').read('app/ab')).toEqual({ a: 1 });
+});
+
+it('a secret that was stored with an empty segment comes back under the name that lists show', async () => {
+  const { vault, file, shares } = await fakeWithSecrets();
+  const editor = await editSnapshot(file, unsealKeyOf(shares));
+  const [base, salt] = [
+    editor.nameLike(/\/salt$/).slice(0, -4),
+    `${editor.read(editor.nameLike(/\/salt$/))}`,
+  ];
+  for (const name of [...editor.records.keys()].filter(one => one.startsWith(`${base}metadata/`)))
+    editor.write(
+      name,
+      Buffer.from(editor.read(name).toString('latin1').replace('\n\x06app/db', '\n\x07app//db'), 'latin1'),
+    );
+  editor.write(base + versionName(salt, 'app//db', 1), '\n\x07{"a":1}');
+  const backup = await openSnapshot(await editor.pack(), { shares });
+  await recoverSecrets(vault, backup, { ...db, to: { path: 'found/' } });
+  expect((await vault.kv('secret').get('found/db')).data).toEqual({ a: 1 });
+  await recoverSecrets(vault, backup, { ...db, path: 'app//', to: { path: 'all/' } });
+  expect(await vault.kv('secret').list('all')).toEqual(['db', 'mail']);
+});
+
+it('"includeDeleted" is advised only to a caller who has not passed it', async () => {
+  const { vault, backup } = await backedUp(vault => vault.kv('secret').destroy('app/db', [1]));
+  const stepsWith = async (includeDeleted: boolean) =>
+    (await recoverSecrets(vault, backup, { ...db, path: 'app/', includeDeleted })).nextSteps;
+  expect(await stepsWith(false)).toEqual([expect.stringContaining('pass "includeDeleted"')]);
+  expect(await stepsWith(true)).toEqual(['1 skipped, without data in the snapshot: use an earlier backup']);
+});
+
+it('a signal stops it between two secrets', async () => {
+  const { vault, backup } = await backedUp();
+  const stop = new AbortController();
+  const options = { signal: stop.signal, concurrency: 1, onProgress: () => stop.abort() };
+  const error = await failure(
+    recoverSecrets(vault, backup, { mount: 'one', path: 'app/', to: { path: 'x' } }, options),
+  );
+  expect(error).toMatchObject({ code: 'ABORTED', done: ['app/db'], left: [{ path: 'app/mail' }] });
+});
+
+it('a wrong plan is refused before any request', async () => {
+  const { vault, through, backup } = await backedUp();
+  const offline = through(() => Promise.reject(new Error('sent')));
+  const plans: [object, RegExp][] = [
+    [{ path: undefined }, /^path: /],
+    [{ path: 'app' }, /end "path" with a slash/],
+    [{ path: 'app/db/' }, /leave out the slash/],
+    [{ path: 'secret/app/' }, /leave out secret\/$/],
+    [{ path: 'secret/data/app/db' }, /leave out secret\/data\/$/],
+    [{ path: 'app/', version: 1 }, /^version: /],
+    [{ mount: 'one', version: 1 }, /^version: /],
+    [{ planOnly: 'true' }, /^planOnly: /],
+    [{ to: 'other' }, /^to: /],
+    [{ to: { vault } }, /^to: /],
+    [{ to: { path: '../x' } }, /^to.path: /],
+  ];
+  for (const [change, message] of plans)
+    await expect(recoverSecrets(offline, backup, { ...db, ...change })).rejects.toThrow(message);
+});
+
+it('a write that reads never show is no conflict, and the error points to the standby', async () => {
+  const cluster = createFakeCluster({ flavor: 'openbao-2.6' });
+  const { keys: shares, rootToken: token } = cluster.initAndUnseal();
+  cluster.elect('node1');
+  const at = (id: string): VaultClient =>
+    new VaultClient({
+      address: cluster.node(id).url,
+      token,
+      transport: cluster.transport,
+      clock: movingClock(cluster),
+    });
+  const vault = at('node1');
+  await vault.sys.mounts.enable('secret', { type: 'kv' });
+  await vault.kv1('secret').write('app/db', { word: 'x' });
+  const backup = await openSnapshot(await snapshotOf(vault), { shares });
+  await vault.kv1('secret').delete('app/db');
+  cluster.heal();
+  cluster.lag('node2', Number.POSITIVE_INFINITY);
+  expect(await failure(recoverSecrets(at('node2'), backup, db))).toMatchObject({
+    left: [
+      { reason: 'failed', error: { message: expect.stringContaining('may be a standby that is behind') } },
+    ],
+  });
+});

@@ -1,0 +1,128 @@
+// VAULT_LIFECYCLE_FUZZ=10 runs ten times as many cases.
+import { inspect } from 'node:util';
+import { gzipSync } from 'node:zlib';
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { isVaultError } from '../../../../src/core/errors.ts';
+import { decryptKeyring } from '../../../../src/lifecycle/snapshot-reader/keyring.ts';
+import { parseConfig, parseMetadata } from '../../../../src/lifecycle/snapshot-reader/kv2-metadata.ts';
+import { parseMounts } from '../../../../src/lifecycle/snapshot-reader/mounts.ts';
+import { openSnapshot } from '../../../../src/lifecycle/snapshot-reader/open-snapshot.ts';
+import { readBlob } from '../../../../src/lifecycle/snapshot-reader/seals.ts';
+import { parseData } from '../../../../src/lifecycle/snapshot-reader/stored-kv.ts';
+import { unsealKeyOf } from '../../../../src/lifecycle/snapshots/unseal-key.ts';
+import { sealRecord } from '../../../../src/testing/storage/seal-bytes.ts';
+import { editSnapshot } from './edit-snapshot.ts';
+import { fakeWithSecrets } from './fake-with-secrets.ts';
+import { snapshotOf } from './random-tree.ts';
+
+const factor = Number(process.env['VAULT_LIFECYCLE_FUZZ'] ?? 1);
+const { vault, shares } = await fakeWithSecrets();
+await vault
+  .kv('secret')
+  .writeMetadata('app/db', { delete_version_after: '1h', custom_metadata: { a: 'hunter2' } });
+await vault.kv('secret').writeConfig({ max_versions: 3, delete_version_after: '-1s' });
+await vault.write('sys/namespaces/team', {});
+const editor = await editSnapshot(await snapshotOf(vault), unsealKeyOf(shares));
+const plainOf = (pattern: RegExp): Buffer => editor.read(editor.nameLike(pattern));
+const packed = (bytes: Uint8Array | string): Uint8Array => new Uint8Array([0x47, ...gzipSync(bytes)]);
+
+/** Bytes near valid ones: some are replaced, they are cut off, or a JSON value becomes any other. */
+function near(valid: Uint8Array): fc.Arbitrary<Uint8Array> {
+  const text = Buffer.from(valid).toString('latin1');
+  const values = [...text.matchAll(/(?<=":)(?:"[^"]*"|\w+|\[[^\]]*\]|\{[^{}]*\})/g)];
+  const splice = (at: number, length: number, put: Uint8Array) =>
+    new Uint8Array(Buffer.concat([valid.subarray(0, at), put, valid.subarray(at + length)]));
+  const place = fc.nat(valid.length);
+  return fc.oneof(
+    fc.tuple(place, fc.uint8Array({ maxLength: 3 })).map(([at, put]) => splice(at, put.length, put)),
+    fc.tuple(place, place, fc.uint8Array()).map(edit => splice(...edit)),
+    fc
+      .tuple(fc.nat(values.length), fc.json({ maxDepth: 2 }))
+      .map(([at, json]) =>
+        splice(values[at]?.index ?? 0, values[at]?.[0].length ?? valid.length, Buffer.from(json)),
+      ),
+  );
+}
+
+/** Returns `read`, or the code of an error of this package that quotes no value. */
+async function endingOf(work: () => unknown): Promise<string> {
+  try {
+    await work();
+    return 'read';
+  } catch (error) {
+    if (!isVaultError(error) || inspect([error.message, error.cause]).includes('hunter')) throw error;
+    return error.code;
+  }
+}
+
+const table = Buffer.from(`{"entries":[${plainOf(/^core\/mounts\//)}]}`);
+const key = () => new Uint8Array(32);
+it.each<[string, Uint8Array, (record: string, bytes: Uint8Array) => unknown]>([
+  ['metadata', plainOf(/metadata\//), parseMetadata],
+  ['settings', plainOf(/^logical.*config$/), parseConfig],
+  ['a mount', plainOf(/^core\/mounts\//), parseMounts],
+  ['a table', table, parseMounts],
+  ['a compressed table', packed(table), parseMounts],
+  ['a blob', editor.records.get('core/hsm/barrier-unseal-keys') as Uint8Array, readBlob],
+  [
+    'data',
+    Buffer.from('{"a":"hunter2","b":12345678901234567890}'),
+    (record, bytes) => parseData(record, `${Buffer.from(bytes)}`, bytes.length % 2 === 0),
+  ],
+  [
+    'a keyring',
+    Buffer.from(`{"Keys":[{"Term":1,"Value":"${'A'.repeat(43)}="}]}`),
+    (record, bytes) => decryptKeyring(key(), record, sealRecord(key(), 1, record, bytes)),
+  ],
+])('the parser of %s reads changed bytes, or calls them an unknown layout', async (_, valid, parse) => {
+  const endings = new Set<string>();
+  const property = fc.asyncProperty(
+    near(valid),
+    async bytes => void endings.add(await endingOf(() => parse('record', bytes))),
+  );
+  await fc.assert(property, { numRuns: 500 * factor });
+  expect([...endings].sort()).toEqual(['UNSUPPORTED_BY_SERVER', 'read']);
+});
+
+it('a snapshot with any one record changed is read, or refused with an error of this package', async () => {
+  const names = [...editor.records.keys()].filter(name => /^(?:core|logical|sys\/policy)\//.test(name));
+  const changes = fc.tuple(fc.constantFrom(...names), fc.boolean()).chain(([name, wish]) => {
+    const inClear = wish && !/seal-config|keyring|hsm/.test(name);
+    const stored = editor.records.get(name) as Uint8Array;
+    return near(inClear ? editor.read(name) : stored).map(bytes => ({ name, stored, inClear, bytes }));
+  });
+  const endings = new Set<string>();
+  const property = fc.asyncProperty(changes, async ({ name, stored, inClear, bytes }) => {
+    if (inClear) editor.write(name, bytes);
+    else editor.records.set(name, bytes);
+    const file = await editor.pack();
+    editor.records.set(name, stored);
+    await endingOf(async () => {
+      const backup = await openSnapshot(file, { shares });
+      const reads = ['secret', 'one'].map(backup.secrets).flatMap(kv => [
+        () => kv.list('app'),
+        async () => {
+          const { data } = await kv.get('app/db');
+          if (!inClear) expect(data).toEqual({ word: 'hunter2' });
+        },
+      ]);
+      for (const work of [
+        ...reads,
+        backup.prove,
+        backup.mounts,
+        backup.namespaces,
+        () => backup.policies.read('default'),
+      ])
+        endings.add(await endingOf(work));
+    });
+  });
+  await fc.assert(property, { numRuns: 80 * factor });
+  expect([...endings]).toEqual(expect.arrayContaining(['read', 'SNAPSHOT_INVALID', 'UNSUPPORTED_BY_SERVER']));
+});
+
+it('a mount table is not unpacked beyond 64 MiB', () => {
+  expect(() => parseMounts('core/mounts', packed(Buffer.alloc(65 << 20)))).toThrow(
+    'unpacks to more than 64 MiB',
+  );
+});

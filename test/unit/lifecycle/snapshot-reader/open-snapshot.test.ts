@@ -1,0 +1,315 @@
+import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { inspect } from 'node:util';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { VaultClient } from '../../../../src/client.ts';
+import { recoverSecrets } from '../../../../src/lifecycle/secret-recovery/recover-secrets.ts';
+import { openSnapshot } from '../../../../src/lifecycle/snapshot-reader/open-snapshot.ts';
+import { unsealKeyOf } from '../../../../src/lifecycle/snapshots/unseal-key.ts';
+import { split } from '../../../../src/shamir/index.ts';
+import { kmsKey } from '../../../../src/testing/cluster/kms.ts';
+import { createFakeCluster } from '../../../../src/testing/index.ts';
+import { openBytes } from '../../../../src/testing/storage/seal-bytes.ts';
+import { failure } from '../../../support/failure.ts';
+import { archiveOf, filesOf, fixtures, inPieces } from '../../raft/archive/archives.ts';
+import { editSnapshot, type SnapshotEditor } from './edit-snapshot.ts';
+import { fakeWithSecrets } from './fake-with-secrets.ts';
+import { snapshotOf } from './random-tree.ts';
+
+const { fake, vault, file, shares } = await fakeWithSecrets();
+const otherShares = (await fakeWithSecrets(2)).shares;
+
+async function edited(
+  change: (editor: SnapshotEditor) => unknown,
+  sealedWith?: Uint8Array,
+): Promise<Uint8Array> {
+  const editor = await editSnapshot(file, unsealKeyOf(shares));
+  change(editor);
+  return await editor.pack(sealedWith);
+}
+
+const damage = (pattern: RegExp) => (editor: SnapshotEditor) =>
+  editor.records.get(editor.nameLike(pattern))?.fill(0, 20, 28);
+const replace = (pattern: RegExp, plain: string) => (editor: SnapshotEditor) =>
+  editor.write(editor.nameLike(pattern), plain);
+const remove = (pattern: RegExp) => (editor: SnapshotEditor) =>
+  editor.records.delete(editor.nameLike(pattern));
+
+async function refusal(work: Promise<unknown>): Promise<string> {
+  const error = await failure(work);
+  for (const secret of ['hunter', ...shares]) expect(inspect(error, { depth: 9 })).not.toContain(secret);
+  return `${error.code} ${error.message}`;
+}
+
+it.each(fixtures)('every record of a recorded snapshot of $flavor opens', async one => {
+  const shares = split(one.unsealKey, one).map(share => Buffer.from(share).toString('hex'));
+  const backup = await openSnapshot(one.bytes, { shares });
+  expect(await backup.prove()).toMatchObject({ ok: true, shut: [] });
+  expect(await backup.mounts()).toHaveProperty(['sys/', 'type'], 'system');
+  expect(backup.takenAt).toEqual(new Date(one.takenAt));
+});
+
+describe('shares', () => {
+  it('that are too few, and those of another generation, get different errors', async () => {
+    expect(await refusal(openSnapshot(file, { shares: shares.slice(2) }))).toMatch(
+      /^INVALID_INPUT shares: too few: 1 given.*2 of 3/,
+    );
+    expect(await refusal(openSnapshot(file, { shares: otherShares }))).toMatch(
+      /^SHARES_REJECTED .*another generation or cluster; /,
+    );
+  });
+
+  it('from a store count as another generation if it has a single one for several, or the reverse', async () => {
+    const single = createFakeCluster({ nodes: 1, seed: 4 });
+    const { keys, rootToken: token } = single.initAndUnseal({ shares: 1, threshold: 1 });
+    const address = single.nodes[0]?.url ?? '';
+    const ofSingle = await snapshotOf(new VaultClient({ address, transport: single.transport, token }));
+    async function* stored(all: readonly string[]) {
+      yield* all;
+    }
+    expect(await refusal(openSnapshot(file, { shares: stored(keys) }))).toMatch(/^SHARES_REJECTED .*2 of 3/);
+    expect(await refusal(openSnapshot(ofSingle, { shares: stored(shares) }))).toMatch(
+      /^SHARES_REJECTED .*1 of 1/,
+    );
+    expect(await refusal(openSnapshot(file, { shares: stored([]) }))).toMatch(/too few: 0 given/);
+  });
+
+  it('are asked for only after the file is checked and while needed, and a wrong one is named', async () => {
+    let asked = 0;
+    async function* holders() {
+      for (const share of [...otherShares.slice(2), ...shares]) yield { holder: `holder ${++asked}`, share };
+    }
+    expect(await refusal(openSnapshot(file.subarray(0, -1), { shares: holders() }))).toMatch(
+      /^SNAPSHOT_INVALID/,
+    );
+    expect(asked).toBe(0);
+    const backup = await openSnapshot(file, { shares: holders() });
+    expect(asked).toBe(3);
+    expect((await backup.prove()).nextSteps).toEqual([expect.stringMatching(/^holder 1 is not a share/)]);
+  });
+
+  it('cannot replace an auto-unseal, whose key or function opens the snapshot', async () => {
+    const cluster = createFakeCluster({ nodes: 1, seal: { type: 'awskms' }, seed: 3 });
+    const { keys, rootToken: token } = cluster.initAndUnseal();
+    const sealed = await snapshotOf(
+      new VaultClient({ address: cluster.nodes[0]?.url ?? '', transport: cluster.transport, token }),
+    );
+    const key = kmsKey({ type: 'awskms' }) as Buffer;
+    const withKey = (key: Uint8Array | string, shares?: readonly string[]) =>
+      openSnapshot(sealed, { seal: { type: 'static', key }, shares });
+    for (const form of [
+      key,
+      key.toString('hex'),
+      Buffer.from(`\ufeff${key.toString('base64')}\r\n`, 'utf16le'),
+    ])
+      expect((await withKey(form, keys)).mark.seal).toBe('awskms');
+    const backup = await openSnapshot(sealed, {
+      seal: ({ ciphertext }) => openBytes(key, ciphertext) as Uint8Array,
+    });
+    expect((await backup.prove()).ok).toBe(true);
+    expect(await refusal(openSnapshot(sealed, { shares: keys }))).toMatch(
+      /seal: is missing.*"awskms" \(key v1\)/,
+    );
+    expect(await refusal(withKey(new Uint8Array(32)))).toMatch(/seal: has another key/);
+    expect(await refusal(openSnapshot(sealed, { seal: () => key }))).toMatch(
+      /^INVALID_INPUT seal: did not return the plaintext/,
+    );
+    expect(await refusal(withKey('file://hunter'))).toMatch(/seal.key: must be the key itself/);
+    expect(await refusal(withKey(key, shares))).toMatch(/^SHARES_REJECTED .*recovery shares/);
+  });
+});
+
+describe('nothing is handed out', () => {
+  it('if someone without the key has removed a record and corrected the sums', async () => {
+    const forged = await edited(remove(/app\/db$/), new Uint8Array(32));
+    expect(await refusal(openSnapshot(forged, { shares }))).toMatch(
+      /^SNAPSHOT_INVALID .*does not decrypt it/,
+    );
+    const withOldSeal = archiveOf([...filesOf(forged).slice(0, 3), ...filesOf(file).slice(3)]);
+    expect(await refusal(openSnapshot(withOldSeal, { shares }))).toMatch(
+      /^SNAPSHOT_INVALID .*contains different checksums/,
+    );
+  });
+
+  it('if the file is not the expected one, or changes after its check', async () => {
+    expect(await refusal(openSnapshot(file, { shares, expectedSha256: '0'.repeat(64) }))).toMatch(
+      /another SHA-256/,
+    );
+    for (const later of [
+      await edited(replace(/app\/db$/, '{"word":"hunter3"}')),
+      file.subarray(0, 2000),
+      new Uint8Array(50),
+    ]) {
+      const files = [file, later];
+      const backup = await openSnapshot(
+        async function* () {
+          yield* files.splice(0, 1);
+        },
+        { shares },
+      );
+      expect(await refusal(backup.secrets('one').get('app/db'))).toMatch(/^SNAPSHOT_INVALID .*has changed/);
+    }
+  });
+
+  it('but KV and policies, and the handle shows no key', async () => {
+    const backup = await openSnapshot(file, { shares });
+    for (const mount of ['sys', 'cubbyhole', 'identity', 'auth/token', ''])
+      expect(await refusal(backup.secrets(mount).list())).toMatch(/not KV|no secrets engine/);
+    for (const work of [backup.secrets('one').list, backup.policies.read])
+      expect(await refusal(work('../token'))).toMatch(/^INVALID_INPUT/);
+    expect(inspect(backup, { depth: 9, showHidden: true })).not.toMatch(/CryptoKey|Uint8Array/);
+    expect(JSON.stringify([await backup.prove(), await backup.mounts()])).not.toContain(fake.keys.root);
+  });
+
+  it('by a buffer that held a key: each is overwritten, and no key can be exported', async () => {
+    const [imports, decrypts] = [vi.spyOn(crypto.subtle, 'importKey'), vi.spyOn(crypto.subtle, 'decrypt')];
+    onTestFinished(() => void vi.restoreAllMocks());
+    await (await openSnapshot(file, { shares })).secrets('secret').get('app/db');
+    expect(imports.mock.calls.length).toBeGreaterThan(6);
+    for (const [, bytes, , extractable] of imports.mock.calls)
+      expect([bytes, extractable]).toEqual([new Uint8Array(32), false]);
+    const plain = decrypts.mock.settledResults.map(({ value }) => `${Buffer.from(value)}`).join();
+    expect(plain).toContain('hunter2');
+    expect(plain).not.toMatch(/"[A-Za-z0-9+/]{43}="/);
+  });
+
+  it('after close() or the signal', async () => {
+    const stop = new AbortController();
+    const [one, other] = [
+      await openSnapshot(file, { shares }),
+      await openSnapshot(file, { shares, signal: stop.signal }),
+    ];
+    const running = one.secrets('secret').get('app/db');
+    one.close();
+    stop.abort();
+    expect(await refusal(running)).toMatch(/^ABORTED/);
+    expect(await refusal(one.mounts())).toMatch(/is closed/);
+    expect(await refusal(other.mounts())).toMatch(/^ABORTED/);
+  });
+});
+
+describe('a bad record', () => {
+  const [damaged, unknown] = [
+    /^SNAPSHOT_INVALID .*damaged record/,
+    /^UNSUPPORTED_BY_SERVER .*unknown layout/,
+  ];
+  it.each([
+    ['a damaged keyring', damage(/^core\/keyring/), damaged],
+    ['damaged data', damage(/^logical.*versions/), damaged],
+    ['missing data', remove(/^logical.*versions/), damaged],
+    ['a missing seal', remove(/seal-config/), unknown],
+    ['other metadata', replace(/metadata\//, 'hunter2'), unknown],
+    ['data that is no JSON', replace(/^logical.*versions/, '\n\x07hunter2'), unknown],
+    [
+      'names by another rule',
+      replace(/policy\/metadata/, `{"keys":{"1":{"key":"${'A'.repeat(43)}="}}}`),
+      unknown,
+    ],
+    [
+      'an unfinished upgrade',
+      (editor: SnapshotEditor) => {
+        replace(/upgrading/, '')(editor);
+        editor.write(editor.nameLike(/upgrading/).replace(/[^/]+\/upgrading/, 'old'), '{}');
+      },
+      unknown,
+    ],
+  ])('is never taken for a missing secret: %s', async (_, change, expected) => {
+    const readAll = async () => {
+      const backup = await openSnapshot(await edited(change), { shares });
+      for (const path of ['app/db', 'app/mail']) await backup.secrets('secret').get(path);
+    };
+    expect(await refusal(readAll())).toMatch(expected);
+  });
+
+  it('is named by the proof', async () => {
+    const changed = await edited(editor => {
+      damage(/sys\/policy\/default/)(editor);
+      editor.records.set('core/new', Buffer.from('{}'));
+    });
+    expect(await (await openSnapshot(changed, { shares })).prove()).toMatchObject({
+      ok: false,
+      shut: [
+        { name: 'core/new', reason: 'unknown-layout' },
+        { name: 'sys/policy/default', reason: 'damaged' },
+      ],
+    });
+  });
+
+  it('of another mount does not stop the recovery of an engine that is gone', async () => {
+    const backup = await openSnapshot(await edited(damage(/^core\/auth\//)), { shares });
+    const { vault } = await fakeWithSecrets();
+    await vault.sys.mounts.disable('one');
+    expect((await recoverSecrets(vault, backup, { mount: 'one', path: '' })).secrets).toHaveLength(2);
+  });
+
+  it.each(['versions', 'metadata'])('below %s/ costs a recovery only that secret', async folder => {
+    const backup = await openSnapshot(await edited(damage(new RegExp(`^logical.*/${folder}/`))), { shares });
+    const error = await failure(
+      recoverSecrets(vault, backup, { mount: 'secret', path: 'app/', to: { path: folder }, concurrency: 1 }),
+    );
+    expect(error).toMatchObject({ code: 'NOT_CONVERGED', left: [{ error: { code: 'SNAPSHOT_INVALID' } }] });
+    expect(await vault.kv('secret').list(folder)).toHaveLength(1);
+  });
+});
+
+it('a snapshot of an earlier release of the fake has an unknown layout, and the next one after its restore opens', async () => {
+  const earlier = readFileSync(new URL('../../testing/cluster/earlier-fake.snap', import.meta.url));
+  const cluster = createFakeCluster({ seed: 1 });
+  const { keys: shares, rootToken: token } = cluster.initAndUnseal({ shares: 1, threshold: 1 });
+  expect(await refusal(openSnapshot(earlier, { shares }))).toMatch(/unknown layout/);
+  const vault = new VaultClient({
+    address: cluster.nodes[0]?.url ?? '',
+    transport: cluster.transport,
+    token,
+  });
+  await vault.send({ route: 'POST /sys/storage/raft/snapshot', rawBody: earlier });
+  cluster.clock.advance(30_000);
+  const backup = await openSnapshot(await snapshotOf(vault), { shares });
+  expect((await backup.secrets('kv').get('a')).data).toEqual({ word: 'earlier' });
+});
+
+it('sums that were sealed with the stored copy of an earlier unseal key count', async () => {
+  for (const { bytes, unsealKey } of fixtures)
+    expect((await editSnapshot(bytes, unsealKey)).read('core/shamir-kek')).toEqual(Buffer.from(unsealKey));
+  const earlier = new Uint8Array(32).fill(7);
+  const backup = await openSnapshot(
+    await edited(editor => editor.write('core/shamir-kek', earlier), earlier),
+    { shares },
+  );
+  expect(await backup.secrets('one').list('app', { after: 'db', limit: 1 })).toEqual(['mail']);
+});
+
+it('a copy that a replaced key of the keyring has written counts only for a file whose sum is known', async () => {
+  const { vault, shares } = await fakeWithSecrets();
+  await vault.write('sys/rotate', {});
+  const editor = await editSnapshot(await snapshotOf(vault), unsealKeyOf(shares));
+  const own = new Uint8Array(32).fill(7);
+  editor.write('core/shamir-kek', own);
+  replace(/app\/db$/, '{"word":"forged"}')(editor);
+  const forged = await editor.pack(own);
+  expect(await refusal(openSnapshot(forged, { shares }))).toMatch(/^SNAPSHOT_INVALID .*could have forged/);
+  const expectedSha256 = createHash('sha256').update(forged).digest('hex');
+  expect((await openSnapshot(forged, { shares, expectedSha256 })).sha256).toBe(expectedSha256);
+});
+
+it('a snapshot of many blocks is read once more for a secret, and its source is closed each time', async () => {
+  const { vault, shares } = await fakeWithSecrets();
+  const dataOf = (at: number) => ({ text: `${at}`.repeat(90_000) });
+  for (let at = 0; at < 9; at++) await vault.kv('secret').write(`large/${at}`, dataOf(at));
+  const large = await snapshotOf(vault);
+  const counts = { opened: 0, closed: 0 };
+  async function* source() {
+    counts.opened++;
+    try {
+      yield* inPieces(large, 50_001);
+    } finally {
+      counts.closed++;
+    }
+  }
+  const secrets = (await openSnapshot(source, { shares })).secrets('secret');
+  await secrets.get('large/4');
+  expect(counts).toEqual({ opened: 2, closed: 2 });
+  const all = await Promise.all((await secrets.list('large')).map(name => secrets.get(`large/${name}`)));
+  expect(all.map(({ data }) => data)).toEqual(Array.from({ length: 9 }, (_, at) => dataOf(at)));
+  await expect.poll(() => counts.closed).toBe(counts.opened);
+});

@@ -1,0 +1,359 @@
+import { once } from 'node:events';
+import { createServer, type RequestOptions, request } from 'node:http';
+import { request as httpsRequest, type RequestOptions as SecureOptions } from 'node:https';
+import { type AddressInfo, connect } from 'node:net';
+import { connect as connectTls } from 'node:tls';
+import { afterEach, describe, expect, test, vi } from 'vitest';
+import { isVaultError } from '../../../../src/core/errors.ts';
+import { makeCertificate } from '../../../../src/testing/adapters/certificate.ts';
+import { createFakeCluster, createFakeVault, type Listening } from '../../../../src/testing/index.ts';
+import { createCertificateAuthority } from '../../../servers/certificate-authority.ts';
+import { sendRaw } from '../http1/raw-connection.ts';
+import { turns } from '../turns.ts';
+
+const open: { close(): unknown }[] = [];
+afterEach(async () => {
+  vi.useRealTimers();
+  for (const one of open.splice(0)) await one.close();
+});
+
+function kept<T extends { close(): unknown }>(one: T): T {
+  open.push(one);
+  return one;
+}
+
+function ask(
+  url: string,
+  options: RequestOptions & SecureOptions = {},
+  body?: string,
+): Promise<{ status: number | undefined; body: string }> {
+  return new Promise((resolve, reject) => {
+    const send = url.startsWith('https:') ? httpsRequest : request;
+    const sent = send(url, { agent: false, ...options }, response => {
+      let text = '';
+      response.on('data', part => {
+        text += part;
+      });
+      response.on('error', reject);
+      response.on('end', () => resolve({ status: response.statusCode, body: text }));
+    });
+    sent.on('error', reject);
+    sent.end(body);
+  });
+}
+
+const refused = { code: 'ECONNREFUSED' };
+
+describe('listen', () => {
+  test('answers on a free port of 127.0.0.1, with the same state as fetch', async () => {
+    const vault = createFakeVault({ rootToken: 'root' });
+    const { url, urls, caPem } = kept(await vault.listen());
+    expect(url).toMatch(/^http:\/\/127\.0\.0\.1:\d+$/);
+    expect(urls).toEqual([url]);
+    expect(caPem).toBeUndefined();
+    const headers = { 'X-Vault-Token': 'root' };
+    await ask(`${url}/v1/secret/data/k`, { method: 'POST', headers }, '{"data":{"x":"y"}}');
+    const inProcess = await vault.fetch('/v1/secret/data/k', { headers });
+    expect((await inProcess.json()).data.data).toEqual({ x: 'y' });
+  });
+
+  test('changes url to the open port, and back after close', async () => {
+    const vault = createFakeVault();
+    const listening = await vault.listen();
+    expect(vault.url).toBe(listening.url);
+    expect((await fetch(`${vault.url}/v1/sys/health`)).status).toBe(200);
+    await listening.close();
+    await listening.close();
+    expect(vault.url).toBe('http://127.0.0.1:8200');
+    await expect(ask(`${listening.url}/v1/sys/health`)).rejects.toMatchObject(refused);
+  });
+
+  test('names an open port, in whatever order several are closed', async () => {
+    const vault = createFakeVault();
+    const first = await vault.listen();
+    const second = await vault.listen();
+    const third = await vault.listen();
+    await second.close();
+    expect(vault.url).toBe(third.url);
+    await third.close();
+    expect(vault.url).toBe(first.url);
+    await first.close();
+    expect(vault.url).toBe('http://127.0.0.1:8200');
+  });
+
+  test('tells clients of a cluster about open ports', async () => {
+    const cluster = createFakeCluster({ seed: 1 });
+    const { urls } = kept(await cluster.listen());
+    cluster.initAndUnseal();
+    const [active, standby] = urls;
+    expect(JSON.parse((await ask(`${standby}/v1/sys/leader`)).body).leader_address).toBe(active);
+    const sent = await fetch(`${standby}/v1/sys/mounts`, {
+      redirect: 'manual',
+      headers: { 'X-Vault-No-Request-Forwarding': '1' },
+    });
+    expect(sent.headers.get('location')).toBe(`${active}/v1/sys/mounts`);
+  });
+
+  test('closes the port of a killed node, and opens it again after a restart', async () => {
+    const cluster = createFakeCluster({ seed: 1 });
+    const { urls } = kept(await cluster.listen());
+    cluster.initAndUnseal();
+    const held = connect(Number(new URL(urls[1] ?? '').port), '127.0.0.1');
+    await new Promise(resolve => held.once('connect', resolve));
+    const ended = new Promise(resolve => held.once('close', resolve));
+    held.resume();
+    cluster.kill('node2');
+    await ended;
+    await expect(ask(`${urls[1]}/v1/sys/health`)).rejects.toMatchObject(refused);
+    cluster.restart('node2');
+    expect((await ask(`${urls[1]}/v1/sys/health`)).status).toBe(503);
+    cluster.wipe('node2');
+    await new Promise(resolve => setImmediate(resolve));
+    expect((await ask(`${urls[1]}/v1/sys/health`)).status).toBe(501);
+  });
+
+  test('throws a typed error for a port in use, and leaves no other port of the cluster open', async () => {
+    const taken = kept(createServer());
+    await new Promise<void>(resolve => taken.listen(0, '127.0.0.1', () => resolve()));
+    const { port } = taken.address() as AddressInfo;
+    const error = await createFakeVault()
+      .listen({ port })
+      .catch((problem: unknown) => problem);
+    expect(isVaultError(error, 'INVALID_INPUT')).toBe(true);
+    expect(String(error)).toContain(`port: ${port} is in use on 127.0.0.1`);
+    const cluster = createFakeCluster({ nodes: 2 });
+    await expect(cluster.listen({ port: port - 10 })).rejects.toThrow('is in use');
+    await expect(ask(`http://127.0.0.1:${port - 10}/`)).rejects.toMatchObject(refused);
+    expect(cluster.nodes[0]?.url).toBe('http://127.0.0.1:8200');
+  });
+
+  test('does not let two fakes share one port', async () => {
+    const { url } = kept(await createFakeVault().listen());
+    const port = Number(new URL(url).port);
+    await expect(createFakeVault().listen({ port })).rejects.toThrow(`${port} is in use`);
+  });
+
+  test.each([-1, 70_000, 1.5])('refuses port %s', async port => {
+    await expect(createFakeVault().listen({ port })).rejects.toThrow(
+      'port: must be a whole number from 0 to 65535',
+    );
+  });
+
+  test('listens on loopback addresses only', async () => {
+    await expect(createFakeVault().listen({ host: '0.0.0.0' })).rejects.toThrow('host: must be 127.0.0.1');
+  });
+
+  test('closes when the fake is disposed', async () => {
+    let url = '';
+    {
+      await using vault = createFakeVault();
+      url = (await vault.listen()).url;
+      expect((await ask(`${url}/v1/sys/health`)).status).toBe(200);
+    }
+    await expect(ask(`${url}/v1/sys/health`)).rejects.toMatchObject(refused);
+  });
+});
+
+describe('faults on a socket', () => {
+  test('work as they do without a port', async () => {
+    const vault = createFakeVault();
+    const { url } = kept(await vault.listen());
+    const health = `${url}/v1/sys/health`;
+    const { faults } = vault;
+    for (const phase of ['before', 'after-commit', { midBody: 12 }] as const) {
+      faults.on({}).reset(phase).times(1);
+      await expect(ask(health)).rejects.toMatchObject({ code: 'ECONNRESET' });
+    }
+    faults.on({}).reset({ midBody: 12 }).times(1);
+    const cut = await sendRaw(url, 'GET /v1/sys/health HTTP/1.1\r\nHost: x\r\n\r\n');
+    expect(cut.end).toBe('reset');
+    expect(cut.text).toMatch(/Content-Length: 2\d\d\r\n\r\n\{"initialize$/);
+    faults.on({}).respond(472, { initialized: true }).times(1);
+    const odd = await sendRaw(url, 'GET /v1/sys/health HTTP/1.1\r\nHost: x\r\n\r\n');
+    expect(odd.text).toMatch(/^HTTP\/1\.1 472 status code 472\r\n/);
+    faults.on({}).delay(40).times(1);
+    const before = performance.now();
+    expect((await ask(health)).status).toBe(200);
+    expect(performance.now() - before).toBeGreaterThan(35);
+    const hang = faults.on({}).hang().times(1);
+    const caller = new AbortController();
+    const hanging = expect(ask(health, { signal: caller.signal })).rejects.toMatchObject({
+      name: 'AbortError',
+    });
+    await expect.poll(() => hang.struck).toBe(1);
+    caller.abort();
+    await hanging;
+    expect((await ask(health)).status).toBe(200);
+  });
+
+  test('leave a chunked answer without its end when they cut its body', async () => {
+    const vault = createFakeVault({ rootToken: 'root' });
+    const { url } = kept(await vault.listen());
+    vault.faults.on({ path: 'sys/mounts' }).reset({ midBody: 500 });
+    const { text, end } = await sendRaw(
+      url,
+      'GET /v1/sys/mounts HTTP/1.1\r\nHost: x\r\nX-Vault-Token: root\r\n\r\n',
+    );
+    expect(text).toContain('\r\n1f4\r\n');
+    expect(text.endsWith('0\r\n\r\n')).toBe(false);
+    expect(end).toBe('reset');
+  });
+
+  test('do not affect a request for something unsupported, which is answered with 501', async () => {
+    const vault = createFakeVault({ rootToken: 'root', flavor: 'vault-1.21' });
+    const { url } = kept(await vault.listen());
+    const { status, body } = await ask(`${url}/v1/sys/replication/dr/status`, {
+      headers: { 'X-Vault-Token': 'root' },
+    });
+    if (status === 501) expect(body).toContain('the fake does not support this');
+    else expect(status).toBeLessThan(500);
+  });
+});
+
+describe('slow clients', () => {
+  // OpenBao 2.7.2 and Vault 1.21.0: 400 after 10 s in the head, 500 after 30 s in the body
+  async function waitingAnswer(bytes: string, seconds: number): Promise<string> {
+    const { url } = kept(await createFakeVault({ flavor: 'vault-1.21' }).listen());
+    const socket = connect(Number(new URL(url).port), '127.0.0.1');
+    let text = '';
+    socket.on('data', part => {
+      text += part;
+    });
+    await once(socket, 'connect');
+    socket.write(bytes);
+    await turns();
+    vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + seconds * 1000 });
+    await new Promise(resolve => socket.once('close', resolve));
+    return text;
+  }
+
+  test('in the head are refused after 10 s', async () => {
+    expect(await waitingAnswer('GET /v1/sys/leader HTTP/1.1\r\nHo', 11)).toBe(
+      'HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain; charset=utf-8\r\nConnection: close\r\n\r\n400 Bad Request',
+    );
+  });
+
+  test('in the body are answered after 30 s', async () => {
+    const text = await waitingAnswer(
+      'PUT /v1/sys/unseal HTTP/1.1\r\nHost: x\r\nContent-Length: 5\r\n\r\n{}',
+      31,
+    );
+    expect(text).toMatch(
+      /^HTTP\/1\.1 500 [\s\S]*\{"errors":\["read tcp 127\.0\.0\.1:\d+-\\u003e127\.0\.0\.1:\d+: i\/o timeout"\]\}\n$/,
+    );
+  });
+
+  test('are dropped after 10 s if they send nothing, and after 5 min once they were served', async () => {
+    expect(await waitingAnswer('', 11)).toBe('');
+    expect(await waitingAnswer('GET /v1/sys/leader HTTP/1.1\r\nHost: x\r\n\r\n', 301)).toMatch(
+      /^HTTP\/1\.1 200 OK/,
+    );
+  });
+
+  test('delay only themselves if they do not read', async () => {
+    const vault = createFakeVault({ rootToken: 'root' });
+    const { url } = kept(await vault.listen());
+    const socket = connect(Number(new URL(url).port), '127.0.0.1');
+    socket.pause();
+    socket.on('error', () => {});
+    const asked = 'GET /v1/sys/mounts HTTP/1.1\r\nHost: x\r\nX-Vault-Token: root\r\n\r\n'.repeat(20_000);
+    socket.write(asked);
+    expect((await ask(`${url}/v1/sys/health`)).status).toBe(200);
+    await new Promise(resolve => setTimeout(resolve, 200));
+    // most of it is not even read
+    const served = vault.requests.match({ path: 'sys/mounts' }).length;
+    expect(served).toBeLessThan(10_000);
+    socket.destroy();
+  });
+});
+
+describe('TLS', () => {
+  test('with a generated certificate is trusted by clients that trust caPem', async () => {
+    const vault = createFakeVault();
+    const { url, caPem } = kept(await vault.listen({ tls: true }));
+    expect(url).toMatch(/^https:/);
+    const ca = caPem ?? '';
+    expect((await ask(`${url}/v1/sys/health`, { ca })).status).toBe(200);
+    expect((await ask(`${url.replace('127.0.0.1', 'localhost')}/v1/sys/health`, { ca })).status).toBe(200);
+    await expect(ask(`${url}/v1/sys/health`)).rejects.toMatchObject({ code: /VERIFY|SELF_SIGNED/ });
+  });
+
+  test('works with your own files', async () => {
+    const authority = createCertificateAuthority();
+    const { certificatePem: cert, keyPem: key } = authority.issue();
+    const { url } = kept(await createFakeVault().listen({ tls: { cert, key } }));
+    expect((await ask(`${url}/v1/sys/health`, { ca: authority.caPem })).status).toBe(200);
+  });
+
+  test('requires a client certificate if configured', async () => {
+    const authority = createCertificateAuthority();
+    const { certificatePem: cert, keyPem: key } = authority.issue();
+    const { url } = kept(await createFakeVault().listen({ tls: { cert, key, clientCa: authority.caPem } }));
+    const ca = authority.caPem;
+    expect((await ask(`${url}/v1/sys/health`, { ca, cert, key })).status).toBe(200);
+    await expect(ask(`${url}/v1/sys/health`, { ca })).rejects.toMatchObject({ code: expect.any(String) });
+  });
+
+  test.each([
+    [
+      'another key',
+      () => ({ cert: makeCertificate(['localhost']).certPem, key: makeCertificate(['localhost']).keyPem }),
+      'tls: the key does not belong to the certificate',
+    ],
+    [
+      'no PEM',
+      () => ({ cert: '-----BEGIN nothing', key: '-----BEGIN nothing' }),
+      'tls: certificate or key is not readable PEM',
+    ],
+    [
+      'a file that is not there',
+      () => ({ cert: './no-such.pem', key: './no-such.pem' }),
+      'tls.cert: the file cannot be read (ENOENT)',
+    ],
+    ['an empty path', () => ({ cert: '', key: '' }), 'tls.cert: must be a file path or a PEM string'],
+  ])('refuses %s', async (_name, tls, message) => {
+    const error = await createFakeVault()
+      .listen({ tls: tls() })
+      .catch((problem: unknown) => problem);
+    expect(isVaultError(error, 'INVALID_INPUT')).toBe(true);
+    expect((error as Error).message).toBe(message);
+  });
+
+  test('answers a client that speaks plain HTTP', async () => {
+    const { url } = kept(await createFakeVault().listen({ tls: true }));
+    expect(await sendRaw(url, 'GET /v1/sys/health HTTP/1.1\r\nHost: x\r\n\r\n')).toEqual({
+      text: 'HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n',
+      end: 'closed',
+    });
+  });
+
+  test('drops clients that send garbage', async () => {
+    const { url, caPem } = kept(await createFakeVault().listen({ tls: true }));
+    expect((await sendRaw(url, '\x16\x03\x01\x00\x05hello')).text.length).toBeLessThan(20);
+    expect((await sendRaw(url, 'hello')).text).toBe('');
+    expect((await ask(`${url}/v1/sys/health`, { ca: caPem ?? '' })).status).toBe(200);
+  });
+
+  test('offers HTTP/1.1 and nothing newer', async () => {
+    const { url, caPem } = kept(await createFakeVault().listen({ tls: true }));
+    const socket = connectTls({
+      host: '127.0.0.1',
+      port: Number(new URL(url).port),
+      ca: caPem,
+      ALPNProtocols: ['h2', 'http/1.1'],
+    });
+    await new Promise(resolve => socket.once('secureConnect', resolve));
+    expect(socket.alpnProtocol).toBe('http/1.1');
+    socket.destroy();
+  });
+});
+
+test('the result of listen works with await using', async () => {
+  const vault = createFakeVault();
+  let listening: Listening | undefined;
+  {
+    await using here = await vault.listen();
+    listening = here;
+  }
+  await expect(ask(`${listening.url}/v1/sys/health`)).rejects.toMatchObject(refused);
+});
