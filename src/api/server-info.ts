@@ -1,3 +1,4 @@
+import { compareVersions } from '../core/compare-versions.ts';
 import { productOf } from '../core/product.ts';
 import type { Requester } from '../routes.ts';
 import type { HealthBody } from '../sys/routes.ts';
@@ -34,18 +35,17 @@ export function serverInfo(vault: Requester): Promise<ServerInfo> {
 async function fetchServerInfo(vault: Requester): Promise<ServerInfo> {
   const { body } = await vault.send({ route: 'GET /sys/health', accept: () => true, needs: ['version'] });
   const { version, enterprise } = body as HealthBody & { readonly version: string };
-  const [major = 0, minor = 0] = version.split('.').map(Number);
   const product = productOf({ version, enterprise });
   const openbao = product === 'openbao';
-  const from = (first: number): boolean => openbao && (major > 2 || minor >= first);
+  const from = (first: string): boolean => openbao && compareVersions(version, first) >= 0;
   return {
     product,
     version,
     can: {
-      namespaces: from(3) || (!openbao && (enterprise ?? version.includes('+ent'))),
-      scan: from(2),
+      namespaces: from('2.3') || (!openbao && (enterprise ?? version.includes('+ent'))),
+      scan: from('2.2'),
       pages: openbao,
-      policyVersions: from(3),
+      policyVersions: from('2.3'),
     },
   };
 }

@@ -117,3 +117,8 @@ function endOfString(text: string, open: number): number {
     at = quote + 1;
   }
 }
+
+/** Returns whether a parsed JSON value is an object, as opposed to an array or `null`. */
+export function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}

@@ -1,6 +1,29 @@
 import type { Clock } from './clock.ts';
 import { VaultError } from './errors.ts';
-import { runAtMost, sleep } from './wait.ts';
+import { runAtMost, sleep, type WaitOptions } from './wait.ts';
+
+interface PollSchedule extends WaitOptions {
+  readonly clock: Clock;
+  readonly timeoutMs: number;
+  readonly intervalMs: number;
+  /** If set, the interval doubles after each poll, up to this value. */
+  readonly maxIntervalMs?: number;
+}
+
+/** Calls `poll` until `done` accepts its result or `timeoutMs` has passed. Returns the last result either way. */
+export async function pollAtMost<State>(
+  poll: () => Promise<State>,
+  done: (state: State) => boolean,
+  schedule: PollSchedule,
+): Promise<State> {
+  const { clock, timeoutMs, intervalMs, maxIntervalMs = intervalMs } = schedule;
+  const deadlineMs = clock.monotonicMs() + timeoutMs;
+  for (let delayMs = intervalMs; ; delayMs = Math.min(delayMs * 2, maxIntervalMs)) {
+    const state = await poll();
+    if (done(state) || clock.monotonicMs() >= deadlineMs) return state;
+    await sleep(clock, delayMs, schedule);
+  }
+}
 
 export interface PollOptions<State> {
   readonly clock: Clock;
@@ -36,33 +59,32 @@ export async function pollUntil<State>(
   done: (state: State) => boolean,
   options: PollOptions<State>,
 ): Promise<State> {
-  const { clock, where, timeoutMs, intervalMs, signal, onPoll, missing } = options;
+  const { clock, where, timeoutMs, signal, onPoll, missing } = options;
   const { pollTimeoutMs = Number.POSITIVE_INFINITY } = options;
   const deadlineMs = clock.monotonicMs() + timeoutMs;
   let last: State | undefined;
-  for (;;) {
+  let limitMs = 0;
+  const pollOnce = async (): Promise<'done' | 'pending' | 'abandoned' | 'out-of-time'> => {
     const remainingMs = Math.max(deadlineMs - clock.monotonicMs(), minPollTimeoutMs);
-    const limitMs = timeoutMs > 0 ? Math.min(remainingMs, pollTimeoutMs) : pollTimeoutMs;
+    limitMs = timeoutMs > 0 ? Math.min(remainingMs, pollTimeoutMs) : pollTimeoutMs;
     // This timeout runs on the system clock, as do the timeouts of the requests that a poll sends.
     const result = await runAtMost(limitMs, pollSignal => poll(pollSignal, limitMs), { signal, where });
-    if (result !== undefined) {
-      last = result.value;
-      if (done(last)) return last;
-      onPoll?.(last);
-    }
     // A timer can fire slightly before the clock reaches the deadline, so a poll that used up all the
     // remaining time counts as the last one.
-    const isOutOfTime = result === undefined && limitMs >= remainingMs;
-    if (isOutOfTime || clock.monotonicMs() >= deadlineMs) {
-      const timeoutNote =
-        result === undefined ? `; the last status check timed out after ${seconds(limitMs)}` : '';
-      throw new VaultError(
-        'NOT_CONVERGED',
-        `${where}: not reached within ${seconds(timeoutMs)}: ${missing(last)}${timeoutNote}`,
-      );
-    }
-    await sleep(clock, intervalMs, { signal, where });
-  }
+    if (result === undefined) return limitMs >= remainingMs ? 'out-of-time' : 'abandoned';
+    last = result.value;
+    if (done(last)) return 'done';
+    onPoll?.(last);
+    return 'pending';
+  };
+  const outcome = await pollAtMost(pollOnce, each => each === 'done' || each === 'out-of-time', options);
+  if (outcome === 'done') return last as State;
+  const timeoutNote =
+    outcome === 'pending' ? '' : `; the last status check timed out after ${seconds(limitMs)}`;
+  throw new VaultError(
+    'NOT_CONVERGED',
+    `${where}: not reached within ${seconds(timeoutMs)}: ${missing(last)}${timeoutNote}`,
+  );
 }
 
 function seconds(ms: number): string {

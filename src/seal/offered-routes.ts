@@ -18,12 +18,6 @@ export interface RouteFamilies<Api> {
   readonly vaultOption: string;
 }
 
-export interface OfferedRoutes<Api> {
-  readonly api: Api;
-  /** Whether the attempt lives only on the node that received the request. */
-  readonly keptByNode: boolean;
-}
-
 const serverCodes: ReadonlySet<string> = new Set(['PERMISSION_DENIED', 'UNSUPPORTED_BY_SERVER', 'NOT_FOUND']);
 
 /**
@@ -36,12 +30,12 @@ export async function offeredRoutes<Api extends { status(options?: CallOptions):
   where: string,
   families: RouteFamilies<Api>,
   options: CallOptions,
-): Promise<OfferedRoutes<Api>> {
+): Promise<Api> {
   const { withToken, withoutToken, policyPath, vaultPolicyPath, openbaoOption, vaultOption } = families;
   const withTokenError = await rejectionOf(withToken, options);
-  if (withTokenError === undefined) return { api: withToken, keptByNode: true };
+  if (withTokenError === undefined) return withToken;
   const withoutTokenError = await rejectionOf(withoutToken, options);
-  if (withoutTokenError === undefined) return { api: withoutToken, keptByNode: false };
+  if (withoutTokenError === undefined) return withoutToken;
   // A gateway's rejection says nothing about the token or the server's configuration.
   const byGateway = [withTokenError, withoutTokenError].find(({ code }) => !serverCodes.has(code));
   if (byGateway !== undefined) throw byGateway;

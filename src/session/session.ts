@@ -17,7 +17,7 @@ export interface Session<Client = VaultClient> extends AsyncDisposable {
    * identity.
    */
   readonly identity: string;
-  /** Returns the state of the session, for a readiness probe. Sends no request. */
+  /** Returns the state of the session, for metrics and alerts. Sends no request. */
   health(): SessionHealth;
   /** Fires when the session is closed. */
   readonly signal: AbortSignal;

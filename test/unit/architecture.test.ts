@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import ts from 'typescript';
@@ -8,10 +8,7 @@ import { cyclesIn, describeImport, files, imports, sources } from '../support/so
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
-/**
- * What each room may import at run time, beside itself. A type costs nothing at run time and ties no knot, so
- * types may also come from what stands in the second table.
- */
+/** What each module may import at run time. Types cost nothing there, so the second table allows more for them. */
 const allowedImports: Readonly<Record<string, readonly string[]>> = {
   core: [],
   shamir: ['core'],
@@ -103,8 +100,8 @@ function moduleOf(place: string): string {
   return place.split('/')[0] ?? place;
 }
 
-describe('arrows', () => {
-  test('every room stands in the table', () => {
+describe('imports', () => {
+  test('are listed for every module', () => {
     expect([...new Set(files.map(moduleOf))].sort()).toEqual(Object.keys(allowedImports).sort());
   });
 
@@ -125,19 +122,6 @@ describe('arrows', () => {
     expect(wrong.map(describeImport)).toEqual([]);
   });
 
-  test('form no circle that crosses a folder of the client, types included', () => {
-    const inside = imports.filter(({ from, to }) => sources.has(to) && !from.startsWith('testing/'));
-    const next = new Map<string, string[]>(files.map(file => [file, []]));
-    for (const { from, to } of inside) next.get(from)?.push(to);
-    const reach = (start: string): ReadonlySet<string> => {
-      const reached = new Set([start]);
-      for (const file of reached) for (const to of next.get(file) ?? []) reached.add(to);
-      return reached;
-    };
-    const wrong = inside.filter(({ from, to }) => dirname(from) !== dirname(to) && reach(to).has(from));
-    expect(wrong.map(describeImport)).toEqual([]);
-  });
-
   test('lead to files of this package, with their ending, and to no dependency', () => {
     const wrong = imports.filter(({ specifier, to }) =>
       specifier.startsWith('.') ? !sources.has(to) : !/^node:|^#platform$/.test(specifier),
@@ -145,9 +129,9 @@ describe('arrows', () => {
     expect(wrong.map(describeImport)).toEqual([]);
   });
 
-  test('never run in a circle at run time', () => {
+  test('form no cycle, types included', () => {
     const next = new Map<string, string[]>(files.map(file => [file, []]));
-    for (const { from, to, typeOnly } of imports) if (!typeOnly && sources.has(to)) next.get(from)?.push(to);
+    for (const { from, to } of imports) if (sources.has(to)) next.get(from)?.push(to);
     // #platform stands for both.
     for (const { from, specifier } of imports) {
       if (specifier === '#platform') next.get(from)?.push('node/platform.ts', 'http/platform.ts');

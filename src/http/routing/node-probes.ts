@@ -1,3 +1,4 @@
+import { compareVersions } from '../../core/compare-versions.ts';
 import { isVaultError, type VaultError } from '../../core/errors.ts';
 import { isBlocked } from '../errors/intermediary.ts';
 
@@ -105,8 +106,7 @@ function factsOf({ version, cluster_id: cluster, performance_standby, enterprise
     const edition = (enterprise ?? String(version).includes('+ent')) ? 'enterprise' : 'community';
     return { edition, cluster, obeysIndex: false };
   }
-  const [major = 0, minor = 0] = String(version).split('.').map(Number);
-  return { edition: 'openbao', cluster, obeysIndex: major > 2 || (major === 2 && minor >= 7) };
+  return { edition: 'openbao', cluster, obeysIndex: compareVersions(String(version), '2.7') >= 0 };
 }
 
 /**

@@ -1,8 +1,8 @@
 import type { VaultClient } from '../../client.ts';
+import { compareVersions } from '../../core/compare-versions.ts';
 import { VaultError } from '../../core/errors.ts';
 import { productOf } from '../../core/product.ts';
 import type { SnapshotOrigin } from '../../raft/archive/snapshot-origin.ts';
-import { compareVersions } from '../upgrade/versions.ts';
 import { optionalRequest, undefinedIfRejected } from './optional-request.ts';
 import type { RestoreSnapshotOptions } from './restore-options.ts';
 

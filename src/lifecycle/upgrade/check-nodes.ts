@@ -1,6 +1,7 @@
 import { expectOneCluster } from '../../cluster/expect-one-cluster.ts';
 import { expectRaftStorage } from '../../cluster/expect-raft.ts';
 import { sealTypeOf } from '../../cluster/seal-type.ts';
+import { compareVersions } from '../../core/compare-versions.ts';
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
 import { productOf } from '../../core/product.ts';
 import type { SealStatus } from '../../sys/routes.ts';
@@ -10,19 +11,19 @@ import {
   isUnsealed,
   type NodeState,
   needsShares,
+  pollNodes,
   readNodes,
-  readUntil,
 } from './node-states.ts';
 import type { CheckedNodes } from './preflight-types.ts';
 import { rollbackAdvice } from './rollback.ts';
 import { type UpgradeRun, where } from './upgrade-run.ts';
 import { changesBetween, unknownBetween, type VersionChange } from './version-changes.ts';
-import { compareVersions, isEnterprise, isNewer, matchesVersion } from './versions.ts';
+import { isEnterprise, isNewer, matchesVersion } from './versions.ts';
 
 /** Runs the checks that need neither a token nor a leader. */
 export async function checkNodes(run: UpgradeRun): Promise<CheckedNodes> {
   const { vault, plan, call } = run;
-  const nodes = await readUntil(
+  const nodes = await pollNodes(
     run,
     () => readNodes(run),
     seen => seen.every(node => isUnsealed(node) || needsShares(node)),

@@ -3,7 +3,7 @@ import { VaultError } from '../../core/errors.ts';
 import type { RaftServer } from '../../raft/routes.ts';
 import type { HaNode } from '../../sys/routes.ts';
 import { hostAndPort, hostOf } from '../survey/match-members.ts';
-import { graceMs, isUnsealed, type NodeState, readNodes, readUntil } from './node-states.ts';
+import { graceMs, isUnsealed, type NodeState, pollNodes, readNodes } from './node-states.ts';
 import { type UpgradeRun, where } from './upgrade-run.ts';
 
 /** A raft member, as it was when the run began. */
@@ -22,7 +22,7 @@ export async function identifyMembers(
 ): Promise<readonly MemberState[]> {
   const { signal } = run.call;
   await expectLeaderAmong(run, nodes);
-  const { servers, members } = await readUntil(
+  const { servers, members } = await pollNodes(
     run,
     () =>
       onActiveNode(run.vault, run.call, async leader => {
@@ -45,7 +45,7 @@ async function expectLeaderAmong(run: UpgradeRun, nodes: readonly NodeState[]): 
   const lacksLeader = (seen: readonly NodeState[]): boolean =>
     seen.every(node => !node.active && node.leaderAddress !== undefined);
   if (!lacksLeader(nodes)) return;
-  const later = await readUntil(
+  const later = await pollNodes(
     run,
     () => readNodes(run),
     seen => !lacksLeader(seen),

@@ -1,7 +1,7 @@
 import type { VaultClient } from '../../client.ts';
 import { isActive } from '../../cluster/leader-search.ts';
 import { eachNode, queryNode } from '../../cluster/query-nodes.ts';
-import { sleep } from '../../core/wait.ts';
+import { pollAtMost } from '../../core/poll.ts';
 import type { SealStatus } from '../../sys/routes.ts';
 import type { UpgradeRun } from './upgrade-run.ts';
 
@@ -45,21 +45,15 @@ export async function readNodes({ vault, call, leaderVersions }: UpgradeRun): Pr
   return nodes;
 }
 
-/**
- * Polls until `isDone` returns true or the time limit is reached, and returns the last result in both cases.
- */
-export async function readUntil<Seen>(
+/** Calls {@link pollAtMost} with the backoff and the time limit of an upgrade. */
+export function pollNodes<State>(
   { vault: { clock }, call }: UpgradeRun,
-  read: () => Promise<Seen>,
-  isDone: (seen: Seen) => boolean,
+  read: () => Promise<State>,
+  isDone: (state: State) => boolean,
   limitMs: number = call.timeoutMs,
-): Promise<Seen> {
-  const endsMs = clock.monotonicMs() + Math.min(limitMs, call.timeoutMs);
-  for (let delayMs = 100; ; delayMs = Math.min(delayMs * 2, 1000)) {
-    const seen = await read();
-    if (isDone(seen) || clock.monotonicMs() >= endsMs) return seen;
-    await sleep(clock, delayMs, call);
-  }
+): Promise<State> {
+  const timeoutMs = Math.min(limitMs, call.timeoutMs);
+  return pollAtMost(read, isDone, { ...call, clock, timeoutMs, intervalMs: 100, maxIntervalMs: 1000 });
 }
 
 /** Long enough for a node to start and reach its KMS, and for a standby to report to a new leader. */

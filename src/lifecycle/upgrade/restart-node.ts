@@ -13,8 +13,8 @@ import {
   isUnsealed,
   type NodeState,
   needsShares,
+  pollNodes,
   readNode,
-  readUntil,
 } from './node-states.ts';
 import type { CheckedNodes } from './preflight-types.ts';
 import { type UpgradeRun, where } from './upgrade-run.ts';
@@ -31,7 +31,7 @@ export async function restartNode(run: UpgradeRun, member: MemberState): Promise
   // With auto-unseal and the same version, the new process looks like the old one.
   const isRestartDetectable = run.plan.to !== undefined || !before?.recovery_seal;
   const read = () => readNode(run.vault.withNode(address), run.call.signal);
-  if (hasExited(await readUntil(run, read, hasExited, isRestartDetectable ? undefined : graceMs))) return;
+  if (hasExited(await pollNodes(run, read, hasExited, isRestartDetectable ? undefined : graceMs))) return;
   if (isRestartDetectable)
     throw restartError(`${id} still runs ${before?.version} and is unsealed; check what "restart" does`);
   run.unchecked.add(`whether ${id} restarted: it was never seen stopped or sealed`);
@@ -66,7 +66,7 @@ export async function verifyAndUnseal(
 
   run.progress('unseal', id);
   if (needsShares(started)) await unsealNode(node, plan.shares ?? [], call);
-  const unsealed = await readUntil(run, read, isUnsealed);
+  const unsealed = await pollNodes(run, read, isUnsealed);
   if (!isUnsealed(unsealed))
     throw restartError(
       `${id} did not unseal with its "${sealTypeOf(status) ?? 'auto-unseal'}" seal: ${describeNode(unsealed)}`,
@@ -84,13 +84,13 @@ async function untilStarted(run: UpgradeRun, node: VaultClient, version: string)
     return isOldProcess ? { ...state, status: undefined, problem: 'it is shutting down' } : state;
   };
   const responds = ({ status }: NodeState): boolean => status !== undefined;
-  const seen = await readUntil(
+  const seen = await pollNodes(
     run,
     read,
     state => !responds(state) || matchesVersion(state.status?.version, version),
     graceMs,
   );
-  return responds(seen) ? seen : await readUntil(run, read, responds);
+  return responds(seen) ? seen : await pollNodes(run, read, responds);
 }
 
 /**

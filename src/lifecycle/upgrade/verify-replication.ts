@@ -1,7 +1,7 @@
 import { onActiveNode } from '../../cluster/active-node.ts';
 import { VaultError } from '../../core/errors.ts';
 import type { MemberState } from './identify-members.ts';
-import { describeNode, type NodeState, readNodes, readUntil } from './node-states.ts';
+import { describeNode, type NodeState, pollNodes, readNodes } from './node-states.ts';
 import { type UpgradeRun, where } from './upgrade-run.ts';
 
 /**
@@ -32,7 +32,7 @@ export async function verifyReplication(run: UpgradeRun, members: readonly Membe
     const [active, second] = nodes.filter(node => node.active);
     return second !== undefined || nodes.some(isBehind) ? undefined : active?.address;
   };
-  const nodes = await readUntil(
+  const nodes = await pollNodes(
     run,
     () => readNodes(run),
     seen => confirmedLeader(seen) !== undefined,

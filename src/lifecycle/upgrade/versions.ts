@@ -1,15 +1,7 @@
+import { compareVersions } from '../../core/compare-versions.ts';
+
 export function isVersion(text: string): boolean {
   return /^\d+\.\d+\.\d+(?:-[a-z\d.-]+)?(?:\+[a-z\d.-]+)?$/i.test(text);
-}
-
-/** Compares the first `parts` numbers. What follows them, such as `+ent`, is ignored. */
-export function compareVersions(one: string, other: string, parts = 3): number {
-  const [left, right] = [one, other].map(version => version.match(/\d+/g));
-  for (let at = 0; at < parts; at++) {
-    const difference = Number(left?.[at] ?? 0) - Number(right?.[at] ?? 0);
-    if (difference !== 0) return difference;
-  }
-  return 0;
 }
 
 /** A build such as `+ent` counts only if `wanted` names one. */

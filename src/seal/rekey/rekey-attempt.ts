@@ -137,7 +137,7 @@ export class RekeyAttempt {
     const call = { timeoutMs: 3000 };
     const isPending = (status: RekeyStatus): boolean => status.started && this.#isOwn(status);
     try {
-      const { api } = await rekeyRoutes(node, this.#call.where, call);
+      const api = await rekeyRoutes(node, this.#call.where, call);
       const status = await api.status(call);
       if (!isPending(status)) return true;
       await api.cancel(status.nonce, call);
@@ -151,7 +151,7 @@ export class RekeyAttempt {
     const { where, signal, takeOver = false } = this.#call;
     const call = { signal };
     return await onActiveNode(this.#vault, this.#call, async leader => {
-      const { api } = await rekeyRoutes(leader, where, call);
+      const api = await rekeyRoutes(leader, where, call);
       const before = await api.status(call);
       if (before.started) {
         if (!takeOver && !this.#isOwn(before)) throw inProgress(where, before);

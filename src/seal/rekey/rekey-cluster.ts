@@ -24,7 +24,10 @@ export interface RekeyOptions {
   readonly signal?: AbortSignal | undefined;
   readonly onEvent?: CeremonyListener | undefined;
   readonly onProgress?: ((progress: RekeyProgress) => void) | undefined;
-  /** How long to wait for an active node, each time one is needed. Default 60 000. */
+  /**
+   * How long to wait for an active node, each time one is needed. Default 60 000, and 10 000 for a client of a
+   * single node.
+   */
   readonly timeoutMs?: number | undefined;
   /**
    * Cancels a rekey that is already in progress, such as one that a killed run left behind. Without this

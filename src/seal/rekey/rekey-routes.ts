@@ -12,7 +12,7 @@ export async function rekeyRoutes(
   node: VaultClient,
   where: string,
   call: { readonly signal?: AbortSignal | undefined; readonly timeoutMs?: number | undefined },
-): Promise<{ readonly api: RekeyApi }> {
+): Promise<RekeyApi> {
   const keys = sysKeys(node);
   const byKms = (await node.sys.sealStatus(call)).recovery_seal;
   const families = byKms

@@ -74,8 +74,8 @@ async function finishRekey(
 ): Promise<Verification | 'none waits'> {
   const { secret_shares: shares, secret_threshold: threshold } = plan;
   const { api, status } = await onActiveNode(vault, call, async leader => {
-    const routes = await rekeyRoutes(leader, call.where, call);
-    return { ...routes, status: await routes.api.status({ signal: call.signal }) };
+    const api = await rekeyRoutes(leader, call.where, call);
+    return { api, status: await api.status({ signal: call.signal }) };
   });
   if (!status.verification_nonce || status.n !== shares || status.t !== threshold) return 'none waits';
   await rejectChangedPlan(plan, plan);

@@ -1,6 +1,7 @@
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
+import { isRecord } from '../../core/json.ts';
 import { isOutage, type Outage, type RunningRead } from '../cache/outage.ts';
-import { isRecord, type Layer } from './merge-layers.ts';
+import type { Layer } from './merge-layers.ts';
 
 /**
  * Returns the reason to use a fallback in place of this read, if there is one. The rules are those of the

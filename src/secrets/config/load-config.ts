@@ -1,6 +1,6 @@
 import { ChangeNotifier } from '../../core/change-notifier.ts';
 import { InvalidInputError } from '../../core/errors.ts';
-import { stringifyJson } from '../../core/json.ts';
+import { isRecord, stringifyJson } from '../../core/json.ts';
 import { onAbort } from '../../core/on-abort.ts';
 import { sessionOf } from '../../core/session-link.ts';
 import { waitFor } from '../../core/wait.ts';
@@ -9,7 +9,7 @@ import { Poller } from '../watch/poller.ts';
 import type { PollOptions, WatchHandle, WatchSource } from '../watch/watch-types.ts';
 import { readFallback, reasonToFallBack } from './config-fallback.ts';
 import { type ConfigPath, configSecrets } from './config-secrets.ts';
-import { isRecord, type Layer, mergeLayers } from './merge-layers.ts';
+import { type Layer, mergeLayers } from './merge-layers.ts';
 import type { StandardSchema } from './standard-schema.ts';
 import { validateLayers } from './validate-layers.ts';
 

@@ -1,3 +1,5 @@
+import { isRecord } from '../../core/json.ts';
+
 /**
  * What one secret contributes to the configuration, or to a part of it. `value` is `undefined` for nothing.
  */
@@ -18,10 +20,6 @@ export function mergeLayers(layers: readonly Layer[]): unknown {
 /** Returns the layers that one field gets its value from. */
 export function layersOf(layers: readonly Layer[], key: PropertyKey): readonly Layer[] {
   return inEffect(inEffect(layers).map(({ secret, value }) => ({ secret, value: ownField(value, key) })));
-}
-
-export function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 /** Leaves out the layers without a value, and those that a later one replaces. */

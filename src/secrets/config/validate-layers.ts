@@ -1,5 +1,6 @@
+import { isRecord } from '../../core/json.ts';
 import { ConfigError, type WrongField } from './config-error.ts';
-import { isRecord, type Layer, layersOf, mergeLayers } from './merge-layers.ts';
+import { type Layer, layersOf, mergeLayers } from './merge-layers.ts';
 import { problemOf } from './problem-of.ts';
 import type { SchemaIssue, SchemaResult, StandardSchema } from './standard-schema.ts';
 

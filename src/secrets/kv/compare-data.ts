@@ -1,9 +1,4 @@
-/** Compares the data of secrets. */
-type Fields = Readonly<Record<string, unknown>>;
-
-function isFields(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
+import { isRecord } from '../../core/json.ts';
 
 /** Returns whether two JSON values are equal, whatever the order of their fields. */
 export function isSame(one: unknown, other: unknown): boolean {
@@ -13,10 +8,10 @@ export function isSame(one: unknown, other: unknown): boolean {
       one.length === other.length &&
       one.every((item, index) => isSame(item, other[index]))
     );
-  if (!isFields(one)) return one === other;
+  if (!isRecord(one)) return one === other;
   const names = Object.keys(one);
   return (
-    isFields(other) &&
+    isRecord(other) &&
     names.length === Object.keys(other).length &&
     names.every(name => Object.hasOwn(other, name) && isSame(one[name], other[name]))
   );
@@ -29,15 +24,15 @@ export function isPatched(before: unknown, patch: unknown, after: unknown): bool
 }
 
 function merge(before: unknown, patch: unknown): unknown {
-  if (!isFields(patch)) return patch;
-  const fields = new Map(isFields(before) ? Object.entries(before) : []);
+  if (!isRecord(patch)) return patch;
+  const fields = new Map(isRecord(before) ? Object.entries(before) : []);
   for (const [name, value] of Object.entries(patch)) fields.set(name, merge(fields.get(name), value));
   return Object.fromEntries(fields);
 }
 
 function withoutNulls(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(withoutNulls);
-  if (!isFields(value)) return value;
+  if (!isRecord(value)) return value;
   const fields = Object.entries(value).filter(([, item]) => item !== null);
   return Object.fromEntries(fields.map(([name, item]) => [name, withoutNulls(item)]));
 }

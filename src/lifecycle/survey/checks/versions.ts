@@ -1,4 +1,4 @@
-import { compareVersions } from '../../upgrade/versions.ts';
+import { compareVersions } from '../../../core/compare-versions.ts';
 import type { Check } from '../check.ts';
 import { nameOf } from '../inspection.ts';
 
