@@ -18,12 +18,12 @@ import { buildSync } from 'esbuild';
 import { crc32 } from '../src/raft/archive/crc32.ts';
 import { sha256 } from '../src/raft/archive/sha256.ts';
 
-type Shamir = typeof import('../src/raft/archive/index.ts');
+type Archive = typeof import('../src/raft/archive/index.ts');
 type Flavor = 'openbao-2.7' | 'vault-1.21';
 
 interface Job {
   readonly name: string;
-  readonly room: string;
+  readonly module: string;
   readonly file: string;
   readonly flavor: Flavor;
   readonly mebibytes: number;
@@ -45,12 +45,12 @@ function* entries(mebibytes: number): Generator<{ key: string; value: Uint8Array
   }
 }
 
-const jobs: Readonly<Record<string, (job: Job, shamir: Shamir) => Promise<void>>> = {
-  async write({ file, flavor, mebibytes }, shamir) {
+const jobs: Readonly<Record<string, (job: Job, archive: Archive) => Promise<void>>> = {
+  async write({ file, flavor, mebibytes }, archive) {
     const meta = { index: 1, term: 1, configurationIndex: 1, servers: [] };
     const list = { [Symbol.iterator]: () => entries(mebibytes) };
     const unsealKey = new Uint8Array(32);
-    const stream = shamir.writeSnapshot({ flavor, meta, entries: list, unsealKey, modifiedAtMs: 0 });
+    const stream = archive.writeSnapshot({ flavor, meta, entries: list, unsealKey, modifiedAtMs: 0 });
     await pipeline(Readable.fromWeb(stream as never), createWriteStream(file));
   },
   async 'read the file only'({ file }) {
@@ -62,22 +62,22 @@ const jobs: Readonly<Record<string, (job: Job, shamir: Shamir) => Promise<void>>
       for await (const piece of source) hash.update(piece as Uint8Array);
     });
   },
-  async 'verify, checksums of browsers'({ file }, shamir) {
-    expectOk(await shamir.verifySnapshot(reading(file), { hasher: sha256, crc32 }));
+  async 'verify, checksums of browsers'({ file }, archive) {
+    expectOk(await archive.verifySnapshot(reading(file), { hasher: sha256, crc32 }));
   },
-  async verify({ file }, shamir) {
-    expectOk(await shamir.verifySnapshot(reading(file)));
+  async verify({ file }, archive) {
+    expectOk(await archive.verifySnapshot(reading(file)));
   },
-  async inspect({ file }, shamir) {
-    expectOk((await shamir.inspectSnapshot(reading(file))).verdict);
+  async inspect({ file }, archive) {
+    expectOk((await archive.inspectSnapshot(reading(file))).verdict);
   },
   async 'http to disk'({ url, file }) {
     await save(url, file, async function* (source) {
       yield* source;
     });
   },
-  async 'http to disk, verified'({ url, file }, shamir) {
-    const verifier = shamir.snapshotVerifier();
+  async 'http to disk, verified'({ url, file }, archive) {
+    const verifier = archive.snapshotVerifier();
     await save(url, file, async function* (source) {
       for await (const piece of source) {
         verifier.write(piece);
@@ -86,7 +86,7 @@ const jobs: Readonly<Record<string, (job: Job, shamir: Shamir) => Promise<void>>
     });
     expectOk(await verifier.finish());
   },
-  async 'http to disk, verified in a worker'({ url, file, room: path }) {
+  async 'http to disk, verified in a worker'({ url, file, module: path }) {
     const worker = new Worker(workerSource, { eval: true, workerData: { path } });
     let behind = 0;
     let caughtUp: (() => void) | undefined;
@@ -142,10 +142,10 @@ async function save(
 }
 
 async function runJob(job: Job): Promise<void> {
-  const shamir = (await import(job.room)) as Shamir;
+  const archive = (await import(job.module)) as Archive;
   const before = process.cpuUsage();
   const start = performance.now();
-  await jobs[job.name]?.(job, shamir);
+  await jobs[job.name]?.(job, archive);
   const ms = performance.now() - start;
   const { user, system } = process.cpuUsage(before);
   process.send?.({ ms, cpuMs: (user + system) / 1000, rssMiB: process.resourceUsage().maxRSS / 1024 });
@@ -216,7 +216,7 @@ async function measure(sizes: readonly number[]): Promise<void> {
 
 async function measureFile(folder: string, built: string, flavor: Flavor, mebibytes: number): Promise<void> {
   const file = join(folder, 'made.snap');
-  const job = { room: pathToFileURL(built).href, file, flavor, mebibytes };
+  const job = { module: pathToFileURL(built).href, file, flavor, mebibytes };
   const served = await serve(file);
   const rounds = mebibytes > 1024 ? 1 : 3;
   for (const name of Object.keys(jobs)) {

@@ -27,7 +27,7 @@ const sources = fileURLToPath(new URL('../src/', import.meta.url));
 /** The limit for all files of the installed package. */
 export const installedBoundBytes = 5_000_000;
 
-/** The limits only catch a jump, such as an import that pulls in a whole room. Raise one when ordinary work reaches it. */
+/** The limits only catch a jump, such as an import that pulls in a whole module. Raise one when ordinary work reaches it. */
 const programs: readonly Program[] = [
   {
     program: 'read a KV secret',

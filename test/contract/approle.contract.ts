@@ -12,14 +12,14 @@ let root: VaultClient;
 let mount: string;
 let approle: AppRoleApi;
 /** The same without a token: what a machine that logs in has. */
-let door: AppRoleApi;
+let anonymous: AppRoleApi;
 beforeAll(async () => {
   subject = await sharedNode();
   root = subject.root;
   mount = unique('approle');
   await root.sys.auth.enable(mount, { type: 'approle' });
   approle = root.auth.approle(mount);
-  door = subject.vault.auth.approle(mount);
+  anonymous = subject.vault.auth.approle(mount);
 });
 
 describe('roles', () => {
@@ -147,7 +147,7 @@ describe('secret ids', () => {
     );
     expect(opened.data.secret_id_accessor).toBe(info.wrapped_accessor);
     const role_id = await approle.readRoleId(role);
-    expect((await door.login({ role_id, secret_id: opened.data.secret_id })).orphan).toBe(true);
+    expect((await anonymous.login({ role_id, secret_id: opened.data.secret_id })).orphan).toBe(true);
   });
 
   it('may be chosen, once', async () => {
@@ -155,7 +155,7 @@ describe('secret ids', () => {
     const made = await approle.createCustomSecretId(role, { secret_id });
     expect(made.secret_id).toBe(secret_id);
     const role_id = await approle.readRoleId(role);
-    expect((await door.login({ role_id, secret_id })).metadata).toMatchObject({ role_name: role });
+    expect((await anonymous.login({ role_id, secret_id })).metadata).toMatchObject({ role_name: role });
     const again = await refusal('SERVER_ERROR', approle.createCustomSecretId(role, { secret_id }));
     expect(again.errors[0]).toContain('SecretID is already registered');
   });
@@ -172,7 +172,7 @@ describe('a login', () => {
 
   it('gives a token by the rules of the role', async () => {
     const { secret_id } = await approle.createSecretId(role, { metadata: '{"host":"web-1"}' });
-    const auth = await door.login({ role_id: new Secret(role_id), secret_id: new Secret(secret_id) });
+    const auth = await anonymous.login({ role_id: new Secret(role_id), secret_id: new Secret(secret_id) });
     expect(auth).toMatchObject({
       policies: ['app', 'default'],
       lease_duration: 1200,
@@ -198,13 +198,13 @@ describe('a login', () => {
       'POST /auth/{+approle}/login: 400 invalid role or secret ID (five failed logins lock the role)',
     );
     const wrong = { role_id, secret_id: 'canary-wrong-secret-id' };
-    const first = await refusal('CREDENTIALS_REJECTED', door.login(wrong));
+    const first = await refusal('CREDENTIALS_REJECTED', anonymous.login(wrong));
     expect(first.name).toBe('InvalidRequestError');
     expect(first).toMatchObject({ attempts: 1, retryable: false });
     expect(first.message).toMatch(message);
     const stranger = { role_id: unique('no-such-role-id'), secret_id };
-    expect((await refusal('CREDENTIALS_REJECTED', door.login(stranger))).message).toMatch(message);
-    const missing = await refusal('INVALID_REQUEST', door.login({ role_id }));
+    expect((await refusal('CREDENTIALS_REJECTED', anonymous.login(stranger))).message).toMatch(message);
+    const missing = await refusal('INVALID_REQUEST', anonymous.login({ role_id }));
     expect(missing.message).toMatch(messageLike('POST /auth/{+approle}/login: 400 missing secret_id'));
   });
 
@@ -214,28 +214,28 @@ describe('a login', () => {
       ['role_id', { role_id: ` ${role_id}`, secret_id: 'x' }],
     ];
     for (const [where, credentials] of cases) {
-      const error = await failure(door.login(credentials));
+      const error = await failure(anonymous.login(credentials));
       expect(error.message).toBe(`${where}: contains white space; does it include a trailing newline?`);
     }
-    const empty = await failure(door.login({ role_id: '', secret_id: 'x' }));
+    const empty = await failure(anonymous.login({ role_id: '', secret_id: 'x' }));
     expect(empty.message).toBe('role_id: must be a non-empty string');
-    const none = await failure(door.login({ role_id: undefined as unknown as string }));
+    const none = await failure(anonymous.login({ role_id: undefined as unknown as string }));
     expect(none.message).toBe('role_id: must be a non-empty string');
   });
 
   it('works as often as the secret id may be used', async () => {
     const { secret_id } = await approle.createSecretId(role, { num_uses: 2 });
-    await door.login({ role_id, secret_id });
+    await anonymous.login({ role_id, secret_id });
     expect((await approle.lookupSecretId(role, secret_id))?.secret_id_num_uses).toBe(1);
-    await door.login({ role_id, secret_id });
+    await anonymous.login({ role_id, secret_id });
     expect(await approle.lookupSecretId(role, secret_id)).toBeUndefined();
-    await refusal('CREDENTIALS_REJECTED', door.login({ role_id, secret_id }));
+    await refusal('CREDENTIALS_REJECTED', anonymous.login({ role_id, secret_id }));
   });
 
   it('works without a secret id when only the address is checked', async () => {
     const open = unique('role');
     await approle.writeRole(open, { bind_secret_id: false, token_bound_cidrs: ['127.0.0.0/8'] });
-    const auth = await door.login({ role_id: await approle.readRoleId(open) });
+    const auth = await anonymous.login({ role_id: await approle.readRoleId(open) });
     expect(auth.metadata).toMatchObject({ role_name: open });
   });
 
@@ -244,14 +244,14 @@ describe('a login', () => {
     await approle.writeRole(batch, { token_type: 'batch', token_policies: ['app'], token_ttl: '10m' });
     const batchId = await approle.readRoleId(batch);
     const { secret_id } = await approle.createSecretId(batch);
-    const auth = await door.login({ role_id: batchId, secret_id });
+    const auth = await anonymous.login({ role_id: batchId, secret_id });
     expect(auth).toMatchObject({ token_type: 'batch', accessor: '', renewable: false });
   });
 
   it('ends with the secret id, at once or when the server tidies up', async () => {
     const { secret_id } = await approle.createSecretId(role, { ttl: '1s' });
     await subject.passTime(2200);
-    const outcome = await door.login({ role_id, secret_id }).then(
+    const outcome = await anonymous.login({ role_id, secret_id }).then(
       () => 'allowed',
       () => 'refused',
     );
@@ -260,7 +260,7 @@ describe('a login', () => {
 
   it('leaves a token that lives on when the secret id is destroyed', async () => {
     const { secret_id } = await approle.createSecretId(role);
-    const { client_token } = await door.login({ role_id, secret_id });
+    const { client_token } = await anonymous.login({ role_id, secret_id });
     await approle.destroySecretId(role, secret_id);
     const own = subject.vault.withToken(client_token);
     expect((await own.auth.token.renewSelf()).lease_duration).toBe(1200);
@@ -268,7 +268,7 @@ describe('a login', () => {
 
   it('gives no token beyond the longest life of the role', async () => {
     const { secret_id } = await approle.createSecretId(role);
-    const { client_token } = await door.login({ role_id, secret_id });
+    const { client_token } = await anonymous.login({ role_id, secret_id });
     const renewed = await subject.vault.withToken(client_token).auth.token.renewSelf({ increment: '9h' });
     expect(renewed.lease_duration).toBeLessThanOrEqual(3600);
     expect(renewed.lease_duration).toBeGreaterThan(3500);
@@ -280,9 +280,12 @@ describe('a login', () => {
     const lockedId = await approle.readRoleId(locked);
     const { secret_id } = await approle.createSecretId(locked);
     for (let tries = 0; tries < 5; tries++) {
-      await refusal('CREDENTIALS_REJECTED', door.login({ role_id: lockedId, secret_id: 'canary-wrong-id' }));
+      await refusal(
+        'CREDENTIALS_REJECTED',
+        anonymous.login({ role_id: lockedId, secret_id: 'canary-wrong-id' }),
+      );
     }
-    const error = await refusal('PERMISSION_DENIED', door.login({ role_id: lockedId, secret_id }));
+    const error = await refusal('PERMISSION_DENIED', anonymous.login({ role_id: lockedId, secret_id }));
     expect(error.errors).toEqual(['permission denied']);
   });
 
@@ -321,7 +324,7 @@ describe('rotateSecretId', () => {
       );
       // No login was spent on the way: the role is not locked.
       const login = await failure(
-        door.login({ role_id: await approle.readRoleId(role), secret_id: 'canary-wrong-secret-id' }),
+        anonymous.login({ role_id: await approle.readRoleId(role), secret_id: 'canary-wrong-secret-id' }),
       );
       expect(login.code).toBe('CREDENTIALS_REJECTED');
     },

@@ -5,7 +5,7 @@ import { type ReadySubject, sharedNode, unique } from './shared.ts';
 import { start } from './target.ts';
 
 const share = `${'ca'.repeat(32)}07`;
-const secretId = 'canary-secret-id-behind-closed-doors';
+const secretId = 'canary-secret-id-for-a-disabled-endpoint';
 
 /** Every method that needs a token, with a canary wherever something secret goes. */
 function calls(vault: VaultClient): Readonly<Record<string, () => Promise<unknown>>> {

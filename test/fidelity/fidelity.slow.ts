@@ -43,20 +43,20 @@ describe.each(allFlavors)('the fake as %s', flavor => {
     expect(own.flatMap(describeDifferences)).toEqual([]);
   });
 
-  it('answers the same over loopback, in the first scenario of each room', async () => {
+  it('answers the same over loopback, in the first scenario of each folder', async () => {
     const unknown: string[] = [];
-    const rooms = new Set<string>();
+    const folders = new Set<string>();
     for (const scenario of scenarios) {
       const recorded = recording?.scenarios.get(scenario.file);
-      const [room = ''] = scenario.file.split('/');
-      if (recorded === undefined || rooms.has(room)) continue;
-      rooms.add(room);
+      const [folder = ''] = scenario.file.split('/');
+      if (recorded === undefined || folders.has(folder)) continue;
+      folders.add(folder);
       const { exchanges } = await playRenamed(scenario, flavor, fakeOverLoopback, startMs);
       unknown.push(
         ...judge(scenario.file, flavor, exchanges, recorded.exchanges, register).flatMap(describeDifferences),
       );
     }
-    expect(rooms.size).toBeGreaterThanOrEqual(15);
+    expect(folders.size).toBeGreaterThanOrEqual(15);
     expect(unknown).toEqual([]);
   });
 });

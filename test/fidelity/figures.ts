@@ -13,7 +13,7 @@ export type FigureName =
   | 'reads over loopback'
   | 'import of ./testing'
   | 'seeded cluster runs'
-  | 'wrong fakes that the cluster laws see'
+  | 'wrong fakes that the cluster invariants see'
   | 'differential fuzz, dev servers'
   | 'differential fuzz, one unsealed raft node'
   | 'differential fuzz, one new raft node'
@@ -33,8 +33,8 @@ export const figureGoals: Readonly<Record<FigureName, string>> = {
   'reads through the http.Agent': '>= 5,000/s',
   'reads over loopback': 'within 15 % of a trivial node:http server',
   'import of ./testing': '< 30 ms',
-  'seeded cluster runs': '10,000 with no law broken',
-  'wrong fakes that the cluster laws see': 'all',
+  'seeded cluster runs': '10,000 with no invariant broken',
+  'wrong fakes that the cluster invariants see': 'all',
   'differential fuzz, dev servers': 'no difference',
   'differential fuzz, one unsealed raft node': 'no difference',
   'differential fuzz, one new raft node': 'no difference',

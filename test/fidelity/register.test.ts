@@ -5,11 +5,11 @@ import { type KnownDivergence, knownDivergence } from './register.ts';
 const entry: KnownDivergence = {
   id: 'WORDS',
   reason: 'a test',
-  steps: ['room/file *'],
+  steps: ['folder/file *'],
   paths: ['help', 'openapi.paths.*', 'status', 'header content-length'],
 };
 const covered = (difference: Omit<Difference, 'fake' | 'real'> & Partial<Difference>): boolean =>
-  knownDivergence([entry], 'room/file', 1, 'vault-1.21', { fake: 'a', real: 'b', ...difference }) === entry;
+  knownDivergence([entry], 'folder/file', 1, 'vault-1.21', { fake: 'a', real: 'b', ...difference }) === entry;
 
 describe('an entry of the register', () => {
   it('covers what its leaves say, and what begins as a pattern does', () => {

@@ -50,27 +50,27 @@ const all = readScenarios();
 const scenarios = readScenarios(options.only);
 if (scenarios.length === 0) throw new Error(`no scenario file begins with "${options.only}"`);
 const register = readRegister();
-const doors = options['in-process'] ? [fakeInProcess] : [fakeInProcess, fakeOverLoopback];
+const adapters = options['in-process'] ? [fakeInProcess] : [fakeInProcess, fakeOverLoopback];
 
 const whole = options.flavor === undefined && options.only === '';
 if (options.report && !whole) throw new Error('--report takes all flavours and files');
 
 let broken = 0;
 const counts: LeafCount[] = [];
-/** What each door of the fake showed. */
-const verdicts = new Map<Target, Verdict[]>(doors.map(door => [door, []]));
+/** What each adapter of the fake showed. */
+const verdicts = new Map<Target, Verdict[]>(adapters.map(adapter => [adapter, []]));
 for (const flavor of flavors) await runFlavor(flavor);
 let unknown = 0;
-for (const [door, own] of verdicts) {
+for (const [adapter, own] of verdicts) {
   const differences = own.flatMap(each => each.differences);
   const fresh = differences.filter(({ known }) => known === undefined).length;
   unknown += fresh;
   console.log(
-    `${door.name}: ${own.length} steps; ${fresh} differences, ${differences.length - fresh} more that the register knows`,
+    `${adapter.name}: ${own.length} steps; ${fresh} differences, ${differences.length - fresh} more that the register knows`,
   );
 }
 if (broken > 0) console.log(`${broken} scenarios broken`);
-const worse = whole && !options.report ? doors.flatMap(fallenOf) : [];
+const worse = whole && !options.report ? adapters.flatMap(fallenOf) : [];
 for (const text of worse) console.log(`fell: ${text}`);
 if (options.report) report();
 process.exitCode = unknown + broken + worse.length === 0 ? 0 : 1;
@@ -83,7 +83,7 @@ async function runFlavor(flavor: FakeFlavor): Promise<void> {
   const compare = async (scenario: Scenario): Promise<{ right: Renamed; judged: Verdict[][] }> => {
     const [right, ...lefts] = await Promise.all([
       options.recorded ? recorded(before?.scenarios, scenario) : playRenamed(scenario, flavor, realServer),
-      ...doors.map(door => playRenamed(scenario, flavor, door, startMs)),
+      ...adapters.map(adapter => playRenamed(scenario, flavor, adapter, startMs)),
     ]);
     const judged = lefts.map(left => judge(scenario.file, flavor, left.exchanges, right.exchanges, register));
     return { right, judged };
@@ -99,10 +99,10 @@ async function runFlavor(flavor: FakeFlavor): Promise<void> {
         }
         fresh.set(scenario.file, { file: scenario.file, hash: fingerprint(scenario.text), ...right });
         counts.push(right.count);
-        for (const [index, door] of doors.entries()) {
+        for (const [index, adapter] of adapters.entries()) {
           const own = judged[index] ?? [];
-          verdicts.get(door)?.push(...own);
-          for (const verdict of own) print(verdict, door);
+          verdicts.get(adapter)?.push(...own);
+          for (const verdict of own) print(verdict, adapter);
         }
       } catch (error) {
         broken++;
@@ -119,9 +119,9 @@ function isNew({ differences }: Verdict): boolean {
 }
 
 /** What is worse than in score.json. */
-function fallenOf(door: Target): string[] {
-  const now = score(verdicts.get(door) ?? [], all, counts, readOperations());
-  return fallen(readScore(), now).map(text => `${door.name}: ${text}`);
+function fallenOf(adapter: Target): string[] {
+  const now = score(verdicts.get(adapter) ?? [], all, counts, readOperations());
+  return fallen(readScore(), now).map(text => `${adapter.name}: ${text}`);
 }
 
 async function recorded(

@@ -5,7 +5,7 @@ import { describeOnServer, describeOnServers } from '../../servers/vitest/index.
 
 describeOnServers('a history', ({ id }) => {
   describeOnServer(previousVersion[id] ?? id, 'that begins', first => {
-    it('keeps the laws, and goes as on the fake', { timeout: 900_000 }, async () => {
+    it('keeps the invariants, and goes as on the fake', { timeout: 900_000 }, async () => {
       expect(await compareHistory(first, everyKind)).toHaveLength(everyKind.length);
     });
   });

@@ -4,7 +4,7 @@ import { serverSite } from '../../model/cluster/server-site.ts';
 import { describeOnServers } from '../../servers/vitest/index.ts';
 import { startTransitSeal, type TransitSeal } from '../live/transit-seal.ts';
 
-describeOnServers('the lives of the fake, shorter', flavor => {
+describeOnServers('the histories of the fake, shorter', flavor => {
   let kms: TransitSeal;
   beforeAll(async () => {
     kms = await startTransitSeal(flavor);
@@ -12,7 +12,7 @@ describeOnServers('the lives of the fake, shorter', flavor => {
   afterAll(() => kms?.stop());
 
   it.concurrent.for([1, 2, 3, 4, 5, 6, 7, 8, 9, 10])(
-    'life %i keeps the five laws',
+    'history %i keeps the five invariants',
     { timeout: 1_800_000, retry: 0 },
     async (seed, { expect }) => {
       const met = await playHistories({
@@ -22,8 +22,8 @@ describeOnServers('the lives of the fake, shorter', flavor => {
         numRuns: 1,
         endOnFailure: true,
       });
-      console.log(`life ${seed}: ${Object.keys(met).join(', ')}`);
-      expect(met['whole life']).toBe(1);
+      console.log(`history ${seed}: ${Object.keys(met).join(', ')}`);
+      expect(met['complete history']).toBe(1);
     },
   );
 });

@@ -46,14 +46,14 @@ try {
   execFileSync('npm', ['install', '--silent', '--no-audit', '--no-fund', 'node-vault'], { cwd: folder });
   const make = createRequire(join(folder, 'package.json'))('node-vault') as MakeNodeVault;
   for (const flavor of ['openbao-2.7', 'openbao-2.6', 'vault-2.0', 'vault-1.21'] as const) {
-    for (const door of ['agent', 'listen'] as const) {
+    for (const adapter of ['agent', 'listen'] as const) {
       await using vault = createFakeVault({ flavor, state: 'uninitialized' });
-      const endpoint = door === 'listen' ? (await vault.listen()).url : vault.url;
+      const endpoint = adapter === 'listen' ? (await vault.listen()).url : vault.url;
       await use(
-        make({ endpoint, ...(door === 'agent' && { requestOptions: { httpAgent: vault.agent() } }) }),
+        make({ endpoint, ...(adapter === 'agent' && { requestOptions: { httpAgent: vault.agent() } }) }),
       );
       console.log(
-        `${flavor}, ${door}: init, unseal, mount, KV with list, policy, AppRole login: as it should be`,
+        `${flavor}, ${adapter}: init, unseal, mount, KV with list, policy, AppRole login: as it should be`,
       );
     }
   }

@@ -8,10 +8,10 @@ import type { Site } from './site.ts';
 
 export type BackupStorageKind = 'memory' | 'bucket' | 'locked bucket';
 
-/** It outlasts one month of a life, but not two. */
+/** It outlasts one month of a history, but not two. */
 export const lockMs: number = 40 * 86_400_000;
 
-/** Where the backups of a life are kept. */
+/** Where the backups of a history are kept. */
 export interface BackupStorage {
   /** The store as a new process has it. Its requests go `through` that process, which may be killed. */
   open(through?: (transport: Transport) => Transport): BackupStore;

@@ -1,10 +1,10 @@
-/** `VAULT_LIFECYCLE_LIVES=5000` plays more lives, and `VAULT_LIFECYCLE_SEED` other ones. */
+/** `VAULT_LIFECYCLE_HISTORIES=5000` plays more histories, and `VAULT_LIFECYCLE_SEED` other ones. */
 import { expect, it } from 'vitest';
 import { fakeSite } from './fake-site.ts';
 import { allSteps, playHistories } from './play.ts';
 import { type Product, today } from './product.ts';
 
-const numRuns = Number(process.env['VAULT_LIFECYCLE_LIVES'] ?? 60);
+const numRuns = Number(process.env['VAULT_LIFECYCLE_HISTORIES'] ?? 60);
 const situations = [
   'backup refuses other shares',
   'bootstrap with outdated keys',
@@ -27,13 +27,13 @@ const situations = [
   'SIGTERM to a leader',
   'SIGTERM to a standby',
 ];
-/** Sixty lives may miss these. The seeds of test/e2e/long/histories.test.ts meet them. */
+/** Sixty histories may miss these. The seeds of test/e2e/long/histories.test.ts meet them. */
 const rare = ['restore rejects a newer version', 'restore seals the nodes'];
 
-it(`${numRuns} lives of 30 steps keep the five laws, and meet every situation`, {
+it(`${numRuns} histories of 30 steps keep the five invariants, and meet every situation`, {
   timeout: numRuns * 60_000,
 }, async () => {
-  const { 'whole life': whole, ...met } = await playHistories({ site: fakeSite, numRuns });
+  const { 'complete history': whole, ...met } = await playHistories({ site: fakeSite, numRuns });
   console.table(met);
   expect(whole).toBe(numRuns);
   const usual = Object.keys(met).filter(name => !rare.includes(name));
@@ -41,23 +41,26 @@ it(`${numRuns} lives of 30 steps keep the five laws, and meet every situation`, 
 });
 
 it.each([
-  ['restoreSnapshot', ['rekey', 'restore'], /law 1: void shares open/],
-  ['rekeyCluster', ['rekey'], /law 2: the shares of a kept backup were destroyed/],
-  ['rotateKeyring', ['stop a node', 'rotate', 'months pass'], /law 4: a node cannot read the data/],
-  ['bootstrapCluster', ['months pass'], /law 3: the administrator cannot log in/],
-  ['bootstrapCluster', ['rekey', 'bootstrap again'], /law 4: a bootstrap passes/],
-] as const)('a %s that gives no advice breaks a law in lives of %j', async (name, only, broken) => {
-  const silent = async (...given: unknown[]) => {
-    const forced = name === 'restoreSnapshot' ? [...given.slice(0, 2), { force: true }] : given;
-    return { ...(await Reflect.apply(today[name], undefined, forced)), nextSteps: [] };
-  };
-  const product = { ...today, [name]: silent };
-  await expect(
-    playHistories({ site: fakeSite, product, only, length: 4, seed: 1, endOnFailure: true }),
-  ).rejects.toThrow(broken);
-});
+  ['restoreSnapshot', ['rekey', 'restore'], /invariant 1: void shares open/],
+  ['rekeyCluster', ['rekey'], /invariant 2: the shares of a kept backup were destroyed/],
+  ['rotateKeyring', ['stop a node', 'rotate', 'months pass'], /invariant 4: a node cannot read the data/],
+  ['bootstrapCluster', ['months pass'], /invariant 3: the administrator cannot log in/],
+  ['bootstrapCluster', ['rekey', 'bootstrap again'], /invariant 4: a bootstrap passes/],
+] as const)(
+  'a %s that gives no advice breaks an invariant in histories of %j',
+  async (name, only, broken) => {
+    const silent = async (...given: unknown[]) => {
+      const forced = name === 'restoreSnapshot' ? [...given.slice(0, 2), { force: true }] : given;
+      return { ...(await Reflect.apply(today[name], undefined, forced)), nextSteps: [] };
+    };
+    const product = { ...today, [name]: silent };
+    await expect(
+      playHistories({ site: fakeSite, product, only, length: 4, seed: 1, endOnFailure: true }),
+    ).rejects.toThrow(broken);
+  },
+);
 
-it('a restore that does not name the stale standbys breaks the fifth law', async () => {
+it('a restore that does not name the stale standbys breaks the fifth invariant', async () => {
   const product: Product = {
     ...today,
     restoreSnapshot: async (...given) => ({ ...(await today.restoreSnapshot(...given)), nodes: [] }),
@@ -66,7 +69,7 @@ it('a restore that does not name the stale standbys breaks the fifth law', async
   await expect(
     playHistories({ site, product, only: ['restore'], length: 2, seed: 1, endOnFailure: true }),
   ).rejects.toThrow(
-    /law 5: through node\d, team-1\/app gives 403 instead of "of team 1"; team-2\/app gives \d+ instead of 403/,
+    /invariant 5: through node\d, team-1\/app gives 403 instead of "of team 1"; team-2\/app gives \d+ instead of 403/,
   );
 });
 
@@ -74,7 +77,7 @@ it.each<[string, string, RegExp, Partial<Product>]>([
   [
     'a recovery that always overwrites',
     'recover a secret',
-    /law 4: a recovery overwrites/,
+    /invariant 4: a recovery overwrites/,
     {
       recoverSecrets: (vault, backup, plan) =>
         today.recoverSecrets(vault, backup, { ...plan, overwrite: true }),
@@ -83,13 +86,13 @@ it.each<[string, string, RegExp, Partial<Product>]>([
   [
     'a recovery that only plans',
     'recover a secret',
-    /law 5: through node1, secret\/app gives 404/,
+    /invariant 5: through node1, secret\/app gives 404/,
     {
       recoverSecrets: (vault, backup, plan) =>
         today.recoverSecrets(vault, backup, { ...plan, planOnly: true }),
     },
   ],
-])('%s breaks a law', async (_, name, broken, fault) => {
+])('%s breaks an invariant', async (_, name, broken, fault) => {
   const product = { ...today, ...fault };
   await expect(
     playHistories({ site: fakeSite, product, only: [name], length: 2, seed: 1, endOnFailure: true }),

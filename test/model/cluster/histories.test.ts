@@ -3,9 +3,9 @@ import { fakeSite } from './fake-site.ts';
 import { everyKind, playHistory } from './history.ts';
 import { allSteps, playHistories } from './play.ts';
 
-it('two dozen lives of 30 steps keep the five laws', { timeout: 600_000 }, async () => {
+it('two dozen histories of 30 steps keep the five invariants', { timeout: 600_000 }, async () => {
   const met = await playHistories({ site: fakeSite, numRuns: 24, seed: 1 });
-  expect(met['whole life']).toBe(24);
+  expect(met['complete history']).toBe(24);
   expect(allSteps.filter(({ name }) => !met[name])).toEqual([]);
 });
 

@@ -1,5 +1,5 @@
 /**
- * A history is one life whose steps follow from its seed alone, so that real servers and the fake can play the same one.
+ * The steps of these histories follow from their seed alone, so that real servers and the fake can play the same one.
  * It kills no script: the number of requests before a given point depends on how often a script has to poll.
  */
 import fc from 'fast-check';
@@ -37,7 +37,7 @@ export interface Outcome {
   readonly told: readonly string[];
   /** The `core/upgrade/` records of the snapshot that the step restored. Servers keep each for two minutes after a rotation. */
   readonly upgradeKeys: readonly string[];
-  /** What the laws found to be true after it. */
+  /** What the invariants found to be true after it. */
   readonly cluster: Pick<Model, 'release' | 'seal' | 'members' | 'stopped' | 'team'> & {
     readonly term: number;
   };
@@ -48,7 +48,7 @@ export interface History {
   readonly length: number;
 }
 
-/** The history that CI plays on real servers. lives.test.ts checks that it still has every kind of step. */
+/** The history that CI plays on real servers. histories.test.ts checks that it still has every kind of step. */
 export const everyKind: History = { seed: 24, length: 15 };
 
 export async function playHistory(site: Site, { seed, length }: History): Promise<readonly Outcome[]> {

@@ -40,7 +40,7 @@ async function checkReads(model: Model): Promise<void> {
     let wrong: string[] = [];
     await until(
       model,
-      () => `law 5: through ${id}, ${wrong.join('; ')}`,
+      () => `invariant 5: through ${id}, ${wrong.join('; ')}`,
       async () => {
         wrong = [];
         for (const [path, wanted] of expected) {
@@ -111,7 +111,7 @@ async function checkBeliefs(model: Model): Promise<void> {
 
 const opened = new WeakSet<Backup>();
 
-/** Recovery shares open no file. They are needed once their backup is restored, and the first law tries them then. */
+/** Recovery shares open no file. They are needed once their backup is restored, and the first invariant tries them then. */
 async function checkBackups({ backups, store }: Model): Promise<void> {
   const names = await store.list();
   for (const backup of backups) {

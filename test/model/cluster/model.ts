@@ -42,7 +42,7 @@ export interface Backup {
   readonly lineage: readonly string[];
 }
 
-/** What is decided once in a life. */
+/** What is decided once in a history. */
 export interface Birth {
   readonly seed: number;
   readonly seal: SealType;
@@ -62,7 +62,7 @@ export interface Beginning {
   readonly shelf: BackupStorage;
   /** Everything that reports and errors have said during this step. */
   heard: string[];
-  /** Counts a situation, so that a test can tell that its lives have met it. */
+  /** Counts a situation, so that a test can tell that its histories have met it. */
   met(situation: string): void;
   members: readonly string[];
   /** The member that the operator has stopped. */
@@ -112,5 +112,5 @@ export function voidSets({ sets, valid }: Model): readonly ShareSet[] {
 }
 
 export function invariant(number: 1 | 2 | 3 | 4 | 5, holds: boolean, otherwise: string): asserts holds {
-  if (!holds) throw new Error(`law ${number}: ${otherwise}`);
+  if (!holds) throw new Error(`invariant ${number}: ${otherwise}`);
 }

@@ -1,5 +1,5 @@
 /**
- * Plays whole lives of a cluster: procedures in any order, by an operator who knows only what reports, letters and errors
+ * Plays histories of a cluster: procedures in any order, by an operator who knows only what reports, letters and errors
  * have said. invariants.ts has what must hold. A new procedure joins as one `step` in steps/: it runs its script with `runToEnd`,
  * and changes the beliefs in `Life` by what it `wasTold`.
  */
@@ -37,7 +37,7 @@ export const allSteps: readonly Step[] = [
 
 export interface PlayOptions extends Pick<fc.Parameters, 'seed' | 'numRuns' | 'endOnFailure'> {
   readonly site: (seed: number) => Promise<Site>;
-  /** Of each life. Default 30. */
+  /** Of each history. Default 30. */
   readonly length?: number;
   /** The names of the steps to draw from. Default: all. */
   readonly only?: readonly string[];
@@ -47,14 +47,14 @@ export interface PlayOptions extends Pick<fc.Parameters, 'seed' | 'numRuns' | 'e
 const births: fc.Arbitrary<Birth> = fc.record({
   seed: fc.noShrink(fc.nat()),
   seal: fc.constantFrom('shamir', 'transit'),
-  // encrypting and opening envelopes costs as much as the rest of a life
+  // encrypting and opening envelopes costs as much as the rest of a history
   custody: fc.nat(7).map(eighth => (eighth === 7 ? 'envelopes' : 'key file')),
   adminExpires: seldom,
   shelf: fc.nat(5).map(sixth => (sixth < 4 ? 'memory' : sixth < 5 ? 'bucket' : 'locked bucket')),
   killsScripts: fc.constant(true),
 });
 
-/** Returns how often each step and situation was met. Throws with the shortest life that breaks a law. */
+/** Returns how often each step and situation was met. Throws with the shortest history that breaks an invariant. */
 export async function playHistories(options: PlayOptions): Promise<Record<string, number>> {
   const { site, length = 30, only, product = today, ...parameters } = options;
   const counts: Record<string, number> = {};
@@ -68,7 +68,7 @@ export async function playHistories(options: PlayOptions): Promise<Record<string
     };
     await live({ site: await site(birth.seed), product, birth, met, kill, length }, async state => {
       await fc.asyncModelRun(() => ({ model: state, real: undefined }), drawn);
-      if (state.stepsLeft === 0) met('whole life');
+      if (state.stepsLeft === 0) met('complete history');
     });
   });
   await fc.assert(property, { ...parameters, unbiased: true, includeErrorInReport: true });
@@ -90,7 +90,7 @@ export async function live(
   const model: Beginning = {
     ...setting,
     shelf: createBackupStorage(birth.shelf, site),
-    folder: mkdtempSync(join(tmpdir(), 'life-')),
+    folder: mkdtempSync(join(tmpdir(), 'history-')),
     heard: [],
     members: machines.slice(0, 3),
     stopped: undefined,
@@ -137,7 +137,7 @@ async function begin(beginning: Beginning, kill: Kill | undefined, stepsLeft: nu
   return model;
 }
 
-/** `fc.commands` has no least length. This draws three times what a life needs, since not every step fits every moment. */
+/** `fc.commands` has no least length. This draws three times what a history needs, since not every step fits every moment. */
 class EnoughCommands extends fc.Arbitrary<Iterable<Command>> {
   readonly #commands: fc.Arbitrary<Iterable<Command>>;
   readonly #least: number;

@@ -91,7 +91,7 @@ export async function runScript<Report>(
   }
 }
 
-/** What an election that nobody asked for can cause. Lives on the fake must never meet it. */
+/** What an election that nobody asked for can cause. Histories on the fake must never meet it. */
 const unsteady = ['NOT_CONVERGED', 'NO_ACTIVE_NODE', 'TIMEOUT'];
 
 /** Runs a script again if it was killed or the cluster was unsteady, as the manual says. */

@@ -8,7 +8,7 @@ export type Release = 'first' | 'newest';
 
 export const machines: readonly string[] = ['node1', 'node2', 'node3', 'node4'];
 
-/** The machines on which a life is played, and a key service. All are empty and stopped at first. */
+/** The machines on which a history is played, and a key service. All are empty and stopped at first. */
 export interface Site {
   readonly isOpenBao: boolean;
   readonly transport: Transport;

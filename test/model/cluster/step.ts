@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { checkInvariants } from './invariants.ts';
 import type { Model } from './model.ts';
 
-/** The second argument of a command is not used: a life has both the beliefs and the site. */
+/** The second argument of a command is not used: a history has both the beliefs and the site. */
 export type Command = fc.AsyncCommand<Model, undefined>;
 
 export interface Step {
@@ -19,7 +19,7 @@ interface Description<Choices> {
   readonly run: (model: Model, choices: Choices) => Promise<void>;
 }
 
-/** One thing that can happen in a life. The laws are checked after it. */
+/** One thing that can happen in a history. The invariants are checked after it. */
 export function step<Choices>(
   name: string,
   { weight = 1, choices, when = () => true, run }: Description<Choices>,

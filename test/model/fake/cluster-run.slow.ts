@@ -7,7 +7,7 @@ const inOne = 50;
 
 describe('a cluster with random events', () => {
   it.each(Array.from({ length: Math.ceil(runs / inOne) }, (_, part) => [part * inOne + 1]))(
-    'keeps its laws, from seed %i on',
+    'keeps its invariants, from seed %i on',
     async first => {
       const until = Math.min(first + inOne, runs + 1);
       for (let seed = first; seed < until; seed++) expect((await runCluster(seed)).broken).toBeUndefined();

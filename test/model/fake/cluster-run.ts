@@ -12,13 +12,13 @@ export interface RunReport {
   readonly restores: number;
   /** Of everything that was sent, answered, logged and happened. */
   readonly digest: string;
-  /** The law that did not hold, and where. */
+  /** The invariant that did not hold, and where. */
   readonly broken: string | undefined;
   /** What was said, when it was to be kept. */
   readonly lines: readonly string[];
 }
 
-/** Makes a cluster from a seed, does all kinds of things to it, and sees whether the laws hold. */
+/** Makes a cluster from a seed, does all kinds of things to it, and sees whether the invariants hold. */
 export async function runCluster(
   seed: number,
   options: { readonly keepLines?: boolean } = {},

@@ -46,7 +46,7 @@ process.stdout.write(
 );
 noteFigure(
   'seeded cluster runs',
-  `${runs} runs from seed ${first}, ${total.exchanges} requests, ${failures.length} with a broken law`,
+  `${runs} runs from seed ${first}, ${total.exchanges} requests, ${failures.length} with a broken invariant`,
   failures.length === 0 && runs >= 10_000,
 );
 for (const failure of failures.slice(0, 20)) process.stdout.write(`${failure}\n`);

@@ -1,4 +1,4 @@
-/** A law of the fake does not hold. The message says which, and with what was seen. */
+/** A invariant of the fake does not hold. The message says which, and with what was seen. */
 export class InvariantError extends Error {
   override readonly name = 'LawBroken';
 }

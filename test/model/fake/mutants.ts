@@ -1,4 +1,4 @@
-/** One mistake in the fake that a law of the clusters must notice. */
+/** One mistake in the fake that an invariant of the clusters must notice. */
 export interface Mutant {
   /** Below `src/testing/`. */
   readonly file: string;

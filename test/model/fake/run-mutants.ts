@@ -1,4 +1,4 @@
-// Makes one mistake at a time in a copy of the fake and runs clusters until a law breaks: each has to. On demand, some
+// Makes one mistake at a time in a copy of the fake and runs clusters until an invariant breaks: each has to. On demand, some
 // minutes:
 //   npx tsx test/model/fake/run-mutants.ts [--runs 300] [part of a description]
 import { spawnSync } from 'node:child_process';
@@ -24,12 +24,12 @@ try {
   }
   symlinkSync(join(root, 'node_modules'), join(copy, 'node_modules'));
   const untouched = firstBroken();
-  if (untouched !== undefined) throw new Error(`a law breaks without any change: ${untouched}`);
+  if (untouched !== undefined) throw new Error(`an invariant breaks without any change: ${untouched}`);
   const survivors = wanted.filter(mutant => !kill(mutant));
   console.log(`${wanted.length - survivors.length} of ${wanted.length} seen within ${values.runs} runs`);
   if (wanted.length === mutants.length) {
     noteFigure(
-      'wrong fakes that the cluster laws see',
+      'wrong fakes that the cluster invariants see',
       `${wanted.length - survivors.length} of ${wanted.length}, each within ${values.runs} runs`,
       survivors.length === 0,
     );
@@ -39,7 +39,7 @@ try {
   rmSync(copy, { recursive: true });
 }
 
-/** Whether a law notices the change. */
+/** Whether an invariant notices the change. */
 function kill({ file, what, from, to }: Mutant): boolean {
   const path = join(copy, 'src/testing', file);
   const source = readFileSync(path, 'utf8');
@@ -52,7 +52,7 @@ function kill({ file, what, from, to }: Mutant): boolean {
   return broken !== undefined;
 }
 
-/** The first law that breaks, or undefined when none does. */
+/** The first invariant that breaks, or undefined when none does. */
 function firstBroken(): string | undefined {
   const args = ['test/model/fake/cluster-runs.ts', '--runs', values.runs, '--until-broken'];
   const { status, stdout, stderr } = spawnSync(process.execPath, ['--import', 'tsx', ...args], {

@@ -8,7 +8,7 @@ import { preamble } from '../fuzz/operations.ts';
 export const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
 const startMs = Date.parse('2026-01-01T00:00:00.100Z');
 
-/** What a JSON answer says, as far as the laws look at it. */
+/** What a JSON answer says, as far as the invariants look at it. */
 export interface Answered {
   readonly status: number;
   readonly text: string;

@@ -489,7 +489,7 @@ const cubbyhole: readonly fc.Arbitrary<Step>[] = [
   step('DELETE', join('cubbyhole/', key)),
 ];
 
-/** Any operation, each room as likely as the other, now and then wrapped or by the wrong method. */
+/** Any operation, each module as likely as the other, now and then wrapped or by the wrong method. */
 export const anyStep: fc.Arbitrary<Step> = fc
   .tuple(
     fc.oneof(

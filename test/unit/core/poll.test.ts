@@ -81,7 +81,7 @@ describe('pollUntil', () => {
     expect(signal?.aborted).toBe(true);
   });
 
-  it('leaves a look behind after lookMs and goes on with the next, which may succeed', async () => {
+  it('abandons a poll after pollTimeoutMs and goes on with the next, which may succeed', async () => {
     let looks = 0;
     const polling = poll(() => (++looks === 1 ? hang() : Promise.resolve(true)), { pollTimeoutMs: 1000 });
     await pass(1100);

@@ -627,14 +627,14 @@ function eventOf(happened: Happening, state: RenewalState, nowMs: number): Event
   }
 }
 
-/** `expect` costs more than the machine: a law is checked some hundred times in each run. */
-function must(holds: boolean, law: string): void {
-  if (!holds) throw new Error(`broken: ${law}`);
+/** `expect` costs more than the machine: an invariant is checked some hundred times in each run. */
+function must(holds: boolean, invariant: string): void {
+  if (!holds) throw new Error(`broken: ${invariant}`);
 }
 
-describe(`the laws of the renewal state machine, in ${trials} runs`, () => {
+describe(`the invariants of the renewal state machine, in ${trials} runs`, () => {
   it('hold for any events in any order', { timeout: 600_000 }, () => {
-    console.log(`renewal laws: ${trials} runs, seed ${seed}`);
+    console.log(`renewal invariants: ${trials} runs, seed ${seed}`);
     fc.assert(
       fc.property(
         fc.array(happening, { minLength: 1, maxLength: 60 }),

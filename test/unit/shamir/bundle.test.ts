@@ -16,7 +16,7 @@ describe('what ./shamir brings along', () => {
       metafile: true,
     });
 
-  it('is its own room, the errors and the check of numbers, nothing else', () => {
+  it('is its own module, the errors and the check of numbers, nothing else', () => {
     const inputs = Object.keys(build(false).metafile!.inputs);
     expect(inputs.filter(path => !path.includes('src/shamir/'))).toEqual([
       'src/core/errors.ts',

@@ -41,7 +41,7 @@ type Shape = (typeof shapes)[number];
 const coordinates = new Dice(1).bytes(600);
 const damage = new Dice(2).bytes(6_000);
 
-/** Everything the room does with secrets, on one material. `watch` gets the name of each step before it runs. */
+/** Everything the module does with secrets, on one material. `watch` gets the name of each step before it runs. */
 function work(shamir: Shamir, shape: Shape, material: Material, watch: (step: string) => void): void {
   const { threshold } = shape;
   const random = (bytes: Uint8Array): void => {
@@ -132,7 +132,7 @@ describe('block coverage of V8, with the count of every block', { timeout: 240_0
     shape => {
       const all = materials(shape.length, (shape.threshold - 1) * shape.length);
       const seen = Object.entries(all).map(([name, material]) => {
-        const filename = `observed-room-${shape.length}-${name}.js`;
+        const filename = `observed-module-${shape.length}-${name}.js`;
         const steps = coverageOf(filename, take => work(loadModule(code, filename), shape, material, take));
         return [name, steps] as const;
       });
@@ -173,7 +173,7 @@ describe('the sequence of all indices', { timeout: 240_000 }, () => {
     const traces: Record<string, string> = {};
     let numbers: number[] = [];
     let current = 'load';
-    const shamir = loadModule(code, 'traced-room.js', {
+    const shamir = loadModule(code, 'traced-module.js', {
       index: value => {
         if (typeof value === 'number') numbers.push(value);
       },

@@ -5,7 +5,7 @@ import ts from 'typescript';
 
 type Shamir = typeof import('../../../src/shamir/index.ts');
 
-/** What an observed room reports while it works. */
+/** What an observed module reports while it works. */
 export interface Observer {
   /** Every index of every element access, every argument of a built-in that moves bytes, and in which function. */
   index(value: unknown, where: string): void;
@@ -16,7 +16,7 @@ export interface Observer {
 const movers = new Set(['fill', 'set', 'subarray', 'slice', 'copyWithin', 'charCodeAt', 'indexOf']);
 const makers = new Set(['Uint8Array', 'Uint16Array', 'Int32Array']);
 
-/** The room as one plain script, the way esbuild writes it for users; `entry` is a path from this folder. */
+/** The module as one plain script, the way esbuild writes it for users; `entry` is a path from this folder. */
 export function moduleCode(entry = '../../../src/shamir/index.ts'): string {
   const built = buildSync({
     entryPoints: [fileURLToPath(new URL(entry, import.meta.url))],
@@ -49,7 +49,7 @@ export function loadModule(code: string, filename: string, observer?: Observer):
 
 /** Rewrites the script so that it reports to `__index` and `__made`. */
 export function instrument(code: string): string {
-  const source = ts.createSourceFile('room.js', code, ts.ScriptTarget.ES2022, true, ts.ScriptKind.JS);
+  const source = ts.createSourceFile('module.js', code, ts.ScriptTarget.ES2022, true, ts.ScriptKind.JS);
   const call = (name: string, ...args: ts.Expression[]): ts.Expression =>
     ts.factory.createCallExpression(ts.factory.createIdentifier(name), undefined, args);
   const text = (value: string): ts.Expression => ts.factory.createStringLiteral(value);

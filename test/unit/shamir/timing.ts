@@ -10,8 +10,8 @@ const limit = 4.5;
 const control = 50;
 const dice = new Dice(Number(process.env['VAULT_LIFECYCLE_SEED'] ?? Date.now() % 1_000_000));
 
-const shamir = loadModule(moduleCode(), 'timed-room.js');
-const leaky = loadModule(moduleCode('./leaky-module.ts'), 'timed-leaky-room.js');
+const shamir = loadModule(moduleCode(), 'timed-module.js');
+const leaky = loadModule(moduleCode('./leaky-module.ts'), 'timed-leaky-module.js');
 
 type Work = (input: Uint8Array[]) => unknown;
 type Kind = 'fixed' | 'random';

@@ -8,7 +8,7 @@ type Bytes = Uint8Array | Int32Array | Uint16Array;
 const publicPlaces = new Set(['makeTables/exp', 'makeTables/log', '/denominators']);
 
 let made: { array: Bytes; where: string }[] = [];
-const shamir = loadModule(instrument(moduleCode()), 'wiping-room.js', {
+const shamir = loadModule(instrument(moduleCode()), 'wiping-module.js', {
   index: () => {},
   made: (array, where) => made.push({ array, where }),
 });
@@ -76,7 +76,7 @@ describe('what the library made and does not hand over is overwritten', () => {
 
   it('after split, when memory for the shares runs out halfway', () => {
     let arrays = 0;
-    const failing = loadModule(instrument(moduleCode()), 'failing-room.js', {
+    const failing = loadModule(instrument(moduleCode()), 'failing-module.js', {
       index: () => {},
       made: (array, where) => {
         made.push({ array, where });
@@ -143,7 +143,7 @@ describe('the secret', () => {
     const look = (): void => {
       for (const { array, where } of arrays) if (indexOfRun(array, small) >= 0) holders.add(where);
     };
-    const watched = loadModule(instrument(moduleCode()), 'watched-room.js', {
+    const watched = loadModule(instrument(moduleCode()), 'watched-module.js', {
       index: (_, where) => {
         if (where.startsWith('store/') && ++steps % 4 === 0) look();
       },

@@ -3,9 +3,9 @@ import { describeImport, files, imports } from '../../support/source-imports.ts'
 
 /**
  * The folders of the fake from the ground up, each with those it may import from, types included. A row names only
- * folders above it, so there is no circle.
+ * folders above it, so there is no cycle.
  */
-const arrows: Readonly<Record<string, readonly string[]>> = {
+const allowedImports: Readonly<Record<string, readonly string[]>> = {
   wire: [],
   x509: [],
   controls: ['wire'],
@@ -140,17 +140,17 @@ describe('a folder of the fake', () => {
 
   test('has a row', () => {
     const folders = new Set(files.filter(file => file.startsWith(below)).map(folderOf));
-    expect([...folders].sort()).toEqual(Object.keys(arrows).sort());
+    expect([...folders].sort()).toEqual(Object.keys(allowedImports).sort());
   });
 
   test('imports only from the folders of its row', () => {
-    const wrong = found.filter(({ folder, target }) => !arrows[folder]?.includes(target));
+    const wrong = found.filter(({ folder, target }) => !allowedImports[folder]?.includes(target));
     expect(wrong.map(describeImport)).toEqual([]);
   });
 
   test('has a row that names only folders above it, and only those it needs', () => {
-    const rows = Object.keys(arrows);
-    const wrong = Object.entries(arrows).flatMap(([folder, targets], index) =>
+    const rows = Object.keys(allowedImports);
+    const wrong = Object.entries(allowedImports).flatMap(([folder, targets], index) =>
       targets
         .filter(
           target =>

@@ -89,7 +89,7 @@ async function restartGracefully(model: Model, id: string): Promise<void> {
   await site.start(id, model.seal);
   await until(
     model,
-    () => `law 4: keepUnsealed to unseal ${id} after SIGTERM; it reported [${events}]`,
+    () => `invariant 4: keepUnsealed to unseal ${id} after SIGTERM; it reported [${events}]`,
     async () => events.includes('opened'),
   );
 }

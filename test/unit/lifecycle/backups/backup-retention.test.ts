@@ -75,7 +75,7 @@ describe('retention', () => {
   });
 });
 
-describe('laws of retention', () => {
+describe('invariants of retention', () => {
   const count = fc.option(fc.nat(8), { nil: undefined });
   const retention = fc
     .record({ last: count, hourly: count, daily: count, weekly: count, monthly: count }, { requiredKeys: [] })
@@ -94,21 +94,21 @@ describe('laws of retention', () => {
     taken.map(({ hour, minute, cluster }, place) =>
       manifestAt(start + hour * hourMs + minute * 60_000, cluster, place),
     );
-  const law = (what: (manifests: BackupManifest[], rules: BackupRetention) => void) =>
+  const invariant = (what: (manifests: BackupManifest[], rules: BackupRetention) => void) =>
     fc.assert(
       fc.property(history, retention, (taken, rules) => what(manifestsOf(taken), rules)),
       { numRuns: 300 },
     );
 
   it('every backup is either kept or removed, and none is made up', () => {
-    law((manifests, rules) => {
+    invariant((manifests, rules) => {
       const { keep, remove } = chooseBackups(manifests, rules);
       expect(newestFirst([...keep, ...remove])).toEqual(newestFirst(manifests));
     });
   });
 
   it('the newest of each cluster is never removed', () => {
-    law((manifests, rules) => {
+    invariant((manifests, rules) => {
       const { keep } = chooseBackups(manifests, rules);
       for (const cluster of ['one', 'two']) {
         const [newest] = newestFirst(manifests.filter(({ clusterId }) => clusterId === cluster));
@@ -118,21 +118,21 @@ describe('laws of retention', () => {
   });
 
   it('choosing again among the kept removes nothing', () => {
-    law((manifests, rules) => {
+    invariant((manifests, rules) => {
       const { keep } = chooseBackups(manifests, rules);
       expect(chooseBackups(keep, rules).remove).toEqual([]);
     });
   });
 
   it('the order in which they are listed does not matter', () => {
-    law((manifests, rules) => {
+    invariant((manifests, rules) => {
       const { keep } = chooseBackups(manifests, rules);
       expect(chooseBackups([...manifests].reverse(), rules).keep).toEqual(keep);
     });
   });
 
   it('no more are kept of a cluster than the rules add up to', () => {
-    law((manifests, rules) => {
+    invariant((manifests, rules) => {
       const most = Math.max(
         Object.values(rules).reduce((sum, value) => sum + (value ?? 0), 0),
         1,
@@ -145,7 +145,7 @@ describe('laws of retention', () => {
   });
 
   it('a larger count keeps all that a smaller one keeps', () => {
-    law((manifests, rules) => {
+    invariant((manifests, rules) => {
       const more = Object.fromEntries(Object.entries(rules).map(([rule, value]) => [rule, (value ?? 0) + 1]));
       const { keep } = chooseBackups(manifests, more);
       expect(keep).toEqual(expect.arrayContaining([...chooseBackups(manifests, rules).keep]));
@@ -153,7 +153,7 @@ describe('laws of retention', () => {
   });
 
   it('what happens to one cluster does not depend on the other', () => {
-    law((manifests, rules) => {
+    invariant((manifests, rules) => {
       const own = manifests.filter(({ clusterId }) => clusterId === 'one');
       const { keep } = chooseBackups(manifests, rules);
       expect(keep.filter(({ clusterId }) => clusterId === 'one')).toEqual(chooseBackups(own, rules).keep);
@@ -161,7 +161,7 @@ describe('laws of retention', () => {
   });
 
   it('pruned after each backup, the store ends as if it had been pruned once', () => {
-    law((manifests, rules) => {
+    invariant((manifests, rules) => {
       const own = newestFirst(manifests.filter(({ clusterId }) => clusterId === 'one')).reverse();
       let kept: readonly BackupManifest[] = [];
       for (const manifest of own) kept = chooseBackups([...kept, manifest], rules).keep;

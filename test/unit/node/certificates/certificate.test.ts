@@ -212,13 +212,13 @@ it('lasts to the end of its authority without a flood of requests, and moves to 
 
 it.each(['transport', 'fetch', 'port'])(
   'the fake dates its answers by its own clock through its %s',
-  async door => {
+  async adapter => {
     await using fake = createFakeVault();
     fake.clock.freeze();
     fake.clock.advance('48h');
     const vault = new VaultClient({
-      address: door === 'port' ? (await fake.listen()).url : fake.url,
-      ...{ transport: { transport: fake.transport }, fetch: { fetch: fake.fetch } }[door],
+      address: adapter === 'port' ? (await fake.listen()).url : fake.url,
+      ...{ transport: { transport: fake.transport }, fetch: { fetch: fake.fetch } }[adapter],
     });
     const reply = await vault.send({ route: 'GET /sys/seal-status' });
     expect(reply.header('date')).toBe(new Date(fake.clock.now()).toUTCString());

@@ -6,7 +6,7 @@ import { isVaultError } from '../../../../src/core/errors.ts';
 import { createFakeCluster, createFakeVault } from '../../../../src/testing/index.ts';
 import { mswHandlers } from '../../../../src/testing/msw/index.ts';
 
-/** What a door says, whether it throws or rejects; `went on` when it says nothing. */
+/** What an adapter says, whether it throws or rejects; `went on` when it says nothing. */
 async function said(ask: () => unknown): Promise<string> {
   try {
     await ask();

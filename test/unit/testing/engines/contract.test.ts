@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { engineCatalog } from '../../../../src/testing/dispatch/engine-catalog.ts';
 
-/** The routes of a room, as its contract spells them. */
+/** The routes of a module, as its contract spells them. */
 function routesOf(module: string): string[] {
   const text = readFileSync(new URL(`../../../../src/${module}/routes.ts`, import.meta.url), 'utf8');
   return [...text.matchAll(/^ {2}'([A-Z]+ \/[^']+)':/gm)].map(match => match[1] ?? '');
@@ -11,7 +11,7 @@ function routesOf(module: string): string[] {
 describe('the engines and the contract', () => {
   const served = new Set(engineCatalog.loaded.flatMap(engine => Object.keys(engine.routes)));
 
-  it.each(['auth', 'secrets'])('serve every route of the %s room under its own name', module => {
+  it.each(['auth', 'secrets'])('serve every route of the %s module under its own name', module => {
     const routes = routesOf(module);
     expect(routes.length).toBeGreaterThan(15);
     expect(routes.filter(route => !served.has(route))).toEqual([]);

@@ -42,7 +42,7 @@ export function readScenarios(file: string): readonly Scenario[] {
   return (JSON.parse(text) as { scenarios: Scenario[] }).scenarios;
 }
 
-/** One unsealed server of the fake, reached below its doors. */
+/** One unsealed server of the fake, reached below its adapters. */
 export class TestServer {
   readonly clock: FakeClock = new FakeClock(() => Date.parse('2026-01-01T00:00:00.123Z'));
   readonly node: FakeNode;

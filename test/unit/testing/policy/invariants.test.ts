@@ -27,7 +27,7 @@ const soup = fc
   .array(fc.oneof(fragments, fc.string({ maxLength: 6 })), { maxLength: 40 })
   .map(parts => parts.join(''));
 
-describe('laws of policies', () => {
+describe('invariants of policies', () => {
   it("parses any string, or refuses it in the server's words", () => {
     fc.assert(
       fc.property(fc.constantFrom(...flavors), soup, (flavor, text) => {
