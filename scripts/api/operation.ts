@@ -27,9 +27,6 @@ export function partsOf(name: OperationName): {
   return { engine, verb: verb as Verb, path };
 }
 
-/** Engines that exist once and always stand at their own place. */
-export const fixedEngines: readonly string[] = ['sys', 'identity', 'cubbyhole', 'auth/token'];
-
 /** Second names for one engine: servers document them twice, alike. */
 export const sameEngines: Readonly<Record<string, string>> = {
   'auth/oidc': 'auth/jwt',

@@ -34,7 +34,7 @@ export function noLeaderError(where: string, views: readonly LeaderView[]): Vaul
   return new VaultError('NO_ACTIVE_NODE', message, { retryable: true });
 }
 
-export function describe({ address, leader, problem }: LeaderView): string {
+function describe({ address, leader, problem }: LeaderView): string {
   if (problem === 'SEALED') return `${address} is sealed`;
   if (problem !== undefined) return `${address} did not respond (${problem})`;
   const named = leader?.leader_address ?? '';

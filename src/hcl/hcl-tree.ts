@@ -9,7 +9,7 @@ export interface HclItem {
   readonly value: HclValue | undefined;
 }
 
-export interface HclLiteral {
+interface HclLiteral {
   readonly kind: 'literal';
   readonly token: Token;
 }

@@ -11,7 +11,6 @@ export {
   type KeepUnsealedOptions,
   keepUnsealed,
 } from './keep-unsealed.ts';
-export type { KeyMark } from './key-generation/key-mark.ts';
 export { migrateSeal } from './migration/migrate-seal.ts';
 export type {
   MigrateSealOptions,

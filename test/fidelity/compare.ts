@@ -3,7 +3,7 @@ import { isRunningDown, isUnordered } from './classes.ts';
 import { type JsonTree, readJson } from './json-tree.ts';
 import type { RenamedExchange } from './rename.ts';
 
-export type DifferenceKind = 'status' | 'header' | 'shape' | 'value' | 'error' | 'order' | 'text';
+type DifferenceKind = 'status' | 'header' | 'shape' | 'value' | 'error' | 'order' | 'text';
 
 /** One place where two answers are not the same. Both sides are renamed: no secret is in it. */
 export interface Difference {

@@ -5,7 +5,7 @@ import type { RenamedExchange } from './rename.ts';
 export type Draw = () => number;
 
 /** What a mutator may look at beside the answer it changes. */
-export interface Around {
+interface Around {
   readonly draw: Draw;
   /** How often each symbol stands in the whole scenario. */
   readonly seen: ReadonlyMap<string, number>;

@@ -44,7 +44,7 @@ export function timeOf({ provenance }: Recording): number {
   return Date.parse(provenance.date);
 }
 
-export function recordingPath(flavor: FakeFlavor): string {
+function recordingPath(flavor: FakeFlavor): string {
   return fileURLToPath(new URL(`./recordings/${flavor}.ndjson`, import.meta.url));
 }
 

@@ -41,7 +41,7 @@ export function writeReport(findings: Findings): void {
 }
 
 /** The text of FIDELITY.md. The same findings give the same text. */
-export function reportText({
+function reportText({
   score,
   kills,
   register,

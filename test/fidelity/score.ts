@@ -21,7 +21,7 @@ export interface Figures {
   readonly error: Share;
 }
 
-export interface OperationScore {
+interface OperationScore {
   readonly operation: string;
   readonly flavors: Partial<Record<FakeFlavor, Figures>>;
   /** Some real server did it, and some refused it. */

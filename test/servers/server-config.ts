@@ -11,7 +11,7 @@ export interface NodePlan {
 }
 
 /** HCL to add, as text or made for each node from its own plan and those of all. */
-export type ExtraConfig = string | ((node: NodePlan, all: readonly NodePlan[]) => string);
+type ExtraConfig = string | ((node: NodePlan, all: readonly NodePlan[]) => string);
 
 export interface ConfigOptions {
   /** Integrated storage unless told otherwise; `inmem` and `file` hold one node. */

@@ -1,6 +1,6 @@
 import type { PoolLogin, PoolLogins } from './pool-logins.ts';
 
-export type Release = (destroy?: unknown) => void;
+type Release = (destroy?: unknown) => void;
 export type Callback = (error: unknown, client?: PgClient, release?: Release) => void;
 
 /** The part of `pg.Client` that is used here. */

@@ -7,16 +7,9 @@ import { hideCredentials } from '../errors/describe-request.ts';
  * A route is a method and a path as Vault's API documentation writes them. `{name}` is one path segment,
  * `{+path}` is one or more. The parameter for a mount has the name of the engine: `/{+kv2}/data/{+path}`.
  */
-export type RouteParams<Route extends string> = Route extends `${string}{${infer Name}}${infer Rest}`
+type RouteParams<Route extends string> = Route extends `${string}{${infer Name}}${infer Rest}`
   ? (Name extends `+${infer Plain}` ? Plain : Name) | RouteParams<Rest>
   : never;
-
-/** The query, body and response of a route. */
-export interface RouteShape {
-  readonly query?: object;
-  readonly body?: unknown;
-  readonly reply: unknown;
-}
 
 /**
  * Whether a failed request may be retried. `safe`: always, because it is idempotent. `unsent`: only if the

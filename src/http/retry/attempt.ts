@@ -26,7 +26,7 @@ export interface Attempt {
   readonly error: AttemptError;
 }
 
-export type Cause =
+type Cause =
   /** No connection could be established. */
   | 'unreachable'
   | 'sealed'

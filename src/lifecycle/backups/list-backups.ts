@@ -39,7 +39,7 @@ export interface Inventory extends BackupList {
  * A backup whose manifest the store fails to return, for example because its KMS key was deleted. Its cluster
  * is unknown.
  */
-export interface UnreadableBackup {
+interface UnreadableBackup {
   readonly snapshot: string;
   readonly error: unknown;
   /**

@@ -5,7 +5,7 @@ export const changeSteps = ['plan', 'step-down', 'change'] as const;
 
 type Step = (typeof addSteps | typeof changeSteps)[number];
 
-export interface MembershipProgress {
+interface MembershipProgress {
   /** The step that is running. `catch-up` lasts until the node has the data and its vote. */
   readonly step: Step | 'finished';
   /** The id of the node that the step applies to. */

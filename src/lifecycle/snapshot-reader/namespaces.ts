@@ -6,7 +6,7 @@ import { decryptRecord, type Keyring } from './keyring.ts';
 import { readJson, readString } from './record-parsers.ts';
 import { rootKeyRecord, type Unlocked, type UnlockInput, unlock } from './unlock.ts';
 
-export interface Namespace {
+interface Namespace {
   /** The path, with a trailing slash, or `''` for the root namespace. */
   readonly path: string;
   /** The prefix of the names of its records. */

@@ -72,7 +72,7 @@ function isRejectedByServer(error: VaultError): boolean {
 }
 
 /** Returns whether an error needs no further explanation. */
-export function isSelfExplanatory(error: VaultError): boolean {
+function isSelfExplanatory(error: VaultError): boolean {
   return error.code === 'ABORTED' || error.code === 'PERMISSION_DENIED' || error.code === 'INVALID_INPUT';
 }
 
@@ -80,7 +80,7 @@ export function isSelfExplanatory(error: VaultError): boolean {
  * Passes the chunks on, but withholds the last one until the hash shows that they are the bytes that were
  * verified.
  */
-export async function* verifiedChunks(
+async function* verifiedChunks(
   chunks: AsyncIterable<Uint8Array>,
   verified: GoodSnapshot,
   onSent: (bytes: number) => void,

@@ -34,7 +34,7 @@ export function protobufFields(message: Uint8Array): readonly ProtobufField[] | 
  * Reads a varint (base 128, least significant digit first). Returns `undefined` if it is unterminated or is
  * not a safe integer.
  */
-export function readVarint(bytes: Uint8Array, start: number): { value: number; end: number } | undefined {
+function readVarint(bytes: Uint8Array, start: number): { value: number; end: number } | undefined {
   let value = 0;
   let scale = 1;
   for (let at = start; at < bytes.length && at < start + 8; at++, scale *= 128) {

@@ -12,13 +12,7 @@ const recoveryKey = 'core/recovery-key';
 const rootKey = 'core/hsm/barrier-unseal-keys';
 
 /** The records of a snapshot that {@link keyGenerationOfRecords} reads. */
-export const keyGenerationRecords: readonly string[] = [
-  rootKey,
-  recoveryConfig,
-  recoveryKey,
-  sealConfig,
-  unsealKey,
-];
+const keyGenerationRecords: readonly string[] = [rootKey, recoveryConfig, recoveryKey, sealConfig, unsealKey];
 
 /** The names under which OpenBao and Vault keep a copy of the root key, encrypted with the newest key of the keyring. */
 export const rootKeyCopies: readonly string[] = ['core/root-key', 'core/master'];

@@ -1,7 +1,7 @@
 import { fromBase64 } from '../../core/bytes.ts';
 import { Secret } from '../../core/secret.ts';
 
-export const letters = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789';
+const letters = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789';
 
 /**
  * Generates the one-time password on the client, so that no response contains both it and the encoded token.

@@ -15,7 +15,7 @@ export interface LostWrite {
 }
 
 /** A version of the secret, with the `Date` header of the response that returned it. */
-export interface ReadVersion {
+interface ReadVersion {
   readonly secret: Kv2Secret<object>;
   readonly date: string | undefined;
 }

@@ -105,7 +105,7 @@ export function github(options: GithubMethodOptions): AuthMethod {
  * Returns a method that logs in with a token from another system. A rejected token may be sent again, because
  * these auth methods have no user lockout, and the cause may be on the server's side.
  */
-export function bearerMethod(
+function bearerMethod(
   request: Omit<LoginRequest, 'body'>,
   source: NormalizedCredential,
   bodyOf: (token: Secret) => object,

@@ -166,7 +166,7 @@ export function freshState(flavor: FakeFlavor): NodeState {
 }
 
 /** What one address has left of one rate limit. */
-export interface RateWindow {
+interface RateWindow {
   readonly startMs: number;
   readonly tick: number;
   readonly left: number;

@@ -32,7 +32,7 @@ export type AutopilotConfig = {
   readonly min_quorum: number;
 };
 
-export const defaultAutopilot: AutopilotConfig = {
+const defaultAutopilot: AutopilotConfig = {
   cleanup_dead_servers: false,
   last_contact_threshold: 10,
   dead_server_last_contact_threshold: 24 * 3600,

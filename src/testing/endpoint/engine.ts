@@ -8,7 +8,7 @@ import type { Fields, InputOf } from './fields.ts';
 import type { LogicalRequest } from './logical-request.ts';
 import type { Answer, EngineLease, LoginGrant, RenewedLease, SecretLease } from './logical-response.ts';
 
-export type NamesOf<R> = R extends `${string}{${infer P}}${infer Rest}`
+type NamesOf<R> = R extends `${string}{${infer P}}${infer Rest}`
   ? (P extends `+${infer Q}` ? Q : P) | NamesOf<Rest>
   : never;
 

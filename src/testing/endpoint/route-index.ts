@@ -23,7 +23,7 @@ export function endpointOf(hit: RouteHit): Endpoint | undefined {
   return hit.kind === 'hit' ? hit.endpoint : hit.kind === 'no-operation' ? hit.sibling : undefined;
 }
 
-export interface RouteEntry {
+interface RouteEntry {
   readonly route: string;
   readonly endpoint: Endpoint;
 }

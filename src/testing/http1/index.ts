@@ -1,6 +1,4 @@
 /** Reads HTTP/1.1 requests from a byte stream and writes the answers, as Go's server does. It must not know Vault. */
 export { ByteQueue } from './byte-queue.ts';
-export { HttpRefusal } from './http-error.ts';
 export { type ReadRequest, type ReadStep, type RequestLimits, RequestReader } from './request-reader.ts';
-export { type Connection, type ConnectionOptions, serveConnection } from './serve-connection.ts';
-export { writeResponse } from './write-response.ts';
+export { type Connection, serveConnection } from './serve-connection.ts';

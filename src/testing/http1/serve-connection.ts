@@ -6,7 +6,7 @@ import { type ReadRequest, type ReadStep, type RequestLimits, RequestReader } fr
 import { continueBytes, type WrittenResponse, writeRefusal, writeResponse } from './write-response.ts';
 
 /** The outcome of a request: an answer, or the end of the connection, possibly after a part of the answer. */
-export type ConnectionOutcome =
+type ConnectionOutcome =
   | { readonly kind: 'response'; readonly response: WireResponse }
   | {
       readonly kind: 'cut';

@@ -7,7 +7,7 @@ export interface GoInt {
   readonly value: bigint;
 }
 
-export interface GoFloat {
+interface GoFloat {
   readonly kind: 'float64';
   readonly value: number;
 }

@@ -18,7 +18,7 @@ export interface Identity {
   readonly revocations: readonly Signature[];
 }
 
-export interface Subkey {
+interface Subkey {
   readonly key: PublicKey;
   readonly binding: Signature;
   readonly revocations: readonly Signature[];

@@ -23,7 +23,7 @@ const leases = 'sys/expire/id/';
 const leasesByToken = 'sys/expire/token/';
 
 /** The part of a namespace that its tokens need. */
-export interface Realm {
+interface Realm {
   readonly store: CoreStore;
   readonly mounts: MountTable;
   readonly identity: IdentityStore;

@@ -43,7 +43,7 @@ export const records = {
 export const keyCopies = { rootKey: 'core/root-key', unsealKey: 'core/shamir-kek' } as const;
 /** The copy of the unseal key stays under the term in which it was written. Earlier releases stored the key alone. */
 export type UnsealKeyCopy = { readonly key: string; readonly term: number } | string;
-export const defaultRotation = { max_operations: 3_865_470_566, interval: 0, enabled: true } as const;
+const defaultRotation = { max_operations: 3_865_470_566, interval: 0, enabled: true } as const;
 
 /** Creates unseal key, root key and keyring. With a key service's key, the shares are those of a recovery key. */
 export function initializeBarrier(

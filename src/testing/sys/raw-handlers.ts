@@ -44,7 +44,7 @@ const routes = {
   'POST /sys/storage/raft/bootstrap': raftBootstrap,
 } satisfies Covering<RawRoutes, RawHandler> & Readonly<Record<string, RawHandler>>;
 
-export const rawRoutes: Readonly<Record<string, RawHandler>> = routes;
+const rawRoutes: Readonly<Record<string, RawHandler>> = routes;
 
 const byPath = new Map<string, Record<string, RawHandler>>();
 for (const [route, handler] of Object.entries(rawRoutes)) {

@@ -132,7 +132,7 @@ export function pause(ms: number): Promise<void> {
 }
 
 /** Does it again until it works: a fresh KV mount upgrades itself first. */
-export async function eventually(action: () => Promise<void>, limitMs = 20_000): Promise<void> {
+async function eventually(action: () => Promise<void>, limitMs = 20_000): Promise<void> {
   const endsMs = performance.now() + limitMs;
   for (;;) {
     try {

@@ -2,7 +2,7 @@ import type { FakeFlavor } from '../../../src/testing/wire/flavor.ts';
 import { authMount, type Body, type SettingsCase, type Step, secretsMount } from './settings-case.ts';
 
 /** A change, a part of its error message or `accepted`, and the flavors for which that holds. Default: all. */
-export type Row = readonly [change: Body, outcome: string, only?: readonly FakeFlavor[]];
+type Row = readonly [change: Body, outcome: string, only?: readonly FakeFlavor[]];
 
 /** The unit tests check the rows on the fake, and the cases send the same rows to real servers. */
 export interface KnownSettings extends SettingsCase {
@@ -14,7 +14,7 @@ export function casesOf(tables: readonly KnownSettings[]): SettingsCase[] {
 }
 
 export const bao: readonly FakeFlavor[] = ['openbao-2.7', 'openbao-2.6'];
-export const vault: readonly FakeFlavor[] = ['vault-2.0', 'vault-1.21'];
+const vault: readonly FakeFlavor[] = ['vault-2.0', 'vault-1.21'];
 export const ok = 'accepted';
 const unsupported = 'UNSUPPORTED_BY_FAKE';
 const wrongType = 'Field validation failed';

@@ -12,7 +12,7 @@ export const previousVersion: Partial<Record<FlavorId, FlavorId>> = {
 };
 
 /** Plays a history on the fake as real servers have to: no check can be undone. */
-export async function playOnFake({ id }: Flavor, history: History): Promise<readonly Outcome[]> {
+async function playOnFake({ id }: Flavor, history: History): Promise<readonly Outcome[]> {
   const site = await fakeSite(history.seed, fakeFlavorOf(targets[id]));
   return await playHistory({ ...site, aside: undefined }, history);
 }

@@ -18,7 +18,7 @@ export interface ShareSet {
   destroyed: boolean;
 }
 
-export interface Login {
+interface Login {
   readonly role_id: string;
   readonly secret_id: string;
   /** When it ends, if the operator was told. */

@@ -32,7 +32,7 @@ export function checkNow(rig: ClusterRig): void {
 }
 
 /** Whether enough voters run, are unsealed and are linked with this node. */
-export function quorumBehind(rig: ClusterRig, id: string): boolean {
+function quorumBehind(rig: ClusterRig, id: string): boolean {
   const voters = rig.cluster.inspect.raft().servers.filter(server => server.voter);
   const up = voters.filter(voter => {
     const node = rig.cluster.node(voter.id);

@@ -6,7 +6,7 @@ import { jwtIssuer } from './jwt-issuer.ts';
 import { startKubernetes } from './kubernetes-stand-in.ts';
 
 /** A mount whose logins get the policy `app`. */
-export interface LoginSetup {
+interface LoginSetup {
   /** Bodies by path below the mount. */
   readonly writes: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
   readonly standIn?: AsyncDisposable;

@@ -4,7 +4,7 @@ import type { ReadySubject } from '../../contract/shared.ts';
 import type { SubjectNode } from '../../contract/target.ts';
 import { policyOf } from '../policy/policy-helpers.ts';
 
-export type Sender = 'root' | 'app' | 'stranger' | 'revoked' | 'nobody';
+type Sender = 'root' | 'app' | 'stranger' | 'revoked' | 'nobody';
 
 interface Kind {
   readonly sender: Sender;

@@ -134,7 +134,7 @@ it('refuses PGP keys without "newShares"', async () => {
 
 it('finishes an interrupted rekey whose store only the holders can read', async () => {
   const { vault, keys } = openCluster();
-  const { api } = await rekeyRoutes(vault, 'test', {});
+  const api = await rekeyRoutes(vault, 'test', {});
   const { nonce = '' } = await api.start({ ...scheme, require_verification: true });
   let newShares: readonly string[] = [];
   for (const key of keys.slice(0, 3)) {

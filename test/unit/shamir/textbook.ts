@@ -11,7 +11,7 @@ export function times(a: number, b: number): number {
   return product;
 }
 
-export function over(a: number, b: number): number {
+function over(a: number, b: number): number {
   for (let candidate = 0; candidate < 256; candidate++) if (times(candidate, b) === a) return candidate;
   throw new Error('division by zero');
 }
@@ -19,7 +19,7 @@ export function over(a: number, b: number): number {
 const inverses = Array.from({ length: 256 }, (_, a) => (a === 0 ? 0 : over(1, a)));
 
 /** The value at `target` of the one polynomial of degree below `points.length` through the points. */
-export function interpolate(points: readonly (readonly [x: number, y: number])[], target: number): number {
+function interpolate(points: readonly (readonly [x: number, y: number])[], target: number): number {
   let value = 0;
   for (const [x, y] of points) {
     let term = y;
@@ -32,7 +32,7 @@ export function interpolate(points: readonly (readonly [x: number, y: number])[]
 }
 
 /** The value at `x` of the polynomial with these coefficients, lowest first. */
-export function evaluate(coefficients: readonly number[], x: number): number {
+function evaluate(coefficients: readonly number[], x: number): number {
   return coefficients.reduceRight((value, coefficient) => times(value, x) ^ coefficient, 0);
 }
 

@@ -51,7 +51,7 @@ function isTidied({ expiresMs }: SecretId, core: Core): boolean {
   return expiresMs !== null && expiresMs <= lastRoundMs;
 }
 
-export function isExpired({ expiresMs }: SecretId, nowMs: number): boolean {
+function isExpired({ expiresMs }: SecretId, nowMs: number): boolean {
   return expiresMs !== null && expiresMs <= nowMs;
 }
 

@@ -8,7 +8,7 @@ import type { LoginSettings } from '../login-settings.ts';
 
 export type Credentials = { readonly username: string; readonly password: string };
 
-export interface Member {
+interface Member {
   /** The name of the entity's alias. */
   readonly name: string;
   readonly groups: readonly string[];

@@ -5,7 +5,7 @@ import { goTime } from '../../wire/go-time.ts';
 import type { JsonObject } from '../../wire/json.ts';
 
 /** Path and type of an alias's mount. Empty if the mount is gone. */
-export function mountOf(core: Core, accessor: string): JsonObject {
+function mountOf(core: Core, accessor: string): JsonObject {
   const mount = core.mounts.byAccessor(accessor);
   return mount ? { mount_path: mount.path, mount_type: mount.type } : {};
 }

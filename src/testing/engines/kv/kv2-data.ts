@@ -108,7 +108,7 @@ function checkAndSet(options: JsonObject | undefined, key: KeyMetadata, config: 
 }
 
 /** A JSON merge patch: `null` removes a member. */
-export function mergePatch(target: JsonObject, patch: JsonObject): JsonObject {
+function mergePatch(target: JsonObject, patch: JsonObject): JsonObject {
   const merged = anyNames<Json | undefined>(target);
   for (const [name, value] of Object.entries(patch)) {
     if (value === null) delete merged[name];

@@ -134,11 +134,7 @@ function hashOf(input: Uint8Array, { hash, prehashed }: SignOptions): Uint8Array
 }
 
 /** The key pair of a version. For a derived key, that of the context. */
-export function ed25519Pair(
-  key: TransitKey,
-  version: number,
-  context: Uint8Array,
-): ReturnType<typeof ed25519Key> {
+function ed25519Pair(key: TransitKey, version: number, context: Uint8Array): ReturnType<typeof ed25519Key> {
   try {
     return ed25519Key(keyBytes(key, version, context, 32));
   } catch (error) {

@@ -12,7 +12,7 @@ import { refuse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 
 /** The routes of the contract that this table implements. */
-export type RaftBootstrapRoutes = `${string} /sys/storage/raft/bootstrap/${string}`;
+type RaftBootstrapRoutes = `${string} /sys/storage/raft/bootstrap/${string}`;
 
 const routes = endpoints({
   'POST /sys/storage/raft/bootstrap/challenge': {

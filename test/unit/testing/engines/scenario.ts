@@ -18,7 +18,7 @@ import type { WireResponse } from '../../../../src/testing/wire/message.ts';
 engineCatalog.loadAll();
 await lazyParts.loading;
 
-export interface Step {
+interface Step {
   readonly request: {
     readonly method: string;
     readonly path: string;
@@ -164,7 +164,7 @@ const longToken = /^(hvs\.CAES[\w-]{60,}|b\.[\w-]{40,}|hvb\.[\w-]{40,})$/;
 const unixTimes = new Set(['creation_time', 'last_renewal_time']);
 
 /** Ids and times become marks of their kind; everything else stays. Map order does not count, list order does. */
-export function settled(value: unknown, name = ''): unknown {
+function settled(value: unknown, name = ''): unknown {
   if (typeof value === 'string') {
     if (value.startsWith('0001-01-01')) return value;
     if (time.test(value)) return '<time>';
