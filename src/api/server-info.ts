@@ -1,3 +1,4 @@
+import { compareVersions } from '../core/compare-versions.ts';
 import { productOf } from '../core/product.ts';
 import type { Requester } from '../routes.ts';
 import type { HealthBody } from '../sys/routes.ts';
@@ -19,33 +20,32 @@ export interface ServerInfo {
   };
 }
 
-const known = new WeakMap<Requester, Promise<ServerInfo>>();
+const cache = new WeakMap<Requester, Promise<ServerInfo>>();
 
 /** Returns the server's details, which are cached for each client. A failure is not cached. */
 export function serverInfo(vault: Requester): Promise<ServerInfo> {
-  const before = known.get(vault);
-  if (before !== undefined) return before;
-  const asked = ask(vault);
-  known.set(vault, asked);
-  asked.catch(() => known.delete(vault));
-  return asked;
+  const cached = cache.get(vault);
+  if (cached !== undefined) return cached;
+  const pending = fetchServerInfo(vault);
+  cache.set(vault, pending);
+  pending.catch(() => cache.delete(vault));
+  return pending;
 }
 
-async function ask(vault: Requester): Promise<ServerInfo> {
+async function fetchServerInfo(vault: Requester): Promise<ServerInfo> {
   const { body } = await vault.send({ route: 'GET /sys/health', accept: () => true, needs: ['version'] });
   const { version, enterprise } = body as HealthBody & { readonly version: string };
-  const [major = 0, minor = 0] = version.split('.').map(Number);
   const product = productOf({ version, enterprise });
   const openbao = product === 'openbao';
-  const from = (first: number): boolean => openbao && (major > 2 || minor >= first);
+  const from = (first: string): boolean => openbao && compareVersions(version, first) >= 0;
   return {
     product,
     version,
     can: {
-      namespaces: from(3) || (!openbao && (enterprise ?? version.includes('+ent'))),
-      scan: from(2),
+      namespaces: from('2.3') || (!openbao && (enterprise ?? version.includes('+ent'))),
+      scan: from('2.2'),
       pages: openbao,
-      policyVersions: from(3),
+      policyVersions: from('2.3'),
     },
   };
 }

@@ -24,7 +24,7 @@ export interface SplitOptions {
   readonly random?: Random | undefined;
 }
 
-const MOST_REFILLS = 16;
+const MAX_REFILLS = 16;
 const QUOTA = 65_536;
 const SHORT = 64;
 
@@ -122,8 +122,8 @@ function poolSize(shares: number): number {
 }
 
 function draw(random: Random, bytes: Uint8Array): void {
-  const answer: unknown = random(bytes);
-  if ((answer as Partial<Promise<void>> | undefined)?.then) {
+  const result: unknown = random(bytes);
+  if ((result as Partial<Promise<void>> | undefined)?.then) {
     throw new InvalidInputError('options.random', 'must fill the bytes before it returns, not in a promise');
   }
 }
@@ -134,7 +134,7 @@ function byteSource(pool: Uint8Array, start: number, random: Random): () => numb
   let refills = 0;
   return () => {
     if (at === pool.length) {
-      if (++refills > MOST_REFILLS) {
+      if (++refills > MAX_REFILLS) {
         throw new InvalidInputError('options.random', 'repeats itself; it is not a source of random bytes');
       }
       draw(random, pool.subarray(start));

@@ -7,16 +7,9 @@ import { hideCredentials } from '../errors/describe-request.ts';
  * A route is a method and a path as Vault's API documentation writes them. `{name}` is one path segment,
  * `{+path}` is one or more. The parameter for a mount has the name of the engine: `/{+kv2}/data/{+path}`.
  */
-export type RouteParams<Route extends string> = Route extends `${string}{${infer Name}}${infer Rest}`
+type RouteParams<Route extends string> = Route extends `${string}{${infer Name}}${infer Rest}`
   ? (Name extends `+${infer Plain}` ? Plain : Name) | RouteParams<Rest>
   : never;
-
-/** The query, body and response of a route. */
-export interface RouteShape {
-  readonly query?: object;
-  readonly body?: unknown;
-  readonly reply: unknown;
-}
 
 /**
  * Whether a failed request may be retried. `safe`: always, because it is idempotent. `unsent`: only if the
@@ -128,7 +121,7 @@ export function parseRoute(route: string): ParsedRoute {
     const many = text[1] === '+';
     return { name: text.slice(many ? 2 : 1, -1), many };
   });
-  const made: ParsedRoute = {
+  const result: ParsedRoute = {
     route: hideCredentials(route),
     method: verb === 'LIST' || verb === 'SCAN' ? 'GET' : verb,
     flag: verb === 'LIST' ? 'list=true' : verb === 'SCAN' ? 'scan=true' : undefined,
@@ -136,11 +129,11 @@ export function parseRoute(route: string): ParsedRoute {
   };
   // The cache is bounded, because a program that interpolates values into its routes would otherwise fill the
   // memory.
-  if (parsed.size < 1000) parsed.set(route, made);
-  return made;
+  if (parsed.size < 1000) parsed.set(route, result);
+  return result;
 }
 
 /** Returns whether requests with this method can write. */
-export function changes(method: string): boolean {
+export function isWriteMethod(method: string): boolean {
   return method !== 'GET' && method !== 'HEAD';
 }

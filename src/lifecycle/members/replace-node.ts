@@ -3,17 +3,17 @@ import type { ClusterNode } from '../../cluster/cluster-node.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
-import { addMember, checkPlaces, expectMember, withNewNode } from './add-node.ts';
+import { addMember, checkMisplacedOptions, expectMember, withNewNode } from './add-node.ts';
 import { removeNode } from './change-member.ts';
 import type { JoinPlan } from './join-node.ts';
+import { expectAllNodes, leaderRefusal } from './leader-refusals.ts';
 import type { MembershipOptions, MembershipResult } from './membership-options.ts';
 import { partOfReplacement } from './membership-progress.ts';
 import { describePlan } from './quorum.ts';
 import { QuorumAtRiskError } from './quorum-at-risk-error.ts';
-import { expectAllNodes, leaderRefusal } from './refusals-of-leader.ts';
+import { raftLeader } from './raft-leader.ts';
 import { resumable } from './resumable.ts';
 import { settledPlan } from './settled-plan.ts';
-import { raftLeader } from './through-leader.ts';
 
 /**
  * Replaces a dead or running node with a new one. The new node joins first, so that the failure tolerance
@@ -49,7 +49,7 @@ export async function replaceNode(
   const { oldId, node, join } = change;
   const { onProgress } = options;
   checkOptions(change, { argument: 'change', misplaced: ['planOnly'] });
-  checkPlaces(node, join, options);
+  checkMisplacedOptions(node, join, options);
   if (oldId === node.id) {
     throw new InvalidInputError(
       'node.id',

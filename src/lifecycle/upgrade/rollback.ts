@@ -1,9 +1,10 @@
-import { askNode } from '../../cluster/ask-nodes.ts';
+import { queryNode } from '../../cluster/query-nodes.ts';
+import { compareVersions } from '../../core/compare-versions.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { readNode, readNodes } from './node-states.ts';
 import type { PreparedUpgrade } from './preflight-types.ts';
 import { type UpgradeRun, where } from './upgrade-run.ts';
-import { compareVersions, isNewer, matchesVersion } from './versions.ts';
+import { isNewer, matchesVersion } from './versions.ts';
 
 interface Rollback {
   readonly newer: string;
@@ -63,12 +64,12 @@ async function readLeaderHistory(run: UpgradeRun): Promise<LeaderHistory | undef
   const [leader, second] = (await readNodes(run)).filter(({ active }) => active);
   if (leader === undefined || second !== undefined) return undefined;
   const node = run.vault.withNode(leader.address);
-  const { answer } = await askNode(node, (_, call) => node.list('sys/version-history', undefined, call), {
+  const { response } = await queryNode(node, (_, call) => node.list('sys/version-history', undefined, call), {
     signal,
     nodeTimeoutMs: 5000,
   });
   // A gateway's 404 reads as an empty list, but a real history has at least the leader's version.
-  const versions = answer?.data.keys ?? [];
+  const versions = response?.data.keys ?? [];
   if (versions.length === 0 || !(await readNode(node, signal)).active) return undefined;
   return { leader: leader.address, versions };
 }

@@ -1,3 +1,5 @@
+import { isRecord } from '../../core/json.ts';
+
 /**
  * What one secret contributes to the configuration, or to a part of it. `value` is `undefined` for nothing.
  */
@@ -20,15 +22,11 @@ export function layersOf(layers: readonly Layer[], key: PropertyKey): readonly L
   return inEffect(inEffect(layers).map(({ secret, value }) => ({ secret, value: ownField(value, key) })));
 }
 
-export function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
 /** Leaves out the layers without a value, and those that a later one replaces. */
 function inEffect(layers: readonly Layer[]): readonly Layer[] {
   const given = layers.filter(({ value }) => value !== undefined);
-  const lastWhole = given.findLastIndex(({ value }) => !isRecord(value));
-  return given.slice(Math.min(lastWhole + 1, given.length - 1));
+  const lastNonObject = given.findLastIndex(({ value }) => !isRecord(value));
+  return given.slice(Math.min(lastNonObject + 1, given.length - 1));
 }
 
 function ownField(value: unknown, key: PropertyKey): unknown {

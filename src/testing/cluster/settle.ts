@@ -3,14 +3,14 @@ import { appliedWrite } from './applied-write.ts';
 import { duePeerChange } from './autopilot.ts';
 import { elect, startActive } from './election.ts';
 import { tryRetryJoin } from './join.ts';
+import { absentMembers, leaveBehind } from './local-seal-records.ts';
 import { shareNamespaceKeys } from './namespace-seals.ts';
-import { absentMembers, leaveBehind } from './own-disk.ts';
 import type { GroupState, RaftGroup } from './raft-group.ts';
 import { keyringOf, reloadKeys } from './reload-keys.ts';
+import { rewindTimers } from './rewind-timers.ts';
 import { hasOtherSeal } from './seal-migration.ts';
-import { setBack } from './set-back.ts';
 import { openSealedEntries, putRestored } from './snapshot-entries.ts';
-import { keepingStandbyMemory } from './stale-memory.ts';
+import { keepingStandbyMemory } from './stale-standby-cache.ts';
 import { statusChanged } from './status-changed.ts';
 import { unsealWith } from './unseal.ts';
 import { canLead, upgradeData } from './versions.ts';
@@ -24,7 +24,7 @@ interface Due {
 /** Runs everything that has fallen due since the last request, in the order of its times. */
 export function settle(world: World): void {
   const backMs = world.clock.takeStepBack();
-  if (backMs > 0) setBack(world, backMs);
+  if (backMs > 0) rewindTimers(world, backMs);
   const now = world.clock.now();
   const isQuiet = !world.faults.onStorage && areSettled(world.nodes);
   if (!isQuiet) noteDisks(world);

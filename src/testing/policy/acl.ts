@@ -1,12 +1,18 @@
-import { isWeaker, matches, type PathPattern, type Wildcards, wildcardsOf } from '../../hcl/path-pattern.ts';
-import { anyNames } from '../wire/any-names.ts';
+import {
+  hasLowerPriority,
+  matches,
+  type PathPattern,
+  type Wildcards,
+  wildcardsOf,
+} from '../../hcl/path-pattern.ts';
 import { type FakeFlavor, vaultFlavors } from '../wire/flavor.ts';
 import type { JsonObject } from '../wire/json.ts';
+import { anyNames } from '../wire/null-prototype.ts';
 import { firstRule, mergeRule, type Rule, type Verdict } from './acl-rule.ts';
 import type { AclQuestion, Operation } from './decision.ts';
+import { refusalOf } from './denial-reason.ts';
 import type { Capability, Permissions } from './policy.ts';
-import { refusalOf } from './rule-refusal.ts';
-import { shownRule } from './shown-rule.ts';
+import { shownRule } from './rule-json.ts';
 
 /** One block of one policy, with its templates filled in. */
 export interface AclBlock {
@@ -166,7 +172,8 @@ export class CompiledAcl {
     };
     const parts = path.split('/');
     for (const candidate of this.#segments) {
-      if (matches(candidate, parts) && (best === undefined || isWeaker(best, candidate))) best = candidate;
+      if (matches(candidate, parts) && (best === undefined || hasLowerPriority(best, candidate)))
+        best = candidate;
     }
     return best?.rule;
   }

@@ -1,5 +1,5 @@
 import type { FakeNode } from '../cluster/world.ts';
-import type { Covering } from '../endpoint/covering.ts';
+import type { Covering } from '../endpoint/route-coverage.ts';
 import type { Facts } from '../wire/flavor.ts';
 import type { WireRequest, WireResponse } from '../wire/message.ts';
 import { errorsReply } from '../wire/reply.ts';
@@ -44,7 +44,7 @@ const routes = {
   'POST /sys/storage/raft/bootstrap': raftBootstrap,
 } satisfies Covering<RawRoutes, RawHandler> & Readonly<Record<string, RawHandler>>;
 
-export const rawRoutes: Readonly<Record<string, RawHandler>> = routes;
+const rawRoutes: Readonly<Record<string, RawHandler>> = routes;
 
 const byPath = new Map<string, Record<string, RawHandler>>();
 for (const [route, handler] of Object.entries(rawRoutes)) {

@@ -1,5 +1,5 @@
-/** One mistake in the fake that a law of the clusters must notice. */
-export interface LawMutant {
+/** One mistake in the fake that an invariant of the clusters must notice. */
+export interface Mutant {
   /** Below `src/testing/`. */
   readonly file: string;
   readonly what: string;
@@ -7,7 +7,7 @@ export interface LawMutant {
   readonly to: string;
 }
 
-export const lawMutants: readonly LawMutant[] = [
+export const mutants: readonly Mutant[] = [
   {
     file: 'cluster/quorum.ts',
     what: 'one voter is a quorum',
@@ -69,13 +69,13 @@ export const lawMutants: readonly LawMutant[] = [
     to: 'state.appliedAt = Math.min(byCount, byTime) - world.random.int(4);',
   },
   {
-    file: 'front/wanted-index.ts',
+    file: 'dispatch/consistency-headers.ts',
     what: 'a standby that is behind does not say so',
     from: 'BigInt(raftIndex(node))',
     to: 'BigInt(2 ** 50)',
   },
   {
-    file: 'front/serve-on-standby.ts',
+    file: 'dispatch/serve-on-standby.ts',
     what: 'a forwarded write is done twice',
     from: 'const forward = (): WireResponse => serve(active, active.core, wire, path);',
     to: "if (wire.method === 'POST') serve(active, active.core, wire, path);\n  const forward = (): WireResponse => serve(active, active.core, wire, path);",
@@ -87,7 +87,7 @@ export const lawMutants: readonly LawMutant[] = [
     to: '',
   },
   {
-    file: 'front/sealed-reply.ts',
+    file: 'dispatch/sealed-reply.ts',
     what: 'a sealed node says something else',
     from: "errorsReply(503, 'Vault is sealed')",
     to: "errorsReply(500, 'internal error')",

@@ -8,7 +8,7 @@ import { preamble } from '../fuzz/operations.ts';
 export const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
 const startMs = Date.parse('2026-01-01T00:00:00.100Z');
 
-/** What a JSON answer says, as far as the laws look at it. */
+/** What a JSON answer says, as far as the invariants look at it. */
 export interface Answered {
   readonly status: number;
   readonly text: string;
@@ -26,7 +26,7 @@ export interface Answered {
 }
 
 /** One fake server with an audit device, whose time stands until it is moved. */
-export class LawServer {
+export class ServerUnderTest {
   readonly fake: Fake;
   readonly rootToken: string;
   readonly #running: Running;

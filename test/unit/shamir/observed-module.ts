@@ -3,9 +3,9 @@ import vm from 'node:vm';
 import { buildSync } from 'esbuild';
 import ts from 'typescript';
 
-type Room = typeof import('../../../src/shamir/index.ts');
+type Shamir = typeof import('../../../src/shamir/index.ts');
 
-/** What an observed room reports while it works. */
+/** What an observed module reports while it works. */
 export interface Observer {
   /** Every index of every element access, every argument of a built-in that moves bytes, and in which function. */
   index(value: unknown, where: string): void;
@@ -16,8 +16,8 @@ export interface Observer {
 const movers = new Set(['fill', 'set', 'subarray', 'slice', 'copyWithin', 'charCodeAt', 'indexOf']);
 const makers = new Set(['Uint8Array', 'Uint16Array', 'Int32Array']);
 
-/** The room as one plain script, the way esbuild writes it for users; `entry` is a path from this folder. */
-export function roomCode(entry = '../../../src/shamir/index.ts'): string {
+/** The module as one plain script, the way esbuild writes it for users; `entry` is a path from this folder. */
+export function moduleCode(entry = '../../../src/shamir/index.ts'): string {
   const built = buildSync({
     entryPoints: [fileURLToPath(new URL(entry, import.meta.url))],
     bundle: true,
@@ -29,7 +29,7 @@ export function roomCode(entry = '../../../src/shamir/index.ts'): string {
 }
 
 /** Loads the script under a file name of its own, so that its coverage can be told from everything else. */
-export function loadRoom(code: string, filename: string, observer?: Observer): Room {
+export function loadModule(code: string, filename: string, observer?: Observer): Shamir {
   const wrapped = `(function (module, exports, __index, __made) {${code}\n})`;
   const run = vm.runInThisContext(wrapped, { filename }) as (...args: unknown[]) => void;
   const module = { exports: {} };
@@ -44,12 +44,12 @@ export function loadRoom(code: string, filename: string, observer?: Observer): R
     return value;
   };
   run(module, module.exports, index, made);
-  return module.exports as Room;
+  return module.exports as Shamir;
 }
 
 /** Rewrites the script so that it reports to `__index` and `__made`. */
 export function instrument(code: string): string {
-  const source = ts.createSourceFile('room.js', code, ts.ScriptTarget.ES2022, true, ts.ScriptKind.JS);
+  const source = ts.createSourceFile('module.js', code, ts.ScriptTarget.ES2022, true, ts.ScriptKind.JS);
   const call = (name: string, ...args: ts.Expression[]): ts.Expression =>
     ts.factory.createCallExpression(ts.factory.createIdentifier(name), undefined, args);
   const text = (value: string): ts.Expression => ts.factory.createStringLiteral(value);

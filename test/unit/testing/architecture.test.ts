@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import { files, imports, tell } from '../../support/source-imports.ts';
+import { describeImport, files, imports } from '../../support/source-imports.ts';
 
 /**
  * The folders of the fake from the ground up, each with those it may import from, types included. A row names only
- * folders above it, so there is no circle.
+ * folders above it, so there is no cycle.
  */
-const arrows: Readonly<Record<string, readonly string[]>> = {
+const allowedImports: Readonly<Record<string, readonly string[]>> = {
   wire: [],
   x509: [],
   controls: ['wire'],
@@ -48,7 +48,7 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
     'sys/keys',
     'sys/namespaces',
   ],
-  'front/help': ['wire', 'records', 'endpoint', 'sys'],
+  'dispatch/help': ['wire', 'records', 'endpoint', 'sys'],
   'engines/cert': ['wire', 'endpoint', 'engines', 'x509', 'engine-parts'],
   'engines/database': [
     'wire',
@@ -70,7 +70,7 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
   'engines/radius': ['wire', 'endpoint', 'server', 'engines', 'engines/directory'],
   'engines/ssh': ['wire', 'endpoint', 'engines', 'engine-parts'],
   'engines/cloud': ['wire', 'storage', 'endpoint', 'engines', 'engines/directory', 'engine-parts'],
-  front: [
+  dispatch: [
     'wire',
     'controls',
     'storage',
@@ -94,7 +94,7 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
     'sys/status',
     'sys/keys',
     'sys',
-    'front/help',
+    'dispatch/help',
     'engines/cloud',
     'engines/cert',
     'engines/database',
@@ -108,8 +108,8 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
     'engines/ssh',
   ],
   http1: ['wire'],
-  doors: ['wire', 'controls', 'cluster', 'x509', 'front', 'http1'],
-  faces: [
+  adapters: ['wire', 'controls', 'cluster', 'x509', 'dispatch', 'http1'],
+  api: [
     'wire',
     'controls',
     'records',
@@ -120,13 +120,13 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
     'sys/keys',
     'sys',
     'engines/directory',
-    'front',
-    'doors',
+    'dispatch',
+    'adapters',
   ],
-  '.': ['wire', 'controls', 'cluster', 'front', 'doors', 'faces'],
-  msw: ['doors'],
+  '.': ['wire', 'controls', 'cluster', 'dispatch', 'adapters', 'api'],
+  msw: ['adapters'],
   'server-config': ['wire', 'cluster'],
-  launcher: ['wire', 'cluster', 'doors', 'faces', 'server-config'],
+  launcher: ['wire', 'cluster', 'adapters', 'api', 'server-config'],
 };
 
 const below = 'testing/';
@@ -140,17 +140,17 @@ describe('a folder of the fake', () => {
 
   test('has a row', () => {
     const folders = new Set(files.filter(file => file.startsWith(below)).map(folderOf));
-    expect([...folders].sort()).toEqual(Object.keys(arrows).sort());
+    expect([...folders].sort()).toEqual(Object.keys(allowedImports).sort());
   });
 
   test('imports only from the folders of its row', () => {
-    const wrong = found.filter(({ folder, target }) => !arrows[folder]?.includes(target));
-    expect(wrong.map(tell)).toEqual([]);
+    const wrong = found.filter(({ folder, target }) => !allowedImports[folder]?.includes(target));
+    expect(wrong.map(describeImport)).toEqual([]);
   });
 
   test('has a row that names only folders above it, and only those it needs', () => {
-    const rows = Object.keys(arrows);
-    const wrong = Object.entries(arrows).flatMap(([folder, targets], index) =>
+    const rows = Object.keys(allowedImports);
+    const wrong = Object.entries(allowedImports).flatMap(([folder, targets], index) =>
       targets
         .filter(
           target =>

@@ -1,14 +1,14 @@
-import type { Answer } from '../../endpoint/answer.ts';
 import type { Core } from '../../endpoint/core.ts';
 import type { Call, Engine } from '../../endpoint/engine.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import type { Storage } from '../../storage/storage.ts';
-import type { Refusal } from '../../wire/refusal.ts';
+import type { Refusal } from '../../wire/server-error.ts';
 import { checkAddress, checkSamePolicies, grantOf, limitsOf } from '../login-grant.ts';
 import type { LoginSettings } from '../login-settings.ts';
 
 export type Credentials = { readonly username: string; readonly password: string };
 
-export interface Member {
+interface Member {
   /** The name of the entity's alias. */
   readonly name: string;
   readonly groups: readonly string[];

@@ -1,8 +1,8 @@
-import type { Answer } from '../../endpoint/answer.ts';
 import type { Call } from '../../endpoint/engine.ts';
-import { anyNames } from '../../wire/any-names.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { anyNames } from '../../wire/null-prototype.ts';
+import { refuse } from '../../wire/server-error.ts';
 import { invalidPath } from './invalid-path.ts';
 import {
   addVersion,
@@ -108,7 +108,7 @@ function checkAndSet(options: JsonObject | undefined, key: KeyMetadata, config: 
 }
 
 /** A JSON merge patch: `null` removes a member. */
-export function mergePatch(target: JsonObject, patch: JsonObject): JsonObject {
+function mergePatch(target: JsonObject, patch: JsonObject): JsonObject {
   const merged = anyNames<Json | undefined>(target);
   for (const [name, value] of Object.entries(patch)) {
     if (value === null) delete merged[name];

@@ -4,13 +4,13 @@ import { NodeProcess } from '../../../../src/testing/cluster/node-process.ts';
 import type { RaftGroup } from '../../../../src/testing/cluster/raft-group.ts';
 import type { FakeNode } from '../../../../src/testing/cluster/world.ts';
 import { defaultTiming, type World } from '../../../../src/testing/cluster/world.ts';
+import { Life } from '../../../../src/testing/controls/disposal.ts';
 import { FakeClock } from '../../../../src/testing/controls/fake-clock.ts';
 import { Faults } from '../../../../src/testing/controls/faults.ts';
-import { Life } from '../../../../src/testing/controls/life.ts';
 import { seededRandom } from '../../../../src/testing/controls/seeded-random.ts';
-import { lazyParts } from '../../../../src/testing/endpoint/lazy-part.ts';
-import { engineCatalog } from '../../../../src/testing/front/engine-catalog.ts';
-import { serveLogical } from '../../../../src/testing/front/serve-request.ts';
+import { engineCatalog } from '../../../../src/testing/dispatch/engine-catalog.ts';
+import { serveLogical } from '../../../../src/testing/dispatch/serve-request.ts';
+import { lazyParts } from '../../../../src/testing/endpoint/lazy-module.ts';
 import { type Flavor, factsOf } from '../../../../src/testing/wire/flavor.ts';
 import type { WireResponse } from '../../../../src/testing/wire/message.ts';
 
@@ -18,7 +18,7 @@ import type { WireResponse } from '../../../../src/testing/wire/message.ts';
 engineCatalog.loadAll();
 await lazyParts.loading;
 
-export interface Step {
+interface Step {
   readonly request: {
     readonly method: string;
     readonly path: string;
@@ -42,7 +42,7 @@ export function readScenarios(file: string): readonly Scenario[] {
   return (JSON.parse(text) as { scenarios: Scenario[] }).scenarios;
 }
 
-/** One unsealed server of the fake, reached below its doors. */
+/** One unsealed server of the fake, reached below its adapters. */
 export class TestServer {
   readonly clock: FakeClock = new FakeClock(() => Date.parse('2026-01-01T00:00:00.123Z'));
   readonly node: FakeNode;
@@ -164,7 +164,7 @@ const longToken = /^(hvs\.CAES[\w-]{60,}|b\.[\w-]{40,}|hvb\.[\w-]{40,})$/;
 const unixTimes = new Set(['creation_time', 'last_renewal_time']);
 
 /** Ids and times become marks of their kind; everything else stays. Map order does not count, list order does. */
-export function settled(value: unknown, name = ''): unknown {
+function settled(value: unknown, name = ''): unknown {
   if (typeof value === 'string') {
     if (value.startsWith('0001-01-01')) return value;
     if (time.test(value)) return '<time>';

@@ -1,0 +1,107 @@
+import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
+import { isShamir } from '../../cluster/seal-type.ts';
+import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
+import { pollUntil } from '../../core/poll.ts';
+import { NotConvergedError } from '../../seal/errors.ts';
+import { unsealEach } from '../../seal/unseal-each.ts';
+import { unsealNode } from '../../seal/unseal-node.ts';
+import type { SealStatus } from '../../sys/routes.ts';
+import type { BootstrapRun } from './bootstrap-run.ts';
+import type { KnownKeys } from './known-keys.ts';
+
+/**
+ * Unseals the initialized nodes. After a power cut, a majority of them must be unsealed before one can become
+ * the leader.
+ *
+ * @throws {@link NotConvergedError} `SEALED` when key shares are needed and none are known,
+ *   `ALREADY_INITIALIZED` when someone else is bootstrapping the cluster, and any error that `unsealNode`
+ *   throws.
+ */
+export async function unsealMembers(
+  run: BootstrapRun,
+  statuses: readonly SealStatus[],
+  keys: KnownKeys,
+): Promise<void> {
+  if (run.ledger.planOnly) return expectUnsealed(statuses);
+  const failures: unknown[] = [];
+  const members = run.nodes.filter((_, index) => statuses[index]?.initialized === true);
+  // While someone else is bootstrapping a cluster, only its first node is initialized.
+  const isBeingBootstrapped = keys.none && members.length < run.nodes.length;
+  await unsealAll(run, members, async node => {
+    try {
+      await unsealMember(run, node, keys, isBeingBootstrapped ? 'ALREADY_INITIALIZED' : 'SEALED');
+    } catch (error) {
+      // A node whose join was interrupted cannot be unsealed before its leader is. It is unsealed later, when
+      // it joins again.
+      if (!isVaultError(error, 'SERVER_ERROR') && !isSealedElsewhere(error)) throw error;
+      failures.push(error);
+    }
+  });
+  if (failures.length === members.length && failures.length > 0) throw failures[0];
+}
+
+/**
+ * Unseals each node, and attempts all of them before it throws. With auto-unseal there is nothing to attempt,
+ * so the first timeout ends the wait.
+ */
+export async function unsealAll(
+  run: BootstrapRun,
+  nodes: readonly ClusterNode[],
+  unseal: (node: ClusterNode) => Promise<void>,
+): Promise<void> {
+  if (run.statuses.some(isShamir)) return await unsealEach(nodes, unseal);
+  for (const node of nodes) await unseal(node);
+}
+
+export async function unsealMember(
+  run: BootstrapRun,
+  node: ClusterNode,
+  keys: KnownKeys,
+  codeWithoutShares: VaultErrorCode = 'SEALED',
+): Promise<void> {
+  const status = await node.vault.sys.sealStatus(run.call);
+  if (!status.sealed) return run.report('unseal', 'skipped', node, 'is unsealed already');
+  run.report('unseal', 'started', node);
+  if (isShamir(status)) {
+    const shares = await keys.shares();
+    if (shares === undefined) throw noShares(node, codeWithoutShares);
+    await unsealNode(node.vault, shares, run.unsealOptions());
+  } else await untilAutoUnsealed(run, node);
+  run.report('unseal', 'done', node);
+}
+
+function expectUnsealed(statuses: readonly SealStatus[]): void {
+  if (statuses.some(status => !status.sealed)) return;
+  throw new VaultError(
+    'SEALED',
+    'bootstrapCluster: every node is sealed, so the cluster cannot be compared with the plan. "planOnly" does not unseal: use unsealNode first',
+  );
+}
+
+function noShares(node: ClusterNode, code: VaultErrorCode): NotConvergedError {
+  return new NotConvergedError(
+    'bootstrapCluster',
+    [
+      `key shares: ${addressOf(node)} is sealed. Get them from their holders or from whoever initialized it, and pass them as "shares". ` +
+        'If the cluster was never used and its keys were never stored, stop this node, move its data directory aside, start it with an empty one, and run this again',
+    ],
+    { code },
+  );
+}
+
+/** Returns whether the error comes from a sealed leader, relayed by the node that is trying to join it. */
+function isSealedElsewhere(error: unknown): boolean {
+  return isVaultError(error, 'SEALED') && !(error instanceof NotConvergedError);
+}
+
+async function untilAutoUnsealed(run: BootstrapRun, node: ClusterNode): Promise<void> {
+  await pollUntil(
+    signal => node.vault.sys.sealStatus({ signal }),
+    status => !status.sealed,
+    {
+      pollTimeoutMs: 5000,
+      ...run.pollOptions(node, 250),
+      missing: () => `${addressOf(node)} has not unsealed itself; its log says why`,
+    },
+  );
+}

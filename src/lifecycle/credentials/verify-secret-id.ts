@@ -1,0 +1,101 @@
+import type { AppRoleApi } from '../../auth/approle.ts';
+import type { SecretIdRequest } from '../../auth/routes.ts';
+import type { VaultClient } from '../../client.ts';
+import { isVaultError } from '../../core/errors.ts';
+import { pollUntil } from '../../core/poll.ts';
+import type { Secret } from '../../core/secret.ts';
+import type { CallOptions } from '../../routes.ts';
+
+interface NewSecretId {
+  readonly role: string;
+  readonly secretId: Secret;
+}
+
+/**
+ * Verifies that a new secret_id works by logging in with it. It is looked up instead if a login would use it
+ * up or is allowed only from other addresses. At most one login is attempted, and only after the server
+ * reports that it knows the secret_id.
+ */
+export async function verifySecretId(
+  vault: VaultClient,
+  api: AppRoleApi,
+  created: NewSecretId & { readonly uses: number; readonly request: SecretIdRequest | undefined },
+  call: CallOptions,
+): Promise<'login' | 'lookup'> {
+  const known = await untilSecretIdReplicated(vault, api, created, call);
+  if (known && (created.uses === 1 || (await isBoundElsewhere(api, created, call)))) return 'lookup';
+  const role_id = await api.readRoleId(created.role, call);
+  try {
+    const auth = await api.login({ role_id, secret_id: created.secretId }, call);
+    if (auth.token_type !== 'batch') await revoke(vault, auth.client_token, call);
+    return 'login';
+  } catch (error) {
+    // Behind a load balancer, the login may have reached another node that has not replicated the secret_id
+    // yet.
+    const lags = isVaultError(error, 'CREDENTIALS_REJECTED');
+    const bound = isVaultError(error) && /unauthorized (?:through|by) CIDR restrictions/.test(error.message);
+    if (known && (lags || bound)) return 'lookup';
+    throw error;
+  }
+}
+
+/**
+ * Waits until the server knows a new secret_id, because OpenBao standbys replicate it with a short delay.
+ * Returns `false` if the token is not allowed to look it up.
+ */
+export async function untilSecretIdReplicated(
+  vault: VaultClient,
+  api: AppRoleApi,
+  { role, secretId }: NewSecretId,
+  { signal, timeoutMs }: CallOptions,
+): Promise<boolean> {
+  const seen = await pollUntil(
+    async pollSignal => {
+      try {
+        const found = await api.lookupSecretId(role, secretId, { signal: pollSignal, timeoutMs });
+        return found === undefined ? 'unknown' : 'known';
+      } catch (error) {
+        if (isVaultError(error, 'PERMISSION_DENIED')) return 'denied';
+        throw error;
+      }
+    },
+    found => found !== 'unknown',
+    {
+      clock: vault.clock,
+      where: 'rotateSecretId',
+      timeoutMs: 10_000,
+      intervalMs: 100,
+      signal,
+      missing: () => 'the server does not know the new secret_id',
+    },
+  );
+  return seen === 'known';
+}
+
+/**
+ * Returns whether the secret_id is bound to CIDR blocks. The role's bindings count only if the token can read
+ * the role.
+ */
+async function isBoundElsewhere(
+  api: AppRoleApi,
+  { role, request }: { readonly role: string; readonly request: SecretIdRequest | undefined },
+  call: CallOptions,
+): Promise<boolean> {
+  const binds = (list: readonly string[] | null | undefined): boolean => (list ?? []).length > 0;
+  if (binds(request?.cidr_list) || binds(request?.token_bound_cidrs)) return true;
+  try {
+    const rules = await api.readRole(role, call);
+    return binds(rules.secret_id_bound_cidrs) || binds(rules.token_bound_cidrs);
+  } catch (error) {
+    if (isVaultError(error, 'PERMISSION_DENIED')) return false;
+    throw error;
+  }
+}
+
+async function revoke(vault: VaultClient, token: string, call: CallOptions): Promise<void> {
+  const authority = { current: () => token };
+  // If the role's policies do not allow revoke-self, the test token is left to expire.
+  await vault
+    .send({ ...call, route: 'POST /auth/token/revoke-self', authority, repeat: 'safe' })
+    .catch(() => {});
+}

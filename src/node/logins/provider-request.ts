@@ -1,0 +1,120 @@
+import { CredentialsError } from '../../auth/credentials-error.ts';
+import { InvalidInputError, VaultError } from '../../core/errors.ts';
+import { abortedError } from '../../core/on-abort.ts';
+import { isTlsFailure, transportErrorCode } from '../../http/transport.ts';
+import { ProviderUnavailable } from '../../session/methods/provider-unavailable.ts';
+import type { Environment } from '../environment/environment.ts';
+import { proxyFromEnv } from '../environment/proxy-from-env.ts';
+import { nodeTransport } from '../transport/node-transport.ts';
+
+export interface ProviderRequest {
+  readonly url: string;
+  readonly method?: 'PUT';
+  readonly headers?: Readonly<Record<string, string>>;
+  /** A form body, which makes the request a POST. */
+  readonly form?: Readonly<Record<string, string>>;
+  /** A JSON body, which makes the request a POST. */
+  readonly json?: object;
+  /**
+   * The statuses and error codes that this provider documents as retryable, in addition to 408, 429 and 5xx.
+   */
+  readonly transient?: readonly (number | string)[];
+  /** The advice to include in the error if the provider rejects the request. */
+  readonly advice?: string;
+  /** The proxy settings, for a public service. Requests to a metadata service never use a proxy. */
+  readonly proxies?: Environment;
+  readonly signal: AbortSignal;
+}
+
+/** Validates an address, and returns it without a trailing slash. */
+export function providerAddress(where: string, address: string): string {
+  if (/^https?:\/\/[^@/]+(?:\/|$)/.test(address) && URL.canParse(address)) return address.replace(/\/$/, '');
+  throw new InvalidInputError(
+    where,
+    'must be an address that starts with http:// or https://, without a password',
+  );
+}
+
+/**
+ * Sends one request to a metadata service or an identity provider, without retries or redirects. An error
+ * shows only the status and the error code of the response, because the rest may contain a token.
+ *
+ * @param label - The prefix for error messages, such as `aws: the metadata service`.
+ */
+export async function requestProvider(label: string, request: ProviderRequest): Promise<string> {
+  const content = contentOf(request);
+  const { method = content ? 'POST' : 'GET', proxies, signal } = request;
+  providerAddress(label, request.url);
+  const { origin, pathname, search } = new URL(request.url);
+  const transport = nodeTransport({
+    useNodeHttp: true,
+    proxy: proxies && proxyFromEnv(proxies)(origin)?.value,
+  });
+  // Outside a cloud, a metadata service never responds. Its timeout is short so that `firstOf` still has time
+  // for its next method.
+  const timeoutMs = proxies ? 8000 : 4000;
+  let status: number;
+  let text: string;
+  try {
+    const response = await transport({
+      method,
+      origin,
+      path: pathname + search,
+      headers: { ...request.headers, ...(content && { 'content-type': content.type }) },
+      body: content?.text,
+      signal,
+      timeoutMs,
+      totalTimeoutMs: timeoutMs,
+      maxTextBytes: 1 << 20,
+    });
+    status = response.status;
+    text = await response.text();
+  } catch (error) {
+    if (signal.aborted) throw abortedError(signal, label);
+    throw networkError(`${label} at ${origin}`, error);
+  }
+  if (status === 200) return text;
+  throw responseError(`${label} at ${origin}`, status, text, request);
+}
+
+function contentOf({ form, json }: ProviderRequest): { type: string; text: string } | undefined {
+  if (form) return { type: 'application/x-www-form-urlencoded', text: new URLSearchParams(form).toString() };
+  return json && { type: 'application/json', text: JSON.stringify(json) };
+}
+
+function networkError(label: string, error: unknown): VaultError {
+  const why = transportErrorCode(error) ?? 'no connection';
+  const message = `${label} is unreachable (${why}); does this process run in that cloud?`;
+  // Retrying does not help with an unknown host name or an untrusted certificate.
+  if (why === 'ENOTFOUND' || isTlsFailure(error)) return new CredentialsError(message);
+  return new ProviderUnavailable('NETWORK', message);
+}
+
+function responseError(label: string, status: number, text: string, request: ProviderRequest): VaultError {
+  const { transient = [], advice = 'check the identity that is assigned to this workload' } = request;
+  const name = /(?:<Code>|"(?:error|status)": ?")([A-Za-z_]{1,40})[<"]/.exec(text)?.[1];
+  const code = /\bAADSTS\d+/.exec(text)?.[0] ?? name;
+  const message = `${label} responded with ${status}${code ? ` ${code}` : ''}`;
+  if (status === 429 || status >= 500) return new VaultError('SERVER_ERROR', message, { retryable: true });
+  if (status === 408 || transient.some(each => each === status || each === name)) {
+    return new ProviderUnavailable('SERVER_ERROR', `${message}; if this lasts, ${advice}`);
+  }
+  return new CredentialsError(`${message}; ${advice}`);
+}
+
+/** Parses a JSON object, and checks that the named properties are strings. Errors never quote the text. */
+export function parseStringFields<Name extends string>(
+  label: string,
+  text: string,
+  names: readonly Name[],
+): Readonly<Record<Name, string>> {
+  let found: Record<string, unknown> | null = null;
+  try {
+    found = JSON.parse(text) as Record<string, unknown> | null;
+  } catch {
+    // Invalid JSON is reported below, without quoting it.
+  }
+  const missing = names.find(name => typeof found?.[name] !== 'string');
+  if (missing !== undefined) throw new CredentialsError(`${label}: expected JSON with "${missing}"`);
+  return found as Record<Name, string>;
+}

@@ -1,0 +1,14 @@
+import { messageOf } from '../../core/is-error.ts';
+import type { ClusterKeys } from './key-store.ts';
+
+/**
+ * Returns the message of a store's error with the keys redacted. Other libraries may quote the data that they
+ * failed to write.
+ */
+export function redactKeys(error: unknown, keys: ClusterKeys): string {
+  let message = messageOf(error);
+  for (const secret of Object.values(keys).flat()) {
+    if (secret) message = message.replaceAll(secret, '[not shown]');
+  }
+  return message;
+}
