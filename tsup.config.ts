@@ -15,7 +15,7 @@ const client = [...core, 'src/http/index.ts', 'src/index.ts'];
 const shamir = [...core, 'src/shamir/index.ts'];
 const fake = [...shamir, 'src/testing/api/fake-cluster.ts'];
 
-/** The files that package.json names, each with the rooms that it loads as a whole. */
+/** The files that package.json names, each with the modules that it loads as a whole. */
 const entries: Readonly<Record<string, readonly string[]>> = {
   'src/index.ts': client,
   'src/api/index.ts': client,
@@ -49,8 +49,8 @@ const importedLater = new Set(
 );
 
 /**
- * Adds an import of each of those rooms to the end of an entry. What the same entries load is one file in `dist/`, so a
- * room stays in one file, where esbuild alone cuts it into a file for every set of entries that use a part of it.
+ * Adds an import of each of those modules to the end of an entry. What the same entries load is one file in `dist/`, so a
+ * module stays in one file, where esbuild alone cuts it into a file for every set of entries that use a part of it.
  *
  * esbuild has no setting for this, and Node pays for each file. Processor time of an import on Node 20, best of 7:
  *
@@ -58,14 +58,14 @@ const importedLater = new Set(
  *   .            5 files, 19 ms      32 files, 49 ms
  *   ./testing    6 files, 63 ms      32 files, 89 ms
  */
-const wholeRooms: Plugin = {
-  name: 'whole-rooms',
+const wholeModules: Plugin = {
+  name: 'whole-modules',
   setup({ onLoad }) {
     onLoad({ filter: /\.ts$/ }, async ({ path }) => {
       const file = relative('.', path).replaceAll(sep, '/');
-      const rooms = entries[file] ?? (importedLater.has(path) ? fake : undefined);
-      if (rooms === undefined) return undefined;
-      const imports = rooms.map(room => `import ${JSON.stringify(resolve(room))};`);
+      const modules = entries[file] ?? (importedLater.has(path) ? fake : undefined);
+      if (modules === undefined) return undefined;
+      const imports = modules.map(module => `import ${JSON.stringify(resolve(module))};`);
       return { contents: [await readFile(path, 'utf8'), ...imports].join('\n'), loader: 'ts' };
     });
   },
@@ -87,7 +87,7 @@ const config: ReturnType<typeof defineConfig> = defineConfig({
   format: 'esm',
   platform: 'neutral',
   external: ['#platform', /^node:/],
-  esbuildPlugins: [wholeRooms, versionOnly],
+  esbuildPlugins: [wholeModules, versionOnly],
   // Below `await using`, so that it is written out for Node 20.
   target: 'node20',
   // Classes that two subpaths share exist once, in a file of their own; `instanceof` holds across subpaths.

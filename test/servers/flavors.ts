@@ -51,7 +51,7 @@ function vault(version: VaultVersion): Flavor {
   };
 }
 
-/** The servers that every change is tested on. */
+/** The servers that `.ci/run` and `.ci/nightly` test on. */
 export const flavorIds: readonly FlavorId[] = [
   'openbao-2.7.2',
   'openbao-2.6.2',

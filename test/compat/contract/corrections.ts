@@ -12,6 +12,11 @@ export const corrections: readonly {
     reason:
       'It reported "applied" while OpenBao standbys still served the policies and mounts from before the restore.',
   },
+  {
+    test: 'audit-log.contract.ts > 20 acts among ordinary requests give 20 alerts',
+    failsWith: 'Array(21)',
+    reason: 'Overwriting or destroying a secret in sensitivePaths raised no alert, although reading it did.',
+  },
 ];
 
 /** Lines that no other build can be held to. They are replaced, so that the rest of their test still runs. */

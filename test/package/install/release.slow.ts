@@ -27,7 +27,11 @@ describe('the manual', () => {
         .filter(row => row[2] === when)
         .map(([name]) => name?.toLowerCase().replace(' ', '-'));
     const further = knownFlavorIds.filter(id => !flavorIds.includes(id));
-    expect(listed('`.ci/run`')).toEqual(flavorIds);
+    const [newest, previous] = [listed('`.ci/run`'), listed('`.ci/nightly`')];
+    expect(textOf('.ci/stages.sh')).toContain(
+      `newest_servers=${newest}\nexport previous_servers=${previous}\n`,
+    );
+    expect(new Set([...newest, ...previous])).toEqual(new Set(flavorIds));
     expect(listed('by name')).toEqual(further);
     expect(textOf('.github/workflows/servers.yml').match(/(?<=- )(?:openbao|vault)-.*/g)).toEqual(further);
   });
