@@ -11,13 +11,13 @@ test('the index links to every example', () => {
   expect(all.filter(name => !textOf('README.md').includes(`](${name}`))).toEqual([]);
 });
 
-test.each(starters)('the program of %s has under 100 lines, and depends on this version', name => {
+test.each(starters)('the program of %s has under 100 lines, and depends on the package', name => {
   const program = readdirSync(join(examples, name), { recursive: true, encoding: 'utf8' })
     .filter(file => /\.[jt]sx?$/.test(file) && !/\.test\.|^node_modules|^\.next/.test(file))
     .map(file => textOf(name, file))
     .join('');
   expect(program).toContain('@org/vault-lifecycle');
   expect(program.split('\n').length).toBeLessThan(100);
-  const { version } = JSON.parse(textOf('../package.json'));
-  expect(JSON.parse(textOf(name, 'package.json')).dependencies['@org/vault-lifecycle']).toBe(`^${version}`);
+  // A range would have to be raised with each release, and the version is written only in our package.json.
+  expect(JSON.parse(textOf(name, 'package.json')).dependencies['@org/vault-lifecycle']).toBe('*');
 });
