@@ -38,11 +38,12 @@ export function writeConfig({ storage, input, core }: Call<InputOf<typeof config
   if (input.use_annotations_as_alias_metadata) {
     throw new UnsupportedByFake('use_annotations_as_alias_metadata of auth/kubernetes/config');
   }
+  const noValidKey = `data does not contain any valid ${openbao ? '' : 'RSA or ECDSA '}public keys`;
   for (const key of pem_keys) {
-    if (!pem.test(key))
-      throw refuse(`data does not contain any valid ${openbao ? '' : 'RSA or ECDSA '}public keys`);
+    if (!pem.test(key)) throw refuse(noValidKey);
     if (openbao && hasTrailingData(key)) throw refuse(trailingData);
-    readPublicKey(key);
+    const type = readPublicKey(key).asymmetricKeyType;
+    if (!openbao && type !== 'rsa' && type !== 'ec') throw refuse(noValidKey);
   }
   storage.put('config', {
     disable_iss_validation: input.disable_iss_validation ?? true,

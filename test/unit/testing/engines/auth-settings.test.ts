@@ -1,3 +1,4 @@
+import { generateKeyPairSync } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { createFakeVault } from '../../../../src/testing/index.ts';
 import type { FakeFlavor } from '../../../../src/testing/wire/flavor.ts';
@@ -218,6 +219,16 @@ describe('the settings of an auth method', () => {
     const before = await read();
     expect(await write(change)).toContain(error);
     expect(await read()).toEqual(before);
+  });
+
+  it.each([
+    ['vault-2.0', 'RSA or ECDSA'],
+    ['vault-1.21', 'RSA or ECDSA'],
+    ['openbao-2.7', 'accepted'],
+  ])('have an Ed25519 key for Kubernetes only on OpenBao: %s', async (flavor, response) => {
+    const { write } = await mounted(`${flavor} kubernetes/config`);
+    const pem_keys = generateKeyPairSync('ed25519').publicKey.export({ type: 'spki', format: 'pem' });
+    expect(await write({ kubernetes_host: 'https://k8s.example', pem_keys })).toContain(response);
   });
 
   it('may lose the name of the Okta organization in an update', async () => {
