@@ -29,7 +29,7 @@ const modes: Readonly<Record<string, () => TestProjectInlineConfiguration[]>> = 
     harnessProject(),
   ],
   neighbours: () => [neighboursProject()],
-  long: () => selectedFlavors().map(longProject),
+  long: () => selectedFlavors().flatMap(id => [longProject(id), loadProject(id)]),
 };
 
 const config: ViteUserConfigFnObject = ({ mode }) => {
@@ -157,12 +157,29 @@ function liveProject(id: FlavorId): TestProjectInlineConfiguration {
   };
 }
 
-/** Tests that take minutes on each server. They run before a release, not for every change. */
+/** It must keep up a rate of requests, with certificates that expire after seconds, so it needs the CPU for itself. */
+const loadTest = 'test/e2e/long/tls-service.test.ts';
+
+function loadProject(id: FlavorId): TestProjectInlineConfiguration {
+  return {
+    test: {
+      ...longProject(id).test,
+      name: `load:${id}`,
+      include: [loadTest],
+      exclude: [],
+      maxWorkers: 1,
+      sequence: { groupOrder: 2 },
+    },
+  };
+}
+
+/** Tests that take minutes on each server. They run every night, not for every change. */
 function longProject(id: FlavorId): TestProjectInlineConfiguration {
   return {
     test: {
       name: `long:${id}`,
       include: ['test/e2e/long/**/*.test.ts'],
+      exclude: [loadTest],
       env: { VAULT_LIFECYCLE_SERVERS: id },
       ...onServers,
     },

@@ -6,7 +6,8 @@ import { VaultClient } from '../../../src/client.ts';
 import { type FlavorId, initAndUnseal, startCluster } from '../../servers/index.ts';
 import { run } from '../../servers/run-command.ts';
 
-export type AuthPlugin = 'aws' | 'github' | 'kubernetes' | 'ldap' | 'okta' | 'radius';
+export const authPlugins = ['aws', 'github', 'kubernetes', 'ldap', 'okta', 'radius'] as const;
+export type AuthPlugin = (typeof authPlugins)[number];
 
 export interface PluginServer extends AsyncDisposable {
   readonly vault: VaultClient;
@@ -29,8 +30,7 @@ export async function startWithPlugins(
   plugins: readonly AuthPlugin[],
   env: readonly string[] = [],
 ): Promise<PluginServer> {
-  mkdirSync(folder, { recursive: true });
-  for (const name of plugins) await build(name);
+  for (const name of plugins) await buildPlugin(name);
   const extra = `plugin_directory = ${JSON.stringify(realpathSync(folder))}`;
   const cluster = await startCluster({ flavor, storage: 'inmem', extra });
   const vault = new VaultClient({ address: cluster.first.address });
@@ -49,9 +49,10 @@ export async function startWithPlugins(
   return { vault, root, [Symbol.asyncDispose]: () => root.sys.seal().finally(() => cluster.stop()) };
 }
 
-async function build(name: AuthPlugin): Promise<void> {
+export async function buildPlugin(name: AuthPlugin): Promise<void> {
   const binary = join(folder, name);
   if (existsSync(binary)) return;
+  mkdirSync(folder, { recursive: true });
   const source =
     name === 'kubernetes'
       ? 'github.com/hashicorp/vault-plugin-auth-kubernetes/cmd/vault-plugin-auth-kubernetes'

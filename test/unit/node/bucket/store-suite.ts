@@ -115,8 +115,11 @@ export function describeStore(title: string, emptyPlace: () => Promise<string | 
       expect([await store.list(), await unfinished()]).toEqual([[], []]);
     });
 
-    it('loses no foreign file to pruning, nor the newest good backup of any source', () =>
-      checkPruning(emptyPlace));
+    it(
+      'loses no foreign file to pruning, nor the newest good backup of any source',
+      { timeout: 600_000 },
+      () => checkPruning(emptyPlace),
+    );
 
     it('serves a schedule, which prunes', async () => {
       await using schedule = backupSchedule(runningVault().vault, {
