@@ -136,7 +136,7 @@ noteFigure(
 );
 noteFigure(
   'reads over loopback',
-  `of node:http with a constant: ${share('listen, KV read, no audit device')} a KV read, ${share('listen, audited KV read')} an audited one, ${share('listen, sys/seal-status')} the cheapest answer, ${share('own HTTP, a constant')} the port alone with the same constant`,
+  `relative to a node:http server with a constant response: KV read ${share('listen, KV read, no audit device')}, audited KV read ${share('listen, audited KV read')}, seal status ${share('listen, sys/seal-status')}, the same constant ${share('own HTTP, a constant')}`,
   part('listen, KV read, no audit device') >= 0.85,
 );
 inMemory.destroy();

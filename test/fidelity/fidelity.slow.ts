@@ -79,7 +79,7 @@ describe('the score', () => {
 });
 
 describe('the figures beside the score', () => {
-  it('are those that have a goal, each with how it was measured', () => {
+  it('have known names, and say how they were measured', () => {
     for (const [name, { figure, command, date, machine }] of Object.entries(readFigures())) {
       expect(figureNames).toContain(name);
       for (const text of [figure, command, date, machine]) expect(text).not.toBe('');

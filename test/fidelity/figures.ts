@@ -3,51 +3,29 @@ import { cpus } from 'node:os';
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** What is measured beside the score. */
-export type FigureName =
-  | 'create one fake (p95)'
-  | 'create three nodes (p95)'
-  | 'reset (p95)'
-  | 'audited reads in process'
-  | 'reads through the http.Agent'
-  | 'reads over loopback'
-  | 'import of ./testing'
-  | 'seeded cluster runs'
-  | 'wrong fakes that the cluster invariants see'
-  | 'differential fuzz, dev servers'
-  | 'differential fuzz, one unsealed raft node'
-  | 'differential fuzz, one new raft node'
-  | "castellan's functional tests"
-  | "hashi-vault-js's own tests"
-  | 'node-vault'
-  | "HashiCorp's Go client"
-  | 'fuzz inputs of the HTTP parser'
-  | 'fuzz inputs of the HCL reader';
+/** What is measured in addition to the score, in the order of the reports. */
+export const figureNames = [
+  'create one fake (p95)',
+  'create three nodes (p95)',
+  'reset (p95)',
+  'audited reads in process',
+  'reads through the http.Agent',
+  'reads over loopback',
+  'import of ./testing',
+  'seeded cluster runs',
+  'wrong fakes that the cluster invariants see',
+  'differential fuzz, dev servers',
+  'differential fuzz, one unsealed raft node',
+  'differential fuzz, one new raft node',
+  "castellan's functional tests",
+  "hashi-vault-js's own tests",
+  'node-vault',
+  "HashiCorp's Go client",
+  'fuzz inputs of the HTTP parser',
+  'fuzz inputs of the HCL reader',
+] as const;
 
-/** Each with its goal. The report shows them in this order. */
-export const figureGoals: Readonly<Record<FigureName, string>> = {
-  'create one fake (p95)': '< 2 ms',
-  'create three nodes (p95)': '< 5 ms',
-  'reset (p95)': '< 0.1 ms',
-  'audited reads in process': '>= 10,000/s',
-  'reads through the http.Agent': '>= 5,000/s',
-  'reads over loopback': 'within 15 % of a trivial node:http server',
-  'import of ./testing': '< 30 ms',
-  'seeded cluster runs': '10,000 with no invariant broken',
-  'wrong fakes that the cluster invariants see': 'all',
-  'differential fuzz, dev servers': 'no difference',
-  'differential fuzz, one unsealed raft node': 'no difference',
-  'differential fuzz, one new raft node': 'no difference',
-  "castellan's functional tests": '129 of 129; exactly what passes on the real server',
-  "hashi-vault-js's own tests":
-    'exactly what passes on the real server: 46 of 48 on OpenBao, 45 of 48 on Vault',
-  'node-vault': 'as it should be on all flavours, Agent and loopback',
-  "HashiCorp's Go client": 'as it should be on all flavours, fake and real',
-  'fuzz inputs of the HTTP parser': '>= 1,000,000; no hang, no untyped throw',
-  'fuzz inputs of the HCL reader': '>= 1,000,000; no hang, no untyped throw',
-};
-
-export const figureNames: readonly FigureName[] = Object.keys(figureGoals) as FigureName[];
+export type FigureName = (typeof figureNames)[number];
 
 export interface Figure {
   readonly figure: string;

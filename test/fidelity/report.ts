@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { FakeFlavor } from '../../src/testing/wire/flavor.ts';
-import { type Figure, type FigureName, figureGoals, figureNames, type readFigures } from './figures.ts';
+import { type Figure, type FigureName, figureNames, type readFigures } from './figures.ts';
 import type { KillCount } from './kill-rate.ts';
 import { nameOf, type Operation } from './operations.ts';
 import type { Provenance } from './recording.ts';
@@ -10,7 +10,7 @@ import { allFlavors } from './scenario.ts';
 import { type Figures, rate, type Score } from './score.ts';
 
 const scorePath = fileURLToPath(new URL('./score.json', import.meta.url));
-const reportPath = fileURLToPath(new URL('../../FIDELITY.md', import.meta.url));
+const reportPath = fileURLToPath(new URL('./REPORT.md', import.meta.url));
 const speedPath = fileURLToPath(new URL('../../bench/fake.md', import.meta.url));
 
 export interface Findings {
@@ -40,7 +40,7 @@ export function writeReport(findings: Findings): void {
   writeFileSync(speedPath, speedText(findings.figures));
 }
 
-/** The text of FIDELITY.md. The same findings give the same text. */
+/** The text of REPORT.md. The same findings give the same text. */
 function reportText({
   score,
   kills,
@@ -57,16 +57,16 @@ function reportText({
   const not = operations.filter(each => !asked.has(nameOf(each)));
   return `# Fidelity of the fake
 
-How often the fake answers like the real servers. \`npx tsx test/fidelity/run.ts --report\` writes this file.
+This report shows how often the fake's responses equal those of real servers. \`npm run fidelity\` generates it.
 
 ${table(
-  ['Answers that are equal', ...allFlavors],
+  ['Equal responses', ...allFlavors],
   [
-    ['in everything', ...each(score, ({ strict }) => `**${rate(strict)}**`)],
+    ['in every respect', ...each(score, ({ strict }) => `**${rate(strict)}**`)],
     ['in status', ...each(score, ({ status }) => rate(status))],
-    ['in their keys and types', ...each(score, ({ shape }) => rate(shape))],
-    ['in status and text of a refusal', ...each(score, ({ error }) => rate(error))],
-    ['answers compared', ...each(score, ({ strict }) => String(strict.of))],
+    ['in keys and types', ...each(score, ({ shape }) => rate(shape))],
+    ['in status and message of an error', ...each(score, ({ error }) => rate(error))],
+    ['responses compared', ...each(score, ({ strict }) => String(strict.of))],
   ],
 )}
 
@@ -79,61 +79,57 @@ ${table(
 
 ${register.length === 0 ? 'None.' : register.map(divergence).join('\n')}
 
-## Other evidence
+## How responses are compared
 
-Each has the last result of its command, and speaks of the fake of that date. The fake of November 2026 had no flavor
-\`vault-2.0\`, no auto-unseal and fewer engines. Run the command with \`VAULT_LIFECYCLE_FIGURES=write\` to put a new one here.
-[bench/fake.md](bench/fake.md) has the speed of the fake.
+\`scenarios/\` has the requests. They are sent both to the fake and to a real server, which is started for each file. Status,
+headers and body must be equal: \`null\` differs from a missing field, 204 differs from 200, keys and lists keep their order,
+and error messages must match exactly. The date and the connection headers are ignored.
 
-${figureNames
-  .filter(name => !isSpeed(figures[name]))
-  .map(name => evidence(name, figures[name]))
-  .join('\n')}
+**Random values** are replaced with placeholders. A token becomes \`<token-s#1>\` according to its format, and keeps that
+name wherever it recurs. This applies to ${percent(score.renamedLeaves)} of all values, and to ${percent(score.renamedBodyLeaves)} of those in bodies.
 
-## How answers are compared
+**Timestamps** must have the same format and the same offset from the start of the scenario. A remaining TTL may be lower
+on the real server by 2 seconds plus the additional time that it took. This applies to ${percent(toleratedBodyLeaves)} of the values in bodies.
 
-\`test/fidelity/scenarios/\` has the requests. The same ones go to a real server, started for each file, and to the fake. Status,
-headers and body must be equal. \`null\` is not the same as a missing field, 204 is not 200, keys and lists keep their order, and
-error messages are equal to the letter. The date and the headers of the connection are left out.
+**Ciphertexts, signatures and keys** are compared by prefix and length, and later steps decrypt and verify them. With known
+keys they are compared byte for byte. Only lists that are sorted by such values may differ in order (\`classes.ts\`).
 
-**Random values** are renamed, not ignored. A token becomes \`<token-s#1>\` by its form, and has the same name wherever it comes
-again. ${percent(score.renamedLeaves)} of all values are renamed, and ${percent(score.renamedBodyLeaves)} of those in bodies.
+**Mutation tests** check the comparison itself. ${mutatorCount} kinds of mutations were applied to ${made} recorded responses, and it
+detected ${killed} (${rate({ equal: killed, of: made })}).
 
-**Times** must have the same form and lie as far from the start of the scenario. Seconds that run down may be lower on the real
-server by the time that it took, at least 2. These are ${percent(toleratedBodyLeaves)} of the values in bodies.
-
-**Ciphertexts, signatures and keys** are compared by prefix and length. Other steps decrypt and verify them. With known keys they are
-compared to the byte. Only lists that are sorted by such values may have another order (\`test/fidelity/classes.ts\`).
-
-**Does the comparison notice mistakes?** ${mutatorCount} kinds of mistakes were put into ${made} recorded answers. It noticed ${killed}
-(${rate({ equal: killed, of: made })}).
-
-An operation is a method and a path of \`GET sys/internal/specs/openapi\` (\`test/fidelity/operations.json\`). The four servers had
-KV 1 and 2, transit, AppRole, userpass and JWT mounted.
+An operation is a method and a path in \`GET sys/internal/specs/openapi\` (\`operations.json\`), with KV v1 and v2, transit,
+AppRole, userpass and JWT mounted.
 
 \`\`\`sh
 npm run servers                                       # installs the real servers
-npx tsx test/fidelity/run.ts                          # compares everything, prints each difference
-npx tsx test/fidelity/run.ts --only scenarios/kv      # some files
+npx tsx test/fidelity/run.ts                          # compares everything, and prints each difference
+npx tsx test/fidelity/run.ts --only scenarios/kv      # compares only these files
 npx tsx test/fidelity/run.ts --recorded               # compares with the recordings, without a server
-npx tsx test/fidelity/run.ts --record --report        # new recordings, new figures
+npx tsx test/fidelity/run.ts --record --report        # writes new recordings and this report
 \`\`\`
 
-The slow tests compare the fake with the recordings, and fail when a figure falls.
+The slow tests compare the fake with the recordings, and fail if a score drops.
 
+## Other checks
+
+[test/README.md](../README.md) lists the differential fuzzer, the model-based tests and the suites of other clients that
+run against the fake. To add a result to this section, run the check with \`VAULT_LIFECYCLE_FIGURES=write\` and generate the
+report again. [bench/fake.md](../../bench/fake.md) has the speed of the fake.
+${measured(figures, false).map(checkResult).join('')}
 ## Recorded on
 
 ${table(
-  ['flavour', 'server', 'made from', 'recorded'],
+  ['flavor', 'server', 'source', 'recorded'],
   provenance.map(({ flavor, build, source, date }) => [flavor, build, source, date]),
 )}
 
-That build of Vault 1.21 has no logins for clouds, GitHub or Okta. Their scenarios (\`dev-full\`) are recorded on Vault 1.21.2 from
-conda-forge, with stand-ins on loopback for the providers.
+That build of Vault 1.21 lacks the cloud, GitHub and Okta auth methods. Their scenarios (\`dev-full\`) are recorded on Vault
+1.21.2 from conda-forge, with stub providers on loopback.
 
 ## Per operation
 
-How many answers are equal. Four numbers mean: in everything, in status, in keys and types, in the text of a refusal.
+Each cell counts the equal responses. Four fractions mean: in every respect, in status, in keys and types, and in the
+message of an error.
 
 ${table(
   ['operation', ...allFlavors, 'success', 'error'],
@@ -154,31 +150,33 @@ ${not.map(each => `\`${nameOf(each)}\``).join(', ')}
 function speedText(figures: Findings['figures']): string {
   return `# Speed of the fake
 
-\`npx tsx test/fidelity/run.ts --report\` writes this file. To measure again, run a command of the table with
-\`VAULT_LIFECYCLE_FIGURES=write\` on a quiet machine.
+This file is generated. To update it, run a command from the table with \`VAULT_LIFECYCLE_FIGURES=write\` on an idle machine,
+and then \`npx tsx test/fidelity/run.ts --recorded --report\`.
 
 ${table(
-  ['what', 'figure', 'goal', 'reached', 'command', 'when, on'],
-  figureNames.filter(name => isSpeed(figures[name])).map(name => speedRow(name, figures[name])),
+  ['Measurement', 'Result', 'Command', 'Machine'],
+  measured(figures, true).map(([name, { figure, command, machine }]) => [
+    name,
+    figure,
+    `\`${command}\``,
+    machine,
+  ]),
 )}
 `;
 }
 
-/** Speeds are measured by a bench. */
-function isSpeed(figure: Figure | undefined): boolean {
-  return figure?.command.includes(' bench/') ?? false;
+/** Returns the recorded figures of the benchmarks, or those of the other checks. */
+function measured(figures: Findings['figures'], ofBenchmarks: boolean): [FigureName, Figure][] {
+  return figureNames.flatMap<[FigureName, Figure]>(name => {
+    const figure = figures[name];
+    return figure !== undefined && figure.command.includes(' bench/') === ofBenchmarks
+      ? [[name, figure]]
+      : [];
+  });
 }
 
-function speedRow(name: FigureName, figure: Figure | undefined): string[] {
-  const { figure: said = '', holds = false, command = '', date = '', machine = '' } = figure ?? {};
-  return [name, said, figureGoals[name], holds ? 'yes' : '**no**', `\`${command}\``, `${date}, ${machine}`];
-}
-
-function evidence(name: FigureName, figure: Figure | undefined): string {
-  if (figure === undefined) return `- **${name}**: not measured yet. Goal: ${figureGoals[name]}.`;
-  const { figure: said, holds, command, date, machine } = figure;
-  const goal = `${holds ? 'Goal' : '**Missed goal**'}: ${figureGoals[name]}.`;
-  return `- **${name}**: ${said}. ${goal}\\\n  \`${command}\` (${date}, ${machine})`;
+function checkResult([name, { figure, holds, command, machine }]: [FigureName, Figure]): string {
+  return `\n- **${name}**: ${figure}${holds ? '' : ' (**failed or incomplete**)'}. \`${command}\` (${machine})\n`;
 }
 
 function divergence({ id, flavors, steps, paths, reason }: KnownDivergence): string {

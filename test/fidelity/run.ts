@@ -4,7 +4,7 @@
  *   npx tsx test/fidelity/run.ts [--flavor vault-1.21] [--only scenarios/transit]
  *     --recorded   compares with the committed recordings: no server is started
  *     --record     writes what the real servers said into the recordings
- *     --report     writes FIDELITY.md and score.json (with all flavours and files)
+ *     --report     writes REPORT.md, score.json and bench/fake.md (with all flavors and files)
  *     --in-process the fake without a port alone; else it is asked over loopback too
  *     --verbose    prints every step
  *

@@ -188,7 +188,7 @@ describe('the packed package, installed into an empty project', () => {
       const links = readFileSync(join(installed, guide), 'utf8').matchAll(/\]\(([^):#]+\.(?:md|ts))/g);
       const missing = [...links].filter(({ 1: to = '' }) => !existsSync(join(installed, dirname(guide), to)));
       // Only for who works on the package itself.
-      const ours = ['ARCHITECTURE.md', 'CONTRIBUTING.md', 'FIDELITY.md'];
+      const ours = ['ARCHITECTURE.md', 'CONTRIBUTING.md'];
       expect(missing.map(({ 1: to = '' }) => to).filter(to => !ours.includes(to))).toEqual([]);
     }
     for (const file of files.filter(name => name.endsWith('.js'))) {
