@@ -39,6 +39,16 @@ const rules: readonly LintRule[] = [
  * server would reject, blocks that allow too much, and blocks that do not allow or deny what they appear to.
  * It sends no requests.
  *
+ * `unreachable` covers a `*` or `+` that the server reads literally, a `v1/` prefix, a trailing slash or
+ * space, a misspelled mount, an unfilled placeholder, and `sudo` alone. `escalation` covers policies,
+ * tokens, entities, groups, aliases, `sys/auth`, `sys/raw`, `sudo` on `sys/*`, and the roles, users and
+ * `config` of auth methods. It cannot know whether a secret ID belongs to an administrator's role.
+ *
+ * Paths in child namespaces are checked only if `mounts` has them, as in `{ 'team/secret': 'kv-v2' }`.
+ * `control_group` is a warning on OpenBao, because 2.7 supports it and 2.6 does not. The template of
+ * `list_scan_response_keys_filter_path` is not executed, so wrong function arguments go unnoticed. A byte
+ * order mark is accepted, because `sys.policies.write` removes it.
+ *
  * @throws {@link InvalidInputError} if the policy cannot be parsed.
  *
  * @example

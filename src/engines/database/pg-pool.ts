@@ -30,6 +30,20 @@ const defaultLifetimeSeconds = 300;
  * credentials, the pool uses the last ones for as long as the database accepts them. Call `pool.end()` before
  * you close the session.
  *
+ * A new user is tested on one extra connection, with a backoff from 50 ms to 1 s, while queries use the old
+ * one. If the database has no free slot for that connection, the pool switches without the test. A query
+ * whose login is rejected takes an open connection if one becomes free. It fails after 30 s, after 5 s if
+ * the pool has never logged in, or after `connectionTimeoutMillis` if that is shorter.
+ *
+ * The pool enforces `maxLifetimeSeconds` itself, so `pool.options` shows 0. That limit and
+ * `idleTimeoutMillis` are suspended during an outage of the server.
+ *
+ * After a manual revocation, queries on that user's connections fail until the server has confirmed it. If
+ * the role uses `SET ROLE`, they keep working, except that `session_user` fails with `42704`.
+ *
+ * For a static role, the pool uses the last password if the server fails or takes over a second. Once the
+ * database has rejected that password, it waits up to 30 s, or `connectionTimeoutMillis`.
+ *
  * @param Pool - `pg.Pool`, of pg 8.17 or later. This package imports no driver.
  * @param credentials - A lease, or for a static role
  * `call => database(session).staticCredentials('reports', call)`.

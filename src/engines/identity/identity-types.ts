@@ -1,6 +1,10 @@
 type Labels = Readonly<Record<string, string>>;
 
-/** A reference to an entity or a group: its name, or any object with its `id`. */
+/**
+ * A reference to an entity or a group: its name, or any object with its `id`. A name that starts or ends
+ * with a slash is rejected, because the request would reach the name without it. Create such a group with
+ * `vault.write('identity/group', { name })`, and refer to it by id.
+ */
 export type IdentityRef = string | { readonly id: string };
 
 /** An account or a group, as an auth method knows it. */

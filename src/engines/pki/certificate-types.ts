@@ -40,7 +40,10 @@ export type PlainCertificateEvent =
       readonly serialNumber: string;
       readonly expiresAt: Date;
       readonly warnings: readonly string[];
-      /** Set if a CA in the certificate's chain expires soon. */
+      /**
+       * Set if a CA in the certificate's chain expires soon. That means its last 30 days, or the last third
+       * of a lifetime under 90 days. The notice is never shorter than two lifetimes of the certificate.
+       */
       readonly expiringAuthority?: { readonly name: string; readonly expiresAt: Date };
     }
   /** An attempt failed, and `current` stays as it is. */

@@ -24,6 +24,11 @@ const outages: readonly VaultErrorCode[] = [
  * one with a new key. While the server is unreachable, the old one stays in use and retries continue.
  * Renewals stop when the session closes, and do not keep the process alive.
  *
+ * Retries are at most 30 s apart by default, and 1 s once the certificate has expired, unless the server
+ * denies them. If the certificate would outlive its issuer, it is requested for the remaining time, so
+ * renewals become more frequent until there is a new issuer. With `generate_lease` on the role, it is also
+ * replaced at each login, and revoked when the session closes.
+ *
  * Wire: `POST /{pki}/issue/{role}`. Token: update. Retried: yes; after a lost response, the server has one
  * certificate whose key nobody holds.
  *

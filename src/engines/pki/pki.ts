@@ -57,6 +57,9 @@ export class Pki {
   /**
    * Returns a certificate for a signing request (CSR), so that the private key stays where it was generated.
    *
+   * The role's `use_csr_sans` decides whether the names come from the CSR or from the request. `warnings`
+   * lists each missing name.
+   *
    * Wire: `POST /{pki}/sign/{role}`. Token: update. Retried: only if nothing was sent.
    */
   async sign(role: string, request: PkiSignRequest, options?: CallOptions): Promise<SignedCertificate> {

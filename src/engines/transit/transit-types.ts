@@ -78,7 +78,10 @@ export interface TransitBatchOptions<Item> {
    * require it.
    */
   readonly batchSize?: number | undefined;
-  /** The maximum number of concurrent requests. Default 4. */
+  /**
+   * The maximum number of concurrent requests. Default 4. The client reads ahead by `batchSize` times
+   * `concurrency` items and waits for them, so use single calls for values that arrive slowly.
+   */
   readonly concurrency?: number | undefined;
   /**
    * Called for an item that fails, which is then skipped. Without it, the first such item ends the loop with

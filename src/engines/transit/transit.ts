@@ -27,6 +27,11 @@ import type {
 /**
  * Returns the methods of a transit engine, which encrypts and signs with keys that stay on the server.
  *
+ * Unknown options are rejected. In the batch methods, such as `encryptMany`, an item is a value or an object
+ * with `plaintext`, `ciphertext` or `input`. It may have its own `context` and `associated_data`, and its
+ * other fields are not sent. A failed request always ends the loop. If a server rejects a whole batch for
+ * its size or because of one item, the client halves it until only that item fails.
+ *
  * @example
  * ```ts
  * const ciphertext = await transit(vault).encrypt('orders', '4111 1111 1111 1111');

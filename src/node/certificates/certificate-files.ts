@@ -59,6 +59,10 @@ export interface CertificateFiles extends AsyncDisposable {
  * It requires a POSIX file system, and does not keep the process alive. `health()` reports on the certificate
  * that was last reloaded.
  *
+ * A program that reads outside `reload` could get the certificate of one version and the key of the next, so
+ * give it `bundle.pem`. `ca.pem` has the chain with its roots. Files with the key have mode 0600, and the
+ * others 0644.
+ *
  * @throws {@link InvalidInputError} if the first write fails. An error of the first `reload` is rethrown.
  */
 export async function certificateFiles(

@@ -86,6 +86,9 @@ export interface RenewingLease<Data = SecretData> extends Lease<Data> {
   /**
    * Calls `listener` with new credentials, as {@link Lease.onChange} does. `onError` receives each error of
    * the listener. By default, a warning is written to the console.
+   *
+   * A failed call is retried with exponential backoff from 250 ms to 30 s. Credentials that are replaced
+   * before their turn are skipped.
    */
   onChange(
     listener: (data: Data) => void | Promise<void>,
