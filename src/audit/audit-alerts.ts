@@ -11,17 +11,26 @@ import { oncePerRequest } from './recent-map.ts';
 export interface AuditAlertOptions {
   /**
    * Reading, listing, writing, deleting or destroying one of these paths triggers an alert. They are patterns
-   * as in a policy, prefixed with the namespace.
+   * as in a policy, prefixed with the namespace. On KV v2, `shop/data/pay/*` covers reading the values, and
+   * `shop/pay/*` also covers lists and metadata. Both cover every write to these secrets, including through
+   * `destroy/` and `metadata/`, but not disabling the mount. Writes have the type `sensitive-read` too, and
+   * differ in `operation`.
    */
   readonly sensitivePaths?: readonly string[] | undefined;
-  /** How many denied requests and failed logins from one address count as a burst. */
+  /**
+   * How many denied requests and failed logins from one address count as a burst. A burst ends when the
+   * address falls below half of that rate. A restarted reader counts from 0.
+   */
   readonly denials?: DenialLimit | undefined;
   /** An identifier for the cluster, which is copied into every alert. */
   readonly clusterId?: string | undefined;
 }
 
 interface Alerts extends AsyncGenerator<AuditAlert, void, undefined> {
-  /** Returns the counters so far, which `formatPrometheus` accepts. */
+  /**
+   * Returns the counters so far. `formatPrometheus` exports them as `vault_watch_audit_alerts_total`,
+   * `vault_watch_audit_entries_total` and `vault_watch_audit_last_entry_timestamp_seconds`.
+   */
   status(): AuditAlertStatus;
 }
 
@@ -35,6 +44,17 @@ interface Alerts extends AsyncGenerator<AuditAlert, void, undefined> {
  *
  * An alert means that the server allowed the request, not that the request succeeded. Alerts contain no
  * tokens and no secret values, even if the device has `log_raw`.
+ *
+ * A denied request only counts towards a burst. A request that is rejected before policies are checked, such
+ * as by a rate limit, triggers no alert, although a logged rate-limited login counts as failed. A login that
+ * an OpenBao standby forwards does not count as failed, nor does one whose credentials are accepted but whose
+ * token is rejected, because both log the same error.
+ *
+ * In the merged logs of a cluster, the two copies of a forwarded request are paired by connection, token,
+ * content and time, within 10 seconds. The alert has the `key` of the first copy, which may be the standby's.
+ * Clock skew that interleaves the copies can cause two alerts. The alert for a request that repeats an
+ * earlier one is delayed until its response, or until an entry that is 10 seconds later. Entries that come
+ * directly from `followAuditLog` are never paired or delayed.
  *
  * @example
  * ```ts

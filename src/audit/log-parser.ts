@@ -13,7 +13,9 @@ export interface SkippedLine {
   readonly line: number;
   /**
    * Why the line was skipped. Every reason except `not-an-entry` means that an entry may be missing. `cut`
-   * means that the last line or a multi-line export is truncated.
+   * means that the last line or a multi-line export is truncated. `damaged` means a partial entry, as when
+   * syslog shortens it, or NUL bytes after a power failure. `too-long` means that the line exceeds
+   * `maxLineBytes`, or that `journalctl -o json` omitted it because it ran without `--all`.
    */
   readonly reason: 'not-an-entry' | 'damaged' | 'too-long' | 'cut';
 }

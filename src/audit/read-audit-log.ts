@@ -35,6 +35,17 @@ const where = 'readAuditLog';
  * of log shippers and exports. Other lines are counted and reported to `onEvent` by line number. It sends no
  * requests.
  *
+ * An export may be indented only if its entries are strings. The errors for zstd, xz, bzip2, lz4, zip, binary
+ * journals, CSV and indented entries name the command that converts them. Integers above 2^53 are rounded.
+ * For a large file, pass `{ highWaterMark: 1 << 20 }` to `createReadStream`.
+ *
+ * NUL bytes before the first line are ignored, because `copytruncate` can leave them without any loss.
+ * Entries that a power failure overwrote there go unnoticed.
+ *
+ * Older versions of Vault log neither the mount nor the policy results. A request then counts as allowed if
+ * its entry names the caller's policies and has no error, and the mount is assumed to end before a well-known
+ * name such as `data` or `login`.
+ *
  * @throws {@link InvalidInputError} at the end of a log that has no entries, for damaged gzip data, and for
  *   unsupported formats such as zstd.
  *

@@ -27,6 +27,9 @@ interface TokenSearch {
  * that copy, the standby's copy is yielded at the end. Entries from `followAuditLog` cover a single node, and
  * are yielded immediately.
  *
+ * Child tokens are not followed, and rate-limited requests are logged without their token. A search by
+ * accessor only finds attempts after the revocation if it reads the older entries first.
+ *
  * Wire: `POST /sys/audit-hash/{path}`, and without `device` also `GET /sys/audit`. Token: update for the
  * first, read and sudo for the second. Retried: yes.
  *

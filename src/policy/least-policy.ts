@@ -11,6 +11,13 @@ import { type CallerFilter, UsedAccess } from './used-access.ts';
  * requests and requests that need no policy are ignored. If the log may have lost entries, a comment in the
  * first line says so. It sends no requests.
  *
+ * Only a log that comes directly from `readAuditLog` or `followAuditLog` gets that comment. If you merge or
+ * filter entries, rely on their `onEvent` or the process warning.
+ *
+ * The policy includes what `default` allowed, and `sudo` for paths that always need it. Add `sudo` yourself
+ * for creating periodic or orphan tokens, or tokens with other policies. `sys/seal` and `sys/step-down` are
+ * omitted, because servers do not log whether a policy allowed them.
+ *
  * @throws {@link InvalidInputError} if the log has no matching allowed request, or has a path that a server
  *   would interpret as a pattern.
  *

@@ -23,6 +23,9 @@ interface SurveyPolicyOptions extends Pick<SurveyOptions, 'lookUpTokens'>, Mount
  * also match KV secrets. The policy does not allow snapshots: for BKP-1 to pass, add `read` on
  * `sys/storage/raft/snapshot`.
  *
+ * The policy can read the PGP-encrypted backup of a rekey, because that is the only way to detect one. Do not
+ * use a token with `num_uses`, because every read counts as a use.
+ *
  * @throws {@link InvalidInputError} for a path that a policy would read as a wildcard or a template.
  *
  * @example

@@ -27,12 +27,17 @@ type EitherOptions = WatchEventOptions | (WatchClusterOptions & { readonly forma
  * Each poll sends one request to each node, and every other poll sends two more to the leader. Responses are
  * evaluated as they arrive, so a slow node only delays the decision on whether there is exactly one leader.
  *
+ * A problem stays open while its end cannot be observed: a lost voter stays lost while there is no leader.
+ * Stopping the watch ends no problem. The requests to the leader appear in its audit log. Without a token,
+ * the watch only sees each node's health, and reports `members-unknown`.
+ *
  * A node that was removed from the cluster is reported as `removed`. Vault nodes report this themselves.
  * OpenBao nodes do not notice their removal, so it is only detected if the client addresses them by their
  * configured `api_addr`.
  *
  * Wire: `GET /sys/health` on every node, `GET /sys/storage/raft/autopilot/state` and `GET /sys/ha-status` on
- * the leader. Token: none for the first, `read` for the other two. Retried: only by the next poll.
+ * the leader, and `GET /sys/storage/raft/configuration` to confirm a removal. Token: none for the first,
+ * `read` for the others. Retried: only by the next poll.
  *
  * @param vault - A client or session that lists all nodes of the cluster.
  *
@@ -56,6 +61,9 @@ export function watchCluster(
 /**
  * Monitors a cluster until the signal fires, and yields each change once, without a timestamp or severity.
  * For most problems, no event reports the end.
+ *
+ * `node-state` takes the place of `node-down`, and the only end events are `voter-back` and `quorum-safe`. It
+ * does not report `several-leaders`, `leader-failing`, `snapshot-unknown` or `members-unknown`.
  *
  * An unresponsive node delays the first poll by at most `nodeTimeoutMs`, and later polls by a third of that.
  *

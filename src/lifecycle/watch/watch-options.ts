@@ -9,7 +9,10 @@ export interface WatchClusterOptions {
   readonly intervalMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
   readonly limits?: { readonly [Key in keyof WatchLimits]?: WatchLimits[Key] | undefined } | undefined;
-  /** How long a node may take to send its complete response before it counts as unreachable. Default 3000. */
+  /**
+   * How long a node may take to send its complete response before it counts as unreachable. Default 3000.
+   * With TLS, allow at least four round trips, which a new connection can take.
+   */
   readonly nodeTimeoutMs?: number | undefined;
   /** Returns the age of the newest verified snapshot, as recorded by your backups. */
   readonly snapshotAgeMs?: (() => number | undefined | Promise<number | undefined>) | undefined;

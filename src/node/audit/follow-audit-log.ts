@@ -17,7 +17,8 @@ import { readPosition } from './position-file.ts';
 export interface FollowAuditLogOptions extends Omit<AuditLogOptions, 'onEvent' | 'onProgress'> {
   /**
    * A file in which the read position is saved, so that the next run resumes there. Without a saved position,
-   * reading starts at the beginning of the current log file.
+   * reading starts at the beginning of the current log file. The position is saved about once a second, and
+   * at the end.
    */
   readonly positionFile?: string | undefined;
   /** The folder with the rotated files, if they are not next to the log. This is `olddir` in logrotate. */
@@ -44,6 +45,10 @@ interface FollowedLog extends ClosableLoop<AuditLogEntry>, Pick<AuditLog, 'count
  * Delivery is at least once: an entry counts as processed when your loop requests the next one, so a crash
  * can repeat entries but does not lose any. Rotation by renaming loses none either, as long as the rotated
  * files are kept, uncompressed or as gzip.
+ *
+ * It finds rotated files with names such as `audit.log.1`, `audit.1.log` and `audit.log-20260131`. With
+ * `copytruncate`, the lines written between the copy and the truncation are lost, and no reader can tell how
+ * many.
  *
  * @throws {@link InvalidInputError} if the file cannot be read or is not an audit log, or if the position
  *   cannot be saved.

@@ -58,11 +58,11 @@ it('the programs of the manual run', async () => {
   }
   const expected = [
     /"type":"sensitive-read"/,
-    /reads: 1,.*denied: 25/s,
-    /pay\/card.*skipped: 0/s,
     /^token \S+ 0 25$/m,
     /sys\/mounts/,
     /^path "shop\/data\/config"/,
+    /pay\/card.*skipped: 0/s,
+    /reads: 1,.*denied: 25/s,
   ];
   expect(outputs).toEqual(expected.map(words => expect.stringMatching(words)));
 });
