@@ -44,6 +44,9 @@ const rules = Object.keys(periodOf) as Rule[];
  * Each cluster, prefix and restored copy is evaluated separately. Every rule keeps the newest backup of each,
  * so at least one always remains.
  *
+ * Backups whose manifests have no `members` are grouped together, and with newer ones from the same leader
+ * address.
+ *
  * @throws {@link InvalidInputError} if a count is not a non-negative integer, or if no rule keeps anything.
  */
 export function chooseBackups(

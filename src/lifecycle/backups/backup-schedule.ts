@@ -14,6 +14,9 @@ import { RunningSchedule } from './running-schedule.ts';
  * backup is read from the manifests in the store, so the schedule survives a restart of the process. It keeps
  * the process alive.
  *
+ * The backoff grows from 5 seconds to 15 minutes. A process that loses the lease aborts its backup before it
+ * writes the manifest.
+ *
  * Wire: as {@link saveSnapshot}, and the lease in a KV v2 engine. Token: read on the snapshot; create, read
  * and update on the lease. Retried: yes, as a new backup.
  *

@@ -35,6 +35,10 @@ type PassedOver = FoundBackup['passedOver'][number];
  * passes. Backups that a wrong clock dated in the future are tried last. If the result has `nextSteps`,
  * review them before you restore it.
  *
+ * A newer snapshot that is damaged, unreadable, missing or without a valid manifest is listed in
+ * `passedOver`. The backup of an upgrade is never returned. To restore any such file, pass `() =>
+ * store.read(name)` to `restoreSnapshot`, which needs no manifest.
+ *
  * @throws the store's error during an outage, or if no backup is intact and one could not be read.
  * @throws {@link VaultError} `SNAPSHOT_INVALID` if no backup is intact. The message says what is wrong with
  *   each.

@@ -43,6 +43,13 @@ export interface PruneOptions {
  * deleted, and its newest intact backup is always kept. A backup that is dated in the future is kept, and
  * does not count towards the policy. A locked backup is left for a later call.
  *
+ * Under one prefix, a restored copy is recognized by having no raft member in common with the previous
+ * backup, or a lower raft term or index. A copy with the same node IDs and addresses can pass for the
+ * original, so give each copy its own prefix. A cluster whose nodes were all replaced between two backups
+ * counts as a copy, and replacing them one by one keeps a few more backups than the policy requires. If a
+ * manifest has no `members`, they are read from its snapshot. Failing that, it is grouped with the other such
+ * backups, and with newer ones from the same leader address.
+ *
  * @throws the store's error if it cannot return a manifest, or the snapshot that has to be verified.
  */
 export async function pruneBackups(

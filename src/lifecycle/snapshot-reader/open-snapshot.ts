@@ -23,6 +23,8 @@ export interface OpenSnapshotOptions {
   /**
    * The key shares that were valid when the snapshot was taken. With auto-unseal they are optional, and
    * recovery shares are only verified.
+   *
+   * For a key store, pass `storedShares(store)`.
    */
   readonly shares?: ShareSource | undefined;
   /** The seal of a cluster with auto-unseal. */

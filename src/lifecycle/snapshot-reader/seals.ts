@@ -40,6 +40,10 @@ interface StaticSeal {
 /**
  * The auto-unseal configuration of a snapshot. For a seal other than transit or static, pass a function that
  * decrypts a blob with your KMS.
+ *
+ * The function is called two or three times. It must return the plaintext of `ciphertext`, not the data key
+ * in `wrappedKey`. A snapshot of the fake with any auto-unseal opens as `static`, and its key is the SHA-256
+ * of the seal's `type`, a space, and its `key` if it has one.
  */
 export type AutoSeal =
   | TransitSeal

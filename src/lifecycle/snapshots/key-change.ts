@@ -12,6 +12,8 @@ export interface RestoredShares {
    * - `snapshot`: the shares from when the snapshot was taken, which are different ones.
    * - `unknown`: the shares from when the snapshot was taken, which could not be compared with the previous
    *   ones, for example because the token may not read a snapshot.
+   *
+   * Shares cannot be compared across a seal migration or a new version of the KMS key either.
    */
   readonly valid: 'same' | 'snapshot' | 'unknown';
   /** The seal and key generation of the snapshot, and therefore of the restored cluster. */

@@ -23,11 +23,17 @@ export interface RestoreSnapshotOptions {
    *
    * It also accepts a snapshot that will or may seal every node because of a keyring rotation, and a snapshot
    * from Vault 1.x on OpenBao.
+   *
+   * After a restore from before a rekey, on a cluster that was migrated from auto-unseal to Shamir, the
+   * report may ask for a restart. Until then, new backups can be verified only with the shares that the
+   * restore replaced.
    */
   readonly force?: boolean | undefined;
   /**
    * Accepts a snapshot from a newer server version or from the other product. That can leave the cluster
    * without an active node.
+   *
+   * For example, OpenBao 2.6 does not start on the data of 2.7, and Vault 2.0.1 cannot unseal it.
    */
   readonly allowVersionMismatch?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;

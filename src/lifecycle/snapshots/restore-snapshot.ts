@@ -47,6 +47,11 @@ const where = 'restoreSnapshot';
  * OpenBao standbys keep serving the policies and mounts from before the restore. With `shares`, they are
  * sealed and unsealed one at a time. Otherwise, the report is `restart-needed` and names them.
  *
+ * The raft members stay as they are. A node that was sealed or down is not waited for, and no standby is
+ * reloaded without it. It keeps its old keyring, and on OpenBao its old mounts, until it is restarted after
+ * it has caught up. Vault's community edition and OpenBao with `disable_standby_reads` forward reads, so
+ * their standbys need no reload.
+ *
  * Wire: `POST /sys/storage/raft/snapshot` or `snapshot-force` on the leader, sent once; `GET /sys/leader` and
  * `GET /sys/seal-status` on every node. Token: update, and read to compare the shares. The restore may
  * invalidate the token. With `shares` it must stay valid, and also needs what `rehearseShares` needs, update

@@ -33,6 +33,15 @@ import { verifyReplication } from './verify-replication.ts';
  * just applied a new raft entry. If the upgrade is interrupted, run it again with `takeOver`. It skips the
  * nodes that have the new version.
  *
+ * A rolling restart does not resume, but restarts every node again. A node gets the key shares only after it
+ * has reported the expected version, edition and seal; `keepUnsealed` may keep running, but checks none of
+ * these. At the end, every mount that worked before must have a running plugin.
+ *
+ * OpenBao 2.7 has removed the auth methods `ldap`, `kerberos` and `radius`, the secrets engines `ldap` and
+ * `openldap`, the seals `awskms`, `azurekeyvault`, `gcpckms`, `ocikms`, `alicloudkms` and `pkcs11`, and
+ * `file` storage. While 2.6 leads, one write to an LDAP mount would crash every 2.7 standby. OpenBao 2.3 and
+ * older do not report the type of an auto-unseal, so check it yourself.
+ *
  * Wire: `sys/seal-status`, `sys/leader`, `sys/health`, `sys/unseal`, `sys/wrapping/wrap`, and the paths that
  * follow.
  * Token: the policy `default`; read on `sys/storage/raft/configuration`, `sys/storage/raft/snapshot` and

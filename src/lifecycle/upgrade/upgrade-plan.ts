@@ -32,6 +32,8 @@ export interface UpgradePlan {
   /**
    * An administrator's login method, which is tested before and after the upgrade. With `to`, the default is
    * the caller's own session or token.
+   *
+   * Its credentials must work more than once, and its token must be allowed to write policies.
    */
   readonly admin?: AuthMethod | undefined;
   /** Accepts a cluster of fewer than three voters, which is unavailable during each restart. */
@@ -60,6 +62,8 @@ export interface UpgradeOptions {
   /**
    * Cleans up after an interrupted run: cancels a rekey in progress, and restarts one node that is down or
    * sealed.
+   *
+   * Once a node has the new version, that restart happens without this option too, except in a dry run.
    */
   readonly takeOver?: boolean | undefined;
 }

@@ -20,6 +20,15 @@ import { sweepUploads } from './sweep-uploads.ts';
  * writes, `lock` and `encryption`. If it does not, that write throws `UNSUPPORTED_BY_SERVER`. Retried: each
  * request and each part, up to 4 times.
  *
+ * The test leaves an object whose name begins with `_probe`, and its rejected requests appear in the server's
+ * log. Credentials that may not delete versions can only check that the bucket reports Object Lock.
+ * `rclone serve s3` needs `allowUnconditionalWrites`, and has no Object Lock.
+ *
+ * Nothing is written to disk, and an interrupted download resumes at the next byte. On a connection slower
+ * than 300 kB/s, raise `sinkTimeoutMs` of `takeBackup`. A backup aborts the incomplete uploads of killed
+ * runs: at once for this machine, and after 15 idle minutes for another. The store honors `HTTPS_PROXY`,
+ * `HTTP_PROXY` and `NO_PROXY`.
+ *
  * @throws {@link InvalidInputError} for an option that is invalid or unknown.
  *
  * @example

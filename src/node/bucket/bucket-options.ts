@@ -36,6 +36,10 @@ export interface BackupBucketOptions
   /**
    * The Object Lock retention of each new backup, from 1 second to 30 years. In `COMPLIANCE` mode, nobody can
    * shorten it.
+   *
+   * A store without this option also finds hidden versions if it has `s3:GetBucketObjectLockConfiguration`. A
+   * name that another tool wrote reads as its current version. If reading a backup back fails, its snapshot
+   * is already locked, and each retry adds one that pruning does not delete.
    */
   readonly lock?: { readonly mode: 'COMPLIANCE' | 'GOVERNANCE'; readonly forMs: number } | undefined;
   /**

@@ -20,6 +20,9 @@ import { redactPath, withoutPath } from './redact-path.ts';
  * disk. An existing file is never overwritten. Temporary files that a killed process left for the same path
  * are removed first.
  *
+ * The temporary file is a hidden `.partial` file. One that belongs to a running process is never removed, and
+ * a process on another machine counts as dead after 15 minutes without activity.
+ *
  * @throws {@link InvalidInputError} if the path already exists or the folder is not writable.
  * @throws {@link VaultError} `SNAPSHOT_NOT_TAKEN` if the disk fails. `cause.code` is Node's code, such as
  *   `ENOSPC` or `EROFS`. No file is left behind, unless the failure occurs after the file got its final name,

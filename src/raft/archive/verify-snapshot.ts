@@ -30,6 +30,14 @@ export interface VerifySnapshotOptions extends SnapshotReadOptions {
  * that it contains the same checksums. A damaged archive is reported in the verdict, not thrown. Reading
  * stops as soon as the rest cannot reveal anything more.
  *
+ * It accepts the four files in any order (see `usualOrder`) and any compression level, as servers do. It
+ * rejects an archive that expands to more than 64 times its size, beyond the first 64 MiB. A changed bit that
+ * decompresses to the same bytes, which is possible in Vault's snapshots, is detected only with
+ * `expectedSha256`.
+ *
+ * For a large file, pass `{ highWaterMark: 1 << 20 }` to `createReadStream`. In browsers, the checksums are
+ * several times slower unless you pass `hasher` and `crc32`.
+ *
  * @throws {@link InvalidInputError} if the source yields something other than bytes, or an option is invalid.
  * @throws {@link VaultError} `ABORTED` when `signal` is aborted. Errors of the source are rethrown unchanged.
  */

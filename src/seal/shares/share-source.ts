@@ -11,7 +11,7 @@ export interface HeldShare {
 export type KeyShare = string | Secret | HeldShare;
 
 /**
- * A source of key shares: an array, or an async iterable such as a hidden prompt, a key store or another
- * Vault. The next share is requested only while more are needed, and the iterator is closed at the end.
+ * A source of key shares: an array, or an async iterable such as `promptShares()` or `storedShares(store)`.
+ * The next share is requested only while more are needed, and the iterator is closed at the end.
  */
 export type ShareSource = readonly KeyShare[] | AsyncIterable<KeyShare>;
