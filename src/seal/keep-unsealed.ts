@@ -68,6 +68,9 @@ export interface KeepUnsealedOptions {
  * a node that is already sealed at the first poll, that is sealed while this process cannot reach it, or that
  * is sealed and stopped between two polls.
  *
+ * After SIGTERM, Vault's leader closes its port and reports `sealed` until it exits, which counts as a
+ * restart. A proxy in front of the node hides the closed port, so such a leader may be left sealed.
+ *
  * Shares that a node has rejected are sent again only after it restarts, or after five minutes if nobody else
  * is unsealing it. The result is a promise that also has `close()`. It keeps the process alive.
  *

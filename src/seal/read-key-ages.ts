@@ -29,7 +29,10 @@ export interface KeyAges {
   };
   /** `madeAt` is `undefined` unless a rekey has recorded the date, because servers do not keep it. */
   readonly shares: { readonly madeAt: Date | undefined };
-  /** The root tokens that are still valid, oldest first. There should be none. */
+  /**
+   * The root tokens that are still valid, oldest first. There should be none. The client's own token is left
+   * out.
+   */
   readonly rootTokens: readonly RootTokenInfo[];
 }
 

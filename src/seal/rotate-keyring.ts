@@ -18,6 +18,10 @@ export interface RotateKeyringOptions {
  * readable, and the key shares stay valid. A raft member that is down or sealed misses the new key;
  * `nextSteps` names it and says how to recover it.
  *
+ * Until that member is restarted, autopilot calls it healthy and an audit does not find it, but it cannot
+ * lead. On OpenBao it fails reads of new data with `no decryption key available for term`, and a client with
+ * several nodes fails over. Servers also rotate the key by themselves after about four billion encryptions.
+ *
  * Wire: `POST /sys/rotate`, `GET /sys/key-status`; then `GET /sys/leader` to each node. Token: update and sudo on
  * `sys/rotate`, read on `sys/key-status`; to name members that the client does not know, read on the raft configuration
  * and autopilot's state. Retried: the rotation only if nothing was sent.

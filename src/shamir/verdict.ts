@@ -39,7 +39,11 @@ export interface Agreement {
   readonly good: number[];
   /** The shares to leave out. With `probable`, they are only suspected to be wrong. */
   readonly bad: BadShare[];
-  /** How many of the shares compared may be wrong without making this verdict wrong. */
+  /**
+   * How many of the shares compared may be wrong without making this verdict wrong. With `m` distinct shares
+   * and a threshold of `k`, it is `m - k` if all compared shares agree, and otherwise half of that, rounded
+   * down. It is 0 for `probable`.
+   */
   readonly bound: number;
   /** The verdict as text for the operator. It gives positions, but no share bytes. */
   readonly summary: string;

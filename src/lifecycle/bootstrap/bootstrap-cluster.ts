@@ -38,7 +38,17 @@ export type { BootstrapEvent, BootstrapOptions, BootstrapStep } from './bootstra
  * Does a dry run of a bootstrap. It reports what a run would create or change, with old and new values, and
  * what the cluster has that is not in the plan. It sends only reads, apart from the login of `admin`.
  *
- * Token: one that can read and list everything that a plan can contain; see docs/bootstrap.md.
+ * It compares only the fields that the plan sets, so give a field its default, such as `token_period: 0`, to
+ * watch it. Equivalent spellings, such as `1h` and `3600` or a reordered list, are equal. It does not call
+ * `configure`, so what that creates counts as `unplanned`. It lints changed policies, but cannot tell whether
+ * the server accepts every value or whether the token may write. Every node must respond, one must be active,
+ * and the login spends one use of a limited secret_id.
+ *
+ * `nextSteps` warns if the plan removes this login's permission to write policies, which a real run does not
+ * prevent.
+ *
+ * Token: one that can read and list everything that a plan can contain; see docs/bootstrap.md. If the plan
+ * sets a `role_id`, it also needs read on that role's `role-id`.
  *
  * @throws {@link VaultError} `SEALED` when every node is sealed, `PERMISSION_DENIED` when something cannot be compared.
  */
@@ -56,7 +66,15 @@ export function bootstrapCluster(
  * it does only what is left. It reads the keys from the plan's key store, or takes them as `shares` and
  * `token`. It never initializes a new cluster if there is any sign of an existing one.
  *
+ * The node whose `id` sorts first is initialized, so of two concurrent callers only one succeeds. A run
+ * writes only what differs and deletes nothing, and a field that the plan omits keeps its value. It returns
+ * when every node can use what the plan created.
+ *
+ * `nextSteps` warns if the key store is outdated. That check needs raft and read on
+ * `sys/storage/raft/snapshot`; otherwise it misses a rekey that kept the number of shares.
+ *
  * With a storage backend other than raft, such as file or Consul, nodes are only unsealed and do not join.
+ * `autopilot` is then rejected, and so are several nodes with `file` or `inmem` storage.
  *
  * Token: none to begin with. Takes 20 to 40 s on three nodes, most of it autopilot's own stabilization time.
  *

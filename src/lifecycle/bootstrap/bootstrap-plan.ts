@@ -46,7 +46,10 @@ export interface BootstrapPlan {
    * The TLS settings with which joining nodes connect to the leader. With a private CA, set `leader_ca_cert`.
    */
   readonly join?: JoinPlan['tls'] | undefined;
-  /** The autopilot settings, which are applied before the other nodes join. */
+  /**
+   * The autopilot settings, which are applied before the other nodes join. Servers apply a setting that is
+   * reset to 0 only at the next election, so it stays in `changes` until then.
+   */
   readonly autopilot?: AutopilotUpdate | undefined;
   /**
    * Audit devices by path. OpenBao requires them to be declared in the server's configuration, so there they
@@ -55,7 +58,12 @@ export interface BootstrapPlan {
   readonly audit?: Readonly<Record<string, AuditRequest>> | undefined;
   /** ACL policies by name. */
   readonly policies?: Readonly<Record<string, string>> | undefined;
-  /** Secrets engines by path, for example `{ secret: { type: 'kv', options: { version: '2' } } }`. Later runs tune them. */
+  /**
+   * Secrets engines by path, for example `{ secret: { type: 'kv', options: { version: '2' } } }`. Later runs
+   * tune them. They set the description, lease TTLs, `listing_visibility`, and the lists of audit keys and
+   * headers, if the plan has them. If the server rejects that, the run continues and reports it in
+   * `nextSteps`.
+   */
   readonly mounts?: Readonly<Record<string, MountRequest>> | undefined;
   /** AppRole, by mount and role: `{ approle: { app: { token_policies: ['app'] } } }`. */
   readonly appRoles?: Readonly<Record<string, Readonly<Record<string, AppRoleRequest>>>> | undefined;
@@ -68,7 +76,8 @@ export interface BootstrapPlan {
   /**
    * Adds a break-glass login whose only permission is to generate a root token: the AppRole role `emergency`
    * on the mount `emergency`. `deliver` receives its credentials. OpenBao and Vault 2 require such a token in
-   * addition to the key shares.
+   * addition to the key shares. Its secret_id never expires, and its tokens last four hours. Without key
+   * shares, they can only start and cancel a root token generation.
    */
   readonly emergencyLogin?: boolean | undefined;
   /** Applies any further configuration. It is called on every run, so it should be idempotent. */
@@ -78,6 +87,11 @@ export interface BootstrapPlan {
    * Its token must be able to write policies and enable auth methods, which is verified before the root token
    * is revoked. After that, later runs call this function with an unauthenticated client, and do their work
    * as this administrator.
+   *
+   * The token must also be able to enable secrets engines and update the plan's roles. It must not be a child
+   * of the root token, which would revoke it too, and the login must be repeatable, so a single-use secret_id
+   * does not qualify. The verification only reads. If it fails, the run throws `NOT_CONVERGED` and keeps the
+   * root token.
    */
   readonly admin?: ((vault: VaultClient) => VaultClient | Promise<VaultClient>) | undefined;
   /**

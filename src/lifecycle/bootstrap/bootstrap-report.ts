@@ -24,11 +24,18 @@ export interface BootstrapReport {
    * True if the root token was revoked, by this run or an earlier one, and the server was seen to reject it.
    */
   readonly rootTokenRevoked: boolean;
-  /** What was created or changed. With `planOnly`, what a run would create or change. */
+  /**
+   * What was created or changed. With `planOnly`, what a run would create or change. It covers the
+   * initialization, members, autopilot, audit devices, mounts, policies, roles, secret IDs and the revocation
+   * of the root token.
+   */
   readonly changes?: readonly BootstrapChange[];
   /** The differences from the plan that a run cannot resolve. */
   readonly conflicts?: readonly Conflict[];
-  /** With `planOnly`: what the cluster has and the plan does not. A run never deletes it. */
+  /**
+   * With `planOnly`: what the cluster has and the plan does not. A run never deletes it. It omits built-in
+   * resources and the `datePolicy` of a rekey, and lists roles only for the plan's AppRole mounts.
+   */
   readonly unplanned?: readonly Subject[];
   /** The remaining manual steps, one sentence each. It is empty if there are none. */
   readonly nextSteps: readonly string[];

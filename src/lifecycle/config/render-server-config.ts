@@ -37,6 +37,10 @@ const settings: readonly (keyof ServerConfig)[] = [
  * metrics that need a token, and on OpenBao an audit log. The same input always produces the same text, and
  * it contains no secret. Sends no request.
  *
+ * It sets `performance_multiplier = 1` for faster elections. On Vault it sets `disable_mlock = true`, because
+ * raft's whole database would otherwise stay in memory. To add a top-level block, such as a plugin, append it
+ * to the result.
+ *
  * @throws {@link InvalidInputError} for a setting that is missing, unknown, or not supported by the product.
  *
  * @example

@@ -44,7 +44,8 @@ export interface ServerConfig {
   /**
    * Files for the audit log, or `stdout`. Two files on different disks are recommended. Required for OpenBao,
    * where `[]` means no audit log. Vault enables audit devices only through its API: use `audit` of
-   * `bootstrapCluster`.
+   * `bootstrapCluster`. The devices are named `file-1`, `file-2` and so on, and must be the same on every
+   * node: a node with another path logs `post-unseal setup failed` and cannot become active.
    */
   readonly auditFiles?: readonly string[] | undefined;
   /** Whether an uninitialized node joins the others by itself. Default `true`. */

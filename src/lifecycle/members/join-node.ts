@@ -55,6 +55,10 @@ export interface JoinOptions {
  *
  * The node is not a voter yet when this returns. Autopilot promotes it after it has been stable for a while.
  *
+ * To detect a duplicate `node_id` before the join, it sends the leader an invalid answer to each member's
+ * join challenge, so 400 responses on that path are expected. On OpenBao, with auto-unseal, or if a gateway
+ * blocks the path, a duplicate may be found only after the join.
+ *
  * Wire: `POST /sys/storage/raft/join`, `PUT /sys/unseal`, `GET /sys/storage/raft/configuration`. To check the
  * `node_id`, unless they are blocked: `POST /sys/storage/raft/bootstrap/answer`, `GET /sys/ha-status`. Token:
  * read on the configuration, for `member`. Retried: until `timeoutMs`.

@@ -24,7 +24,8 @@ export interface PassphraseHolder {
   /**
    * `true` prompts the holder twice on the terminal. Pass a function to obtain the passphrase in another way.
    * Either happens only when new keys are about to be generated. A passphrase must have at least 12
-   * characters.
+   * characters. A function is called once, so it should ask for confirmation itself. Encryption needs 256 MiB
+   * of memory for scrypt. Passphrases can be mixed with age keys, but not with PGP.
    */
   readonly passphrase: boolean | (() => string | Secret | Promise<string | Secret>);
 }

@@ -16,6 +16,10 @@ export interface KeyMark {
    * Identifies the set of key shares: equal generations have the same shares, and every rekey changes it. A
    * migration to auto-unseal or a new version of the KMS key changes its second half, although the shares
    * stay the same. Reading it requires raft storage and permission to take a snapshot.
+   *
+   * Its halves are hashes of two encrypted records in a snapshot. A rekey of unseal shares changes the first,
+   * and a rekey of recovery shares the second. A restart, a rehearsal, a rotation of the keyring or the root
+   * key, and a migration to Shamir change neither.
    */
   readonly generation?: string | undefined;
 }

@@ -15,7 +15,10 @@ export interface SealRestart {
 export interface SealMigrationPlan {
   /** The current seal type of the cluster, such as `shamir`. */
   readonly from: string;
-  /** The type of the new seal, such as `transit` or `awskms`. It must differ from `from`. */
+  /**
+   * The type of the new seal, such as `transit` or `awskms`. It must differ from `from`. To change the key of
+   * a seal and keep its type, migrate to Shamir and back.
+   */
   readonly to: string;
   /** The unseal key shares, or the recovery key shares of a cluster with auto-unseal. They stay valid. */
   readonly shares: ShareSource;

@@ -17,7 +17,8 @@ export interface RekeyPlan {
   readonly pgp_keys?: readonly string[] | undefined;
   /**
    * Stores the new shares. It must be empty, so that the current shares are not overwritten before the new
-   * ones are valid.
+   * ones are valid. A store that was already used resumes its rekey if the plan is unchanged. It is rejected
+   * if the scheme or the holders differ, or if the rekey has finished and `compromised` is set.
    */
   readonly keyStore?: KeyStore | undefined;
   /**
@@ -39,7 +40,8 @@ export interface RekeyPlan {
   /**
    * Set this if the current shares may be compromised. The rekey then first rotates the keyring and waits
    * about two minutes, so that the old shares and an old backup cannot decrypt later backups. Requires the
-   * permissions of `rotateKeyring`.
+   * permissions of `rotateKeyring`. An election restarts the wait, and `onProgress` reports `remainingMs`.
+   * Pause backups meanwhile, because in one taken during the run, the old shares can decrypt the new key.
    */
   readonly compromised?: boolean | undefined;
   /** Allows a scheme with a single share. If that share is lost, the cluster can never be unsealed again. */

@@ -15,7 +15,9 @@ export interface RekeyReport {
   readonly previousMark?: KeyMark | undefined;
   /**
    * The nodes that may have missed the rekey. Such a node needs the old shares once, or a second restart with
-   * auto-unseal. Nodes are listed by address, and also by ID if the client does not know all members.
+   * auto-unseal. Nodes are listed by address, and also by ID if the client does not know all members. That
+   * needs read on the raft configuration and autopilot's state. With auto-unseal, only a rekey with
+   * `compromised` lists nodes.
    */
   readonly missedNodes?: readonly string[];
   /** What is left to do, in order. */

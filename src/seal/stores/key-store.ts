@@ -40,11 +40,19 @@ export interface KeyStore {
   /**
    * Saves the keys, and returns only when they are durable and have been read back. It must be idempotent,
    * because procedures retry after a transient error, such as one with `retryable: true`.
+   *
+   * They retry up to five times with backoff, and start no retry after a minute. An error is also transient
+   * if it or its `cause` is named `TimeoutError`, has a Node.js code such as `ECONNRESET`, `EIO` or `EBUSY`,
+   * or has a `status` or `statusCode` of 408, 429, 500, 502, 503 or 504. If a retry is rejected, the keys
+   * count as saved only if `load` returns them.
    */
   save(keys: ClusterKeys): Promise<void>;
   /** Returns the stored keys, or `undefined` if there are none or only their holders can decrypt them. */
   load(): Promise<ClusterKeys | undefined>;
-  /** Records which cluster, seal and key generation the saved keys belong to. It never changes the keys. */
+  /**
+   * Records which cluster, seal and key generation the saved keys belong to. It never changes the keys. It is
+   * called after `save`, so the storage must stay available until the procedure returns.
+   */
   saveMark?(mark: KeyMark): Promise<void>;
   /** Returns the key generation of the saved keys, or `undefined` if it is unknown. */
   loadMark?(): Promise<KeyMark | undefined>;

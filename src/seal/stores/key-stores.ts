@@ -64,7 +64,8 @@ export class KeysNotStoredError extends VaultError {
  * A store that prompts people for passphrases runs after the others, and has no timeout.
  *
  * `load` compares the contents of the stores. It returns the keys if all non-empty stores agree, or if at
- * least `atLeast` do, and reports the others to `onProblem`.
+ * least `atLeast` do, and reports the others to `onProblem`. To fill a store that failed, call `store.save()`
+ * with the result.
  *
  * You can pass the promise of a store, such as `keyFile(path)` without `await`. A missing disk then counts as
  * one failed store, and the others continue.

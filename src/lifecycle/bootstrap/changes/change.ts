@@ -32,7 +32,8 @@ export type Fields = BootstrapChange['fields'];
 /** A difference from the plan that a bootstrap cannot resolve. */
 export interface Conflict extends Omit<BootstrapChange, 'action'> {
   /**
-   * True if a run throws because of it. Otherwise the run continues, and lists the message in `nextSteps`.
+   * True if a run throws because of it. Otherwise the run continues, and lists the message in `nextSteps`. A
+   * run that throws may already have applied other changes.
    */
   readonly stopsRun: boolean;
   readonly message: string;

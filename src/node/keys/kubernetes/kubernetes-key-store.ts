@@ -21,7 +21,7 @@ const markAnnotation = 'vault-lifecycle/mark';
  * `prepare` uses a dry run to verify that the secret can be created. If two callers save concurrently, one
  * succeeds and the other gets {@link KeysExistError}. `load` returns `undefined` only if Kubernetes reports
  * that the secret does not exist; a denied request is an error. The secret has one entry, `keys.json`, which
- * `keyFile` can read from a mounted volume.
+ * `keyFile` can read from a mounted volume. That entry may also hold the output of `operator init`.
  *
  * Wire: `/api/v1/namespaces/{namespace}/secrets`. Token: `create` on secrets, `get` on this one, and `patch`
  * to record the key generation. Retried: up to five times, after a network error, a timeout, 429, 5xx or a
