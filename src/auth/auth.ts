@@ -25,6 +25,8 @@ export class Auth {
   /**
    * Completes a login that requires a second factor, and returns the new token.
    *
+   * Each code works once, and after five wrong codes the server enforces a delay.
+   *
    * @example
    * ```ts
    * import { MfaRequiredError, VaultClient } from '@org/vault-lifecycle';

@@ -21,6 +21,10 @@ import type { SessionOptions } from './session-options.ts';
  *
  * The session does not keep the process alive, except while a request waits for a token.
  *
+ * The session also logs in again if its token is a batch token or has few uses left, if the server rejects a
+ * renewal, and if renewals have failed until 85 percent of the TTL. After a 403, it does not look up a batch
+ * token or a token with limited uses, and relies on the server's message instead.
+ *
  * @example
  * ```ts
  * import { appRole, openSession, VaultClient } from '@org/vault-lifecycle';

@@ -5,6 +5,10 @@ import type { LoginReason } from '../renewal/state.ts';
 /**
  * An event of a session, for logs and metrics. No event contains a token, a secret_id or a role_id. Tokens
  * are identified by their accessors.
+ *
+ * The `reason` of a login is `open`, `expiring`, `expired`, `lost`, `uses`, `renewal-refused`,
+ * `renewal-failing`, `changed` or `asked`. A wall clock that jumps ahead by more than 2 seconds counts as a
+ * suspend, and emits `clock-jumped`.
  */
 export type SessionEvent =
   | {

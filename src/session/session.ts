@@ -47,6 +47,8 @@ export interface Session<Client = VaultClient> extends AsyncDisposable {
    * Waits for running requests, then revokes the token, and with it its leases. A batch token or a token that
    * you supplied stays valid, so the leases of each `LeaseSet` of this session are revoked instead. Later
    * requests throw `SESSION_CLOSED`. May be called more than once.
+   *
+   * `await using` and the `signal` option of the session call it too.
    */
   close(options?: CloseOptions): Promise<void>;
 }

@@ -44,6 +44,14 @@ const metadataService = 'gcp: the metadata service';
  * which is read for every login, it signs a JWT locally. With `serviceAccount`, Google signs the JWT.
  * Otherwise it requests an identity token from the metadata service.
  *
+ * A key file and `serviceAccount` need a role of type `iam`. An identity token needs a `gce` role, or an
+ * `iam` role whose `max_jwt_exp` allows one hour. For a JWT from another source, use
+ * `jwt({ mount: 'gcp', role, jwt })`.
+ *
+ * A failed connection, a timeout, 408, 429 and 5xx from the provider are retried by the session. Requests to
+ * `signJwt` honour `HTTPS_PROXY` and `NO_PROXY`. Their access token comes from the metadata service, which is
+ * never reached through a proxy.
+ *
  * Wire: `POST /auth/{gcp}/login`. Token: none. Retried: by the session.
  *
  * @example

@@ -15,6 +15,11 @@ export interface CachedReadOptions<Data> extends CallOptions {
    * It is not used if the server denies the read or has no such secret, nor for a configuration error such as
    * a wrong auth mount. If the fallback fails too, the cache emits an event, and the read waits for the
    * server.
+   *
+   * The 5 seconds start again after a login. A lockout, an expired server certificate and a wrong host name
+   * or port count as outages. So does a rejected login, because the server also rejects logins when it cannot
+   * reach Kubernetes, a JWKS URL or LDAP, unless the response names a missing auth mount, an invalid role,
+   * secret_id or `userpass` password, or a missing second factor.
    */
   readonly fallback?: Data | (() => Data | Promise<Data>) | undefined;
 }

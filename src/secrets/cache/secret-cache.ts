@@ -35,6 +35,8 @@ import { isOutage, isUnavailable, Outage, type RunningRead, watchReachability } 
  *   cleared when the session closes.
  * - Only a request in flight keeps the process alive. `close()` aborts those.
  *
+ * A cached version is never replaced by an older one from a lagging standby.
+ *
  * @example
  * ```ts
  * import { appRole, openSession, VaultClient } from '@org/vault-lifecycle';

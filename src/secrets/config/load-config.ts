@@ -24,6 +24,9 @@ export interface LoadConfigOptions<Config> extends PollOptions {
    * The configuration to start with, in place of all secrets, if the server is down or does not respond for 5
    * seconds. As for a cached read, it is an object, a function, or `fallbackFile` from `./node`. It is
    * validated with the schema.
+   *
+   * While it is in use, the state is `degraded`. If the fallback fails too, that is reported, and the
+   * server's response or error decides the result.
    */
   readonly fallback?: object | (() => object | Promise<object>) | undefined;
   /** Whether to poll for changes. Default false. */
@@ -63,6 +66,9 @@ interface Start<Config> {
  * Reads several KV secrets concurrently, merges them, and validates the result with a schema. With `watch`,
  * it polls for changes, and keeps the last good configuration through outages and invalid updates. It does
  * not keep the process alive.
+ *
+ * Polls go to the active node. Do not declare the result with `await using` in a module that exports it,
+ * because it would be closed as soon as the module has loaded.
  *
  * Wire: `GET /sys/internal/ui/mounts/{path}` once for each secret, then as {@link watchSecret}. Token: read.
  * Retried: yes.

@@ -76,6 +76,13 @@ export async function copyFolder(
  * Servers have no conditional delete. In version 1 and with `purge`, a write between the last check and the
  * delete is lost, so stop other writers first.
  *
+ * - Without `purge`, the name of a moved secret stays in the lists of KV v2.
+ * - `purge` keeps a secret whose `custom_metadata` the target lacks, and lists it in `left`. If a purge is
+ *   interrupted, the next run lists the secret as `skipped`; remove it with `deleteMetadata`.
+ * - A path that names a single secret is rejected, and so is moving an empty folder to an empty target. If
+ *   the target has secrets, an earlier run may have moved them: `done` is then empty, and `nextSteps` says
+ *   so.
+ *
  * Token: also update on `delete/` at the source; with `purge`, delete on `metadata/` too; in version 1,
  * delete.
  */

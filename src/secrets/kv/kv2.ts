@@ -45,7 +45,15 @@ export interface Kv2ReadOptions extends CallOptions {
   readonly version?: number | undefined;
 }
 
-/** A KV version 2 engine, from `vault.kv(mount)`. It keeps older versions of a secret. */
+/**
+ * A KV version 2 engine, from `vault.kv(mount)`. It keeps older versions of a secret.
+ *
+ * - An integer of 2^53 or more in a response is returned as a `bigint`. KV v2 stores numbers as doubles, so
+ *   it has rounded such a number already. KV v1 stores a `bigint` exactly.
+ * - A path with an invisible character, such as a zero-width space, is rejected with its position.
+ * - `wrapTtl` is rejected by methods that return data. To wrap a secret, call
+ *   `vault.read('secret/data/app', {}, { wrapTtl: '5m' })`.
+ */
 export class Kv2 {
   readonly #requester: Requester;
   readonly #mount: string;
@@ -114,6 +122,9 @@ export class Kv2 {
    * Writes a new version of a secret. All its old data is replaced.
    *
    * Before the first write to a mount, the client looks up the version of the engine.
+   *
+   * A value with a `toJSON` method, such as a `Date`, is stored as its result, and an `undefined` field is
+   * omitted. With `cas_required` on the secret or the engine, the server rejects writes without `cas`.
    *
    * Wire: `POST /{kv2}/data/{path}`. Token: create or update. Retried: yes. If a response is lost, this reads
    * the secret to find out whether the write was applied. Without the permission to read, the write then
@@ -218,8 +229,12 @@ export class Kv2 {
   }
 
   /**
-   * Returns the names of secrets and folders; folders end in a slash. Wire: `LIST /{kv2}/metadata/{path}`.
-   * Token: list. Retried: yes.
+   * Returns the names of secrets and folders; folders end in a slash.
+   *
+   * The list is complete even if an OpenBao policy sets a `pagination_limit`. Pass `after` and `limit` to
+   * read it in pages.
+   *
+   * Wire: `LIST /{kv2}/metadata/{path}`. Token: list. Retried: yes.
    */
   async list(path = '', options: ListOptions = {}): Promise<readonly string[]> {
     checkOptions(options, { kv: true, rejects: ['wrapTtl'] });

@@ -38,6 +38,9 @@ interface WatchedSecret<Data> {
  *
  * The watch keeps the process alive until you close it, its signal fires, or its session closes.
  *
+ * Polls go to the active node. The data is also read while the secret is missing or has a deletion time. If
+ * `onChange` throws, it is not called again for that change.
+ *
  * Wire: `GET /{kv2}/metadata/{path}` for each poll, and the data only after a change. Token: read on both. In
  * version 1, or if the metadata is denied, each poll reads the data and sees only the newest state.
  * Retried: yes, and at the next poll.

@@ -21,6 +21,10 @@ export interface AppRoleMethodOptions {
  * fail without a request. The exception is a new secret_id from a function, which is retried once after a
  * second, because an OpenBao standby may not have replicated it yet.
  *
+ * `role_id` and `secret_id` are accepted too, so you can pass what the server returned. A missing auth mount
+ * gets the same response as a locked role. To distinguish them, a denied login is followed by one without a
+ * role_id, which cannot cause a lockout.
+ *
  * @example
  * ```ts
  * import { appRole, openSession, VaultClient } from '@org/vault-lifecycle';

@@ -43,6 +43,8 @@ export function userpass(options: PasswordMethodOptions): AuthMethod {
  * password is never sent again, so that the account is not locked. If the directory is unreachable, the
  * session retries later.
  *
+ * Vault also reports a wrong password if its own search in the directory fails.
+ *
  * Wire: `POST /auth/{ldap}/login/{username}`. Token: none. Retried: by the session.
  */
 export function ldap(options: PasswordMethodOptions): AuthMethod {

@@ -66,7 +66,11 @@ export class FakeCluster<F extends FakeFlavor = Flavor> extends Fake<F> {
     return active && this.#handle(active);
   }
 
-  /** Adds an uninitialized node. It does not join the cluster automatically. */
+  /**
+   * Adds an uninitialized node. It does not join the cluster automatically.
+   *
+   * It has the flavor that the cluster was created with.
+   */
   add(): FakeClusterNode {
     this.world.life.check('add');
     const { id, url } = placeOf(this.world.nodes.length, this.#basePort);
@@ -102,6 +106,19 @@ export class FakeCluster<F extends FakeFlavor = Flavor> extends Fake<F> {
 
   /**
    * Restarts a node with its existing data. It comes back sealed, unless it uses auto-unseal.
+   *
+   * The process ends as with {@link kill}, so step the leader down first. Upgrades behave as on real
+   * clusters:
+   *
+   * - Autopilot reports a restarted node as healthy, and with its old version until it is unsealed.
+   *   `sys/version-history` lists a version once it has been active.
+   * - OpenBao 2.7 lists an `ldap`, `radius` or `kerberos` mount, but responds with `backend is nil`. If an
+   *   active 2.6 node writes to such a mount, every 2.7 standby crashes.
+   * - OpenBao 2.7 does not start with a cloud or PKCS#11 seal. Pass `seal` again to simulate the plugin.
+   * - While 2.7 is active, a 2.6 standby ignores `X-Vault-Index`. On data where 2.7 has been active, 2.6
+   *   unseals but never becomes active.
+   * - Once Vault 2 is active, a rekey and root token generation need a token, and `agent-registry/` and
+   *   `default-ceiling` appear. Vault 1.21 still runs on that data, but `agent-registry/` does not work.
    *
    * @param changes - `flavor` installs another version of the same product. `seal` and `previousSeal` replace
    *   the seals in the node's configuration, for a seal migration; `seal` defaults to Shamir. If only
@@ -205,6 +222,9 @@ export class FakeCluster<F extends FakeFlavor = Flavor> extends Fake<F> {
    * Makes a standby lag behind the leader, by a number of writes or by a duration such as `'2s'`. `Infinity`
    * freezes its data at the current state, and 0 or `heal()` removes the lag. OpenBao standbys serve reads
    * from this stale data, and validate writes against it.
+   *
+   * By default, the newest write reaches a standby after 100 ms on `clock`, or together with the next write.
+   * After a restore, a standby keeps its old policies and mounts until it is sealed, restarted or elected.
    */
   lag(id: string, behind: number | string): void {
     checkArgument('lag behind', behind, aLag);

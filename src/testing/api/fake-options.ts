@@ -12,6 +12,9 @@ export interface FakeOptions<F extends FakeFlavor = Flavor> {
   readonly seed?: number | string;
   /**
    * Returns the current time in milliseconds since the epoch. Default `Date.now`, so that fake timers work.
+   *
+   * Like a real server, the fake rounds the remaining TTL of a token, so a new token of one hour may report
+   * 3599. To compare it exactly, return a whole second: `() => Date.UTC(2030, 0, 1)`.
    */
   readonly now?: () => number;
   /**

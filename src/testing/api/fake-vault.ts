@@ -21,6 +21,10 @@ export interface FakeKeys {
 
 /** A fake Vault or OpenBao server that runs in this process. */
 export class FakeVault<F extends FakeFlavor = Flavor> extends Fake<F> {
+  /**
+   * A `fetch` that serves only {@link url} and paths without a host. Any other origin fails with
+   * `ECONNREFUSED`.
+   */
   readonly fetch: typeof globalThis.fetch;
   readonly keys: FakeKeys;
   readonly #node: FakeNode;
@@ -118,6 +122,24 @@ export function checkShares(
  * Connect to it with `vault.fetch`, with `vault.transport` for the client, with `vault.agent()` for
  * `node:http`, through MSW, or on a real port after `vault.listen()`. Control time with `vault.clock`, and
  * inject failures with `vault.faults`.
+ *
+ * The fake differs from real servers in these details:
+ *
+ * - Settings are validated, and an invalid one is rejected with the server's message or
+ *   `UNSUPPORTED_BY_FAKE`. Connection details are checked only for PostgreSQL and MySQL, and templates only
+ *   for common mistakes.
+ * - Unsupported options include Kubernetes' `bound_service_account_namespace_selector`, a quota's `role`,
+ *   SSH's `key_type: otp`, and PKI's `enable_templating` and `permitted_dns_domains`.
+ * - TOTP is the only second factor, and the `X-Vault-MFA` header is unsupported. `admin-generate` returns the
+ *   key in `url`, and an empty `barcode`. Compute the codes for `clock.now()`.
+ * - PGP keys must be of version 4, with RSA, Curve25519, NIST, brainpool or secp256k1. They expire on the
+ *   fake's clock.
+ * - `sys/metrics` has gauges for the active and unsealed state, mounts and leases, but none for memory,
+ *   threads or durations. `sys/host-info` describes a fictional machine, and `sys/internal/specs/openapi`
+ *   lists what the fake serves.
+ * - As Vault 2, a rekey and root token generation always need a token, because there is no
+ *   `enable_unauthenticated_access`. A role's `alias_metadata` and an alias's `external_id` and `issuer` are
+ *   unsupported.
  */
 export function createFakeVault<F extends FakeFlavor = Flavor>(
   options?: FakeVaultOptions<F>,

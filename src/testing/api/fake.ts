@@ -172,6 +172,10 @@ export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
    * If the path is inside a mount, such as `identity/oidc`, the handler serves that path and everything below
    * it, and the fake serves the rest. An existing mount keeps its type, description, options and TTLs.
    *
+   * If the handler throws, the call rejects with that error. If the code under test mounts a type that the
+   * server does not ship with, stub it first, and accept the mount request with
+   * `faults.on({ path: 'sys/mounts/mine' }).respond(204)`.
+   *
    * @throws {@link InvalidInputError} if the path is taken, or if no node is active.
    */
   stubEngine(path: string, engine: StubEngine | StubHandler): void {
@@ -194,6 +198,9 @@ export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
    * Returns an agent for `http.request`, `https.request` and libraries built on them, such as axios, got and
    * node-vault. It connects to this fake in memory, without opening a port. `options` are those of
    * `http.Agent`.
+   *
+   * It serves `http:` and `https:` URLs without TLS. node-vault takes it as `requestOptions.httpAgent` from
+   * 0.11.1 on, and as `requestOptions.agent` up to 0.10.9. For the versions in between, use {@link listen}.
    */
   agent(options: AgentOptions = {}): Agent {
     this.world.life.check('agent');
@@ -203,6 +210,10 @@ export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
   /**
    * Listens on 127.0.0.1, with one port per node, until you call `close()` or dispose the fake. While it
    * listens, `url`, redirects and `sys/leader` use these ports. Killing a node closes its port.
+   *
+   * The fake parses HTTP as Go's server does: it accepts bare line feeds and continued header lines, and
+   * prefers chunked encoding to a length. Malformed requests get Go's errors, and do not appear in
+   * `requests`.
    *
    * @throws {@link InvalidInputError} if a port is in use, or if certificate and key do not match.
    */
