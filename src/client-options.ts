@@ -26,16 +26,34 @@ export interface VaultClientOptions {
   readonly nodes?: readonly string[] | undefined;
   /** The token that is sent with every request. A session (`openSession`) obtains its own tokens instead. */
   readonly token?: string | Secret | undefined;
+  /**
+   * The namespace of every request. `''` and `'root'` are the root namespace. Health, init status, metrics and
+   * raft exist only in the root namespace, and are read there.
+   *
+   * Vault's community edition ignores namespaces, so the client checks `sys/health` once, and throws
+   * `UNSUPPORTED_BY_SERVER` there. While that check fails because of an outage, reads proceed, and writes are
+   * retried and then fail with `unsent: true`. If a gateway or a mock blocks the check, all requests proceed.
+   */
   readonly namespace?: string | undefined;
   /**
    * Headers that are sent with every request, for example `Authorization` for a gateway in front of the
    * servers, or your own `User-Agent`. A header that is passed to a call replaces the one with the same name.
+   * Every address in `nodes` or `withNodes` receives them. The token and namespace headers are rejected, because
+   * they have their own options. On Node, the default `User-Agent` is `vault-lifecycle/VERSION`.
    */
   readonly headers?: Readonly<Record<string, string | Secret>> | undefined;
   /**
    * The read consistency: how recent a response from a standby must be. With `own-writes` (default), it
    * includes all earlier writes of this client and of the clients derived from it. With `leader`, it also
    * includes the writes of others. With `any`, the node responds from the data that it has.
+   *
+   * After a write, OpenBao 2.7 and Vault Enterprise are sent the index of that write (Enterprise for one
+   * minute). With OpenBao 2.5 and 2.6, the client finds the active node with `sys/health` and `sys/leader`,
+   * which is not possible behind a load balancer. `any` avoids these requests. Standbys also check writes, such
+   * as check-and-set, against their own data.
+   *
+   * Watches, folder moves and wrapped responses use `leader`. Snapshots and requests about a single node use
+   * the data of that node.
    */
   readonly reads?: Reads | undefined;
   /**

@@ -171,6 +171,9 @@ export class VaultClient implements Requester {
   /**
    * Lists any path, as `vault list` does. Unless you pass `limit`, `data.keys` contains all names, even under
    * a `pagination_limit`. It is empty if there are none. Retried: yes.
+   *
+   * @throws {@link PermissionDeniedError} if the pages cannot be joined into a complete list, which happens
+   *   with a `pagination_limit` of 1, and for the accessors of secret IDs.
    */
   list<Info = unknown>(path: string, fields?: object, options?: PathOptions): Promise<Envelope<Keys<Info>>> {
     return callPath(this, 'list', path, fields, options);
@@ -267,7 +270,7 @@ export class VaultClient implements Requester {
   ): never;
   /**
    * Sends a request to a known route and returns the response body. Use it for routes that have no method of
-   * their own.
+   * their own. With `query` or `wrapTtl`, a list is not paginated.
    *
    * @example
    * ```ts

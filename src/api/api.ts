@@ -40,7 +40,9 @@ type MountArgument<Name> = Name extends 'sys' | 'identity' | 'cubbyhole' | 'auth
  *
  * The verbs are those of the command line: `read`, `list`, `write`, `patch` and `delete`. Path parameters and
  * fields go into one object. The server's result is in `data`, or in `auth` for a login. If only some servers
- * support an operation, the type of its options names them: `OnlyOn<'openbao-2.7.2'>`.
+ * support an operation, the type of its options names them: `OnlyOn<'openbao-2.7.2'>`. `+ent` stands for
+ * Vault Enterprise. The types come from the servers' OpenAPI documents and from recorded responses, and `data`
+ * is `unknown` where neither describes it.
  *
  * Token: the client's. Retried: reads; writes, and reads that create something such as `creds/`,
  * only when the request was not sent.

@@ -52,7 +52,10 @@ export interface TransportResponse {
  */
 export type Transport = (request: TransportRequest) => Promise<TransportResponse>;
 
-/** Certificates and keys as PEM strings. */
+/**
+ * Certificates and keys as PEM strings, not paths. The text may be indented, on one line, or have `\n` in place
+ * of line breaks. An expired client certificate is only an error if the server rejects it.
+ */
 export interface TlsOptions {
   /** The CA certificates to trust, instead of the public ones. */
   readonly ca?: string | readonly string[] | undefined;

@@ -16,6 +16,9 @@ export interface Snippet {
 
 const importLine = /^(?:import|declare)\b[\s\S]*?;(?: \/\/.*)?$/gm;
 
+/** A block that begins with a comment such as `// app.mts` is a complete file, which other blocks can import. */
+const fileName = /^\/\/ ([\w.-]+\.mts)\n/;
+
 /** Imports and declarations stay on top. The rest is in a function, so that it may declare a given name again. */
 function moduleOf({ code, given = '' }: Snippet): string {
   const imports = code.match(importLine) ?? [];
@@ -28,7 +31,10 @@ function moduleOf({ code, given = '' }: Snippet): string {
 export function errorsOf(snippets: readonly Snippet[], earlier?: ts.Program): string[] {
   const options = compilerOptions();
   const texts = new Map(
-    snippets.map((snippet, index) => [join(root, `snippet-${index}.ts`), moduleOf(snippet)] as const),
+    snippets.map((snippet, index) => {
+      const name = fileName.exec(snippet.code)?.[1];
+      return [join(root, name ?? `snippet-${index}.ts`), name ? snippet.code : moduleOf(snippet)] as const;
+    }),
   );
   // Documents show this package, and it is not a dependency.
   const others = join(root, 'other-packages.d.ts');

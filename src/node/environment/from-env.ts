@@ -24,6 +24,11 @@ import { tlsFromEnv } from './tls-from-env.ts';
  * `SKIP_VERIFY`, `CLIENT_TIMEOUT`, `MAX_RETRIES`, `HEADERS`, `PROXY_ADDR` and `HTTP_PROXY`. Without a prefix,
  * it reads `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`. See `docs/connections.md` for details.
  *
+ * The variables without a prefix may be in lower case, and never apply to loopback addresses, whereas
+ * `PROXY_ADDR` does. The file in `TOKEN_PATH` may be missing, and may have up to 64 kB. Certificate and key files
+ * may have up to 16 MB, and a certificate may be in DER. Text files may be UTF-8 or UTF-16. `CAPATH` includes
+ * subfolders. A `CLIENT_TIMEOUT` of 0 selects the default.
+ *
  * @param options - Transport settings that have no environment variable, as in
  *   `fromEnv(process.env, { useNodeHttp: true })`.
  * @throws {@link InvalidInputError} if no address is set, or if a variable is invalid or is only supported by

@@ -16,7 +16,12 @@ export interface NodeTransportOptions {
   readonly proxy?: string | Secret | ((address: string) => string | Secret | undefined) | undefined;
   /**
    * Sends every request with `node:http`. By default, JSON requests use this package's own, faster HTTP/1.1
-   * client, unless a tracer or a mock is detected in the process.
+   * client, unless a tracer or a mock is detected in the process. Streams, and requests to `http://`
+   * addresses through a proxy, always use `node:http`.
+   *
+   * A tool is detected if it subscribes to the diagnostics channels of `node:http`, or replaces `request` of
+   * `node:http(s)`, `addRequest` of `Agent`, `end`, `onSocket` or `_storeHeader` of `ClientRequest`, or
+   * `connect` of `node:net`, `node:tls` or `Socket`.
    */
   readonly useNodeHttp?: boolean | undefined;
 }
@@ -24,6 +29,13 @@ export interface NodeTransportOptions {
 /**
  * Creates the transport for Node, which keeps connections alive and supports a private CA, mutual TLS, a
  * custom server name, proxies and Unix sockets. Clients on Node use this transport by default.
+ *
+ * A connection is not reused after 60 s, or after 20 to 40 s without a request. All connections to an address
+ * are replaced after a timeout, a sealed node, a missing leader, or status 307, 408, 502, 503 or 504.
+ * Requests in flight continue. Uploads wait up to a second for `100 Continue`, which a mock may not send.
+ *
+ * The package's HTTP/1.1 client rejects a response with conflicting lengths, an unrequested transfer coding,
+ * or more than 16 KB of headers.
  */
 export function nodeTransport(options: NodeTransportOptions = {}): Transport {
   const { tls, maxSockets, proxy, useNodeHttp } = options;

@@ -56,7 +56,7 @@ for (const [from, to] of upgrades) {
         const { staleReads } = await underLoad(new VaultClient({ address: proxy.address }), login, () =>
           upgradeCluster(upgrader, plan),
         );
-        // docs/connections.md: behind a balancer, standbys of OpenBao 2.6 can return old data.
+        // docs/failover.md: behind a balancer, standbys of OpenBao 2.6 can return old data.
         if (product === 'vault') expect(staleReads).toBe(0);
         expect(await versionsOf(upgrader)).toEqual([version, version, version]);
       });

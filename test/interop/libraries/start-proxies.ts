@@ -1,4 +1,4 @@
-/** Starts real proxies on loopback, with the configurations of docs/connections.md. */
+/** Starts real proxies on loopback, with the configurations of docs/failover.md. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -60,9 +60,9 @@ export function startBaoProxy(cluster: ServerCluster, balancer: RunningProxy): P
 }
 
 function documented(language: string, { nodes }: ServerCluster, balancer: string): string {
-  const page = readFileSync(new URL('../../../docs/connections.md', import.meta.url), 'utf8');
+  const page = readFileSync(new URL('../../../docs/failover.md', import.meta.url), 'utf8');
   const block = page.split(`\`\`\`${language}\n`)[1]?.split('```')[0];
-  if (block === undefined) throw new Error(`docs/connections.md has no ${language} block`);
+  if (block === undefined) throw new Error(`docs/failover.md has no ${language} block`);
   return block.replaceAll(/10\.0\.0\.(\d):8200/g, (_, number) =>
     number === '9' ? balancer : new URL(nodes[number - 1]?.address ?? '').host,
   );
