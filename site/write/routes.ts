@@ -12,7 +12,7 @@ Find the method for a path that you know from the API pages, a policy or an audi
 [\`api\`, \`vault.read\` and \`vault.write\`](./api.md).
 
 **Token** is what the token's policy must allow. **Retried** says whether the client
-[sends the request again](./connections.md#retries) after a failure. \`{kv2}\`, \`{approle}\` and the like stand for the
+[sends the request again](./failover.md#retries) after a failure. \`{kv2}\`, \`{approle}\` and the like stand for the
 path of a mount.
 
 \`sysKeys(vault)\` has the calls of \`sys/rekey\` also as \`rotate.root\`, \`rotate.recovery\` and \`rekeyRecoveryKey\`,
