@@ -60,7 +60,7 @@ function metricsOf(status: WatchStatus): readonly Metric[] {
   const reporting = members.filter(([, { last_index }]) => last_index > 0);
   const count = (type: string): number => problems.filter(problem => problem.type === type).length;
   return [
-    ['last_look_timestamp_seconds', 'When the watch last looked.', [[Date.parse(at) / 1000]]],
+    ['last_look_timestamp_seconds', 'The time of the last poll.', [[Date.parse(at) / 1000]]],
     ['cluster_info', 'The id of the cluster.', clusterId === null ? [] : [[1, { cluster_id: clusterId }]]],
     [
       'problems',

@@ -7,7 +7,10 @@ export interface HeldShare {
   readonly share: string | Secret;
 }
 
-/** One key share: hex or base64, as the server returned it. */
+/**
+ * One key share: hex or base64, as the server returned it. It may be in quotes, or be a whole line of
+ * `operator init` with its label.
+ */
 export type KeyShare = string | Secret | HeldShare;
 
 /**

@@ -131,6 +131,11 @@ export class Kv2 {
    * fails. After a timeout, only a write with `cas` is retried. A lost write cannot be distinguished from
    * equal data that another client wrote at the same time, so include the owner's id in a lock.
    *
+   * The search for a lost write takes up to a second, and each of its reads costs a use-limited token one
+   * use. The write fails with `unsent: false` if a version of that time was deleted or pruned, or if equal
+   * data was written in the second before the call. The clocks of the nodes must agree within a second. A
+   * lost write whose metadata another client has deleted is retried.
+   *
    * @throws {@link InvalidInputError} if JSON would change the data. `where` is the path of the field.
    * @throws {@link InvalidRequestError} `CHECK_AND_SET_FAILED` if `cas` is not the newest version.
    */
