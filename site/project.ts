@@ -21,13 +21,12 @@ export const manifest = JSON.parse(textOf('package.json')) as {
 export const address = new URL(manifest.homepage);
 export const repository = manifest.repository.url.replaceAll(/^git\+|\.git$/g, '');
 
-/** What users can import, each with its source file and the name of its reference page. */
+/** What users can import, each with its source file. */
 export const subpaths = Object.entries(manifest.exports).flatMap(([subpath, { types }]) =>
   types === undefined
     ? []
     : {
         specifier: manifest.name + subpath.slice(1),
         source: join(root, types.replace('dist/', 'src/').replace('.d.ts', '.ts')),
-        page: subpath === '.' ? 'client' : subpath.slice(2).replaceAll('/', '-'),
       },
 );

@@ -3,7 +3,7 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { pagesFolder } from './project.ts';
 import { manualPages } from './write/manual.ts';
-import { writeReference } from './write/reference.ts';
+import { writeReference } from './write/reference/index.ts';
 import { routesPage } from './write/routes.ts';
 
 rmSync(pagesFolder, { recursive: true, force: true });

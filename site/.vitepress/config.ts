@@ -49,8 +49,9 @@ export default defineConfig({
   },
   themeConfig: {
     nav: [
+      { text: 'Guides', link: '/' },
       { text: 'Examples', link: '/examples' },
-      { text: 'Reference', link: '/reference/' },
+      { text: 'Reference', link: '/reference/', activeMatch: '^/reference/' },
       { text: 'Routes', link: '/routes' },
       { text: 'Errors', link: '/errors' },
       { text: manifest.version, link: '/changelog' },
@@ -62,8 +63,12 @@ export default defineConfig({
       provider: 'local',
       options: {
         miniSearch: {
-          // Guides come before the reference, which has ten times as many sections.
-          searchOptions: { combineWith: 'AND', boostDocument: id => (id.includes('/reference/') ? 0.5 : 1) },
+          searchOptions: {
+            combineWith: 'AND',
+            // The reference has ten times as many sections as the guides. Its types come last.
+            boostDocument: id =>
+              /\/reference\/[^/]+\/#/.test(id) ? 0.3 : id.includes('/reference/') ? 0.6 : 1,
+          },
         },
       },
     },

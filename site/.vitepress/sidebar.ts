@@ -1,40 +1,42 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { DefaultTheme } from 'vitepress';
-import { manifest, pagesFolder, subpaths } from '../project.ts';
+import { pagesFolder } from '../project.ts';
+import { type Task, tasks } from '../tasks.ts';
 
 const pages = readdirSync(pagesFolder)
   .filter(name => name.endsWith('.md'))
   .map(name => name.slice(0, -'.md'.length));
+const fileOf = (page: string): string => join(pagesFolder, `${page}.md`);
 const startingWith = (prefix: string): string[] => pages.filter(page => page.startsWith(prefix));
 
-/** A page that no group names appears under "More". */
+/** The guides by reader. A page that no group names appears under "More". */
 const groups: Readonly<Record<string, readonly string[]>> = {
-  Start: [
-    'index',
-    'install',
+  Start: ['index', 'getting-started', 'install', 'troubleshooting'],
+  Services: [
     'calls',
     'secrets',
     'load-config',
     'service',
     'logins',
-    'connections',
-    'transport',
-    'testing',
-  ],
-  'Engines and access': [
+    'tokens',
+    'database',
+    'database-libraries',
     'transit',
     'certificates',
-    'database',
-    'tokens',
-    'policies',
-    'administration',
+    'connections',
+    'failover',
+    'tls',
+    'transport',
     'api',
   ],
-  'Run a cluster': [
+  Tests: ['testing'],
+  Operators: [
     'configuration',
     'bootstrap',
     'adopting',
+    'administration',
+    'policies',
     'members',
     'upgrade',
     'watch',
@@ -42,39 +44,54 @@ const groups: Readonly<Record<string, readonly string[]>> = {
     'audit-log',
     'backup',
     'buckets',
+    'snapshots',
     'recover-secrets',
     'recovery',
     'keys',
     'key-stores',
-    'snapshots',
     'shamir',
   ],
-  'Look up': ['errors', 'findings', 'routes'],
-  Migrate: startingWith('from-'),
+  Reference: ['reference/index', 'routes', 'errors', 'findings'],
+  Migration: startingWith('from-'),
   Examples: ['examples', ...startingWith('example-')],
-  Project: ['releases', 'changelog', 'security', 'fidelity', 'benchmarks'],
+  Project: ['releases', 'changelog', 'security', 'benchmarks'],
 };
 
 function itemOf(page: string): DefaultTheme.SidebarItem {
   if (page === 'index') return { text: 'Overview', link: '/' };
-  const [, title = page] = /^# (.*)/m.exec(readFileSync(join(pagesFolder, `${page}.md`), 'utf8')) ?? [];
+  if (page === 'reference/index') return { text: 'Functions and classes', link: '/reference/' };
+  const [, title = page] = /^# (.*)/m.exec(readFileSync(fileOf(page), 'utf8')) ?? [];
   return { text: title.replaceAll('`', '').replaceAll('<', '&lt;'), link: `/${page}` };
 }
 
 const named = Object.values(groups).flat();
 
-export const sidebar: DefaultTheme.SidebarItem[] = [
-  ...Object.entries({ ...groups, More: pages.filter(page => !named.includes(page)) })
-    .map(([text, group]) => ({ text, items: group.filter(page => pages.includes(page)).map(itemOf) }))
-    .filter(({ items }) => items.length > 0),
-  {
-    text: 'Reference',
-    items: [
-      { text: 'By task', link: '/reference/' },
-      ...subpaths.map(({ specifier, page }) => ({
-        text: specifier.replace(`${manifest.name}/`, '…/'),
-        link: `/reference/${page}`,
-      })),
-    ],
-  },
-];
+const guides = Object.entries({ ...groups, More: pages.filter(page => !named.includes(page)) })
+  .map(([text, group]) => ({ text, items: group.filter(page => existsSync(fileOf(page))).map(itemOf) }))
+  .filter(({ items }) => items.length > 0);
+
+/** Lists the pages of one task only. Every page contains its sidebar, so a full list would slow the build down. */
+function reference(open?: Task): DefaultTheme.SidebarItem[] {
+  const items = tasks.map(task => ({
+    text: task.title,
+    link: `/reference/${task.name}/`,
+    ...(task === open && { items: entriesOf(task) }),
+  }));
+  return [
+    { text: 'Guides', link: '/' },
+    { text: 'Reference', link: '/reference/', items },
+  ];
+}
+
+function entriesOf({ name }: Task): DefaultTheme.SidebarItem[] {
+  const links = readFileSync(fileOf(`reference/${name}/index`), 'utf8').matchAll(
+    /^\| \[(\w+)\]\((\w+\/\w+)\.md\)/gm,
+  );
+  return [...links].map(([, text = '', page]) => ({ text, link: `/reference/${name}/${page}` }));
+}
+
+export const sidebar: DefaultTheme.SidebarMulti = {
+  '/': guides,
+  '/reference/': reference(),
+  ...Object.fromEntries(tasks.map(task => [`/reference/${task.name}/`, reference(task)])),
+};

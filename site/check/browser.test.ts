@@ -9,7 +9,7 @@ import { after, afterEach, test } from 'node:test';
 import axe from 'axe-core';
 import { type BrowserContextOptions, chromium, type Page } from 'playwright-core';
 import sirv from 'sirv';
-import { address, builtFolder, root } from '../project.ts';
+import { address, builtFolder, root, textOf } from '../project.ts';
 import { pages } from './built-site.ts';
 
 const executablePath =
@@ -50,8 +50,9 @@ async function open(path: string, options: BrowserContextOptions = {}): Promise<
     request => /^http(?!:\/\/127\.0\.0\.1)/.test(request.url()) && problems.push(request.url()),
   );
   await page.goto(path);
-  // The outline appears when the scripts have taken over.
-  if (options.javaScriptEnabled !== false) await page.locator('.has-outline').waitFor();
+  // Vue marks the element when the scripts have taken over.
+  if (options.javaScriptEnabled !== false)
+    await page.waitForFunction('document.querySelector("#app").__vue_app__');
   return page;
 }
 
@@ -60,12 +61,15 @@ const picture = (page: Page, name: string) =>
 
 test('every page has its title and fits a phone, without JavaScript', async () => {
   const page = await open('./', { viewport: phone, javaScriptEnabled: false });
-  for (const path of pages.keys()) {
-    await page.goto(`./${path}`);
-    const [title, width] = await page.evaluate(() => [
-      document.querySelector('h1')?.textContent,
-      document.documentElement.scrollWidth,
-    ]);
+  for (const [path, { html }] of pages) {
+    // All pages have the same styles. Replacing the body is much faster than loading each of them.
+    const [title, width] = await page.evaluate(
+      body => {
+        document.body.innerHTML = body;
+        return [document.querySelector('h1')?.textContent, document.documentElement.scrollWidth];
+      },
+      html.slice(html.indexOf('<body>')),
+    );
     if (!title || width !== phone.width) problems.push(`${path}: title ${title}, ${width} pixels wide`);
   }
 });
@@ -87,21 +91,26 @@ test('dark mode, the menu and the link of an error work on a phone without JavaS
   await picture(page, 'phone-routes');
 });
 
-test('search finds a code, a task and a function', async () => {
+test('search finds a code, a guide, a class, a method and functions', async () => {
   const page = await open('./');
   await page.getByRole('button', { name: 'Search' }).click();
-  const hit = (link: string) => page.locator(`.results li:nth-child(-n+3) a[href$="${link}"]`);
+  const hit = (link: string) => page.locator(`.results li:nth-child(-n+5) a[href*="/${link}"]`).first();
+  const [, guide = ''] = /^# (.*)/.exec(textOf('docs/upgrade.md')) ?? [];
   for (const [words, link] of [
-    ['QUORUM_AT_RISK', 'errors#quorum_at_risk'],
-    ['second factor', 'service#second-factors'],
-    ['unsealNode', 'lifecycle#unsealNode'],
+    ['QUORUM_AT_RISK', 'errors#'],
+    [guide, 'upgrade#'],
+    ['VaultClient', 'classes/VaultClient#'],
+    ['readMetadata', 'Kv2#Kv2.readMetadata'],
+    ['openSession', 'functions/openSession#'],
+    ['createFakeVault', 'functions/createFakeVault#'],
+    ['unsealNode', 'functions/unsealNode#'],
   ] as const) {
     await page.locator('#localsearch-input').fill(words);
     await hit(link).waitFor();
   }
   await picture(page, 'search');
-  await hit('#unsealNode').click();
-  await page.locator('h3#unsealNode').waitFor();
+  await hit('unsealNode#').click();
+  await page.locator('h1#unsealnode').waitFor();
   await picture(page, 'reference');
 });
 

@@ -7,11 +7,12 @@ export interface BuiltPage {
   readonly ids: ReadonlySet<string>;
   readonly links: readonly URL[];
   readonly text: string;
+  readonly html: string;
 }
 
 const files = readdirSync(builtFolder, { recursive: true, encoding: 'utf8' });
 
-/** Each page by its path below the site's address: `''`, `errors`, `reference/client`. */
+/** Each page by its path below the site's address: `''`, `errors`, `reference/keys/`. */
 export const pages: ReadonlyMap<string, BuiltPage> = new Map(
   files
     .filter(file => file.endsWith('.html') && file !== '404.html')
@@ -30,7 +31,7 @@ export function isOnSite({ pathname, hash }: URL): boolean {
 }
 
 function parse(html: string, url: URL): BuiltPage {
-  const page = { ids: new Set<string>(), links: [] as URL[], text: '' };
+  const page = { ids: new Set<string>(), links: [] as URL[], text: '', html };
   new Parser({
     onattribute(name, value) {
       if (name === 'id') page.ids.add(value);

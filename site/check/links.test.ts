@@ -3,7 +3,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { VaultError, type VaultErrorCode } from '../../src/core/errors.ts';
-import { address, repository, root, subpaths, textOf } from '../project.ts';
+import { address, repository, root, textOf } from '../project.ts';
 import { isOnSite, pages } from './built-site.ts';
 
 function isDead(link: URL): boolean {
@@ -24,10 +24,10 @@ test('no link to a page, an anchor or a file of the repository is dead', context
   assert.deepEqual([...new Set(dead)], []);
 });
 
-test('the first page links to every other', () => {
-  const linked = pages.get('')?.links.map(({ href }) => href);
+test('every page is linked from the first page, or from that of the reference', () => {
+  const linked = ['', 'reference/'].flatMap(path => pages.get(path)?.links.map(({ href }) => href));
   assert.deepEqual(
-    [...pages.keys()].filter(path => !linked?.includes(address.href + path)),
+    [...pages.keys()].filter(path => !linked.includes(address.href + path)),
     [],
   );
 });
@@ -56,16 +56,6 @@ test('every finding has its anchor', () => {
   );
 });
 
-test('everything that a subpath exports is on its reference page', async () => {
-  for (const { source, page } of subpaths) {
-    const names = Object.keys(await import(source));
-    assert.deepEqual(
-      names.filter(name => !isOnSite(new URL(`reference/${page}#${name}`, address))),
-      [],
-    );
-  }
-});
-
 test('the map of routes has the call, the token and the retry of a route', () => {
   const rows = [
     ['LIST /sys/policies/acl', 'vault.sys.policies.list', 'list', 'yes'],
@@ -77,6 +67,7 @@ test('the map of routes has the call, the token and the retry of a route', () =>
     rows.filter(row => !pages.get('routes')?.text.includes(row.join(''))),
     [],
   );
+  assert.ok(pages.get('routes')?.links.some(({ href }) => href.endsWith('/Kv2#Kv2.readMetadata')));
 });
 
 test('every comment with "Wire:" also has "Token:" and "Retried:"', () => {

@@ -1,4 +1,7 @@
-import type { PublicFunction } from './public-functions.ts';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { root } from '../project.ts';
+import type { PublicFunction } from './reference/public-functions.ts';
 
 interface Row {
   readonly path: string;
@@ -6,13 +9,15 @@ interface Row {
   readonly cells: readonly string[];
 }
 
+const retries = existsSync(join(root, 'docs/failover.md')) ? 'failover.md' : 'connections.md';
+
 const opening = `# HTTP routes
 
 Find the method for a path that you know from the API pages, a policy or an audit log. Routes that are not here work with
 [\`api\`, \`vault.read\` and \`vault.write\`](./api.md).
 
 **Token** is what the token's policy must allow. **Retried** says whether the client
-[sends the request again](./connections.md#retries) after a failure. \`{kv2}\`, \`{approle}\` and the like stand for the
+[retries the request](./${retries}) after a failure. \`{kv2}\`, \`{approle}\` and the like stand for the
 path of a mount.
 
 \`sysKeys(vault)\` has the calls of \`sys/rekey\` also as \`rotate.root\`, \`rotate.recovery\` and \`rekeyRecoveryKey\`,

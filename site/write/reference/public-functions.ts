@@ -1,4 +1,4 @@
-import { type Comment, type ProjectReflection, type Reflection, ReflectionKind } from 'typedoc';
+import { type Comment, type ProjectReflection, type Reflection, ReflectionKind, type Router } from 'typedoc';
 
 export interface PublicFunction {
   /** As a program writes it: `vault.sys.policies.list`, `unsealNode`. */
@@ -7,19 +7,14 @@ export interface PublicFunction {
   readonly comment: string;
 }
 
-/** `PoliciesApi.list`: the name within its subpath. */
-export function qualifiedName(reflection: Reflection): string {
-  return reflection.getFriendlyFullName().split('.').slice(1).join('.');
-}
-
-export function publicFunctions(project: ProjectReflection): PublicFunction[] {
+export function publicFunctions(project: ProjectReflection, router: Router): PublicFunction[] {
   const ways = waysToClasses(project);
   return project.getReflectionsByKind(ReflectionKind.FunctionOrMethod).flatMap(found => {
-    if (!found.isDeclaration()) return [];
+    if (!found.isDeclaration() || !router.hasUrl(found)) return [];
     const way = found.parent && ways.get(found.parent);
     return {
-      call: way === undefined ? qualifiedName(found) : `${way}.${found.name}`,
-      link: `./reference/${found.getFriendlyFullName().replace('.', '.md#')}`,
+      call: way === undefined ? found.getFriendlyFullName().replace(/^.*?\./, '') : `${way}.${found.name}`,
+      link: `./reference/${router.getFullUrl(found)}`,
       comment: [found, ...(found.signatures ?? [])].map(({ comment }) => textOf(comment)).join('\n\n'),
     };
   });
@@ -28,7 +23,7 @@ export function publicFunctions(project: ProjectReflection): PublicFunction[] {
 /** The shortest expression that returns each class, beginning at a client or at an exported function. */
 function waysToClasses(project: ProjectReflection): Map<Reflection, string> {
   const ways = new Map<Reflection, string>();
-  const client = project.getChildByName('client.VaultClient');
+  const client = project.getChildByName('connect.VaultClient');
   if (client !== undefined) ways.set(client, 'vault');
   for (const module of project.children ?? []) ways.set(module, '');
   for (const [owner, way] of ways) {
