@@ -27,10 +27,9 @@ const groups: Readonly<Record<string, readonly string[]>> = {
     'connections',
     'failover',
     'tls',
-    'transport',
     'api',
   ],
-  Tests: ['testing'],
+  Tests: ['testing', 'transport'],
   Operators: [
     'configuration',
     'bootstrap',
@@ -72,14 +71,13 @@ const guides = Object.entries({ ...groups, More: pages.filter(page => !named.inc
 
 /** Lists the pages of one task only. Every page contains its sidebar, so a full list would slow the build down. */
 function reference(open?: Task): DefaultTheme.SidebarItem[] {
-  const items = tasks.map(task => ({
-    text: task.title,
-    link: `/reference/${task.name}/`,
-    ...(task === open && { items: entriesOf(task) }),
-  }));
+  const taskItem = ({ name, title }: Task) => ({ text: title, link: `/reference/${name}/` });
+  const others = tasks.filter(task => task !== open).map(taskItem);
   return [
     { text: 'Guides', link: '/' },
-    { text: 'Reference', link: '/reference/', items },
+    { text: 'Reference', link: '/reference/' },
+    ...(open === undefined ? [] : [{ ...taskItem(open), items: entriesOf(open) }]),
+    { text: open === undefined ? 'Tasks' : 'Other tasks', items: others },
   ];
 }
 

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { test } from 'node:test';
+import ts from 'typescript';
 import { root, subpaths, textOf } from '../project.ts';
 import { taskOf } from '../tasks.ts';
 
@@ -63,11 +64,15 @@ test('every parameter has a name', () => {
 });
 
 test('every type of the package is a link, in signatures and in tables', () => {
-  const sources = [...filesOf('src', '.ts').values()].join('\n');
-  const declared = new Set(sources.match(/(?<=^(?:export )?(?:abstract )?(?:interface|type|class) )\w+/gm));
-  const parameters = new Set(
-    sources.match(/(?<=(?:<|infer |\[|, |^ +)(?:const )?)[A-Z]\w*(?= extends | = | in |>\(|> [={])/gm),
-  );
+  const [declared, parameters] = [new Set<string>(), new Set<string>()];
+  function visit(node: ts.Node): void {
+    if (ts.isTypeParameterDeclaration(node)) parameters.add(node.name.text);
+    if (ts.isInterfaceDeclaration(node) || ts.isTypeAliasDeclaration(node) || ts.isClassDeclaration(node))
+      declared.add(node.name?.text ?? '');
+    node.forEachChild(visit);
+  }
+  for (const [file, text] of filesOf('src', '.ts'))
+    visit(ts.createSourceFile(file, text, ts.ScriptTarget.Latest));
   const unlinked = [...pages].flatMap(([file, text]) => {
     const types =
       text.match(/^> .*|(?<=^\| (?:<a .*?<\/a> )?`[^`]+` \| ).*?(?= \|(?: |$))/gm)?.join(' ') ?? '';
@@ -78,6 +83,7 @@ test('every type of the package is a link, in signatures and in tables', () => {
       .filter(name => !parameters.has(name) && !(name in globalThis))
       .map(name => `${file}: ${name}`);
   });
+  assert.deepEqual(pagesWith(/`\{ (?:readonly )?\[\w+ in /), [], 'a mapped type is plain code');
   assert.ok(declared.size > 500);
   assert.deepEqual([...new Set(unlinked)], []);
   assert.match(pageOf('addNode'), /\[`AddOptions`\]\(\S+#AddOptions\)/);

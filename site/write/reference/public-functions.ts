@@ -32,7 +32,7 @@ function waysToClasses(project: ProjectReflection): Map<Reflection, string> {
       const type = (call ?? member.getSignature ?? member).type;
       const result = type?.type === 'reference' ? type.reflection : undefined;
       if (!result?.kindOf(ReflectionKind.ClassOrInterface) || ways.has(result)) continue;
-      const needed = call?.parameters?.[0]?.name === 'vault' ? 'vault' : '';
+      const needed = /^(?:vault|source)$/.test(call?.parameters?.[0]?.name ?? '') ? 'vault' : '';
       ways.set(result, `${way && `${way}.`}${member.name}${call ? `(${needed})` : ''}`);
     }
   }

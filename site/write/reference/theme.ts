@@ -1,4 +1,4 @@
-import { type DeclarationReflection, type Reflection, ReflectionKind } from 'typedoc';
+import { type DeclarationReflection, type MappedType, type Reflection, ReflectionKind } from 'typedoc';
 import { type MarkdownPageEvent, MarkdownTheme, type MarkdownThemeContext } from 'typedoc-plugin-markdown';
 import { tasks } from '../../tasks.ts';
 import { fieldsOf } from './fields.ts';
@@ -23,7 +23,7 @@ export function referenceTheme(imports: ImportPaths): typeof MarkdownTheme {
     override getRenderContext(page: MarkdownPageEvent<Reflection>): MarkdownThemeContext {
       const context = super.getRenderContext(page);
       const { partials, helpers } = context;
-      const { member, signatures, constructor: construct } = partials;
+      const { member, signatures, someType, constructor: construct } = partials;
       const { getDescriptionForComment } = helpers;
       partials.pageTitle = () =>
         page.model.kindOf(ReflectionKind.Module)
@@ -35,6 +35,8 @@ export function referenceTheme(imports: ImportPaths): typeof MarkdownTheme {
         signatures(model, options) + (model === page.model ? optionsOf(model, context) : '');
       partials.constructor = (model, options) =>
         construct(model, options) + (model.parent === page.model ? optionsOf(model, context) : '');
+      partials.someType = (type, options) =>
+        type?.type === 'mapped' ? mappedType(type, context) : someType(type, options);
       // The page of a task has the first sentence of each function.
       helpers.getDescriptionForComment = comment =>
         getDescriptionForComment(comment)?.split(/(?<=\.) /)[0] ?? null;
@@ -58,6 +60,14 @@ function optionsOf(owner: DeclarationReflection, { partials }: MarkdownThemeCont
   return tables?.join('') ?? '';
 }
 
+/** The plugin prints a mapped type as plain code, without links to the types within. */
+function mappedType(type: MappedType, { partials: { someType } }: MarkdownThemeContext): string {
+  const renamed = type.nameType === undefined ? '' : ` as ${someType(type.nameType)}`;
+  const key = `\\[\`${type.parameter}\` in ${someType(type.parameterType)}${renamed}\\]`;
+  const optional = type.optionalModifier === undefined ? '' : { '+': '?', '-': '-?' }[type.optionalModifier];
+  return `\\{ ${key}${optional}: ${someType(type.templateType)} \\}`;
+}
+
 const sections =
   /^## (?:Functions|Classes|Interfaces|Variables|Types|Constructors|Properties|Accessors|Methods)$/;
 
@@ -65,6 +75,8 @@ const sections =
 function shortened(page: string): string {
   return page
     .replaceAll(/^#+ (?:Overrides|Inherited from|Implementation of)\n\n.*\n\n?/gm, '')
+    .replaceAll(/^#{3,} Extended by\n\n(?:- .*\n)+\n?/gm, '')
+    .replaceAll(/(?<=^#+ Throws\n\n(?:.+\n)+\n)#+ Throws\n\n/gm, '')
     .replaceAll(/^#+ Parameters\n\n\| Parameter \| Type \|\n(?:\|.*\n)+\n/gm, '')
     .replaceAll(/^#+ Type Parameters\n\n(?!.*Description)(?:\|.*\n)+\n/gm, '')
     .replaceAll(/^#+ Returns\n\n.*\n(?:\n(?=#|\*\*)|(?![\s\S]))/gm, '')
