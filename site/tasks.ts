@@ -16,7 +16,7 @@ export const tasks: readonly Task[] = [
   task(
     'log-in',
     'Log in and manage tokens',
-    /^(session\/|auth\/|node\/(logins|files\/credential)|lifecycle\/credentials|sys\/wrapping)/,
+    /^(session\/|auth\/|node\/(logins|files\/(watched-)?credential)|lifecycle\/credentials|sys\/wrapping)/,
   ),
   task('secrets', 'Read and write secrets', /^(secrets\/|node\/files\/fallback)/),
   task(

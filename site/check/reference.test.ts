@@ -64,9 +64,13 @@ test('every parameter has a name', () => {
 });
 
 test('every type of the package is a link, in signatures and in tables', () => {
-  const [declared, parameters] = [new Set<string>(), new Set<string>()];
+  const [declared, foreign] = [new Set<string>(), new Set<string>()];
   function visit(node: ts.Node): void {
-    if (ts.isTypeParameterDeclaration(node)) parameters.add(node.name.text);
+    if (ts.isTypeParameterDeclaration(node)) foreign.add(node.name.text);
+    if (ts.isImportDeclaration(node) && (node.moduleSpecifier as ts.StringLiteral).text.startsWith('node:'))
+      node.importClause?.namedBindings?.forEachChild(one => {
+        if (ts.isImportSpecifier(one)) foreign.add(one.name.text);
+      });
     if (ts.isInterfaceDeclaration(node) || ts.isTypeAliasDeclaration(node) || ts.isClassDeclaration(node))
       declared.add(node.name?.text ?? '');
     node.forEachChild(visit);
@@ -77,10 +81,10 @@ test('every type of the package is a link, in signatures and in tables', () => {
     const types =
       text.match(/^> .*|(?<=^\| (?:<a .*?<\/a> )?`[^`]+` \| ).*?(?= \|(?: |$))/gm)?.join(' ') ?? '';
     const names = types.match(/(?<=(?<!\[)`)[A-Z]\w*(?=`(?!:))/g) ?? [];
-    // A page does not link to itself. A type parameter or a global can have the name of an unrelated type.
+    // A page does not link to itself. A type parameter, or a type of Node, can have the name of one of ours.
     return names
       .filter(name => declared.has(name) && name !== basename(file, '.md'))
-      .filter(name => !parameters.has(name) && !(name in globalThis))
+      .filter(name => !foreign.has(name) && !(name in globalThis))
       .map(name => `${file}: ${name}`);
   });
   assert.deepEqual(pagesWith(/`\{ (?:readonly )?\[\w+ in /), [], 'a mapped type is plain code');
