@@ -64,10 +64,13 @@ export default defineConfig({
       options: {
         miniSearch: {
           searchOptions: {
-            combineWith: 'AND',
-            // The reference has ten times as many sections as the guides. Its types come last.
+            // Guides come first, then functions and examples, then types and the changelog.
             boostDocument: id =>
-              /\/reference\/[^/]+\/#/.test(id) ? 0.3 : id.includes('/reference/') ? 0.6 : 1,
+              /\/reference\/[^/]+\/#|\/changelog#/.test(id)
+                ? 0.3
+                : /\/(reference\/|example)/.test(id)
+                  ? 0.6
+                  : 1,
           },
         },
       },
