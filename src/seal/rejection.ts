@@ -16,7 +16,7 @@ export function explainRejection(
   const which = `at least one of the ${given} is mistyped, from another cluster, or older than the last rekey`;
   if (threshold === 1) return which;
   return given === threshold
-    ? `${which}; given ${threshold + 1} or more, this finds one that is wrong and leaves it out`
+    ? `${which}; pass ${threshold + 1} or more shares, so that a wrong one can be identified and skipped`
     : `${which}, and no ${threshold} of them work together; add shares`;
 }
 

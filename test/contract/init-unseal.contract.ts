@@ -342,7 +342,7 @@ describe('unsealNode', () => {
     expect(state).toEqual({ asked: 6, closed: true });
     expect(seen.map(({ progress, refused }) => refused ?? progress)).toEqual([
       1,
-      'shares[1]: is of the same holder as shares[0] (same x); each counts once',
+      'shares[1]: is the same share as shares[0]; each counts once',
       expect.stringMatching(/^shares\[2\]: /),
       2,
       3,

@@ -71,7 +71,7 @@ describe('unsealNode', () => {
     const few = await failureOf(unsealNode(vault, keys.slice(0, 2)));
     expect(few.message).toContain('shares: 2 given and 3 needed; nothing was sent');
     const twice = await failureOf(unsealNode(vault, [share(0), share(1), share(0)]));
-    expect(twice.message).toBe('shares[2]: is of the same holder as shares[0] (same x); each counts once');
+    expect(twice.message).toBe('shares[2]: is the same share as shares[0]; each counts once');
     const short = await failureOf(unsealNode(vault, [share(0), share(1), share(2).slice(2)]));
     expect(short.message).toMatch(/^shares\[2\]: has 32 bytes where shares\[0\] has 33/);
     const odd = await failureOf(unsealNode(vault, [share(0), share(1), share(2).slice(1)]));

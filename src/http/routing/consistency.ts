@@ -231,7 +231,7 @@ function takesIndex(origin: string, { origins, probes }: Request): boolean {
 }
 
 function noActiveNode({ exchange, origins }: Request, node: string): RequestFailedError {
-  const problem = `none of ${origins.join(', ')} is active; an election is probably under way`;
+  const problem = `none of ${origins.join(', ')} is active; an election is under way, or too few nodes are unsealed`;
   const details = { ...exchange, node, unsent: true, retryable: true };
   return new RequestFailedError('NO_ACTIVE_NODE', `${describeRequest(exchange)}: ${problem}`, details);
 }

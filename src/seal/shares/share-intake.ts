@@ -162,7 +162,7 @@ function problemOf(bytes: Uint8Array, taken: readonly TakenShare[], threshold: n
   if (threshold === 1) {
     if (length === shareBytes - 1) return undefined;
     return length === shareBytes
-      ? 'is one of several shares, and this cluster has a single one; it is from another cluster or another rekey'
+      ? 'is one of several shares, and this cluster has a single one; it is from another cluster or another rekey. After a forced restore, restart the node first'
       : `has ${length} bytes; the key of a cluster with a single share has ${shareBytes - 1}`;
   }
   const [first] = taken;
@@ -176,6 +176,6 @@ function problemOf(bytes: Uint8Array, taken: readonly TakenShare[], threshold: n
   const sameCoordinate = taken.find(other => other.bytes.at(-1) === bytes.at(-1));
   if (sameCoordinate === undefined) return undefined;
   return sameCoordinate.bytes.every((byte, at) => byte === bytes[at])
-    ? `is of the same holder as ${sameCoordinate.name} (same x); each counts once`
+    ? `is the same share as ${sameCoordinate.name}; each counts once`
     : `has the x coordinate of ${sameCoordinate.name} and other bytes: one of the two is mistyped, from another cluster, or older than the last rekey; leave it out`;
 }

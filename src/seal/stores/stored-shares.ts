@@ -12,7 +12,10 @@ import type { KeyStore } from './key-store.ts';
 export async function* storedShares(store: KeyStore): AsyncGenerator<HeldShare, void, undefined> {
   const stored = await store.load();
   const shares = stored?.keys?.length ? stored.keys : (stored?.recovery_keys ?? []);
-  if (shares.length === 0) throw new InvalidInputError(store.name, 'has no key shares that can be read');
+  if (shares.length === 0) {
+    const causes = 'it is missing or empty, or only the holders can decrypt them';
+    throw new InvalidInputError(store.name, `has no key shares that can be read; ${causes}`);
+  }
   for (const [at, share] of shares.entries())
     yield { holder: `${store.name} keys[${at}]`, share: new Secret(share) };
 }

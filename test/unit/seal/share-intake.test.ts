@@ -14,7 +14,7 @@ const [one = '', two = ''] = shares;
 it.each<[what: string, share: string, threshold: number, problem: RegExp]>([
   ['a file that was cut off', two.slice(0, 40), 3, /^Ben: has 20 bytes where Anna has 33/],
   ['a line with a missing digit', two.slice(1), 3, /^Ben: has 65 hex digits, an odd number/],
-  ['the share of somebody else', one, 3, /^Ben: is of the same holder as Anna \(same x\); each counts once$/],
+  ['the share of somebody else', one, 3, /^Ben: is the same share as Anna; each counts once$/],
   [
     'an older share in the place of another',
     `${two.slice(0, 64)}${one.slice(64)}`,

@@ -18,7 +18,7 @@ it('unsealNode overwrites the bytes of the shares, when it ends well and when it
     ).size;
   try {
     await expect(unsealNode(vault, [unseal[0] ?? '', unseal[1] ?? '', unseal[0] ?? ''])).rejects.toThrow(
-      'same holder',
+      'same share',
     );
     expect(wiped()).toBeGreaterThanOrEqual(3);
     fill.mockClear();
@@ -37,9 +37,7 @@ it('unsealNode says which share is none, and with how many more a wrong one is f
   await expect(unsealNode(vault, missing)).rejects.toThrow('shares[2]: must be a string');
   const mistyped = `${one.startsWith('a') ? 'b' : 'a'}${one.slice(1)}`;
   const refused = unsealNode(vault, [mistyped, two, three]);
-  await expect(refused).rejects.toThrow(
-    /at least one of the 3 is mistyped, .*; given \d or more, this finds one/,
-  );
+  await expect(refused).rejects.toThrow(/at least one of the 3 is mistyped, .*; pass \d or more shares/);
 });
 
 it('unsealNode hands nothing in at a node that is open, and needs no shares for it', async () => {

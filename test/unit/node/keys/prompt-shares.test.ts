@@ -48,7 +48,7 @@ it('refuses at once what cannot be a share, and asks the same holder again', asy
     ['Alice, once more', `${'ab'.repeat(5000)}\r`], // a whole file
     ['Alice, once more', `\u0015${share(1)}\r`],
     ['Bob, paste', `${share(1)}\r`],
-    ['is of the same holder as Alice', `${share(2)}\r`],
+    ['is the same share as Alice', `${share(2)}\r`],
     ['TAKEN', ''],
   );
   expect(session).toMatchObject({ code: 0, echoes: true, left: 0 });
