@@ -59,6 +59,8 @@ export interface RestoreSnapshotOptions {
    * A check that reads something that only the snapshot contains. It is polled for every `applied` node until
    * it returns true, and a failed request counts as false. If the client's token is not valid in the
    * snapshot, the probe must use another token.
+   *
+   * With a batch token, the probe may be the only evidence that the restore was applied.
    */
   readonly probe?: ((node: VaultClient) => Promise<boolean>) | undefined;
 }
