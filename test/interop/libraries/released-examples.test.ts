@@ -30,11 +30,15 @@ function createProject(release: string): string {
   for (const name of ['package.json', 'dist']) {
     cpSync(join(root, name), join(folder, 'node_modules/@org/vault-lifecycle', name), { recursive: true });
   }
-  for (const path of ['test/servers', 'node_modules/tsx', 'node_modules/vitest', 'node_modules/msw']) {
+  for (const path of [
+    'test/servers',
+    ...['tsx', 'vitest', 'msw', 'zod'].map(name => `node_modules/${name}`),
+  ]) {
     mkdirSync(dirname(join(folder, path)), { recursive: true });
     symlinkSync(join(root, path), join(folder, path));
   }
-  symlinkSync(join(import.meta.dirname, 'node_modules/jose'), join(folder, 'node_modules/jose'));
+  for (const name of ['jose', 'fastify', 'pg'])
+    symlinkSync(join(import.meta.dirname, 'node_modules', name), join(folder, 'node_modules', name));
   return folder;
 }
 
