@@ -4,8 +4,8 @@ import { type Entry, fakeTargets, type TargetId, targets } from './test/contract
 import { type FlavorId, selectedFlavors } from './test/servers/flavors.ts';
 import LongFirstSequencer from './test/support/long-first-sequencer.ts';
 
-/** One more than there are processors, since some tests wait for timers. Vitest would take one less. */
-const workers = availableParallelism() + 1;
+/** Two more than there are processors, since some tests wait for timers. Vitest would take one less. */
+const workers = availableParallelism() + 2;
 
 const defaultFake: TargetId = 'fake-openbao-2.7';
 
