@@ -12,7 +12,7 @@ import {
   textOf,
 } from '../../package/examples/migration-pages.ts';
 import { editedPrograms } from '../../package/examples/node-vault-edits.ts';
-import { errorsOf, root } from '../../package/snippets.ts';
+import { root } from '../../package/snippets.ts';
 import { serverBinary } from '../../servers/flavors.ts';
 import { initAndUnseal, startCluster } from '../../servers/index.ts';
 import { run } from '../../servers/run-command.ts';
@@ -23,25 +23,6 @@ const peers = join(root, 'bench/http/node_modules');
 beforeAll(async () => {
   if (!existsSync(peers))
     expect(await run('npm', ['ci'], { cwd: join(peers, '..') })).toMatchObject({ code: 0 });
-});
-
-const imports = `
-  import { appRole, isVaultError, openSession, tokenMethod, VaultClient } from '@org/vault-lifecycle';
-  import { fromEnv, tokenFile } from '@org/vault-lifecycle/node';
-  import { LeaseSet } from '@org/vault-lifecycle/secrets';`;
-
-it('the calls in the tables compile', () => {
-  const given = `${imports}
-    declare const vault: VaultClient, session: import('@org/vault-lifecycle').Session, kv: ReturnType<VaultClient['kv']>;
-    declare const [address, token, namespace, ca, path, roleId, secretId, key, type, name, rules, mount]: any;
-    declare const [timeoutMs, data, request, version, versions, error, method, listener]: any;`;
-  const calls = migrationPages.flatMap(page =>
-    [...textOf(page).matchAll(/^\|[^|]*\|([^|]*)\|$/gm)]
-      .flatMap(([, here = '']) => here.split('`').filter((code, at) => at % 2 === 1 && code.endsWith(')')))
-      .map(code => ({ place: `${page}: ${code}`, code, given })),
-  );
-  expect(calls.length).toBeGreaterThan(60);
-  expect(errorsOf(calls)).toEqual([]);
 });
 
 describeOnServers('moving from another client', ({ id: flavor }) => {

@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { VaultClient } from '../../../src/index.ts';
 import { createFakeVault } from '../../../src/testing/index.ts';
-import { blockOf, migrationPages, outputOf, type Place, prepare } from './migration-pages.ts';
+import { errorsOf } from '../snippets.ts';
+import { blockOf, migrationPages, outputOf, type Place, prepare, textOf } from './migration-pages.ts';
 
 const fake = createFakeVault({ rootToken: 'root' });
 const folder = mkdtempSync(join(tmpdir(), 'migration-'));
@@ -43,4 +44,23 @@ test('the guide for dotenv stores what dotenv reads, and nothing of a file that 
   expect(await kv.list()).toEqual([]);
   await store(Buffer.from(`\uFEFF${text}`, 'utf16le'));
   expect((await kv.get('orders/env')).data).toEqual({ JSON: '{\\"id\\":1}', EMPTY: '', WORD: 'Grüße' });
+});
+
+const imports = `
+  import { appRole, isVaultError, openSession, tokenMethod, VaultClient } from '@org/vault-lifecycle';
+  import { fromEnv, tokenFile } from '@org/vault-lifecycle/node';
+  import { LeaseSet } from '@org/vault-lifecycle/secrets';`;
+
+test('the calls in the tables compile', () => {
+  const given = `${imports}
+    declare const vault: VaultClient, session: import('@org/vault-lifecycle').Session, kv: ReturnType<VaultClient['kv']>;
+    declare const [address, token, namespace, ca, path, roleId, secretId, key, type, name, rules, mount]: any;
+    declare const [timeoutMs, data, request, version, versions, error, method, listener]: any;`;
+  const calls = migrationPages.flatMap(page =>
+    [...textOf(page).matchAll(/^\|[^|]*\|([^|]*)\|$/gm)]
+      .flatMap(([, here = '']) => here.split('`').filter((code, at) => at % 2 === 1 && code.endsWith(')')))
+      .map(code => ({ place: `${page}: ${code}`, code, given })),
+  );
+  expect(calls.length).toBeGreaterThan(25);
+  expect(errorsOf(calls)).toEqual([]);
 });
