@@ -1,7 +1,7 @@
 // One measurement of open-snapshot.ts, in a new process: JOB FILE SHARE PATH.
 import { openSnapshot } from '../src/lifecycle/snapshot-reader/open-snapshot.ts';
+import { verifySnapshot } from '../src/node/archive.ts';
 import { fileSource } from '../src/node/index.ts';
-import { verifySnapshot } from '../src/raft/archive/verify-snapshot.ts';
 
 export interface Figure {
   readonly ms: number;
