@@ -74,7 +74,9 @@ async function runEdited(index: number, place: Place): Promise<void> {
     .soft(textOf('from-node-vault.md').match(/^\|.* \d+ of \d+/gm))
     .toContain(`| ${name} | ${changed} of ${before.length}`);
 
-  const code = `${imports}
+  const code = `
+    import { VaultClient } from '@org/vault-lifecycle';
+    import { fromEnv } from '@org/vault-lifecycle/node';
     const require = process.getBuiltinModule;
     const vault = new VaultClient(fromEnv());
     console.error = console.log;
