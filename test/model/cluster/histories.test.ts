@@ -1,11 +1,12 @@
 import { expect, it } from 'vitest';
 import { fakeSite } from './fake-site.ts';
 import { everyKind, playHistory } from './history.ts';
-import { playHistories } from './play.ts';
+import { allSteps, playHistories } from './play.ts';
 
-it('four histories of 30 steps keep the five invariants', { timeout: 600_000 }, async () => {
-  const met = await playHistories({ site: fakeSite, numRuns: 4, seed: 1 });
-  expect(met['complete history']).toBe(4);
+it('two dozen histories of 30 steps keep the five invariants', { timeout: 600_000 }, async () => {
+  const met = await playHistories({ site: fakeSite, numRuns: 24, seed: 1 });
+  expect(met['complete history']).toBe(24);
+  expect(allSteps.filter(({ name }) => !met[name])).toEqual([]);
 });
 
 it.each(['openbao-2.6', 'vault-1.21'] as const)(
