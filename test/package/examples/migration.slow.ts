@@ -46,13 +46,11 @@ test('the guide for dotenv stores what dotenv reads, and nothing of a file that 
   expect((await kv.get('orders/env')).data).toEqual({ JSON: '{\\"id\\":1}', EMPTY: '', WORD: 'Grüße' });
 });
 
-const imports = `
-  import { appRole, isVaultError, openSession, tokenMethod, VaultClient } from '@org/vault-lifecycle';
-  import { fromEnv, tokenFile } from '@org/vault-lifecycle/node';
-  import { LeaseSet } from '@org/vault-lifecycle/secrets';`;
-
 test('the calls in the tables compile', () => {
-  const given = `${imports}
+  const given = `
+    import { appRole, isVaultError, openSession, tokenMethod, VaultClient } from '@org/vault-lifecycle';
+    import { fromEnv, tokenFile } from '@org/vault-lifecycle/node';
+    import { LeaseSet } from '@org/vault-lifecycle/secrets';
     declare const vault: VaultClient, session: import('@org/vault-lifecycle').Session, kv: ReturnType<VaultClient['kv']>;
     declare const [address, token, namespace, ca, path, roleId, secretId, key, type, name, rules, mount]: any;
     declare const [timeoutMs, data, request, version, versions, error, method, listener]: any;`;
@@ -61,6 +59,6 @@ test('the calls in the tables compile', () => {
       .flatMap(([, here = '']) => here.split('`').filter((code, at) => at % 2 === 1 && code.endsWith(')')))
       .map(code => ({ place: `${page}: ${code}`, code, given })),
   );
-  expect(calls.length).toBeGreaterThan(25);
+  expect(calls.length).toBeGreaterThanOrEqual(32);
   expect(errorsOf(calls)).toEqual([]);
 });

@@ -44,6 +44,7 @@ it('ShareIntake keeps the key of a single-share cluster and the shares of others
     /^Anna: has 32 bytes: it is truncated, or the key of a cluster with a single/,
   );
   expect(take(one, 1)).toThrow(/^Anna: is one of several shares, and this cluster has a single one/);
+  expect(take(one, 1)).toThrow('After a forced restore, restart the node first');
   expect(take('5a'.repeat(32), 1)).not.toThrow();
 });
 

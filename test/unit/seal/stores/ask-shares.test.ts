@@ -72,7 +72,9 @@ it('reads the shares of a store only when one is needed', async () => {
   const first = await shares.next();
   expect(first.value).toMatchObject({ holder: 'keys.json keys[0]' });
   const empty = storedShares({ ...store, load: async () => undefined });
-  await expect(empty.next()).rejects.toThrow('keys.json: has no key shares that can be read');
+  await expect(empty.next()).rejects.toThrow(
+    'keys.json: has no key shares that can be read; it is missing or empty, or only the holders can decrypt them',
+  );
 });
 
 it('asks again when a holder with a check code types something that is no share', async () => {
