@@ -65,12 +65,10 @@ export default defineConfig({
         miniSearch: {
           searchOptions: {
             // Guides come first, then functions and examples, then types and the changelog.
-            boostDocument: id =>
-              /\/reference\/[^/]+\/#|\/changelog#/.test(id)
-                ? 0.3
-                : /\/(reference\/|example)/.test(id)
-                  ? 0.6
-                  : 1,
+            boostDocument: id => {
+              if (/\/reference\/[^/]+\/#|\/changelog#/.test(id)) return 0.3;
+              return /\/(reference\/|example)/.test(id) ? 0.6 : 1;
+            },
           },
         },
       },
