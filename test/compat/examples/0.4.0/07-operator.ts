@@ -1,0 +1,114 @@
+/**
+ * A command line for operators, made of the package's blocks. Copy it with the folder `07-operator`, which has a file
+ * for each command, and make it yours.
+ *
+ *   npx tsx examples/07-operator.ts --help
+ */
+import { parseArgs } from 'node:util';
+import { isVaultError, VaultClient } from '@org/vault-lifecycle';
+import { fromEnv } from '@org/vault-lifecycle/node';
+import { backup } from './07-operator/backup.ts';
+import { type Command, exit, type Outcome, tokenHint, wholeNumber } from './07-operator/command.ts';
+import { diff } from './07-operator/diff.ts';
+import { doctor } from './07-operator/doctor.ts';
+import { log } from './07-operator/log.ts';
+import { peers } from './07-operator/peers.ts';
+import { plain, printReport } from './07-operator/print.ts';
+import { recover } from './07-operator/recover.ts';
+import { rekey } from './07-operator/rekey.ts';
+import { status } from './07-operator/status.ts';
+import { unseal } from './07-operator/unseal.ts';
+
+const commands: Readonly<Record<string, Command>> = {
+  status,
+  doctor,
+  log,
+  diff,
+  peers,
+  unseal,
+  backup,
+  recover,
+  rekey,
+};
+
+const usage = [
+  'Usage: 07-operator.ts COMMAND [--node ADDRESS]... [--json] [--timeout SECONDS]',
+  '',
+  ...Object.values(commands).map(command => command.usage.replace(/^/gm, '  ')),
+  '',
+  'Address, token and CA come from BAO_* or VAULT_*. Name every node with --node.',
+  'Exit codes: 0 fine, 1 warning, 2 critical, 3 unknown or failed, 130 Ctrl-C or SIGTERM.',
+].join('\n');
+
+// The first Ctrl-C lets a backup or a rekey clean up. The second ends the process.
+const interrupt = new AbortController();
+process.once('SIGINT', () => interrupt.abort());
+process.once('SIGTERM', () => {
+  interrupt.abort();
+  // A command may be waiting for input, and nobody is there to send a second signal.
+  setTimeout(() => process.exit(exit.interrupted), 20_000).unref();
+});
+
+function readArguments() {
+  const common: Command['flags'] = { node: 'string', json: 'boolean', timeout: 'string' };
+  const flags = [common, ...Object.values(commands).map(command => command.flags)]
+    .flatMap(some => Object.entries(some ?? {}))
+    .map(([name, type]) => [name, { type }] as const);
+  const options = { ...Object.fromEntries(flags), help: { type: 'boolean', short: 'h' } } as const;
+  const { tokens, positionals } = parseArgs({ allowPositionals: true, tokens: true, options });
+  const values = (flag: string) =>
+    tokens.flatMap(token => (token.kind === 'option' && token.name === flag ? [token.value ?? ''] : []));
+  return {
+    positionals,
+    values,
+    value: (flag: string) => values(flag).at(-1),
+    has: (flag: string) => values(flag).length > 0,
+  };
+}
+
+function connect(nodes: readonly string[]): VaultClient {
+  const client = new VaultClient(fromEnv({ VAULT_ADDR: nodes[0], ...process.env }));
+  return nodes.length > 0 ? client.withNodes(nodes) : client;
+}
+
+const asJson = process.argv.includes('--json');
+let command: Command | undefined;
+
+async function main(): Promise<Outcome> {
+  const { positionals, ...flags } = readArguments();
+  const [name, ...paths] = positionals;
+  if (flags.has('help') || name === undefined)
+    return { code: flags.has('help') ? exit.fine : exit.unknown, data: { usage }, lines: [usage] };
+  command = Object.hasOwn(commands, name) ? commands[name] : undefined;
+  if (command === undefined) throw new Error('no such command; see --help');
+  const wanted = command.paths ?? 0;
+  const words = { 0: 'no argument', 1: 'one path', 2: 'two paths', some: 'one path or more' };
+  if (wanted === 'some' ? paths.length === 0 : paths.length !== wanted)
+    throw new Error(`${name} takes ${words[wanted]}; see --help`);
+  let client: VaultClient | undefined;
+  return await command.run({
+    ...flags,
+    paths,
+    signal: interrupt.signal,
+    timeoutMs: wholeNumber('--timeout', flags.value('timeout') ?? '10') * 1000,
+    get vault() {
+      client ??= connect(flags.values('node'));
+      return client;
+    },
+  });
+}
+
+try {
+  const outcome = await main();
+  printReport(outcome, asJson, command);
+  process.exitCode = outcome.code;
+} catch (error) {
+  const { message: text, code } = error as Error & { code?: string };
+  const message = (isVaultError(error) && command?.withFlags?.(text)) || text;
+  if (asJson) console.log(JSON.stringify({ error: { code, message } }));
+  else if (code === 'ABORTED') console.error(`\n${plain(message)}`);
+  else console.error(`Error: ${plain(message)}`);
+  if (code === 'PERMISSION_DENIED') console.error(tokenHint);
+  if (code === 'NO_ACTIVE_NODE') console.error('Name every node with --node.');
+  process.exitCode = code === 'ABORTED' ? exit.interrupted : exit.unknown;
+}

@@ -1,0 +1,59 @@
+import { readFileSync } from 'node:fs';
+import type { VaultClient } from '@org/vault-lifecycle';
+
+export const exit = { fine: 0, warning: 1, critical: 2, unknown: 3, interrupted: 130 } as const;
+export const tokenHint = 'Set BAO_TOKEN or VAULT_TOKEN to a token that may do this.';
+
+export interface Command {
+  /** Its lines of `--help`. */
+  readonly usage: string;
+  /** How many files or folders follow its name. Default: none. */
+  readonly paths?: 1 | 2 | 'some';
+  /** Its own flags, without dashes. */
+  readonly flags?: Readonly<Record<string, 'string' | 'boolean'>>;
+  /** The library's advice names its options and functions. This puts the command's flags in their place. */
+  withFlags?(advice: string): string;
+  run(context: Context): Promise<Outcome>;
+}
+
+export interface Context {
+  /** Made on first use, so a command that only reads files needs no address. */
+  readonly vault: VaultClient;
+  readonly paths: readonly string[];
+  readonly signal: AbortSignal;
+  readonly timeoutMs: number;
+  has(flag: string): boolean;
+  /** The last value of a flag. */
+  value(flag: string): string | undefined;
+  values(flag: string): readonly string[];
+}
+
+/** What `printReport` prints. A command that prints as it goes returns only the code. */
+export interface Outcome {
+  readonly code: number;
+  /** The library's report, for `--json`. Its `nextSteps` are always printed. */
+  readonly data?: object;
+  readonly lines?: readonly string[];
+  /** Only if `data` has no place for them. */
+  readonly nextSteps?: readonly string[];
+}
+
+export function wholeNumber(flag: string, text: string): number {
+  if (!/^[1-9]\d*$/.test(text)) throw new Error(`${flag} must be a whole number above 0`);
+  return Number(text);
+}
+
+/** Windows saves text with a byte order mark, and often as UTF-16. */
+export function textOf(bytes: Uint8Array): string {
+  const encoding = bytes[0] === 0xff ? 'utf-16le' : bytes[0] === 0xfe ? 'utf-16be' : 'utf-8';
+  return new TextDecoder(encoding).decode(bytes);
+}
+
+export function readJson(path: string): object {
+  const text = textOf(readFileSync(path));
+  try {
+    return JSON.parse(text);
+  } catch {
+    throw new Error(`${path} is not JSON`); // the parser's message would quote the file
+  }
+}

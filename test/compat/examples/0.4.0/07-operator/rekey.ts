@@ -1,0 +1,34 @@
+import { type CeremonyEvent, rekeyCluster } from '@org/vault-lifecycle/lifecycle';
+import { keyFile, promptShares } from '@org/vault-lifecycle/node';
+import { type Command, type Context, exit, type Outcome, wholeNumber } from './command.ts';
+import { plain } from './print.ts';
+
+export const rekey: Command = {
+  usage: `rekey FILE      makes new key shares and writes them to FILE
+                  --shares 5 --threshold 3`,
+  paths: 1,
+  flags: { shares: 'string', threshold: 'string' },
+  run,
+};
+
+async function run({ vault, paths: [file = ''], signal, value }: Context): Promise<Outcome> {
+  const plan = {
+    secret_shares: wholeNumber('--shares', value('shares') ?? '5'),
+    secret_threshold: wholeNumber('--threshold', value('threshold') ?? '3'),
+    shares: promptShares({ threshold: (await vault.sys.sealStatus({ signal })).t }),
+    keyStore: await keyFile(file),
+  };
+  const onEvent = (event: CeremonyEvent) => event.type === 'step' && console.error(plain(event.detail));
+  const report = await rekeyCluster(vault, plan, { onEvent, signal });
+  if (report.valid === 'old')
+    return {
+      code: exit.unknown,
+      data: report,
+      lines: [plain(`The old shares are still valid: ${report.detail}`)],
+    };
+  // A second run with the same file finds that the first one has finished, and replaces no shares.
+  const line = report.previousMark
+    ? `The new shares are in ${file}. Hand them out, then delete the file.`
+    : `The shares in ${file} are the valid ones.`;
+  return { code: report.missedNodes?.length ? exit.warning : exit.fine, data: report, lines: [plain(line)] };
+}

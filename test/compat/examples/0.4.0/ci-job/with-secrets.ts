@@ -1,0 +1,46 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { openSession, VaultClient } from '@org/vault-lifecycle';
+import { jwt } from '@org/vault-lifecycle/auth/methods';
+import { envCredential, fromEnv } from '@org/vault-lifecycle/node';
+
+const [command, ...args] = process.argv.slice(2);
+if (command === undefined) throw new Error('usage: tsx with-secrets.ts COMMAND [ARGUMENT...]');
+
+// The command does not inherit what it would need to log in.
+const { VAULT_ID_TOKEN, ACTIONS_ID_TOKEN_REQUEST_URL, ACTIONS_ID_TOKEN_REQUEST_TOKEN, ...env } = process.env;
+
+/** GitHub makes a JWT on request. GitLab puts it into a variable. */
+async function fromGithub(address: string): Promise<string> {
+  const url = new URL(address);
+  url.searchParams.set('audience', 'vault');
+  const response = await fetch(url, {
+    headers: { authorization: `Bearer ${ACTIONS_ID_TOKEN_REQUEST_TOKEN}` },
+  });
+  if (!response.ok) throw new Error(`GitHub refused the ID token with ${response.status}`);
+  return (await response.json()).value;
+}
+
+async function readDeployKey(): Promise<string> {
+  const github = ACTIONS_ID_TOKEN_REQUEST_URL;
+  const login = jwt({
+    role: 'deploy',
+    jwt: github ? await fromGithub(github) : envCredential('VAULT_ID_TOKEN'),
+  });
+  await using session = await openSession(new VaultClient(fromEnv()), login); // revoked on return
+  const { data } = await session.vault.kv('secret').get('deploy');
+  if (typeof data.key !== 'string') throw new Error('secret/deploy has no field "key"');
+  return data.key;
+}
+
+const DEPLOY_KEY = await readDeployKey();
+if (env.GITHUB_ACTIONS) {
+  // Tells the runner to hide each line of the key in the log.
+  for (const line of DEPLOY_KEY.match(/[^\r\n]+/g) ?? [])
+    console.log(`::add-mask::${line.replaceAll('%', '%25')}`);
+}
+
+const child = spawn(command, args, { stdio: 'inherit', env: { ...env, DEPLOY_KEY } });
+for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => child.kill(signal));
+const [code] = await once(child, 'exit');
+process.exitCode = code ?? 1;

@@ -1,0 +1,12 @@
+receivers:
+  otlp:
+    protocols:
+      http: { endpoint: "127.0.0.1:4318" }
+exporters:
+  debug: { verbosity: detailed }
+service:
+  telemetry:
+    metrics: { level: none }
+  pipelines:
+    traces: { receivers: [otlp], exporters: [debug] }
+    metrics: { receivers: [otlp], exporters: [debug] }

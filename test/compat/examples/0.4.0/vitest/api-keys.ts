@@ -1,0 +1,14 @@
+import { randomUUID } from 'node:crypto';
+import { isVaultError, type VaultClient } from '@org/vault-lifecycle';
+
+/** Returns the API key of a customer, and makes one if there is none. Callers that race get the same key. */
+export async function apiKeyOf(vault: VaultClient, customer: string): Promise<string> {
+  const kv = vault.withReads('leader').kv('secret');
+  const path = `customers/${customer}`;
+  try {
+    await kv.write(path, { key: randomUUID() }, { cas: 0 });
+  } catch (error) {
+    if (!isVaultError(error, 'CHECK_AND_SET_FAILED')) throw error;
+  }
+  return (await kv.get<{ key: string }>(path)).data.key;
+}
