@@ -5,10 +5,16 @@ import { describeRequest } from './errors/describe-request.ts';
 import type { ResponseError } from './errors/error-from-response.ts';
 import type { Call, Reply } from './request/call.ts';
 import { type PreparedRequest, prepare, type Sender } from './request/prepare.ts';
-import { readCreates } from './request/read-creates.ts';
 import type { Attempt } from './retry/attempt.ts';
-import { nextStep, type PastAttempt, type RetryPolicy, type Step } from './retry/next-step.ts';
+import {
+  mayAbandonAttempt,
+  nextStep,
+  type PastAttempt,
+  type RetryPolicy,
+  type Step,
+} from './retry/next-step.ts';
 import { findLostResponse, reportedError } from './retry/outcome.ts';
+import type { Target } from './routing/target.ts';
 import { sendAttempt } from './send-attempt.ts';
 
 /**
@@ -29,22 +35,36 @@ export async function execute(context: Context, call: Call, sender: Sender): Pro
     history.push({ ...attempt, step: step.do, atMs });
     return step;
   };
+  const mayAbandon = (): boolean => mayAbandonAttempt(history, policy ?? retryPolicy(context, request));
 
+  let token: string | undefined;
+  const release = (): void => {
+    if (token !== undefined) authority?.settled?.(token);
+    token = undefined;
+  };
   try {
-    for (let count = 1; ; count++) {
-      const current = authority?.current(signal);
-      const token = typeof current === 'object' ? await current : current;
-      const outcome = await sendAttempt(context, request, token, count);
+    let redirect: Target | undefined;
+    for (let count = 0; ; ) {
+      // A redirect belongs to the attempt that led to it, and takes no other use of the token.
+      if (redirect === undefined) {
+        count++;
+        const current = authority?.current(signal);
+        token = typeof current === 'object' ? await current : current;
+      }
+      const sentToken = token;
+      const outcome = await sendAttempt(context, { request, token, count, history, redirect, mayAbandon });
       if (!('applied' in outcome)) return outcome;
+      ({ redirect } = outcome);
+      if (redirect === undefined) release();
 
       let step = decide(outcome);
       if (step.do === 'reauthenticate') {
         const denial = outcome.error as ResponseError;
-        if (token === undefined || !(await authority?.refused?.(token, denial, signal)))
+        if (sentToken === undefined || !(await authority?.refused?.(sentToken, denial, signal)))
           step = decide(outcome);
       }
       if (step.do === 'reauthenticate' || step.do === 'resend') continue;
-      if (step.do !== 'throw') {
+      if (step.do === 'fail-over' || step.do === 'back-off') {
         const { delayMs } = step;
         emit(options, { type: 'retry', route, attempt: count, delayMs, code: outcome.error.code });
         if (step.do === 'back-off' && outcome.cause === 'unreachable') call.onUnreachable?.(outcome.error);
@@ -58,17 +78,20 @@ export async function execute(context: Context, call: Call, sender: Sender): Pro
       }
     }
   } catch (error) {
-    throw isVaultError(error) ? reportedError(error, history, request.writes) : error;
+    throw isVaultError(error) ? reportedError(error, history, request) : error;
+  } finally {
+    release();
   }
 }
 
 function retryPolicy({ options, router }: Context, request: PreparedRequest): RetryPolicy {
-  const { call, origins } = request;
+  const { call, origins, repeat } = request;
   const { retry, random } = options;
   return {
     retry,
-    repeat: call.repeat ?? (request.writes || readCreates(call.route, request.path) ? 'unsent' : 'safe'),
+    repeat,
     canVerify: call.findLost !== undefined,
+    hasCas: call.hasCas === true,
     nodes: origins.length,
     mayBeBalancer: router.mayBeBalancer(request),
     outlastsOutages: !request.isPinned && (router.hasResponded || retry.beforeContact === true),

@@ -20,6 +20,7 @@ export function fetchTransport(fetch: typeof globalThis.fetch = globalThis.fetch
       timeoutMs: request.timeoutMs,
       totalTimeoutMs: request.totalTimeoutMs,
       signal,
+      onStall: request.onStall,
       abort: reason => controller.abort(reason),
     });
     timer.refresh();

@@ -5,6 +5,7 @@ import type { Call, Reply } from './request/call.ts';
 import type { Sender } from './request/prepare.ts';
 import { Consistency } from './routing/consistency.ts';
 import { Router } from './routing/router.ts';
+import type { Transport } from './transport.ts';
 
 /** A healthy node reports its own status in less time. */
 const statusTimeoutMs = 2000;
@@ -16,8 +17,8 @@ export class Pipeline implements Context {
 
   constructor(options: PipelineOptions, consistency: Consistency = new Consistency(options.clock)) {
     this.options = options;
-    this.router = new Router(options.origins, consistency, (route, origin) =>
-      this.#readStatus(route, origin),
+    this.router = new Router(options.origins, options.clock, consistency, (route, origin, timeoutMs) =>
+      this.#readStatus(route, origin, timeoutMs),
     );
   }
 
@@ -42,10 +43,15 @@ export class Pipeline implements Context {
     return execute(this, call, sender);
   }
 
-  /** Reads the status of one node for the router. This emits no events, and does not change the routing. */
-  async #readStatus(route: string, origin: string): Promise<unknown> {
-    const options = { ...this.options, onEvent: undefined };
-    const timeoutMs = Math.min(statusTimeoutMs, options.timeoutMs);
+  /** Reads the status of one node for the router. This emits no events, and causes no failover. */
+  async #readStatus(route: string, origin: string, limitMs = statusTimeoutMs): Promise<unknown> {
+    const transport: Transport = async request => {
+      const response = await this.options.transport(request);
+      this.router.nodes.responded(request.origin);
+      return response;
+    };
+    const options = { ...this.options, transport, onEvent: undefined };
+    const timeoutMs = Math.min(limitMs, options.timeoutMs);
     const accept = route === 'GET /sys/health' ? isNodeStateStatus : undefined;
     const call = { route, origins: [origin], repeat: 'never', timeoutMs, accept } as const;
     const { status, body } = await new Pipeline(options).send(call);

@@ -1,6 +1,6 @@
 import { maxTimerMs } from '../core/clock.ts';
 import { onAbort } from '../core/on-abort.ts';
-import { TransportTimeout } from './transport.ts';
+import { type OnStall, stallMs, TransportTimeout } from './transport.ts';
 
 export interface RequestTimerOptions {
   /** The idle timeout in milliseconds: the longest time without progress. */
@@ -10,6 +10,7 @@ export interface RequestTimerOptions {
   readonly signal: AbortSignal | undefined;
   /** Called once, after a timeout or when the caller aborts. */
   readonly abort: (reason: unknown) => void;
+  readonly onStall?: OnStall | undefined;
   /** Returns whether nothing was sent yet. */
   readonly isUnsent?: () => boolean;
 }
@@ -74,21 +75,27 @@ export class RequestTimer {
   }
 
   #schedule(nowMs: number): void {
-    const { timeoutMs = Number.POSITIVE_INFINITY, totalTimeoutMs = Number.POSITIVE_INFINITY } = this.#options;
+    const never = Number.POSITIVE_INFINITY;
+    const { timeoutMs = never, totalTimeoutMs = never, onStall } = this.#options;
     this.#deadlineMs ??= nowMs + totalTimeoutMs;
-    const atMs = Math.min(this.#lastProgressMs + timeoutMs, this.#deadlineMs);
-    if (atMs === Number.POSITIVE_INFINITY) return;
+    const stallAtMs = onStall === undefined ? never : nowMs + stallMs;
+    const atMs = Math.min(this.#lastProgressMs + timeoutMs, this.#deadlineMs, stallAtMs);
+    if (atMs === never) return;
     const leftMs = Math.ceil(atMs - nowMs);
     this.#timer = setTimeout(() => this.#onTimer(), Math.min(leftMs, maxTimerMs));
   }
 
   #onTimer(): void {
-    const { timeoutMs = Number.POSITIVE_INFINITY, totalTimeoutMs = 0, isUnsent } = this.#options;
+    const { timeoutMs = Number.POSITIVE_INFINITY, totalTimeoutMs = 0, isUnsent, onStall } = this.#options;
     const nowMs = performance.now();
     // If both limits have passed, there was no progress at all.
     if (nowMs >= this.#lastProgressMs + timeoutMs) this.end(new TransportTimeout(timeoutMs, isUnsent?.()));
     else if (nowMs >= (this.#deadlineMs as number))
       this.end(new TransportTimeout(totalTimeoutMs, isUnsent?.(), 'complete response'));
-    else this.#schedule(nowMs);
+    else {
+      this.#schedule(nowMs);
+      // Timers can fire a millisecond early.
+      if (nowMs + 1 >= this.#lastProgressMs + stallMs) onStall?.(reason => this.end(reason));
+    }
   }
 }

@@ -1,104 +1,120 @@
-import { isVaultError } from '../core/errors.ts';
+import { isVaultError, type VaultError } from '../core/errors.ts';
 import { type Context, emit } from './context.ts';
+import type { Exchange } from './errors/describe-request.ts';
+import { electionError, explainFormerLeader } from './errors/election.ts';
 import { abortedBeforeSending, failureFromTransport, RequestFailedError } from './errors/failures.ts';
 import type { Reply } from './request/call.ts';
-import { mergeHeaders } from './request/headers.ts';
+import { hasHeader, mergeHeaders } from './request/headers.ts';
+import { alwaysRedirects } from './request/node-routes.ts';
 import { exchangeOf, headersOf, type PreparedRequest, transportRequest } from './request/prepare.ts';
 import { readResponse } from './response/read-response.ts';
 import { type Attempt, classifyAttempt } from './retry/attempt.ts';
-import { noForwarding, type Target } from './routing/consistency.ts';
-import {
-  explainFailedRedirect,
-  followRedirect,
-  isRedirect,
-  type Location,
-  RedirectRefusedError,
-} from './routing/redirects.ts';
+import { followRedirect, isRedirect, RedirectRefusedError } from './routing/redirects.ts';
+import type { Choice } from './routing/router.ts';
+import { noForwarding, type Target } from './routing/target.ts';
 
-/** Sends a request to one node, and follows its redirects. Returns the reply, or the classified failure. */
-export async function sendAttempt(
-  { options, router }: Context,
-  request: PreparedRequest,
-  token: string | undefined,
-  count: number,
-): Promise<Reply | Attempt> {
+/** One attempt that is about to be made. */
+export interface NextAttempt extends Choice {
+  readonly token: string | undefined;
+  /** Where a redirect has led. Otherwise the router chooses the node. */
+  readonly redirect: Target | undefined;
+  /** Returns whether the request would be retried if this attempt were abandoned. */
+  readonly mayAbandon: () => boolean;
+}
+
+/** Sends a request to one node. Returns the reply, or the classified failure or redirect. */
+export async function sendAttempt(context: Context, next: NextAttempt): Promise<Reply | Attempt> {
+  const { options, router } = context;
+  const { request, token, count } = next;
   const { call, route } = request;
   const { signal } = call;
-  const { turn } = router;
-  const first = request.origins[turn % request.origins.length] as string;
-  const isObserved = options.onEvent !== undefined;
-  let target: Target | undefined;
-  let headers: Readonly<Record<string, string>> | undefined;
-  let location: Location = { origin: first, path: request.path, hops: 0 };
-  let wasRedirected = false;
-  let startedMs = 0;
-  let inTransport = false;
-
+  const first = router.nodes.current(request.origins);
+  let target: Target;
+  let headers: Readonly<Record<string, string>>;
   try {
-    if (router.needsTarget(request))
-      target = await router.findTarget(request, exchangeOf(request, first, count));
-    if (target !== undefined) location = { ...location, origin: target.origin };
-    headers = mergeHeaders(options.headers, headersOf(request, token, target?.headers));
-    for (;;) {
-      const node = location.origin;
-      const exchange = exchangeOf(request, node, count);
-      if (isObserved) startedMs = options.clock.monotonicMs();
-      if (signal?.aborted) throw abortedBeforeSending(signal, exchange);
-      const sent = transportRequest(request, location, headers);
-      inTransport = true;
-      const response = await options.transport(sent);
-      const { status } = response;
-      const isSuccess = status >= 200 && status < 300;
-      const text = isSuccess && call.expect === 'stream' ? undefined : await response.text();
-      inTransport = false;
-      router.hasResponded = true;
-      if (isRedirect(status)) {
-        wasRedirected ||= status === 307;
-        router.redirected(target);
-        location = followRedirect(exchange, location, response.header('location'), options.origins);
-        emit(options, { type: 'redirect', route, from: node, to: location.origin });
-        continue;
-      }
-      const { body, warnings, result } = readResponse(
-        request,
-        { response, text, exchange, headers },
-        options.clock,
-      );
-      if (isSuccess) router.succeeded(request, { node, target, response, body });
-      if (isObserved) {
-        const durationMs = options.clock.monotonicMs() - startedMs;
-        emit(options, { type: 'response', route, node, attempt: count, durationMs, status, warnings });
-      }
-      if (result instanceof Error) throw result;
-      return result;
+    const found = next.redirect ?? router.findTarget(next);
+    target = found instanceof Promise ? await found : found;
+    headers = mergeHeaders(options.headers, headersOf(request, token, target.headers));
+  } catch (error) {
+    if (!isVaultError(error)) throw error;
+    router.foundNoTarget(request, error, first);
+    return classifyAttempt(error);
+  }
+
+  const node = target.origin;
+  const exchange = exchangeOf(request, node, count);
+  const isObserved = options.onEvent !== undefined;
+  const startedMs = isObserved ? options.clock.monotonicMs() : 0;
+  let status: number | undefined;
+  let redirect: Target | undefined;
+  let inTransport = false;
+  let error: VaultError;
+  try {
+    if (signal?.aborted) throw abortedBeforeSending(signal, exchange);
+    const sent = transportRequest(request, target, headers, router.watch(request, node, next.mayAbandon));
+    inTransport = true;
+    const response = await options.transport(sent);
+    ({ status } = response);
+    const isSuccess = status >= 200 && status < 300;
+    const text = isSuccess && call.expect === 'stream' ? undefined : await response.text();
+    inTransport = false;
+    router.responded(node);
+    if (isRedirect(status)) {
+      const mayBeElection = status === 307 && !asksForRedirect(context, request);
+      const to = { location: response.header('location'), mayBeElection };
+      const followed = followRedirect(exchange, target, to, options.origins);
+      const isSilent = router.nodes.isSilent(followed.origin);
+      if (!isSilent) redirect = followed;
+      const problem = isSilent ? 'which does not respond' : 'instead of serving the request';
+      throw electionError(exchange, `${node} redirects to ${followed.origin}, ${problem}`);
     }
+    const received = { response, text, exchange, headers };
+    const { body, warnings, result } = readResponse(request, received, options.clock);
+    if (isSuccess) router.succeeded(request, target, response, body);
+    if (isObserved) {
+      const durationMs = options.clock.monotonicMs() - startedMs;
+      emit(options, { type: 'response', route, node, attempt: count, durationMs, status, warnings });
+    }
+    if (result instanceof Error) throw result;
+    return result;
   } catch (thrown) {
-    const exchange = exchangeOf(request, location.origin, count);
     const failure = inTransport ? failureFromTransport(thrown, exchange, signal) : thrown;
     if (!isVaultError(failure)) throw failure;
-    if (headers === undefined) {
-      router.foundNoTarget(request, failure, turn);
-      return classifyAttempt(failure);
-    }
-    const start = target?.origin ?? first;
-    const expectsForwarding =
-      wasRedirected && (target?.headers !== undefined || router.mayBeBalancer(request));
-    const error = explainFailedRedirect(failure, exchange, { start, hops: location.hops, expectsForwarding });
-    if (isObserved && (error instanceof RequestFailedError || error instanceof RedirectRefusedError)) {
-      const durationMs = options.clock.monotonicMs() - startedMs;
-      emit(options, {
-        type: 'failure',
-        route,
-        node: exchange.node,
-        attempt: count,
-        durationMs,
-        code: error.code,
-      });
-    }
-    const attempt = classifyAttempt(error, { wasRedirected, mayBeForwarded: !(noForwarding in headers) });
-    router.failed(request, attempt, { start, node: exchange.node, target, turn });
-    return attempt;
-  } finally {
-    if (token !== undefined) request.authority?.settled?.(token);
+    error = failure;
   }
+
+  const isRefusal = error instanceof RedirectRefusedError;
+  const isFromStandby = status === 307;
+  // Redirects are expected only where a standby has no other way to serve the request.
+  if (isRefusal && isFromStandby && (target.headers !== undefined || router.mayBeBalancer(request)))
+    error = cannotForward(error, exchange);
+  else if (status === undefined || !isRedirect(status)) error = explainFormerLeader(error, exchange, target);
+  if (redirect !== undefined) {
+    emit(options, { type: 'redirect', route, from: node, to: redirect.origin });
+  } else if (isObserved && (error instanceof RequestFailedError || error instanceof RedirectRefusedError)) {
+    const durationMs = options.clock.monotonicMs() - startedMs;
+    emit(options, { type: 'failure', route, node, attempt: count, durationMs, code: error.code });
+  }
+  const attempt = classifyAttempt(error, {
+    mayBeForwarded: !hasHeader(headers, noForwarding),
+    isFromStandby,
+    redirect,
+    isMisrouted: isRefusal && hasHeader(target.headers, noForwarding),
+  });
+  router.failed(request, attempt, target);
+  return attempt;
+}
+
+/** Returns whether a standby redirects this request even while the cluster is healthy. */
+function asksForRedirect({ options }: Context, request: PreparedRequest): boolean {
+  const { isNodeLocal, isStatusRead, path, headers } = request;
+  if ((isNodeLocal && !isStatusRead) || alwaysRedirects(path)) return true;
+  return hasHeader(headers, noForwarding) || hasHeader(options.headers, noForwarding);
+}
+
+/** The node has served such requests before, so its redirect does not mean that an address is missing. */
+function cannotForward(refusal: VaultError, exchange: Exchange): VaultError {
+  const advice = '. If this lasts, pass all nodes of the cluster to the client';
+  const problem = `${exchange.node} cannot forward the request to the active node`;
+  return electionError(exchange, problem, { cause: refusal, advice });
 }

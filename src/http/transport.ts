@@ -29,7 +29,15 @@ export interface TransportRequest {
    * may ignore this.
    */
   readonly onCertificate?: ((certificate: unknown) => void) | undefined;
+  /** @internal Called after each `stallMs` without progress. A transport may ignore this. */
+  readonly onStall?: OnStall | undefined;
 }
+
+/** @internal Receives a function that ends the request with the given error. */
+export type OnStall = (abandon: (reason: Error) => void) => void;
+
+/** @internal A healthy node serves most requests in far less time. */
+export const stallMs = 500;
 
 /** A response whose body has not been read yet. Call either `text` or `stream`, once. */
 export interface TransportResponse {
@@ -78,6 +86,12 @@ export class TransportTimeout extends Error {
     super(`no ${unsent ? 'connection' : missing} within ${timeoutMs} ms`);
     this.unsent = unsent;
   }
+}
+
+/** @internal Ends a request whose node has stopped responding, before its timeout. */
+export class TransportAbandoned extends Error {
+  override readonly name = 'TransportAbandoned';
+  readonly code = 'TRANSPORT_TIMEOUT';
 }
 
 /** A transport throws this if a response has more than `maxTextBytes`. */

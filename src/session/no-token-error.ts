@@ -15,6 +15,8 @@ export function noTokenError(
   // The scheduled action may be a renewal, because a failed `login()` is not retried while the old token
   // works.
   const next = plan.action === 'login' ? dateOf(plan.atMs)?.toISOString() : undefined;
+  // A redirect that outlasts an election shows that the client lacks an address, which its own error explains.
+  if (lastSerial === 0 && isVaultError(cause, 'REDIRECT_REFUSED')) return cause;
   if (!loginsRejected) {
     const code = lastSerial === 0 ? 'LOGIN_FAILED' : 'SESSION_EXPIRED';
     const message = `${where}: ${next === undefined && work === undefined ? '' : 'no token yet, still trying: '}${why}`;

@@ -297,5 +297,5 @@ export class RenewalRunner {
 function isFatalAtFirstLogin(error: unknown): error is VaultError {
   if (!isVaultError(error)) return false;
   const { code, retryable } = error;
-  return code === 'PROTOCOL' || code === 'REDIRECT_REFUSED' || (code === 'NETWORK' && !retryable);
+  return code === 'PROTOCOL' || ((code === 'REDIRECT_REFUSED' || code === 'NETWORK') && !retryable);
 }

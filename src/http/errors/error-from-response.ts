@@ -17,11 +17,6 @@ export interface ResponseErrorFields {
   readonly retryAfterMs?: number | undefined;
   /** @internal What the message begins with, from `describeRequest`. Default: `route`. */
   readonly request?: string | undefined;
-  /**
-   * @internal False if the response lacks the headers that servers always send, as that of a mock or a
-   * gateway does.
-   */
-  readonly hasVaultHeaders?: boolean | undefined;
 }
 
 /**
@@ -42,8 +37,6 @@ export class ResponseError extends VaultError implements ResponseErrorFields {
   readonly unsent: boolean;
   /** @internal */
   declare readonly request: string | undefined;
-  /** @internal */
-  declare readonly hasVaultHeaders: boolean | undefined;
 
   constructor(
     code: VaultErrorCode,
@@ -66,10 +59,7 @@ export class ResponseError extends VaultError implements ResponseErrorFields {
     this.attempts = fields.attempts;
     this.retryAfterMs = fields.retryAfterMs;
     this.unsent = traits.unsent ?? false;
-    Object.defineProperties(this, {
-      request: { value: fields.request },
-      hasVaultHeaders: { value: fields.hasVaultHeaders },
-    });
+    Object.defineProperty(this, 'request', { value: fields.request });
   }
 
   override toJSON(): Record<string, unknown> {
@@ -192,6 +182,11 @@ export function errorFromResponse(
   if (lacksEncryptionKey({ status, errors: rawErrors })) {
     const advice =
       'this node may have missed a rotation of the keyring; restart it and unseal it, while the others have a quorum';
+    return new ServerError('SERVER_ERROR', fields, advice, { retryable: true });
+  }
+  // A leader that seals itself or steps down cancels its running requests, and reports that like invalid input.
+  if (status === 400 && rawErrors.some(text => /context canceled\s*$/.test(text))) {
+    const advice = 'the node stopped while it was processing the request, and may have applied it';
     return new ServerError('SERVER_ERROR', fields, advice, { retryable: true });
   }
   if (mentions('Vault is not initialized'))

@@ -17,7 +17,7 @@ const rejectionStatuses: ReadonlySet<number> = new Set([401, 403, 404, 405, 407,
  * the token.
  */
 export function checkRejectionIsFromVault(head: Head, body: unknown, exchange: Exchange): void {
-  if (!rejectionStatuses.has(head.status) || hasVaultFormat(head, body)) return;
+  if (!rejectionStatuses.has(head.status) || hasVaultFormat(head, body, exchange)) return;
   const advice =
     head.status === 401
       ? 'if a gateway needs credentials, pass them as "headers" of the client'
@@ -25,17 +25,12 @@ export function checkRejectionIsFromVault(head: Head, body: unknown, exchange: E
   throw protocolError(`responded with ${head.status} without Vault's "errors" list; ${advice}`, exchange);
 }
 
-/**
- * Returns whether a response has the header that servers send with every response. Mocks and gateways rarely
- * do.
- */
-export function hasVaultHeaders(head: Pick<Head, 'header'>): boolean {
-  return head.header('cache-control') === 'no-store';
-}
-
-function hasVaultFormat(head: Head, body: unknown): boolean {
-  // The response to a PATCH of a missing secret has no body.
-  if (body === undefined) return head.header('content-type') === 'application/json' && hasVaultHeaders(head);
+function hasVaultFormat(head: Head, body: unknown, { route }: Exchange): boolean {
+  // The only rejection without a body is the response to a PATCH of a missing secret.
+  if (body === undefined)
+    return (
+      head.status === 404 && route.startsWith('PATCH ') && head.header('content-type') === 'application/json'
+    );
   const { errors, warnings, data, lease_id, error_description } = body as Record<string, unknown>;
   return (
     isStrings(errors) ||

@@ -78,6 +78,8 @@ export interface Call {
    * After a redirect to a leader that is down, the request is still retried if it throws `PERMISSION_DENIED`.
    */
   readonly findLost?: ((failure?: VaultError) => Promise<unknown>) | undefined;
+  /** @internal True for a check-and-set write, which the server itself keeps from being applied twice. */
+  readonly hasCas?: boolean | undefined;
   /** @internal Reads from the active node, regardless of the client's `reads` and `withNode`. */
   readonly fromLeader?: boolean | undefined;
   /** @internal Called before a backoff when none of the addresses accepts connections. */

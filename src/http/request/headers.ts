@@ -41,9 +41,12 @@ const reserved: Readonly<Record<string, string>> = {
 
 /** Returns whether the caller requested a wrapped response. */
 export function requestsWrapping(headers: Readonly<Record<string, string>> | undefined): boolean {
-  return (
-    headers !== undefined && Object.keys(headers).some(name => name.toLowerCase() === 'x-vault-wrap-ttl')
-  );
+  return hasHeader(headers, 'X-Vault-Wrap-TTL');
+}
+
+/** Returns whether there is a header with this name, ignoring case. */
+export function hasHeader(headers: HeaderValues | undefined, name: string): boolean {
+  return headers !== undefined && Object.keys(headers).some(one => one.toLowerCase() === name.toLowerCase());
 }
 
 /** Throws for headers that are malformed or that only the client may set. */

@@ -20,6 +20,11 @@ export function isNodeRoute(path: string): boolean {
   return nodeLocal.test(path);
 }
 
+/** Returns whether Vault's standbys redirect a path instead of forwarding it, although any node could serve it. */
+export function alwaysRedirects(path: string): boolean {
+  return path.startsWith('/v1/sys/config/state/');
+}
+
 /** Returns whether the response is a short status report. */
 export function isStatusRoute(path: string): boolean {
   return status.test(path);

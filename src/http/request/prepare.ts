@@ -9,7 +9,8 @@ import type { Call, RawBody, Reads, TokenAuthority } from './call.ts';
 import { checkOptions, type OptionRules } from './check-options.ts';
 import { checkCallHeaders, checkNamespace, checkToken, mergeHeaders, requestsWrapping } from './headers.ts';
 import { isNodeRoute, isRootRoute, isStatusRoute } from './node-routes.ts';
-import { isWriteMethod, parseRoute } from './route.ts';
+import { readCreates } from './read-creates.ts';
+import { isWriteMethod, parseRoute, type Repeat } from './route.ts';
 
 /** The settings of the client that sends a request. */
 export interface Sender {
@@ -28,6 +29,7 @@ export interface PreparedRequest
   readonly method: string;
   /** True unless the method is GET or HEAD. */
   readonly writes: boolean;
+  readonly repeat: Repeat;
   readonly path: string;
   /** `''` is the root namespace. */
   readonly namespace: string;
@@ -37,6 +39,8 @@ export interface PreparedRequest
   readonly isPinned: boolean;
   /** True if only the node that gets the request can respond to it. */
   readonly isNodeLocal: boolean;
+  /** True if it only reads the status of a node. */
+  readonly isStatusRead: boolean;
   readonly reads: Reads;
   /** The headers that the caller asked for. */
   readonly headers: Call['headers'];
@@ -79,12 +83,14 @@ export function prepare(
     route: parsed.route,
     method: parsed.method,
     writes,
+    repeat: call.repeat ?? (writes || readCreates(call.route, path) ? 'unsent' : 'safe'),
     path,
     namespace: namespaceFor(writes, path, namespace),
     authority: call.authority ?? sender.authority,
     origins: namedOrigins ?? defaults.origins,
     isPinned: namedOrigins !== undefined,
     isNodeLocal,
+    isStatusRead: isStatus && !writes,
     reads: call.fromLeader ? 'leader' : reads,
     headers,
     body: call.rawBody !== undefined || call.body === undefined ? undefined : encodeBody(call.body),
@@ -176,6 +182,7 @@ export function transportRequest(
   request: PreparedRequest,
   { origin, path }: Pick<TransportRequest, 'origin' | 'path'>,
   headers: TransportRequest['headers'],
+  onStall: TransportRequest['onStall'],
 ): TransportRequest {
   const { call } = request;
   return {
@@ -190,6 +197,7 @@ export function transportRequest(
     maxTextBytes: request.maxTextBytes,
     totalTimeoutMs: request.totalTimeoutMs,
     onCertificate: call.onCertificate,
+    onStall,
   };
 }
 

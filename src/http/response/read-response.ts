@@ -6,7 +6,7 @@ import { ApprovalPendingError, pendingApprovalWrapInfo } from '../errors/approva
 import { credentialParameters, describeRequest, type Exchange } from '../errors/describe-request.ts';
 import { errorFromResponse } from '../errors/error-from-response.ts';
 import { protocolError } from '../errors/failures.ts';
-import { checkRejectionIsFromVault, hasVaultHeaders, isGatewayFailure } from '../errors/intermediary.ts';
+import { checkRejectionIsFromVault, isGatewayFailure } from '../errors/intermediary.ts';
 import { redact } from '../errors/redact.ts';
 import type { Reply } from '../request/call.ts';
 import type { PreparedRequest } from '../request/prepare.ts';
@@ -69,7 +69,6 @@ export function readResponse(request: PreparedRequest, received: Received, clock
   const fields = {
     ...exchange,
     request: describeRequest(exchange),
-    hasVaultHeaders: hasVaultHeaders(response),
     status,
     errors: redact(rawErrors, headers, call.body, credentialParameters(call)),
     warnings,

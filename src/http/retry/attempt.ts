@@ -1,5 +1,6 @@
 import type { VaultError, VaultErrorCode } from '../../core/errors.ts';
 import { isGatewayFailure, isUnmocked } from '../errors/intermediary.ts';
+import type { Target } from '../routing/target.ts';
 
 /** The error of an attempt, with the fields that some of its subclasses have. */
 export type AttemptError = VaultError & {
@@ -17,19 +18,27 @@ export interface Attempt {
   /**
    * Whether a server can have applied the request.
    *
-   * `unlikely`: a standby did not find a working leader. It reports the same for a request that it was
-   * forwarding when the leader died, and that request may have been committed. Such an attempt is retried
-   * like a `no`, and reported like a `maybe`.
+   * `unlikely`: a standby failed to forward it. It reports the same for a request that the leader had already
+   * committed. Such an attempt is retried like a `no`, or no write could outlast an election behind a load
+   * balancer. In every other respect it counts as a `maybe`.
    */
   readonly applied: 'no' | 'unlikely' | 'maybe';
   readonly cause: Cause;
   readonly error: AttemptError;
+  /** Where the request goes next, if the cause is `redirected`. */
+  readonly redirect?: Target | undefined;
 }
 
 type Cause =
   /** No connection could be established. */
   | 'unreachable'
   | 'sealed'
+  /** A redirect to a known node. */
+  | 'redirected'
+  /** The node that the client took for the active one redirects to an unknown address. */
+  | 'not-active'
+  /** The node stopped responding, while another one is active. */
+  | 'abandoned'
   /** The cluster has no active node. */
   | 'election'
   /** A rate limit, or an engine that is not ready yet. */
@@ -48,12 +57,16 @@ type Cause =
   /** A retry would fail in the same way. */
   | 'final';
 
-/** The evidence for whether a standby may have forwarded the attempt. */
-export interface Forwarding {
+/** How an attempt was routed. */
+export interface Routing {
   /** False if the request told standbys not to forward it. */
   readonly mayBeForwarded: boolean;
   /** True after a 307, which is how a standby redirects. */
-  readonly wasRedirected: boolean;
+  readonly isFromStandby: boolean;
+  /** The target of a redirect that may be followed. */
+  readonly redirect?: Target | undefined;
+  /** True if the client itself told the node not to forward, and cannot follow the resulting redirect. */
+  readonly isMisrouted?: boolean;
 }
 
 /**
@@ -70,22 +83,34 @@ const inconclusive: ReadonlySet<VaultErrorCode> = new Set<VaultErrorCode>([
   'SEALED',
 ]);
 
-/** @param forwarding - Missing if the attempt failed before it was sent. */
-export function classifyAttempt(error: AttemptError, forwarding?: Forwarding): Attempt {
-  return {
-    applied: forwarding === undefined ? 'no' : wasApplied(error, forwarding),
-    cause: causeOf(error),
-    error,
-  };
+/** @param routing - Missing if the attempt failed before it was sent. */
+export function classifyAttempt(error: AttemptError, routing?: Routing): Attempt {
+  if (routing === undefined) return { applied: 'no', cause: causeOf(error), error };
+  const applied = wasApplied(error, routing);
+  const { redirect, isMisrouted } = routing;
+  if (redirect !== undefined) return { applied, cause: 'redirected', error, redirect };
+  return { applied, cause: isMisrouted ? 'not-active' : causeOf(error), error };
 }
 
-function wasApplied(error: AttemptError, { mayBeForwarded, wasRedirected }: Forwarding): Attempt['applied'] {
+/**
+ * Returns whether these attempts show a failure that can swallow the response to a write. A redirect to a leader
+ * that responds does not: standbys also send it for requests that they have never forwarded.
+ */
+export function mayHaveLostResponse(attempts: readonly Attempt[]): boolean {
+  const firstInDoubt = attempts.findIndex(({ applied }) => applied !== 'no');
+  return (
+    firstInDoubt >= 0 &&
+    attempts.slice(firstInDoubt).some(({ applied, cause }) => applied === 'maybe' || cause === 'election')
+  );
+}
+
+function wasApplied(error: AttemptError, { mayBeForwarded, isFromStandby }: Routing): Attempt['applied'] {
   // A node that is sealed in the middle of a request responds with another status than 503.
   const wasSealedBefore = error.code === 'SEALED' && error.status === 503;
   if (inconclusive.has(error.code) && error.unsent !== true && !wasSealedBefore) return 'maybe';
   // A standby sends this message instead of a redirect when it no longer knows a leader.
   const lostLeader = mentions(error, 'no active Vault instance found');
-  return mayBeForwarded && (wasRedirected || lostLeader) ? 'unlikely' : 'no';
+  return mayBeForwarded && (isFromStandby || lostLeader) ? 'unlikely' : 'no';
 }
 
 function causeOf(error: AttemptError): Cause {
@@ -98,7 +123,8 @@ function causeOf(error: AttemptError): Cause {
     return 'forwarding-disabled';
   if (!error.retryable) return 'final';
   if (code === 'STALE_INDEX') return 'stale';
-  if (code === 'NO_ACTIVE_NODE') return 'election';
+  if (code === 'NO_ACTIVE_NODE' || code === 'REDIRECT_REFUSED') return 'election';
+  if (code === 'TIMEOUT' && Object(error.cause).name === 'TransportAbandoned') return 'abandoned';
   if (error.unsent !== true) return 'interrupted';
   return code === 'NETWORK' || code === 'TIMEOUT' ? 'unreachable' : 'busy';
 }

@@ -1,7 +1,7 @@
 import type { Random } from '../../core/clock.ts';
 import type { VaultError } from '../../core/errors.ts';
 import type { Repeat } from '../request/route.ts';
-import type { Attempt } from './attempt.ts';
+import { type Attempt, mayHaveLostResponse } from './attempt.ts';
 import { type RetryOptions, retryDelayMs } from './backoff.ts';
 
 /** The inputs that determine how one request is retried. */
@@ -10,6 +10,8 @@ export interface RetryPolicy {
   readonly repeat: Repeat;
   /** True if the request has a lookup that finds out whether an attempt was applied. */
   readonly canVerify: boolean;
+  /** True if the server rejects the request if an earlier attempt was applied. */
+  readonly hasCas: boolean;
   /** The number of addresses. */
   readonly nodes: number;
   /** True if the only address has just served requests, and may be that of a load balancer. */
@@ -29,6 +31,8 @@ export type Step =
   | { readonly do: 'reauthenticate' }
   /** Sends the request without a header that the client had added. This does not count as a retry. */
   | { readonly do: 'resend' }
+  /** Follows a redirect. This does not count as a retry. */
+  | { readonly do: 'follow'; readonly verify: boolean }
   | { readonly do: 'fail-over' | 'back-off'; readonly delayMs: number; readonly verify: boolean }
   | { readonly do: 'throw'; readonly error: VaultError; readonly verify: boolean };
 
@@ -55,15 +59,19 @@ export function nextStep(
   nowMs: number,
 ): Step {
   const { cause, error } = attempt;
-  const isFirst = (step: Step['do']): boolean => history.every(past => past.step !== step);
-  if (cause === 'denied' && isFirst('reauthenticate')) return { do: 'reauthenticate' };
-  if (cause === 'forwarding-disabled' && isFirst('resend')) return { do: 'resend' };
+  if (cause === 'denied' && history.every(past => past.step !== 'reauthenticate'))
+    return { do: 'reauthenticate' };
+  const isOfAddedHeader = cause === 'forwarding-disabled' || cause === 'not-active';
+  if (isOfAddedHeader && history.every(past => past.cause !== cause)) return { do: 'resend' };
+  if (cause === 'redirected')
+    return { do: 'follow', verify: policy.canVerify && attempt.applied !== 'no' && !policy.hasCas };
+  if (cause === 'abandoned') return { do: 'fail-over', delayMs: 0, verify: false };
 
-  const retries = history.filter(({ step }) => step === 'fail-over' || step === 'back-off');
+  const retries = retriesIn(history);
   const failovers = retries.slice(retries.findLastIndex(({ step }) => step === 'back-off') + 1);
   const sealed = [...failovers, attempt].find(one => one.cause === 'sealed');
   const all = [...retries, attempt];
-  const verify = policy.canVerify && all.some(mayHaveLostResponse);
+  const verify = policy.canVerify && mayHaveLostResponse([...history, attempt]);
   const giveUp = (last: Attempt): Step => ({ do: 'throw', error: last.error, verify: false });
 
   // A test that mocks a single "sealed" response does not expect the extra attempts that are meant for a load
@@ -72,7 +80,9 @@ export function nextStep(
   const isFinal =
     (!error.retryable && cause !== 'sealed') || (cause === 'unmocked' && all.length >= policy.nodes);
   // A retry can be rejected because an earlier attempt was applied, as with check-and-set.
-  if (isFinal) return { do: 'throw', error, verify: verify && retries.length > 0 };
+  const isInDoubt = error.code === 'CHECK_AND_SET_FAILED' && history.some(({ applied }) => applied !== 'no');
+  if (isFinal)
+    return { do: 'throw', error, verify: isInDoubt ? policy.canVerify : verify && retries.length > 0 };
   if (all.length >= policy.retry.attempts) return giveUp(attempt);
 
   const isVerified = policy.canVerify && all.some(({ applied }) => applied === 'maybe');
@@ -94,12 +104,17 @@ export function nextStep(
 }
 
 /**
- * Returns whether the attempt may have been applied without its response arriving. If a leader responded to a
- * redirected request, that response is authoritative, and a lookup could only find equal data from another
- * writer.
+ * Returns whether an attempt may be ended before its timeout, in favour of another node. A request that is not
+ * idempotent keeps waiting, because its response may still come.
  */
-function mayHaveLostResponse({ applied, cause }: Attempt): boolean {
-  return applied === 'maybe' || (applied === 'unlikely' && (cause === 'election' || cause === 'sealed'));
+export function mayAbandonAttempt(history: readonly PastAttempt[], policy: RetryPolicy): boolean {
+  const abandoned = history.filter(({ cause }) => cause === 'abandoned').length;
+  const hasRetry = retriesIn(history).length + 1 < policy.retry.attempts;
+  return policy.repeat === 'safe' && hasRetry && abandoned < policy.nodes;
+}
+
+function retriesIn(history: readonly PastAttempt[]): readonly PastAttempt[] {
+  return history.filter(({ step }) => step === 'fail-over' || step === 'back-off');
 }
 
 /** Returns the delay before the next attempt, or `undefined` if the retries are used up. */

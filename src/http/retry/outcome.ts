@@ -3,7 +3,8 @@ import { isVaultError } from '../../core/errors.ts';
 import { amendError } from '../errors/amend-error.ts';
 import { isBlocked } from '../errors/intermediary.ts';
 import type { Call } from '../request/call.ts';
-import type { Attempt, AttemptError } from './attempt.ts';
+import type { PreparedRequest } from '../request/prepare.ts';
+import { type Attempt, type AttemptError, mayHaveLostResponse } from './attempt.ts';
 import type { PastAttempt } from './next-step.ts';
 
 /**
@@ -14,8 +15,9 @@ import type { PastAttempt } from './next-step.ts';
  */
 export async function findLostResponse(call: Call, history: readonly PastAttempt[]): Promise<unknown> {
   const last = history.at(-1) as PastAttempt;
+  let body: unknown;
   try {
-    return await call.findLost?.(last.error);
+    body = await call.findLost?.(last.error);
   } catch (error) {
     // If no attempt is likely to have been applied, a blocked lookup does not prevent the retry. Otherwise
     // every election would fail the writes of a token without read permission. An abort is reported by the
@@ -23,20 +25,36 @@ export async function findLostResponse(call: Call, history: readonly PastAttempt
     const isLookupBlocked = isBlocked(error) || isVaultError(error, 'ABORTED');
     if (isLookupBlocked && last.step !== 'throw' && history.every(({ applied }) => applied !== 'maybe'))
       return undefined;
-    // A conflict would tell the caller that somebody else wrote, but it may be a conflict with the earlier
-    // attempt.
-    const isConflict = last.error.code === 'CHECK_AND_SET_FAILED';
-    const unknown = isConflict ? history.slice(0, -1).findLast(({ applied }) => applied !== 'no') : undefined;
-    throw (unknown ?? last).error;
+    throw unlessConflictInDoubt(last.error, history);
   }
+  // After a mere redirect, equal data is as likely to be the write of a competitor that won the check-and-set.
+  if (body !== undefined && last.step === 'throw' && !mayHaveLostResponse(history))
+    throw unlessConflictInDoubt(last.error, history);
+  return body;
+}
+
+/**
+ * A conflict tells the caller that this call was not applied, but it may be a conflict with an earlier attempt of
+ * the call. In that case, this returns the error of that attempt instead.
+ */
+function unlessConflictInDoubt(error: AttemptError, attempts: readonly Attempt[]): AttemptError {
+  if (error.code !== 'CHECK_AND_SET_FAILED') return error;
+  const earlier = attempts.findLast(({ applied }) => applied !== 'no')?.error;
+  if (earlier === undefined) return error;
+  const advice =
+    'the retry failed its check-and-set, possibly because this attempt was applied; read the data to find out';
+  return amendError(earlier, { message: `${earlier.message}; ${advice}`, unsent: false });
 }
 
 /** Returns the error for the caller. It is `unsent` only if none of the attempts can have been applied. */
 export function reportedError(
   error: AttemptError,
   attempts: readonly Attempt[],
-  writes: boolean,
+  { writes, call }: Pick<PreparedRequest, 'writes' | 'call'>,
 ): AttemptError {
+  // With a lookup, a conflict is thrown only after that has shown that no attempt was applied.
+  if (error.code === 'CHECK_AND_SET_FAILED')
+    return call.findLost === undefined ? unlessConflictInDoubt(error, attempts) : error;
   if (error.unsent !== true || attempts.every(({ applied }) => applied === 'no')) return error;
   const interrupted = writes ? attempts.findLast(({ applied }) => applied === 'maybe') : undefined;
   if (interrupted !== undefined) return interrupted.error;

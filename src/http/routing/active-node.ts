@@ -1,43 +1,73 @@
-import type { NodeProbes } from './node-probes.ts';
+import type { LeaderView, NodeProbes } from './node-probes.ts';
+import type { NodeStates } from './node-states.ts';
 
+/** The result of a search for the active node. */
 export type ActiveNode =
-  /** The active node. */
-  | { readonly origin: string; readonly isVault: boolean }
-  /** No node is active, as during an election. This one has responded. */
-  | { readonly leaderless: string }
-  /** The active node is not among the client's nodes, or is unknown. The request is then routed as usual. */
-  | undefined;
+  | { readonly is: 'found'; readonly origin: string }
+  /** A node is unsealed, but none reports itself as active, as during an election. */
+  | { readonly is: 'missing' }
+  /** The active node is not among the client's nodes, or no node has reported its status. */
+  | { readonly is: 'unknown' };
 
 /**
  * Queries all nodes, and returns the first that reports itself as active. A standby's report is not enough,
- * because a standby keeps naming a leader that has died.
+ * because a standby keeps naming a leader that has died. The responses also update `nodes`.
  */
-export async function findActiveNode(origins: readonly string[], probes: NodeProbes): Promise<ActiveNode> {
-  const pending = origins.map(async origin => ({ origin, view: await probes.leader(origin) }));
-  const leading = pending.map(async response => {
-    const { origin, view } = await response;
-    // A server without high availability is always active.
-    if (typeof view === 'object' && (view.is_self === true || view.ha_enabled === false))
-      return { origin, isVault: 'performance_standby' in view };
+export async function findActiveNode(
+  origins: readonly string[],
+  probes: NodeProbes,
+  nodes: NodeStates,
+): Promise<ActiveNode> {
+  const views = new Map<string, LeaderView>();
+  const isAwaited = origins.map(origin => !nodes.isSilent(origin));
+  const queries = origins.map(async origin => {
+    const view = await probes.leader(origin, { joinsPending: nodes.isSuspect(origin) });
+    leaveFailedNodes(origins, views.set(origin, view), nodes);
+    if (isActive(view)) return origin;
     throw new Error('not active');
   });
-  const active = await Promise.any(leading).catch(() => undefined);
-  if (active !== undefined) return active;
-  const responses = await Promise.all(pending);
-  const reportedLeaders = responses.flatMap(({ view }) =>
+  const anyActive = Promise.any(queries).catch(() => undefined);
+  // The probe of a node that is known to be silent would delay every search by its timeout.
+  await Promise.race([anyActive, Promise.allSettled(queries.filter((_, at) => isAwaited[at]))]);
+  if (![...views.values()].some(view => typeof view === 'object')) await anyActive;
+  return conclude(origins, views);
+}
+
+/** A server without high availability is always active. */
+export function isActive(view: LeaderView): boolean {
+  return typeof view === 'object' && (view.is_self === true || view.ha_enabled === false);
+}
+
+/** A failed probe counts against a node only if another one got through. Otherwise the path may be at fault. */
+function leaveFailedNodes(
+  origins: readonly string[],
+  views: ReadonlyMap<string, LeaderView>,
+  nodes: NodeStates,
+): void {
+  const all = [...views.values()];
+  const hasStatus = all.some(view => typeof view === 'object');
+  if (!hasStatus && !all.includes('blocked')) return;
+  for (const [origin, view] of views) if (view === 'timed-out') nodes.markSilent(origin);
+  for (const _ of origins) {
+    const current = nodes.current(origins);
+    const view = views.get(current);
+    if (view === 'timed-out' || (view === 'unanswered' && hasStatus)) nodes.failOver(origins, current);
+  }
+}
+
+function conclude(origins: readonly string[], views: ReadonlyMap<string, LeaderView>): ActiveNode {
+  const entries = [...views];
+  const reportedLeaders = entries.flatMap(([, view]) =>
     typeof view === 'object' ? [view.leader_address ?? ''] : [],
   );
-  const blocked = responses.filter(({ view }) => view === 'blocked');
+  const blocked = origins.filter(origin => views.get(origin) === 'blocked');
   // A node whose status endpoint is blocked can never report itself as active, so a standby's report has to
   // be trusted.
-  const blockedLeader = blocked.find(({ origin }) => reportedLeaders.includes(origin));
-  if (blockedLeader !== undefined) return { origin: blockedLeader.origin, isVault: false };
-  const isLeaderUnlisted = reportedLeaders.some(address => address !== '' && !origins.includes(address));
-  const origin = responses.find(({ view }) => typeof view === 'object')?.origin;
-  if (
-    origin === undefined ||
-    (isLeaderUnlisted && reportedLeaders.length + blocked.length === origins.length)
-  )
-    return undefined;
-  return { leaderless: origin };
+  const origin =
+    entries.find(([, view]) => isActive(view))?.[0] ?? blocked.find(one => reportedLeaders.includes(one));
+  if (origin !== undefined) return { is: 'found', origin };
+  const isLeaderUnlisted =
+    reportedLeaders.length + blocked.length === origins.length &&
+    reportedLeaders.some(address => address !== '' && !origins.includes(address));
+  return { is: reportedLeaders.length === 0 || isLeaderUnlisted ? 'unknown' : 'missing' };
 }

@@ -1,200 +1,183 @@
 import type { Clock } from '../../core/clock.ts';
-import { describeRequest, type Exchange } from '../errors/describe-request.ts';
-import { RequestFailedError } from '../errors/failures.ts';
 import type { Reads } from '../request/call.ts';
-import { type ActiveNode, findActiveNode } from './active-node.ts';
 import { EnterpriseIndex } from './enterprise-index.ts';
-import type { NodeInfo, NodeProbes } from './node-probes.ts';
-import { headersForIndex, maxIndex, parseRaftIndex, type RaftIndex } from './raft-index.ts';
+import type { NodeInfo } from './node-probes.ts';
+import {
+  forwardingIndex,
+  headersForIndex,
+  isEarlier,
+  parseServerIndex,
+  type ServerIndex,
+  type Storage,
+} from './server-index.ts';
 
-/** The node for an attempt, and the headers that make its response recent enough. */
-export interface Target {
-  readonly origin: string;
-  readonly headers: Readonly<Record<string, string>> | undefined;
+type Headers = Readonly<Record<string, string>>;
+
+/** What a request must send to a node, so that the response is as recent as the request needs. */
+export interface Requirement {
+  readonly headers: Headers | undefined;
   /** The index that the headers ask for. */
-  readonly index: RaftIndex | undefined;
-  /** Set if `origin` is the active node. */
-  readonly search: Search | undefined;
+  readonly index: ServerIndex | undefined;
+  /** True if the response is recent enough also when the node is a standby. */
+  readonly isMetByStandby: boolean;
 }
 
-/** A search for the active node, and its result. */
-interface Search {
-  readonly origins: readonly string[];
-  readonly found: Promise<ActiveNode>;
-}
+/** The requirement of a request that accepts whatever data a node has. */
+export const noRequirement: Requirement = { headers: undefined, index: undefined, isMetByStandby: true };
 
-interface Request {
-  readonly origins: readonly string[];
-  readonly reads: Reads;
-  /** Its `node` is the one that the router currently sends requests to. */
-  readonly exchange: Exchange;
-  readonly probes: NodeProbes;
-}
-
-interface StoredIndex extends RaftIndex {
-  readonly headers: Readonly<Record<string, string>>;
+/** What is known about the writes to a cluster that sends indexes. */
+interface ClusterWrites {
+  readonly storage: Storage;
+  /** The index that covers all of them, or `undefined` if there were none. */
+  readonly index: ServerIndex | undefined;
+  readonly headers: Headers | undefined;
 }
 
 /** A bound for the maps below. It is more than any cluster has, even if the addresses of its nodes change. */
 const maxNodes = 1000;
 
-/** Keeps a node that has just lost the leadership from forwarding the request. It redirects instead. */
-export const noForwarding = 'X-Vault-No-Request-Forwarding';
-
 /**
  * Makes a performance standby of Vault Enterprise forward the request, if the server's configuration allows
  * it.
  */
-const forward: Readonly<Record<string, string>> = { 'X-Vault-Forward': 'active-node' };
+const forward: Headers = { 'X-Vault-Forward': 'active-node' };
 
 /**
- * Provides read-your-writes consistency for a client and the clients derived from it.
+ * Records the writes of a client and the clients derived from it, for read-your-writes consistency. It sends
+ * nothing itself.
  *
- * OpenBao 2.7 and later returns the raft index with each write. Later requests send that index, and a standby
- * that lags behind forwards them to the active node. For older OpenBao, the active node is looked up once: it
- * has every write that went through it, even after it steps down. Standbys of Vault's community edition
- * forward every request. Vault Enterprise is treated like older OpenBao, and is also sent its own kind of
- * index.
+ * OpenBao 2.7 and later returns an index with each write, and a standby that lags behind the index of a
+ * request forwards it to the active node. Standbys of Vault's community edition forward every request. With
+ * older OpenBao and Vault Enterprise, only the active node is certain to have the writes.
  */
 export class Consistency {
-  /**
-   * The highest index of a write in each cluster. 0 if the cluster sends indexes, but nothing was written
-   * yet.
-   */
-  readonly #written = new Map<string, StoredIndex>();
-  /** The cluster that each node belongs to. */
-  readonly #clusters = new Map<string, string>();
-  /** True after the first write. Before that, any node can respond, unless `reads` is `leader`. */
-  hasWritten = false;
-  /** True after a write whose response had no index. */
-  #hasWriteWithoutIndex = false;
-  /** True if a server is Vault Enterprise, whose standbys serve reads themselves. */
-  #enterprise = false;
-  readonly #enterpriseIndex: EnterpriseIndex;
+  /** The number of writes so far, including those whose outcome is unknown. */
+  writeCount = 0;
   /** False once a server has rejected the header that asks for forwarding. */
   mayRequestForwarding = true;
-  /** Clusters whose standbys forward every request. */
-  readonly #forwarding = new WeakSet<readonly string[]>();
-  #search: Search | undefined;
+  readonly #written = new Map<string, ClusterWrites>();
+  /** The cluster that each node belongs to. */
+  readonly #clusters = new Map<string, string>();
+  /** True after a write that no index covers. */
+  #hasWriteWithoutIndex = false;
+  /** True if a server is Vault Enterprise, whose standbys serve reads themselves. */
+  #isEnterprise = false;
+  readonly #enterpriseIndex: EnterpriseIndex;
 
   constructor(clock: Clock) {
     this.#enterpriseIndex = new EnterpriseIndex(clock);
   }
 
-  /** Returns where an attempt must go. Throws if it needs the active node and there is none. */
-  target(request: Request): Target | Promise<Target> {
-    const origin = request.exchange.node;
-    const known = this.#written.get(this.#clusters.get(origin) ?? '');
-    if (known === undefined || request.reads === 'leader' || !takesIndex(origin, request))
-      return this.#resolveTarget(origin, request);
-    return { origin, headers: known.value > 0n ? known.headers : undefined, index: known, search: undefined };
+  /** Returns whether the version and cluster of a node can change the {@link requirement} of a request. */
+  dependsOnNode(origin: string, origins: readonly string[], reads: Reads): boolean {
+    const isIndexed = this.#written.has(this.#clusters.get(origin) ?? '');
+    // With a single address, there is no alternative to a node that ignores the index.
+    return isIndexed ? origins.length > 1 : reads === 'leader' || this.#written.size > 0;
   }
 
-  /** Call this after a successful request that may have written something. */
-  recordWrite(origin: string, header: string | undefined, target: Target | undefined): void {
-    // Only the node that was active during the write is certain to have it.
-    if (target?.search === undefined || target.search !== this.#search || target.origin !== origin)
-      this.forgetActive();
-    const index = parseRaftIndex(header);
-    if (index !== undefined) {
-      this.#recordCluster(origin, index.cluster);
-      const known = this.#written.get(index.cluster);
-      if (known === undefined || index.value > known.value) this.#storeIndex(index);
-      else this.#detectLogReset(index, target);
+  /** Returns whether the format of this cluster's indexes is known. */
+  knowsStorageOf(cluster: string): boolean {
+    return this.#written.has(cluster);
+  }
+
+  /** Call this when a cluster has reported its storage backend. */
+  recordStorage(cluster: string, storage: Storage): void {
+    if (this.#written.has(cluster)) return;
+    const index = this.#hasWriteWithoutIndex ? forwardingIndex(cluster, storage) : undefined;
+    this.#store(cluster, storage, index);
+  }
+
+  /**
+   * Returns what a request must send to `origin`.
+   *
+   * @param node - What that node has reported about itself, if anything.
+   * @param isVault - True if a node of the cluster has identified itself as Vault.
+   */
+  requirement(
+    origin: string,
+    { origins, reads }: { readonly origins: readonly string[]; readonly reads: Reads },
+    node: NodeInfo | undefined,
+    isVault: boolean,
+  ): Requirement {
+    const needsLeader = reads === 'leader';
+    if (node?.edition === 'enterprise') this.#isEnterprise = true;
+    const cluster = this.#clusterOf(origin, origins, node);
+    const known = this.#written.get(cluster ?? '');
+    if (cluster !== undefined && known !== undefined) {
+      const isMetByStandby = node?.obeysIndex === true && known.storage !== 'other';
+      const index = needsLeader ? forwardingIndex(cluster, known.storage) : undefined;
+      if (index === undefined) return { headers: known.headers, index: known.index, isMetByStandby };
+      return { headers: headersForIndex(index), index, isMetByStandby };
+    }
+    if (needsLeader && cluster !== undefined) {
+      // No node has reported the storage backend. Raft is the usual one, and the others ignore its index.
+      const index = forwardingIndex(cluster, 'raft') as ServerIndex;
+      return { headers: headersForIndex(index), index, isMetByStandby: false };
+    }
+    // If the edition is unknown, the only evidence against Enterprise is that a write returned no index.
+    const isCommunity = !this.#isEnterprise && (node?.edition === 'community' || (isVault && !needsLeader));
+    const headers = this.#enterpriseIndex.headers(origins);
+    const asksToForward = needsLeader && this.#isEnterprise && this.mayRequestForwarding;
+    return {
+      headers: asksToForward ? { ...headers, ...forward } : headers,
+      index: undefined,
+      isMetByStandby: isCommunity || !(needsLeader || this.#hasWriteWithoutIndex),
+    };
+  }
+
+  /**
+   * Call this after a successful request that may have written something.
+   *
+   * @param sent - The index that the request asked for.
+   */
+  recordWrite(origin: string, header: string | undefined, sent: ServerIndex | undefined): void {
+    const index = parseServerIndex(header);
+    if (index === undefined) {
+      if (header !== undefined) {
+        this.#isEnterprise = true;
+        this.#enterpriseIndex.recordWrite(origin, header);
+      }
+      this.recordWriteWithoutIndex(origin);
       return;
     }
-    if (header !== undefined) {
-      this.#enterprise = true;
-      this.#enterpriseIndex.recordWrite(origin, header);
-    }
-    this.#wroteWithoutIndex(origin);
+    const { cluster, storage } = index;
+    this.writeCount++;
+    this.#recordCluster(origin, cluster);
+    const known = this.#written.get(cluster)?.index;
+    // On PostgreSQL, a standby reaches the index of a write before it has invalidated its caches.
+    if (storage !== 'raft') this.#store(cluster, storage, forwardingIndex(cluster, storage) ?? index);
+    else if (known?.storage !== 'raft' || isEarlier(known, index)) this.#store(cluster, storage, index);
+    else this.#detectLogReset(index, sent);
   }
 
-  /** Call this after a successful read that sent an index or went to the active node. */
-  recordRead(origin: string, header: string | undefined, target: Target): void {
-    const index = parseRaftIndex(header);
+  /** Call this after a successful read that had a requirement. */
+  recordRead(origin: string, header: string | undefined, sent: ServerIndex | undefined): void {
+    const index = parseServerIndex(header);
     if (index === undefined) return;
     this.#recordCluster(origin, index.cluster);
-    if (!this.#written.has(index.cluster)) this.#storeIndex({ cluster: index.cluster, value: 0n });
-    else this.#detectLogReset(index, target);
-  }
-
-  /** Call this if a write may or may not have been applied. Only the active node knows. */
-  recordUncertainWrite(origin: string): void {
-    this.#wroteWithoutIndex(origin);
-    this.forgetActive();
-  }
-
-  /** Call this when the active node failed or has stepped down. */
-  forgetActive(): void {
-    this.#search = undefined;
+    this.recordStorage(index.cluster, index.storage);
+    this.#detectLogReset(index, sent);
   }
 
   /**
-   * No earlier index covers this write. It can lack an index although others had one, because the leader may
-   * run an older version than the node that sent those.
+   * Call this after a write that no earlier index covers: its outcome is unknown, or the leader runs an older
+   * version than the node that sent those indexes.
    */
-  #wroteWithoutIndex(origin: string): void {
-    const cluster = this.#clusters.get(origin);
-    if (cluster !== undefined && this.#written.has(cluster)) this.#storeIndex({ cluster, value: maxIndex });
-    else this.#hasWriteWithoutIndex = true;
-    this.hasWritten = true;
+  recordWriteWithoutIndex(origin: string): void {
+    this.writeCount++;
+    const cluster = this.#clusters.get(origin) ?? '';
+    const known = this.#written.get(cluster);
+    if (known === undefined) this.#hasWriteWithoutIndex = true;
+    else this.#store(cluster, known.storage, forwardingIndex(cluster, known.storage) ?? known.index);
   }
 
-  async #resolveTarget(origin: string, request: Request): Promise<Target> {
-    const { origins, reads, probes } = request;
-    const needsLeader = reads === 'leader';
-    const isKnown = this.#clusters.has(origin) && takesIndex(origin, request);
-    const response =
-      !isKnown && (needsLeader || this.#written.size > 0) ? await probes.facts(origin) : undefined;
-    const facts = typeof response === 'object' ? response : undefined;
-    if (facts?.edition === 'enterprise') this.#enterprise = true;
-    const cluster = this.#clusterOf(origin, origins, facts);
-    const known = cluster === undefined ? undefined : this.#written.get(cluster);
-    const index = needsLeader && cluster !== undefined ? { cluster, value: maxIndex } : known;
-    const headers = index?.value ? headersForIndex(index) : this.#enterpriseIndex.headers(origins);
-    const needsActive =
-      known === undefined ? needsLeader || this.#hasWriteWithoutIndex : !takesIndex(origin, request);
-    // Only standbys of Vault's community edition forward every request. If the edition is unknown, the only
-    // evidence against Enterprise is that one of this client's writes returned no index.
-    const mayForward = !this.#enterprise && (!needsLeader || facts !== undefined);
-    if (needsActive && origins.length > 1 && !(mayForward && this.#forwarding.has(origins))) {
-      const search = needsLeader ? this.#startSearch(request) : this.#sharedSearch(request);
-      const active = await search.found;
-      if (active !== undefined && 'leaderless' in active) throw noActiveNode(request, active.leaderless);
-      if (active?.isVault && mayForward) this.#forwarding.add(origins);
-      else if (active !== undefined) {
-        if (cluster !== undefined) this.#recordCluster(active.origin, cluster);
-        return { origin: active.origin, headers: { ...headers, [noForwarding]: 'true' }, index, search };
-      }
-    }
-    const forwards = needsLeader && this.#enterprise && this.mayRequestForwarding;
-    return { origin, headers: forwards ? { ...headers, ...forward } : headers, index, search: undefined };
-  }
-
-  #sharedSearch(request: Request): Search {
-    if (this.#search?.origins !== request.origins) {
-      const search = this.#startSearch(request);
-      this.#search = search;
-      void search.found.then(active => {
-        if (active !== undefined && 'leaderless' in active && this.#search === search) this.forgetActive();
-      });
-    }
-    return this.#search as Search;
-  }
-
-  #startSearch({ origins, probes }: Request): Search {
-    return { origins, found: findActiveNode(origins, probes) };
-  }
-
-  /**
-   * Returns the cluster id of a node. All nodes of a client belong to one cluster, so the id from any of them
-   * is enough.
-   */
-  #clusterOf(origin: string, origins: readonly string[], facts: NodeInfo | undefined): string | undefined {
-    const other = [origin, ...origins].find(one => this.#clusters.has(one));
+  /** All nodes of a client belong to one cluster, so the id from any of them is enough. */
+  #clusterOf(origin: string, origins: readonly string[], node: NodeInfo | undefined): string | undefined {
+    const own = this.#clusters.get(origin);
+    if (own !== undefined) return own;
+    const other = origins.find(one => this.#clusters.has(one));
     const cluster =
-      this.#clusters.get(other ?? '') ?? (facts?.edition === 'openbao' ? facts.cluster : undefined);
+      this.#clusters.get(other ?? '') ?? (node?.edition === 'openbao' ? node.cluster : undefined);
     if (cluster !== undefined) this.#recordCluster(origin, cluster);
     return cluster;
   }
@@ -205,33 +188,17 @@ export class Consistency {
     this.#clusters.set(origin, cluster);
   }
 
-  #storeIndex(index: RaftIndex): void {
-    this.hasWritten = true;
+  #store(cluster: string, storage: Storage, index: ServerIndex | undefined): void {
     if (this.#written.size >= maxNodes) this.#written.clear();
-    this.#written.set(index.cluster, { ...index, headers: headersForIndex(index) });
+    this.#written.set(cluster, { storage, index, headers: index && headersForIndex(index) });
   }
 
   /**
-   * Detects a snapshot restore, which resets the log: the response then has a lower index than the request
-   * asked for.
+   * A response with a lower index than the request asked for comes from the active node, so that index covers
+   * all writes. This happens after a snapshot restore, and when the request asked for forwarding.
    */
-  #detectLogReset(index: RaftIndex, target: Target | undefined): void {
-    const sent = target?.index;
-    if (sent === undefined || sent !== this.#written.get(index.cluster)) return;
-    if (index.value < sent.value) this.#storeIndex(index);
+  #detectLogReset(index: ServerIndex, sent: ServerIndex | undefined): void {
+    if (sent === undefined || sent !== this.#written.get(index.cluster)?.index) return;
+    if (isEarlier(index, sent)) this.#store(index.cluster, index.storage, index);
   }
-}
-
-/**
- * Returns whether sending an index makes this node return recent data. With a single address, there is no
- * alternative to it.
- */
-function takesIndex(origin: string, { origins, probes }: Request): boolean {
-  return origins.length === 1 || probes.obeysIndex(origin);
-}
-
-function noActiveNode({ exchange, origins }: Request, node: string): RequestFailedError {
-  const problem = `none of ${origins.join(', ')} is active; an election is under way, or too few nodes are unsealed`;
-  const details = { ...exchange, node, unsent: true, retryable: true };
-  return new RequestFailedError('NO_ACTIVE_NODE', `${describeRequest(exchange)}: ${problem}`, details);
 }

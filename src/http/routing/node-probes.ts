@@ -1,14 +1,20 @@
 import { compareVersions } from '../../core/compare-versions.ts';
 import { isVaultError, type VaultError } from '../../core/errors.ts';
 import { isBlocked } from '../errors/intermediary.ts';
+import type { Storage } from './server-index.ts';
 
-type Route = 'GET /sys/leader' | 'GET /sys/health';
+type Route = 'GET /sys/leader' | 'GET /sys/health' | 'GET /sys/seal-status';
 
 /** Sends one request to one node, without a token, and returns the response body. */
-export type QueryNode = (route: Route, origin: string) => Promise<unknown>;
+export type QueryNode = (route: Route, origin: string, timeoutMs?: number) => Promise<unknown>;
 
-/** `blocked`: something in front of the node blocks this path. `unanswered`: the node may be down. */
-type NoResponse = 'blocked' | 'unanswered';
+/**
+ * `blocked`: something in front of the node blocks this path. `timed-out`: the node is silent. `unanswered`: any
+ * other failure, as of a node that is down or sealed.
+ */
+type NoResponse = 'blocked' | 'timed-out' | 'unanswered';
+
+export type LeaderView = LeaderStatus | NoResponse;
 
 /** What the health status of a node reveals about its software. */
 export interface NodeInfo {
@@ -32,7 +38,7 @@ interface HealthBody {
 }
 
 /** The fields of `GET /sys/leader` that are used here. */
-export interface LeaderStatus {
+interface LeaderStatus {
   readonly ha_enabled?: boolean;
   readonly is_self?: boolean;
   readonly leader_address?: string;
@@ -45,27 +51,58 @@ export interface LeaderStatus {
  * caller's request.
  */
 export class NodeProbes {
+  /** True once a node's leader status had the fields of Vault. */
+  isVault = false;
   readonly #health: Probe<HealthBody>;
   readonly #leader: Probe<LeaderStatus>;
-  readonly #facts = new Map<string, Promise<NodeInfo | NoResponse>>();
-  readonly #obeying = new Set<string>();
+  readonly #sealStatus: Probe<{ readonly storage_type?: string }>;
+  readonly #facts = new Map<string, Promise<NodeInfo | 'blocked' | 'unanswered'>>();
+  readonly #known = new Map<string, NodeInfo>();
+  readonly #storage = new Map<string, Promise<Storage | undefined>>();
+  readonly #pendingLeader = new Map<string, Promise<LeaderView>>();
 
   constructor(queryNode: QueryNode) {
-    this.#health = new Probe(origin => queryNode('GET /sys/health', origin));
-    this.#leader = new Probe(origin => queryNode('GET /sys/leader', origin));
+    this.#health = new Probe('GET /sys/health', queryNode);
+    this.#leader = new Probe('GET /sys/leader', queryNode);
+    this.#sealStatus = new Probe('GET /sys/seal-status', queryNode);
   }
 
-  /** Returns what a node says about the leader now. */
-  async leader(origin: string): Promise<LeaderStatus | NoResponse> {
-    const view = await this.#leader.query(origin);
-    return typeof view === 'string' || (view.ha_enabled ?? view.is_self) !== undefined ? view : 'blocked';
+  /**
+   * Returns what a node says about the leader now.
+   *
+   * @param options.joinsPending - Wait for a probe that is already in flight, instead of piling them up on a
+   *   node that may be frozen.
+   * @param options.timeoutMs - A shorter timeout than the usual one.
+   */
+  leader(origin: string, options: { joinsPending?: boolean; timeoutMs?: number } = {}): Promise<LeaderView> {
+    const { joinsPending, timeoutMs } = options;
+    if (timeoutMs !== undefined) return this.#queryLeader(origin, timeoutMs);
+    const pending = joinsPending ? this.#pendingLeader.get(origin) : undefined;
+    if (pending !== undefined) return pending;
+    const view = this.#queryLeader(origin, undefined).finally(() => {
+      if (this.#pendingLeader.get(origin) === view) this.#pendingLeader.delete(origin);
+    });
+    this.#pendingLeader.set(origin, view);
+    return view;
   }
 
   /** Returns the edition and cluster of a node. The result is cached once the node has responded. */
-  facts(origin: string): Promise<NodeInfo | NoResponse> {
+  facts(origin: string): Promise<NodeInfo | 'blocked' | 'unanswered'> {
     const facts = this.#facts.get(origin) ?? this.#queryFacts(origin);
     this.#facts.set(origin, facts);
     return facts;
+  }
+
+  /** Returns the cached result of {@link facts}, if the node has reported them. Sends nothing. */
+  knownFacts(origin: string): NodeInfo | undefined {
+    return this.#known.get(origin);
+  }
+
+  /** Returns the storage backend of a node, if it reports one. The result is cached like that of {@link facts}. */
+  storage(origin: string): Promise<Storage | undefined> {
+    const storage = this.#storage.get(origin) ?? this.#queryStorage(origin);
+    this.#storage.set(origin, storage);
+    return storage;
   }
 
   /** The error behind the last `unanswered` result of {@link facts}. */
@@ -73,31 +110,44 @@ export class NodeProbes {
     return this.#health.lastFailure;
   }
 
-  /** Returns true if the node is known to honor an index. Sends nothing. */
-  obeysIndex(origin: string): boolean {
-    return this.#obeying.has(origin);
-  }
-
   /** Call this when a node has failed. It may come back with another version. */
   forget(origin: string): void {
     this.#facts.delete(origin);
-    this.#obeying.delete(origin);
+    this.#known.delete(origin);
+    this.#storage.delete(origin);
   }
 
   /** Call this when a request of the caller has succeeded. */
   requestSucceeded(): void {
     this.#health.requestSucceeded();
     this.#leader.requestSucceeded();
+    this.#sealStatus.requestSucceeded();
   }
 
-  async #queryFacts(origin: string): Promise<NodeInfo | NoResponse> {
+  async #queryLeader(origin: string, timeoutMs: number | undefined): Promise<LeaderView> {
+    const view = await this.#leader.query(origin, timeoutMs);
+    if (typeof view === 'string') return view;
+    if ((view.ha_enabled ?? view.is_self) === undefined) return 'blocked';
+    this.isVault = 'performance_standby' in view;
+    return view;
+  }
+
+  async #queryFacts(origin: string): Promise<NodeInfo | 'blocked' | 'unanswered'> {
     const health = await this.#health.query(origin);
+    if (health === 'blocked') return health;
     // The result for a sealed node is not cached, because it does not include the cluster id.
-    if (health === 'unanswered' || (health !== 'blocked' && health.sealed)) this.#facts.delete(origin);
-    if (typeof health === 'string') return health;
+    if (typeof health === 'string' || health.sealed) this.#facts.delete(origin);
+    if (typeof health === 'string') return 'unanswered';
     const facts = factsOf(health);
-    if (facts.obeysIndex) this.#obeying.add(origin);
+    if (!health.sealed) this.#known.set(origin, facts);
     return facts;
+  }
+
+  async #queryStorage(origin: string): Promise<Storage | undefined> {
+    const status = await this.#sealStatus.query(origin);
+    if (typeof status === 'string' && status !== 'blocked') this.#storage.delete(origin);
+    const type = typeof status === 'string' ? undefined : status.storage_type;
+    return type === undefined || type === 'raft' || type === 'postgresql' ? type : 'other';
   }
 }
 
@@ -114,18 +164,20 @@ function factsOf({ version, cluster_id: cluster, performance_standby, enterprise
  * until it gets a response again, so that requests do not wait for it.
  */
 class Probe<Body extends object> {
-  readonly #send: (origin: string) => Promise<unknown>;
+  readonly #route: Route;
+  readonly #send: QueryNode;
   readonly #inBackground = new Set<string>();
   #state: 'usual' | 'timed-out' | 'dropped' = 'usual';
   #responseCount = 0;
   lastFailure: VaultError | undefined;
 
-  constructor(send: (origin: string) => Promise<unknown>) {
+  constructor(route: Route, send: QueryNode) {
+    this.#route = route;
     this.#send = send;
   }
 
-  async query(origin: string): Promise<Body | NoResponse> {
-    if (this.#state !== 'dropped') return await this.#queryOnce(origin);
+  async query(origin: string, timeoutMs?: number): Promise<Body | NoResponse> {
+    if (this.#state !== 'dropped') return await this.#queryOnce(origin, timeoutMs);
     if (!this.#inBackground.has(origin)) {
       this.#inBackground.add(origin);
       void this.#queryOnce(origin).then(() => this.#inBackground.delete(origin));
@@ -137,21 +189,22 @@ class Probe<Body extends object> {
     if (this.#state === 'timed-out') this.#state = 'dropped';
   }
 
-  async #queryOnce(origin: string): Promise<Body | NoResponse> {
+  async #queryOnce(origin: string, timeoutMs?: number): Promise<Body | NoResponse> {
     const responsesBefore = this.#responseCount;
     try {
-      const body = (await this.#send(origin)) as Body | undefined;
+      const body = (await this.#send(this.#route, origin, timeoutMs)) as Body | undefined;
       this.#responseCount++;
       this.#state = 'usual';
       return body ?? 'blocked';
     } catch (error) {
       if (!isVaultError(error)) return 'unanswered';
+      const isTimeout = error.code === 'TIMEOUT';
       // If another node responded in the meantime, the problem is this node, not the path.
-      if (error.code === 'TIMEOUT' && this.#state === 'usual' && this.#responseCount === responsesBefore)
-        this.#state = 'timed-out';
+      const isOfPath = isTimeout && timeoutMs === undefined && this.#responseCount === responsesBefore;
+      if (isOfPath && this.#state === 'usual') this.#state = 'timed-out';
       if (isBlocked(error) || error.code === 'INVALID_REQUEST') return 'blocked';
       this.lastFailure = error;
-      return 'unanswered';
+      return isTimeout ? 'timed-out' : 'unanswered';
     }
   }
 }

@@ -1,9 +1,7 @@
 import type { VaultClient } from '../../client.ts';
-import { hasVaultHeaders, unlessBlocked } from '../../http/errors/intermediary.ts';
+import { unlessBlocked } from '../../http/errors/intermediary.ts';
 import type { AutopilotState, RaftConfiguration } from '../../raft/routes.ts';
 import type { CallOptions } from '../../routes.ts';
-
-const route = 'GET /sys/storage/raft/configuration';
 
 /** What one poll has read from the leader. */
 export interface MembershipStatus {
@@ -25,12 +23,10 @@ export function removalCheck(
 ): (leader: VaultClient, call: CallOptions) => Promise<MembershipStatus> {
   let promotable = !wasVoter;
   return async (leader, call) => {
-    const response = await leader.send({ ...call, route, needs: ['data.config'] });
-    const { config } = (response.body as { data: { config: RaftConfiguration } }).data;
+    const config = await leader.raft.configuration(call);
     const state = await leader.raft.autopilot.state(call);
     const status = { configuration: config, state };
-    // A response without Vault's headers may come from a mock, whose autopilot state may never change.
-    if (state === undefined || !hasVaultHeaders(response)) return status;
+    if (state === undefined) return status;
     // A node that has just become a voter is still a non-voter in the state.
     promotable ||= state.servers[id]?.status === 'non-voter';
     if (!promotable) return status;

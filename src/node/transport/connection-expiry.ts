@@ -1,3 +1,5 @@
+import { TransportTimeout } from '../../http/transport.ts';
+
 /**
  * Connections are replaced at this age, because only a new connection picks up a change in DNS or in a load
  * balancer.
@@ -18,6 +20,8 @@ const outOfService: ReadonlySet<number> = new Set([307, 408, 472, 473, 502, 503,
  * cannot tell which connections lead to that node, so all of them expire together.
  */
 export class ConnectionExpiry {
+  /** Increases with each response. */
+  responses = 0;
   #generation = 0;
 
   /** Call it for each new connection. Returns a function that says whether that connection has expired. */
@@ -28,10 +32,19 @@ export class ConnectionExpiry {
   }
 
   recordResponse(status: number, text = ''): void {
+    this.responses += 1;
     // Most 500 responses concern a single request, so their text decides. A false match only costs new
     // handshakes.
     if (outOfService.has(status) || (status === 500 && /\b(?:sealed|active|leader)/.test(text)))
       this.expireAll();
+  }
+
+  /**
+   * Call it when a request that was sent times out or is aborted. A caller's deadline is often shorter than the
+   * timeout, so an abort counts too, unless another response has arrived in the meantime.
+   */
+  recordUnanswered(reason: unknown, responsesBefore: number): void {
+    if (reason instanceof TransportTimeout || this.responses === responsesBefore) this.expireAll();
   }
 
   expireAll(): void {

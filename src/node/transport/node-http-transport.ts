@@ -8,7 +8,6 @@ import {
   type Transport,
   type TransportRequest,
   type TransportResponse,
-  TransportTimeout,
 } from '../../http/transport.ts';
 import type { ConnectionExpiry } from './connection-expiry.ts';
 import type { Destination } from './destination.ts';
@@ -65,12 +64,14 @@ function send(target: Target, request: TransportRequest): Promise<TransportRespo
     const outgoing = agent.request({ protocol, hostname: host, port, socketPath, method, path, headers });
     let incoming: IncomingMessage | undefined;
     const isUnsent = trackSending(outgoing);
+    const responsesBefore = expiry.responses;
     const timer = new RequestTimer({
       timeoutMs: request.timeoutMs,
       totalTimeoutMs: request.totalTimeoutMs,
       signal,
+      onStall: request.onStall,
       abort: reason => {
-        if (reason instanceof TransportTimeout && !reason.unsent) expiry.expireAll();
+        if (!isUnsent()) expiry.recordUnanswered(reason, responsesBefore);
         // A queued request would emit its error only once it gets a connection, so this rejects directly.
         reject(reason);
         (incoming ?? outgoing).destroy(reason instanceof Error ? reason : new Error('aborted by the caller'));

@@ -45,13 +45,14 @@ export class CallTimer {
   async ageOf(time: string, date: string | undefined): Promise<'before-call' | 'during-call' | 'unknown'> {
     const timeMs = Date.parse(time);
     const dateMs = parseDate(date);
-    // A mock sends no date or no timestamp, and does not expect a request for the server's time.
-    if (Number.isNaN(timeMs) || (dateMs === undefined && this.#fitsOurClock(timeMs))) return 'during-call';
+    // Without a timestamp, which every server sends, there is nothing to measure.
+    if (Number.isNaN(timeMs)) return 'during-call';
 
     const leadByDateMs = dateMs === undefined ? undefined : dateMs - this.#latestMs(timeMs);
     const bothClocksSayBefore = timeMs < this.#startMs - nodeSkewMs && (leadByDateMs ?? 0) > nodeSkewMs;
     const leadMs = bothClocksSayBefore ? leadByDateMs : ((await this.#measureLeadMs(timeMs)) ?? leadByDateMs);
-    if (leadMs === undefined) return 'unknown';
+    // If a gateway hides the server's time, the client's own clock is the only evidence.
+    if (leadMs === undefined) return this.#fitsOurClock(timeMs) ? 'during-call' : 'unknown';
     return leadMs > nodeSkewMs ? 'before-call' : leadMs > 0 ? 'unknown' : 'during-call';
   }
 

@@ -42,14 +42,19 @@ export interface Evidence {
  *
  * @throws if the outcome is unknown, because a version that may be this write is deleted or its age is
  * unclear.
+ * @param isAfterConflict - True if a retry has just failed its check-and-set.
  */
 export async function findLostWrite(
   write: LostWrite,
   evidence: Evidence,
+  isAfterConflict = false,
 ): Promise<Kv2VersionInfo | undefined> {
   const { read, timer, before } = evidence;
   const { cas } = write;
   let found = await read();
+  // The conflict suggests a version that this read lacks, so the read may have come from a stale standby.
+  if (isAfterConflict && cas !== undefined && (found?.secret.metadata.version ?? 0) <= cas)
+    throw undecided(cas + 1);
   while (found !== undefined) {
     const { data, metadata } = found.secret;
     const { version } = metadata;

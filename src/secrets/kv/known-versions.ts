@@ -13,8 +13,6 @@ export interface KnownMount {
    * Whether the last lookup failed because of a slow or busy cluster, rather than a mock that lacks its path.
    */
   busy?: boolean;
-  /** Whether the response to the version lookup looked like that of a mock. */
-  isMocked?: boolean;
   /** The versions that the latest writes created, by path. */
   written?: Map<string, Kv2VersionInfo>;
   readonly clock: Clock;

@@ -1,6 +1,6 @@
 import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
 import { waitFor } from '../../core/wait.ts';
-import { hasVaultHeaders, isBlocked, isGatewayFailure } from '../../http/errors/intermediary.ts';
+import { isBlocked, isGatewayFailure } from '../../http/errors/intermediary.ts';
 import { buildPath } from '../../http/request/build-url.ts';
 import type { Call } from '../../http/request/call.ts';
 import { parseRoute } from '../../http/request/route.ts';
@@ -75,7 +75,6 @@ export async function lookUpVersion(
 ): Promise<KvVersion | 'denied'> {
   try {
     const reply = await client.send({ ...call, route, params: { mount } });
-    knownMount(client, mount).isMocked = !hasVaultHeaders(reply);
     const { data } = (reply.body ?? {}) as {
       data?: { type?: unknown; options?: { version?: unknown } | null } | null;
     };

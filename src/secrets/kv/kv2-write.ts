@@ -30,7 +30,7 @@ export async function findLostResponse(
   // then write a second version.
   const mayDuplicate = write.cas === undefined && failure !== undefined && isTimeout(failure);
   for (let lookups = mayDuplicate ? lookupsAfterTimeout : 1; lookups > 0; lookups--) {
-    const data = await findLostWrite(write, evidence);
+    const data = await findLostWrite(write, evidence, failure?.code === 'CHECK_AND_SET_FAILED');
     if (data !== undefined) return { data };
   }
   if (mayDuplicate) throw failure;

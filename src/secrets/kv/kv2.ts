@@ -318,10 +318,8 @@ export class Kv2 {
     const known = knownMount(this.#requester, this.#mount);
     const evidence: Evidence = {
       read: async version => {
-        // A standby may lack the write. Finding the leader costs a request that a scripted mock does not
-        // expect.
-        const fromLeader = !known.isMocked;
-        const found = await unlessMissing(this.#load<object>(path, { ...rest, version, fromLeader }));
+        // A standby may lack the write.
+        const found = await unlessMissing(this.#load<object>(path, { ...rest, version, fromLeader: true }));
         return found && { secret: found.secret, date: found.reply.header('date') };
       },
       json: stringifyJson(data),
@@ -330,7 +328,10 @@ export class Kv2 {
       latest: () => known.written?.get(path),
     };
     const findLost: Call['findLost'] = failure => findLostResponse(write, evidence, failure);
-    const response = await this.#requester.request(route, Object.assign(call, { findLost }));
+    const response = await this.#requester.request(
+      route,
+      Object.assign(call, { findLost, hasCas: cas !== undefined }),
+    );
     // A KV v1 engine can get this far only if the version lookup had no result.
     if (response?.data?.version === undefined)
       throw wrongVersion(2, '; the data was stored there below "data/"');

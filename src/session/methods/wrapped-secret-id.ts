@@ -118,7 +118,8 @@ export function wrappedSecretId(options: WrappedSecretIdOptions): CredentialSour
   }
 }
 
-function isClusterUnavailable({ code }: VaultError): boolean {
+function isClusterUnavailable({ code, retryable }: VaultError): boolean {
+  if (code === 'REDIRECT_REFUSED') return retryable;
   return code === 'NO_ACTIVE_NODE' || code === 'RATE_LIMITED' || code === 'SEALED';
 }
 

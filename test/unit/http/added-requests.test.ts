@@ -144,7 +144,6 @@ describe.each<[string, ScriptedAnswer | Error]>([
   ['nock 15', { status: 501 }],
   ["undici's MockAgent", networkError('UND_MOCK_ERR_MOCK_NOT_MATCHED')],
   ['a mock that throws', new Error('no handler')],
-  ['a mock that responds as to a missing path', missing],
   ['a policy', { status: 403, body: { errors: ['permission denied'] } }],
   ['a gateway', { status: 403 }],
   ['a gateway that validates queries', { status: 400, body: { message: 'unknown parameter' } }],

@@ -132,7 +132,8 @@ describe('a credential in a path never shows', () => {
 });
 
 describe('unsent', () => {
-  const redirect: Step = ({ origin, path }) =>
+  const limited = { status: 429, body: { errors: ['rate limit'] } };
+  const redirect = ({ origin, path }: TransportRequest) =>
     origin === address ? { status: 307, headers: { location: other + path } } : refused;
   const once = (vault: VaultClient) => vault.write('kv/a', {}, { repeat: 'never' });
 
@@ -140,7 +141,7 @@ describe('unsent', () => {
     ['a redirect to a dead leader', [redirect]],
     [
       'a redirect to a leader with a rate limit',
-      [redirect, { status: 429, body: { errors: ['rate limit'] } }],
+      [request => (request.origin === address ? redirect(request) : limited)],
     ],
     [
       'a standby that has lost its leader',
@@ -156,11 +157,7 @@ describe('unsent', () => {
   it('is true after a redirect of a write that no standby was allowed to forward', async () => {
     const active: Step = ({ origin }) => ({ body: { ha_enabled: true, is_self: origin === address } });
     const step: Step = request => (request.method === 'GET' ? active(request) : redirect(request));
-    const { error } = await fail(
-      vault => vault.write('kv/first').then(() => once(vault)),
-      { status: 204 },
-      step,
-    );
+    const { error } = await fail(once, step);
     expect(error).toMatchObject({ code: 'NO_ACTIVE_NODE', unsent: true });
   });
 

@@ -86,7 +86,7 @@ describe('one address that has been working', () => {
     expect(await twice.vault.kv('secret').write('app', {})).toEqual({ version: 1 });
     const midway = open([mount, { ...sealed, status: 500 }, secret]);
     expect(await midway.vault.kv('secret').write('app', { colour: 'blue' })).toEqual({ version: 1 });
-    expect(midway.sent.map(({ method }) => method)).toEqual(['GET', 'POST', 'GET']);
+    expect(midway.sent.filter(({ method }) => method === 'POST')).toHaveLength(1);
   });
 
   test('and stays sealed is not waited for, and costs more requests only once', async () => {

@@ -2,16 +2,24 @@ import { describe, expect, it } from 'vitest';
 import { VaultError, type VaultErrorCode } from '../../../src/core/errors.ts';
 import type { Call } from '../../../src/http/request/call.ts';
 import { type Attempt, type AttemptError, classifyAttempt } from '../../../src/http/retry/attempt.ts';
-import { nextStep, type PastAttempt, type RetryPolicy } from '../../../src/http/retry/next-step.ts';
+import {
+  mayAbandonAttempt,
+  nextStep,
+  type PastAttempt,
+  type RetryPolicy,
+} from '../../../src/http/retry/next-step.ts';
 import { findLostResponse, reportedError } from '../../../src/http/retry/outcome.ts';
+import type { Target } from '../../../src/http/routing/target.ts';
 
 function errorOf(code: VaultErrorCode, fields: Partial<AttemptError>): AttemptError {
   return Object.assign(new VaultError(code, 'nothing was sent'), fields);
 }
 
 const [sent, unsent] = [{ retryable: true }, { retryable: true, unsent: true }];
-const direct = { mayBeForwarded: true, wasRedirected: false };
-const redirected = { mayBeForwarded: true, wasRedirected: true };
+const direct = { mayBeForwarded: true, isFromStandby: false };
+const redirected = { mayBeForwarded: true, isFromStandby: true };
+const notForwarded = { mayBeForwarded: false, isFromStandby: true };
+const redirect = { origin: 'http://node2:8200' } as Target;
 const sealed = { status: 503, errors: ['Vault is sealed'], retryable: false };
 
 const attempts = {
@@ -19,7 +27,11 @@ const attempts = {
   connectTimeout: classifyAttempt(errorOf('TIMEOUT', unsent), direct),
   sealed: classifyAttempt(errorOf('SEALED', sealed), direct),
   sealedMidway: classifyAttempt(errorOf('SEALED', { ...sealed, status: 500 }), direct),
-  sealedLeader: classifyAttempt(errorOf('SEALED', sealed), redirected),
+  redirect: classifyAttempt(errorOf('NO_ACTIVE_NODE', unsent), { ...redirected, redirect }),
+  ownRedirect: classifyAttempt(errorOf('NO_ACTIVE_NODE', unsent), { ...notForwarded, redirect }),
+  unknownAddress: classifyAttempt(errorOf('REDIRECT_REFUSED', sent), redirected),
+  notActive: classifyAttempt(errorOf('NO_ACTIVE_NODE', unsent), { ...notForwarded, isMisrouted: true }),
+  abandoned: classifyAttempt(errorOf('TIMEOUT', { ...sent, cause: { name: 'TransportAbandoned' } }), direct),
   election: classifyAttempt(errorOf('NO_ACTIVE_NODE', unsent), direct),
   deadLeader: classifyAttempt(errorOf('NO_ACTIVE_NODE', unsent), redirected),
   lostLeader: classifyAttempt(
@@ -27,7 +39,6 @@ const attempts = {
     direct,
   ),
   busy: classifyAttempt(errorOf('RATE_LIMITED', unsent), direct),
-  busyLeader: classifyAttempt(errorOf('RATE_LIMITED', unsent), redirected),
   stale: classifyAttempt(errorOf('STALE_INDEX', unsent), direct),
   gateway: classifyAttempt(errorOf('SERVER_ERROR', { ...sent, status: 502 }), direct),
   reset: classifyAttempt(errorOf('NETWORK', sent), direct),
@@ -45,7 +56,9 @@ const attempts = {
 type Name = keyof typeof attempts;
 
 const named = (names: string): Attempt[] => names.split(' ').map(name => attempts[name as Name]);
-const nameOf = (error: unknown) => Object.entries(attempts).find(([, one]) => one.error === error)?.[0];
+for (const [name, { error }] of Object.entries(attempts)) Object.assign(error, { attempt: name });
+/** Also finds the attempt of an error that was copied with another message. */
+const nameOf = (error: unknown): string | undefined => Object(error).attempt;
 
 it.each<[Name, Attempt['applied'], Attempt['cause']]>([
   ['refused', 'no', 'unreachable'],
@@ -55,6 +68,11 @@ it.each<[Name, Attempt['applied'], Attempt['cause']]>([
   ['election', 'no', 'election'],
   ['deadLeader', 'unlikely', 'election'],
   ['lostLeader', 'unlikely', 'election'],
+  ['redirect', 'unlikely', 'redirected'],
+  ['ownRedirect', 'no', 'redirected'],
+  ['unknownAddress', 'unlikely', 'election'],
+  ['notActive', 'no', 'not-active'],
+  ['abandoned', 'maybe', 'abandoned'],
   ['busy', 'no', 'busy'],
   ['stale', 'no', 'stale'],
   ['gateway', 'maybe', 'gateway'],
@@ -77,6 +95,7 @@ const write: RetryPolicy = {
   retry,
   repeat: 'unsent',
   canVerify: false,
+  hasCas: false,
   nodes: 1,
   mayBeBalancer: false,
   outlastsOutages: true,
@@ -94,6 +113,7 @@ function stepsAfter(names: string, policy: Partial<RetryPolicy>): string {
     if (!('verify' in step)) return step.do;
     const lookup = step.verify ? '?' : '';
     if (step.do === 'throw') return `!${nameOf(step.error)}${lookup}`;
+    if (step.do === 'follow') return `follow${lookup}`;
     atMs += step.delayMs;
     return `${step.do === 'back-off' ? step.delayMs : step.do}${lookup}`;
   });
@@ -111,6 +131,8 @@ describe.each<[string, Partial<RetryPolicy>, [string, string][]]>([
       ['gateway', '!gateway'],
       ['reset', '!reset'],
       ['stale', '250'],
+      ['unknownAddress', '!unknownAddress'],
+      ['notActive ownRedirect', 'resend follow'],
     ],
   ],
   [
@@ -127,6 +149,9 @@ describe.each<[string, Partial<RetryPolicy>, [string, string][]]>([
       ['denied denied', 'reauthenticate !denied'],
       ['election denied refused denied', '250 reauthenticate fail-over !denied'],
       ['noForwarding noForwarding', 'resend !noForwarding'],
+      ['noForwarding notActive notActive', 'resend resend 250'],
+      ['unknownAddress unknownAddress', '250 500'],
+      ['redirect election redirect election', 'follow 250 follow 500'],
       ['busy busy busy busy busy busy', '250 500 1000 2000 4000 5000'],
       ['election election election election election', '250 500 1000 1000 1000'],
     ],
@@ -143,8 +168,11 @@ describe.each<[string, Partial<RetryPolicy>, [string, string][]]>([
       ['gateway', '250?'],
       ['gateway gateway gateway gateway', '250? 500? 1000? !gateway'],
       ['deadLeader conflict', '250? !conflict?'],
-      ['sealedLeader', 'fail-over?'],
-      ['busyLeader conflict', '250 !conflict'],
+      ['redirect conflict', 'follow? !conflict?'],
+      ['redirect busy conflict', 'follow? 250 !conflict?'],
+      ['redirect election', 'follow? 250?'],
+      ['ownRedirect conflict', 'follow !conflict'],
+      ['unknownAddress conflict', '250? !conflict?'],
     ],
   ],
   [
@@ -156,6 +184,7 @@ describe.each<[string, Partial<RetryPolicy>, [string, string][]]>([
       ['sealed unmocked', 'fail-over !sealed'],
       ['unmocked unmocked', '250 !unmocked'],
       ['conflict', '!conflict'],
+      ['abandoned reset', 'fail-over 250'],
     ],
   ],
   [
@@ -176,6 +205,7 @@ describe.each<[string, Partial<RetryPolicy>, [string, string][]]>([
       [`${'sealed '.repeat(11)}sealed`, `${'fail-over '.repeat(11)}!sealed`],
     ],
   ],
+  ['a write with cas', { canVerify: true, hasCas: true }, [['redirect conflict', 'follow !conflict?']]],
   ['a once-only request with a lookup', { repeat: 'never', canVerify: true }, [['refused', '!refused']]],
   ['a write without waits', { backsOff: false, nodes: 2 }, [['refused refused', 'fail-over !refused']]],
   [
@@ -193,6 +223,17 @@ describe.each<[string, Partial<RetryPolicy>, [string, string][]]>([
   });
 });
 
+it.each<[string, boolean, string, Partial<RetryPolicy>]>([
+  ['a read', true, '', {}],
+  ['a write', false, '', { repeat: 'unsent' }],
+  ['a once-only request', false, '', { repeat: 'never' }],
+  ['the last attempt of a read', false, 'refused', { retry: { ...retry, attempts: 2 } }],
+  ['a read that has left every node', false, 'abandoned abandoned', {}],
+])('%s may be abandoned: %s', (_, expected, names, policy) => {
+  const history = (names ? named(names) : []).map(one => ({ ...one, step: 'fail-over', atMs: 0 }) as const);
+  expect(mayAbandonAttempt(history, { ...write, repeat: 'safe', nodes: 2, ...policy })).toBe(expected);
+});
+
 describe('a lookup that fails', () => {
   const aborted = attempts.aborted.error;
 
@@ -203,6 +244,7 @@ describe('a lookup that fails', () => {
     ['reset', 'back-off', attempts.denied.error, 'reset'],
     ['reset refused', 'fail-over', attempts.denied.error, 'refused'],
     ['deadLeader conflict', 'throw', attempts.denied.error, 'deadLeader'],
+    ['reset redirect conflict', 'throw', aborted, 'redirect'],
     ['gateway reset refused conflict', 'throw', attempts.internal.error, 'reset'],
     ['reset denied', 'throw', attempts.internal.error, 'denied'],
   ])('%#: after %s and before the step %s', async (names, step, error, expected) => {
@@ -212,37 +254,38 @@ describe('a lookup that fails', () => {
       expected,
     );
   });
-
-  it('does not report a conflict that a redirected retry found', async () => {
-    const call: Pick<Call, 'findLost'> = { findLost: () => Promise.reject(aborted) };
-    const history = [attempts.reset, classifyAttempt(attempts.conflict.error, redirected)];
-    const lookup = findLostResponse(
-      call as Call,
-      history.map(one => ({ ...one, step: 'throw', atMs: 0 })),
-    );
-    await expect(lookup).rejects.toBe(attempts.reset.error);
-  });
 });
 
 describe('the error of a request', () => {
   const { error } = attempts.refused;
+  const request = (writes: boolean) => ({ writes, call: { route: 'POST /a' } });
 
   it('says "unsent" if no attempt can have been applied', () => {
-    expect(reportedError(error, named('election refused'), true)).toBe(error);
+    expect(reportedError(error, named('election refused'), request(true))).toBe(error);
   });
 
   it('is that of the last interrupted attempt of a write', () => {
-    expect(nameOf(reportedError(error, named('gateway reset refused'), true))).toBe('reset');
+    expect(nameOf(reportedError(error, named('gateway reset refused'), request(true)))).toBe('reset');
+  });
+
+  it.each(['redirect', 'unknownAddress', 'lostLeader', 'reset'])('is not a conflict after %s', name => {
+    const reported = reportedError(attempts.conflict.error, named(`${name} conflict`), request(true));
+    expect([nameOf(reported), reported.unsent]).toEqual([name, false]);
+  });
+
+  it('is a conflict if no earlier attempt can have been applied', () => {
+    const history = named('ownRedirect notActive election conflict');
+    expect(nameOf(reportedError(attempts.conflict.error, history, request(true)))).toBe('conflict');
   });
 
   it('is a later rejection, which does not say "unsent"', () => {
-    expect(nameOf(reportedError(attempts.denied.error, named('reset denied'), true))).toBe('denied');
+    expect(nameOf(reportedError(attempts.denied.error, named('reset denied'), request(true)))).toBe('denied');
   });
 
   it.each([
     ['deadLeader refused', true, 'this attempt was not sent; the request may have been applied before that'],
     ['reset refused', false, 'this attempt was not sent'],
   ])('does not say "unsent" after %s', (names, writes, message) => {
-    expect(reportedError(error, named(names), writes)).toMatchObject({ unsent: false, message });
+    expect(reportedError(error, named(names), request(writes))).toMatchObject({ unsent: false, message });
   });
 });

@@ -170,19 +170,13 @@ it('does not return a list whose names were deleted between two pages', async ()
   await expect(list).rejects.toThrow('a pagination_limit may hide names');
 });
 
-it('does not remember the indexes of clusters without end', async () => {
+it('does not remember the indexes of clusters without end', () => {
   const consistency = new Consistency(manualClock());
-  const probes = new NodeProbes(async () => ({}));
   const originOf = (n: number): string => `http://node${n}:8200`;
-  const indexOf = async (n: number) => {
-    const request = {
-      origins: [originOf(n)],
-      exchange: { route: 'GET /a', node: originOf(n), attempts: 1 },
-      probes,
-    };
-    return (await consistency.target({ ...request, reads: 'own-writes' })).index?.value;
-  };
+  const indexOf = (n: number) =>
+    consistency.requirement(originOf(n), { origins: [originOf(n)], reads: 'own-writes' }, undefined, false)
+      .index?.value;
   for (let n = 0; n <= 1000; n++)
     consistency.recordWrite(originOf(n), btoa(JSON.stringify({ cluster: `c${n}`, value: '7' })), undefined);
-  expect([await indexOf(0), await indexOf(1000)]).toEqual([undefined, 7n]);
+  expect([indexOf(0), indexOf(1000)]).toEqual([undefined, '7']);
 });

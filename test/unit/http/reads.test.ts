@@ -343,6 +343,7 @@ describe('withReads', () => {
     await vault.kv1('kv').read('a');
     expect(sent()).toEqual([
       [one, 'GET /sys/health'],
+      [one, 'GET /sys/seal-status'],
       [one, 'GET /kv/a', `a ${furthest}`],
       [one, 'GET /kv/a', `a ${furthest}`],
     ]);
@@ -352,9 +353,9 @@ describe('withReads', () => {
     const { vault, sent } = open(older({ active: two }));
     await vault.withReads('leader').kv1('kv').read('a');
     await vault.withReads('leader').kv1('kv').read('a');
-    const reads = sent().filter(([, what]) => what !== 'GET /sys/health');
-    const round = [...leaderAsked, [two, 'GET /kv/a', 'stays']];
-    expect(reads).toEqual([...round, ...round]);
+    const reads = sent().filter(([, what]) => !/health|seal-status/.test(String(what)));
+    const read = [two, 'GET /kv/a', 'stays'];
+    expect(reads).toEqual([...leaderAsked, read, [two, 'GET /sys/leader'], read]);
   });
 
   test('refuses what it does not know', () => {

@@ -71,10 +71,11 @@ describe('by default', () => {
 
   test('sealed nodes are called so at once, also when one of them does not answer', async () => {
     const nodes = [two, three];
-    for (const steps of [[sealed], [refused, sealed, sealed], [sealed, sealed, refused]]) {
-      const { vault, clock, sent } = open(steps, { nodes });
+    for (const down of [undefined, one, three]) {
+      const { vault, clock, sent } = open([({ origin }) => (origin === down ? refused : sealed)], { nodes });
       await expect(read(vault)).rejects.toMatchObject({ code: 'SEALED' });
-      expect(sent.map(({ origin }) => origin)).toEqual([one, two, three]);
+      const reads = sent.filter(({ path }) => path === '/v1/kv/a');
+      expect(reads.map(({ origin }) => origin)).toEqual([one, two, three]);
       expect(clock.delays).toEqual([]);
     }
   });

@@ -260,32 +260,6 @@ describe('a KV write whose answer is lost', () => {
     expect(await client().write('app', data)).toMatchObject({ version: 1 });
   });
 
-  it.each(['429,307,served', '307,429,307,served'])(
-    'is not looked for after a redirect to a live leader: %s',
-    async steps => {
-      const { fake, kv } = setUp();
-      const [address, leader] = ['http://standby:8200', fake.url];
-      const left = steps.split(',');
-      const transport: Transport = async request => {
-        const step = request.method === 'POST' ? left.shift() : 'read';
-        if (step === 'served') await kv.write('job', { taken: true }, { cas: 0 });
-        if (step === 'served' || step === 'read') return await fake.transport({ ...request, origin: leader });
-        const response = { status: Number(step), headers: { location: leader + request.path } };
-        return await scriptedTransport(response)(request);
-      };
-      const vault = new VaultClient({
-        address,
-        nodes: [leader],
-        transport,
-        token: fake.keys.root,
-        reads: 'any',
-        random: () => 0,
-      });
-      const claim = vault.kv('secret').write('job', { taken: true }, { cas: 0 });
-      await expect(claim).rejects.toMatchObject({ code: 'CHECK_AND_SET_FAILED' });
-    },
-  );
-
   it('is found by the fields that a patch changed', async () => {
     const { kv, loseAnswer } = setUp();
     await kv.write('app', { colour: 'blue', size: { x: 1, y: 2 }, old: 'yes' });
@@ -385,7 +359,8 @@ describe.each([
       return await scriptedTransport({ status: 307, headers })(request);
     };
     const clock = manualClock(fake.clock.now());
-    const vault = new VaultClient({ address: fake.url, nodes, transport, token, clock });
+    // With `reads: 'any'`, the client does not look for the active node, so a standby may forward its writes.
+    const vault = new VaultClient({ address: fake.url, nodes, transport, token, clock, reads: 'any' });
     return vault.kv('secret');
   }
 
@@ -418,16 +393,96 @@ describe.each([
   });
 });
 
-it("a client's first write is found although its only address is a standby that lags", async () => {
-  const cluster = createFakeCluster({ seed: 7 });
-  const { rootToken: token } = cluster.initAndUnseal();
-  cluster.elect('node1');
-  const options = { token, transport: cluster.transport, clock: movingClock(cluster) };
-  const root = new VaultClient({ ...options, address: cluster.node('node1').url });
-  await root.sys.mounts.enable('secret', { type: 'kv', options: { version: '2' } });
-  cluster.clock.advance('5s');
-  cluster.lag('node2', '1m');
-  cluster.faults.on({ method: 'POST', path: 'secret/data/app' }).reset('after-commit').times(1);
-  const vault = new VaultClient({ ...options, address: cluster.node('node2').url });
-  expect(await vault.kv('secret').write('app', { colour: 'red' })).toMatchObject({ version: 1 });
+describe('a KV write that a standby redirects to a live leader', () => {
+  const [ours, theirs] = [{ owner: 'us' }, { owner: 'them' }];
+
+  /** `forwarded`: the leader has stored the write before the standby redirects it. */
+  function redirected(options: { forwarded?: boolean; rival?: object; attempts?: number }) {
+    const { fake, kv } = setUp();
+    const [address, leader] = ['http://standby:8200', fake.url];
+    const serve: Transport = request => fake.transport({ ...request, origin: leader });
+    const transport: Transport = async request => {
+      if (request.method === 'GET' || request.origin === leader) return await serve(request);
+      if (options.forwarded) await (await serve(request)).text();
+      if (options.rival) await kv.write('lock', { ...options.rival }, { cas: 0 });
+      return await scriptedTransport({ status: 307, headers: { location: leader + request.path } })(request);
+    };
+    const vault = new VaultClient({
+      address,
+      nodes: [leader],
+      transport,
+      token: fake.keys.root,
+      reads: 'any',
+      retry: { attempts: options.attempts },
+    });
+    return { vault, versions: async () => (await kv.readMetadata('lock')).current_version };
+  }
+  const claim = (vault: VaultClient) => vault.kv('secret').write('lock', ours, { cas: 0 });
+  const unknown = { code: 'NO_ACTIVE_NODE', unsent: false };
+
+  it('is applied once if the standby had not forwarded it', async () => {
+    expect(await claim(redirected({}).vault)).toMatchObject({ version: 1 });
+  });
+
+  it.each([undefined, 1])('is not stored twice without cas, with retry.attempts %s', async attempts => {
+    const { vault, versions } = redirected({ forwarded: true, attempts });
+    expect([(await vault.kv('secret').write('lock', ours)).version, await versions()]).toEqual([1, 1]);
+  });
+
+  it('does not report a conflict with its own write', async () => {
+    await expect(claim(redirected({ forwarded: true }).vault)).rejects.toMatchObject(unknown);
+  });
+
+  it('does not report a conflict with its own write through vault.write', async () => {
+    const { vault } = redirected({ forwarded: true });
+    const write = vault.write('secret/data/lock', { data: ours, options: { cas: 0 } });
+    await expect(write).rejects.toMatchObject(unknown);
+  });
+
+  it("does not take a competitor's equal data for its own write", async () => {
+    await expect(claim(redirected({ rival: ours }).vault)).rejects.toMatchObject(unknown);
+  });
+
+  it('reports a conflict with a version that has other data', async () => {
+    const { vault } = redirected({ rival: theirs });
+    await expect(claim(vault)).rejects.toMatchObject({ code: 'CHECK_AND_SET_FAILED' });
+  });
 });
+
+it('a conflict is not reported if the lookup of the lost write comes from a stale standby', async () => {
+  const { fake, loseAnswer } = setUp();
+  const stale = scriptedTransport({ status: 404, body: { errors: [] } });
+  const transport: Transport = request =>
+    request.method === 'GET' && request.path.includes('/data/') ? stale(request) : fake.transport(request);
+  const vault = new VaultClient({ address: fake.url, transport, token: fake.keys.root, random: () => 0 });
+  loseAnswer('POST');
+  const claim = vault.kv('secret').write('app', { owner: 'us' }, { cas: 0 });
+  await expect(claim).rejects.toMatchObject({ code: 'NETWORK', unsent: false });
+});
+
+it.each(['no-store', 'no-cache, no-store'])(
+  "a client's first write is found through a standby that lags, with Cache-Control: %s",
+  async cacheControl => {
+    const cluster = createFakeCluster({ seed: 7 });
+    const { rootToken: token } = cluster.initAndUnseal();
+    cluster.elect('node1');
+    const options = { token, transport: cluster.transport, clock: movingClock(cluster) };
+    const root = new VaultClient({ ...options, address: cluster.node('node1').url });
+    await root.sys.mounts.enable('secret', { type: 'kv', options: { version: '2' } });
+    cluster.clock.advance('5s');
+    cluster.lag('node2', '1m');
+    cluster.faults.on({ method: 'POST', path: 'secret/data/app' }).reset('after-commit').times(1);
+    const transport: Transport = async request => {
+      const response = await cluster.transport(request);
+      const header = (name: string) => (name === 'cache-control' ? cacheControl : response.header(name));
+      return {
+        status: response.status,
+        header,
+        text: () => response.text(),
+        stream: () => response.stream(),
+      };
+    };
+    const vault = new VaultClient({ ...options, transport, address: cluster.node('node2').url });
+    expect(await vault.kv('secret').write('app', { colour: 'red' })).toMatchObject({ version: 1 });
+  },
+);

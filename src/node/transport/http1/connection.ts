@@ -68,6 +68,7 @@ export class Connection implements SocketListener {
     if (exchange === undefined) return;
     const socket = this.#socket as Socket;
     exchange.isSent = true;
+    exchange.responsesBefore = this.#owner.expiry.responses;
     socket.write(exchange.bytes, exchange.encoding);
     socket.ref();
   }

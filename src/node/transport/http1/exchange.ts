@@ -27,12 +27,14 @@ export class Exchange {
   /** The connection that the request is assigned to, or `undefined` while it waits for one. */
   connection: AssignedConnection | undefined;
   isSent = false;
+  /** The number of responses that its address had sent when the request was written. */
+  responsesBefore = 0;
   readonly #reader: ResponseReader;
   readonly #waiter: ResponseWaiter;
   readonly #timer: RequestTimer;
 
   constructor(bytes: string, request: TransportRequest, waiter: ResponseWaiter) {
-    const { method, timeoutMs, totalTimeoutMs, signal, maxTextBytes = maxStringLength } = request;
+    const { method, timeoutMs, totalTimeoutMs, signal, onStall, maxTextBytes = maxStringLength } = request;
     this.bytes = bytes;
     this.encoding = request.body === undefined ? 'latin1' : 'utf8';
     this.#waiter = waiter;
@@ -41,6 +43,7 @@ export class Exchange {
       timeoutMs,
       totalTimeoutMs,
       signal,
+      onStall,
       abort: reason => {
         waiter.reject(reason);
         waiter.pool.cancel(this, reason);

@@ -1,4 +1,3 @@
-import { TransportTimeout } from '../../../http/transport.ts';
 import { ConnectionExpiry } from '../connection-expiry.ts';
 import { sweepEveryMs } from '../keep-alive.ts';
 import { Connection, type ConnectionOwner, smallRequestBytes } from './connection.ts';
@@ -71,7 +70,7 @@ export class Pool implements ConnectionOwner {
 
   /** Cleans up after a request that timed out or was aborted. */
   cancel(exchange: Exchange, reason: unknown): void {
-    if (exchange.isSent && reason instanceof TransportTimeout) this.expiry.expireAll();
+    if (exchange.isSent) this.expiry.recordUnanswered(reason, exchange.responsesBefore);
     const connection = exchange.connection ?? this.#waiting.get(exchange);
     this.#waiting.delete(exchange);
     if (exchange.connection !== undefined || connection?.isOpen === false) connection?.close();

@@ -13,14 +13,14 @@ interface Scenario {
   readonly promotedAtRead?: number;
   /** Whether the configuration lists node4 as a voter before the removal. */
   readonly voter?: boolean;
-  /** Whether responses lack the headers of a server. */
-  readonly mocked?: boolean;
+  /** Whether a gateway removes the header `Cache-Control`. */
+  readonly gateway?: boolean;
   /** Whether a request for autopilot's state gets a 404. */
   readonly noState?: boolean;
 }
 
 /** The fake's autopilot is never stale, so the transport adds node4 to the responses of three nodes. */
-function withStaleAutopilot({ staleReads, promotedAtRead, voter = false, mocked, noState }: Scenario) {
+function withStaleAutopilot({ staleReads, promotedAtRead, voter = false, gateway, noState }: Scenario) {
   const fake = createFakeCluster({ flavor: 'openbao-2.7', nodes: 3 });
   const { rootToken: token } = fake.initAndUnseal();
   if (noState) fake.faults.on({ path: '/v1/sys/storage/raft/autopilot/state' }).respond(404, { errors: [] });
@@ -50,7 +50,7 @@ function withStaleAutopilot({ staleReads, promotedAtRead, voter = false, mocked,
     }
     return {
       ...response,
-      header: header => (mocked && header === 'cache-control' ? undefined : response.header(header)),
+      header: header => (gateway && header === 'cache-control' ? undefined : response.header(header)),
       text: async () => JSON.stringify(body),
     };
   };
@@ -63,6 +63,7 @@ describe('removing a node that autopilot may still promote', () => {
   it.each<[string, Scenario]>([
     ['while its state is stale', { staleReads: 5, promotedAtRead: 3 }],
     ['between the reads of the configuration and the state', { staleReads: 0, promotedAtRead: 1 }],
+    ['behind a gateway that changes headers', { staleReads: 5, promotedAtRead: 3, gateway: true }],
     ['for the second time', { staleReads: 5, promotedAtRead: 3, voter: true }],
   ])('removes it again when autopilot promotes it %s', async (_, scenario) => {
     const { vault, node4, count } = withStaleAutopilot(scenario);
@@ -90,7 +91,6 @@ describe('removing a node that autopilot may still promote', () => {
 
   it.each<[string, Scenario]>([
     ['for a voter', { staleReads: 0, voter: true }],
-    ['to a mock whose state never changes', { staleReads: Infinity, mocked: true }],
     ['without the state of autopilot', { staleReads: 0, noState: true }],
   ])('sends no further request %s', async (_, scenario) => {
     const { vault, requests } = withStaleAutopilot(scenario);

@@ -1,0 +1,104 @@
+import type { Clock } from '../../core/clock.ts';
+import { type ActiveNode, findActiveNode, isActive } from './active-node.ts';
+import type { Consistency } from './consistency.ts';
+import type { NodeProbes } from './node-probes.ts';
+import type { NodeStates } from './node-states.ts';
+
+/** A search for the active node. */
+export interface Search {
+  readonly done: Promise<ActiveNode>;
+  result: ActiveNode | undefined;
+  readonly startedMs: number;
+  /**
+   * The node that it finds has this many of the client's writes. It keeps them even after it steps down.
+   */
+  writeCount: number;
+}
+
+/** The node that was active at the last search gets this long to confirm it, before the others are queried. */
+const confirmWithinMs = 500;
+
+/** Shares the last search for the active node among the requests of a client. */
+export class ActiveNodeCache {
+  /** The last search that was started, unless its result is known to be out of date. */
+  latest: Search | undefined;
+  /** The last search that queried every node. */
+  lastQueryOfAll: Search | undefined;
+  #lastResult: ActiveNode | undefined;
+  readonly #origins: readonly string[];
+  readonly #clock: Clock;
+  readonly #consistency: Consistency;
+  readonly #probes: NodeProbes;
+  readonly #nodes: NodeStates;
+
+  constructor(
+    origins: readonly string[],
+    clock: Clock,
+    sources: { consistency: Consistency; probes: NodeProbes; nodes: NodeStates },
+  ) {
+    this.#origins = origins;
+    this.#clock = clock;
+    this.#consistency = sources.consistency;
+    this.#probes = sources.probes;
+    this.#nodes = sources.nodes;
+  }
+
+  /**
+   * Returns the last search if a request can rely on it.
+   *
+   * @param needs.recent - The node must have responded recently. A request that cannot be retried would
+   *   otherwise be the one to discover that it has failed in the meantime.
+   * @param needs.ownWrites - The node must have all writes of this client.
+   */
+  usable(needs: { readonly recent: boolean; readonly ownWrites: boolean }): Search | undefined {
+    const search = this.latest;
+    if (search === undefined) return undefined;
+    if (needs.ownWrites && search.writeCount !== this.#consistency.writeCount) return undefined;
+    const { result } = search;
+    if (result === undefined) return search;
+    if (result.is === 'missing') return undefined;
+    if (result.is === 'unknown')
+      return !needs.recent || this.#nodes.isRecent(search.startedMs) ? search : undefined;
+    if (this.#nodes.isSuspect(result.origin)) return undefined;
+    return !needs.recent || this.#nodes.hasRespondedRecently(result.origin) ? search : undefined;
+  }
+
+  /** Starts a search that queries the last active node first, and the others only if that has changed. */
+  confirm(): Search {
+    const last = this.#lastResult;
+    if (last?.is !== 'found' || this.#nodes.isSuspect(last.origin)) return this.queryAll();
+    const view = this.#probes.leader(last.origin, { timeoutMs: confirmWithinMs });
+    return this.#start(view.then(status => (isActive(status) ? last : this.#findAmongAll())));
+  }
+
+  /** Starts a search that queries every node. */
+  queryAll(): Search {
+    this.lastQueryOfAll = this.#start(this.#findAmongAll());
+    return this.lastQueryOfAll;
+  }
+
+  /** Call this when a node has failed, or has redirected a request. */
+  forget(): void {
+    this.latest = undefined;
+    this.#lastResult = undefined;
+  }
+
+  #findAmongAll(): Promise<ActiveNode> {
+    return findActiveNode(this.#origins, this.#probes, this.#nodes);
+  }
+
+  #start(found: Promise<ActiveNode>): Search {
+    const search: Search = {
+      done: found.then(result => {
+        search.result = result;
+        this.#lastResult = result;
+        return result;
+      }),
+      result: undefined,
+      startedMs: this.#clock.monotonicMs(),
+      writeCount: this.#consistency.writeCount,
+    };
+    this.latest = search;
+    return search;
+  }
+}
