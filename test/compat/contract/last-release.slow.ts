@@ -56,9 +56,8 @@ test(`the contract tests of ${lastRelease} pass, except for the corrected result
 function install(project: string): void {
   const kept = { ...readKept<Files>(lastRelease, 'contract') };
   for (const { file, from, to } of replacements) {
-    const path = `test/${file}`;
-    expect(from.test(kept[path] ?? ''), `${file} has ${from}`).toBe(true);
-    kept[path] = kept[path]!.replace(from, to);
+    expect(from.test(kept[file] ?? ''), `${file} has ${from}`).toBe(true);
+    kept[file] = kept[file]!.replace(from, to);
   }
   const files = Object.entries(kept);
   writeFiles(project, {

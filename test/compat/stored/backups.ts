@@ -59,6 +59,27 @@ testSamples('backups', 'are listed, verified and decrypted', async (sample, { at
 });
 
 testSamples(
+  'sharedBackups',
+  'the backups of a restored copy are told apart from those of its original',
+  async ({ path, manifests, keyFile, kept }, { at, json }) => {
+    const store = backupFolder(at(path));
+    const [prefixed, ofCopy, ofOriginal] = manifests;
+    const unsealKey = unsealKeyOf(json(keyFile));
+    expect(await listBackups(store)).toMatchObject({ backups: manifests, unverified: [], broken: [] });
+
+    const alone = await findGoodBackup(store, { prefix: 'staging', unsealKey });
+    expect([alone.manifest, alone.nextSteps]).toMatchObject([prefixed, undefined]);
+    // These two have the same cluster id, key and prefix, so only their members differ.
+    const ambiguous = await findGoodBackup(store, { prefix: 'vault', unsealKey });
+    expect(ambiguous.manifest).toMatchObject(ofCopy);
+    expect(ambiguous.nextSteps?.join()).toContain(ofOriginal.snapshot);
+
+    await pruneBackups(store, { last: 1 }, { nowMs: Date.parse(prefixed.takenAt) + 60_000 });
+    expect((await listBackups(store)).backups.map(({ snapshot }) => snapshot)).toEqual(kept);
+  },
+);
+
+testSamples(
   'upgradeBackups',
   'the backup of an upgrade outlasts pruning, and is good',
   async (sample, { at, json }) => {

@@ -1,8 +1,9 @@
 import { expect, onTestFinished } from 'vitest';
-import { VaultClient } from '../../../src/index.ts';
-import { openSnapshot, restoreSnapshot, unsealNode } from '../../../src/lifecycle/index.ts';
+import { openSession, tokenMethod, VaultClient } from '../../../src/index.ts';
+import { openSnapshot, rekeyCluster, restoreSnapshot, unsealNode } from '../../../src/lifecycle/index.ts';
 import { fileSource } from '../../../src/node/index.ts';
-import { createFakeCluster, createFakeVault } from '../../../src/testing/index.ts';
+import { LeaseSet } from '../../../src/secrets/index.ts';
+import { createFakeCluster, createFakeVault, type FakeVault } from '../../../src/testing/index.ts';
 import { testSamples } from './samples.ts';
 
 testSamples('seededKeys', 'the fake gives the same keys for a seed', ({ name: flavor, keys }) => {
@@ -19,6 +20,40 @@ testSamples('seededIds', 'the fake gives the same ids for a seed', async ({ name
   await root.list('secret/metadata');
   expect((await root.auth.token.create({})).accessor).toBe(accessor);
 });
+
+/** The client adds requests of its own to each of these tasks, and a change in them could shift the ids. */
+const tasks: Readonly<Record<string, (root: VaultClient, fake: FakeVault) => Promise<void>>> = {
+  'a KV patch': async root => {
+    await root.kv('secret').write('a', { x: 1 });
+    await root.kv('secret').patch('a', { y: 2 });
+  },
+  'a KV write whose response is lost': async (root, fake) => {
+    fake.faults.on({ path: 'secret/data/a', method: 'POST' }).reset('after-commit').times(1);
+    await root.kv('secret').write('a', { x: 1 });
+  },
+  'a session that revokes its lease': async (root, fake) => {
+    fake.stubEngine('queue', () => ({ data: { user: 'app' }, lease: { ttl: '1h' } }));
+    const { client_token } = await root.auth.token.create({ ttl: '1h' });
+    await using session = await openSession(root, tokenMethod(client_token));
+    await new LeaseSet(session).issue('queue/creds/app');
+  },
+  'a rekey': async (root, { keys }) => {
+    await rekeyCluster(root, { secret_shares: 3, secret_threshold: 2, shares: keys.unseal, onKeys() {} });
+  },
+};
+
+testSamples(
+  'seededIdsAfterTasks',
+  'the fake gives the same id for a seed after each task',
+  async ({ name: flavor, accessors }) => {
+    for (const [name, accessor] of Object.entries(accessors)) {
+      const fake = createFakeVault({ flavor, seed: 7, now: () => Date.UTC(2030, 0, 1) });
+      const root = new VaultClient({ address: fake.url, transport: fake.transport, token: fake.keys.root });
+      await tasks[name]!(root, fake);
+      expect((await root.auth.token.create({})).accessor, `after ${name}`).toBe(accessor);
+    }
+  },
+);
 
 testSamples('fakeSnapshots', 'is decrypted, and restored into a fake', async (sample, { at }) => {
   const { path, flavor, keys, rootToken, secret } = sample;

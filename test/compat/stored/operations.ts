@@ -8,21 +8,24 @@ import {
   auditCluster,
   formatNdjson,
   formatPrometheus,
+  listBackups,
   planRecovery,
   renderServerConfig,
   unsealNode,
   watchCluster,
   writePeersJson,
 } from '../../../src/lifecycle/index.ts';
-import { certificateFiles, followAuditLog } from '../../../src/node/index.ts';
+import { backupFolder, certificateFiles, followAuditLog } from '../../../src/node/index.ts';
 import { createFakeCluster } from '../../../src/testing/index.ts';
 import { collect } from '../../contract/collect.ts';
 import { ndjson, rootClient, testSamples } from './samples.ts';
 
 const seriesOf = (metrics: string) => metrics.split('\n').filter(line => /^\w/.test(line));
 
-testSamples('surveys', 'is audited with the same results', ({ path, results, evidence = {} }, { json }) => {
-  const findings = auditCluster(json(path));
+testSamples('surveys', 'is audited with the same results', async (sample, { at, json }) => {
+  const { path, results, evidence = {} } = sample;
+  const backups = sample.backups && (await listBackups(backupFolder(at(sample.backups))));
+  const findings = auditCluster(json(path), { backups });
   expect(Object.fromEntries(findings.map(({ id, result }) => [id, result]))).toMatchObject(results);
   for (const [id, name] of Object.entries(evidence))
     expect(findings.find(finding => finding.id === id)?.evidence.join()).toContain(name);
