@@ -110,7 +110,8 @@ describe('a node that wants to join', () => {
     expect(await sys.health()).toMatchObject({ state: 'standby', status: 429, initialized: true });
   });
 
-  it('may go on trying in the background, through a standby too', async () => {
+  // A retry would start a second background join, whose errors would hide the first failure in the node's log.
+  it('may go on trying in the background, through a standby too', { retry: 0 }, async () => {
     const joined = await at(node3).raft.join({ leader_api_addr: node2.address, retry: true });
     expect(joined).toBe(false);
     await subject.eventually('it has begun to join', async () => await at(node3).sys.initialized());

@@ -129,7 +129,12 @@ export class ServerNode {
   /** The last lines of the log, with secrets taken out. */
   logTail(lines = 40): string {
     const all = existsSync(this.logPath) ? readFileSync(this.logPath, 'utf8') : this.#lastWords;
-    return redactText(all.trimEnd().split('\n').slice(-lines).join('\n'), this.#secrets);
+    // A node without data logs this for every status request, so polling it would push out everything else.
+    const relevant = all
+      .trimEnd()
+      .split('\n')
+      .filter(line => !line.endsWith('security barrier not initialized'));
+    return redactText(relevant.slice(-lines).join('\n'), this.#secrets);
   }
 
   /** Keeps the end of the log in memory: the folder is about to go, and a failed test may still want to see it. */

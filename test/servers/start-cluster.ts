@@ -101,7 +101,8 @@ async function prepare(flavor: Flavor, binary: string, options: StartOptions): P
     await Promise.all(nodes.map(node => node.kill()));
     for (const node of nodes) node.keepLog();
     removeDoomedFolder(folder);
-    for (const { apiPort, clusterPort } of plans) {
+    // A second call must not return the ports again, because another cluster may have them by then.
+    for (const { apiPort, clusterPort } of plans.splice(0)) {
       returnPort(apiPort);
       returnPort(clusterPort);
     }
