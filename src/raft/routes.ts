@@ -9,7 +9,10 @@ export interface RaftJoinRequest {
   readonly leader_client_cert?: string | undefined;
   readonly leader_client_key?: string | undefined;
   readonly leader_tls_servername?: string | undefined;
-  /** Retries in the background; the response is then `joined: false`. */
+  /**
+   * Retries in the background; the response is then `joined: false`. Send it only once: each request starts
+   * another background join, and OpenBao crashes if two succeed at once.
+   */
   readonly retry?: boolean | undefined;
   /** OpenBao 2.2 and later. Only works together with `retry: true`. */
   readonly non_voter?: boolean | undefined;

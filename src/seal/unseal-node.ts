@@ -175,7 +175,7 @@ export async function unsealOnce(
         pollTimeoutMs: 5000,
         signal,
         missing: () =>
-          `${node} accepted the shares and is still sealed; check its log. A node that joins after a rekey can try them before it has the new key: run this again`,
+          `${node} accepted the shares and is still sealed; check its log. A joining node stays sealed until the leader can connect to its cluster_addr. A node that joins after a rekey can try the shares before it has the new key: run this again`,
       },
     );
     return { ...unsealed, wrongShares };

@@ -37,7 +37,11 @@ export interface JoinPlan {
         'leader_ca_cert' | 'leader_client_cert' | 'leader_client_key' | 'leader_tls_servername'
       >
     | undefined;
-  /** Joins as a permanent non-voter. Requires OpenBao 2.2 or later. */
+  /**
+   * Joins as a permanent non-voter. Requires OpenBao 2.2 or later. The node joins in the background, and keeps
+   * trying after the call has failed. If it has not become a member, restart it before you call again, because
+   * OpenBao crashes if two background joins succeed at once.
+   */
   readonly nonVoter?: boolean | undefined;
 }
 
@@ -99,7 +103,7 @@ async function untilListed(node: ClusterNode, plan: JoinPlan, options: JoinOptio
     // Every request uses the poll's signal, so that no share is submitted after the caller has received an
     // error.
     async pollSignal => {
-      const status = await node.vault.sys.sealStatus({ signal: pollSignal });
+      const status = await tracker.sealStatus(pollSignal);
       if (storesInRaft(target))
         expectRaftStorage([{ address, status }], 'joinNode', 'Give it a storage "raft" block');
       try {
@@ -124,7 +128,9 @@ async function untilListed(node: ClusterNode, plan: JoinPlan, options: JoinOptio
       timeoutMs,
       intervalMs: 500,
       signal,
-      missing: () => problem || `${address} did not join`,
+      missing: () =>
+        [problem, tracker.adviceIfSealed()].filter(Boolean).join('; ') ||
+        `${address} did not join; its log says why`,
     },
   );
   return listed as RaftServer;
@@ -190,9 +196,11 @@ async function attemptJoin(
       ...(plan.nonVoter === true && { non_voter: true, retry: true }),
     };
     const requestJoin = (): Promise<unknown> => node.vault.raft.join(request, { signal });
-    await requestJoin();
+    // Each request with `retry` starts another background join, and OpenBao crashes if two succeed at once.
+    if (tracker.backgroundJoinTo !== request.leader_api_addr) await requestJoin();
+    if (request.retry === true) tracker.backgroundJoinTo = request.leader_api_addr;
     tracker.joinRequested = true;
-    current = await node.vault.sys.sealStatus({ signal });
+    current = await tracker.sealStatus(signal);
     if (!current.initialized) return false;
     // With auto-unseal the node has answered its challenge already.
     if (current.sealed && isShamir(current) && (listed === undefined || !status.initialized))

@@ -2,6 +2,7 @@ import type { VaultClient } from '../../client.ts';
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
 import type { RaftServer } from '../../raft/routes.ts';
+import type { SealStatus } from '../../sys/routes.ts';
 
 /**
  * A new member unseals in about a second. One poll that does not list it is no proof, since the leader may
@@ -26,11 +27,18 @@ export function isAboutNodeId(error: unknown): boolean {
   );
 }
 
-/** Tracks the raft configuration while one node joins, to determine the id under which it has joined. */
+/**
+ * Tracks one node and the raft configuration while the node joins, to determine how far it has got and under
+ * which id.
+ */
 export class JoinTracker {
   readonly #node: ClusterNode;
   /** True once the node has accepted a request to join. */
   joinRequested = false;
+  /** The address of the member that the node keeps contacting in the background, if it was told to. */
+  backgroundJoinTo: string | undefined;
+  #status: SealStatus | undefined;
+  #listed: RaftServer | undefined;
   #before: readonly RaftServer[] | undefined;
   #sealedSinceMs: number | undefined;
   #missingSinceMs: number | undefined;
@@ -39,10 +47,26 @@ export class JoinTracker {
     this.#node = node;
   }
 
+  /** Returns the seal status of the node. */
+  async sealStatus(signal: AbortSignal | undefined): Promise<SealStatus> {
+    const status = await this.#node.vault.sys.sealStatus({ signal });
+    // Only a restart makes a node forget its challenge, and a restart also ends its background join.
+    if (this.#status?.initialized === true && !status.initialized) this.backgroundJoinTo = undefined;
+    this.#status = status;
+    return status;
+  }
+
+  /** Returns what to check if the cluster lists the node and it is still sealed, or else an empty string. */
+  adviceIfSealed(): string {
+    if (this.#listed === undefined || this.#status?.sealed !== true) return '';
+    return `the cluster lists ${this.#node.id}, but it is still sealed; check that the leader can connect to its cluster_addr, ${this.#listed.address}`;
+  }
+
   /** Returns the members. Later configurations are compared with the first one. */
   async read(leader: VaultClient, signal: AbortSignal | undefined): Promise<readonly RaftServer[]> {
     const { servers } = await leader.raft.configuration({ signal });
     this.#before ??= servers;
+    this.#listed = servers.find(server => server.node_id === this.#node.id);
     return servers;
   }
 

@@ -1,7 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { VaultClient } from '../../../../src/client.ts';
 import type { Transport } from '../../../../src/http/transport.ts';
-import { joinNode } from '../../../../src/lifecycle/members/join-node.ts';
+import { type JoinPlan, joinNode } from '../../../../src/lifecycle/members/join-node.ts';
+import { failure } from '../../../support/failure.ts';
 
 beforeEach(() => {
   vi.useFakeTimers();
@@ -40,7 +41,88 @@ function slowToJoin(joinMs: number): { readonly transport: Transport; readonly s
   return { transport, sent };
 }
 
+/** A joining node whose seal status the test sets, and a cluster that lists `servers`. */
+function scriptedJoin() {
+  const script = { status: { ...sealed, initialized: false }, servers: [] as object[], leader: 1 };
+  const joinedAt: string[] = [];
+  const transport: Transport = async ({ origin, path, body }) => {
+    const isLeader = origin === `http://10.0.0.${script.leader}:8200`;
+    const respond = (): object => {
+      if (path.endsWith('raft/join')) {
+        joinedAt.push(JSON.parse(String(body)).leader_api_addr);
+        return { joined: false };
+      }
+      if (path.endsWith('raft/configuration')) return { data: { config: { servers: script.servers } } };
+      if (path.endsWith('sys/leader'))
+        return { ha_enabled: true, is_self: isLeader, leader_address: `http://10.0.0.${script.leader}:8200` };
+      return origin === 'http://10.0.0.9:8200'
+        ? script.status
+        : { ...sealed, sealed: false, standby: !isLeader };
+    };
+    const text = JSON.stringify(respond());
+    return {
+      status: 200,
+      header: () => 'application/json',
+      text: async () => text,
+      stream: () => new ReadableStream<Uint8Array>(),
+    };
+  };
+  const node = { id: 'node9', vault: new VaultClient({ address: 'http://10.0.0.9:8200', transport }) };
+  const nodes = ['http://10.0.0.2:8200'];
+  const member = new VaultClient({ address: 'http://10.0.0.1:8200', nodes, transport, token: 's.test' });
+  const join = (plan: Omit<JoinPlan, 'member'>, timeoutMs = 10_000) =>
+    failure(joinNode(node, { member, ...plan }, { timeoutMs }));
+  return { script, joinedAt, join };
+}
+
+describe('joinNode with nonVoter', () => {
+  it('starts one background join, however long the node takes to reach the leader', async () => {
+    const { joinedAt, join } = scriptedJoin();
+    const failed = join({ nonVoter: true });
+    await vi.advanceTimersByTimeAsync(11_000);
+    expect((await failed).code).toBe('NOT_CONVERGED');
+    expect(joinedAt).toEqual(['http://10.0.0.1:8200']);
+  });
+
+  it('starts another one for a new leader', async () => {
+    const { script, joinedAt, join } = scriptedJoin();
+    const failed = join({ nonVoter: true });
+    await vi.advanceTimersByTimeAsync(2000);
+    script.leader = 2;
+    await vi.advanceTimersByTimeAsync(9000);
+    await failed;
+    expect(joinedAt).toEqual(['http://10.0.0.1:8200', 'http://10.0.0.2:8200']);
+  });
+
+  it('starts another one on a node that has lost its challenge in a restart', async () => {
+    const { script, joinedAt, join } = scriptedJoin();
+    const failed = join({ nonVoter: true });
+    for (const initialized of [false, true, false]) {
+      script.status = { ...sealed, type: 'transit', initialized };
+      await vi.advanceTimersByTimeAsync(4000);
+    }
+    await failed;
+    expect(joinedAt).toEqual(['http://10.0.0.1:8200', 'http://10.0.0.1:8200']);
+  });
+});
+
 describe('joinNode', () => {
+  it.each([
+    ['shamir', 10_000],
+    ['shamir', 120_000],
+    ['transit', 10_000],
+  ])('points to cluster_addr if a listed node stays sealed (%s, %i ms)', async (type, timeoutMs) => {
+    const { script, join } = scriptedJoin();
+    script.status = { ...sealed, type };
+    script.servers = [{ node_id: 'node9', address: '10.0.0.9:8201', voter: false, leader: false }];
+    const failed = join({ shares: ['00'.repeat(32)] }, timeoutMs);
+    await vi.advanceTimersByTimeAsync(timeoutMs + 3000);
+    expect(await failed).toMatchObject({
+      code: 'NOT_CONVERGED',
+      message: expect.stringContaining('cluster_addr'),
+    });
+  });
+
   it('does nothing more with the node once it has said that the time is over', async () => {
     const { transport, sent } = slowToJoin(10_000);
     const vault = new VaultClient({ address: 'http://10.0.0.2:8200', transport, token: 's.test' });
