@@ -10,7 +10,12 @@ export interface CachedReadOptions<Data> extends CallOptions {
   /**
    * What to return if the server is down and the cache has nothing for this read: a value, a function, or a
    * file (`fallbackFile` of `./node`). It is used at once if the server is known to be down, and otherwise
-   * after 5 seconds without a usable response. The request continues in the background.
+   * after 5 seconds without a usable response, or at the deadline of `signal` if that comes first. The
+   * request continues in the background.
+   *
+   * A deadline is an abort whose reason is named `TimeoutError`, as from `AbortSignal.timeout`, also within
+   * `AbortSignal.any`. It may have passed before the read. A fallback function may take 5 seconds beyond the
+   * deadline. If it takes longer or fails, the read throws `ABORTED`, as it does for any other abort.
    *
    * It is not used if the server denies the read or has no such secret, nor for a configuration error such as
    * a wrong auth mount. If the fallback fails too, the cache emits an event, and the read waits for the

@@ -1,8 +1,9 @@
 import type { Clock } from '../../core/clock.ts';
 import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
 import { eventCauses } from '../../core/event-cause.ts';
-import { waitAtMost } from '../../core/wait.ts';
+import { waitAtMost, waitFor } from '../../core/wait.ts';
 import { isGatewayFailure } from '../../http/errors/intermediary.ts';
+import { isPastDeadline } from '../deadline.ts';
 import { isMisconfiguration } from './is-misconfiguration.ts';
 
 const outageCodes: ReadonlySet<VaultErrorCode> = new Set<VaultErrorCode>([
@@ -38,6 +39,8 @@ function isDown(error: unknown): boolean {
 
 /** How long a read with a fallback waits for a server that sends no usable response. */
 const fallbackAfterMs = 5000;
+/** How long a fallback function may take after the caller's deadline. */
+const fallbackGraceMs = 5000;
 /**
  * A failure that takes this long delays readers. After a faster one, the next reader can afford to try again.
  */
@@ -76,8 +79,8 @@ type LoginEvent =
   | { readonly type: 'login-failed'; readonly code: VaultErrorCode; readonly message: string };
 
 /**
- * Decides how long a read with a fallback waits: up to 5 s without a response, and not at all while the
- * server is known to be down.
+ * Decides how long a read with a fallback waits: up to 5 s without a response or until its deadline, and not
+ * at all while the server is known to be down.
  */
 export class Outage {
   readonly #clock: Clock;
@@ -96,29 +99,34 @@ export class Outage {
    * Waits for a read. Returns `undefined` if it succeeded in time, and otherwise the reason to use the
    * fallback. The read keeps running then.
    *
-   * @throws the error of the read.
+   * @throws the error of the read, or `ABORTED` if the signal fires for another reason than a deadline.
    */
-  async wait(read: RunningRead, signal?: AbortSignal): Promise<VaultError | undefined> {
-    const options = { clock: this.#clock, signal, where: this.#where };
-    let stopListening: (() => void) | undefined;
-    const ended = new Promise<VaultError | undefined>((resolve, reject) => {
-      read.done.then(() => resolve(undefined), reject);
-      void read.unreachable.then(resolve);
-      stopListening = this.#followLogin(read, resolve);
-    });
-    ended.catch(() => {}); // The caller handles a failure that comes after the wait.
+  async wait(read: RunningRead, signal: AbortSignal | undefined): Promise<VaultError | undefined> {
     try {
-      for (let waitMs = this.#waitMs(read); waitMs > 0 || signal?.aborted; waitMs = this.#waitMs(read)) {
-        const result = await waitAtMost(waitMs, ended, options);
-        if (result !== undefined) return result.value;
-      }
-    } finally {
-      stopListening?.();
+      // One caller's deadline says nothing about the server, so the read is observed beyond it.
+      return await waitFor(this.#observe(read), { signal, where: this.#where });
+    } catch (error) {
+      if (!isPastDeadline(signal)) throw error;
+      return new VaultError('TIMEOUT', `${this.#where}: no response before the deadline`, {
+        retryable: true,
+      });
     }
-    this.#remember(read);
-    return new VaultError('TIMEOUT', `${this.#where}: no response within ${fallbackAfterMs} ms`, {
-      retryable: true,
-    });
+  }
+
+  /**
+   * Waits for a fallback. It may outlast the deadline, because it may only have started then.
+   *
+   * @throws the error of the fallback, or `ABORTED`.
+   */
+  async waitForFallback<Value>(fallback: Promise<Value>, signal: AbortSignal | undefined): Promise<Value> {
+    try {
+      return await waitFor(fallback, { signal, where: this.#where });
+    } catch (error) {
+      if (!isPastDeadline(signal)) throw error;
+      const late = await waitAtMost(fallbackGraceMs, fallback, { clock: this.#clock });
+      if (late === undefined) throw error;
+      return late.value;
+    }
   }
 
   /** Records the outcome of a finished read, which may start or end an outage. */
@@ -128,6 +136,29 @@ export class Outage {
     if (!isOutage(error)) this.#respondedMs = nowMs;
     if (isOutage(error) && tookMs >= (isDown(error) ? noticeableMs : fallbackAfterMs)) this.#remember(read);
     else this.#untilMs = Number.NEGATIVE_INFINITY;
+  }
+
+  /** Waits for a read as a caller without a signal would, and records an outage if it stays silent. */
+  async #observe(read: RunningRead): Promise<VaultError | undefined> {
+    let stopListening: (() => void) | undefined;
+    const ended = new Promise<VaultError | undefined>((resolve, reject) => {
+      read.done.then(() => resolve(undefined), reject);
+      void read.unreachable.then(resolve);
+      stopListening = this.#followLogin(read, resolve);
+    });
+    ended.catch(() => {}); // The caller handles a failure that comes after the wait.
+    try {
+      for (let waitMs = this.#waitMs(read); waitMs > 0; waitMs = this.#waitMs(read)) {
+        const result = await waitAtMost(waitMs, ended, { clock: this.#clock });
+        if (result !== undefined) return result.value;
+      }
+    } finally {
+      stopListening?.();
+    }
+    this.#remember(read);
+    return new VaultError('TIMEOUT', `${this.#where}: no response within ${fallbackAfterMs} ms`, {
+      retryable: true,
+    });
   }
 
   #waitMs({ progressMs }: RunningRead): number {

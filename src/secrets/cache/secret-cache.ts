@@ -14,6 +14,7 @@ import {
 } from '../../http/errors/approval-pending.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import type { Requester } from '../../routes.ts';
+import { isPastDeadline } from '../deadline.ts';
 import type { SecretData } from '../routes.ts';
 import { CacheEntries } from './cache-entries.ts';
 import { CacheEntry, type CacheKeeping } from './cache-entry.ts';
@@ -216,13 +217,14 @@ export class SecretCache {
     request: CachedRequest<Data>,
   ): Promise<Data | undefined> {
     if (typeof fallback !== 'function') return fallback;
+    const signal = request.options?.signal;
     try {
       const reading = (async () => await (fallback as () => Data | Promise<Data>)())();
-      const data = await waitFor(reading, { signal: request.options?.signal, where: 'secretCache' });
+      const data = await this.#outage.waitForFallback(reading, signal);
       if (data !== undefined && data !== null) return data;
       this.#emit('fallback-failed', request, 0);
     } catch (failure) {
-      if (request.options?.signal?.aborted) throw failure;
+      if (signal?.aborted && !isPastDeadline(signal)) throw failure;
       this.#emit('fallback-failed', request, 0, isVaultError(failure) ? failure.code : undefined);
     }
     return undefined;

@@ -7,9 +7,13 @@ import type { Layer } from './merge-layers.ts';
  * Returns the reason to use a fallback in place of this read, if there is one. The rules are those of the
  * cache.
  */
-export async function reasonToFallBack(outage: Outage, read: RunningRead): Promise<unknown> {
+export async function reasonToFallBack(
+  outage: Outage,
+  read: RunningRead,
+  signal: AbortSignal | undefined,
+): Promise<unknown> {
   try {
-    return await outage.wait(read);
+    return await outage.wait(read, signal);
   } catch (error) {
     if (isOutage(error)) return error;
     throw error;

@@ -27,6 +27,9 @@ export interface LoadConfigOptions<Config> extends PollOptions {
    *
    * While it is in use, the state is `degraded`. If the fallback fails too, that is reported, and the
    * server's response or error decides the result.
+   *
+   * It is also used when the deadline of `signal` passes first, as for a cached read. The signal still closes
+   * the configuration, so the server's secrets never replace that fallback.
    */
   readonly fallback?: object | (() => object | Promise<object>) | undefined;
   /** Whether to poll for changes. Default false. */
@@ -102,6 +105,8 @@ export async function loadConfig<Config>(
   const call = { ...poller.call, onUnreachable };
   const read = configSecrets([from ?? []].flat(), { vault, call, dataOnly: !watch });
   const { clock } = poller.client;
+  // With a fallback, a deadline ends only the wait for the server, so `start` has to obey the signal itself.
+  const signal = fallback ? all.signal : undefined;
 
   async function load(reading: Promise<Layer[]>, last?: Version<Config>): Promise<Version<Config>> {
     const layers = await reading;
@@ -115,16 +120,17 @@ export async function loadConfig<Config>(
       running.progressMs = clock.monotonicMs();
     });
     const running: RunningRead = { done: reading, progressMs: clock.monotonicMs(), unreachable };
-    const outage =
-      fallback && (await reasonToFallBack(new Outage(clock, 'loadConfig', sessionOf(source)), running));
+    const waits = new Outage(clock, 'loadConfig', sessionOf(source));
+    const outage = fallback && (await reasonToFallBack(waits, running, signal));
     if (outage) {
       try {
-        return { version: await load(waitFor(readFallback(fallback), call)), reading, outage };
+        const loading = load(waitFor(readFallback(fallback), call));
+        return { version: await waits.waitForFallback(loading, signal), reading, outage };
       } catch (error) {
         if (!poller.closed) report.fallbackFailed(error);
       }
     }
-    return { version: await load(reading), reading };
+    return { version: await waitFor(load(reading), { signal, where: 'loadConfig' }), reading };
   }
 
   async function deliver({ config }: Version<Config>): Promise<void> {
@@ -140,7 +146,7 @@ export async function loadConfig<Config>(
     listener.offer(next);
   }
 
-  const first = await poller.open(start);
+  const first = await poller.open(start, signal);
   let { version } = first;
   const listener = new ChangeNotifier(version, deliver, {
     clock,

@@ -6,6 +6,7 @@ import { sessionOf } from '../../core/session-link.ts';
 import { abortable, sleep } from '../../core/wait.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
+import { isPastDeadline } from '../deadline.ts';
 import { WatchReport } from './watch-report.ts';
 import type { PollOptions, WatchHandle, WatchSecretClient, WatchSource } from './watch-types.ts';
 
@@ -24,6 +25,7 @@ export class Poller {
   readonly #intervalMs: number;
   readonly #own = new AbortController();
   readonly #signals: readonly AbortSignal[];
+  #deferredDeadline: AbortSignal | undefined;
   #running: Promise<void> | undefined;
   #queued: Promise<void> | undefined;
 
@@ -44,16 +46,23 @@ export class Poller {
   }
 
   get closed(): boolean {
-    return [this.#own.signal, ...this.#signals].some(signal => signal.aborted);
+    return [this.#own.signal, ...this.#signals].some(signal => this.#closes(signal));
   }
 
-  /** Runs the first read. Its failure ends the watch. */
-  async open<Value>(read: () => Promise<Value>): Promise<Value> {
+  /**
+   * Runs the first read. Its failure ends the watch.
+   *
+   * @param deadline - A signal whose deadline `read` handles itself. It closes the watch only afterwards.
+   */
+  async open<Value>(read: () => Promise<Value>, deadline?: AbortSignal): Promise<Value> {
+    this.#deferredDeadline = deadline;
     try {
       return await this.#run(read);
     } catch (error) {
       this.#close();
       throw error;
+    } finally {
+      this.#deferredDeadline = undefined;
     }
   }
 
@@ -132,10 +141,17 @@ export class Poller {
    */
   #followSignals(): () => void {
     const stops = this.#signals.map(signal => {
-      if (signal.aborted) this.#close(signal.reason);
-      return onAbort(signal, () => this.#close(signal.reason));
+      const follow = (): void => {
+        if (this.#closes(signal)) this.#close(signal.reason);
+      };
+      follow();
+      return onAbort(signal, follow);
     });
     return () => stops.forEach(stop => void stop());
+  }
+
+  #closes(signal: AbortSignal): boolean {
+    return signal.aborted && !(signal === this.#deferredDeadline && isPastDeadline(signal));
   }
 
   #close(reason?: unknown): void {

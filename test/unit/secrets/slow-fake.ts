@@ -1,4 +1,5 @@
 import type { VaultClient, VaultClientOptions } from '../../../src/client.ts';
+import { abortable } from '../../../src/core/wait.ts';
 import { appRole, openSession, type Session } from '../../../src/index.ts';
 import type { FakeVault } from '../../../src/testing/index.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
@@ -17,9 +18,9 @@ interface SlowFake {
 export function slowFake(delayMs: number, retry?: VaultClientOptions['retry']): SlowFake {
   const clock = new VirtualClock();
   const { fake, vault } = hookedFake(
-    async ({ timeoutMs = delayMs }, send) => {
+    async ({ timeoutMs = delayMs, signal }, send) => {
       const waitMs = Math.min(delayMs, timeoutMs);
-      if (waitMs > 0) await new Promise<void>(resolve => clock.schedule(waitMs, resolve));
+      if (waitMs > 0) await abortable<void>({ signal }, resolve => clock.schedule(waitMs, resolve));
       if (waitMs < delayMs) throw Object.assign(new Error('timed out'), { code: 'TRANSPORT_TIMEOUT' });
       return await send();
     },

@@ -1,0 +1,174 @@
+import { describe, expect, it } from 'vitest';
+import { z } from 'zod';
+import { VaultClient } from '../../../src/client.ts';
+import { type CacheEvent, loadConfig, secretCache } from '../../../src/secrets/index.ts';
+import { failure } from '../../support/failure.ts';
+import type { VirtualClock } from '../../support/virtual-clock.ts';
+import { scriptedTransport } from '../http/scripted-transport.ts';
+import { slowFake } from './slow-fake.ts';
+
+const silentMs = 600_000;
+const fallback = { n: 0 };
+const never = (): Promise<never> => new Promise(() => {});
+
+/** Returns what `AbortSignal.timeout` does, on a virtual clock. */
+function deadline(clock: VirtualClock, afterMs: number): AbortSignal {
+  const controller = new AbortController();
+  clock.schedule(afterMs, () => controller.abort(new DOMException('timed out', 'TimeoutError')));
+  return controller.signal;
+}
+
+function slowFallback(clock: VirtualClock, delayMs: number): () => Promise<typeof fallback> {
+  return () => new Promise(resolve => clock.schedule(delayMs, () => resolve(fallback)));
+}
+
+type Setup = ReturnType<typeof slowFake>;
+type Source = Setup['vault'] | Awaited<ReturnType<Setup['open']>>;
+
+interface Options {
+  readonly signal: AbortSignal;
+  readonly fallback?: typeof fallback | (() => Promise<typeof fallback>);
+}
+
+const schema = z.object({ n: z.number() });
+const readers: Record<string, (source: Source, options: Options) => Promise<unknown>> = {
+  'a cached read of KV v2': async (source, options) =>
+    (await secretCache(source).kv('secret').get('a', options)).data,
+  'a cached read of KV v1': async (source, options) =>
+    (await secretCache(source).kv1('old').get('a', options)).data,
+  loadConfig: async (source, options) =>
+    (await loadConfig(source, { from: 'secret/a', schema, onError() {}, ...options })).current,
+};
+
+/** Returns the result or the error code of a call, and the time at which it ended. */
+async function outcome(clock: VirtualClock, call: Promise<unknown>): Promise<unknown> {
+  const ended = call.catch(({ code }) => code).then(result => [result, clock.monotonicMs()]);
+  await clock.advance(20_000);
+  return await Promise.race([ended, 'still waiting']);
+}
+
+describe.each(Object.entries(readers))('%s with a deadline', (_, read) => {
+  it.each([3000, 5000])('gets its fallback after %i ms if the server is silent', async afterMs => {
+    const { clock, vault } = slowFake(silentMs);
+    const options = { fallback: slowFallback(clock, 10), signal: deadline(clock, afterMs) };
+    expect(await outcome(clock, read(vault, options))).toEqual([fallback, afterMs + 10]);
+  });
+
+  it('gets its fallback while it waits for a login', async () => {
+    const { clock, open } = slowFake(silentMs);
+    const reading = read(await open(), { fallback, signal: deadline(clock, 3000) });
+    expect(await outcome(clock, reading)).toEqual([fallback, 3000]);
+  });
+
+  it('gets its fallback while it waits for an election', async () => {
+    const { clock } = slowFake(0);
+    const transport = scriptedTransport(() => ({
+      status: 500,
+      body: { errors: ['active cluster node not found'] },
+    }));
+    const vault = new VaultClient({ address: 'http://node1:8200', transport, clock });
+    const reading = read(vault, { fallback, signal: deadline(clock, 3000) });
+    expect(await outcome(clock, reading)).toEqual([fallback, 3000]);
+  });
+
+  it('gets its fallback if an earlier call has used up the deadline', async () => {
+    const { clock, vault } = slowFake(silentMs);
+    const signal = deadline(clock, 3000);
+    await clock.advance(3000);
+    expect(await outcome(clock, read(vault, { fallback, signal }))).toEqual([fallback, 3000]);
+  });
+
+  it('gets its fallback from AbortSignal.timeout within AbortSignal.any', async () => {
+    const timeout = AbortSignal.timeout(5);
+    const signal = AbortSignal.any([new AbortController().signal, timeout]);
+    expect(await read(slowFake(silentMs).vault, { fallback, signal })).toEqual(fallback);
+    expect(timeout.aborted).toBe(true);
+  });
+
+  it('gets the secret from a server that responds in time', async () => {
+    const { clock, vault } = slowFake(500);
+    const reading = read(vault, { fallback, signal: deadline(clock, 3000) });
+    expect(await outcome(clock, reading)).toEqual([{ n: 1 }, expect.any(Number)]);
+  });
+
+  it('throws ABORTED if the caller cancels first', async () => {
+    const { clock, vault } = slowFake(silentMs);
+    const caller = new AbortController();
+    clock.schedule(100, () => caller.abort());
+    const signal = AbortSignal.any([caller.signal, deadline(clock, 3000)]);
+    expect(await outcome(clock, read(vault, { fallback, signal }))).toEqual(['ABORTED', 100]);
+  });
+
+  it.each([
+    ['is missing', {}, 3000],
+    ['fails', { fallback: () => Promise.reject(new Error('no file')) }, 3000],
+    ['hangs', { fallback: never }, 8000],
+  ])('throws ABORTED if the fallback %s', async (_, options, endMs) => {
+    const { clock, vault } = slowFake(silentMs);
+    const reading = read(vault, { ...options, signal: deadline(clock, 3000) });
+    expect(await outcome(clock, reading)).toEqual(['ABORTED', endMs]);
+  });
+});
+
+describe('a cache whose reader has passed its deadline', () => {
+  it('stops waiting for other secrets once that request has been silent for 5 s', async () => {
+    const { clock, vault } = slowFake(silentMs);
+    const events: unknown[] = [];
+    const onEvent = ({ type, code }: CacheEvent): unknown => events.push([type, code]);
+    const kv = secretCache(vault, { onEvent }).kv('secret');
+    await Promise.all([kv.get('a', { fallback, signal: deadline(clock, 3000) }), clock.advance(5000)]);
+    expect(events).toEqual([['fallback', 'TIMEOUT']]);
+    expect(await outcome(clock, kv.get('b', { fallback }))).toMatchObject([{ from: 'fallback' }, 5000]);
+  });
+
+  it('still gets the secret from a slow server for a more patient reader', async () => {
+    const { clock, vault } = slowFake(2000);
+    const kv = secretCache(vault).kv('secret');
+    const [hasty] = await Promise.all([
+      kv.get('a', { fallback, signal: deadline(clock, 100) }),
+      clock.advance(200),
+    ]);
+    const signal = deadline(clock, 3000);
+    const [patient] = await Promise.all([kv.get('a', { fallback, signal }), clock.advance(2000)]);
+    expect([hasty.from, patient.from]).toEqual(['fallback', 'server']);
+  });
+
+  it('prefers a stale secret to the fallback, if the reader accepts one', async () => {
+    const { clock, vault } = slowFake(2000);
+    const kv = secretCache(vault, { ttlMs: 500, maxAgeMs: 60_000 }).kv('secret');
+    const signal = deadline(clock, 1000);
+    await Promise.all([kv.get('a'), clock.advance(3000)]);
+    expect((await kv.get('a', { fallback, signal, stale: true })).from).toBe('stale');
+    expect((await kv.get('a', { fallback, signal })).from).toBe('fallback');
+  });
+});
+
+describe('loadConfig past its deadline', () => {
+  it('reports the fallback before its signal closes it, and leaves no timer', async () => {
+    const { clock, vault } = slowFake(4000);
+    const events: unknown[] = [];
+    const [config] = await Promise.all([
+      loadConfig(vault, {
+        from: 'secret/a',
+        schema,
+        fallback,
+        watch: true,
+        signal: deadline(clock, 3000),
+        onEvent: event => events.push(event),
+      }),
+      clock.advance(4000),
+    ]);
+    expect(events).toMatchObject([{ type: 'check-failed', code: 'TIMEOUT' }, { type: 'closed' }]);
+    expect(config.health()).toEqual({ ready: false, state: 'closed', checkedAt: new Date(0) });
+    expect(clock.timers).toBe(0);
+  });
+
+  it('throws ABORTED if its session closes while the fallback is read', async () => {
+    const { clock, vault } = slowFake(silentMs);
+    const session = { vault, signal: deadline(clock, 3500) };
+    const options = { fallback: slowFallback(clock, 1000), signal: deadline(clock, 3000) };
+    const loading = failure(loadConfig(session, { from: 'secret/a', schema, ...options }));
+    await clock.advance(5000);
+    expect((await loading).code).toBe('ABORTED');
+  });
+});
