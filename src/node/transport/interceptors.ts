@@ -6,6 +6,23 @@ import type { Channel } from 'node:diagnostics_channel';
  */
 type Hook = readonly [current: unknown, words: string];
 
+/**
+ * Returns a function that passes the HTTP module through `require`, once for each replacement of `require`.
+ * Datadog's tracer patches a module only when it is required or imported, which `getBuiltinModule` bypasses.
+ */
+function requireTrigger(secure: boolean): () => void {
+  const Module = process.getBuiltinModule('node:module');
+  let known: unknown;
+  return () => {
+    const current = Module.prototype.require;
+    if (current === known) return;
+    known = current;
+    // Any absolute path will do for a built-in module, and a CommonJS bundle has no `import.meta.url`.
+    if (!isOriginal([current, 'requireDepth']))
+      Module.createRequire('/')(secure ? 'node:https' : 'node:http');
+  };
+}
+
 /** Returns a function that reads the hooks as they are at that moment. */
 function hookReader(secure: boolean): () => readonly Hook[] {
   const net = process.getBuiltinModule('node:net');
@@ -34,6 +51,7 @@ function hookReader(secure: boolean): () => readonly Hook[] {
  * replaced, which only costs performance.
  */
 export class Interceptors {
+  readonly #triggerRequireHooks: () => void;
   readonly #readHooks: () => readonly Hook[];
   readonly #channels: readonly Channel[];
   readonly #onChange: () => void;
@@ -45,11 +63,13 @@ export class Interceptors {
     const { channel } = process.getBuiltinModule('node:diagnostics_channel');
     const events = ['request.created', 'request.start', 'request.error', 'response.finish'];
     this.#channels = events.map(event => channel(`http.client.${event}`));
+    this.#triggerRequireHooks = requireTrigger(secure);
     this.#readHooks = hookReader(secure);
     this.#onChange = onChange;
   }
 
   arePresent(): boolean {
+    this.#triggerRequireHooks();
     const hooks = this.#readHooks();
     if (hooks.some(([current], index) => current !== this.#known[index])) {
       this.#known = hooks.map(([current]) => current);
