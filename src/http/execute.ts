@@ -27,15 +27,13 @@ export async function execute(context: Context, call: Call, sender: Sender): Pro
   const { authority, route } = request;
   const { signal } = call;
   const history: PastAttempt[] = [];
-  let policy: RetryPolicy | undefined;
   const decide = (attempt: Attempt): Step => {
-    policy ??= retryPolicy(context, request);
     const atMs = options.clock.monotonicMs();
-    const step = nextStep(history, attempt, policy, atMs);
+    const step = nextStep(history, attempt, retryPolicy(context, request), atMs);
     history.push({ ...attempt, step: step.do, atMs });
     return step;
   };
-  const mayAbandon = (): boolean => mayAbandonAttempt(history, policy ?? retryPolicy(context, request));
+  const mayAbandon = (): boolean => mayAbandonAttempt(history, retryPolicy(context, request));
 
   let token: string | undefined;
   const release = (): void => {
@@ -84,6 +82,7 @@ export async function execute(context: Context, call: Call, sender: Sender): Pro
   }
 }
 
+/** This is evaluated for each decision, because a response during the request shows that the addresses are right. */
 function retryPolicy({ options, router }: Context, request: PreparedRequest): RetryPolicy {
   const { call, origins, repeat } = request;
   const { retry, random } = options;

@@ -47,7 +47,7 @@ export class Pipeline implements Context {
   async #readStatus(route: string, origin: string, limitMs = statusTimeoutMs): Promise<unknown> {
     const transport: Transport = async request => {
       const response = await this.options.transport(request);
-      this.router.nodes.responded(request.origin);
+      this.router.responded(request.origin);
       return response;
     };
     const options = { ...this.options, transport, onEvent: undefined };

@@ -128,6 +128,15 @@ describe('a standby', () => {
   });
 });
 
+describe('a client that has all nodes, a standby first', () => {
+  it('sends a write that is not idempotent straight to the active node', async () => {
+    const nodes = subject.nodes.map(({ address }) => address);
+    const vault = subject.connect({ address: standby.address, nodes }).withToken(subject.rootToken);
+    const create = () => vault.send({ route: 'POST /auth/token/create', body: { ttl: '1m' } });
+    expect((await create()).node).toBe(active.address);
+  });
+});
+
 describe('a redirect', () => {
   it('is followed to a node of the client, with method, body and token', async () => {
     const events: HttpEvent[] = [];

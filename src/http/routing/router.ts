@@ -89,7 +89,7 @@ export class Router {
     if (isNodeFailure(error)) this.nodes.failOver(origins, node);
   }
 
-  /** Call this for each response to an attempt, whatever its status. */
+  /** Call this for each response to an attempt or a probe, whatever its status. */
   responded(origin: string): void {
     this.hasResponded = true;
     this.nodes.responded(origin);

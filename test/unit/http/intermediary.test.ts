@@ -39,6 +39,17 @@ describe.each([401, 403, 404, 405])("a gateway's %i", status => {
   });
 });
 
+test.each(['no-store', 'no-store, max-age=0'])(
+  'an empty 404 with Cache-Control: %s is from Vault only after a PATCH',
+  async value => {
+    const { vault } = open([
+      { status: 404, headers: { 'content-type': 'application/json', 'cache-control': value } },
+    ]);
+    await expect(vault.patch('secret/data/app', {})).rejects.toMatchObject({ code: 'NOT_FOUND' });
+    await expect(vault.read('secret/data/app')).rejects.toMatchObject({ code: 'PROTOCOL' });
+  },
+);
+
 describe.each([
   ...[408, 502, 503, 504].map(status => ({ status, body: '<html>' })),
   { status: 500, body: { errors: ['failed to get the response: connection refused'] } },

@@ -178,6 +178,42 @@ describe('a server that tells the index of a write', () => {
   });
 });
 
+describe('a server whose index is not a number', () => {
+  const forwarded = 'a FFFFFFFF/FFFFFFFF';
+  const ownRequests = (sent: () => unknown[][]) =>
+    sent().filter(([, what]) => !String(what).includes('/sys/'));
+
+  test('on PostgreSQL is made to forward every request that follows a write', async () => {
+    const { vault, sent } = open(() => indexed('0/1532D68'), { nodes: [] });
+    await vault.kv1('kv').write('a', {});
+    await vault.kv1('kv').read('a');
+    await vault.kv1('kv').read('a');
+    expect(ownRequests(sent).map(([, , index]) => index)).toEqual([undefined, forwarded, forwarded]);
+  });
+
+  test("on PostgreSQL is made to forward the first request with reads: 'leader', but not one without", async () => {
+    const status = { cluster_id: 'a', storage_type: 'postgresql' };
+    const { vault, sent } = open(() => indexed('0/1532D68', 'a', status), { nodes: [] });
+    await vault.withReads('leader').kv1('kv').read('a');
+    await vault.kv1('kv').read('a');
+    expect(ownRequests(sent).map(([, , index]) => index)).toEqual([forwarded, undefined]);
+  });
+
+  test.each([
+    ['the active node', [two, three], two],
+    ['its only address', [], one],
+  ])('of an unknown kind gets it back unchanged, at %s', async (_, nodes, node) => {
+    const leader = older({ active: two });
+    const { vault, sent } = open(
+      request => (request.path === '/v1/sys/leader' ? leader(request) : indexed('x-7')),
+      { nodes },
+    );
+    await vault.kv1('kv').write('a', {});
+    await vault.kv1('kv').read('a');
+    expect(sent().at(-1)).toEqual([node, 'GET /kv/a', 'a x-7']);
+  });
+});
+
 /** Nodes without an index, as those of OpenBao 2.6: standbys pass writes on, or redirect when they may not. */
 function older(state: { active: string | undefined }): Answering {
   return ({ origin, path, method, headers }) => {

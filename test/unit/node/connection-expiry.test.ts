@@ -23,7 +23,12 @@ describe.each(transports)('over %s', (_way, way) => {
     );
     server.keepAliveTimeout = 0;
     const transport = nodeTransport({ ...way, ...options, tls: { ca } });
-    const ask = async (status = 200, body = '', timeoutMs?: number): Promise<number> => {
+    const ask = async (
+      status = 200,
+      body = '',
+      timeoutMs?: number,
+      signal?: AbortSignal,
+    ): Promise<number> => {
       const response = await transport({
         origin,
         method: 'PUT',
@@ -31,6 +36,7 @@ describe.each(transports)('over %s', (_way, way) => {
         headers: {},
         body,
         timeoutMs,
+        signal,
         streams: false,
       });
       await response.text();
@@ -44,7 +50,8 @@ describe.each(transports)('over %s', (_way, way) => {
         return ports;
       };
     };
-    return { ask, hold, three: async () => await (await hold(3))() };
+    const arrived = () => vi.waitUntil(() => held.length > 0, { interval: 2, timeout: 20_000 });
+    return { ask, hold, arrived, three: async () => await (await hold(3))() };
   }
 
   test.each([
@@ -68,6 +75,21 @@ describe.each(transports)('over %s', (_way, way) => {
     const before = await three();
     await expect(ask(0, '', 100)).rejects.toMatchObject({ code: 'TRANSPORT_TIMEOUT' });
     expect(before).not.toContain(await ask());
+  });
+
+  test.each([
+    ['no response', false],
+    ['another response', true],
+  ])('after an abort with %s in the meantime, connections are used again: %s', async (_, isAlive) => {
+    const { ask, three, arrived } = await connect();
+    const before = await three();
+    const caller = new AbortController();
+    const aborted = expect(ask(0, '', undefined, caller.signal)).rejects.toThrow();
+    await arrived();
+    if (isAlive) await ask();
+    caller.abort();
+    await aborted;
+    expect(before.includes(await ask())).toBe(isAlive);
   });
 
   test('a request that is under way gets its answer, and is the last on its connection', async () => {

@@ -138,6 +138,17 @@ describe('the age of a version', () => {
     },
   );
 
+  it("comes from the server's clock if a gateway removes the Date header", async () => {
+    const { fake, kv, client } = interrupted('before', async () => fake.clock.advance('6s'));
+    await kv.write('app', {});
+    fake.clock.advance('5s');
+    // By this clock, the earlier version with equal data was written during the call.
+    const clock = { ...movingClock(fake), nowMs: () => fake.clock.now() - 8000 };
+    expect(await client({ clock }, gateway(fake, undefined, false)).write('app', {})).toMatchObject({
+      version: 2,
+    });
+  });
+
   it("is not taken from a gateway's Date alone when a newer version hides the write", async () => {
     for (const options of [{}, { cas: 0 }]) {
       const { fake, kv, client } = interrupted('after-commit', () => kv.write('app', { colour: 'green' }));

@@ -1,0 +1,284 @@
+import { describe, expect, test } from 'vitest';
+import { appRole, openSession, type VaultClient } from '../../../src/index.ts';
+import { one, scriptedCluster, three, two } from './scripted-cluster.ts';
+
+type Cluster = ReturnType<typeof scriptedCluster>;
+type Options = Parameters<VaultClient['read']>[2];
+
+const read = (vault: VaultClient, options?: Options) => vault.read<{ node: string }>('kv/a', {}, options);
+const write = (vault: VaultClient, options?: Options) => vault.write<{ node: string }>('kv/a', {}, options);
+const podIp = (origin: string) => origin.replace('node', '10.0.0.');
+const login = appRole({ roleId: 'role', secretId: 'secret' });
+
+/** Lets time pass until a call ends. Returns the node that served it, or its error code, and how long it took. */
+async function outcome({ clock }: Cluster, call: Promise<unknown>) {
+  const startMs = clock.monotonicMs();
+  let ended: { result: string; afterMs: number; error?: Error } | undefined;
+  const end = (result: string, error?: Error) => {
+    ended = { result, afterMs: clock.monotonicMs() - startMs, ...(error && { error }) };
+  };
+  call.then(
+    value => end(Object(value).data?.node ?? 'ok'),
+    error => end(error.code, error),
+  );
+  await clock.advanceUntil(() => ended !== undefined, 300_000, 250);
+  return ended!;
+}
+
+function deadline({ clock }: Cluster, ms: number) {
+  const controller = new AbortController();
+  clock.schedule(ms, () => controller.abort(new DOMException('deadline', 'TimeoutError')));
+  return { signal: controller.signal };
+}
+
+describe('a frozen node', () => {
+  test('that is a standby is left within a second, and for good', async () => {
+    const cluster = scriptedCluster();
+    const vault = cluster.client({ address: two });
+    cluster.states[two] = 'frozen';
+    expect(await outcome(cluster, read(vault))).toEqual({ result: one, afterMs: 1000 });
+    await cluster.clock.advance(60_000);
+    expect(await outcome(cluster, read(vault))).toEqual({ result: one, afterMs: 0 });
+  });
+
+  test('that is the leader is left within half a second after the election', async () => {
+    const cluster = scriptedCluster();
+    cluster.states[one] = 'frozen';
+    cluster.clock.schedule(7100, () => cluster.elect(two));
+    expect(await outcome(cluster, read(cluster.client()))).toEqual({ result: two, afterMs: 7500 });
+  });
+
+  test('is left by a caller whose deadline is too short for a stall to be noticed', async () => {
+    const cluster = scriptedCluster();
+    const vault = cluster.client();
+    cluster.states[one] = 'frozen';
+    cluster.elect(three);
+    expect((await outcome(cluster, read(vault, deadline(cluster, 100)))).result).toBe('ABORTED');
+    expect(await outcome(cluster, read(vault, deadline(cluster, 100)))).toEqual({
+      result: three,
+      afterMs: 0,
+    });
+  });
+
+  test('is left by a caller that only reads the status with a short deadline', async () => {
+    const cluster = scriptedCluster();
+    const vault = cluster.client();
+    cluster.states[one] = 'frozen';
+    const results: string[] = [];
+    for (let poll = 0; poll < 12; poll++)
+      results.push((await outcome(cluster, vault.sys.leader(deadline(cluster, 250)))).result);
+    expect([results[0], results.at(-1)]).toEqual(['ABORTED', 'ok']);
+  });
+
+  test('gets no write from a new client, nor from one that has been idle since it froze', async () => {
+    const cluster = scriptedCluster();
+    const idle = cluster.client();
+    await write(idle);
+    cluster.states[one] = 'frozen';
+    cluster.elect(three);
+    await cluster.clock.advance(10_000);
+    cluster.requested();
+    expect(await outcome(cluster, write(cluster.client()))).toEqual({ result: three, afterMs: 0 });
+    expect(await outcome(cluster, write(idle))).toEqual({ result: three, afterMs: 500 });
+    expect(cluster.requested()).toEqual([three, three]);
+  });
+
+  test('gets no write through the redirect of a standby', async () => {
+    const cluster = scriptedCluster();
+    cluster.states[one] = 'frozen';
+    cluster.clock.schedule(12_000, () => cluster.elect(two));
+    const { result, afterMs } = await outcome(cluster, write(cluster.client()));
+    expect([result, cluster.requested().includes(one)]).toEqual([two, false]);
+    expect(afterMs).toBeLessThanOrEqual(13_000);
+  });
+
+  test('keeps a write that it has received until the timeout, because the response may still come', async () => {
+    const cluster = scriptedCluster();
+    const vault = cluster.client();
+    await write(vault);
+    cluster.states[one] = 'frozen';
+    cluster.elect(two);
+    const ended = await outcome(cluster, write(vault));
+    expect(ended).toMatchObject({ result: 'TIMEOUT', afterMs: 60_000, error: { unsent: false } });
+  });
+
+  test('keeps a read that would not be retried', async () => {
+    const cluster = scriptedCluster();
+    cluster.states[two] = 'frozen';
+    const vault = cluster.client({ address: two, retry: { attempts: 1 } });
+    expect(await outcome(cluster, read(vault))).toMatchObject({ result: 'TIMEOUT', afterMs: 60_000 });
+  });
+
+  test('causes no more probes for a hundred stalled reads than for two', async () => {
+    const probesFor = async (reads: number) => {
+      const cluster = scriptedCluster();
+      const vault = cluster.client();
+      cluster.states[one] = 'frozen';
+      cluster.clock.schedule(5000, () => cluster.elect(two));
+      await outcome(cluster, Promise.all(Array.from({ length: reads }, () => read(vault))));
+      return cluster.sent.filter(({ path }) => path === '/v1/sys/leader').length;
+    };
+    expect(await probesFor(100)).toBe(await probesFor(2));
+  });
+});
+
+describe('a slow request is not abandoned', () => {
+  test.each([one, two])('at %s, which responds to probes', async address => {
+    const cluster = scriptedCluster();
+    cluster.servesAfterMs = 20_000;
+    const ended = await outcome(cluster, read(cluster.client({ address })));
+    expect([ended, cluster.requested()]).toEqual([{ result: address, afterMs: 20_000 }, [address]]);
+  });
+
+  test('at a leader that is too busy for probes, while no other node is active', async () => {
+    const cluster = scriptedCluster();
+    cluster.servesAfterMs = 20_000;
+    const reading = outcome(cluster, read(cluster.client()));
+    cluster.states[one] = 'frozen';
+    expect(await reading).toEqual({ result: one, afterMs: 20_000 });
+  });
+});
+
+test('an aborted unseal does not move the next share to another node', async () => {
+  const cluster = scriptedCluster();
+  const vault = cluster.client();
+  const unseal = () => vault.send({ route: 'PUT /sys/unseal', body: {}, ...deadline(cluster, 5000) });
+  cluster.states[one] = 'frozen';
+  cluster.elect(two);
+  await outcome(cluster, unseal());
+  await outcome(cluster, unseal());
+  expect(cluster.sent.map(({ origin }) => origin)).toEqual([one, one]);
+});
+
+describe('a leader that is sealed', () => {
+  test.each([
+    ['all nodes', [one, two, three]],
+    ['two nodes', [one, two]],
+  ])('fails no request of a client that has %s, while the others hold an election', async (_, nodes) => {
+    for (const call of [read, write]) {
+      const cluster = scriptedCluster();
+      cluster.states[one] = 'sealed';
+      cluster.clock.schedule(12_000, () => cluster.elect(two));
+      expect((await outcome(cluster, call(cluster.client({ nodes })))).result).toBe(two);
+    }
+  });
+
+  test('fails no request while standbys still relay its responses', async () => {
+    const cluster = scriptedCluster();
+    cluster.states[one] = 'sealed';
+    cluster.override = ({ path }) =>
+      path === '/v1/kv/a' && cluster.leader === one
+        ? { status: 503, body: { errors: ['Vault is sealed'] } }
+        : undefined;
+    cluster.clock.schedule(1000, () => cluster.elect(two));
+    expect((await outcome(cluster, read(cluster.client()))).error).toBeUndefined();
+  });
+
+  test('fails no read that it cancels with status 400', async () => {
+    const cluster = scriptedCluster();
+    const canceled = [{ status: 400, body: { errors: ['failed to persist entry: context canceled'] } }];
+    cluster.override = () => canceled.pop();
+    expect((await outcome(cluster, read(cluster.client()))).result).toBe(one);
+  });
+});
+
+describe('a redirect to an unknown address', () => {
+  function election() {
+    const cluster = scriptedCluster();
+    cluster.advertised = podIp;
+    cluster.states[one] = 'down';
+    return cluster;
+  }
+
+  test.each([
+    ['all nodes', [one, two, three]],
+    ['one standby', [two]],
+  ])('is retried at the addresses of a new client that has %s', async (_, nodes) => {
+    for (const call of [read, write, (vault: VaultClient) => openSession(vault, login)]) {
+      const cluster = election();
+      cluster.clock.schedule(12_000, () => cluster.elect(three));
+      const ended = await outcome(cluster, call(cluster.client({ address: nodes[0]!, nodes })));
+      expect(ended.error).toBeUndefined();
+      expect(cluster.sent.filter(({ origin }) => !(nodes as string[]).includes(origin))).toEqual([]);
+    }
+  });
+
+  test('keeps its code and advice if it lasts', async () => {
+    for (const call of [read, write, (vault: VaultClient) => openSession(vault, login)]) {
+      const cluster = election();
+      const ended = await outcome(cluster, call(cluster.client({ address: two, nodes: [] })));
+      expect(ended).toMatchObject({ result: 'REDIRECT_REFUSED', afterMs: 30_000 });
+      expect(ended.error?.message).toContain('http://10.0.0.1:8200, which is not among the nodes');
+    }
+  });
+
+  test('fails a snapshot at once', async () => {
+    const cluster = scriptedCluster();
+    cluster.advertised = podIp;
+    const ended = await outcome(cluster, cluster.client({ address: two }).raft.snapshot());
+    expect(ended).toMatchObject({ result: 'REDIRECT_REFUSED', afterMs: 0 });
+  });
+
+  test.each([{}, { repeat: 'never' } as const])(
+    'after a step-down does not fail a write with %j',
+    async options => {
+      const cluster = scriptedCluster();
+      cluster.advertised = podIp;
+      const vault = cluster.client({ retry: { attempts: 1 } });
+      await write(vault);
+      cluster.elect(three);
+      expect(await outcome(cluster, write(vault, options))).toEqual({ result: three, afterMs: 0 });
+    },
+  );
+});
+
+describe('a request that is not idempotent', () => {
+  test('goes to the active node, and an idempotent one stays at the standby', async () => {
+    const cluster = scriptedCluster();
+    const vault = cluster.client({ address: two });
+    await write(vault);
+    await vault.read('database/creds/app');
+    await write(vault, { repeat: 'safe' });
+    await read(vault);
+    expect(cluster.sent.filter(({ path }) => path === '/v1/sys/leader')).toHaveLength(3);
+    expect(cluster.requested()).toEqual([one, one, two, two]);
+  });
+
+  test.each([
+    ['is not among the nodes', [two, three]],
+    ['cannot be reached by the client', [two, 'http://node4:8200']],
+  ])('is forwarded by a standby if the leader %s', async (_, nodes) => {
+    const cluster = scriptedCluster();
+    const vault = cluster.client({ address: two, nodes });
+    for (const call of [write, write, read]) expect((await call(vault)).data.node).toBe(two);
+  });
+
+  test('is forwarded behind a load balancer that once reported itself as active', async () => {
+    const cluster = scriptedCluster();
+    cluster.advertised = podIp;
+    cluster.override = ({ path }) => (path === '/v1/sys/leader' ? { body: { is_self: true } } : undefined);
+    const vault = cluster.client({ address: two, nodes: [three] });
+    expect(await outcome(cluster, write(vault))).toEqual({ result: two, afterMs: 0 });
+  });
+
+  test("causes no probe with reads: 'any'", async () => {
+    const cluster = scriptedCluster();
+    await write(cluster.client({ address: two, reads: 'any' }));
+    expect(cluster.sent).toHaveLength(1);
+  });
+});
+
+test('a redirect takes no second use of the token', async () => {
+  const cluster = scriptedCluster();
+  const calls: string[] = [];
+  const authority = {
+    current: () => `token${calls.push('current')}`,
+    settled: (token: string) => calls.push(token),
+  };
+  const vault = cluster.client({ address: two }).withAuthority(authority);
+  await vault.send({ route: 'GET /kv/a', headers: { 'X-Vault-No-Request-Forwarding': 'true' } });
+  expect([cluster.requested(), calls]).toEqual([
+    [two, one],
+    ['current', 'token1'],
+  ]);
+});

@@ -1,0 +1,95 @@
+import { VaultClient, type VaultClientOptions } from '../../../src/client.ts';
+import {
+  stallMs,
+  type Transport,
+  type TransportRequest,
+  TransportTimeout,
+} from '../../../src/http/transport.ts';
+import { VirtualClock } from '../../support/virtual-clock.ts';
+import { networkError, type ScriptedAnswer, scriptedTransport } from './scripted-transport.ts';
+
+export const [one, two, three] = ['http://node1:8200', 'http://node2:8200', 'http://node3:8200'] as const;
+
+type State = 'active' | 'standby' | 'sealed' | 'down' | 'frozen';
+
+const sealed = { status: 503, body: { errors: ['Vault is sealed'] } };
+
+/** Three nodes of Vault on a virtual clock, whose states the test sets. A response names the node that served it. */
+export function scriptedCluster() {
+  const clock = new VirtualClock();
+  const cluster = {
+    clock,
+    states: { [one]: 'active', [two]: 'standby', [three]: 'standby' } as Record<string, State>,
+    /** The node that the standbys take for the leader. */
+    leader: one as string,
+    /** Returns the `api_addr` of a node. */
+    advertised: (origin: string): string => origin,
+    /** How long the active node takes for a request of the caller. */
+    servesAfterMs: 0,
+    /** Replaces the response of a node. */
+    override: (_: TransportRequest): ScriptedAnswer | undefined => undefined,
+    sent: [] as TransportRequest[],
+    elect(origin: string) {
+      if (cluster.states[cluster.leader] === 'active') cluster.states[cluster.leader] = 'standby';
+      cluster.states[origin] = 'active';
+      cluster.leader = origin;
+    },
+    /** Returns the nodes that got the caller's own requests since the last call. */
+    requested: () =>
+      cluster.sent
+        .splice(0)
+        .filter(({ path }) => !path.startsWith('/v1/sys/'))
+        .map(({ origin }) => origin),
+    client: (options: Partial<VaultClientOptions> = {}) =>
+      new VaultClient({
+        address: one,
+        nodes: [one, two, three],
+        transport,
+        clock,
+        random: () => 0.5,
+        ...options,
+      }),
+  };
+
+  function wait(request: TransportRequest, forMs: number): Promise<void> {
+    const { timeoutMs = 0, signal, onStall } = request;
+    const cancels: (() => void)[] = [];
+    return new Promise<void>((resolve, reject) => {
+      const stall = () => {
+        cancels.push(clock.schedule(stallMs, stall));
+        onStall?.(reject);
+      };
+      cancels.push(clock.schedule(stallMs, stall), clock.schedule(forMs, resolve));
+      cancels.push(clock.schedule(timeoutMs, () => reject(new TransportTimeout(timeoutMs))));
+      signal?.addEventListener('abort', () => reject(signal.reason));
+    }).finally(() => cancels.map(cancel => cancel()));
+  }
+
+  async function respond(request: TransportRequest): Promise<ScriptedAnswer | Error> {
+    const { origin, path, headers } = request;
+    const state = cluster.states[origin];
+    const leader_address = cluster.advertised(cluster.leader);
+    const replaced = cluster.override(request);
+    if (replaced !== undefined) return replaced;
+    if (state === undefined || state === 'down') return networkError('ECONNREFUSED', 'connect');
+    if (state === 'frozen') await wait(request, Number.POSITIVE_INFINITY);
+    if (state === 'sealed') return sealed;
+    if (path === '/v1/sys/leader')
+      return {
+        body: { ha_enabled: true, is_self: state === 'active', leader_address, performance_standby: false },
+      };
+    if (path === '/v1/sys/health') return { body: { version: '2.0.1', performance_standby: false } };
+    const mayForward = !('X-Vault-No-Request-Forwarding' in headers) && !path.includes('snapshot');
+    if (state === 'standby' && !(mayForward && cluster.states[cluster.leader] === 'active'))
+      return { status: 307, headers: { location: leader_address + path } };
+    if (cluster.servesAfterMs > 0) await wait(request, cluster.servesAfterMs);
+    const auth = { client_token: 'token', lease_duration: 3600, renewable: true };
+    return { body: { request_id: 'id', data: { node: origin }, ...(path.endsWith('/login') && { auth }) } };
+  }
+
+  const transport: Transport = request => {
+    cluster.sent.push(request);
+    return scriptedTransport(respond)(request);
+  };
+  return cluster;
+}
