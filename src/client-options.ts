@@ -21,7 +21,7 @@ export interface VaultClientOptions {
   readonly address: string;
   /**
    * The addresses of the other nodes of the cluster. When a node fails, requests fail over to the next one.
-   * Requests that are not idempotent go to the active node, unless `reads` is `any`.
+   * On Vault, requests that are not idempotent go to the active node, unless `reads` is `any`.
    * Redirects are followed only to these nodes, because a redirected request carries the token.
    */
   readonly nodes?: readonly string[] | undefined;

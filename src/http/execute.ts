@@ -4,6 +4,7 @@ import { type Context, emit } from './context.ts';
 import { describeRequest } from './errors/describe-request.ts';
 import type { ResponseError } from './errors/error-from-response.ts';
 import type { Call, Reply } from './request/call.ts';
+import { overwritesNothing } from './request/overwrites-nothing.ts';
 import { type PreparedRequest, prepare, type Sender } from './request/prepare.ts';
 import type { Attempt } from './retry/attempt.ts';
 import {
@@ -33,7 +34,9 @@ export async function execute(context: Context, call: Call, sender: Sender): Pro
     history.push({ ...attempt, step: step.do, atMs });
     return step;
   };
-  const mayAbandon = (): boolean => mayAbandonAttempt(history, retryPolicy(context, request));
+  const isOnlyAttempt = request.repeat === 'never' || options.retry.attempts === 1;
+  const mayAbandon = (): boolean =>
+    overwritesNothing(request) && mayAbandonAttempt(history, retryPolicy(context, request));
 
   let token: string | undefined;
   const release = (): void => {
@@ -50,7 +53,8 @@ export async function execute(context: Context, call: Call, sender: Sender): Pro
         token = typeof current === 'object' ? await current : current;
       }
       const sentToken = token;
-      const outcome = await sendAttempt(context, { request, token, count, history, redirect, mayAbandon });
+      const next = { request, token, count, history, isOnlyAttempt, redirect, mayAbandon };
+      const outcome = await sendAttempt(context, next);
       if (!('applied' in outcome)) return outcome;
       ({ redirect } = outcome);
       if (redirect === undefined) release();

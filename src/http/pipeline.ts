@@ -4,6 +4,7 @@ import { execute } from './execute.ts';
 import type { Call, Reply } from './request/call.ts';
 import type { Sender } from './request/prepare.ts';
 import { Consistency } from './routing/consistency.ts';
+import type { ProbeOptions } from './routing/node-probes.ts';
 import { Router } from './routing/router.ts';
 import type { Transport } from './transport.ts';
 
@@ -17,8 +18,8 @@ export class Pipeline implements Context {
 
   constructor(options: PipelineOptions, consistency: Consistency = new Consistency(options.clock)) {
     this.options = options;
-    this.router = new Router(options.origins, options.clock, consistency, (route, origin, timeoutMs) =>
-      this.#readStatus(route, origin, timeoutMs),
+    this.router = new Router(options.origins, options.clock, consistency, (route, origin, probe) =>
+      this.#readStatus(route, origin, probe),
     );
   }
 
@@ -44,14 +45,16 @@ export class Pipeline implements Context {
   }
 
   /** Reads the status of one node for the router. This emits no events, and causes no failover. */
-  async #readStatus(route: string, origin: string, limitMs = statusTimeoutMs): Promise<unknown> {
+  async #readStatus(route: string, origin: string, probe: ProbeOptions): Promise<unknown> {
     const transport: Transport = async request => {
-      const response = await this.options.transport(request);
+      const response = await this.options.transport(
+        probe.isSuspect ? { ...request, skipsQueue: true } : request,
+      );
       this.router.responded(request.origin);
       return response;
     };
     const options = { ...this.options, transport, onEvent: undefined };
-    const timeoutMs = Math.min(limitMs, options.timeoutMs);
+    const timeoutMs = Math.min(probe.timeoutMs ?? statusTimeoutMs, options.timeoutMs);
     const accept = route === 'GET /sys/health' ? isNodeStateStatus : undefined;
     const call = { route, origins: [origin], repeat: 'never', timeoutMs, accept } as const;
     const { status, body } = await new Pipeline(options).send(call);

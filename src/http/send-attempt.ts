@@ -29,6 +29,7 @@ export async function sendAttempt(context: Context, next: NextAttempt): Promise<
   const { call, route } = request;
   const { signal } = call;
   const first = router.nodes.current(request.origins);
+  let responsesBefore = router.nodes.responses(first);
   let target: Target;
   let headers: Readonly<Record<string, string>>;
   try {
@@ -37,11 +38,14 @@ export async function sendAttempt(context: Context, next: NextAttempt): Promise<
     headers = mergeHeaders(options.headers, headersOf(request, token, target.headers));
   } catch (error) {
     if (!isVaultError(error)) throw error;
+    if (error.code === 'ABORTED' && router.nodes.responses(first) === responsesBefore)
+      router.unanswered(request, first);
     router.foundNoTarget(request, error, first);
     return classifyAttempt(error);
   }
 
   const node = target.origin;
+  responsesBefore = router.nodes.responses(node);
   const exchange = exchangeOf(request, node, count);
   const isObserved = options.onEvent !== undefined;
   const startedMs = isObserved ? options.clock.monotonicMs() : 0;
@@ -83,10 +87,12 @@ export async function sendAttempt(context: Context, next: NextAttempt): Promise<
     error = failure;
   }
 
+  const isUnanswered = inTransport && (error.code === 'ABORTED' || error.code === 'TIMEOUT');
+  if (isUnanswered && router.nodes.responses(node) === responsesBefore) router.unanswered(request, node);
   const isRefusal = error instanceof RedirectRefusedError;
   const isFromStandby = status === 307;
-  // Redirects are expected only where a standby has no other way to serve the request.
-  if (isRefusal && isFromStandby && (target.headers !== undefined || router.mayBeBalancer(request)))
+  const expectsForwarding = target.headers !== undefined || router.mayBeBalancer(request);
+  if (isRefusal && isFromStandby && expectsForwarding && !asksForRedirect(context, request))
     error = cannotForward(error, exchange);
   else if (status === undefined || !isRedirect(status)) error = explainFormerLeader(error, exchange, target);
   if (redirect !== undefined) {
@@ -99,7 +105,8 @@ export async function sendAttempt(context: Context, next: NextAttempt): Promise<
     mayBeForwarded: !hasHeader(headers, noForwarding),
     isFromStandby,
     redirect,
-    isMisrouted: isRefusal && hasHeader(target.headers, noForwarding),
+    // Some runtimes hide the status of a redirect.
+    isMisrouted: isRefusal && (status ?? 307) === 307 && hasHeader(target.headers, noForwarding),
   });
   router.failed(request, attempt, target);
   return attempt;

@@ -31,6 +31,8 @@ export interface TransportRequest {
   readonly onCertificate?: ((certificate: unknown) => void) | undefined;
   /** @internal Called after each `stallMs` without progress. A transport may ignore this. */
   readonly onStall?: OnStall | undefined;
+  /** @internal True if the request must not wait for a connection of a full pool. */
+  readonly skipsQueue?: boolean | undefined;
 }
 
 /** @internal Receives a function that ends the request with the given error. */

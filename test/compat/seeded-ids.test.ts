@@ -33,3 +33,29 @@ it('the answers with which joinNode checks a node_id shift no seeded id', async 
   };
   expect(await accessorAfter(2)).toBe(await accessorAfter(0));
 });
+
+// What 0.4.0 gave for the same requests.
+it.each([
+  ['openbao-2.7', ['QjjO6H', 'ug0far', 'jGIQIo']],
+  ['openbao-2.6', ['QjjO6H', 'LtmlbK', 'ug0far']],
+  ['vault-2.0', ['PQu7mc', 'jp7vXj', 'KtFF4G']],
+] as const)(
+  'a seeded %s keeps its released ids for a client that lists a standby first',
+  async (flavor, ids) => {
+    const fake = createFakeCluster({ seed: 7, flavor });
+    const { rootToken: token } = fake.initAndUnseal();
+    fake.clock.freeze();
+    const nodes = fake.nodes.map(({ url }) => url);
+    const vault = new VaultClient({
+      address: nodes[1]!,
+      nodes,
+      token,
+      transport: fake.transport,
+      clock: fake.clock.forClient,
+    });
+    for (const id of ids) {
+      expect((await vault.auth.token.create()).accessor.slice(-6)).toBe(id);
+      fake.clock.advance('10s');
+    }
+  },
+);

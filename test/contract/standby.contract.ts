@@ -129,11 +129,12 @@ describe('a standby', () => {
 });
 
 describe('a client that has all nodes, a standby first', () => {
-  it('sends a write that is not idempotent straight to the active node', async () => {
+  it('sends a write that is not idempotent to the active node, unless standbys serve requests', async () => {
     const nodes = subject.nodes.map(({ address }) => address);
     const vault = subject.connect({ address: standby.address, nodes }).withToken(subject.rootToken);
     const create = () => vault.send({ route: 'POST /auth/token/create', body: { ttl: '1m' } });
-    expect((await create()).node).toBe(active.address);
+    const { product } = await vault.server();
+    expect((await create()).node).toBe((product === 'vault' ? active : standby).address);
   });
 });
 

@@ -15,15 +15,30 @@ export interface Search {
   writeCount: number;
 }
 
-/** The node that was active at the last search gets this long to confirm it, before the others are queried. */
+/** A single node gets this long to report its role, before the others are queried. */
 const confirmWithinMs = 500;
+
+/** During an election, the retries of all waiting requests share one search in this time. */
+const shareMissingForMs = 100;
+
+/** What a request needs of an earlier search. */
+interface Needs {
+  /**
+   * The node must have responded recently. A request that is not idempotent would otherwise be the one to
+   * discover that it has failed in the meantime.
+   */
+  readonly recent: boolean;
+  /** The node must have all writes of this client. */
+  readonly ownWrites: boolean;
+  readonly isRetry: boolean;
+}
 
 /** Shares the last search for the active node among the requests of a client. */
 export class ActiveNodeCache {
-  /** The last search that was started, unless its result is known to be out of date. */
-  latest: Search | undefined;
   /** The last search that queried every node. */
   lastQueryOfAll: Search | undefined;
+  /** The last search that was started, unless its result is known to be out of date. */
+  #latest: Search | undefined;
   #lastResult: ActiveNode | undefined;
   readonly #origins: readonly string[];
   readonly #clock: Clock;
@@ -43,24 +58,29 @@ export class ActiveNodeCache {
     this.#nodes = sources.nodes;
   }
 
-  /**
-   * Returns the last search if a request can rely on it.
-   *
-   * @param needs.recent - The node must have responded recently. A request that cannot be retried would
-   *   otherwise be the one to discover that it has failed in the meantime.
-   * @param needs.ownWrites - The node must have all writes of this client.
-   */
-  usable(needs: { readonly recent: boolean; readonly ownWrites: boolean }): Search | undefined {
-    const search = this.latest;
+  /** Returns the last search if a request can rely on it. */
+  usable(needs: Needs): Search | undefined {
+    const search = this.#latest;
     if (search === undefined) return undefined;
-    if (needs.ownWrites && search.writeCount !== this.#consistency.writeCount) return undefined;
     const { result } = search;
+    if (result?.is === 'missing')
+      return needs.isRetry && this.#clock.monotonicMs() - search.startedMs < shareMissingForMs
+        ? search
+        : undefined;
+    if (needs.ownWrites && search.writeCount !== this.#consistency.writeCount) return undefined;
     if (result === undefined) return search;
-    if (result.is === 'missing') return undefined;
     if (result.is === 'unknown')
       return !needs.recent || this.#nodes.isRecent(search.startedMs) ? search : undefined;
     if (this.#nodes.isSuspect(result.origin)) return undefined;
     return !needs.recent || this.#nodes.hasRespondedRecently(result.origin) ? search : undefined;
+  }
+
+  /** Asks one node for its role. Returns false if it does not report one, because it is down or sealed. */
+  async check(origin: string): Promise<boolean> {
+    const view = await this.#probes.sharedLeader(origin, { timeoutMs: confirmWithinMs });
+    this.#nodes.markChecked(origin);
+    if (isActive(view)) this.#start(Promise.resolve({ is: 'found', origin }));
+    return view !== 'timed-out' && view !== 'unanswered';
   }
 
   /** Starts a search that queries the last active node first, and the others only if that has changed. */
@@ -79,7 +99,9 @@ export class ActiveNodeCache {
 
   /** Call this when a node has failed, or has redirected a request. */
   forget(): void {
-    this.latest = undefined;
+    // A search that is still running, or has found no leader, is not outdated by a failure.
+    const result = this.#latest?.result;
+    if (result !== undefined && result.is !== 'missing') this.#latest = undefined;
     this.#lastResult = undefined;
   }
 
@@ -98,7 +120,7 @@ export class ActiveNodeCache {
       startedMs: this.#clock.monotonicMs(),
       writeCount: this.#consistency.writeCount,
     };
-    this.latest = search;
+    this.#latest = search;
     return search;
   }
 }

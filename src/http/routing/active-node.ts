@@ -4,14 +4,14 @@ import type { NodeStates } from './node-states.ts';
 /** The result of a search for the active node. */
 export type ActiveNode =
   | { readonly is: 'found'; readonly origin: string }
-  /** A node is unsealed, but none reports itself as active, as during an election. */
-  | { readonly is: 'missing' }
+  /** No node reports itself as active, as during an election. The one at `origin` is unsealed. */
+  | { readonly is: 'missing'; readonly origin: string }
   /** The active node is not among the client's nodes, or no node has reported its status. */
   | { readonly is: 'unknown' };
 
 /**
  * Queries all nodes, and returns the first that reports itself as active. A standby's report is not enough,
- * because a standby keeps naming a leader that has died. The responses also update `nodes`.
+ * because a standby keeps naming a leader that has died.
  */
 export async function findActiveNode(
   origins: readonly string[],
@@ -21,8 +21,8 @@ export async function findActiveNode(
   const views = new Map<string, LeaderView>();
   const isAwaited = origins.map(origin => !nodes.isSilent(origin));
   const queries = origins.map(async origin => {
-    const view = await probes.leader(origin, { joinsPending: nodes.isSuspect(origin) });
-    leaveFailedNodes(origins, views.set(origin, view), nodes);
+    const view = await probes.leader(origin, { isSuspect: nodes.isSuspect(origin) });
+    markSilentNodes(views.set(origin, view), nodes);
     if (isActive(view)) return origin;
     throw new Error('not active');
   });
@@ -30,7 +30,7 @@ export async function findActiveNode(
   // The probe of a node that is known to be silent would delay every search by its timeout.
   await Promise.race([anyActive, Promise.allSettled(queries.filter((_, at) => isAwaited[at]))]);
   if (![...views.values()].some(view => typeof view === 'object')) await anyActive;
-  return conclude(origins, views);
+  return conclude(origins, views, nodes.current(origins));
 }
 
 /** A server without high availability is always active. */
@@ -38,24 +38,17 @@ export function isActive(view: LeaderView): boolean {
   return typeof view === 'object' && (view.is_self === true || view.ha_enabled === false);
 }
 
-/** A failed probe counts against a node only if another one got through. Otherwise the path may be at fault. */
-function leaveFailedNodes(
-  origins: readonly string[],
-  views: ReadonlyMap<string, LeaderView>,
-  nodes: NodeStates,
-): void {
-  const all = [...views.values()];
-  const hasStatus = all.some(view => typeof view === 'object');
-  if (!hasStatus && !all.includes('blocked')) return;
+/** A timeout counts against a node only if another probe got through. Otherwise the path may be at fault. */
+function markSilentNodes(views: ReadonlyMap<string, LeaderView>, nodes: NodeStates): void {
+  if ([...views.values()].every(view => view === 'timed-out' || view === 'unanswered')) return;
   for (const [origin, view] of views) if (view === 'timed-out') nodes.markSilent(origin);
-  for (const _ of origins) {
-    const current = nodes.current(origins);
-    const view = views.get(current);
-    if (view === 'timed-out' || (view === 'unanswered' && hasStatus)) nodes.failOver(origins, current);
-  }
 }
 
-function conclude(origins: readonly string[], views: ReadonlyMap<string, LeaderView>): ActiveNode {
+function conclude(
+  origins: readonly string[],
+  views: ReadonlyMap<string, LeaderView>,
+  current: string,
+): ActiveNode {
   const entries = [...views];
   const reportedLeaders = entries.flatMap(([, view]) =>
     typeof view === 'object' ? [view.leader_address ?? ''] : [],
@@ -69,5 +62,6 @@ function conclude(origins: readonly string[], views: ReadonlyMap<string, LeaderV
   const isLeaderUnlisted =
     reportedLeaders.length + blocked.length === origins.length &&
     reportedLeaders.some(address => address !== '' && !origins.includes(address));
-  return { is: reportedLeaders.length === 0 || isLeaderUnlisted ? 'unknown' : 'missing' };
+  const unsealed = [current, ...origins].find(one => typeof views.get(one) === 'object');
+  return unsealed === undefined || isLeaderUnlisted ? { is: 'unknown' } : { is: 'missing', origin: unsealed };
 }

@@ -4,10 +4,14 @@ import type { ActiveNode } from './active-node.ts';
 export interface Situation {
   /** False if the request must go to the current node: it is the only one, or the request is about it. */
   readonly hasChoice: boolean;
-  /** True if a standby that fails to forward the request would leave its outcome unknown. */
-  readonly avoidsForwarding: boolean;
+  /** True if the request must not be lost at a node that fails, because it is not idempotent. */
+  readonly isAtRisk: boolean;
+  /** True if standbys only forward requests, as Vault's do. Those of OpenBao serve some of them. */
+  readonly standbysForward: boolean;
   /** True if the current node has left an attempt unanswered, or the last attempt met a sealed node. */
   readonly isInDoubt: boolean;
+  /** True unless the current node has reported its role, and has responded recently. */
+  readonly isUnchecked: boolean;
   /** True if the current node's version decides whether it may respond, and has not been queried yet. */
   readonly isUnidentified: boolean;
   /** True if a standby could respond with older data than the request accepts. */
@@ -19,6 +23,8 @@ export interface Situation {
 export type Route =
   | 'send-to-current'
   | 'send-to-active'
+  /** Query the current node's role, and choose again. */
+  | 'check'
   /** Query the current node's version, and choose again. */
   | 'identify'
   /** Search for the active node, and choose again. */
@@ -28,13 +34,15 @@ export type Route =
 
 /** Decides where an attempt goes, or what must be found out first. */
 export function chooseRoute(situation: Situation): Route {
-  const { hasChoice, avoidsForwarding, isInDoubt, isUnidentified, needsActive, active } = situation;
+  const { hasChoice, isAtRisk, isInDoubt, isUnchecked, isUnidentified, needsActive, active } = situation;
   if (!hasChoice) return isUnidentified ? 'identify' : 'send-to-current';
-  if (active === 'found' && (avoidsForwarding || isInDoubt || needsActive)) return 'send-to-active';
-  // The search comes first, because the current node may be too unresponsive to be identified.
-  if (active === undefined && (avoidsForwarding || isInDoubt)) return 'find-active';
+  // A standby that fails to forward a request leaves its outcome unknown.
+  const avoidsCurrent = isInDoubt || (isAtRisk && situation.standbysForward);
+  if (active === undefined) {
+    if (avoidsCurrent || (needsActive && !isUnidentified)) return 'find-active';
+    if (isAtRisk && isUnchecked) return 'check';
+  }
+  if (active === 'found') return avoidsCurrent || needsActive ? 'send-to-active' : 'send-to-current';
   if (isUnidentified) return 'identify';
-  if (!needsActive) return 'send-to-current';
-  if (active === undefined) return 'find-active';
-  return active === 'missing' ? 'await-election' : 'send-to-current';
+  return needsActive && active === 'missing' ? 'await-election' : 'send-to-current';
 }

@@ -130,14 +130,19 @@ export class Consistency {
    *
    * @param sent - The index that the request asked for.
    */
-  recordWrite(origin: string, header: string | undefined, sent: ServerIndex | undefined): void {
+  recordWrite(
+    origin: string,
+    origins: readonly string[],
+    header: string | undefined,
+    sent: ServerIndex | undefined,
+  ): void {
     const index = parseServerIndex(header);
     if (index === undefined) {
       if (header !== undefined) {
         this.#isEnterprise = true;
         this.#enterpriseIndex.recordWrite(origin, header);
       }
-      this.recordWriteWithoutIndex(origin);
+      this.recordWriteWithoutIndex(origin, origins);
       return;
     }
     const { cluster, storage } = index;
@@ -163,9 +168,9 @@ export class Consistency {
    * Call this after a write that no earlier index covers: its outcome is unknown, or the leader runs an older
    * version than the node that sent those indexes.
    */
-  recordWriteWithoutIndex(origin: string): void {
+  recordWriteWithoutIndex(origin: string, origins: readonly string[]): void {
     this.writeCount++;
-    const cluster = this.#clusters.get(origin) ?? '';
+    const cluster = this.#clusterOf(origin, origins, undefined) ?? '';
     const known = this.#written.get(cluster);
     if (known === undefined) this.#hasWriteWithoutIndex = true;
     else this.#store(cluster, known.storage, forwardingIndex(cluster, known.storage) ?? known.index);

@@ -1,7 +1,7 @@
 import { describeRequest, type Exchange } from '../errors/describe-request.ts';
 import { RequestFailedError } from '../errors/failures.ts';
 import type { PreparedRequest } from '../request/prepare.ts';
-import type { NodeProbes } from './node-probes.ts';
+import type { Facts, NodeProbes } from './node-probes.ts';
 
 /**
  * Rejects requests to a namespace if the server does not support namespaces. The community edition of Vault
@@ -22,8 +22,7 @@ export class NamespaceCheck {
     const first = await probes.facts(exchange.node);
     // The first node is queried again too, because behind a load balancer the next connection can reach
     // another node.
-    const responses =
-      first === 'unanswered' ? await Promise.all(origins.map(one => probes.facts(one))) : [first];
+    const responses = first === 'unanswered' ? await untilOneReports(probes, origins) : [first];
     if (responses.some(facts => typeof facts === 'object' && facts.edition === 'community')) {
       const message =
         `${describeRequest(exchange)}: ${exchange.node} is the community edition of Vault, which has no namespaces and would ` +
@@ -42,4 +41,15 @@ export class NamespaceCheck {
       throw new RequestFailedError(code, message, { ...exchange, unsent: true, retryable, cause });
     }
   }
+}
+
+/** Returns the first report, without waiting for a node that is frozen, or else what became of each probe. */
+async function untilOneReports(probes: NodeProbes, origins: readonly string[]): Promise<readonly Facts[]> {
+  const pending = origins.map(origin => probes.facts(origin));
+  const reports = pending.map(async probe => {
+    const facts = await probe;
+    if (typeof facts !== 'object') throw new Error(facts);
+    return [facts];
+  });
+  return await Promise.any(reports).catch(() => Promise.all(pending));
 }

@@ -5,8 +5,15 @@ import type { Storage } from './server-index.ts';
 
 type Route = 'GET /sys/leader' | 'GET /sys/health' | 'GET /sys/seal-status';
 
+export interface ProbeOptions {
+  /** A shorter timeout than the usual one. */
+  readonly timeoutMs?: number;
+  /** True if requests are stuck at this node, so that the probe must not queue behind them. */
+  readonly isSuspect?: boolean;
+}
+
 /** Sends one request to one node, without a token, and returns the response body. */
-export type QueryNode = (route: Route, origin: string, timeoutMs?: number) => Promise<unknown>;
+export type QueryNode = (route: Route, origin: string, options: ProbeOptions) => Promise<unknown>;
 
 /**
  * `blocked`: something in front of the node blocks this path. `timed-out`: the node is silent. `unanswered`: any
@@ -26,6 +33,8 @@ export interface NodeInfo {
    */
   readonly obeysIndex: boolean;
 }
+
+export type Facts = NodeInfo | 'blocked' | 'unanswered';
 
 interface HealthBody {
   readonly sealed?: boolean;
@@ -56,7 +65,7 @@ export class NodeProbes {
   readonly #health: Probe<HealthBody>;
   readonly #leader: Probe<LeaderStatus>;
   readonly #sealStatus: Probe<{ readonly storage_type?: string }>;
-  readonly #facts = new Map<string, Promise<NodeInfo | 'blocked' | 'unanswered'>>();
+  readonly #facts = new Map<string, Promise<Facts>>();
   readonly #known = new Map<string, NodeInfo>();
   readonly #storage = new Map<string, Promise<Storage | undefined>>();
   readonly #pendingLeader = new Map<string, Promise<LeaderView>>();
@@ -67,27 +76,23 @@ export class NodeProbes {
     this.#sealStatus = new Probe('GET /sys/seal-status', queryNode);
   }
 
-  /**
-   * Returns what a node says about the leader now.
-   *
-   * @param options.joinsPending - Wait for a probe that is already in flight, instead of piling them up on a
-   *   node that may be frozen.
-   * @param options.timeoutMs - A shorter timeout than the usual one.
-   */
-  leader(origin: string, options: { joinsPending?: boolean; timeoutMs?: number } = {}): Promise<LeaderView> {
-    const { joinsPending, timeoutMs } = options;
-    if (timeoutMs !== undefined) return this.#queryLeader(origin, timeoutMs);
-    const pending = joinsPending ? this.#pendingLeader.get(origin) : undefined;
-    if (pending !== undefined) return pending;
-    const view = this.#queryLeader(origin, undefined).finally(() => {
-      if (this.#pendingLeader.get(origin) === view) this.#pendingLeader.delete(origin);
-    });
-    this.#pendingLeader.set(origin, view);
+  /** Returns what a node says about the leader now. */
+  leader(origin: string, options: ProbeOptions = {}): Promise<LeaderView> {
+    return options.isSuspect ? this.sharedLeader(origin, options) : this.#queryLeader(origin, options);
+  }
+
+  /** Like {@link leader}, but joins an equal probe that is in flight, so that they do not pile up. */
+  sharedLeader(origin: string, options: ProbeOptions): Promise<LeaderView> {
+    const key = `${origin} ${options.timeoutMs}`;
+    const view =
+      this.#pendingLeader.get(key) ??
+      this.#queryLeader(origin, options).finally(() => this.#pendingLeader.delete(key));
+    this.#pendingLeader.set(key, view);
     return view;
   }
 
   /** Returns the edition and cluster of a node. The result is cached once the node has responded. */
-  facts(origin: string): Promise<NodeInfo | 'blocked' | 'unanswered'> {
+  facts(origin: string): Promise<Facts> {
     const facts = this.#facts.get(origin) ?? this.#queryFacts(origin);
     this.#facts.set(origin, facts);
     return facts;
@@ -124,15 +129,15 @@ export class NodeProbes {
     this.#sealStatus.requestSucceeded();
   }
 
-  async #queryLeader(origin: string, timeoutMs: number | undefined): Promise<LeaderView> {
-    const view = await this.#leader.query(origin, timeoutMs);
+  async #queryLeader(origin: string, options: ProbeOptions): Promise<LeaderView> {
+    const view = await this.#leader.query(origin, options);
     if (typeof view === 'string') return view;
     if ((view.ha_enabled ?? view.is_self) === undefined) return 'blocked';
     this.isVault = 'performance_standby' in view;
     return view;
   }
 
-  async #queryFacts(origin: string): Promise<NodeInfo | 'blocked' | 'unanswered'> {
+  async #queryFacts(origin: string): Promise<Facts> {
     const health = await this.#health.query(origin);
     if (health === 'blocked') return health;
     // The result for a sealed node is not cached, because it does not include the cluster id.
@@ -176,11 +181,11 @@ class Probe<Body extends object> {
     this.#send = send;
   }
 
-  async query(origin: string, timeoutMs?: number): Promise<Body | NoResponse> {
-    if (this.#state !== 'dropped') return await this.#queryOnce(origin, timeoutMs);
+  async query(origin: string, options: ProbeOptions = {}): Promise<Body | NoResponse> {
+    if (this.#state !== 'dropped') return await this.#queryOnce(origin, options);
     if (!this.#inBackground.has(origin)) {
       this.#inBackground.add(origin);
-      void this.#queryOnce(origin).then(() => this.#inBackground.delete(origin));
+      void this.#queryOnce(origin, {}).then(() => this.#inBackground.delete(origin));
     }
     return 'unanswered';
   }
@@ -189,10 +194,10 @@ class Probe<Body extends object> {
     if (this.#state === 'timed-out') this.#state = 'dropped';
   }
 
-  async #queryOnce(origin: string, timeoutMs?: number): Promise<Body | NoResponse> {
+  async #queryOnce(origin: string, options: ProbeOptions): Promise<Body | NoResponse> {
     const responsesBefore = this.#responseCount;
     try {
-      const body = (await this.#send(this.#route, origin, timeoutMs)) as Body | undefined;
+      const body = (await this.#send(this.#route, origin, options)) as Body | undefined;
       this.#responseCount++;
       this.#state = 'usual';
       return body ?? 'blocked';
@@ -200,7 +205,8 @@ class Probe<Body extends object> {
       if (!isVaultError(error)) return 'unanswered';
       const isTimeout = error.code === 'TIMEOUT';
       // If another node responded in the meantime, the problem is this node, not the path.
-      const isOfPath = isTimeout && timeoutMs === undefined && this.#responseCount === responsesBefore;
+      const isOfPath =
+        isTimeout && options.timeoutMs === undefined && this.#responseCount === responsesBefore;
       if (isOfPath && this.#state === 'usual') this.#state = 'timed-out';
       if (isBlocked(error) || error.code === 'INVALID_REQUEST') return 'blocked';
       this.lastFailure = error;

@@ -7,6 +7,8 @@ interface NodeState {
   respondedMs: number;
   /** True if an attempt got no response, and nothing has arrived from this node since. */
   isSuspect: boolean;
+  /** True once it has been asked for its role. */
+  wasChecked: boolean;
   /** When a probe last timed out here, although another node responded. */
   silentMs: number;
 }
@@ -14,7 +16,10 @@ interface NodeState {
 /** How long an observation of a node is taken to be still true. */
 const validForMs = 5000;
 
-/** Tracks which nodes of a client respond, and which one gets the requests that any node can serve. */
+/**
+ * Tracks which nodes of a client respond, and which is the current one. Only a failed request of the caller
+ * changes that, because operations such as unsealing must stay with one node.
+ */
 export class NodeStates {
   readonly #clock: Clock;
   readonly #states = new Map<string, NodeState>();
@@ -25,7 +30,13 @@ export class NodeStates {
     this.#clock = clock;
     const never = Number.NEGATIVE_INFINITY;
     for (const origin of origins)
-      this.#states.set(origin, { responses: 0, respondedMs: never, isSuspect: false, silentMs: never });
+      this.#states.set(origin, {
+        responses: 0,
+        respondedMs: never,
+        isSuspect: false,
+        wasChecked: false,
+        silentMs: never,
+      });
   }
 
   current(origins: readonly string[]): string {
@@ -55,6 +66,11 @@ export class NodeStates {
     if (state !== undefined) state.isSuspect = true;
   }
 
+  markChecked(origin: string): void {
+    const state = this.#states.get(origin);
+    if (state !== undefined) state.wasChecked = true;
+  }
+
   markSilent(origin: string): void {
     const state = this.#states.get(origin);
     if (state === undefined) return;
@@ -72,6 +88,11 @@ export class NodeStates {
 
   isSilent(origin: string): boolean {
     return this.isRecent(this.#states.get(origin)?.silentMs);
+  }
+
+  /** Returns whether the node has been asked for its role, and is known to be still running. */
+  isChecked(origin: string): boolean {
+    return this.#states.get(origin)?.wasChecked === true && this.hasRespondedRecently(origin);
   }
 
   hasRespondedRecently(origin: string): boolean {

@@ -10,7 +10,7 @@ import { exchangeOf, type PreparedRequest } from '../request/prepare.ts';
 import type { Attempt } from '../retry/attempt.ts';
 import type { OnStall, TransportResponse } from '../transport.ts';
 import { ActiveNodeCache, type Search } from './active-node-cache.ts';
-import { chooseRoute } from './choose-route.ts';
+import { chooseRoute, type Situation } from './choose-route.ts';
 import { type Consistency, noRequirement, type Requirement } from './consistency.ts';
 import { NamespaceCheck } from './namespace-check.ts';
 import { NodeProbes, type QueryNode } from './node-probes.ts';
@@ -24,10 +24,13 @@ export interface Choice {
   readonly count: number;
   /** The earlier attempts of the request. */
   readonly history: readonly Attempt[];
+  /** True if the request is never retried. */
+  readonly isOnlyAttempt: boolean;
 }
 
 /** What has been looked up for one attempt so far. */
 interface LookedUp {
+  readonly isChecked?: boolean;
   readonly isIdentified?: boolean;
   readonly search?: Search;
 }
@@ -81,12 +84,23 @@ export class Router {
 
   /** Returns the listener for an attempt that stalls, if the client has another node to turn to. */
   watch(request: PreparedRequest, origin: string, mayAbandon: () => boolean): OnStall | undefined {
-    return this.#mayLeave(request) ? watchStall(origin, this.nodes, this.#active, mayAbandon) : undefined;
+    return this.#hasChoice(request) ? watchStall(origin, this.nodes, this.#active, mayAbandon) : undefined;
   }
 
-  /** Call this when {@link findTarget} has thrown. */
+  /** Call this when {@link findTarget} has thrown. `node` was the current one. */
   foundNoTarget({ origins }: PreparedRequest, error: VaultError, node: string): void {
     if (isNodeFailure(error)) this.nodes.failOver(origins, node);
+  }
+
+  /** Call this when a request was aborted or has timed out, and its node has sent nothing in the meantime. */
+  unanswered(request: PreparedRequest, origin: string): void {
+    const { origins, isStatusRead } = request;
+    if (this.#hasChoice(request)) this.#suspect(origin);
+    if (!isStatusRead || origins.length === 1) return;
+    // A request about a node cannot go around it, so the client fails over once a probe has timed out too.
+    void this.#probes.leader(origin, { isSuspect: true }).then(view => {
+      if (view === 'timed-out') this.nodes.failOver(origins, origin);
+    });
   }
 
   /** Call this for each response to an attempt or a probe, whatever its status. */
@@ -105,7 +119,7 @@ export class Router {
     if (writes ? !isNodeLocal : createdSomething(body)) {
       // Only the node that was active during the write is certain to have it.
       if (search?.result?.is === 'found' && search.result.origin === origin) search.writeCount++;
-      this.consistency.recordWrite(origin, response.header('x-vault-index'), index);
+      this.consistency.recordWrite(origin, this.#origins, response.header('x-vault-index'), index);
     } else if (needsRecentData) {
       this.consistency.recordRead(origin, response.header('x-vault-index'), index);
     }
@@ -115,15 +129,10 @@ export class Router {
   failed(request: PreparedRequest, { applied, cause, error }: Attempt, { origin, start }: Target): void {
     if (cause === 'forwarding-disabled') this.consistency.mayRequestForwarding = false;
     if (request.writes && !request.isNodeLocal && applied !== 'no')
-      this.consistency.recordWriteWithoutIndex(start);
+      this.consistency.recordWriteWithoutIndex(start, this.#origins);
     if (cause === 'redirected' || cause === 'not-active') {
       this.#active.forget();
       return;
-    }
-    const isUnanswered = error.code === 'TIMEOUT' || (error.code === 'ABORTED' && error.unsent !== true);
-    if (isUnanswered && this.#mayLeave(request)) {
-      this.nodes.markSuspect(origin);
-      this.#active.forget();
     }
     // A gateway that rejects ordinary requests too may have blocked the probes only temporarily, so their
     // results are discarded.
@@ -141,42 +150,60 @@ export class Router {
 
   #route(choice: Choice, lookedUp: LookedUp): Target | Promise<Target> {
     const { request, history } = choice;
-    const { origins, reads, isNodeLocal } = request;
-    const origin = this.nodes.current(origins);
-    const hasChoice = origins === this.#origins && origins.length > 1 && !isNodeLocal;
-    const isSuspect = this.nodes.isSuspect(origin);
-    // A request about a node stays there until a probe has shown that the node is silent.
-    if (isSuspect && isNodeLocal && this.#mayLeave(request) && this.#active.latest === undefined)
-      this.#active.queryAll();
-
+    const { search } = lookedUp;
+    const hasChoice = this.#hasChoice(request);
+    const origin =
+      search?.result?.is === 'missing' ? search.result.origin : this.nodes.current(request.origins);
     const requirement = this.#requirement(request, origin);
-    const situation = {
+    const isAtRisk = request.repeat !== 'safe' && request.reads !== 'any';
+    const situation: Situation = {
       hasChoice,
-      avoidsForwarding: request.repeat !== 'safe' && reads !== 'any',
-      isInDoubt: isSuspect || history.at(-1)?.cause === 'sealed',
+      isAtRisk,
+      standbysForward: this.#probes.isVault,
+      isInDoubt: hasChoice && (this.nodes.isSuspect(origin) || history.at(-1)?.cause === 'sealed'),
+      isUnchecked: hasChoice && isAtRisk && lookedUp.isChecked !== true && !this.nodes.isChecked(origin),
       isUnidentified: lookedUp.isIdentified !== true && this.#needsIdentity(request, origin),
       needsActive: !requirement.isMetByStandby,
-      active: lookedUp.search?.result?.is,
+      active: search?.result?.is,
     };
     switch (chooseRoute(situation)) {
       case 'send-to-current':
-        return targetOf(request, origin, requirement.headers, requirement, lookedUp.search);
+        return targetOf(request, origin, requirement.headers, requirement, search);
       case 'send-to-active':
-        return this.#targetAtActive(choice, lookedUp.search as Search);
+        return this.#targetAtActive(choice, search as Search);
+      case 'check':
+        return this.#routeAfter(this.#check(origin), choice, { ...lookedUp, isChecked: true });
       case 'identify':
         return this.#routeAfter(this.#identify(request, origin), choice, { ...lookedUp, isIdentified: true });
       case 'find-active': {
-        const { avoidsForwarding: recent, needsActive: ownWrites, isInDoubt } = situation;
-        // Any earlier search may have found a node that has since missed the writes of other clients.
-        const known =
-          ownWrites && reads === 'leader' ? undefined : this.#active.usable({ recent, ownWrites });
-        const search = known ?? (isInDoubt ? this.#active.queryAll() : this.#active.confirm());
-        if (search.result !== undefined) return this.#route(choice, { ...lookedUp, search });
-        return this.#routeAfter(search.done, choice, { ...lookedUp, search });
+        const next = { ...lookedUp, search: this.#searchFor(choice, situation) };
+        if (next.search.result !== undefined) return this.#route(choice, next);
+        return this.#routeAfter(next.search.done, choice, next);
       }
       case 'await-election':
         throw noActiveNode(choice, origin);
     }
+  }
+
+  /** Returns an earlier search for the active node if this attempt can rely on it, and otherwise starts one. */
+  #searchFor({ request, history, isOnlyAttempt }: Choice, situation: Situation): Search {
+    const { isAtRisk, standbysForward, needsActive } = situation;
+    // The node that an earlier search found may have stepped down, and then serves its own copy of the data.
+    const ownWrites = needsActive || !standbysForward;
+    const needsNew = (ownWrites && request.reads === 'leader') || (isAtRisk && isOnlyAttempt);
+    const needs = { recent: isAtRisk, ownWrites, isRetry: history.length > 0 };
+    return (needsNew ? undefined : this.#active.usable(needs)) ?? this.#active.confirm();
+  }
+
+  async #check(origin: string): Promise<void> {
+    if (!(await this.#active.check(origin))) this.#suspect(origin);
+  }
+
+  /** Makes the next request search for the active node, which also probes this one. */
+  #suspect(origin: string): void {
+    if (this.nodes.isSuspect(origin)) return;
+    this.nodes.markSuspect(origin);
+    this.#active.forget();
   }
 
   async #routeAfter(lookup: Promise<unknown>, choice: Choice, lookedUp: LookedUp): Promise<Target> {
@@ -221,6 +248,7 @@ export class Router {
     // Both probes are sent at once, so that a slow link delays the request only once.
     const pendingStorage = request.reads === 'leader' ? probes.storage(origin) : undefined;
     const facts = await pendingFacts;
+    if (facts === 'unanswered' && this.#hasChoice(request)) this.#suspect(origin);
     if (typeof facts !== 'object' || facts.cluster === undefined) return;
     const storage = this.#needsStorage(request, origin) ? await pendingStorage : undefined;
     if (storage !== undefined) this.consistency.recordStorage(facts.cluster, storage);
@@ -230,12 +258,9 @@ export class Router {
     return reads === 'leader' || (reads === 'own-writes' && this.consistency.writeCount > 0);
   }
 
-  /**
-   * Returns whether a lack of response to this request is a reason to check its node. Streams and operations on
-   * the node itself, such as unsealing, may take long, and must not move the requests that follow them.
-   */
-  #mayLeave({ origins, isNodeLocal, isStatusRead }: PreparedRequest): boolean {
-    return origins.length > 1 && origins === this.#origins && (!isNodeLocal || isStatusRead);
+  /** Returns whether the client may send this request to any of several nodes. */
+  #hasChoice({ origins, isNodeLocal }: PreparedRequest): boolean {
+    return origins.length > 1 && origins === this.#origins && !isNodeLocal;
   }
 }
 

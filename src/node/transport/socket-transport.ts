@@ -18,7 +18,8 @@ interface SocketOptions {
 /** Pools connections to each node, and chooses between this package's own HTTP/1.1 client and `node:http`. */
 export function socketTransport({ tls, maxSockets = 256, useNodeHttp, proxyOf }: SocketOptions): Transport {
   const settings = tlsSettings(tls);
-  const transports = new Map<string, Transport>();
+  const pools = new Map<string, Transport>();
+  const sparePools = new Map<string, Transport>();
   const transportTo = (origin: string): Transport => {
     const address = parseNodeAddress(origin);
     const proxy = proxyOf?.(origin);
@@ -47,6 +48,7 @@ export function socketTransport({ tls, maxSockets = 256, useNodeHttp, proxyOf }:
       const headers = { ...request.headers, Connection: 'close' };
       return transportTo(request.origin)({ ...request, headers, streams: undefined });
     }
+    const transports = request.skipsQueue ? sparePools : pools;
     let transport = transports.get(request.origin);
     if (transport === undefined) {
       transport = transportTo(request.origin);

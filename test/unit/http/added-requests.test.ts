@@ -53,7 +53,7 @@ test('questions that have timed out are not waited for again', async () => {
   hangs = true;
   await kv.delete('app');
   const limits = sent.filter(({ path }) => path.startsWith('/v1/sys/')).map(({ timeoutMs }) => timeoutMs);
-  expect(new Set(limits)).toEqual(new Set([1000, 2000]));
+  expect(new Set(limits)).toEqual(new Set([500, 1000, 2000]));
 });
 
 test('derived clients share the version of a mount within one namespace', async () => {

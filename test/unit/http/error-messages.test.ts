@@ -155,7 +155,9 @@ describe('unsent', () => {
   });
 
   it('is true after a redirect of a write that no standby was allowed to forward', async () => {
-    const active: Step = ({ origin }) => ({ body: { ha_enabled: true, is_self: origin === address } });
+    const active: Step = ({ origin }) => ({
+      body: { ha_enabled: true, is_self: origin === address, performance_standby: false },
+    });
     const step: Step = request => (request.method === 'GET' ? active(request) : redirect(request));
     const { error } = await fail(once, step);
     expect(error).toMatchObject({ code: 'NO_ACTIVE_NODE', unsent: true });

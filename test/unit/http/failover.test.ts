@@ -70,15 +70,51 @@ describe('a frozen node', () => {
     expect([results[0], results.at(-1)]).toEqual(['ABORTED', 'ok']);
   });
 
-  test('gets no write from a new client, nor from one that has been idle since it froze', async () => {
+  test.each([
+    ['that has written', { reads: 'own-writes' }],
+    ["with reads: 'leader'", { reads: 'leader' }],
+    ['with a namespace', { namespace: 'team', reads: 'any' }],
+  ] as const)('costs a client %s one call, although it hangs in a probe of its own', async (_, options) => {
+    const cluster = scriptedCluster('openbao');
+    const vault = cluster.client({ address: two, ...options });
+    if (options.reads === 'own-writes') await write(vault);
+    cluster.states[two] = 'frozen';
+    await outcome(cluster, read(vault, deadline(cluster, 1500)));
+    await cluster.clock.advance(600);
+    expect(await outcome(cluster, read(vault, deadline(cluster, 1500)))).toEqual({ result: one, afterMs: 0 });
+  });
+
+  test('delays only one read by the probe for its version', async () => {
+    const cluster = scriptedCluster('openbao');
+    const vault = cluster.client({ address: two });
+    await write(vault);
+    cluster.states[two] = 'frozen';
+    expect(await outcome(cluster, read(vault))).toEqual({ result: one, afterMs: 2000 });
+    expect(await outcome(cluster, read(vault))).toEqual({ result: one, afterMs: 0 });
+  });
+
+  test.each([
+    ['a renewal', 'auth/token/renew-self', 1000],
+    ['an idempotent write, which could later undo a newer one,', 'kv/a', 60_000],
+  ])('keeps %s to %s for %i ms', async (_, path, afterMs) => {
     const cluster = scriptedCluster();
+    cluster.states[two] = 'frozen';
+    const vault = cluster.client({ address: two, random: () => 0 });
+    expect(await outcome(cluster, vault.write(path, {}, { repeat: 'safe' }))).toEqual({
+      result: one,
+      afterMs,
+    });
+  });
+
+  test.each(['vault', 'openbao'] as const)('of %s gets no write from a new or idle client', async product => {
+    const cluster = scriptedCluster(product);
     const idle = cluster.client();
     await write(idle);
     cluster.states[one] = 'frozen';
     cluster.elect(three);
     await cluster.clock.advance(10_000);
     cluster.requested();
-    expect(await outcome(cluster, write(cluster.client()))).toEqual({ result: three, afterMs: 0 });
+    expect(await outcome(cluster, write(cluster.client()))).toEqual({ result: three, afterMs: 500 });
     expect(await outcome(cluster, write(idle))).toEqual({ result: three, afterMs: 500 });
     expect(cluster.requested()).toEqual([three, three]);
   });
@@ -150,6 +186,40 @@ test('an aborted unseal does not move the next share to another node', async () 
   expect(cluster.sent.map(({ origin }) => origin)).toEqual([one, one]);
 });
 
+test('a failed probe does not move a request about the node to another one', async () => {
+  const cluster = scriptedCluster();
+  const vault = cluster.client({ address: two });
+  cluster.states[two] = 'sealed';
+  await write(vault);
+  cluster.states[two] = 'standby';
+  cluster.sent.length = 0;
+  await outcome(cluster, vault.send({ route: 'PUT /sys/unseal', body: {} }));
+  expect(cluster.sent[0]?.origin).toBe(two);
+});
+
+test('requests that miss their deadline at a node that still responds cause no probe', async () => {
+  const cluster = scriptedCluster();
+  const vault = cluster.client();
+  cluster.servesAfterMs = 300;
+  const hasty = outcome(cluster, read(vault, deadline(cluster, 100)));
+  await Promise.resolve();
+  await vault.sys.leader();
+  expect((await hasty).result).toBe('ABORTED');
+  cluster.servesAfterMs = 0;
+  await read(vault);
+  expect(cluster.sent.map(({ path }) => path)).toEqual(['/v1/kv/a', '/v1/sys/leader', '/v1/kv/a']);
+});
+
+test('writes that wait for an election share their probes', async () => {
+  const cluster = scriptedCluster();
+  let draws = 0;
+  const vault = cluster.client({ random: () => ((draws++ * 37) % 100) / 100 });
+  cluster.states[one] = 'down';
+  cluster.clock.schedule(2000, () => cluster.elect(two));
+  await outcome(cluster, Promise.all(Array.from({ length: 100 }, () => write(vault))));
+  expect(cluster.sent.filter(({ path }) => path === '/v1/sys/leader').length).toBeLessThan(80);
+});
+
 describe('a leader that is sealed', () => {
   test.each([
     ['all nodes', [one, two, three]],
@@ -212,6 +282,16 @@ describe('a redirect to an unknown address', () => {
     }
   });
 
+  test('fails a request that asks for redirects at once, also after others were served', async () => {
+    const cluster = scriptedCluster();
+    cluster.advertised = podIp;
+    const vault = cluster.client({ address: two, nodes: [] });
+    await read(vault);
+    cluster.override = ({ path }) => ({ status: 307, headers: { location: podIp(one) + path } });
+    const call = vault.send({ route: 'GET /kv/a', headers: { 'x-vault-no-request-forwarding': 'true' } });
+    expect(await outcome(cluster, call)).toMatchObject({ result: 'REDIRECT_REFUSED', afterMs: 0 });
+  });
+
   test('fails a snapshot at once', async () => {
     const cluster = scriptedCluster();
     cluster.advertised = podIp;
@@ -233,15 +313,51 @@ describe('a redirect to an unknown address', () => {
 });
 
 describe('a request that is not idempotent', () => {
-  test('goes to the active node, and an idempotent one stays at the standby', async () => {
+  test("goes to Vault's active node, and an idempotent one stays at the standby", async () => {
     const cluster = scriptedCluster();
     const vault = cluster.client({ address: two });
     await write(vault);
     await vault.read('database/creds/app');
     await write(vault, { repeat: 'safe' });
     await read(vault);
-    expect(cluster.sent.filter(({ path }) => path === '/v1/sys/leader')).toHaveLength(3);
+    expect(cluster.sent.filter(({ path }) => path === '/v1/sys/leader')).toHaveLength(4);
     expect(cluster.requested()).toEqual([one, one, two, two]);
+  });
+
+  test('stays at a standby of OpenBao, which may serve it itself', async () => {
+    const cluster = scriptedCluster('openbao');
+    const vault = cluster.client({ address: two });
+    await write(vault);
+    await write(vault);
+    expect(cluster.requested()).toEqual([two, two]);
+  });
+
+  test('causes no probe of the other nodes if the first is active', async () => {
+    const cluster = scriptedCluster();
+    await write(cluster.client());
+    expect(cluster.sent.map(({ origin }) => origin)).toEqual([one, one]);
+  });
+
+  test.each([
+    [{ repeat: 'never' }, {}],
+    [{}, { retry: { attempts: 1 } }],
+  ] as const)('with %j %j does not go to a leader that has just died', async (options, clientOptions) => {
+    const cluster = scriptedCluster();
+    const vault = cluster.client({ address: two, ...clientOptions });
+    await write(vault);
+    cluster.states[one] = 'down';
+    cluster.elect(three);
+    expect((await write(vault, options)).data.node).toBe(three);
+  });
+
+  test("is not sent again after a gateway's redirect to its login page", async () => {
+    const cluster = scriptedCluster();
+    cluster.override = ({ method }) =>
+      method === 'POST' ? { status: 302, headers: { location: 'http://login.example/' } } : undefined;
+    await expect(write(cluster.client(), { repeat: 'never' })).rejects.toMatchObject({
+      code: 'REDIRECT_REFUSED',
+    });
+    expect(cluster.requested()).toEqual([one]);
   });
 
   test.each([
@@ -256,7 +372,8 @@ describe('a request that is not idempotent', () => {
   test('is forwarded behind a load balancer that once reported itself as active', async () => {
     const cluster = scriptedCluster();
     cluster.advertised = podIp;
-    cluster.override = ({ path }) => (path === '/v1/sys/leader' ? { body: { is_self: true } } : undefined);
+    cluster.override = ({ path }) =>
+      path === '/v1/sys/leader' ? { body: { is_self: true, performance_standby: false } } : undefined;
     const vault = cluster.client({ address: two, nodes: [three] });
     expect(await outcome(cluster, write(vault))).toEqual({ result: two, afterMs: 0 });
   });

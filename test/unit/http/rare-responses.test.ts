@@ -177,6 +177,11 @@ it('does not remember the indexes of clusters without end', () => {
     consistency.requirement(originOf(n), { origins: [originOf(n)], reads: 'own-writes' }, undefined, false)
       .index?.value;
   for (let n = 0; n <= 1000; n++)
-    consistency.recordWrite(originOf(n), btoa(JSON.stringify({ cluster: `c${n}`, value: '7' })), undefined);
+    consistency.recordWrite(
+      originOf(n),
+      [],
+      btoa(JSON.stringify({ cluster: `c${n}`, value: '7' })),
+      undefined,
+    );
   expect([indexOf(0), indexOf(1000)]).toEqual([undefined, '7']);
 });

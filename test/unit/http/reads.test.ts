@@ -324,6 +324,17 @@ describe('in a cluster of mixed versions', () => {
     ).toEqual([two, two]);
   });
 
+  test('a newer standby forwards the read after a write that went straight to an older leader', async () => {
+    const status = { body: { version: '2.7.2', cluster_id: 'a', storage_type: 'raft' } };
+    const { vault, sent } = open(({ path }) =>
+      path.startsWith('/v1/sys/') ? status : { body: { data: {} } },
+    );
+    await vault.withReads('leader').kv1('kv').read('a');
+    await vault.withNode(two).kv1('kv').write('a', {});
+    await vault.kv1('kv').read('a');
+    expect(sent().at(-1)).toEqual([one, 'GET /kv/a', `a ${furthest}`]);
+  });
+
   test('a newer standby forwards the read after a write that an older leader answered', async () => {
     const { vault, sent } = open(({ path }) => (path === '/v1/kv/b' ? { body: { data: {} } } : indexed(7)));
     await vault.kv1('kv').write('a', {});

@@ -14,8 +14,10 @@ type State = 'active' | 'standby' | 'sealed' | 'down' | 'frozen';
 
 const sealed = { status: 503, body: { errors: ['Vault is sealed'] } };
 
-/** Three nodes of Vault on a virtual clock, whose states the test sets. A response names the node that served it. */
-export function scriptedCluster() {
+/** Three nodes on a virtual clock, whose states the test sets. A response names the node that served it. */
+export function scriptedCluster(product: 'vault' | 'openbao' = 'vault') {
+  const ofProduct = product === 'vault' ? { performance_standby: false } : { cluster_id: 'a' };
+  const index = { 'x-vault-index': btoa('{"cluster":"a","value":"7"}') };
   const clock = new VirtualClock();
   const cluster = {
     clock,
@@ -76,15 +78,16 @@ export function scriptedCluster() {
     if (state === 'sealed') return sealed;
     if (path === '/v1/sys/leader')
       return {
-        body: { ha_enabled: true, is_self: state === 'active', leader_address, performance_standby: false },
+        body: { ha_enabled: true, is_self: state === 'active', leader_address, ...ofProduct },
       };
-    if (path === '/v1/sys/health') return { body: { version: '2.0.1', performance_standby: false } };
+    if (path === '/v1/sys/health') return { body: { version: '2.7.2', ...ofProduct } };
     const mayForward = !('X-Vault-No-Request-Forwarding' in headers) && !path.includes('snapshot');
     if (state === 'standby' && !(mayForward && cluster.states[cluster.leader] === 'active'))
       return { status: 307, headers: { location: leader_address + path } };
     if (cluster.servesAfterMs > 0) await wait(request, cluster.servesAfterMs);
     const auth = { client_token: 'token', lease_duration: 3600, renewable: true };
-    return { body: { request_id: 'id', data: { node: origin }, ...(path.endsWith('/login') && { auth }) } };
+    const body = { request_id: 'id', data: { node: origin }, ...(path.endsWith('/login') && { auth }) };
+    return { body, headers: product === 'openbao' ? index : {} };
   }
 
   const transport: Transport = request => {

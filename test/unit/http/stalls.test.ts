@@ -1,3 +1,4 @@
+import type { ServerResponse } from 'node:http';
 import { describe, expect, test } from 'vitest';
 import { fetchTransport } from '../../../src/http/fetch-transport.ts';
 import type { Transport } from '../../../src/http/transport.ts';
@@ -26,3 +27,26 @@ describe.for<readonly [string, Transport]>([
     await expect.poll(() => isClosed, { timeout: 20_000 }).toBe(true);
   });
 });
+
+test.each(transports)(
+  'over %s, a probe does not queue behind the slow reads of a healthy node',
+  async (_, way) => {
+    const held: ServerResponse[] = [];
+    let probes = 0;
+    const busy = await loopback((request, response) => {
+      if (request.url === '/v1/kv/a') return void held.push(response);
+      response.end('{"is_self":false}');
+      if (++probes === 2) for (const one of held) one.end('{}');
+    });
+    const active = await loopback((_request, response) => void response.end('{"is_self":true}'));
+    const transport = nodeTransport({ ...way, maxSockets: 1 });
+    // The read ends only after two probes have arrived. With one attempt, a slow machine cannot make it fail over.
+    const vault = new VaultClient({
+      address: busy.origin,
+      nodes: [active.origin],
+      transport,
+      retry: { attempts: 1 },
+    });
+    expect((await vault.send({ route: 'GET /kv/a' })).node).toBe(busy.origin);
+  },
+);
