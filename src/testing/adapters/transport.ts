@@ -1,16 +1,19 @@
 import { onAbort } from '../../core/on-abort.ts';
-import type { Transport, TransportRequest, TransportResponse } from '../../http/transport.ts';
+import type { OnStall, Transport, TransportRequest, TransportResponse } from '../../http/transport.ts';
 import type { Harness } from '../dispatch/harness.ts';
 import type { WireResponse } from '../wire/message.ts';
 import { networkError } from './fetch.ts';
 
 const noBody = new Uint8Array();
 
+/** The interval at which the client's own transports report a stalled request. */
+const stallMs = 500;
+
 /** The client's transport, directly into the nodes of one fake, without sockets. */
 export function fakeTransport(harness: Harness): Transport {
   return async request => {
     harness.life.check('transport');
-    const { origin, method, path, signal, timeoutMs } = request;
+    const { origin, method, path, signal, timeoutMs, onStall } = request;
     if (signal?.aborted) throw signal.reason;
     const node = harness.nodeAt(origin);
     if (node === undefined) throw networkError('ECONNREFUSED', new URL(origin));
@@ -24,7 +27,7 @@ export function fakeTransport(harness: Harness): Transport {
     };
     let limit: Limit | undefined;
     const startLimit = (limitMs: number): AbortSignal => {
-      limit = new Limit(limitMs, signal);
+      limit = new Limit(limitMs, signal, onStall);
       return limit.signal;
     };
     try {
@@ -100,13 +103,15 @@ class FakeResponse implements TransportResponse {
   }
 }
 
-/** One signal for the caller's signal and a time limit. */
+/** One signal for the caller's signal, a time limit, and a client that abandons a stalled request. */
 class Limit {
   readonly #controller = new AbortController();
   readonly #timer: ReturnType<typeof setTimeout>;
+  readonly #stalls: ReturnType<typeof setInterval> | undefined;
   readonly #unlisten: (() => void) | undefined;
 
-  constructor(timeoutMs: number, signal: AbortSignal | undefined) {
+  constructor(timeoutMs: number, signal: AbortSignal | undefined, onStall: OnStall | undefined) {
+    this.#stalls = onStall && setInterval(() => onStall(reason => this.#controller.abort(reason)), stallMs);
     if (signal?.aborted) this.#controller.abort(signal.reason);
     this.#unlisten = signal && onAbort(signal, () => this.#controller.abort(signal.reason));
     this.#timer = setTimeout(() => {
@@ -123,6 +128,7 @@ class Limit {
 
   stop(): void {
     clearTimeout(this.#timer);
+    clearInterval(this.#stalls);
     this.#unlisten?.();
   }
 }

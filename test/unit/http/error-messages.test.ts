@@ -1,6 +1,7 @@
 import { inspect } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import { api } from '../../../src/api/index.ts';
+import type { TransportRequest } from '../../../src/http/transport.ts';
 import { type HttpEvent, VaultClient } from '../../../src/index.ts';
 import { manualClock } from './manual-clock.ts';
 import { networkError, type Step, scriptedTransport } from './scripted-transport.ts';

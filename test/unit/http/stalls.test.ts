@@ -4,6 +4,7 @@ import { fetchTransport } from '../../../src/http/fetch-transport.ts';
 import type { Transport } from '../../../src/http/transport.ts';
 import { VaultClient } from '../../../src/index.ts';
 import { nodeTransport } from '../../../src/node/index.ts';
+import { createFakeCluster } from '../../../src/testing/index.ts';
 import { loopback } from '../node/loopback.ts';
 import { transports } from '../node/transports.ts';
 
@@ -50,3 +51,18 @@ test.each(transports)(
     expect((await vault.send({ route: 'GET /kv/a' })).node).toBe(busy.origin);
   },
 );
+
+test("over the fake's transport, a read leaves a paused standby before its timeout", async () => {
+  const fake = createFakeCluster({ seed: 7 });
+  const { rootToken: token } = fake.initAndUnseal();
+  const [active, paused] = [fake.node('node1').url, fake.node('node2').url];
+  fake.pause('node2');
+  const vault = new VaultClient({
+    address: paused,
+    nodes: [active],
+    token,
+    transport: fake.transport,
+    timeoutMs: 600_000,
+  });
+  expect((await vault.send({ route: 'GET /sys/mounts' })).node).toBe(active);
+});

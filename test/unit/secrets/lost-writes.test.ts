@@ -408,7 +408,7 @@ describe('a KV write that a standby redirects to a live leader', () => {
   const [ours, theirs] = [{ owner: 'us' }, { owner: 'them' }];
 
   /** `forwarded`: the leader has stored the write before the standby redirects it. */
-  function redirected(options: { forwarded?: boolean; rival?: object; attempts?: number }) {
+  function redirected(options: { forwarded?: boolean; rival?: object; attempts?: number | undefined }) {
     const { fake, kv } = setUp();
     const [address, leader] = ['http://standby:8200', fake.url];
     const serve: Transport = request => fake.transport({ ...request, origin: leader });
