@@ -166,6 +166,45 @@ describe('the members of a cluster', () => {
   });
 });
 
+describe('replaceNode', () => {
+  let subject: ReadySubject;
+  let root: VaultClient;
+  beforeAll(async () => {
+    subject = await startReady({ nodes: 5, members: 3 });
+    root = subject.connect({ clock: subject.clock, token: subject.rootToken });
+    await root.raft.autopilot.configure({ server_stabilization_time: '1s' });
+  });
+  afterAll(async () => await subject.stop());
+
+  const replacement = (oldId: string, number: number) => {
+    const { id, address } = subject.nodes[number - 1] as SubjectNode;
+    return { oldId, node: { id, vault: root.withNode(address) }, join: { shares: subject.unsealKeys } };
+  };
+
+  it('obeys stepDown beside oldId', async () => {
+    const change = { ...replacement((await subject.active()).id, 4), stepDown: true };
+    const { plan } = await replaceNode(root, change);
+    expect(plan.after.voters).toContain('node4');
+    expect(plan.after.voters).not.toContain(change.oldId);
+    await subject.nodes.find(({ id }) => id === change.oldId)?.kill();
+  });
+
+  it('succeeds if someone else removes the old member while the new one joins', async () => {
+    const leader = root.withNode((await subject.active()).address);
+    const oldId = (await leader.raft.configuration()).servers.find(server => !server.leader)?.node_id ?? '';
+    async function* shares(): AsyncGenerator<string> {
+      await leader.raft.removePeer(oldId);
+      yield* subject.unsealKeys;
+    }
+    const report = await replaceNode(leader, { ...replacement(oldId, 5), join: { shares: shares() } });
+    expect(report).toMatchObject({ changed: true, plan: { change: { kind: 'remove', id: oldId } } });
+    expect(report.nextSteps).toEqual([expect.stringContaining(`stop the server ${oldId}`)]);
+    const { servers } = await leader.raft.configuration();
+    expect(report.plan.after.voters).toEqual(servers.map(server => server.node_id));
+    expect(report.plan.after.voters).toContain('node5');
+  });
+});
+
 describe('watching a cluster', () => {
   it('reports who leads, who is away, whose vote is lost, who took over, and who was removed', async () => {
     const subject = await startReady({ nodes: 3 });

@@ -73,6 +73,8 @@ export function bootstrapCluster(
  * `nextSteps` warns if the key store is outdated. That check needs raft and read on
  * `sys/storage/raft/snapshot`; otherwise it misses a rekey that kept the number of shares.
  *
+ * A node that is older than the leader is named in `nextSteps`, or rejected before it joins, as by `addNode`.
+ *
  * With a storage backend other than raft, such as file or Consul, nodes are only unsealed and do not join.
  * `autopilot` is then rejected, and so are several nodes with `file` or `inmem` storage.
  *

@@ -5,7 +5,7 @@ import { eitherSignal } from '../../core/either-signal.ts';
 import { pollUntil } from '../../core/poll.ts';
 import type { RaftConfiguration } from '../../raft/routes.ts';
 import { NotConvergedError } from '../../seal/errors.ts';
-import { joinNode } from '../members/join-node.ts';
+import { joinMember } from '../members/join-node.ts';
 import { isAboutNodeId } from '../members/join-tracker.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
 import type { KnownKeys } from './known-keys.ts';
@@ -36,7 +36,9 @@ export async function joinOthers(
   const joining = others.map(async node => {
     run.report('join', 'started', node);
     try {
-      await joinNode(node, plan, { ...run.unsealOptions(), signal, timeoutMs: run.timeoutMs });
+      const options = { ...run.unsealOptions(), signal, timeoutMs: run.timeoutMs };
+      const { nextSteps } = await joinMember(node, plan, options);
+      run.ledger.notes.push(...nextSteps);
     } catch (error) {
       if (isAboutNodeId(error)) wrongId.abort(error);
       throw error;

@@ -4,7 +4,8 @@ import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
-import { checkNonVoter, type JoinPlan, joinNode } from './join-node.ts';
+import { previewVersion } from './check-version.ts';
+import { checkNonVoter, type JoinPlan, joinMember } from './join-node.ts';
 import type { MembershipOptions, MembershipResult } from './membership-options.ts';
 import { addSteps, stepReporter } from './membership-progress.ts';
 import { describePlan, type MembershipPlan } from './quorum.ts';
@@ -25,16 +26,18 @@ export function addNode(
   options: AddOptions & { readonly planOnly: true },
 ): Promise<MembershipResult>;
 /**
- * Adds a node to a cluster, and returns when it is a voter and has caught up. It calls {@link joinNode},
+ * Adds a node to a cluster, and returns when it is a voter and has caught up. It joins it as `joinNode` does,
  * waits for autopilot to promote the node, and then waits for the node's raft index. If it is interrupted,
  * run it again to continue.
  *
- * On OpenBao 2.6 and later, it prints a console warning if the node serves different mounts than the leader
- * and has to be restarted, which can happen after a restore. For this check, the token of `vault` reads
- * `sys/mounts` and `sys/auth` on both nodes. A read that fails is skipped.
+ * It prints a console warning if the node is older than the leader. On OpenBao 2.6 and later, it also warns if
+ * the node serves different mounts than the leader and has to be restarted, which can happen after a restore.
+ * For this check, the token of `vault` reads `sys/mounts` and `sys/auth` on both nodes. A read that fails is
+ * skipped.
  *
  * @throws {@link QuorumAtRiskError} if so many voters are dead that adding one would lose the quorum.
- * @throws {@link InvalidInputError} if the cluster lists another server under this id.
+ * @throws {@link InvalidInputError} if the cluster lists another server under this id, or if the node's version
+ *   is known to be unable to lead: OpenBao before 2.7 under a leader of 2.7 or later.
  *
  * @example
  * ```ts
@@ -93,8 +96,12 @@ async function dryRun(
   join: Join,
   options: AddOptions,
 ): Promise<MembershipResult> {
-  const plan = await planAddition(await raftLeader(vault, 'addNode', options), node, join, options);
-  return { plan, table: describePlan(plan), changed: false, nextSteps: [] };
+  const leader = await raftLeader(vault, 'addNode', options);
+  let plan = await planAddition(leader, node, join, options);
+  const { refusal, nextSteps } = await previewVersion(node, leader, options.signal);
+  if (refusal !== undefined && join.nonVoter !== true)
+    plan = { ...plan, refusals: [...plan.refusals, refusal] };
+  return { plan, table: describePlan(plan), changed: false, nextSteps };
 }
 
 async function planAddition(
@@ -130,7 +137,7 @@ async function joinAndCatchUp(
   }
   const { raft_committed_index } = await leader.sys.leader({ signal });
   report('join');
-  await joinNode(node, { ...join, member: vault }, { signal, timeoutMs });
+  const joined = await joinMember(node, { ...join, member: vault }, { signal, timeoutMs });
   report('catch-up');
   const target = BigInt(raft_committed_index ?? 0);
   const caughtUp = await pollUntil(
@@ -157,9 +164,9 @@ async function joinAndCatchUp(
         `${node.id} ${seen?.server?.voter === true ? `is at index ${seen.index} of ${target}` : 'does not vote yet'}`,
     },
   );
-  const nextSteps = caughtUp ? await staleMountSteps(caughtUp.leader, node, caughtUp.own, signal) : [];
+  const mountSteps = caughtUp ? await staleMountSteps(caughtUp.leader, node, caughtUp.own, signal) : [];
   report('finished');
-  return nextSteps;
+  return [...joined.nextSteps, ...mountSteps];
 }
 
 /** Returns a client that also knows the new node, in case that node becomes the leader. */

@@ -2,12 +2,13 @@ import type { VaultClient } from '../../client.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
-import type { RaftConfiguration } from '../../raft/routes.ts';
+import type { AutopilotState, RaftConfiguration } from '../../raft/routes.ts';
 import type { CallOptions } from '../../routes.ts';
+import { olderMemberSteps } from './check-version.ts';
 import { expectAllNodes, leaderRefusal, leaderRefusals } from './leader-refusals.ts';
 import type { MembershipOptions, MembershipResult } from './membership-options.ts';
 import { changeSteps, stepReporter } from './membership-progress.ts';
-import { describePlan, type MembershipChange } from './quorum.ts';
+import { describePlan, type MembershipChange, type MembershipPlan } from './quorum.ts';
 import { QuorumAtRiskError } from './quorum-at-risk-error.ts';
 import { pollLeader, raftLeader, stepDownAndWait } from './raft-leader.ts';
 import { type MembershipStatus, removalCheck } from './removal-check.ts';
@@ -46,18 +47,35 @@ export async function removeNode(
   id: string,
   options: MembershipOptions = {},
 ): Promise<MembershipResult> {
-  return await change(vault, { kind: 'remove', id }, options, {
-    apply: leader => leader.raft.removePeer(id, { signal: options.signal }),
+  return await change(vault, { kind: 'remove', id }, options, removal(id, options));
+}
+
+/** Finishes the removal of a member that someone else has removed already, and reports it as `removeNode` does. */
+export async function confirmRemoval(
+  vault: VaultClient,
+  { id, voter }: { readonly id: string; readonly voter: boolean },
+  options: MembershipOptions,
+): Promise<MembershipResult> {
+  const leader = await raftLeader(vault, 'removeNode', options);
+  const removed = { id, voter, leader: false, healthy: false };
+  const plan = await settledPlan(leader, { kind: 'remove', id }, options, [removed]);
+  const nextSteps = await untilApplied(vault, leader, plan, options, removal(id, options));
+  return { plan, table: describePlan(plan), changed: true, nextSteps };
+}
+
+function removal(id: string, { signal }: MembershipOptions): ChangeHandlers {
+  return {
+    apply: leader => leader.raft.removePeer(id, { signal }),
     done: configuration => configuration.servers.every(server => server.node_id !== id),
-    nextSteps: [
+    nextSteps: () => [
       `stop the server ${id} and wipe its data directory. Vault from 1.19 seals a removed node; a removed node of OpenBao does not notice, serves reads from stale data and says that it has joined`,
     ],
-  });
+  };
 }
 
 /**
  * Promotes a non-voter to a voter, and returns when the change has taken effect. Requires OpenBao 2.2 or
- * later.
+ * later. `nextSteps` names the node if it is older than the leader.
  *
  * Wire: `POST /sys/storage/raft/promote`, and the reads of {@link removeNode}. Token: update, and read for
  * the reads. Retried: the change only if nothing was sent.
@@ -70,7 +88,7 @@ export async function promoteNode(
   return await change(vault, { kind: 'promote', id }, options, {
     apply: leader => leader.raft.promote(id, { signal: options.signal }),
     done: configuration => configuration.servers.some(server => server.node_id === id && server.voter),
-    nextSteps: [],
+    nextSteps: state => olderMemberSteps(id, state),
   });
 }
 
@@ -89,14 +107,14 @@ export async function demoteNode(
   return await change(vault, { kind: 'demote', id }, options, {
     apply: leader => leader.raft.demote(id, { signal: options.signal }),
     done: configuration => configuration.servers.some(server => server.node_id === id && !server.voter),
-    nextSteps: [],
+    nextSteps: () => [],
   });
 }
 
 interface ChangeHandlers {
   readonly apply: (leader: VaultClient) => Promise<void>;
   readonly done: (configuration: RaftConfiguration) => boolean;
-  readonly nextSteps: readonly string[];
+  readonly nextSteps: (state: AutopilotState | undefined) => readonly string[];
 }
 
 async function change(
@@ -114,9 +132,9 @@ async function applyChange(
   vault: VaultClient,
   requested: MembershipChange,
   options: MembershipOptions,
-  { apply, done, nextSteps }: ChangeHandlers,
+  handlers: ChangeHandlers,
 ): Promise<MembershipResult> {
-  const { signal, timeoutMs = 120_000, planOnly = false, stepDown = false } = options;
+  const { planOnly = false, stepDown = false } = options;
   const report = stepReporter(changeSteps, requested.id, options.onProgress);
   report('plan');
   let leader = await raftLeader(vault, `${requested.kind}Node`, options);
@@ -138,19 +156,27 @@ async function applyChange(
   }
   if (plan.refusals.length > 0) throw new QuorumAtRiskError(plan);
   report('change');
-  await apply(leader);
+  await handlers.apply(leader);
+  const nextSteps = await untilApplied(vault, leader, plan, options, handlers);
+  return { plan, table, changed: true, nextSteps };
+}
+
+/** Waits until the raft configuration and autopilot show the change, and returns the next steps. */
+async function untilApplied(
+  vault: VaultClient,
+  leader: VaultClient,
+  { change: requested, before }: MembershipPlan,
+  { signal, timeoutMs = 120_000, onProgress }: MembershipOptions,
+  { done, nextSteps }: ChangeHandlers,
+): Promise<readonly string[]> {
+  const report = stepReporter(changeSteps, requested.id, onProgress);
   const read =
-    requested.kind === 'remove'
-      ? removalCheck(requested.id, plan.before.voters.includes(requested.id))
-      : readOnce;
-  await pollUntil(
-    pollLeader(vault, leader, async (current, call) => {
-      const { configuration, state, pending } = await read(current, call);
-      return (
-        !pending && done(configuration) && (state === undefined || hasSameVoters(configuration, state.voters))
-      );
-    }),
-    settled => settled === true,
+    requested.kind === 'remove' ? removalCheck(requested.id, before.voters.includes(requested.id)) : readOnce;
+  const isApplied = ({ configuration, state, pending }: MembershipStatus): boolean =>
+    !pending && done(configuration) && (state === undefined || hasSameVoters(configuration, state.voters));
+  const last = await pollUntil(
+    pollLeader(vault, leader, read),
+    status => status !== undefined && isApplied(status),
     {
       clock: vault.clock,
       where: `${requested.kind} ${requested.id}`,
@@ -162,7 +188,7 @@ async function applyChange(
     },
   );
   report('finished');
-  return { plan, table, changed: true, nextSteps };
+  return nextSteps(last?.state);
 }
 
 async function readOnce({ raft }: VaultClient, call: CallOptions): Promise<MembershipStatus> {

@@ -8,6 +8,7 @@ import { isShamir } from '../../cluster/seal-type.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
+import { isBlocked } from '../../http/errors/intermediary.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import type { RaftJoinRequest, RaftServer } from '../../raft/routes.ts';
 import { withReusableShares } from '../../seal/shares/reusable-shares.ts';
@@ -15,6 +16,8 @@ import type { ShareSource } from '../../seal/shares/share-source.ts';
 import { type UnsealProgress, unsealOnce } from '../../seal/unseal-node.ts';
 import type { SealStatus } from '../../sys/routes.ts';
 import { expectMemberDown, expectOwnChallenge } from './check-node-id.ts';
+import { checkVersion } from './check-version.ts';
+import { configurationAdvice, maxExplainedFailures } from './join-failure.ts';
 import { JoinTracker } from './join-tracker.ts';
 
 export interface JoinPlan {
@@ -30,7 +33,10 @@ export interface JoinPlan {
   readonly leaderApiAddress?: string | undefined;
   /** The key shares of the cluster. They are not needed with auto-unseal. */
   readonly shares?: ShareSource | undefined;
-  /** The TLS settings with which the joining node connects to the member. See {@link RaftJoinRequest}. */
+  /**
+   * The TLS settings with which the joining node connects to the member. See {@link RaftJoinRequest}. A voter
+   * does not need them if the `retry_join` block of its configuration has them.
+   */
   readonly tls?:
     | Pick<
         RaftJoinRequest,
@@ -59,16 +65,21 @@ export interface JoinOptions {
  *
  * The node is not a voter yet when this returns. Autopilot promotes it after it has been stable for a while.
  *
+ * It prints a console warning if the node is older than the leader. It rejects a new voter that is known to be
+ * unable to lead, which is OpenBao before 2.7 under a leader of 2.7 or later.
+ *
  * To detect a duplicate `node_id` before the join, it sends the leader an invalid answer to each member's
  * join challenge, so 400 responses on that path are expected. On OpenBao, with auto-unseal, or if a gateway
  * blocks the path, a duplicate may be found only after the join.
  *
  * Wire: `POST /sys/storage/raft/join`, `PUT /sys/unseal`, `GET /sys/storage/raft/configuration`. To check the
- * `node_id`, unless they are blocked: `POST /sys/storage/raft/bootstrap/answer`, `GET /sys/ha-status`. Token:
- * read on the configuration, for `member`. Retried: until `timeoutMs`.
+ * `node_id`, unless they are blocked: `POST /sys/storage/raft/bootstrap/answer`, `GET /sys/ha-status`. For
+ * an older node, unless they are blocked: `GET /sys/health`, `GET /sys/ha-status`. Token: read on the
+ * configuration, for `member`. Retried: until `timeoutMs`, but only for about 8 s if the node fails every
+ * join request and has another seal than the cluster, or no `leader_ca_cert` for an HTTPS address.
  *
  * @throws {@link InvalidInputError} if the node is found to have the `node_id` of another member before it
- *   joins.
+ *   joins, or if its version cannot lead.
  * @throws {@link VaultError} `CLUSTER_MISMATCH` if the node belongs to another cluster, `SEALED` if the
  *   cluster is sealed, `NOT_CONVERGED` with what is missing or with the member whose address it took, and
  *   what `unsealNode` throws.
@@ -80,6 +91,22 @@ export async function joinNode(
   plan: Omit<JoinPlan, 'member'> & { readonly member: ClientOrSession<VaultClient> },
   options: JoinOptions = {},
 ): Promise<RaftServer> {
+  const { server, nextSteps } = await joinMember(node, plan, options);
+  for (const step of nextSteps) console.warn(`joinNode: ${step}`);
+  return server;
+}
+
+interface Joined {
+  readonly server: RaftServer;
+  readonly nextSteps: readonly string[];
+}
+
+/** Does the work of {@link joinNode}, and returns the next steps instead of printing them. */
+export async function joinMember(
+  node: ClusterNode,
+  plan: Omit<JoinPlan, 'member'> & { readonly member: ClientOrSession<VaultClient> },
+  options: JoinOptions,
+): Promise<Joined> {
   const member = clientOf(plan.member, 'member');
   for (const given of [plan, options]) checkOptions(given, { rejects: ['planOnly'] });
   checkNonVoter(plan, options);
@@ -90,7 +117,7 @@ export async function joinNode(
   );
 }
 
-async function untilListed(node: ClusterNode, plan: JoinPlan, options: JoinOptions): Promise<RaftServer> {
+async function untilListed(node: ClusterNode, plan: JoinPlan, options: JoinOptions): Promise<Joined> {
   const { signal, timeoutMs = 120_000 } = options;
   const address = addressOf(node);
   const first = await leaderAmong(plan.member, { signal, timeoutMs });
@@ -98,6 +125,7 @@ async function untilListed(node: ClusterNode, plan: JoinPlan, options: JoinOptio
   if (!storesInRaft(target)) await expectRaft(first, 'joinNode', { signal });
   const tracker = new JoinTracker(node);
   let problem = '';
+  let explainedFailures = 0;
 
   const listed = await pollUntil(
     // Every request uses the poll's signal, so that no share is submitted after the caller has received an
@@ -106,22 +134,32 @@ async function untilListed(node: ClusterNode, plan: JoinPlan, options: JoinOptio
       const status = await tracker.sealStatus(pollSignal);
       if (storesInRaft(target))
         expectRaftStorage([{ address, status }], 'joinNode', 'Give it a storage "raft" block');
+      tracker.failureAdvice = undefined;
       try {
         // The leader is looked up on each attempt, because it may die while the node is joining.
         const member = await leaderAmong(plan.member, { signal: pollSignal });
         const call = { ...options, signal: pollSignal };
-        if (!(await attemptJoin(node, { ...plan, member }, status, target, tracker, call))) return undefined;
+        const versions = { node: status.version, member: target.version };
+        const { refusal, nextSteps } = await checkVersion(node, member, versions, pollSignal);
+        if (!(await attemptJoin(node, { ...plan, member }, { status, target, refusal }, tracker, call)))
+          return undefined;
         problem = `the cluster's configuration does not list ${node.id}`;
-        return await tracker.find(member, pollSignal);
+        const server = await tracker.find(member, pollSignal);
+        return server && { server, nextSteps };
       } catch (error) {
         if (isHalfJoined(error)) throw new InitHalfDoneError(address, { during: 'join', cause: error });
         if (isVaultError(error, 'SEALED')) throw clusterSealed(address, error);
         if (!isRetryable(error)) throw error;
-        problem = `${address} did not join (${(error as Error).message})${adviceOn(error, address, plan)}`;
-        return undefined;
+        const advice = tracker.failureAdvice;
+        problem = `${address} did not join (${(error as Error).message})`;
+        if (isVaultError(error, 'SERVER_ERROR')) problem += '; its log says why';
+        if (advice !== undefined) problem += `. ${advice}`;
+        explainedFailures = advice === undefined ? 0 : explainedFailures + 1;
+        if (explainedFailures < maxExplainedFailures) return undefined;
+        throw new VaultError('NOT_CONVERGED', `joinNode: ${problem}`, { cause: error });
       }
     },
-    server => server !== undefined,
+    joined => joined !== undefined,
     {
       clock: node.vault.clock,
       where: 'joinNode',
@@ -133,13 +171,7 @@ async function untilListed(node: ClusterNode, plan: JoinPlan, options: JoinOptio
         `${address} did not join; its log says why`,
     },
   );
-  return listed as RaftServer;
-}
-
-function adviceOn(error: unknown, address: string, { tls }: JoinPlan): string {
-  if (!isVaultError(error, 'SERVER_ERROR')) return '';
-  const lacksCaCert = address.startsWith('https:') && tls?.leader_ca_cert === undefined;
-  return `; its log says why${lacksCaCert ? '. If the cluster has a private CA, it needs that as "leader_ca_cert"' : ''}`;
+  return listed as Joined;
 }
 
 /**
@@ -159,6 +191,16 @@ export function checkLeaderCaCert(tls: JoinPlan['tls']): void {
   throw new InvalidInputError('leader_ca_cert', 'must be a PEM string, not a path');
 }
 
+/** What is known when an attempt begins. */
+interface Observed {
+  /** The seal status of the joining node. */
+  readonly status: SealStatus;
+  /** The seal status of a member. */
+  readonly target: SealStatus;
+  /** Why the node's version must not become a voter. */
+  readonly refusal: string | undefined;
+}
+
 /**
  * Makes one attempt to join and unseal the node, as far as needed. Returns true if it is unsealed and belongs
  * to the right cluster.
@@ -166,8 +208,7 @@ export function checkLeaderCaCert(tls: JoinPlan['tls']): void {
 async function attemptJoin(
   node: ClusterNode,
   plan: JoinPlan,
-  status: SealStatus,
-  target: SealStatus,
+  { status, target, refusal }: Observed,
   tracker: JoinTracker,
   options: JoinOptions,
 ): Promise<boolean> {
@@ -183,6 +224,9 @@ async function attemptJoin(
     // Reading the configuration first detects a token that may not read it, before anything is changed.
     const members = await tracker.read(plan.member, signal);
     const listed = members.find(server => server.node_id === node.id);
+    const isNew = listed === undefined || !status.initialized;
+    if (isNew && refusal !== undefined && plan.nonVoter !== true)
+      throw new InvalidInputError('node', refusal);
     if (listed !== undefined && !status.initialized)
       await expectMemberDown(node, listed, plan.member, signal);
     // With auto-unseal, a node that has joined under a member's id stays uninitialized, and fails each further request.
@@ -196,14 +240,23 @@ async function attemptJoin(
       ...(plan.nonVoter === true && { non_voter: true, retry: true }),
     };
     const requestJoin = (): Promise<unknown> => node.vault.raft.join(request, { signal });
-    // Each request with `retry` starts another background join, and OpenBao crashes if two succeed at once.
-    if (tracker.backgroundJoinTo !== request.leader_api_addr) await requestJoin();
+    try {
+      // Each request with `retry` starts another background join, and OpenBao crashes if two succeed at once.
+      if (tracker.backgroundJoinTo !== request.leader_api_addr) await requestJoin();
+    } catch (error) {
+      if (isVaultError(error, 'SERVER_ERROR'))
+        tracker.failureAdvice = configurationAdvice(request, status, target);
+      // A node with `retry_join` fetches a challenge by itself, and then reports that it is initialized. That
+      // challenge may be one for a voter, so a non-voter must not answer it.
+      const canDoWithout = plan.nonVoter !== true && (isRetryable(error) || isBlocked(error));
+      if (!canDoWithout || !(await tracker.sealStatus(signal)).initialized) throw error;
+    }
     if (request.retry === true) tracker.backgroundJoinTo = request.leader_api_addr;
     tracker.joinRequested = true;
     current = await tracker.sealStatus(signal);
     if (!current.initialized) return false;
     // With auto-unseal the node has answered its challenge already.
-    if (current.sealed && isShamir(current) && (listed === undefined || !status.initialized))
+    if (current.sealed && isShamir(current) && isNew)
       await expectOwnChallenge(node, members, plan.member, requestJoin, signal);
   }
   if (current.sealed) {

@@ -37,6 +37,8 @@ export class JoinTracker {
   joinRequested = false;
   /** The address of the member that the node keeps contacting in the background, if it was told to. */
   backgroundJoinTo: string | undefined;
+  /** Set if the node failed the join request of the current attempt, and its configuration explains that. */
+  failureAdvice: string | undefined;
   #status: SealStatus | undefined;
   #listed: RaftServer | undefined;
   #before: readonly RaftServer[] | undefined;

@@ -3,8 +3,10 @@ import type { ClusterNode } from '../../cluster/cluster-node.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
+import type { RaftServer } from '../../raft/routes.ts';
 import { addMember, checkMisplacedOptions, expectMember, withNewNode } from './add-node.ts';
-import { removeNode } from './change-member.ts';
+import { confirmRemoval, removeNode } from './change-member.ts';
+import { previewVersion } from './check-version.ts';
 import type { JoinPlan } from './join-node.ts';
 import { expectAllNodes, leaderRefusal } from './leader-refusals.ts';
 import type { MembershipOptions, MembershipResult } from './membership-options.ts';
@@ -19,8 +21,11 @@ import { settledPlan } from './settled-plan.ts';
  * Replaces a dead or running node with a new one. The new node joins first, so that the failure tolerance
  * never drops. The cluster keeps accepting writes meanwhile.
  *
+ * It also succeeds if the old member is removed by someone else during the call. The servers do that when the
+ * new node has the old one's raft address. `nextSteps` names the new node if it is older than the leader.
+ *
  * @throws what `addNode` and {@link removeNode} throw. After a failure, the new node may already be a member,
- *   and the same call continues from there. If the old node has been removed as well, the call throws,
+ *   and the same call continues from there. If the old node was removed before the call, it throws,
  *   because that cannot be distinguished from a mistyped `oldId`.
  *
  * @example
@@ -42,12 +47,18 @@ import { settledPlan } from './settled-plan.ts';
  */
 export async function replaceNode(
   vault: ClientOrSession<VaultClient>,
-  change: { readonly oldId: string; readonly node: ClusterNode; readonly join: Omit<JoinPlan, 'member'> },
+  change: {
+    readonly oldId: string;
+    readonly node: ClusterNode;
+    readonly join: Omit<JoinPlan, 'member'>;
+    /** The same as the option `stepDown`, which takes precedence. */
+    readonly stepDown?: boolean | undefined;
+  },
   options: MembershipOptions = {},
 ): Promise<MembershipResult> {
   const client = clientOf(vault);
   const { oldId, node, join } = change;
-  const { onProgress } = options;
+  const { onProgress, signal, stepDown = change.stepDown } = options;
   checkOptions(change, { argument: 'change', misplaced: ['planOnly'] });
   checkMisplacedOptions(node, join, options);
   if (oldId === node.id) {
@@ -57,25 +68,31 @@ export async function replaceNode(
     );
   }
   const all = withNewNode(client, node);
-  const plan = await resumable(`replaceNode ${oldId}`, async () => {
+  const { old, version, plan } = await resumable(`replaceNode ${oldId}`, async () => {
     const leader = await raftLeader(all, 'replaceNode', options);
-    await expectOldMember(leader, change, options);
+    const old = await expectOldMember(leader, change, options);
+    // A node that has joined already is checked too, because it would take the place of one that can lead.
+    const version = await previewVersion(node, leader, signal);
+    if (version.refusal !== undefined && join.nonVoter !== true)
+      throw new InvalidInputError('node', version.refusal);
     // The removal is planned before the new node is added, so that an unsafe replacement changes nothing.
     const voter = { id: node.id, voter: true, leader: false, healthy: true };
-    return await settledPlan(leader, { kind: 'remove', id: oldId }, options, [voter]);
+    return { old, version, plan: await settledPlan(leader, { kind: 'remove', id: oldId }, options, [voter]) };
   });
-  if (plan.leader && options.stepDown !== true)
+  if (plan.leader && stepDown !== true)
     throw new QuorumAtRiskError({ ...plan, refusals: [leaderRefusal(oldId)] });
   if (plan.refusals.length > 0) throw new QuorumAtRiskError(plan);
   if (plan.leader) expectAllNodes(client, oldId);
-  if (options.planOnly) return { plan, table: describePlan(plan), changed: false, nextSteps: [] };
+  if (options.planOnly)
+    return { plan, table: describePlan(plan), changed: false, nextSteps: version.nextSteps };
   const nextSteps = await addMember(all, node, join, {
     ...options,
     onProgress: partOfReplacement('add', onProgress),
   });
   try {
-    const removed = await removeNode(all, oldId, {
+    const removed = await removeOldMember(all, old, {
       ...options,
+      stepDown,
       onProgress: partOfReplacement('remove', onProgress),
     });
     return { ...removed, nextSteps: [...nextSteps, ...removed.nextSteps] };
@@ -90,18 +107,41 @@ export async function replaceNode(
   }
 }
 
+/** Removes the old member, unless the servers, autopilot or another operator have done so since the call began. */
+async function removeOldMember(
+  vault: VaultClient,
+  { node_id: id, voter, address }: RaftServer,
+  options: MembershipOptions,
+): Promise<MembershipResult> {
+  try {
+    return await removeNode(vault, id, options);
+  } catch (error) {
+    // A removal rejects its id only if the leader does not list that member.
+    if (!(error instanceof InvalidInputError && error.where === 'id')) throw error;
+  }
+  return await resumable(`replaceNode ${id}`, async () => {
+    const removed = await confirmRemoval(vault, { id, voter }, options);
+    const leader = await raftLeader(vault, 'replaceNode', options);
+    const { servers } = await leader.raft.configuration({ signal: options.signal });
+    // If a member has the old address now, the advice to wipe the old server would destroy that member.
+    return servers.some(server => server.address === address) ? { ...removed, nextSteps: [] } : removed;
+  });
+}
+
 async function expectOldMember(
   leader: VaultClient,
   { oldId, node }: { readonly oldId: string; readonly node: ClusterNode },
   { signal }: MembershipOptions,
-): Promise<void> {
-  const ids = (await leader.raft.configuration({ signal })).servers.map(server => server.node_id);
-  if (ids.includes(oldId)) {
+): Promise<RaftServer> {
+  const { servers } = await leader.raft.configuration({ signal });
+  const ids = servers.map(server => server.node_id);
+  const old = servers.find(server => server.node_id === oldId);
+  if (old !== undefined) {
     if (ids.includes(node.id)) await expectMember(node, { signal });
-    return;
+    return old;
   }
   const done = ids.includes(node.id)
-    ? `. ${node.id} is a member: if ${oldId} was the id of the old node, it has been replaced, and all that is left is to stop it and wipe its data directory`
+    ? `. ${node.id} is a member: if ${oldId} was the id of the old node, it has been replaced, and all that is left is to stop it and wipe its data directory, unless ${node.id} now runs in its place`
     : '';
   throw new InvalidInputError('oldId', `there is no member ${oldId}; there are ${ids.join(', ')}${done}`);
 }

@@ -2,6 +2,7 @@ import type { VaultClient } from '../../../client.ts';
 import { addressOf, type ClusterNode } from '../../../cluster/cluster-node.ts';
 import type { RaftConfiguration } from '../../../raft/routes.ts';
 import type { SealStatus } from '../../../sys/routes.ts';
+import { previewVersion } from '../../members/check-version.ts';
 import type { BootstrapRun } from '../bootstrap-run.ts';
 import { compareFields, flag } from './compare-fields.ts';
 
@@ -27,7 +28,12 @@ export async function compareMembers(
       ledger.planOnly &&
       !ledger.isNewCluster &&
       (await findObstacle(run, vault, node, status, server?.voter));
+    const version =
+      ledger.planOnly && configuration ? await previewVersion(node, vault, run.call.signal) : undefined;
+    const refusal = server === undefined || !status.initialized ? version?.refusal : undefined;
+    if (refusal === undefined) ledger.notes.push(...(version?.nextSteps ?? []));
     if (obstacle) ledger.addFatalConflict(subject, {}, `${addressOf(node)} ${obstacle}`);
+    else if (refusal !== undefined) ledger.addFatalConflict(subject, {}, refusal);
     else if (!status.initialized || (run.hasRaft && server === undefined)) {
       ledger.record({ action: 'create', ...subject, fields: { address: { to: addressOf(node) } } });
     } else {

@@ -1,0 +1,102 @@
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { VaultClient } from '../../../src/client.ts';
+import type { ClusterNode } from '../../../src/cluster/cluster-node.ts';
+import { addNode } from '../../../src/lifecycle/members/add-node.ts';
+import { joinNode } from '../../../src/lifecycle/members/join-node.ts';
+import { replaceNode } from '../../../src/lifecycle/members/replace-node.ts';
+import {
+  createCertificateAuthority,
+  initAndUnseal,
+  selectedFlavors,
+  serverAvailable,
+  startCluster,
+} from '../../servers/index.ts';
+import { describeOnServer, describeOnServers, showLogsIfThisTestFails } from '../../servers/vitest/index.ts';
+import { failure } from '../../support/failure.ts';
+
+describeOnServers('a new node of a cluster with a private CA', flavor => {
+  it('joins with the CA of its retry_join, and fails within seconds without any CA', async () => {
+    const authority = createCertificateAuthority();
+    const folder = mkdtempSync(join(tmpdir(), 'join-node-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const caFile = join(folder, 'ca.pem');
+    writeFileSync(caFile, authority.caPem);
+    await using cluster = await startCluster({
+      flavor: flavor.id,
+      nodes: 3,
+      tls: authority,
+      extraStorage: ({ id }, [first]) =>
+        id === 'node2'
+          ? `retry_join {\n leader_api_addr = "${first?.address}"\n leader_ca_cert_file = "${caFile}"\n}`
+          : '',
+    });
+    showLogsIfThisTestFails(cluster);
+    const { keys: shares, rootToken: token } = await initAndUnseal({ ...cluster, nodes: [cluster.first] });
+    const named = (id: string): ClusterNode => ({
+      id,
+      vault: new VaultClient({ address: cluster.node(id).address, tls: { ca: authority.caPem } }),
+    });
+    const plan = { member: named('node1').vault.withToken(token), shares };
+    expect(await joinNode(named('node2'), plan, { timeoutMs: 20_000 })).toMatchObject({ node_id: 'node2' });
+
+    const startedMs = performance.now();
+    expect((await failure(joinNode(named('node3'), plan))).message).toContain('leader_ca_cert');
+    expect(performance.now() - startedMs).toBeLessThan(40_000);
+  }, 180_000);
+});
+
+describeOnServers('a node that returns empty at its old address', flavor => {
+  it('replaces its old member, and no next step says to wipe it', async () => {
+    await using cluster = await startCluster({ flavor: flavor.id, nodes: 3 });
+    showLogsIfThisTestFails(cluster);
+    const { keys: shares, rootToken: token } = await initAndUnseal(cluster);
+    const nodes = cluster.nodes.map(({ address }) => address);
+    const vault = new VaultClient({ address: cluster.first.address, nodes, token });
+    await vault.raft.autopilot.configure({ server_stabilization_time: '1s' });
+    const { servers } = await vault.raft.configuration();
+    const lost = cluster.node(servers.find(server => !server.leader)?.node_id ?? '');
+    await lost.kill();
+    rmSync(lost.dataDir, { recursive: true });
+    mkdirSync(lost.dataDir);
+    const config = readFileSync(lost.configPath, 'utf8');
+    writeFileSync(lost.configPath, config.replace(/node_id = ".*"/, 'node_id = "rebuilt"'));
+    await lost.start();
+
+    const node = { id: 'rebuilt', vault: new VaultClient({ address: lost.address }) };
+    const { plan, nextSteps } = await replaceNode(vault, { oldId: lost.id, node, join: { shares } });
+    expect(plan.after.voters).toHaveLength(3);
+    expect(plan.after.voters).toContain('rebuilt');
+    expect(nextSteps).toEqual([]);
+  }, 120_000);
+});
+
+for (const [older, newer] of [
+  ['openbao-2.6.2', 'openbao-2.7.2'],
+  ['vault-1.21.4', 'vault-2.0.1'],
+] as const) {
+  if (!selectedFlavors().includes(newer) || !serverAvailable(older).ok) continue;
+  describeOnServer(newer, `a new node of ${older}`, ({ product }) => {
+    it(product === 'openbao' ? 'is rejected' : 'joins with a warning', async () => {
+      await using cluster = await startCluster({ flavor: newer, nodes: 2 });
+      showLogsIfThisTestFails(cluster);
+      const second = cluster.node('node2');
+      second.install(older);
+      await second.restart();
+      const { keys: shares, rootToken: token } = await initAndUnseal({ ...cluster, nodes: [cluster.first] });
+      const vault = new VaultClient({ address: cluster.first.address, token });
+      await vault.raft.autopilot.configure({ server_stabilization_time: '1s' });
+      const node = { id: second.id, vault: new VaultClient({ address: second.address }) };
+      using warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+      if (product === 'openbao') {
+        expect((await failure(addNode(vault, node, { shares }))).message).toMatch(/2\.6\.2.*2\.7\.2/);
+        expect((await node.vault.sys.sealStatus()).initialized).toBe(false);
+      } else {
+        await addNode(vault, node, { shares });
+        expect(warn.mock.calls).toEqual([[expect.stringMatching(/upgrade node2 .*1\.21\.4.*2\.0\.1/)]]);
+      }
+    }, 120_000);
+  });
+}

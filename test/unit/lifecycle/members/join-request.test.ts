@@ -1,0 +1,81 @@
+import { describe, expect, it } from 'vitest';
+import { VaultClient } from '../../../../src/client.ts';
+import { fetchTransport } from '../../../../src/http/fetch-transport.ts';
+import type { Transport } from '../../../../src/http/transport.ts';
+import { type JoinPlan, joinNode } from '../../../../src/lifecycle/members/join-node.ts';
+import { createFakeCluster, type FakeFlavor } from '../../../../src/testing/index.ts';
+import { failure } from '../../../support/failure.ts';
+import { movingClock } from '../../../support/moving-clock.ts';
+
+/** The fake has no TLS, so for `failingMs` the transport responds as a node that does not trust the leader. */
+function withFailingJoin(failingMs: number, flavor: FakeFlavor = 'openbao-2.7') {
+  const fake = createFakeCluster({ flavor, nodes: 1 });
+  const { rootToken: token, keys: shares } = fake.initAndUnseal();
+  const { id, url: address } = fake.add();
+  const leader = fake.node('node1').url;
+  const startedMs = fake.clock.now();
+  const elapsedMs = (): number => fake.clock.now() - startedMs;
+  const errors = ['failed to join raft cluster: failed to get raft challenge'];
+  const transport: Transport = request => {
+    if (!request.path.endsWith('raft/join')) return fake.transport(request);
+    if (elapsedMs() < failingMs)
+      return fetchTransport(async () => Response.json({ errors }, { status: 500 }))(request);
+    return fake.transport({ ...request, body: JSON.stringify({ leader_api_addr: leader }) });
+  };
+  const options = { transport, clock: movingClock(fake) };
+  const member = new VaultClient({ ...options, address: leader, token });
+  const node = { id, vault: new VaultClient({ ...options, address }) };
+  return {
+    fake,
+    elapsedMs,
+    join: (plan: Partial<JoinPlan> = {}) => joinNode(node, { member, shares, ...plan }),
+    retryJoin: () =>
+      new VaultClient({ address, transport: fake.transport }).raft.join({ leader_api_addr: leader }),
+  };
+}
+
+const overTls = { leaderApiAddress: 'https://127.0.0.1:8200' };
+const overHttp = { leaderApiAddress: 'http://127.0.0.1:8200' };
+
+describe('joinNode, when its join request fails,', () => {
+  it.each(['openbao-2.7', 'vault-2.0'] as const)(
+    'gives the shares to a node of %s that has fetched its own challenge',
+    async flavor => {
+      const { join, retryJoin } = withFailingJoin(Number.POSITIVE_INFINITY, flavor);
+      await retryJoin();
+      expect(await join()).toMatchObject({ node_id: 'node2' });
+    },
+  );
+
+  it('does not complete a challenge that would make a non-voter a voter', async () => {
+    const { join, retryJoin } = withFailingJoin(Number.POSITIVE_INFINITY);
+    await retryJoin();
+    expect((await failure(join({ nonVoter: true }))).code).toBe('NOT_CONVERGED');
+  });
+
+  it('names the missing CA within seconds', async () => {
+    const { join, elapsedMs } = withFailingJoin(Number.POSITIVE_INFINITY);
+    const error = await failure(join(overTls));
+    expect(error).toMatchObject({
+      code: 'NOT_CONVERGED',
+      message: expect.stringContaining('leader_ca_cert'),
+    });
+    expect(elapsedMs()).toBeLessThan(12_000);
+  });
+
+  it('names a different seal within seconds', async () => {
+    const { fake, join, elapsedMs } = withFailingJoin(0);
+    fake.restart('node2', { seal: { type: 'transit', key: 'unseal' } });
+    const error = await failure(join(overHttp));
+    expect(error).toMatchObject({ code: 'NOT_CONVERGED', message: expect.stringMatching(/transit.*shamir/) });
+    expect(elapsedMs()).toBeLessThan(12_000);
+  });
+
+  it.each([
+    ['3 s without a CA', 3000, overTls],
+    ['a minute with a CA', 60_000, { ...overTls, tls: { leader_ca_cert: '-----BEGIN CERTIFICATE-----' } }],
+    ['a minute without TLS', 60_000, overHttp],
+  ])('outlasts a network outage of %s', async (_, failingMs, plan) => {
+    expect(await withFailingJoin(failingMs).join(plan)).toMatchObject({ node_id: 'node2' });
+  });
+});

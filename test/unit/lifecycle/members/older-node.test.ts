@@ -1,0 +1,137 @@
+import { describe, expect, it, vi } from 'vitest';
+import { VaultClient } from '../../../../src/client.ts';
+import { fetchTransport } from '../../../../src/http/fetch-transport.ts';
+import type { Transport } from '../../../../src/http/transport.ts';
+import { bootstrapCluster } from '../../../../src/lifecycle/bootstrap/bootstrap-cluster.ts';
+import { addNode } from '../../../../src/lifecycle/members/add-node.ts';
+import { promoteNode } from '../../../../src/lifecycle/members/change-member.ts';
+import { joinNode } from '../../../../src/lifecycle/members/join-node.ts';
+import { replaceNode } from '../../../../src/lifecycle/members/replace-node.ts';
+import { unsealNode } from '../../../../src/seal/unseal-node.ts';
+import { createFakeCluster, type FakeFlavor } from '../../../../src/testing/index.ts';
+import { failure } from '../../../support/failure.ts';
+import { movingClock } from '../../../support/moving-clock.ts';
+
+/** Three members of one version, led by node1, and an empty node4 of another. `blocked` paths are denied. */
+function withNewNode(flavor: FakeFlavor, ofNewNode: FakeFlavor, blocked?: RegExp) {
+  const fake = createFakeCluster({ flavor, nodes: 3 });
+  const { rootToken: token, keys: shares } = fake.initAndUnseal();
+  fake.restart(fake.add().id, { flavor: ofNewNode });
+  const deny = fetchTransport(async () => Response.json({ errors: ['permission denied'] }, { status: 403 }));
+  const transport: Transport = request => (blocked?.test(request.path) ? deny : fake.transport)(request);
+  const options = { transport, clock: movingClock(fake) };
+  const nodeOf = (id: string) => ({ id, vault: new VaultClient({ ...options, address: fake.node(id).url }) });
+  const at = (id: string): VaultClient => nodeOf(id).vault.withToken(token);
+  const bootstrap = (planOnly: boolean) =>
+    bootstrapCluster(
+      fake.nodes.map(({ id }) => nodeOf(id)),
+      { init: { secret_shares: 5, secret_threshold: 3 }, onKeys: () => {} },
+      { shares, token, planOnly },
+    );
+  const install = async (id: string, other: FakeFlavor): Promise<void> => {
+    fake.restart(id, { flavor: other });
+    await unsealNode(at(id), shares);
+  };
+  return {
+    fake,
+    at,
+    nodeOf,
+    bootstrap,
+    install,
+    vault: at('node1'),
+    node: nodeOf('node4'),
+    join: { shares },
+  };
+}
+
+type Setup = ReturnType<typeof withNewNode>;
+
+/** Each returns the next steps of its report. */
+const calls = {
+  joinNode: ({ vault, node, join }) => joinNode(node, { ...join, member: vault }).then(() => []),
+  addNode: ({ vault, node, join }) => addNode(vault, node, join).then(() => []),
+  replaceNode: async ({ vault, node, join }) =>
+    (await replaceNode(vault, { oldId: 'node3', node, join })).nextSteps,
+  bootstrapCluster: async ({ bootstrap }) => (await bootstrap(false)).nextSteps,
+} satisfies Record<string, (setup: Setup) => Promise<readonly string[]>>;
+
+/** Returns the next steps and console warnings that are about a version. */
+async function upgradeSteps(call: () => Promise<readonly string[]>): Promise<string[]> {
+  using warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+  return [...(await call()), ...warn.mock.calls.flat()].filter(step => step.includes('upgrade node'));
+}
+
+const cannotLead = expect.stringMatching(/node4 .*2\.6\.\d.*2\.7\.\d.*never become the active node/);
+
+describe.each(Object.entries(calls))('%s', (_, call) => {
+  it('rejects OpenBao 2.6 under a leader of 2.7 before the node requests to join', async () => {
+    const setup = withNewNode('openbao-2.7', 'openbao-2.6');
+    expect(await failure(call(setup))).toMatchObject({ code: 'INVALID_INPUT', message: cannotLead });
+    expect((await setup.node.vault.sys.sealStatus()).initialized).toBe(false);
+    expect((await setup.vault.raft.configuration()).servers).toHaveLength(3);
+  });
+
+  it('joins Vault 1.21 under a leader of 2.0, and says once to upgrade it', async () => {
+    expect(await upgradeSteps(() => call(withNewNode('vault-2.0', 'vault-1.21')))).toEqual([
+      expect.stringMatching(/upgrade node4 .*1\.21\.\d.*2\.0\.\d/),
+    ]);
+  });
+
+  it.each(['openbao-2.6', 'openbao-2.7'] as const)('says nothing about %s under 2.6', async flavor => {
+    expect(await upgradeSteps(() => call(withNewNode('openbao-2.6', flavor)))).toEqual([]);
+  });
+});
+
+describe('OpenBao 2.6 under a leader of 2.7', () => {
+  it('is reported by the dry runs', async () => {
+    const { vault, node, join, bootstrap } = withNewNode('openbao-2.7', 'openbao-2.6');
+    expect((await addNode(vault, node, join, { planOnly: true })).plan.refusals).toEqual([cannotLead]);
+    const replacing = replaceNode(vault, { oldId: 'node3', node, join }, { planOnly: true });
+    expect(await failure(replacing)).toMatchObject({ code: 'INVALID_INPUT', message: cannotLead });
+    expect((await bootstrap(true)).conflicts).toMatchObject([{ stopsRun: true, message: cannotLead }]);
+  });
+
+  it('is rejected through a standby too', async () => {
+    const setup = withNewNode('openbao-2.7', 'openbao-2.6');
+    const error = await failure(calls.joinNode({ ...setup, vault: setup.at('node2') }));
+    expect(error.message).toEqual(cannotLead);
+  });
+
+  it('joins with a warning if the requests that identify the leader are blocked', async () => {
+    const setup = withNewNode('openbao-2.7', 'openbao-2.6', /sys\/(health|ha-status)/);
+    expect(await upgradeSteps(() => calls.joinNode(setup))).toHaveLength(1);
+  });
+
+  it('joins as a permanent non-voter with a warning, which promoteNode repeats', async () => {
+    const { vault, node, join } = withNewNode('openbao-2.7', 'openbao-2.6');
+    const add = () => addNode(vault, node, { ...join, nonVoter: true }).then(() => []);
+    expect(await upgradeSteps(add)).toHaveLength(1);
+    expect(await upgradeSteps(async () => (await promoteNode(vault, 'node4')).nextSteps)).toHaveLength(1);
+  });
+
+  it('is unsealed with a warning if it is a member already, but replaces no other member', async () => {
+    const setup = withNewNode('openbao-2.7', 'openbao-2.7');
+    await calls.addNode(setup);
+    setup.fake.restart('node4', { flavor: 'openbao-2.6' });
+    expect(await upgradeSteps(() => calls.joinNode(setup))).toHaveLength(1);
+    expect((await failure(calls.replaceNode(setup))).message).toEqual(cannotLead);
+  });
+});
+
+it('a node of the old version joins through an upgraded standby while the old version leads', async () => {
+  const setup = withNewNode('openbao-2.6', 'openbao-2.6');
+  await setup.install('node2', 'openbao-2.7');
+  setup.fake.clock.advance(10_000);
+  expect(await upgradeSteps(() => calls.joinNode({ ...setup, vault: setup.at('node2') }))).toEqual([]);
+});
+
+it('the dry run of addNode names an older Vault, and does not need the new node to run', async () => {
+  const { fake, vault, node, join } = withNewNode('vault-2.0', 'vault-1.21');
+  const dryRun = () => addNode(vault, node, join, { planOnly: true });
+  expect(await dryRun()).toMatchObject({
+    plan: { refusals: [] },
+    nextSteps: [expect.stringMatching(/1\.21/)],
+  });
+  fake.kill('node4');
+  expect(await dryRun()).toMatchObject({ plan: { refusals: [] }, nextSteps: [] });
+});
