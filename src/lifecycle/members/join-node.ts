@@ -8,7 +8,6 @@ import { isShamir } from '../../cluster/seal-type.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
-import { isBlocked } from '../../http/errors/intermediary.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import type { RaftJoinRequest, RaftServer } from '../../raft/routes.ts';
 import { withReusableShares } from '../../seal/shares/reusable-shares.ts';
@@ -19,6 +18,7 @@ import { expectMemberDown, expectOwnChallenge } from './check-node-id.ts';
 import { checkVersion } from './check-version.ts';
 import { configurationAdvice, maxExplainedFailures } from './join-failure.ts';
 import { JoinTracker } from './join-tracker.ts';
+import { requestChallenge } from './request-challenge.ts';
 
 export interface JoinPlan {
   /**
@@ -239,18 +239,13 @@ async function attemptJoin(
       // OpenBao keeps `non_voter` only if `retry` is set too.
       ...(plan.nonVoter === true && { non_voter: true, retry: true }),
     };
-    const requestJoin = (): Promise<unknown> => node.vault.raft.join(request, { signal });
-    try {
-      // Each request with `retry` starts another background join, and OpenBao crashes if two succeed at once.
-      if (tracker.backgroundJoinTo !== request.leader_api_addr) await requestJoin();
-    } catch (error) {
+    const onFailure = (error: unknown): void => {
       if (isVaultError(error, 'SERVER_ERROR'))
         tracker.failureAdvice = configurationAdvice(request, status, target);
-      // A node with `retry_join` fetches a challenge by itself, and then reports that it is initialized. That
-      // challenge may be one for a voter, so a non-voter must not answer it.
-      const canDoWithout = plan.nonVoter !== true && (isRetryable(error) || isBlocked(error));
-      if (!canDoWithout || !(await tracker.sealStatus(signal)).initialized) throw error;
-    }
+    };
+    const requestJoin = (): Promise<void> => requestChallenge(node, request, onFailure, signal);
+    // Each request with `retry` starts another background join, and OpenBao crashes if two succeed at once.
+    if (tracker.backgroundJoinTo !== request.leader_api_addr) await requestJoin();
     if (request.retry === true) tracker.backgroundJoinTo = request.leader_api_addr;
     tracker.joinRequested = true;
     current = await tracker.sealStatus(signal);

@@ -8,7 +8,7 @@ import { failure } from '../../../support/failure.ts';
 import { movingClock } from '../../../support/moving-clock.ts';
 
 /** The fake has no TLS, so for `failingMs` the transport responds as a node that does not trust the leader. */
-function withFailingJoin(failingMs: number, flavor: FakeFlavor = 'openbao-2.7') {
+function withFailingJoin(failingMs: number, flavor: FakeFlavor = 'openbao-2.7', copiedId?: string) {
   const fake = createFakeCluster({ flavor, nodes: 1 });
   const { rootToken: token, keys: shares } = fake.initAndUnseal();
   const { id, url: address } = fake.add();
@@ -16,7 +16,18 @@ function withFailingJoin(failingMs: number, flavor: FakeFlavor = 'openbao-2.7') 
   const startedMs = fake.clock.now();
   const elapsedMs = (): number => fake.clock.now() - startedMs;
   const errors = ['failed to join raft cluster: failed to get raft challenge'];
+  let discardedMs = 0;
   const transport: Transport = request => {
+    // Vault's `retry_join` fetches a new challenge every 2 s, which a wrong answer discards.
+    if (
+      request.path.endsWith('bootstrap/answer') &&
+      JSON.parse(String(request.body)).server_id === copiedId
+    ) {
+      const isPending = Math.floor(elapsedMs() / 2000) > Math.floor(discardedMs / 2000);
+      discardedMs = elapsedMs();
+      const message = isPending ? 'invalid answer given' : 'no expected answer for the server id provided';
+      return fetchTransport(async () => Response.json({ errors: [message] }, { status: 400 }))(request);
+    }
     if (!request.path.endsWith('raft/join')) return fake.transport(request);
     if (elapsedMs() < failingMs)
       return fetchTransport(async () => Response.json({ errors }, { status: 500 }))(request);
@@ -46,6 +57,12 @@ describe('joinNode, when its join request fails,', () => {
       expect(await join()).toMatchObject({ node_id: 'node2' });
     },
   );
+
+  it('rejects a Vault node whose retry_join uses the node_id of a member', async () => {
+    const { join, retryJoin } = withFailingJoin(Number.POSITIVE_INFINITY, 'vault-2.0', 'node1');
+    await retryJoin();
+    expect((await failure(join())).message).toContain('asks to join with the node_id of the member node1');
+  });
 
   it('does not complete a challenge that would make a non-voter a voter', async () => {
     const { join, retryJoin } = withFailingJoin(Number.POSITIVE_INFINITY);
