@@ -113,7 +113,8 @@ export function stepDown(world: World, active: FakeNode): void {
   group.state.activeId = undefined;
   group.state.leaseEndsMs = undefined;
   group.state.electionAtMs = now + world.timing.stepDownMs;
-  for (const node of world.nodes) if (node.group === group) node.state.knows = undefined;
+  // The standbys keep redirecting to this node until the election has ended.
+  active.state.knows = undefined;
   reloadNamespaces(active);
   world.onEvent({ atMs: now, kind: 'stepped-down', node: active.id });
 }

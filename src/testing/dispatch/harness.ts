@@ -235,7 +235,9 @@ export class Harness implements World {
       let { outcome, lateMs } = served;
       while (outcome.kind === 'wait') {
         await (outcome.ready ?? this.clock.nextChange(outcome.untilMs, leave.signal));
-        ({ outcome, lateMs } = this.#serve({ node, wire, request, strike }));
+        const resumed = outcome.resume?.();
+        if (resumed) outcome = resumed;
+        else ({ outcome, lateMs } = this.#serve({ node, wire, request, strike }));
       }
       if (lateMs > 0) await this.clock.sleep(this.clock.now() + lateMs, leave.signal);
       return finished(request, strike, outcome);

@@ -30,8 +30,9 @@ import { namespaceRefusal } from './namespace-error.ts';
 import { countRequest } from './rate-limit.ts';
 import { runEndpoint } from './run-endpoint.ts';
 import { sealedReply } from './sealed-reply.ts';
-import { serveOnStandby } from './serve-on-standby.ts';
+import { answersHere, serveOnStandby } from './serve-on-standby.ts';
 import { serveRaw } from './serve-raw.ts';
+import { stallForwarding } from './stall-forwarding.ts';
 import { waitForCluster, waitForLines } from './wait-for-cluster.ts';
 import { isEmpty, isSnapshotPath, writeAnswer } from './write-response.ts';
 
@@ -112,8 +113,9 @@ function servePath(node: FakeNode, wire: WireRequest, path: string): WireOutcome
   const untilMs = isSteady ? undefined : waitForCluster(node, wire, path);
   if (untilMs === Number.POSITIVE_INFINITY) return { kind: 'wait' };
   if (untilMs !== undefined) return { kind: 'wait', untilMs };
+  const stalled = isSteady || answersHere(node, wire, path) ? undefined : stallForwarding(node, wire, path);
 
-  return answered(serveMounted(node, wire, path));
+  return stalled ?? answered(serveMounted(node, wire, path));
 }
 
 /** Serves a request for a mounted engine: on the active server, or on a standby, which may forward it or redirect. */
@@ -264,7 +266,8 @@ function unwritten(exchange: LogicalExchange, failure: StorageFailure): Refusal 
 
 /** Forwards a request unchanged, even if it is about this server. */
 function forwardWhole(node: FakeNode, wire: WireRequest): WireOutcome {
-  let outcome: WireOutcome | undefined;
+  let outcome = stallForwarding(node, wire, '');
+  if (outcome) return outcome;
   const response = onActive(node, wire, active => {
     outcome = serveTarget(active, wire);
     return emptyReply(200);

@@ -38,4 +38,6 @@ export type WireOutcome =
       readonly untilMs?: number | undefined;
       /** Serve it again when this settles. */
       readonly ready?: Promise<void> | undefined;
+      /** Continues a request that has already begun. If it returns `undefined`, the request is served again. */
+      readonly resume?: (() => WireOutcome | undefined) | undefined;
     };
