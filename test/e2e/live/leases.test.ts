@@ -1,50 +1,9 @@
-import { once } from 'node:events';
-import { createServer, type Server } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { expect, it } from 'vitest';
 import { openSession } from '../../../src/index.ts';
 import { type Lease, type LeaseEvent, LeaseSet } from '../../../src/secrets/index.ts';
+import { startInfluxStandIn } from '../../servers/start-influx-stand-in.ts';
 import { describeOnServers, showLogsIfThisTestFails } from '../../servers/vitest/index.ts';
 import { eventLog, pause, type SessionServer, startSessionServer } from './session-setup.ts';
-
-/** As much of an InfluxDB 1.8 as the database engine talks to: it knows who its users are. */
-interface Database extends AsyncDisposable {
-  readonly port: number;
-  readonly users: ReadonlySet<string>;
-}
-
-async function startDatabase(): Promise<Database> {
-  const users = new Set<string>();
-  const server: Server = createServer((request, response) => {
-    let body = '';
-    request.on('data', piece => {
-      body += piece;
-    });
-    request.on('end', () => {
-      if (request.url?.startsWith('/ping')) {
-        response.writeHead(204, { 'x-influxdb-version': '1.8.10' }).end();
-        return;
-      }
-      const query = new URL(request.url ?? '', 'http://x').searchParams.get('q');
-      const said = query ?? new URLSearchParams(body).get('q') ?? '';
-      const [, verb, name] = /^(CREATE|DROP) USER "([^"]+)"/.exec(said) ?? [];
-      if (verb === 'CREATE') users.add(name ?? '');
-      if (verb === 'DROP') users.delete(name ?? '');
-      const results = [{ series: [{ columns: ['user', 'admin'], values: [['root', true]] }] }];
-      response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify({ results }));
-    });
-  });
-  server.listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  return {
-    port: (server.address() as AddressInfo).port,
-    users,
-    async [Symbol.asyncDispose]() {
-      server.closeAllConnections();
-      server.close();
-    },
-  };
-}
 
 async function connect(server: SessionServer, port: number): Promise<void> {
   const { root } = server;
@@ -75,7 +34,7 @@ describeOnServers('leases of a database', flavor => {
       timeout: 90_000,
     },
     async () => {
-      await using database = await startDatabase();
+      await using database = await startInfluxStandIn();
       await using server = await startSessionServer({ flavor: flavor.id });
       showLogsIfThisTestFails(server.cluster);
       await connect(server, database.port);

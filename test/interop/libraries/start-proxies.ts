@@ -37,10 +37,15 @@ export function startNginx(
   });
 }
 
-export function startHaproxy(cluster: ServerCluster, mode: 'tcp' | 'http'): Promise<RunningProxy> {
+/** @param change - Changes the documented configuration. */
+export function startHaproxy(
+  cluster: ServerCluster,
+  mode: 'tcp' | 'http',
+  change = (text: string): string => text,
+): Promise<RunningProxy> {
   return start(cluster, {
     config: host =>
-      `global\n  maxconn 200\n${documented('haproxy', cluster, host).replace('mode http', `mode ${mode}`)}`,
+      `global\n  maxconn 200\n${change(documented('haproxy', cluster, host)).replace('mode http', `mode ${mode}`)}`,
     command: file => ['haproxy', '-W', '-db', '-f', file],
     reloadSignal: 'USR2',
     reloadLog: /Proxy vault stopped/,
@@ -59,11 +64,16 @@ export function startBaoProxy(cluster: ServerCluster, balancer: RunningProxy): P
   });
 }
 
-function documented(language: string, { nodes }: ServerCluster, balancer: string): string {
+/** Returns the first configuration in this language, as the manual has it. */
+export function documentedConfig(language: string): string {
   const page = readFileSync(new URL('../../../docs/failover.md', import.meta.url), 'utf8');
   const block = page.split(`\`\`\`${language}\n`)[1]?.split('```')[0];
   if (block === undefined) throw new Error(`docs/failover.md has no ${language} block`);
-  return block.replaceAll(/10\.0\.0\.(\d):8200/g, (_, number) =>
+  return block;
+}
+
+function documented(language: string, { nodes }: ServerCluster, balancer: string): string {
+  return documentedConfig(language).replaceAll(/10\.0\.0\.(\d):8200/g, (_, number) =>
     number === '9' ? balancer : new URL(nodes[number - 1]?.address ?? '').host,
   );
 }

@@ -1,0 +1,29 @@
+import type { VaultClient } from '../../../../src/client.ts';
+import { isVaultError } from '../../../../src/core/errors.ts';
+import type { Credentials } from '../provision.ts';
+import type { Testbed, TestbedNode } from '../testbed.ts';
+import type { Timeline } from '../timeline.ts';
+
+/** What a caller is given. Each has its own clients, so that none profits from what another has observed. */
+export interface CallerContext {
+  readonly testbed: Testbed;
+  readonly timeline: Timeline;
+  readonly credentials: Credentials;
+  /** A KV path that no other caller uses. */
+  readonly path: string;
+  /** How soon after the cluster has a leader a caller with a deadline must be served again. */
+  readonly servedWithinMs: number;
+  connect(token?: string): VaultClient;
+  /** Adds a line to the trace that is shown if this caller reports a violation. */
+  note(line: string): void;
+  violation(line: string): void;
+}
+
+/** A caller runs through the failure. It may return a check that runs after the cluster was healed. */
+export type Caller = (context: CallerContext) => Promise<FinalCheck | undefined>;
+
+export type FinalCheck = (leader: TestbedNode) => Promise<void>;
+
+export function describeError(error: unknown): string {
+  return isVaultError(error) ? `${error.code} (${error.message})` : String(error);
+}

@@ -1,0 +1,53 @@
+import { deepStrictEqual } from 'node:assert';
+import type { VaultClient } from '../../../../src/client.ts';
+import { appSecret } from '../provision.ts';
+import type { Caller } from './caller.ts';
+import { describeFailed, repeatCall } from './repeat-call.ts';
+
+const deadlineMs = 2000;
+
+export async function readAppSecret(vault: VaultClient, signal?: AbortSignal): Promise<void> {
+  deepStrictEqual({ ...(await vault.kv('secret').get('app', { signal })).data }, appSecret);
+}
+
+/** Reads without a deadline. None may fail. */
+export const steadyReads: Caller = async context => {
+  const vault = context.connect(context.credentials.token);
+  await readAppSecret(vault);
+  const failed = (await repeatCall(context, () => readAppSecret(vault))).filter(call => call.failure);
+  if (failed.length > 0) context.violation(describeFailed(failed));
+  return undefined;
+};
+
+/** Reads with a deadline. They may fail with `ABORTED`, but only until `servedWithinMs` after the election. */
+export const deadlineReads: Caller = async context => {
+  const { testbed, timeline, servedWithinMs, violation } = context;
+  const vault = context.connect(context.credentials.token);
+  await readAppSecret(vault);
+  const calls = await repeatCall(context, () => {
+    const controller = new AbortController();
+    const cancel = testbed.clock.schedule(deadlineMs, () =>
+      controller.abort(new DOMException('The operation was aborted due to timeout', 'TimeoutError')),
+    );
+    return readAppSecret(vault, controller.signal).finally(cancel);
+  });
+  const failed = calls.filter(call => call.failure);
+  const early = failed.filter(call => !call.failure?.startsWith('ABORTED'));
+  if (early.length > 0) violation(`${describeFailed(early)}, before their deadline`);
+
+  const { leaderMs } = timeline;
+  if (testbed.hasExactTime) {
+    const fromMs = Math.max(leaderMs, failed.at(-1)?.endMs ?? 0);
+    const tookMs = (calls.find(call => !call.failure && call.endMs >= fromMs)?.endMs ?? Infinity) - leaderMs;
+    if (tookMs > servedWithinMs)
+      violation(
+        `served again ${Math.round(tookMs)} ms after there was a leader, not within ${servedWithinMs}`,
+      );
+  } else {
+    // Load stretches durations, but does not add calls: only this many deadlines fit into the bound.
+    const late = failed.filter(call => call.startMs >= leaderMs);
+    if (late.length > Math.floor(servedWithinMs / deadlineMs))
+      violation(`${describeFailed(late)}, although there was a leader`);
+  }
+  return undefined;
+};

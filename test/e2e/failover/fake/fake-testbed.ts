@@ -1,0 +1,89 @@
+import type { Transport } from '../../../../src/http/transport.ts';
+import { seededRandom } from '../../../../src/testing/controls/seeded-random.ts';
+import { createFakeCluster, type FakeFlavor } from '../../../../src/testing/index.ts';
+import { VirtualClock } from '../../../support/virtual-clock.ts';
+import type { Testbed, TestbedNode } from '../testbed.ts';
+import { fakeBalancer } from './fake-balancer.ts';
+import { FakeNetwork } from './fake-network.ts';
+import { withTimeouts } from './with-timeouts.ts';
+
+const balancers = { allNodes: 'http://all-nodes.test:8200', activeNode: 'http://active-node.test:8200' };
+
+/** Creates a fake cluster on virtual time, with the election times of the servers' default configuration. */
+export function createFakeTestbed(flavor: FakeFlavor, seed: string): Testbed {
+  const clock = new VirtualClock();
+  const fake = createFakeCluster({ flavor, seed, now: () => clock.nowMs(), timing: { stepDownMs: 600 } });
+  clock.onMove = () => fake.clock.wake();
+  const { keys, rootToken } = fake.initAndUnseal({ shares: 1, threshold: 1 });
+  const network = new FakeNetwork(fake, clock);
+  const routes = new Map<string, Transport>();
+  const transport = withTimeouts(clock, request => {
+    const route = routes.get(request.origin);
+    if (route === undefined) throw new Error(`nothing listens at ${request.origin}`);
+    return route(request);
+  });
+  let isRunning = false;
+
+  const nodes = fake.nodes.map((node): TestbedNode => {
+    const otherName = `http://${node.id}.test:8200`;
+    for (const origin of [node.url, otherName]) routes.set(origin, request => network.send(node, request));
+    return {
+      id: node.id,
+      address: node.url,
+      otherName,
+      async request(method, path, body, timeoutMs = 60_000) {
+        // Sealing and stepping down take effect at once, like the other failures, so that they hit the same requests.
+        const isInstant = !isRunning || /^sys\/(?:seal|step-down)$/.test(path);
+        const response = await (isInstant ? fake.transport : transport)({
+          method,
+          origin: node.url,
+          path: `/v1/${path}`,
+          headers: { 'X-Vault-Token': rootToken },
+          body: body && JSON.stringify(body),
+          timeoutMs,
+        });
+        return { status: response.status, text: await response.text() };
+      },
+      // A server seals itself before it exits.
+      async stop() {
+        fake.seal(node.id);
+        await new Promise<void>(resolve => clock.schedule(50, resolve));
+        fake.kill(node.id);
+      },
+      kill: async () => fake.kill(node.id),
+      async start() {
+        if (node.alive) return;
+        await new Promise<void>(resolve => clock.schedule(500, resolve));
+        fake.restart(node.id);
+      },
+      pause: () => network.pause(node),
+      resume: () => network.resume(node),
+    };
+  });
+  const origins = nodes.map(({ address }) => address);
+  routes.set(balancers.allNodes, fakeBalancer(clock, transport, origins, '/v1/sys/health?standbyok=true'));
+  routes.set(balancers.activeNode, fakeBalancer(clock, transport, origins, '/v1/sys/health'));
+  const random = seededRandom(`${seed} clients`);
+
+  return {
+    product: flavor.startsWith('vault') ? 'vault' : 'openbao',
+    clock,
+    hasExactTime: true,
+    nodes,
+    balancers,
+    unsealKey: keys[0] as string,
+    rootToken,
+    databasePort: 8086,
+    links: network,
+    clientOptions: { transport, clock, random: () => random.int(1_000_000) / 1_000_000 },
+    async run(work) {
+      isRunning = true;
+      const result = work().finally(() => {
+        isRunning = false;
+      });
+      await Promise.all([result, clock.advanceUntil(() => !isRunning, 600_000, 1000)]);
+      return await result;
+    },
+    [Symbol.asyncDispose]: () => fake[Symbol.asyncDispose](),
+  };
+}
