@@ -17,7 +17,7 @@ const quick = [
   'session',
   'survey',
 ];
-const slow = ['snapshot', 'snapshot-cli', 'bucket', 'open-snapshot', 'audit-log'];
+const slow = ['snapshot', 'snapshot-cli', 'bucket', 'open-snapshot', 'audit-log', 'failover'];
 
 const asked = process.argv.slice(2);
 const unknown = asked.filter(name => ![...quick, ...slow].includes(name));
