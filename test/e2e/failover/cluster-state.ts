@@ -36,16 +36,13 @@ export async function dataOf<Data>(
 export async function waitForLeader(
   testbed: Testbed,
   candidates: readonly TestbedNode[] = testbed.nodes,
-  everyMs?: number,
 ): Promise<TestbedNode> {
   let leader: TestbedNode | undefined;
   const poll = async (node: TestbedNode): Promise<TestbedNode | false> => {
     if (leader === undefined && (await node.request('GET', 'sys/health')).status === 200) leader ??= node;
     return leader ?? false;
   };
-  return await Promise.any(
-    candidates.map(node => until(testbed, 'a node is active', () => poll(node), everyMs)),
-  );
+  return await Promise.any(candidates.map(node => until(testbed, 'a node is active', () => poll(node))));
 }
 
 /** Brings every node back, and waits until each one serves or forwards a write. */

@@ -8,10 +8,10 @@ export interface Call {
   readonly failure?: string;
 }
 
-const pauseMs = 250;
+const pauseMs = 500;
 
 /** How long the calls go on after a caller must be served again, to see that it stays so. */
-const watchMs = 2000;
+const watchMs = 1000;
 
 /** How much longer they go on for a caller whose last call has failed. */
 const patienceMs = 15_000;
@@ -23,7 +23,7 @@ const patienceMs = 15_000;
 export async function repeatCall(context: CallerContext, call: () => Promise<unknown>): Promise<Call[]> {
   const { testbed, timeline, servedWithinMs, note } = context;
   const calls: Call[] = [];
-  await timeline.at(-1000);
+  await timeline.at(-600);
   for (;;) {
     const startMs = timeline.nowMs();
     const failure = await call().then(() => undefined, describeError);

@@ -125,7 +125,7 @@ export class FakeNetwork implements ForwardingLinks {
   }
 
   async #waitWhile(holds: () => boolean, { signal }: TransportRequest): Promise<void> {
-    while (!signal?.aborted && holds()) await this.#wait(100);
+    while (!signal?.aborted && holds()) await this.#wait(250);
     signal?.throwIfAborted();
   }
 

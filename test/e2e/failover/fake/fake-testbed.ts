@@ -9,11 +9,24 @@ import { withTimeouts } from './with-timeouts.ts';
 
 const balancers = { allNodes: 'http://all-nodes.test:8200', activeNode: 'http://active-node.test:8200' };
 
+/** How long real servers are without a leader after a step-down or a seal. */
+const handOverMs = 600;
+
 /** Creates a fake cluster on virtual time, with the election times of the servers' default configuration. */
 export function createFakeTestbed(flavor: FakeFlavor, seed: string): Testbed {
   const clock = new VirtualClock();
-  const fake = createFakeCluster({ flavor, seed, now: () => clock.nowMs(), timing: { stepDownMs: 600 } });
-  clock.onMove = () => fake.clock.wake();
+  const fake = createFakeCluster({
+    flavor,
+    seed,
+    now: () => clock.nowMs(),
+    timing: { stepDownMs: handOverMs },
+  });
+  // Requests that wait inside the fake notice an election only when they are woken.
+  const wake = (): void => {
+    fake.clock.wake();
+    clock.schedule(250, wake);
+  };
+  wake();
   const { keys, rootToken } = fake.initAndUnseal({ shares: 1, threshold: 1 });
   const network = new FakeNetwork(fake, clock);
   const routes = new Map<string, Transport>();
@@ -22,6 +35,7 @@ export function createFakeTestbed(flavor: FakeFlavor, seed: string): Testbed {
     if (route === undefined) throw new Error(`nothing listens at ${request.origin}`);
     return route(request);
   });
+  const successorOf = (id: string): string => (id === 'node1' ? 'node2' : 'node1');
   let isRunning = false;
 
   const nodes = fake.nodes.map((node): TestbedNode => {
@@ -42,6 +56,8 @@ export function createFakeTestbed(flavor: FakeFlavor, seed: string): Testbed {
           body: body && JSON.stringify(body),
           timeoutMs,
         });
+        // A leader that is sealed on purpose hands over, so the others do not wait for a heartbeat timeout.
+        if (path === 'sys/seal') clock.schedule(handOverMs, () => fake.elect(successorOf(node.id)));
         return { status: response.status, text: await response.text() };
       },
       // A server seals itself before it exits.
