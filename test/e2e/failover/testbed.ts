@@ -3,7 +3,7 @@ import type { Clock } from '../../../src/core/clock.ts';
 
 export type Product = 'openbao' | 'vault';
 
-export interface PlainResponse {
+interface PlainResponse {
   readonly status: number;
   readonly text: string;
 }

@@ -22,7 +22,7 @@ export interface CallerContext {
 /** A caller runs through the failure. It may return a check that runs after the cluster was healed. */
 export type Caller = (context: CallerContext) => Promise<FinalCheck | undefined>;
 
-export type FinalCheck = (leader: TestbedNode) => Promise<void>;
+type FinalCheck = (leader: TestbedNode) => Promise<void>;
 
 export function describeError(error: unknown): string {
   return isVaultError(error) ? `${error.code} (${error.message})` : String(error);
