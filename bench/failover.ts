@@ -99,7 +99,11 @@ function printTable(server: string, operation: Operation, rows: readonly Row[]):
 function cellOf(results: readonly Result[], leaderMs: number): string {
   const failed = results.filter(({ ok, endMs }) => !ok && endMs >= 0).length;
   const successesMs = results.filter(({ ok }) => ok).map(({ endMs }) => endMs);
-  const firstMs = successesMs.find(endMs => endMs >= leaderMs);
+  // Behind a balancer, a request can succeed by chance before the next one hangs on the frozen node.
+  const lastHit = results.findLast(
+    ({ ok, endMs }, index) => !ok || endMs - (results[index - 1]?.endMs ?? endMs) > 1000,
+  );
+  const firstMs = successesMs.find(endMs => endMs >= Math.max(leaderMs, lastHit?.endMs ?? 0));
   if (firstMs === undefined || !results.at(-1)?.ok) return `${failed} / did not recover`;
   const gapsMs = successesMs.map((endMs, index) => (endMs < 0 ? 0 : endMs - (successesMs[index - 1] ?? 0)));
   return `${failed} / ${seconds(firstMs - leaderMs)} / ${seconds(Math.max(...gapsMs))}`;
