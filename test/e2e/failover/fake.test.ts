@@ -1,23 +1,3 @@
-import { describe, it } from 'vitest';
-import { createFakeTestbed } from './fake/fake-testbed.ts';
-import { provision } from './provision.ts';
-import { runScenario } from './scenario.ts';
-import { allScenarios, titleOf } from './table.ts';
+import { describeScenariosOnFakes } from './fake/describe-scenarios.ts';
 
-/** The first renewals are due from 60 percent of the TTL on, so they fall into the failure. */
-const schedule = { ttlMs: 60_000, failAfterMs: 35_500 };
-
-const seed = process.env['VAULT_LIFECYCLE_SEED'] ?? 'failover';
-
-describe.each([
-  ['openbao', 'openbao-2.7'],
-  ['vault', 'vault-2.0'],
-] as const)('failover on the fake of %s', (product, flavor) => {
-  for (const scenario of allScenarios(product)) {
-    it(titleOf(scenario), async () => {
-      await using testbed = createFakeTestbed(flavor, `${seed} ${scenario.failure}`);
-      const credentials = await provision(testbed, schedule.ttlMs);
-      await testbed.run(() => runScenario(testbed, credentials, scenario, schedule));
-    });
-  }
-});
+describeScenariosOnFakes(process.env['VAULT_LIFECYCLE_SEED'] ?? '0');

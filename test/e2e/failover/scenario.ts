@@ -48,7 +48,7 @@ export async function runScenario(
           timeline,
           credentials,
           path: `writes-${testbed.clock.nowMs()}-${count++}`,
-          servedWithinMs: servedWithinMs(testbed.product, deployment, failure),
+          servedWithinMs: servedWithinMs(deployment, failure),
           connect: token =>
             new VaultClient({ ...testbed.clientOptions, ...addresses, token, onEvent: trace.onEvent }),
           note: trace.note,

@@ -21,19 +21,39 @@ export interface Scenario {
 interface Limit {
   readonly deployment: Deployment;
   readonly failure: Failure;
-  /** Default: both. */
-  readonly product?: Product;
   readonly servedWithinMs: number;
   readonly reason: string;
 }
 
-const limits: readonly Limit[] = [];
+/** HAProxy needs two health checks to time out: up to 1 s until each begins, and 1 s for each. */
+const frozenNodeInPool =
+  'the balancer keeps sending requests to a frozen node for up to 4 s, and each may use up its deadline';
+
+const limits: readonly Limit[] = [
+  {
+    deployment: 'a balancer over all nodes',
+    failure: 'a frozen standby',
+    servedWithinMs: 7000,
+    reason: frozenNodeInPool,
+  },
+  // An election takes at least 1 s of that time.
+  {
+    deployment: 'a balancer over all nodes',
+    failure: 'a frozen leader',
+    servedWithinMs: 6000,
+    reason: frozenNodeInPool,
+  },
+  {
+    deployment: 'a balancer over the active node',
+    failure: 'a frozen leader',
+    servedWithinMs: 6000,
+    reason: frozenNodeInPool,
+  },
+];
 
 /** Returns how soon after the cluster has a leader a caller with a 2 s deadline is served again. */
-export function servedWithinMs(product: Product, deployment: Deployment, failure: Failure): number {
-  const limit = limits.find(
-    one => one.deployment === deployment && one.failure === failure && (one.product ?? product) === product,
-  );
+export function servedWithinMs(deployment: Deployment, failure: Failure): number {
+  const limit = limits.find(one => one.deployment === deployment && one.failure === failure);
   return limit?.servedWithinMs ?? 3000;
 }
 

@@ -35,7 +35,6 @@ export interface ForwardingLinks {
 
 /** Three unsealed nodes and two load balancers. It is all that differs between the fake and real servers. */
 export interface Testbed extends AsyncDisposable {
-  readonly product: Product;
   readonly clock: Clock;
   /** If true, time is virtual, so that load on the machine cannot change a duration. */
   readonly hasExactTime: boolean;

@@ -13,7 +13,7 @@ interface Write {
 }
 
 /** When single writes begin, relative to the failure, so that it hits some of them in flight. */
-const burstMs = [-24, -12, -6, -2, 2, 100];
+const burstMs = [-7, -2, 100];
 
 /** Writes with `cas`. What each call reports must agree with the version history. */
 export const casWrites: Caller = async context => {

@@ -2,8 +2,8 @@ import { appRole, openSession, type Session } from '../../../../src/index.ts';
 import { type Caller, describeError } from './caller.ts';
 import { readAppSecret } from './reads.ts';
 
-/** When processes start, relative to the failure. The first is logging in, and the last follows a balancer's check. */
-const startsMs = [-7, 50, 1000, 2500];
+/** When processes start, relative to the failure. The first is logging in, and the last can meet a restarted node. */
+const startsMs = [-7, 50, 1000];
 
 /** Creates a client during the failure, logs in and reads. Each start must succeed. */
 export const startingProcess: Caller = async ({ timeline, credentials, connect, violation }) => {

@@ -10,6 +10,11 @@ const oneWayMs = 5;
 /** When a Vault standby gives up on a connection to a leader that does not respond. */
 const keepAliveTimeoutMs = 30_000;
 
+/** When such a standby begins to fail its health check. */
+const unhealthyMs = 6000;
+
+const jsonHeaders = { 'cache-control': 'no-store', 'content-type': 'application/json' };
+
 /** Each node responds to these by itself. */
 const statusPath = /^\/v1\/sys\/(?:health|leader|seal-status)\b/;
 
@@ -55,6 +60,8 @@ export class FakeNetwork implements ForwardingLinks {
   async send(node: FakeClusterNode, request: TransportRequest): Promise<TransportResponse> {
     await this.#wait(oneWayMs);
     await this.#waitWhile(() => this.#isBlocked(node, request), request);
+    if (this.#isUnhealthy(node, request))
+      return responseOf(474, jsonHeaders, '{"sealed":false,"standby":true}\n');
     const leader = this.#fake.leader();
     const forwards = leader !== undefined && leader !== node && !node.sealed && this.#needsLeader(request);
     const stall = { standby: node };
@@ -74,8 +81,7 @@ export class FakeNetwork implements ForwardingLinks {
       if (forwards && response.status !== 307) return (await this.#lostOnLink(leader, request)) ?? response;
       // A sealing OpenBao leader cancels a login while it stores the token.
       if (!this.#isVault && leader === node && node.sealed && request.path.endsWith('/login')) {
-        const headers = { 'cache-control': 'no-store', 'content-type': 'application/json' };
-        return responseOf(400, headers, '{"errors":["failed to persist entry: context canceled"]}\n');
+        return responseOf(400, jsonHeaders, '{"errors":["failed to persist entry: context canceled"]}\n');
       }
       return response;
     } finally {
@@ -107,6 +113,13 @@ export class FakeNetwork implements ForwardingLinks {
     const blocked = new Set([...this.#stalled].map(({ standby }) => standby));
     if (path.startsWith('/v1/sys/health')) return node === leader && blocked.has(node);
     return blocked.has(node) || blocked.has(leader);
+  }
+
+  #isUnhealthy(node: FakeClusterNode, { path }: TransportRequest): boolean {
+    if (this.#frozen === undefined || !this.#keepsConnection || !path.startsWith('/v1/sys/health'))
+      return false;
+    const isOverdue = this.#clock.monotonicMs() >= this.#frozen.sinceMs + unhealthyMs;
+    return isOverdue && [...this.#stalled].some(({ standby }) => standby === node);
   }
 
   get #keepsConnection(): boolean {

@@ -12,6 +12,9 @@ const balancers = { allNodes: 'http://all-nodes.test:8200', activeNode: 'http://
 /** How long real servers are without a leader after a step-down or a seal. */
 const handOverMs = 600;
 
+/** Just below the default heartbeat timeout, after which the fake would choose a winner at random. */
+const earliestElectionMs = 4990;
+
 /** Creates a fake cluster on virtual time, with the election times of the servers' default configuration. */
 export function createFakeTestbed(flavor: FakeFlavor, seed: string): Testbed {
   const clock = new VirtualClock();
@@ -36,6 +39,7 @@ export function createFakeTestbed(flavor: FakeFlavor, seed: string): Testbed {
     return route(request);
   });
   const successorOf = (id: string): string => (id === 'node1' ? 'node2' : 'node1');
+  const handOver = (id: string): unknown => clock.schedule(handOverMs, () => fake.elect(successorOf(id)));
   let isRunning = false;
 
   const nodes = fake.nodes.map((node): TestbedNode => {
@@ -57,11 +61,12 @@ export function createFakeTestbed(flavor: FakeFlavor, seed: string): Testbed {
           timeoutMs,
         });
         // A leader that is sealed on purpose hands over, so the others do not wait for a heartbeat timeout.
-        if (path === 'sys/seal') clock.schedule(handOverMs, () => fake.elect(successorOf(node.id)));
+        if (path === 'sys/seal') handOver(node.id);
         return { status: response.status, text: await response.text() };
       },
-      // A server seals itself before it exits.
+      // A server seals itself before it exits. Only OpenBao hands over in time.
       async stop() {
+        if (node.active && flavor.startsWith('openbao')) handOver(node.id);
         fake.seal(node.id);
         await new Promise<void>(resolve => clock.schedule(50, resolve));
         fake.kill(node.id);
@@ -72,7 +77,11 @@ export function createFakeTestbed(flavor: FakeFlavor, seed: string): Testbed {
         await new Promise<void>(resolve => clock.schedule(500, resolve));
         fake.restart(node.id);
       },
-      pause: () => network.pause(node),
+      pause() {
+        // In the worst case, the winner is the standby that callers use, and a balancer has only just noticed.
+        if (node.active) clock.schedule(earliestElectionMs, () => fake.elect(successorOf(node.id)));
+        network.pause(node);
+      },
       resume: () => network.resume(node),
     };
   });
@@ -82,7 +91,6 @@ export function createFakeTestbed(flavor: FakeFlavor, seed: string): Testbed {
   const random = seededRandom(`${seed} clients`);
 
   return {
-    product: flavor.startsWith('vault') ? 'vault' : 'openbao',
     clock,
     hasExactTime: true,
     nodes,

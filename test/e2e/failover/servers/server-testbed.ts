@@ -73,7 +73,6 @@ export async function startServerTestbed(
     );
     return {
       cluster,
-      product: flavor.product,
       clock: systemClock,
       hasExactTime: false,
       nodes,
