@@ -1,3 +1,3 @@
 import { describeScenariosOnFakes } from './fake/describe-scenarios.ts';
 
-describeScenariosOnFakes(process.env['VAULT_LIFECYCLE_SEED'] ?? '0');
+describeScenariosOnFakes(process.env['VAULT_LIFECYCLE_SEED'] ?? '1');
