@@ -1,15 +1,9 @@
 import type { Clock } from '../../../../src/core/clock.ts';
-import { type Transport, type TransportRequest, TransportTimeout } from '../../../../src/http/transport.ts';
-
-const stallMs = 500;
-
-type WatchedRequest = TransportRequest & {
-  readonly onStall?: ((abandon: (reason: Error) => void) => void) | undefined;
-};
+import { stallMs, type Transport, TransportTimeout } from '../../../../src/http/transport.ts';
 
 /** Does on this clock what the client's transports do in real time: it applies `timeoutMs`, and reports stalls. */
 export function withTimeouts(clock: Clock, transport: Transport): Transport {
-  return ({ signal, timeoutMs, onStall, ...request }: WatchedRequest) =>
+  return ({ signal, timeoutMs, onStall, ...request }) =>
     new Promise((resolve, reject) => {
       signal?.throwIfAborted();
       const controller = new AbortController();
