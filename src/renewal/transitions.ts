@@ -26,6 +26,9 @@ const sourceRereadMs = 1000;
 /** Logins are delayed from the second token in a row that becomes invalid within this time. */
 const earlyLossMs = 30_000;
 
+/** Halving the time that is left for renewals stops at this delay. */
+const shortestHalfMs = 500;
+
 const longestRetryAfterMs = 15 * 60_000;
 
 export function loginDone(context: Context, event: EventOf<'loginDone'>): void {
@@ -141,8 +144,10 @@ export function renewFailed(context: Context, event: EventOf<'renewFailed'>): vo
   if (failure.kind !== 'refused') {
     let atMs = nowMs + interimRenewalDelayMs(context);
     const lateMs = loginDeadlineMs(token);
-    // Leave enough time for a login before the token expires.
-    if (nowMs < lateMs) atMs = Math.min(atMs, Math.max(lateMs, draft.notBeforeMs));
+    // Leave enough time for a login before the token expires. Each delay takes at most half of the time until
+    // then, so that a long backoff does not give up a token that the cluster could renew again.
+    const halfwayMs = Math.min(lateMs, nowMs + Math.max((lateMs - nowMs) / 2, shortestHalfMs));
+    if (nowMs < lateMs) atMs = Math.min(atMs, Math.max(halfwayMs, draft.notBeforeMs));
     draft.plan = interim
       ? { ...plan, atMs: Math.max(plan.atMs, atMs) }
       : { atMs, action: 'renew', reason: 'renewal-failing' };

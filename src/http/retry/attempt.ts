@@ -37,7 +37,7 @@ type Cause =
   | 'redirected'
   /** The node that the client took for the active one redirects to an unknown address. */
   | 'not-active'
-  /** The node stopped responding, while another one is active. */
+  /** The client ended the attempt, because its node or the leader has stopped responding. */
   | 'abandoned'
   /** The cluster has no active node. */
   | 'election'

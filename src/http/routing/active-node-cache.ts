@@ -1,7 +1,7 @@
 import type { Clock } from '../../core/clock.ts';
 import { type ActiveNode, findActiveNode, isActive } from './active-node.ts';
 import type { Consistency } from './consistency.ts';
-import type { NodeProbes } from './node-probes.ts';
+import { type NodeProbes, quickProbeMs } from './node-probes.ts';
 import type { NodeStates } from './node-states.ts';
 
 /** A search for the active node. */
@@ -14,9 +14,6 @@ export interface Search {
    */
   writeCount: number;
 }
-
-/** A single node gets this long to report its role, before the others are queried. */
-const confirmWithinMs = 500;
 
 /** During an election, the retries of all waiting requests share one search in this time. */
 const shareMissingForMs = 100;
@@ -63,13 +60,13 @@ export class ActiveNodeCache {
     const search = this.#latest;
     if (search === undefined) return undefined;
     const { result } = search;
-    if (result?.is === 'missing')
+    if (isElection(result))
       return needs.isRetry && this.#clock.monotonicMs() - search.startedMs < shareMissingForMs
         ? search
         : undefined;
     if (needs.ownWrites && search.writeCount !== this.#consistency.writeCount) return undefined;
     if (result === undefined) return search;
-    if (result.is === 'unknown')
+    if (result.is !== 'found')
       return !needs.recent || this.#nodes.isRecent(search.startedMs) ? search : undefined;
     if (this.#nodes.isSuspect(result.origin)) return undefined;
     return !needs.recent || this.#nodes.hasRespondedRecently(result.origin) ? search : undefined;
@@ -77,7 +74,7 @@ export class ActiveNodeCache {
 
   /** Asks one node for its role. Returns false if it does not report one, because it is down or sealed. */
   async check(origin: string): Promise<boolean> {
-    const view = await this.#probes.sharedLeader(origin, { timeoutMs: confirmWithinMs });
+    const view = await this.#probes.sharedLeader(origin, { timeoutMs: quickProbeMs });
     this.#nodes.markChecked(origin);
     if (isActive(view)) this.#start(Promise.resolve({ is: 'found', origin }));
     return view !== 'timed-out' && view !== 'unanswered';
@@ -87,7 +84,7 @@ export class ActiveNodeCache {
   confirm(): Search {
     const last = this.#lastResult;
     if (last?.is !== 'found' || this.#nodes.isSuspect(last.origin)) return this.queryAll();
-    const view = this.#probes.leader(last.origin, { timeoutMs: confirmWithinMs });
+    const view = this.#probes.leader(last.origin, { timeoutMs: quickProbeMs });
     return this.#start(view.then(status => (isActive(status) ? last : this.#findAmongAll())));
   }
 
@@ -101,7 +98,7 @@ export class ActiveNodeCache {
   forget(): void {
     // A search that is still running, or has found no leader, is not outdated by a failure.
     const result = this.#latest?.result;
-    if (result !== undefined && result.is !== 'missing') this.#latest = undefined;
+    if (result !== undefined && !isElection(result)) this.#latest = undefined;
     this.#lastResult = undefined;
   }
 
@@ -123,4 +120,8 @@ export class ActiveNodeCache {
     this.#latest = search;
     return search;
   }
+}
+
+function isElection(result: ActiveNode | undefined): boolean {
+  return result?.is === 'missing' || result?.is === 'frozen';
 }

@@ -6,6 +6,13 @@ export type ActiveNode =
   | { readonly is: 'found'; readonly origin: string }
   /** No node reports itself as active, as during an election. The one at `origin` is unsealed. */
   | { readonly is: 'missing'; readonly origin: string }
+  /**
+   * Like `missing`, but a node is silent and Vault's standbys cannot forward. A request that one of them forwards to
+   * a frozen leader keeps it from taking over, for up to 30 s.
+   */
+  | { readonly is: 'frozen'; readonly silent: readonly string[] }
+  /** Every probe has timed out, which also happens while such a request blocks the standbys. */
+  | { readonly is: 'silent' }
   /** The active node is not among the client's nodes, or no node has reported its status. */
   | { readonly is: 'unknown' };
 
@@ -30,7 +37,11 @@ export async function findActiveNode(
   // The probe of a node that is known to be silent would delay every search by its timeout.
   await Promise.race([anyActive, Promise.allSettled(queries.filter((_, at) => isAwaited[at]))]);
   if (![...views.values()].some(view => typeof view === 'object')) await anyActive;
-  return conclude(origins, views, nodes.current(origins));
+  const active = conclude(origins, views, nodes.current(origins));
+  const silent = origins.filter(origin => nodes.isSilent(origin));
+  if (active.is !== 'missing' || !probes.isVault || silent.length === 0) return active;
+  // The leader may be healthy, and only this client unable to reach it.
+  return (await probes.forwards(active.origin)) ? { is: 'unknown' } : { is: 'frozen', silent };
 }
 
 /** A server without high availability is always active. */
@@ -50,6 +61,7 @@ function conclude(
   current: string,
 ): ActiveNode {
   const entries = [...views];
+  if (entries.every(([, view]) => view === 'timed-out')) return { is: 'silent' };
   const reportedLeaders = entries.flatMap(([, view]) =>
     typeof view === 'object' ? [view.leader_address ?? ''] : [],
   );

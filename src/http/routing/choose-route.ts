@@ -8,7 +8,7 @@ export interface Situation {
   readonly isAtRisk: boolean;
   /** True if standbys only forward requests, as Vault's do. Those of OpenBao serve some of them. */
   readonly standbysForward: boolean;
-  /** True if the current node has left an attempt unanswered, or the last attempt met a sealed node. */
+  /** True if the current node has left an attempt unanswered, or an earlier attempt met a sealed or frozen one. */
   readonly isInDoubt: boolean;
   /** True unless the current node has reported its role, and has responded recently. */
   readonly isUnchecked: boolean;
@@ -42,6 +42,7 @@ export function chooseRoute(situation: Situation): Route {
     if (avoidsCurrent || (needsActive && !isUnidentified)) return 'find-active';
     if (isAtRisk && isUnchecked) return 'check';
   }
+  if (active === 'frozen') return 'await-election';
   if (active === 'found') return avoidsCurrent || needsActive ? 'send-to-active' : 'send-to-current';
   if (isUnidentified) return 'identify';
   return needsActive && active === 'missing' ? 'await-election' : 'send-to-current';

@@ -3,7 +3,10 @@ import { isVaultError, type VaultError } from '../../core/errors.ts';
 import { isBlocked } from '../errors/intermediary.ts';
 import type { Storage } from './server-index.ts';
 
-type Route = 'GET /sys/leader' | 'GET /sys/health' | 'GET /sys/seal-status';
+type Route = 'GET /sys/leader' | 'GET /sys/health' | 'GET /sys/seal-status' | 'GET /sys/internal/ui/mounts';
+
+/** The time for a probe that delays a request although the node is not known to have failed. */
+export const quickProbeMs = 500;
 
 export interface ProbeOptions {
   /** A shorter timeout than the usual one. */
@@ -65,12 +68,14 @@ export class NodeProbes {
   readonly #health: Probe<HealthBody>;
   readonly #leader: Probe<LeaderStatus>;
   readonly #sealStatus: Probe<{ readonly storage_type?: string }>;
+  readonly #queryNode: QueryNode;
   readonly #facts = new Map<string, Promise<Facts>>();
   readonly #known = new Map<string, NodeInfo>();
   readonly #storage = new Map<string, Promise<Storage | undefined>>();
   readonly #pendingLeader = new Map<string, Promise<LeaderView>>();
 
   constructor(queryNode: QueryNode) {
+    this.#queryNode = queryNode;
     this.#health = new Probe('GET /sys/health', queryNode);
     this.#leader = new Probe('GET /sys/leader', queryNode);
     this.#sealStatus = new Probe('GET /sys/seal-status', queryNode);
@@ -89,6 +94,17 @@ export class NodeProbes {
       this.#queryLeader(origin, options).finally(() => this.#pendingLeader.delete(key));
     this.#pendingLeader.set(key, view);
     return view;
+  }
+
+  /** Returns false if a standby of Vault fails to forward a request, for which this sends one that needs no token. */
+  forwards(origin: string): Promise<boolean> {
+    return this.#queryNode('GET /sys/internal/ui/mounts', origin, {
+      timeoutMs: quickProbeMs,
+      isSuspect: true,
+    }).then(
+      () => true,
+      (error: unknown) => !isVaultError(error) || !error.retryable,
+    );
   }
 
   /** Returns the edition and cluster of a node. The result is cached once the node has responded. */

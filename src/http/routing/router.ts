@@ -139,7 +139,8 @@ export class Router {
     if (error.code === 'PROTOCOL' || error.code === 'REDIRECT_REFUSED') this.#probes.forget(origin);
     if (cause !== 'election' && !isNodeFailure(error)) return;
     this.#probes.forget(origin);
-    this.#active.forget();
+    // An attempt is abandoned because of the last search, so that is up to date.
+    if (cause !== 'abandoned') this.#active.forget();
     this.nodes.failOver(request.origins, start);
   }
 
@@ -160,7 +161,7 @@ export class Router {
       hasChoice,
       isAtRisk,
       standbysForward: this.#probes.isVault,
-      isInDoubt: hasChoice && (this.nodes.isSuspect(origin) || history.at(-1)?.cause === 'sealed'),
+      isInDoubt: hasChoice && (this.nodes.isSuspect(origin) || metFailedNode(history)),
       isUnchecked: hasChoice && isAtRisk && lookedUp.isChecked !== true && !this.nodes.isChecked(origin),
       isUnidentified: lookedUp.isIdentified !== true && this.#needsIdentity(request, origin),
       needsActive: !requirement.isMetByStandby,
@@ -262,6 +263,10 @@ export class Router {
   #hasChoice({ origins, isNodeLocal }: PreparedRequest): boolean {
     return origins.length > 1 && origins === this.#origins && !isNodeLocal;
   }
+}
+
+function metFailedNode(history: readonly Attempt[]): boolean {
+  return history.at(-1)?.cause === 'sealed' || history.some(({ cause }) => cause === 'abandoned');
 }
 
 function targetOf(

@@ -8,7 +8,7 @@ import { startingProcess } from './callers/starting-process.ts';
 import { heal, waitForLeader } from './cluster-state.ts';
 import { deployments, type Roles } from './deployments.ts';
 import type { Credentials } from './provision.ts';
-import { type CallerName, type Scenario, servedWithinMs } from './table.ts';
+import { type CallerName, type Scenario, sealedForMs, servedWithinMs } from './table.ts';
 import type { Testbed, TestbedNode } from './testbed.ts';
 import { type Schedule, Timeline } from './timeline.ts';
 import { Trace } from './trace.ts';
@@ -49,6 +49,7 @@ export async function runScenario(
           credentials,
           path: `writes-${testbed.clock.nowMs()}-${count++}`,
           servedWithinMs: servedWithinMs(deployment, failure),
+          sealedForMs: sealedForMs(deployment, failure),
           connect: token =>
             new VaultClient({ ...testbed.clientOptions, ...addresses, token, onEvent: trace.onEvent }),
           note: trace.note,

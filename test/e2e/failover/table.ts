@@ -51,6 +51,17 @@ const limits: readonly Limit[] = [
   },
 ];
 
+/**
+ * Until its health check notices, a balancer over the active node has only the sealed one. The client cannot tell
+ * that from a single server that is sealed, for which it does not wait.
+ */
+const sealedInPool: readonly Failure[] = ['a seal', 'SIGTERM', 'SIGKILL and a restart'];
+
+/** Returns for how long after the failure a read may fail with `SEALED`. */
+export function sealedForMs(deployment: Deployment, failure: Failure): number {
+  return deployment === 'a balancer over the active node' && sealedInPool.includes(failure) ? 2000 : 0;
+}
+
 /** Returns how soon after the cluster has a leader a caller with a 2 s deadline is served again. */
 export function servedWithinMs(deployment: Deployment, failure: Failure): number {
   const limit = limits.find(one => one.deployment === deployment && one.failure === failure);

@@ -158,6 +158,51 @@ describe('a frozen node', () => {
   });
 });
 
+describe('a standby of Vault, which cannot take over while it forwards a request to a frozen leader,', () => {
+  function frozenLeader() {
+    const cluster = scriptedCluster();
+    cluster.holdsForwarded = true;
+    cluster.states[one] = 'frozen';
+    cluster.clock.schedule(12_000, () => cluster.elect(three));
+    return cluster;
+  }
+
+  test('is relieved of a read, which then waits for the election', async () => {
+    const cluster = frozenLeader();
+    const { result, afterMs } = await outcome(cluster, read(cluster.client({ address: two })));
+    expect([result, cluster.requested()]).toEqual([three, [two, three]]);
+    expect(afterMs).toBeLessThanOrEqual(13_500);
+  });
+
+  test('is relieved of a read that blocks its probes too', async () => {
+    const cluster = frozenLeader();
+    const reading = outcome(cluster, read(cluster.client({ address: two })));
+    Object.assign(cluster.states, { [two]: 'frozen', [three]: 'frozen' });
+    await cluster.clock.advance(3000);
+    expect(cluster.abandoned).toEqual([two]);
+    await reading;
+  });
+
+  test('gets no write', async () => {
+    const cluster = frozenLeader();
+    await outcome(cluster, write(cluster.client({ address: two })));
+    expect(cluster.requested()).toEqual([three]);
+  });
+
+  test('gets a write if only the client cannot reach the leader', async () => {
+    const cluster = scriptedCluster();
+    cluster.states[one] = 'frozen';
+    cluster.override = ({ origin, path }) =>
+      origin === two && path !== '/v1/sys/leader'
+        ? { body: { request_id: 'id', data: { node: two } } }
+        : undefined;
+    expect(await outcome(cluster, write(cluster.client({ address: two })))).toEqual({
+      result: two,
+      afterMs: 2000,
+    });
+  });
+});
+
 describe('a slow request is not abandoned', () => {
   test.each([one, two])('at %s, which responds to probes', async address => {
     const cluster = scriptedCluster();

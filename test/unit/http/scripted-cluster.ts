@@ -28,8 +28,12 @@ export function scriptedCluster(product: 'vault' | 'openbao' = 'vault') {
     advertised: (origin: string): string => origin,
     /** How long the active node takes for a request of the caller. */
     servesAfterMs: 0,
+    /** Whether a standby holds a request that it forwards to a frozen leader, instead of redirecting it. */
+    holdsForwarded: false,
     /** Replaces the response of a node. */
     override: (_: TransportRequest): ScriptedAnswer | undefined => undefined,
+    /** The nodes at which the client has abandoned a request. */
+    abandoned: [] as string[],
     sent: [] as TransportRequest[],
     elect(origin: string) {
       if (cluster.states[cluster.leader] === 'active') cluster.states[cluster.leader] = 'standby';
@@ -59,7 +63,10 @@ export function scriptedCluster(product: 'vault' | 'openbao' = 'vault') {
     return new Promise<void>((resolve, reject) => {
       const stall = () => {
         cancels.push(clock.schedule(stallMs, stall));
-        onStall?.(reject);
+        onStall?.(reason => {
+          if (!cluster.abandoned.includes(request.origin)) cluster.abandoned.push(request.origin);
+          reject(reason);
+        });
       };
       cancels.push(clock.schedule(stallMs, stall), clock.schedule(forMs, resolve));
       cancels.push(clock.schedule(timeoutMs, () => reject(new TransportTimeout(timeoutMs))));
@@ -82,6 +89,13 @@ export function scriptedCluster(product: 'vault' | 'openbao' = 'vault') {
       };
     if (path === '/v1/sys/health') return { body: { version: '2.7.2', ...ofProduct } };
     const mayForward = !('X-Vault-No-Request-Forwarding' in headers) && !path.includes('snapshot');
+    if (
+      state === 'standby' &&
+      mayForward &&
+      cluster.holdsForwarded &&
+      cluster.states[cluster.leader] === 'frozen'
+    )
+      await wait(request, Number.POSITIVE_INFINITY);
     if (state === 'standby' && !(mayForward && cluster.states[cluster.leader] === 'active'))
       return { status: 307, headers: { location: leader_address + path } };
     if (cluster.servesAfterMs > 0) await wait(request, cluster.servesAfterMs);

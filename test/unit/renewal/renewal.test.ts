@@ -212,6 +212,25 @@ describe('the renewal state machine', () => {
     expect(at / 1000 / seconds).toBeCloseTo(0.85);
   });
 
+  it.each([60, 120, 3600])(
+    'retries the renewal of a token of %i seconds until just before that login',
+    seconds => {
+      const run = new Run();
+      run.open({ ttlMs: seconds * 1000 });
+      const failure = { kind: 'transient', code: 'NO_ACTIVE_NODE' } as const;
+      let lastRenewalMs = 0;
+      for (
+        let at = run.state.wakeMs;
+        run.at(at, { type: 'tick' })[0]?.type === 'renew';
+        at = run.state.wakeMs
+      ) {
+        run.at(at, { type: 'renewFailed', work: run.state.lastWork, failure }, { jitter: 0.99 });
+        lastRenewalMs = at;
+      }
+      expect(seconds * 850 - lastRenewalMs).toBeLessThanOrEqual(500);
+    },
+  );
+
   it('waits at least as long as Retry-After says', () => {
     const run = new Run();
     run.open({});

@@ -13,6 +13,8 @@ export interface CallerContext {
   readonly path: string;
   /** How soon after the cluster has a leader a caller with a deadline must be served again. */
   readonly servedWithinMs: number;
+  /** For how long after the failure a read may fail with `SEALED`. */
+  readonly sealedForMs: number;
   connect(token?: string): VaultClient;
   /** Adds a line to the trace that is shown if this caller reports a violation. */
   note(line: string): void;

@@ -1,8 +1,8 @@
 import { deepStrictEqual } from 'node:assert';
 import type { VaultClient } from '../../../../src/client.ts';
 import { appSecret } from '../provision.ts';
-import type { Caller } from './caller.ts';
-import { describeFailed, repeatCall } from './repeat-call.ts';
+import type { Caller, CallerContext } from './caller.ts';
+import { type Call, describeFailed, repeatCall } from './repeat-call.ts';
 
 const deadlineMs = 2000;
 
@@ -10,11 +10,21 @@ export async function readAppSecret(vault: VaultClient, signal?: AbortSignal): P
   deepStrictEqual({ ...(await vault.kv('secret').get('app', { signal })).data }, appSecret);
 }
 
+/** Returns the failed calls, except for those that the table allows to meet a sealed node. */
+export function unexpectedFailures(calls: readonly Call[], { sealedForMs, testbed }: CallerContext): Call[] {
+  // Load delays the health checks of a real balancer.
+  const isAllowed = ({ failure, startMs }: Call): boolean =>
+    sealedForMs > 0 &&
+    failure?.startsWith('SEALED') === true &&
+    (!testbed.hasExactTime || startMs <= sealedForMs);
+  return calls.filter(call => call.failure && !isAllowed(call));
+}
+
 /** Reads without a deadline. None may fail. */
 export const steadyReads: Caller = async context => {
   const vault = context.connect(context.credentials.token);
   await readAppSecret(vault);
-  const failed = (await repeatCall(context, () => readAppSecret(vault))).filter(call => call.failure);
+  const failed = unexpectedFailures(await repeatCall(context, () => readAppSecret(vault)), context);
   if (failed.length > 0) context.violation(describeFailed(failed));
   return undefined;
 };
@@ -31,7 +41,7 @@ export const deadlineReads: Caller = async context => {
     );
     return readAppSecret(vault, controller.signal).finally(cancel);
   });
-  const failed = calls.filter(call => call.failure);
+  const failed = unexpectedFailures(calls, context);
   const early = failed.filter(call => !call.failure?.startsWith('ABORTED'));
   if (early.length > 0) violation(`${describeFailed(early)}, before their deadline`);
 

@@ -1,12 +1,13 @@
 import { appRole, openSession, type Session } from '../../../../src/index.ts';
 import { type Caller, describeError } from './caller.ts';
-import { readAppSecret } from './reads.ts';
+import { readAppSecret, unexpectedFailures } from './reads.ts';
 
 /** When processes start, relative to the failure. The first is logging in, and the last can meet a restarted node. */
 const startsMs = [-7, 50, 1000];
 
 /** Creates a client during the failure, logs in and reads. Each start must succeed. */
-export const startingProcess: Caller = async ({ timeline, credentials, connect, violation }) => {
+export const startingProcess: Caller = async context => {
+  const { timeline, credentials, connect, violation } = context;
   const { roleId, secretId } = credentials;
   const sessions: Session[] = [];
   const start = async (atMs: number): Promise<void> => {
@@ -16,7 +17,9 @@ export const startingProcess: Caller = async ({ timeline, credentials, connect, 
       sessions.push(session);
       await readAppSecret(session.vault);
     } catch (error) {
-      violation(`the start at ${atMs} ms failed: ${describeError(error)}`);
+      const call = { startMs: atMs, endMs: timeline.nowMs(), failure: describeError(error) };
+      for (const { failure } of unexpectedFailures([call], context))
+        violation(`the start at ${atMs} ms failed: ${failure}`);
     }
   };
   await Promise.all(startsMs.map(start));
