@@ -16,6 +16,7 @@ const quick = [
   'bootstrap',
   'session',
   'survey',
+  'prune',
 ];
 const slow = ['snapshot', 'snapshot-cli', 'bucket', 'open-snapshot', 'audit-log', 'failover'];
 

@@ -1,7 +1,7 @@
 import { checkInteger } from '../../core/check-number.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { type BackupManifest, newestFirst } from './backup-manifest.ts';
-import { groupBySource, isSuccessorOf } from './backup-sources.ts';
+import { type BackupSeries, groupBySeries } from './backup-sources.ts';
 
 /**
  * A retention policy for verified backups. `hourly`, `daily`, `weekly` and `monthly` each keep the newest
@@ -41,11 +41,13 @@ const rules = Object.keys(periodOf) as Rule[];
  * Applies a retention policy to a list of backups, and returns which to keep and which to remove. It performs
  * no I/O.
  *
- * Each cluster, prefix and restored copy is evaluated separately. Every rule keeps the newest backup of each,
- * so at least one always remains.
+ * A backup continues the source of an earlier one with its cluster ID and prefix if they have a raft member in
+ * common and its raft term and index are not lower, and each source has its own retention. A source whose
+ * newest backup is more than eight days older than another's is a predecessor, and its backups stay only where
+ * the policy would keep them as backups of a source that is still writing.
  *
- * Backups whose manifests have no `members` are grouped together, and with newer ones from the same leader
- * address.
+ * The index may be lower if two backups started within a minute. In a manifest without `members`, the address
+ * of the leader counts as the only member.
  *
  * @throws {@link InvalidInputError} if a count is not a non-negative integer, or if no rule keeps anything.
  */
@@ -54,25 +56,49 @@ export function chooseBackups(
   retention: BackupRetention,
 ): RetentionChoice {
   checkRetention(retention);
-  const keep = new Set<BackupManifest>();
-  for (const backups of groupBySource(manifests)) {
-    for (const rule of rules) {
-      const periods = new Set<number>();
-      for (const [position, manifest] of backups.entries()) {
-        const period = periodOf[rule](Date.parse(manifest.takenAt), position);
-        if (periods.has(period)) continue;
-        if (periods.size >= (retention[rule] ?? 0)) break;
-        periods.add(period);
-        keep.add(manifest);
-      }
-    }
-    keepLinks(backups, keep);
-  }
+  const keep = new Set(groupBySeries(manifests).flatMap(series => [...keptOfSeries(series, retention)]));
   const sorted = newestFirst(manifests);
   return {
     keep: sorted.filter(manifest => keep.has(manifest)),
     remove: sorted.filter(manifest => !keep.has(manifest)),
   };
+}
+
+/** Returns the backups that the policy keeps of one cluster id and prefix. */
+export function keptOfSeries(
+  { sources, predecessors }: BackupSeries,
+  retention: BackupRetention,
+): ReadonlySet<BackupManifest> {
+  // What the policy drops among the predecessors alone, it also drops in any longer list.
+  const inherited = [...keptOf(predecessors, retention)];
+  // Nothing shows which source succeeded a predecessor, so each of them may keep its backups. A source is also
+  // evaluated alone, because a copy that has stopped must not displace its backups.
+  return new Set(
+    sources.flatMap(source => [
+      ...keptOf(source, retention),
+      ...keptOf([...source, ...inherited], retention),
+    ]),
+  );
+}
+
+/** Returns the backups that the policy keeps of one list, whatever their sources are. */
+export function keptOf(
+  manifests: readonly BackupManifest[],
+  retention: BackupRetention,
+): ReadonlySet<BackupManifest> {
+  const keep = new Set<BackupManifest>();
+  const sorted = newestFirst(manifests);
+  for (const rule of rules) {
+    const periods = new Set<number>();
+    for (const [position, manifest] of sorted.entries()) {
+      const period = periodOf[rule](Date.parse(manifest.takenAt), position);
+      if (periods.has(period)) continue;
+      if (periods.size >= (retention[rule] ?? 0)) break;
+      periods.add(period);
+      keep.add(manifest);
+    }
+  }
+  return keep;
 }
 
 /** Rejects unknown rules, invalid counts, and a policy that keeps nothing. */
@@ -89,19 +115,5 @@ export function checkRetention(retention: BackupRetention): void {
   }
   if (!rules.some(rule => (retention[rule] ?? 0) > 0)) {
     throw new InvalidInputError('keep', 'must keep something; to keep all backups, omit it');
-  }
-}
-
-/**
- * Keeps the backups that connect an old backup to a newer one. When nodes are replaced one by one, the two
- * may have no member in common. Without a backup between them, the old one would be attributed to a restored
- * copy and would never expire.
- */
-function keepLinks(source: readonly BackupManifest[], keep: Set<BackupManifest>): void {
-  let older: BackupManifest | undefined;
-  for (const [position, manifest] of [...source.entries()].reverse()) {
-    const newer = source[position - 1];
-    if (older !== undefined && newer !== undefined && !isSuccessorOf(newer, older)) keep.add(manifest);
-    if (keep.has(manifest)) older = manifest;
   }
 }

@@ -33,7 +33,8 @@ type PassedOver = FoundBackup['passedOver'][number];
 /**
  * Finds the newest intact backup in a store. It reads and verifies the backups, newest first, until one
  * passes. Backups that a wrong clock dated in the future are tried last. If the result has `nextSteps`,
- * review them before you restore it.
+ * review them before you restore it. They name each other source of the cluster that is still writing, as
+ * {@link chooseBackups} defines it.
  *
  * A newer snapshot that is damaged, unreadable, missing or without a valid manifest is listed in
  * `passedOver`. The backup of an upgrade is never returned. To restore any such file, pass `() =>
@@ -95,7 +96,7 @@ export async function findGoodBackup(
       ...(options.unsealKey === undefined ? checkOtherClusters(manifest, backups) : []),
       ...checkOtherSources(
         manifest,
-        await recoverMembers(store, related, { signal, where: 'findGoodBackup' }),
+        await recoverMembers(related, one => verifyBackup(store, one, { signal })),
       ),
     ];
     const unknown = unreadable.find(({ vanished }) => !vanished);

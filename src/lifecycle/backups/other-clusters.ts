@@ -1,6 +1,6 @@
 import { InvalidInputError } from '../../core/errors.ts';
 import { type BackupManifest, prefixOf } from './backup-manifest.ts';
-import { groupBySource } from './backup-sources.ts';
+import { groupBySeries } from './backup-sources.ts';
 
 /**
  * Returns a warning for a caller who named no cluster, if the store has backups of several.
@@ -34,18 +34,20 @@ export function checkOtherClusters(chosen: BackupManifest, backups: readonly Bac
 }
 
 /**
- * Returns a warning if the id of the chosen cluster also appears under another prefix, or on other nodes.
+ * Returns a warning if the id of the chosen cluster also appears under another prefix, or on other nodes that
+ * may still be writing.
  *
  * @param backups - The backups with the cluster id of `chosen`.
  */
 export function checkOtherSources(chosen: BackupManifest, backups: readonly BackupManifest[]): string[] {
-  const others = groupBySource(backups)
+  const others = groupBySeries(backups)
+    .flatMap(({ sources }) => sources)
     .filter(source => !source.some(({ snapshot }) => snapshot === chosen.snapshot))
     .map(([newest]) => newest as BackupManifest);
   if (others.length === 0) return [];
   const origin = ({ snapshot, leader }: BackupManifest): string => `${snapshot} (from ${leader})`;
   const advice = others.some(({ snapshot }) => prefixOf(snapshot) === prefixOf(chosen.snapshot))
-    ? 'Check that it is the right one. Give each copy its own "prefix", and move the backups of a decommissioned cluster out of the store'
+    ? 'Check that it is the right one. Give each copy its own "prefix". If those nodes were replaced or rebuilt, this warning ends once the newest backup is more than eight days newer than theirs'
     : 'Pass the "prefix" that you want';
   return [
     `this backup is ${origin(chosen)}. The store has the same cluster id under another prefix or from other nodes, as a restored copy would write it: ${others.map(origin).join(', ')}. ${advice}`,

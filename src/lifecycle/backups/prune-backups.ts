@@ -2,15 +2,17 @@ import { checkDurations } from '../../cluster/check-durations.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
+import type { SnapshotVerdict } from '../../raft/archive/verdict.ts';
 import {
   type BackupManifest,
   checkPrefix,
   isDatedInFuture,
   isSelected,
   manifestName,
+  prefixOf,
 } from './backup-manifest.ts';
-import { type BackupRetention, checkRetention, chooseBackups } from './backup-retention.ts';
-import { groupBySource, membersOf, withMembers } from './backup-sources.ts';
+import { type BackupRetention, checkRetention, keptOf, keptOfSeries } from './backup-retention.ts';
+import { type BackupSeries, groupBySeries, newestDataFirst } from './backup-sources.ts';
 import type { BackupStore } from './backup-store.ts';
 import { expectReadable, type Inventory, readInventory } from './list-backups.ts';
 import { recoverMembers } from './recover-members.ts';
@@ -38,17 +40,16 @@ export interface PruneOptions {
  * Deletes the backups that the retention policy does not keep, and the unfinished writes of killed runs.
  * Returns the names of the deleted files.
  *
- * Only a valid manifest proves that this package wrote a snapshot, so all other files are kept. Each cluster,
- * prefix and restored copy is evaluated separately. Its newest backup is verified before an older one is
- * deleted, and its newest intact backup is always kept. A backup that is dated in the future is kept, and
- * does not count towards the policy. A locked backup is left for a later call.
+ * Only a valid manifest proves that this package wrote a snapshot, so all other files are kept. The policy is
+ * applied as in {@link chooseBackups}: to each cluster, prefix and restored copy separately, while the backups
+ * of machines that stopped writing more than eight days ago expire with those of their successor. Before a
+ * backup is deleted, a newer one is verified, and the newest intact backup of each source that is still
+ * writing is always kept. A backup that is dated in the future is kept, and does not count towards the policy.
+ * A locked backup is left for a later call.
  *
- * Under one prefix, a restored copy is recognized by having no raft member in common with the previous
- * backup, or a lower raft term or index. A copy with the same node IDs and addresses can pass for the
- * original, so give each copy its own prefix. A cluster whose nodes were all replaced between two backups
- * counts as a copy, and replacing them one by one keeps a few more backups than the policy requires. If a
- * manifest has no `members`, they are read from its snapshot. Failing that, it is grouped with the other such
- * backups, and with newer ones from the same leader address.
+ * Give each restored copy its own prefix. Under one prefix, a copy can displace the original's backups if it
+ * has the same node IDs and addresses, or if the original writes none for more than eight days. Releases before
+ * 0.4.0 recorded no `members`, so between two of their manifests the same `leader` address has that effect too.
  *
  * @throws the store's error if it cannot return a manifest, or the snapshot that has to be verified.
  */
@@ -67,7 +68,10 @@ export async function pruneBackups(
   return await pruneStore(store, retention, options, undefined);
 }
 
-/** @param taken - A backup that was just taken and verified. If it is given, only its source is pruned. */
+/**
+ * @param taken - A backup that was just taken and verified. If it is given, other sources that are still
+ *   writing are not pruned.
+ */
 export async function pruneStore(
   store: BackupStore,
   retention: BackupRetention | undefined,
@@ -79,13 +83,17 @@ export async function pruneStore(
   const isCandidate = (manifest: BackupManifest): boolean =>
     isSelected(manifest, clusterId, prefix) && !isDatedInFuture(manifest, nowMs);
   const isTaken = ({ snapshot }: BackupManifest): boolean => snapshot === taken?.snapshot;
-  const sources = groupBySource(
-    await recoverMembers(store, inventory.backups.filter(isCandidate), { where: 'pruneBackups' }),
-  );
-  const own = sources.filter(source => taken === undefined || source.some(isTaken));
+  const isOwn = (source: readonly BackupManifest[]): boolean => taken === undefined || source.some(isTaken);
+  const verdicts = new Map<string, SnapshotVerdict>();
+  const verify = async (manifest: BackupManifest): Promise<SnapshotVerdict> => {
+    const verdict = verdicts.get(manifest.snapshot) ?? (await verifyBackup(store, manifest));
+    verdicts.set(manifest.snapshot, verdict);
+    return verdict;
+  };
+  const allSeries = groupBySeries(await recoverMembers(inventory.backups.filter(isCandidate), verify));
 
-  const namesOfCopies = sources.flatMap(source => (own.includes(source) ? [] : source.flatMap(namesOf)));
-  const names = [...unknownNames(inventory), ...namesOfCopies].sort();
+  const ofCopies = allSeries.flatMap(({ sources }) => sources.filter(source => !isOwn(source)).flat());
+  const names = [...unknownNames(inventory), ...ofCopies.flatMap(namesOf)].sort();
   if (names.length > 0) notify(onLeftAlone, names);
 
   const removed: string[] = [];
@@ -93,62 +101,64 @@ export async function pruneStore(
     for (const name of names) if (await store.isRetained?.(name)) return;
     // The manifest is deleted last. If this run is killed, it proves to the next run that the snapshot is
     // ours.
-    if (!planOnly) for (const name of [...names].reverse()) await store.delete(name);
-    removed.unshift(...names);
+    for (const name of [...names].reverse()) {
+      if (!planOnly) await store.delete(name);
+      removed.push(name);
+    }
   };
   const isIntact = async (manifest: BackupManifest): Promise<boolean> =>
-    isTaken(manifest) || (await verifyBackup(store, manifest)).ok;
-  if (retention !== undefined) {
-    // An interrupted pruning leaves a manifest without its snapshot. That can only be the cause if the policy
-    // would have removed the backup, so any other such manifest is kept.
-    for (const orphan of inventory.orphans.filter(isCandidate)) {
-      if (own.some(source => wouldExpire(orphan, source, retention)))
-        await remove(manifestName(orphan.snapshot));
-    }
-    // The oldest backups are deleted first, so that a lock on a newer one does not block them.
-    for (const source of own)
-      for (const manifest of [...(await expiredOf(source, retention, isIntact))].reverse())
-        await remove(...namesOf(manifest));
+    isTaken(manifest) || (await verify(manifest)).ok;
+  for (const series of allSeries) {
+    const own = series.sources.filter(isOwn);
+    if (retention === undefined || own.length === 0) continue;
+    for (const orphan of expiredOrphans(inventory.orphans.filter(isCandidate), own.flat(), retention))
+      await remove(manifestName(orphan.snapshot));
+    // The oldest backups are deleted first, so that a failure leaves the newer ones.
+    for (const manifest of (await expiredOf(series, own, retention, isIntact)).reverse())
+      await remove(...namesOf(manifest));
   }
+  removed.reverse();
   if (!planOnly) removed.push(...((await store.sweep?.(unfinishedMs)) ?? []));
   return removed;
 }
 
 /**
- * Returns whether the policy would remove a backup whose snapshot is missing, if it belonged to this source.
+ * Returns the manifests without a snapshot that the policy would not keep among these backups of one series. An
+ * interrupted pruning leaves such manifests. Any other one stays, because it shows that a backup was lost.
  */
-function wouldExpire(
-  orphan: BackupManifest,
-  source: readonly BackupManifest[],
+function expiredOrphans(
+  orphans: readonly BackupManifest[],
+  backups: readonly BackupManifest[],
   retention: BackupRetention,
-): boolean {
-  // An older manifest has no members, and without the snapshot they cannot be recovered. No data is left to
-  // lose, so the backup is assumed to belong to this source.
-  const members = source
-    .map(membersOf)
-    .filter(known => known !== undefined)
-    .at(-1);
-  const candidate =
-    orphan.members === undefined && members !== undefined ? withMembers(orphan, members) : orphan;
-  return chooseBackups([...source, candidate], retention).remove.includes(candidate);
+): BackupManifest[] {
+  const { clusterId, snapshot } = backups[0] as BackupManifest;
+  const prefix = prefixOf(snapshot);
+  const related = orphans.filter(one => one.clusterId === clusterId && prefixOf(one.snapshot) === prefix);
+  const kept = keptOf([...backups, ...related], retention);
+  return related.filter(orphan => !kept.has(orphan));
 }
 
-/** Returns the backups of one source that no rule keeps, except for the newest intact one. */
+/** Returns the backups of these sources and of the predecessors that may be deleted, newest first. */
 async function expiredOf(
-  source: readonly BackupManifest[],
+  series: BackupSeries,
+  sources: BackupSeries['sources'],
   retention: BackupRetention,
   isIntact: (manifest: BackupManifest) => Promise<boolean>,
-): Promise<readonly BackupManifest[]> {
-  const { remove } = chooseBackups(source, retention);
-  if (remove.length === 0) return [];
-  // The clocks of two processes can differ, so the raft position decides which data is newest. That does not
-  // work for manifests without members, where older releases mixed in the backups of restored clusters.
-  const newestDataFirst = source.every(({ members }) => members !== undefined)
-    ? [...source].sort((one, other) => other.term - one.term || other.index - one.index)
-    : source;
-  for (const manifest of newestDataFirst)
-    if (await isIntact(manifest)) return remove.filter(one => one !== manifest);
-  return remove;
+): Promise<BackupManifest[]> {
+  const kept = keptOfSeries(series, retention);
+  const expired = new Set([...sources.flat(), ...series.predecessors].filter(one => !kept.has(one)));
+  for (const source of sources) {
+    // The clocks of two processes can differ, so the raft position decides which data is newest. A source
+    // without an intact backup falls back on those of the predecessors.
+    const fallbacks = [...[...source].sort(newestDataFirst), ...series.predecessors];
+    if (!fallbacks.some(one => expired.has(one))) continue;
+    for (const manifest of fallbacks) {
+      if (!(await isIntact(manifest))) continue;
+      expired.delete(manifest);
+      break;
+    }
+  }
+  return series.all.filter(one => expired.has(one));
 }
 
 function namesOf({ snapshot }: { readonly snapshot: string }): string[] {

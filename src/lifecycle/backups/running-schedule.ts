@@ -12,7 +12,7 @@ import { BackupLease, type HeldLease } from './backup-lease.ts';
 import { type BackupManifest, isDatedInFuture, isSelected, newestFirst } from './backup-manifest.ts';
 import type { BackupEvent, BackupPlan, BackupSchedule, BackupScheduleOptions } from './backup-plan.ts';
 import type { BackupRetention } from './backup-retention.ts';
-import { groupBySource, lacksMember } from './backup-sources.ts';
+import { groupBySeries, lacksMember } from './backup-sources.ts';
 import { nextDueMs } from './backup-times.ts';
 import { readInventory } from './list-backups.ts';
 import { pruneStore } from './prune-backups.ts';
@@ -162,9 +162,9 @@ export class RunningSchedule implements BackupSchedule {
    * counted, this cluster might never be backed up.
    */
   async #newestOwn(backups: readonly BackupManifest[]): Promise<BackupManifest | undefined> {
-    const own = groupBySource(backups).find(source =>
-      source.some(one => one.snapshot === this.#lastTaken?.snapshot),
-    );
+    const own = groupBySeries(backups)
+      .flatMap(({ sources }) => sources)
+      .find(source => source.some(one => one.snapshot === this.#lastTaken?.snapshot));
     if (own !== undefined) return own[0];
     if (backups.every(({ members }) => members === undefined)) return backups[0];
     const views = await queryLeaderViews(this.#vault, { signal: this.#closed.signal });

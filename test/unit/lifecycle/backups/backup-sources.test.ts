@@ -40,6 +40,9 @@ it.each<[string, Facts, Facts]>([
   ['the same members and a lower term', {}, { index: 200, term: 4 }],
   ['another leader than a manifest without members', legacy, { leader: 'http://x:8200' }],
   ['no members and another leader', {}, { ...legacy, leader: 'http://x:8200' }],
+  ['another leader, in manifests without members', legacy, { ...legacy, leader: 'http://x:8200' }],
+  ['the same leader as a manifest without members', legacy, {}],
+  ['a lower term, in the same minute', { minute: 0 }, { minute: 0.1, term: 4 }],
   ['a lower index, one minute later', { minute: 0 }, { minute: 1, index: 99 }],
 ])('a later backup with %s does not displace an earlier one', (_, earlier, later) => {
   expect(chooseBackups(backups(earlier, later), { last: 1 }).remove).toEqual([]);
@@ -49,9 +52,7 @@ it.each<[string, Facts, Facts]>([
   ['after a failover', {}, { leader: 'http://b:8200', term: 6, index: 101 }],
   ['after two nodes were replaced', {}, { members: ['c', 'd', 'e'] }],
   ['of a concurrent run with a lower index', { minute: 0 }, { minute: 0.1, index: 99 }],
-  ['by an earlier release, after a failover', legacy, { ...legacy, leader: 'http://b:8200' }],
-  ['after an upgrade of this package', legacy, {}],
-  ['after a downgrade of this package', {}, legacy],
+  ['by an earlier release, from the same leader', legacy, legacy],
 ])('a backup %s displaces the one before it', (_, earlier, later) => {
   const all = backups(earlier, later);
   expect(chooseBackups(all, { last: 1 }).remove).toEqual([all[0]]);
@@ -88,4 +89,40 @@ it('old backups still expire when one node is replaced every day', () => {
   let kept: readonly BackupManifest[] = [];
   for (const manifest of backups(...days)) kept = chooseBackups([...kept, manifest], { monthly: 2 }).keep;
   expect(kept.at(-1)?.takenAt).toMatch(/^2026-03-31/);
+});
+
+const eightDays = 8 * 1440;
+
+it.each<[string, Facts, Facts]>([
+  ['all machines were replaced', {}, { members: ['x'], term: 6, index: 200 }],
+  ['a total recovery', {}, { members: ['x'], term: 2 }],
+  ['a rollback on the same machines', {}, { term: 2, index: 50 }],
+  ['an upgrade of this package', legacy, {}],
+])('after %s, the earlier backups expire once they are more than eight days older', (_, earlier, later) => {
+  const removedAt = (minute: number): number =>
+    chooseBackups(backups(earlier, { ...later, minute }), { last: 1 }).remove.length;
+  expect([removedAt(eightDays), removedAt(eightDays + 1)]).toEqual([0, 1]);
+});
+
+it.each<Facts>([{ clusterId: 'two' }, { prefix: 'staging' }])(
+  'a backup with %j has no predecessor',
+  later => {
+    expect(chooseBackups(backups({}, { ...later, minute: 10 * eightDays }), { last: 1 }).remove).toEqual([]);
+  },
+);
+
+it('the backups of a predecessor fill the places that its successor leaves in the policy', () => {
+  const all = backups({}, {}, {}, { members: ['x'], minute: 2 * eightDays });
+  expect(chooseBackups(all, { daily: 3 }).remove).toEqual([all[0]]);
+});
+
+it('a copy that has stopped does not displace the backups of a source that is still writing', () => {
+  const all = backups({}, { members: ['copy'] }, { minute: 2 * eightDays });
+  expect(chooseBackups(all, { last: 2 }).keep).toContain(all[0]);
+});
+
+it('a running copy does not displace the backups from before the original was replaced', () => {
+  const onDay = (day: number, member: string): Facts => ({ members: [member], minute: day * 1440 });
+  const all = backups(onDay(0, 'old'), onDay(19, 'copy'), onDay(20, 'copy'), onDay(21, 'new'));
+  expect(chooseBackups(all, { last: 2 }).remove).toEqual([]);
 });

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { VaultError } from '../../../../src/core/errors.ts';
 import {
   type BackupManifest,
@@ -88,24 +88,6 @@ it.each([copy.leader, old.leader])('a restored copy at %s does not displace old 
   expect((await findGoodBackup(store)).nextSteps?.join()).toContain(original);
 });
 
-it('an old backup stays as the link between two that share no member', async () => {
-  const before = { ...old, hosts: ['10.0.0.7'] };
-  const between = { ...old, hosts: ['10.0.0.7', '10.0.0.1'] };
-  const [store, , january, link, , newest] = await storeOf(before, before, between, failedOver, failedOver);
-  await pruneBackups(store, { monthly: 2 }, { nowMs });
-  expect(snapshotsIn(store)).toEqual([january, link, newest]);
-  await pruneBackups(store, { monthly: 1 }, { nowMs });
-  expect(snapshotsIn(store)).toEqual([newest]);
-});
-
-it('a damaged old snapshot has the members of another from the same leader', async () => {
-  const [store, , last = '', newest] = await storeOf(old, old, failedOver);
-  store.files.set(last, new Uint8Array(2000));
-  expect((await findGoodBackup(store)).nextSteps).toBeUndefined();
-  await pruneBackups(store, { last: 1 }, { nowMs });
-  expect(snapshotsIn(store)).toEqual([newest]);
-});
-
 it('a mistyped prefix is named, with those that the store has', async () => {
   const [store] = await storeOf(old);
   await expect(findGoodBackup(store, { prefix: 'valut' })).rejects.toThrow(
@@ -131,17 +113,11 @@ it('the manifest that a killed pruning left is deleted although the store has a 
   expect(await pruneBackups(store, { last: 1 }, { nowMs })).toEqual([`${gone}.json`]);
 });
 
-it('an old snapshot is read up to its members, in however small pieces it comes', async () => {
-  const [store, last = ''] = await storeOf(old, failedOver);
-  const bytes = store.files.get(last) as Uint8Array;
-  const read = store.read.bind(store);
-  let served = 0;
-  store.read = async function* (name) {
-    if (name !== last) return yield* read(name);
-    while (served < bytes.length) yield bytes.subarray(served, ++served);
-  };
-  expect(await pruneBackups(store, { last: 1 }, { nowMs })).toContain(last);
-  expect(served).toBeLessThan(bytes.length);
+it('only the newest snapshot of an earlier release is read for its members, and only once', async () => {
+  const [store, , , last, newest] = await storeOf(old, old, old, failedOver);
+  const read = vi.spyOn(store, 'read');
+  await pruneBackups(store, { last: 1 }, { nowMs });
+  expect(read.mock.calls.flat().filter(name => name.endsWith('.snap'))).toEqual([last, newest]);
 });
 
 it('an old manifest is returned as stored', async () => {
@@ -180,7 +156,7 @@ it('an outage while an old snapshot is read is an error', async () => {
 
 it.each<[string, Backup[], number]>([
   ['in a store of an earlier release', [old, old, { ...copy, legacy: true }], 1],
-  ['behind the same address', [old, old, { ...copy, leader: old.leader, legacy: true }], 1],
+  ['behind the same address', [old, old, { ...copy, leader: old.leader, legacy: true, term: 2 }], 1],
   ['after a rollback of this package', [failedOver, failedOver, old, { ...copy, legacy: true }], 2],
   ['beside a newer one of the copy', [{ ...old, term: 9 }, copy, { ...copy, legacy: true }], 0],
 ])('the old manifest of a copy does not displace the original %s', async (_, backups, newest) => {

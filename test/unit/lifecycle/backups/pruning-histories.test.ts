@@ -1,0 +1,192 @@
+import { createHash } from 'node:crypto';
+import fc from 'fast-check';
+import { expect, it, vi } from 'vitest';
+import {
+  type BackupManifest,
+  backupName,
+  formatManifest,
+} from '../../../../src/lifecycle/backups/backup-manifest.ts';
+import { pruneStore } from '../../../../src/lifecycle/backups/prune-backups.ts';
+import { type BackupRetention, findGoodBackup, pruneBackups } from '../../../../src/lifecycle/index.ts';
+import { writeSnapshot } from '../../../../src/raft/archive/index.ts';
+import { MemoryStore } from '../memory-store.ts';
+
+const hourMs = 3_600_000;
+const dayMs = 24 * hourMs;
+const startMs = Date.UTC(2020, 0, 1);
+
+// Every pruning verifies a snapshot, so this one is as small as possible.
+const archive = new Uint8Array(
+  await new Response(
+    writeSnapshot({
+      flavor: 'vault-1.21',
+      meta: { index: 1, term: 1, configurationIndex: 1, servers: [] },
+      entries: [{ key: 'core/keyring', value: new Uint8Array(10) }],
+      unsealKey: new Uint8Array(32),
+      modifiedAtMs: startMs,
+    }),
+  ).arrayBuffer(),
+);
+const sha256 = createHash('sha256').update(archive).digest('hex');
+
+interface Cluster {
+  members: readonly string[] | undefined;
+  term: number;
+  index: number;
+  newestGood?: BackupManifest;
+}
+
+function backUp(store: MemoryStore, cluster: Cluster, ms: number, isGood = true): BackupManifest {
+  const manifest: BackupManifest = {
+    format: 1,
+    snapshot: backupName('vault', ms, new Set()),
+    takenAt: new Date(ms).toISOString(),
+    bytes: archive.length,
+    sha256,
+    index: ++cluster.index,
+    term: cluster.term,
+    version: '2.7.2',
+    clusterId: 'prod',
+    leader: 'https://vault:8200',
+    members: cluster.members,
+  };
+  store.files.set(manifest.snapshot, isGood ? archive : archive.subarray(0, 50));
+  store.files.set(`${manifest.snapshot}.json`, formatManifest(manifest));
+  if (isGood) cluster.newestGood = manifest;
+  return manifest;
+}
+
+function snapshotsIn(store: MemoryStore): string[] {
+  return [...store.files.keys()].filter(name => name.endsWith('.snap'));
+}
+
+const changes = [
+  'nothing',
+  'election',
+  'one machine replaced',
+  'all machines replaced',
+  'total recovery',
+  'rollback',
+  'copy started',
+  'copy stopped',
+] as const;
+
+const history = fc.record({
+  steps: fc.array(
+    fc.record({
+      change: fc.constantFrom(...changes),
+      days: fc.integer({ min: 1, max: 6 }),
+      damaged: fc.constantFrom(false, false, true),
+    }),
+    { minLength: 3, maxLength: 12 },
+  ),
+  keep: fc.constantFrom<BackupRetention>({ last: 1 }, { daily: 3 }, { last: 2, weekly: 2, monthly: 2 }),
+  copyEveryDays: fc.constantFrom(1, 7),
+  bySchedule: fc.boolean(),
+  withMembersFromDay: fc.constantFrom(0, 0, 5),
+});
+
+it('pruning keeps the newest good backup of each running cluster, and the store stays bounded', async () => {
+  const property = fc.asyncProperty(history, async drawn => {
+    const { steps, keep, copyEveryDays, bySchedule, withMembersFromDay } = drawn;
+    const store = new MemoryStore();
+    const policySize = Object.values(keep).reduce((sum: number, count) => sum + count, 0);
+    let machines = 0;
+    const newMachines = (count: number): string[] => Array.from({ length: count }, () => `n${machines++}`);
+    const original: Cluster = { members: undefined, term: 5, index: 100 };
+    let members = newMachines(3);
+    let copies: Cluster[] = [];
+    let day = 0;
+    /** The days on which a source may have begun or ended. */
+    const changedOn = [withMembersFromDay];
+
+    const live = async (damaged: boolean): Promise<void> => {
+      original.members = day < withMembersFromDay ? undefined : members;
+      const writers = [original, ...(day % copyEveryDays === 0 ? copies : [])];
+      for (const [hour, cluster] of writers.entries()) {
+        const nowMs = startMs + day * dayMs + hour * hourMs;
+        // A schedule prunes only after a backup that it has verified.
+        const taken = backUp(store, cluster, nowMs, bySchedule || !damaged);
+        await pruneStore(store, keep, { nowMs }, bySchedule ? taken : undefined);
+        for (const { newestGood } of [original, ...copies]) {
+          if (newestGood !== undefined && nowMs - Date.parse(newestGood.takenAt) <= 8 * dayMs)
+            expect(snapshotsIn(store)).toContain(newestGood.snapshot);
+        }
+      }
+      // Each recent source keeps the policy and one intact backup, and may hold on to a set of old ones.
+      const sources = 1 + copies.length + 3 * changedOn.filter(one => day - one <= 9).length;
+      expect(snapshotsIn(store).length).toBeLessThanOrEqual(sources * (2 * policySize + 1));
+      day++;
+    };
+
+    for (const { change, days, damaged } of steps) {
+      if (change === 'election') original.term++;
+      else if (change !== 'nothing') changedOn.push(day);
+      if (change === 'one machine replaced') members = [...members.slice(1), ...newMachines(1)];
+      if (change === 'all machines replaced' || change === 'total recovery') members = newMachines(3);
+      // A rollback restores a backup on emptied machines, which then count their terms from the start.
+      if (change === 'total recovery' || change === 'rollback')
+        Object.assign(original, { term: 2, index: Math.max(original.index - 10, 0) });
+      if (change === 'copy started') copies.push({ members: newMachines(1), term: 5, index: original.index });
+      if (change === 'copy stopped') copies.shift();
+      for (let left = days; left > 0; left--) await live(damaged && left === 1);
+    }
+
+    copies = [];
+    changedOn.push(day);
+    // After this time, the policy covers no period in which a copy or a predecessor wrote.
+    for (let left = keep.monthly === undefined ? 16 : 64; left > 0; left--) await live(false);
+    expect(snapshotsIn(store).length).toBeLessThanOrEqual(policySize);
+    expect(await findGoodBackup(store)).toEqual({ manifest: original.newestGood, passedOver: [] });
+  });
+  await fc.assert(property, { numRuns: Number(process.env['VAULT_LIFECYCLE_TRIALS'] ?? 30) });
+}, 120_000);
+
+it('the newest intact backup of a predecessor stays while its successor has none', async () => {
+  const store = new MemoryStore();
+  const old: Cluster = { members: ['old'], term: 5, index: 100 };
+  backUp(store, old, startMs);
+  const intact = backUp(store, old, startMs + dayMs);
+  const damaged = backUp(store, { ...old, members: ['new'] }, startMs + 20 * dayMs, false);
+  await pruneBackups(store, { last: 1 }, { nowMs: Date.now() });
+  expect(snapshotsIn(store)).toEqual([intact.snapshot, damaged.snapshot]);
+});
+
+it('a backup that is dated in the future does not make other sources its predecessors', async () => {
+  const store = new MemoryStore();
+  for (const [day, member] of ['original', 'copy'].entries())
+    backUp(store, { members: [member], term: 5, index: 100 }, startMs + day * dayMs);
+  backUp(store, { members: ['copy'], term: 5, index: 200 }, startMs + 100 * dayMs);
+  expect(await pruneBackups(store, { last: 1 }, { nowMs: startMs + dayMs })).toEqual([]);
+});
+
+it('a schedule deletes the backups of its predecessor, and only reports those of a running copy', async () => {
+  const store = new MemoryStore();
+  const on = (member: string, day: number): BackupManifest =>
+    backUp(store, { members: [member], term: 5, index: day }, startMs + day * dayMs);
+  const [old, first, second, taken] = [on('old', 0), on('copy', 18), on('copy', 19), on('new', 20)];
+  const namesOf = ({ snapshot }: BackupManifest): string[] => [snapshot, `${snapshot}.json`];
+  const onLeftAlone = vi.fn();
+  const removed = await pruneStore(store, { last: 1 }, { nowMs: Date.now(), onLeftAlone }, taken);
+  expect([...removed].sort()).toEqual(namesOf(old));
+  expect(onLeftAlone.mock.calls).toEqual([[[first, second].flatMap(namesOf)]]);
+});
+
+it.each([[['a']], [undefined]])(
+  'pruning reads each manifest once, and only the snapshot that it keeps (members: %j)',
+  async members => {
+    const store = new MemoryStore();
+    const cluster: Cluster = { members, term: 5, index: 100 };
+    const all = Array.from({ length: 200 }, (_, hour) => backUp(store, cluster, startMs + hour * hourMs));
+    for (const [hour, { snapshot }] of all.entries()) if (hour % 2 === 0) store.files.delete(snapshot);
+    const [list, read, remove] = [
+      vi.spyOn(store, 'list'),
+      vi.spyOn(store, 'read'),
+      vi.spyOn(store, 'delete'),
+    ];
+    await pruneBackups(store, { last: 1 }, { nowMs: Date.now() });
+    const manifests = all.map(({ snapshot }) => `${snapshot}.json`);
+    expect(read.mock.calls.flat()).toEqual([...manifests, cluster.newestGood?.snapshot]);
+    expect([list.mock.calls.length, remove.mock.calls.length]).toEqual([1, 298]);
+  },
+);
