@@ -1,4 +1,4 @@
-import { isVaultError } from '../../core/errors.ts';
+import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 
 /** Node's codes for a host or a network file system that is unreachable. */
 const unreachable = /^(?:ECONN|EHOST|ENET|ENOTCONN|ENOTFOUND|EAI_AGAIN|EPIPE|ESTALE|ETIMEDOUT|UND_ERR_)/;
@@ -31,4 +31,17 @@ export function expectFileError(error: unknown): void {
  */
 export function expectRequestError(error: unknown): void {
   if (isVaultError(error, 'INVALID_INPUT')) throw error;
+}
+
+/**
+ * Adds advice to the error of a full disk, and rethrows it. Pruning normally follows a successful backup, so a
+ * full store does not recover by itself.
+ */
+export function explainFullStore(error: unknown): never {
+  if (!isVaultError(error)) throw error;
+  const { code, message, cause, retryable } = error;
+  if (!/^(?:ENOSPC|EDQUOT)$/.test(String((cause as { code?: unknown } | undefined)?.code))) throw error;
+  const advised = `${message}. A schedule prunes only after a successful backup, so run pruneBackups(store, keep, { nowMs: Date.now() }) yourself, with a smaller "keep" if that deletes nothing`;
+  if (!(error instanceof InvalidInputError)) throw new VaultError(code, advised, { cause, retryable });
+  throw new InvalidInputError(error.where, advised.slice(`${error.where}: `.length), { cause });
 }

@@ -12,7 +12,7 @@ import {
   manifestName,
 } from './backup-manifest.ts';
 import type { BackupStore } from './backup-store.ts';
-import { expectRequestError } from './store-errors.ts';
+import { expectRequestError, explainFullStore } from './store-errors.ts';
 import { verifyBackup } from './verify-backup.ts';
 
 export interface TakeBackupOptions extends SaveSnapshotOptions {
@@ -35,7 +35,7 @@ export interface TakeBackupOptions extends SaveSnapshotOptions {
  * count as a backup, so an interrupted run never looks like a complete one.
  *
  * @throws what {@link saveSnapshot} throws, and {@link SnapshotInvalidError} if the store returns different
- *   bytes than it received. No file is left behind.
+ *   bytes than it received. No file is left behind. If the disk is full, the message says how to prune.
  */
 export async function takeBackup(
   client: ClientOrSession<VaultClient>,
@@ -52,7 +52,8 @@ export async function takeBackup(
   });
   using reserved = reserveName(store, stored, prefix, takenAtMs);
   const snapshot = reserved.name;
-  const { path: _, attempts: __, ...facts } = await saveSnapshot(vault, store.put(snapshot), saveOptions);
+  const saved = await saveSnapshot(vault, store.put(snapshot), saveOptions).catch(explainFullStore);
+  const { path: _, attempts: __, ...facts } = saved;
   const manifest: BackupManifest = {
     format: 1,
     snapshot,
@@ -67,7 +68,9 @@ export async function takeBackup(
         throw new SnapshotInvalidError(verdict as BadSnapshot, `${snapshot}, read back from its store`);
     }
     await confirm?.();
-    await putBytes(store.put(manifestName(snapshot)), formatManifest(manifest), manifest);
+    await putBytes(store.put(manifestName(snapshot)), formatManifest(manifest), manifest).catch(
+      explainFullStore,
+    );
   } catch (error) {
     await store.delete(snapshot).catch(expectRequestError);
     throw error;

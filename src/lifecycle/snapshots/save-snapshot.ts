@@ -21,6 +21,7 @@ import {
   type SnapshotSink,
   type SnapshotWriting,
 } from './snapshot-sink.ts';
+import { suspectSeal } from './suspect-seal.ts';
 import { commitTimeoutMessage, waitForSink } from './wait-for-sink.ts';
 
 /** The progress of a snapshot download. The server does not send the length, so there is no total. */
@@ -77,7 +78,8 @@ const discardMs = 5000;
  *   rejected, because an OpenBao standby would return its own data, which may be stale.
  * @throws {@link VaultError} `SNAPSHOT_NOT_TAKEN` with the failure of each attempt or of the sink,
  *   `CLUSTER_MISMATCH` if the nodes belong to different clusters, `UNSUPPORTED_BY_SERVER` without raft
- *   storage, `NO_ACTIVE_NODE`, `PERMISSION_DENIED` or `ABORTED`.
+ *   storage, `NO_ACTIVE_NODE`, `PERMISSION_DENIED` or `ABORTED`. If every download is cut off on a cluster
+ *   with auto-unseal, the message names the seal as a likely cause.
  *
  * @example
  * ```ts
@@ -104,9 +106,10 @@ export async function saveSnapshot(
   checkOptions(options, { rejects: ['planOnly', 'wrapTtl'] });
   const { signal, attempts = 5, leaderTimeoutMs = 60_000 } = options;
   const target = Array.isArray(sink) ? combineSinks(sink as readonly SnapshotSink[]) : (sink as SnapshotSink);
-  expectRaftStorage(await expectOneCluster(vault, where, { signal }), where);
+  const nodes = await expectOneCluster(vault, where, { signal });
+  expectRaftStorage(nodes, where);
   const failures: string[] = [];
-  let lastError: unknown;
+  const errors: unknown[] = [];
   for (let attempt = 1; attempt <= attempts; attempt++) {
     const leader = await leaderFor(vault, where, { timeoutMs: leaderTimeoutMs, signal });
     try {
@@ -114,12 +117,13 @@ export async function saveSnapshot(
     } catch (error) {
       if (!isRetryable(error)) throw error;
       failures.push(`attempt ${attempt} at ${leader.nodes[0]}: ${(error as Error).message}`);
-      lastError = error;
+      errors.push(error);
     }
     if (attempt < attempts) await sleep(vault.clock, 250 * attempt, { signal, where });
   }
-  throw new VaultError('SNAPSHOT_NOT_TAKEN', `${where}: nothing was stored; ${failures.join('; ')}`, {
-    cause: lastError,
+  const reasons = [suspectSeal(nodes, errors) ?? [], failures].flat();
+  throw new VaultError('SNAPSHOT_NOT_TAKEN', `${where}: nothing was stored; ${reasons.join('; ')}`, {
+    cause: errors.at(-1),
     retryable: true,
   });
 }

@@ -392,3 +392,26 @@ describe('calling it off', () => {
     expect(discarded).toBe(true);
   });
 });
+
+describe('saveSnapshot, when no attempt succeeds', () => {
+  it.each<[string, string, readonly ('clean' | 'reset')[], boolean]>([
+    ['names an auto-unseal if the server ends every snapshot early', 'transit', ['clean', 'clean'], true],
+    ['names an auto-unseal if every download breaks off', 'awskms', ['reset', 'clean'], true],
+    ['does not name a Shamir seal, which needs no KMS', 'shamir', ['clean', 'clean'], false],
+  ])('%s', async (_, sealType, ends, isNamed) => {
+    const cluster = new ScriptedCluster('leader');
+    const left = [...ends];
+    Object.assign(cluster.node(0), { sealType, snapshot: () => cutAt(500, left.shift() ?? 'clean') });
+    const error = await failure(saveSnapshot(cluster.client(), new MemoryStore().put(name), { attempts: 2 }));
+    expect([error.code, error.retryable]).toEqual(['SNAPSHOT_NOT_TAKEN', true]);
+    expect(error.message.includes(`"${sealType}" seal`)).toBe(isNamed);
+    expect(error.message).toContain('attempt 2');
+  });
+
+  it('does not name the seal for snapshots that are complete but damaged', async () => {
+    const cluster = new ScriptedCluster('leader');
+    Object.assign(cluster.node(0), { sealType: 'transit', snapshot: () => [new Uint8Array(2000)] });
+    const error = await failure(saveSnapshot(cluster.client(), new MemoryStore().put(name), { attempts: 1 }));
+    expect(error.message).not.toContain('seal');
+  });
+});
