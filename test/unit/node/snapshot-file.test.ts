@@ -14,6 +14,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { VaultError } from '../../../src/core/errors.ts';
+import { takeBackup } from '../../../src/lifecycle/backups/take-backup.ts';
 import { restoreSnapshot } from '../../../src/lifecycle/snapshots/restore-snapshot.ts';
 import { saveSnapshot } from '../../../src/lifecycle/snapshots/save-snapshot.ts';
 import type { SnapshotFacts, SnapshotWriting } from '../../../src/lifecycle/snapshots/snapshot-sink.ts';
@@ -154,6 +155,14 @@ describe('a file as a sink', () => {
     expect(error.code).toBe('SNAPSHOT_NOT_TAKEN');
     expect(error.message).toContain('the disk is full');
     expect(readdirSync(disk)).toEqual(['ballast']);
+  });
+
+  it('on a full disk makes takeBackup say how to prune', async context => {
+    const disk = tinyDisk();
+    if (disk === undefined) return notRun(context, 'the right to mount a tmpfs');
+    writeFileSync(join(disk, 'ballast'), new Uint8Array(500_000));
+    const error = await failure(takeBackup(new ScriptedCluster('leader').client(), backupFolder(disk)));
+    expect(error.message).toMatch(/the disk is full.*run pruneBackups/);
   });
 
   it('on a disk that becomes read-only says so', async () => {

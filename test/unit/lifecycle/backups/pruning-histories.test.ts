@@ -98,9 +98,9 @@ it('pruning keeps the newest good backup of each running cluster, and the store 
     let copies: Cluster[] = [];
     let day = 0;
     /** The days on which a source may have begun or ended. */
-    const changedOn = [withMembersFromDay];
+    const changedOn: number[] = [withMembersFromDay];
 
-    const live = async (damaged: boolean): Promise<void> => {
+    const playDay = async (damaged: boolean): Promise<void> => {
       original.members = day < withMembersFromDay ? undefined : members;
       const writers = [original, ...(day % copyEveryDays === 0 ? copies : [])];
       for (const [hour, cluster] of writers.entries()) {
@@ -129,13 +129,13 @@ it('pruning keeps the newest good backup of each running cluster, and the store 
         Object.assign(original, { term: 2, index: Math.max(original.index - 10, 0) });
       if (change === 'copy started') copies.push({ members: newMachines(1), term: 5, index: original.index });
       if (change === 'copy stopped') copies.shift();
-      for (let left = days; left > 0; left--) await live(damaged && left === 1);
+      for (let left = days; left > 0; left--) await playDay(damaged && left === 1);
     }
 
     copies = [];
     changedOn.push(day);
     // After this time, the policy covers no period in which a copy or a predecessor wrote.
-    for (let left = keep.monthly === undefined ? 16 : 64; left > 0; left--) await live(false);
+    for (let left = keep.monthly === undefined ? 16 : 64; left > 0; left--) await playDay(false);
     expect(snapshotsIn(store).length).toBeLessThanOrEqual(policySize);
     expect(await findGoodBackup(store)).toEqual({ manifest: original.newestGood, passedOver: [] });
   });
