@@ -46,8 +46,9 @@ const rules = Object.keys(periodOf) as Rule[];
  * newest backup is more than eight days older than another's is a predecessor, and its backups stay only where
  * the policy would keep them as backups of a source that is still writing.
  *
- * The index may be lower if two backups started within a minute. In a manifest without `members`, the address
- * of the leader counts as the only member.
+ * The index may be lower if two backups started within a minute. Backups whose manifests have no `members` are
+ * grouped together, and with others from the same leader address. A backup that has no cluster ID, or that is
+ * dated in the future by the clock of this machine, makes no source a predecessor.
  *
  * @throws {@link InvalidInputError} if a count is not a non-negative integer, or if no rule keeps anything.
  */
@@ -56,7 +57,9 @@ export function chooseBackups(
   retention: BackupRetention,
 ): RetentionChoice {
   checkRetention(retention);
-  const keep = new Set(groupBySeries(manifests).flatMap(series => [...keptOfSeries(series, retention)]));
+  const keep = new Set(
+    groupBySeries(manifests, Date.now()).flatMap(series => [...keptOfSeries(series, retention)]),
+  );
   const sorted = newestFirst(manifests);
   return {
     keep: sorted.filter(manifest => keep.has(manifest)),
@@ -70,7 +73,7 @@ export function keptOfSeries(
   retention: BackupRetention,
 ): ReadonlySet<BackupManifest> {
   // What the policy drops among the predecessors alone, it also drops in any longer list.
-  const inherited = [...keptOf(predecessors, retention)];
+  const inherited = [...keptOf(predecessors.flat(), retention)];
   // Nothing shows which source succeeded a predecessor, so each of them may keep its backups. A source is also
   // evaluated alone, because a copy that has stopped must not displace its backups.
   return new Set(
@@ -82,7 +85,7 @@ export function keptOfSeries(
 }
 
 /** Returns the backups that the policy keeps of one list, whatever their sources are. */
-export function keptOf(
+function keptOf(
   manifests: readonly BackupManifest[],
   retention: BackupRetention,
 ): ReadonlySet<BackupManifest> {

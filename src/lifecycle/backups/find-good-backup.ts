@@ -34,7 +34,7 @@ type PassedOver = FoundBackup['passedOver'][number];
  * Finds the newest intact backup in a store. It reads and verifies the backups, newest first, until one
  * passes. Backups that a wrong clock dated in the future are tried last. If the result has `nextSteps`,
  * review them before you restore it. They name each other source of the cluster that is still writing, as
- * {@link chooseBackups} defines it.
+ * {@link chooseBackups} defines it, and an older one that wrote beside the source of this backup.
  *
  * A newer snapshot that is damaged, unreadable, missing or without a valid manifest is listed in
  * `passedOver`. The backup of an upgrade is never returned. To restore any such file, pass `() =>
@@ -96,7 +96,7 @@ export async function findGoodBackup(
       ...(options.unsealKey === undefined ? checkOtherClusters(manifest, backups) : []),
       ...checkOtherSources(
         manifest,
-        await recoverMembers(related, one => verifyBackup(store, one, { signal })),
+        await recoverMembers(store, related, { signal, where: 'findGoodBackup' }),
       ),
     ];
     const unknown = unreadable.find(({ vanished }) => !vanished);

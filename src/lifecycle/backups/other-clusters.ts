@@ -1,6 +1,6 @@
 import { InvalidInputError } from '../../core/errors.ts';
 import { type BackupManifest, prefixOf } from './backup-manifest.ts';
-import { groupBySeries } from './backup-sources.ts';
+import { groupBySeries, timeOf } from './backup-sources.ts';
 
 /**
  * Returns a warning for a caller who named no cluster, if the store has backups of several.
@@ -40,14 +40,24 @@ export function checkOtherClusters(chosen: BackupManifest, backups: readonly Bac
  * @param backups - The backups with the cluster id of `chosen`.
  */
 export function checkOtherSources(chosen: BackupManifest, backups: readonly BackupManifest[]): string[] {
+  const isOwn = (source: readonly BackupManifest[]): boolean =>
+    source.some(({ snapshot }) => snapshot === chosen.snapshot);
   const others = groupBySeries(backups)
-    .flatMap(({ sources }) => sources)
-    .filter(source => !source.some(({ snapshot }) => snapshot === chosen.snapshot))
+    .flatMap(({ sources, predecessors }) => {
+      // A source that wrote both before and after this one began was not replaced by it. It may be the
+      // original, whose backups have been failing.
+      const first = sources.find(isOwn)?.at(-1);
+      const wroteBeside = (source: readonly BackupManifest[]): boolean =>
+        first !== undefined &&
+        timeOf(source.at(-1) ?? first) < timeOf(first) &&
+        timeOf(first) < timeOf(source[0] ?? first);
+      return [...sources.filter(source => !isOwn(source)), ...predecessors.filter(wroteBeside)];
+    })
     .map(([newest]) => newest as BackupManifest);
   if (others.length === 0) return [];
   const origin = ({ snapshot, leader }: BackupManifest): string => `${snapshot} (from ${leader})`;
   const advice = others.some(({ snapshot }) => prefixOf(snapshot) === prefixOf(chosen.snapshot))
-    ? 'Check that it is the right one. Give each copy its own "prefix". If those nodes were replaced or rebuilt, this warning ends once the newest backup is more than eight days newer than theirs'
+    ? 'Check that it is the right one. Give each copy its own "prefix". If those nodes were replaced or rebuilt, this warning ends once the newest backup is more than eight days newer than theirs. If both wrote at the same time, move the backups of the decommissioned one out of the store'
     : 'Pass the "prefix" that you want';
   return [
     `this backup is ${origin(chosen)}. The store has the same cluster id under another prefix or from other nodes, as a restored copy would write it: ${others.map(origin).join(', ')}. ${advice}`,

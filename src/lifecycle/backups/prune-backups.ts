@@ -2,7 +2,6 @@ import { checkDurations } from '../../cluster/check-durations.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
-import type { SnapshotVerdict } from '../../raft/archive/verdict.ts';
 import {
   type BackupManifest,
   checkPrefix,
@@ -11,7 +10,7 @@ import {
   manifestName,
   prefixOf,
 } from './backup-manifest.ts';
-import { type BackupRetention, checkRetention, keptOf, keptOfSeries } from './backup-retention.ts';
+import { type BackupRetention, checkRetention, keptOfSeries } from './backup-retention.ts';
 import { type BackupSeries, groupBySeries, newestDataFirst } from './backup-sources.ts';
 import type { BackupStore } from './backup-store.ts';
 import { expectReadable, type Inventory, readInventory } from './list-backups.ts';
@@ -48,8 +47,10 @@ export interface PruneOptions {
  * A locked backup is left for a later call.
  *
  * Give each restored copy its own prefix. Under one prefix, a copy can displace the original's backups if it
- * has the same node IDs and addresses, or if the original writes none for more than eight days. Releases before
- * 0.4.0 recorded no `members`, so between two of their manifests the same `leader` address has that effect too.
+ * has the same node IDs and addresses, or if the original's newest intact backup is more than eight days older.
+ *
+ * Releases before 0.4.0 recorded no `members`. They are read from the beginning of such a snapshot until it is
+ * more than eight days older than the newest backup. After that, its `leader` address identifies its source.
  *
  * @throws the store's error if it cannot return a manifest, or the snapshot that has to be verified.
  */
@@ -84,13 +85,9 @@ export async function pruneStore(
     isSelected(manifest, clusterId, prefix) && !isDatedInFuture(manifest, nowMs);
   const isTaken = ({ snapshot }: BackupManifest): boolean => snapshot === taken?.snapshot;
   const isOwn = (source: readonly BackupManifest[]): boolean => taken === undefined || source.some(isTaken);
-  const verdicts = new Map<string, SnapshotVerdict>();
-  const verify = async (manifest: BackupManifest): Promise<SnapshotVerdict> => {
-    const verdict = verdicts.get(manifest.snapshot) ?? (await verifyBackup(store, manifest));
-    verdicts.set(manifest.snapshot, verdict);
-    return verdict;
-  };
-  const allSeries = groupBySeries(await recoverMembers(inventory.backups.filter(isCandidate), verify));
+  const allSeries = groupBySeries(
+    await recoverMembers(store, inventory.backups.filter(isCandidate), { where: 'pruneBackups' }),
+  );
 
   const ofCopies = allSeries.flatMap(({ sources }) => sources.filter(source => !isOwn(source)).flat());
   const names = [...unknownNames(inventory), ...ofCopies.flatMap(namesOf)].sort();
@@ -107,7 +104,7 @@ export async function pruneStore(
     }
   };
   const isIntact = async (manifest: BackupManifest): Promise<boolean> =>
-    isTaken(manifest) || (await verify(manifest)).ok;
+    isTaken(manifest) || (await verifyBackup(store, manifest)).ok;
   for (const series of allSeries) {
     const own = series.sources.filter(isOwn);
     if (retention === undefined || own.length === 0) continue;
@@ -133,8 +130,13 @@ function expiredOrphans(
 ): BackupManifest[] {
   const { clusterId, snapshot } = backups[0] as BackupManifest;
   const prefix = prefixOf(snapshot);
-  const related = orphans.filter(one => one.clusterId === clusterId && prefixOf(one.snapshot) === prefix);
-  const kept = keptOf([...backups, ...related], retention);
+  const related = orphans
+    .filter(one => one.clusterId === clusterId && prefixOf(one.snapshot) === prefix)
+    // Without the snapshot, missing members cannot be read. No data is left to lose, so they are assumed.
+    .map(one => ({ ...one, members: one.members ?? backups.at(-1)?.members }));
+  if (related.length === 0) return [];
+  const [series] = groupBySeries([...backups, ...related]);
+  const kept = keptOfSeries(series as BackupSeries, retention);
   return related.filter(orphan => !kept.has(orphan));
 }
 
@@ -146,17 +148,20 @@ async function expiredOf(
   isIntact: (manifest: BackupManifest) => Promise<boolean>,
 ): Promise<BackupManifest[]> {
   const kept = keptOfSeries(series, retention);
-  const expired = new Set([...sources.flat(), ...series.predecessors].filter(one => !kept.has(one)));
+  const inherited = series.predecessors.flat();
+  const expired = new Set([...sources.flat(), ...inherited].filter(one => !kept.has(one)));
   for (const source of sources) {
-    // The clocks of two processes can differ, so the raft position decides which data is newest. A source
-    // without an intact backup falls back on those of the predecessors.
-    const fallbacks = [...[...source].sort(newestDataFirst), ...series.predecessors];
-    if (!fallbacks.some(one => expired.has(one))) continue;
-    for (const manifest of fallbacks) {
+    if (![...source, ...inherited].some(one => expired.has(one))) continue;
+    let isProven = false;
+    // The clocks of two processes can differ, so the raft position decides which data is newest.
+    for (const manifest of [...source].sort(newestDataFirst)) {
       if (!(await isIntact(manifest))) continue;
       expired.delete(manifest);
+      isProven = series.recent.has(manifest);
       break;
     }
+    // If the recent backups of a source are damaged, its newest good one may be among the predecessors.
+    if (!isProven) for (const manifest of inherited) expired.delete(manifest);
   }
   return series.all.filter(one => expired.has(one));
 }

@@ -40,8 +40,6 @@ it.each<[string, Facts, Facts]>([
   ['the same members and a lower term', {}, { index: 200, term: 4 }],
   ['another leader than a manifest without members', legacy, { leader: 'http://x:8200' }],
   ['no members and another leader', {}, { ...legacy, leader: 'http://x:8200' }],
-  ['another leader, in manifests without members', legacy, { ...legacy, leader: 'http://x:8200' }],
-  ['the same leader as a manifest without members', legacy, {}],
   ['a lower term, in the same minute', { minute: 0 }, { minute: 0.1, term: 4 }],
   ['a lower index, one minute later', { minute: 0 }, { minute: 1, index: 99 }],
 ])('a later backup with %s does not displace an earlier one', (_, earlier, later) => {
@@ -52,7 +50,9 @@ it.each<[string, Facts, Facts]>([
   ['after a failover', {}, { leader: 'http://b:8200', term: 6, index: 101 }],
   ['after two nodes were replaced', {}, { members: ['c', 'd', 'e'] }],
   ['of a concurrent run with a lower index', { minute: 0 }, { minute: 0.1, index: 99 }],
-  ['by an earlier release, from the same leader', legacy, legacy],
+  ['by an earlier release, after a failover', legacy, { ...legacy, leader: 'http://b:8200' }],
+  ['after an upgrade of this package', legacy, {}],
+  ['after a downgrade of this package', {}, legacy],
 ])('a backup %s displaces the one before it', (_, earlier, later) => {
   const all = backups(earlier, later);
   expect(chooseBackups(all, { last: 1 }).remove).toEqual([all[0]]);
@@ -97,7 +97,7 @@ it.each<[string, Facts, Facts]>([
   ['all machines were replaced', {}, { members: ['x'], term: 6, index: 200 }],
   ['a total recovery', {}, { members: ['x'], term: 2 }],
   ['a rollback on the same machines', {}, { term: 2, index: 50 }],
-  ['an upgrade of this package', legacy, {}],
+  ['a failover at the upgrade of this package', legacy, { leader: 'http://b:8200' }],
 ])('after %s, the earlier backups expire once they are more than eight days older', (_, earlier, later) => {
   const removedAt = (minute: number): number =>
     chooseBackups(backups(earlier, { ...later, minute }), { last: 1 }).remove.length;
@@ -125,4 +125,25 @@ it('a running copy does not displace the backups from before the original was re
   const onDay = (day: number, member: string): Facts => ({ members: [member], minute: day * 1440 });
   const all = backups(onDay(0, 'old'), onDay(19, 'copy'), onDay(20, 'copy'), onDay(21, 'new'));
   expect(chooseBackups(all, { last: 2 }).remove).toEqual([]);
+});
+
+it('chooseBackups does not make a source the predecessor of a backup that is dated in the future', () => {
+  const all = backups({}, { members: ['copy'], minute: 500 * 365 * 1440 });
+  expect(chooseBackups(all, { last: 1 }).remove).toEqual([]);
+});
+
+it('a backup without a cluster id is no predecessor, because it may be of another cluster', () => {
+  const unknown = { clusterId: undefined };
+  const all = backups(unknown, { ...unknown, members: ['x'], minute: 2 * eightDays });
+  expect(chooseBackups(all, { last: 1 }).remove).toEqual([]);
+});
+
+it.each([
+  [0, '2025-01-01T00:00:00.000Z'],
+  [1, '2026-02-02T00:00:00.000Z'],
+])('a time that contradicts the name of backup %i makes no source a predecessor', (damaged, takenAt) => {
+  const all = backups({}, { members: ['copy'] }).map((one, at) =>
+    at === damaged ? { ...one, takenAt } : one,
+  );
+  expect(chooseBackups(all, { last: 1 }).remove).toEqual([]);
 });

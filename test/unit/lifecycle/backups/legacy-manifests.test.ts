@@ -88,6 +88,24 @@ it.each([copy.leader, old.leader])('a restored copy at %s does not displace old 
   expect((await findGoodBackup(store)).nextSteps?.join()).toContain(original);
 });
 
+it('an old backup expires although the backup that linked it to the newest is deleted', async () => {
+  const before = { ...old, hosts: ['10.0.0.7'] };
+  const between = { ...old, hosts: ['10.0.0.7', '10.0.0.1'] };
+  const [store, ...names] = await storeOf(before, before, between, ...Array<Backup>(8).fill(failedOver));
+  await pruneBackups(store, { monthly: 2 }, { nowMs });
+  expect(snapshotsIn(store)).toEqual([names[1], names.at(-1)]);
+  await pruneBackups(store, { monthly: 1 }, { nowMs });
+  expect(snapshotsIn(store)).toEqual([names.at(-1)]);
+});
+
+it('a damaged old snapshot has the members of another from the same leader', async () => {
+  const [store, , last = '', newest] = await storeOf(old, old, failedOver);
+  store.files.set(last, new Uint8Array(2000));
+  expect((await findGoodBackup(store)).nextSteps).toBeUndefined();
+  await pruneBackups(store, { last: 1 }, { nowMs });
+  expect(snapshotsIn(store)).toEqual([newest]);
+});
+
 it('a mistyped prefix is named, with those that the store has', async () => {
   const [store] = await storeOf(old);
   await expect(findGoodBackup(store, { prefix: 'valut' })).rejects.toThrow(
@@ -113,11 +131,17 @@ it('the manifest that a killed pruning left is deleted although the store has a 
   expect(await pruneBackups(store, { last: 1 }, { nowMs })).toEqual([`${gone}.json`]);
 });
 
-it('only the newest snapshot of an earlier release is read for its members, and only once', async () => {
-  const [store, , , last, newest] = await storeOf(old, old, old, failedOver);
-  const read = vi.spyOn(store, 'read');
-  await pruneBackups(store, { last: 1 }, { nowMs });
-  expect(read.mock.calls.flat().filter(name => name.endsWith('.snap'))).toEqual([last, newest]);
+it('an old snapshot is read up to its members, in however small pieces it comes', async () => {
+  const [store, last = ''] = await storeOf(old, failedOver);
+  const bytes = store.files.get(last) as Uint8Array;
+  const read = store.read.bind(store);
+  let served = 0;
+  store.read = async function* (name) {
+    if (name !== last) return yield* read(name);
+    while (served < bytes.length) yield bytes.subarray(served, ++served);
+  };
+  expect(await pruneBackups(store, { last: 1 }, { nowMs })).toContain(last);
+  expect(served).toBeLessThan(bytes.length);
 });
 
 it('an old manifest is returned as stored', async () => {
@@ -156,11 +180,36 @@ it('an outage while an old snapshot is read is an error', async () => {
 
 it.each<[string, Backup[], number]>([
   ['in a store of an earlier release', [old, old, { ...copy, legacy: true }], 1],
-  ['behind the same address', [old, old, { ...copy, leader: old.leader, legacy: true, term: 2 }], 1],
+  ['behind the same address', [old, old, { ...copy, leader: old.leader, legacy: true }], 1],
   ['after a rollback of this package', [failedOver, failedOver, old, { ...copy, legacy: true }], 2],
   ['beside a newer one of the copy', [{ ...old, term: 9 }, copy, { ...copy, legacy: true }], 0],
 ])('the old manifest of a copy does not displace the original %s', async (_, backups, newest) => {
   const [store, ...names] = await storeOf(...backups);
   await pruneBackups(store, { last: 1 }, { nowMs });
   expect(snapshotsIn(store)).toEqual([names[newest], names.at(-1)]);
+});
+
+it('findGoodBackup names the original beside a copy at its address, in manifests without members', async () => {
+  const [store, original] = await storeOf(old, { ...copy, leader: old.leader, legacy: true });
+  expect((await findGoodBackup(store)).nextSteps?.join()).toContain(original);
+});
+
+it('an old snapshot is not read for its members once it is more than eight days older', async () => {
+  const [store, ...names] = await storeOf(old, old, ...Array<Backup>(8).fill(failedOver));
+  const read = vi.spyOn(store, 'read');
+  await pruneBackups(store, { last: 1 }, { nowMs });
+  expect(read.mock.calls.flat().filter(name => name.endsWith('.snap'))).toEqual([names[1], names.at(-1)]);
+});
+
+it('a copy does not displace the monthly backup of the original when neither is read any more', async () => {
+  const upgraded = Array.from({ length: 10 }, (_, day) => (day % 2 ? copy : { ...old, legacy: false }));
+  const [store, ...names] = await storeOf(old, { ...copy, legacy: true }, ...upgraded);
+  await pruneBackups(store, { monthly: 2 }, { nowMs });
+  expect(snapshotsIn(store)).toEqual([...names.slice(0, 2), ...names.slice(-2)]);
+});
+
+it('an old snapshot that cannot be read does not get the members of a copy at its address', async () => {
+  const [store, original] = await storeOf(old, { ...copy, leader: old.leader });
+  failReading(store, original, new Error('archived'));
+  expect(await pruneBackups(store, { last: 1 }, { nowMs })).toEqual([]);
 });

@@ -142,14 +142,23 @@ it('pruning keeps the newest good backup of each running cluster, and the store 
   await fc.assert(property, { numRuns: Number(process.env['VAULT_LIFECYCLE_TRIALS'] ?? 30) });
 }, 120_000);
 
-it('the newest intact backup of a predecessor stays while its successor has none', async () => {
+it('the backups of predecessors stay while a source has no recent backup that is intact', async () => {
   const store = new MemoryStore();
-  const old: Cluster = { members: ['old'], term: 5, index: 100 };
-  backUp(store, old, startMs);
-  const intact = backUp(store, old, startMs + dayMs);
-  const damaged = backUp(store, { ...old, members: ['new'] }, startMs + 20 * dayMs, false);
+  const successor: Cluster = { members: ['new'], term: 5, index: 100 };
+  const intact = backUp(store, successor, startMs);
+  const ofOthers = ['one', 'other'].map((member, day) =>
+    backUp(store, { ...successor, members: [member] }, startMs + (1 + day) * dayMs),
+  );
+  const damaged = backUp(store, successor, startMs + 20 * dayMs, false);
   await pruneBackups(store, { last: 1 }, { nowMs: Date.now() });
-  expect(snapshotsIn(store)).toEqual([intact.snapshot, damaged.snapshot]);
+  expect(snapshotsIn(store)).toEqual([intact, ...ofOthers, damaged].map(({ snapshot }) => snapshot));
+});
+
+it('the backups of a predecessor stay while its successor has no intact one', async () => {
+  const store = new MemoryStore();
+  backUp(store, { members: ['old'], term: 5, index: 100 }, startMs);
+  backUp(store, { members: ['new'], term: 5, index: 200 }, startMs + 20 * dayMs, false);
+  expect(await pruneBackups(store, { last: 1 }, { nowMs: Date.now() })).toEqual([]);
 });
 
 it('a backup that is dated in the future does not make other sources its predecessors', async () => {
@@ -172,21 +181,34 @@ it('a schedule deletes the backups of its predecessor, and only reports those of
   expect(onLeftAlone.mock.calls).toEqual([[[first, second].flatMap(namesOf)]]);
 });
 
-it.each([[['a']], [undefined]])(
-  'pruning reads each manifest once, and only the snapshot that it keeps (members: %j)',
-  async members => {
-    const store = new MemoryStore();
-    const cluster: Cluster = { members, term: 5, index: 100 };
-    const all = Array.from({ length: 200 }, (_, hour) => backUp(store, cluster, startMs + hour * hourMs));
-    for (const [hour, { snapshot }] of all.entries()) if (hour % 2 === 0) store.files.delete(snapshot);
-    const [list, read, remove] = [
-      vi.spyOn(store, 'list'),
-      vi.spyOn(store, 'read'),
-      vi.spyOn(store, 'delete'),
-    ];
-    await pruneBackups(store, { last: 1 }, { nowMs: Date.now() });
-    const manifests = all.map(({ snapshot }) => `${snapshot}.json`);
-    expect(read.mock.calls.flat()).toEqual([...manifests, cluster.newestGood?.snapshot]);
-    expect([list.mock.calls.length, remove.mock.calls.length]).toEqual([1, 298]);
-  },
-);
+it('pruning reads each manifest once, and only the snapshot that it keeps', async () => {
+  const store = new MemoryStore();
+  const cluster: Cluster = { members: ['a'], term: 5, index: 100 };
+  const all = Array.from({ length: 200 }, (_, hour) => backUp(store, cluster, startMs + hour * hourMs));
+  for (const [hour, { snapshot }] of all.entries()) if (hour % 2 === 0) store.files.delete(snapshot);
+  const [list, read, remove] = [vi.spyOn(store, 'list'), vi.spyOn(store, 'read'), vi.spyOn(store, 'delete')];
+  await pruneBackups(store, { last: 1 }, { nowMs: Date.now() });
+  const manifests = all.map(({ snapshot }) => `${snapshot}.json`);
+  expect(read.mock.calls.flat()).toEqual([...manifests, cluster.newestGood?.snapshot]);
+  expect([list.mock.calls.length, remove.mock.calls.length]).toEqual([1, 298]);
+});
+
+it('a copy does not displace the manifest that shows that the original lost its newest backup', async () => {
+  const store = new MemoryStore();
+  const original: Cluster = { members: ['original'], term: 5, index: 100 };
+  backUp(store, original, startMs);
+  store.files.delete(backUp(store, original, startMs + dayMs).snapshot);
+  backUp(store, { ...original, members: ['copy'] }, startMs + 2 * dayMs);
+  expect(await pruneBackups(store, { last: 1 }, { nowMs: Date.now() })).toEqual([]);
+});
+
+it.each([
+  ['names a silent original that wrote beside its copy', ['original', 'copy', 'original', 'copy'], true],
+  ['does not name a copy that has stopped', ['original', 'copy', 'copy', 'original'], false],
+  ['does not name machines that were replaced', ['old', 'old', 'new', 'new'], false],
+])('findGoodBackup %s', async (_, writers, isNamed) => {
+  const store = new MemoryStore();
+  for (const [at, member] of writers.entries())
+    backUp(store, { members: [member], term: 5, index: at }, startMs + (at < 3 ? at : 20) * dayMs);
+  expect((await findGoodBackup(store)).nextSteps !== undefined).toBe(isNamed);
+});
