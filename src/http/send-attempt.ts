@@ -22,14 +22,26 @@ export interface NextAttempt extends Choice {
   readonly mayAbandon: () => boolean;
 }
 
+/** What became of an attempt that was routed and did not succeed. */
+interface Failure {
+  readonly error: VaultError;
+  readonly target: Target;
+  readonly headers: Readonly<Record<string, string>>;
+  /** The status of the response, if there was one. */
+  readonly status: number | undefined;
+  /** The target of a redirect that may be followed. */
+  readonly redirect: Target | undefined;
+  readonly startedMs: number;
+}
+
 /** Sends a request to one node. Returns the reply, or the classified failure or redirect. */
 export async function sendAttempt(context: Context, next: NextAttempt): Promise<Reply | Attempt> {
   const { options, router } = context;
   const { request, token, count } = next;
   const { call, route } = request;
   const { signal } = call;
-  const first = router.nodes.current(request.origins);
-  let responsesBefore = router.nodes.responses(first);
+  let node = router.nodes.current(request.origins);
+  let responsesBefore = router.nodes.responses(node);
   let target: Target;
   let headers: Readonly<Record<string, string>>;
   try {
@@ -38,13 +50,12 @@ export async function sendAttempt(context: Context, next: NextAttempt): Promise<
     headers = mergeHeaders(options.headers, headersOf(request, token, target.headers));
   } catch (error) {
     if (!isVaultError(error)) throw error;
-    if (error.code === 'ABORTED' && router.nodes.responses(first) === responsesBefore)
-      router.unanswered(request, first);
-    router.foundNoTarget(request, error, first);
+    if (error.code === 'ABORTED') router.unanswered(request, node, responsesBefore);
+    router.foundNoTarget(request, error, node);
     return classifyAttempt(error);
   }
 
-  const node = target.origin;
+  node = target.origin;
   responsesBefore = router.nodes.responses(node);
   const exchange = exchangeOf(request, node, count);
   const isObserved = options.onEvent !== undefined;
@@ -52,7 +63,6 @@ export async function sendAttempt(context: Context, next: NextAttempt): Promise<
   let status: number | undefined;
   let redirect: Target | undefined;
   let inTransport = false;
-  let error: VaultError;
   try {
     if (signal?.aborted) throw abortedBeforeSending(signal, exchange);
     const sent = transportRequest(request, target, headers, router.watch(request, node, next.mayAbandon));
@@ -82,34 +92,54 @@ export async function sendAttempt(context: Context, next: NextAttempt): Promise<
     if (result instanceof Error) throw result;
     return result;
   } catch (thrown) {
-    const failure = inTransport ? failureFromTransport(thrown, exchange, signal) : thrown;
-    if (!isVaultError(failure)) throw failure;
-    error = failure;
+    const error = inTransport ? failureFromTransport(thrown, exchange, signal) : thrown;
+    if (!isVaultError(error)) throw error;
+    if (inTransport && (error.code === 'ABORTED' || error.code === 'TIMEOUT'))
+      router.unanswered(request, node, responsesBefore);
+    return recordFailure(context, next, { error, target, headers, status, redirect, startedMs });
   }
+}
 
-  const isUnanswered = inTransport && (error.code === 'ABORTED' || error.code === 'TIMEOUT');
-  if (isUnanswered && router.nodes.responses(node) === responsesBefore) router.unanswered(request, node);
-  const isRefusal = error instanceof RedirectRefusedError;
-  const isFromStandby = status === 307;
-  const expectsForwarding = target.headers !== undefined || router.mayBeBalancer(request);
-  if (isRefusal && isFromStandby && expectsForwarding && !asksForRedirect(context, request))
-    error = cannotForward(error, exchange);
-  else if (status === undefined || !isRedirect(status)) error = explainFormerLeader(error, exchange, target);
+/** Classifies a failure, and reports it to the listener and the router. */
+function recordFailure(context: Context, { request, count }: NextAttempt, failure: Failure): Attempt {
+  const { options, router } = context;
+  const { target, headers, status, redirect } = failure;
+  const { route } = request;
+  const node = target.origin;
+  const error = explain(context, request, exchangeOf(request, node, count), failure);
   if (redirect !== undefined) {
     emit(options, { type: 'redirect', route, from: node, to: redirect.origin });
-  } else if (isObserved && (error instanceof RequestFailedError || error instanceof RedirectRefusedError)) {
-    const durationMs = options.clock.monotonicMs() - startedMs;
+  } else if (error instanceof RequestFailedError || error instanceof RedirectRefusedError) {
+    const durationMs = options.clock.monotonicMs() - failure.startedMs;
     emit(options, { type: 'failure', route, node, attempt: count, durationMs, code: error.code });
   }
+  // Some runtimes hide the status of a redirect.
+  const isRefusedStandby = failure.error instanceof RedirectRefusedError && (status ?? 307) === 307;
   const attempt = classifyAttempt(error, {
     mayBeForwarded: !hasHeader(headers, noForwarding),
-    isFromStandby,
+    isFromStandby: status === 307,
     redirect,
-    // Some runtimes hide the status of a redirect.
-    isMisrouted: isRefusal && (status ?? 307) === 307 && hasHeader(target.headers, noForwarding),
+    isMisrouted: isRefusedStandby && hasHeader(target.headers, noForwarding),
   });
   router.failed(request, attempt, target);
   return attempt;
+}
+
+/** Returns `NO_ACTIVE_NODE` for a failure that stands for an election, and any other error as it is. */
+function explain(
+  context: Context,
+  request: PreparedRequest,
+  exchange: Exchange,
+  failure: Failure,
+): VaultError {
+  const { error, target, status } = failure;
+  if (status === undefined || !isRedirect(status)) return explainFormerLeader(error, exchange, target);
+  const isRefusedStandby = error instanceof RedirectRefusedError && status === 307;
+  const hasForwardedBefore = target.headers !== undefined || context.router.mayBeBalancer(request);
+  if (!isRefusedStandby || !hasForwardedBefore || asksForRedirect(context, request)) return error;
+  const advice = '. If this lasts, pass all nodes of the cluster to the client';
+  const problem = `${exchange.node} cannot forward the request to the active node`;
+  return electionError(exchange, problem, { cause: error, advice });
 }
 
 /** Returns whether a standby redirects this request even while the cluster is healthy. */
@@ -117,11 +147,4 @@ function asksForRedirect({ options }: Context, request: PreparedRequest): boolea
   const { isNodeLocal, isStatusRead, path, headers } = request;
   if ((isNodeLocal && !isStatusRead) || alwaysRedirects(path)) return true;
   return hasHeader(headers, noForwarding) || hasHeader(options.headers, noForwarding);
-}
-
-/** The node has served such requests before, so its redirect does not mean that an address is missing. */
-function cannotForward(refusal: VaultError, exchange: Exchange): VaultError {
-  const advice = '. If this lasts, pass all nodes of the cluster to the client';
-  const problem = `${exchange.node} cannot forward the request to the active node`;
-  return electionError(exchange, problem, { cause: refusal, advice });
 }

@@ -15,8 +15,8 @@ export interface Search {
   writeCount: number;
 }
 
-/** During an election, the retries of all waiting requests share one search in this time. */
-const shareMissingForMs = 100;
+/** While no node is active, the retries of all waiting requests share one search in this time. */
+const shareOutageForMs = 100;
 
 /** What a request needs of an earlier search. */
 interface Needs {
@@ -60,14 +60,13 @@ export class ActiveNodeCache {
     const search = this.#latest;
     if (search === undefined) return undefined;
     const { result } = search;
-    if (isElection(result))
-      return needs.isRetry && this.#clock.monotonicMs() - search.startedMs < shareMissingForMs
+    if (isOutage(result))
+      return needs.isRetry && this.#clock.monotonicMs() - search.startedMs < shareOutageForMs
         ? search
         : undefined;
     if (needs.ownWrites && search.writeCount !== this.#consistency.writeCount) return undefined;
     if (result === undefined) return search;
-    if (result.is !== 'found')
-      return !needs.recent || this.#nodes.isRecent(search.startedMs) ? search : undefined;
+    if (result.is !== 'found') return this.#nodes.isRecent(search.startedMs) ? search : undefined;
     if (this.#nodes.isSuspect(result.origin)) return undefined;
     return !needs.recent || this.#nodes.hasRespondedRecently(result.origin) ? search : undefined;
   }
@@ -98,7 +97,7 @@ export class ActiveNodeCache {
   forget(): void {
     // A search that is still running, or has found no leader, is not outdated by a failure.
     const result = this.#latest?.result;
-    if (result !== undefined && !isElection(result)) this.#latest = undefined;
+    if (result !== undefined && !isOutage(result)) this.#latest = undefined;
     this.#lastResult = undefined;
   }
 
@@ -122,6 +121,6 @@ export class ActiveNodeCache {
   }
 }
 
-function isElection(result: ActiveNode | undefined): boolean {
-  return result?.is === 'missing' || result?.is === 'frozen';
+function isOutage(result: ActiveNode | undefined): boolean {
+  return result !== undefined && result.is !== 'found' && result.is !== 'unknown';
 }

@@ -92,8 +92,13 @@ export class Router {
     if (isNodeFailure(error)) this.nodes.failOver(origins, node);
   }
 
-  /** Call this when a request was aborted or has timed out, and its node has sent nothing in the meantime. */
-  unanswered(request: PreparedRequest, origin: string): void {
+  /**
+   * Call this when an attempt was aborted or has timed out. That counts only if its node has sent nothing else.
+   *
+   * @param responsesBefore - The number of that node's responses when the attempt began.
+   */
+  unanswered(request: PreparedRequest, origin: string, responsesBefore: number): void {
+    if (this.nodes.responses(origin) !== responsesBefore) return;
     const { origins, isStatusRead } = request;
     if (this.#hasChoice(request)) this.#suspect(origin);
     if (!isStatusRead || origins.length === 1) return;

@@ -28,7 +28,10 @@ const concurrentMs = 60_000;
  *
  * @param nowMs - The current time, unless the caller has set aside the backups that are dated in the future.
  */
-export function groupBySeries(manifests: readonly BackupManifest[], nowMs = Infinity): BackupSeries[] {
+export function groupBySeries(
+  manifests: readonly BackupManifest[],
+  nowMs: number = Infinity,
+): BackupSeries[] {
   const series = new Map<string, BackupManifest[]>();
   for (const manifest of newestFirst(manifests)) {
     const key = `${prefixOf(manifest.snapshot)} ${manifest.clusterId}`;

@@ -1,8 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { appRole, openSession, type VaultClient } from '../../../src/index.ts';
-import { one, scriptedCluster, three, two } from './scripted-cluster.ts';
+import { type ScriptedCluster as Cluster, one, scriptedCluster, three, two } from './scripted-cluster.ts';
 
-type Cluster = ReturnType<typeof scriptedCluster>;
 type Options = Parameters<VaultClient['read']>[2];
 
 const read = (vault: VaultClient, options?: Options) => vault.read<{ node: string }>('kv/a', {}, options);
@@ -58,6 +57,16 @@ describe('a frozen node', () => {
       result: three,
       afterMs: 0,
     });
+  });
+
+  test('is left by such a caller after an outage in which no node responded', async () => {
+    const cluster = scriptedCluster();
+    const vault = cluster.client();
+    Object.assign(cluster.states, { [one]: 'frozen', [two]: 'frozen', [three]: 'frozen' });
+    for (let call = 0; call < 2; call++) await outcome(cluster, read(vault, deadline(cluster, 100)));
+    await cluster.clock.advance(3000);
+    cluster.elect(three);
+    expect((await outcome(cluster, read(vault, deadline(cluster, 100)))).result).toBe(three);
   });
 
   test('is left by a caller that only reads the status with a short deadline', async () => {

@@ -8,39 +8,56 @@ import {
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { networkError, type ScriptedAnswer, scriptedTransport } from './scripted-transport.ts';
 
-export const [one, two, three] = ['http://node1:8200', 'http://node2:8200', 'http://node3:8200'] as const;
+export const one = 'http://node1:8200';
+export const two = 'http://node2:8200';
+export const three = 'http://node3:8200';
 
 type State = 'active' | 'standby' | 'sealed' | 'down' | 'frozen';
+
+export interface ScriptedCluster {
+  readonly clock: VirtualClock;
+  readonly states: Record<string, State>;
+  /** The node that the standbys take for the leader. */
+  leader: string;
+  /** Returns the `api_addr` of a node. */
+  advertised(origin: string): string;
+  /** How long the active node takes for a request of the caller. */
+  servesAfterMs: number;
+  /** Whether a standby holds a request that it forwards to a frozen leader, instead of redirecting it. */
+  holdsForwarded: boolean;
+  /** Replaces the response of a node. */
+  override(request: TransportRequest): ScriptedAnswer | undefined;
+  /** The nodes at which the client has abandoned a request. */
+  readonly abandoned: string[];
+  readonly sent: TransportRequest[];
+  elect(origin: string): void;
+  /** Returns the nodes that got the caller's own requests since the last call. */
+  requested(): string[];
+  client(options?: Partial<VaultClientOptions>): VaultClient;
+}
 
 const sealed = { status: 503, body: { errors: ['Vault is sealed'] } };
 
 /** Three nodes on a virtual clock, whose states the test sets. A response names the node that served it. */
-export function scriptedCluster(product: 'vault' | 'openbao' = 'vault') {
+export function scriptedCluster(product: 'vault' | 'openbao' = 'vault'): ScriptedCluster {
   const ofProduct = product === 'vault' ? { performance_standby: false } : { cluster_id: 'a' };
   const index = { 'x-vault-index': btoa('{"cluster":"a","value":"7"}') };
   const clock = new VirtualClock();
-  const cluster = {
+  const cluster: ScriptedCluster = {
     clock,
-    states: { [one]: 'active', [two]: 'standby', [three]: 'standby' } as Record<string, State>,
-    /** The node that the standbys take for the leader. */
-    leader: one as string,
-    /** Returns the `api_addr` of a node. */
-    advertised: (origin: string): string => origin,
-    /** How long the active node takes for a request of the caller. */
+    states: { [one]: 'active', [two]: 'standby', [three]: 'standby' },
+    leader: one,
+    advertised: origin => origin,
     servesAfterMs: 0,
-    /** Whether a standby holds a request that it forwards to a frozen leader, instead of redirecting it. */
     holdsForwarded: false,
-    /** Replaces the response of a node. */
-    override: (_: TransportRequest): ScriptedAnswer | undefined => undefined,
-    /** The nodes at which the client has abandoned a request. */
-    abandoned: [] as string[],
-    sent: [] as TransportRequest[],
+    override: () => undefined,
+    abandoned: [],
+    sent: [],
     elect(origin: string) {
       if (cluster.states[cluster.leader] === 'active') cluster.states[cluster.leader] = 'standby';
       cluster.states[origin] = 'active';
       cluster.leader = origin;
     },
-    /** Returns the nodes that got the caller's own requests since the last call. */
     requested: () =>
       cluster.sent
         .splice(0)
