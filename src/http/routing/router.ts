@@ -254,7 +254,6 @@ export class Router {
     // Both probes are sent at once, so that a slow link delays the request only once.
     const pendingStorage = request.reads === 'leader' ? probes.storage(origin) : undefined;
     const facts = await pendingFacts;
-    if (facts === 'unanswered' && this.#hasChoice(request)) this.#suspect(origin);
     if (typeof facts !== 'object' || facts.cluster === undefined) return;
     const storage = this.#needsStorage(request, origin) ? await pendingStorage : undefined;
     if (storage !== undefined) this.consistency.recordStorage(facts.cluster, storage);

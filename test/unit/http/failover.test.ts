@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { appRole, openSession, type VaultClient } from '../../../src/index.ts';
+import { wrappedSecretId } from '../../../src/session/methods/index.ts';
 import { type ScriptedCluster as Cluster, one, scriptedCluster, three, two } from './scripted-cluster.ts';
 
 type Options = Parameters<VaultClient['read']>[2];
@@ -93,6 +94,31 @@ describe('a frozen node', () => {
     expect(await outcome(cluster, read(vault, deadline(cluster, 1500)))).toEqual({ result: one, afterMs: 0 });
   });
 
+  test("is not avoided by sending reads: 'leader' to a former leader, which may lag", async () => {
+    const cluster = scriptedCluster('openbao');
+    cluster.override = ({ path }) =>
+      path.endsWith('seal-status') ? { body: { storage_type: 'raft' } } : undefined;
+    const vault = cluster.client({ address: two, reads: 'leader' });
+    await read(vault);
+    cluster.states[two] = 'frozen';
+    await outcome(cluster, read(vault, deadline(cluster, 100)));
+    await read(vault);
+    cluster.elect(three);
+    cluster.requested();
+    await read(vault);
+    expect(cluster.requested()).toEqual([three]);
+  });
+
+  test('does not get the next attempt if a search has found no leader', async () => {
+    const cluster = scriptedCluster('openbao');
+    cluster.states[one] = 'frozen';
+    cluster.override = ({ origin, path }) =>
+      origin === two && path === '/v1/kv/a' ? { body: { request_id: 'id', data: { node: two } } } : undefined;
+    const vault = cluster.client();
+    await outcome(cluster, read(vault, deadline(cluster, 100)));
+    expect(await outcome(cluster, read(vault))).toEqual({ result: two, afterMs: 2000 });
+  });
+
   test('delays only one read by the probe for its version', async () => {
     const cluster = scriptedCluster('openbao');
     const vault = cluster.client({ address: two });
@@ -128,14 +154,17 @@ describe('a frozen node', () => {
     expect(cluster.requested()).toEqual([three, three]);
   });
 
-  test('gets no write through the redirect of a standby', async () => {
-    const cluster = scriptedCluster();
-    cluster.states[one] = 'frozen';
-    cluster.clock.schedule(12_000, () => cluster.elect(two));
-    const { result, afterMs } = await outcome(cluster, write(cluster.client()));
-    expect([result, cluster.requested().includes(one)]).toEqual([two, false]);
-    expect(afterMs).toBeLessThanOrEqual(13_000);
-  });
+  test.each(['vault', 'openbao'] as const)(
+    'of %s gets no write through the redirect of a standby',
+    async product => {
+      const cluster = scriptedCluster(product);
+      cluster.states[one] = 'frozen';
+      cluster.clock.schedule(12_000, () => cluster.elect(two));
+      const { result, afterMs } = await outcome(cluster, write(cluster.client()));
+      expect([result, cluster.requested().includes(one)]).toEqual([two, false]);
+      expect(afterMs).toBeLessThanOrEqual(13_000);
+    },
+  );
 
   test('keeps a write that it has received until the timeout, because the response may still come', async () => {
     const cluster = scriptedCluster();
@@ -287,6 +316,14 @@ describe('a leader that is sealed', () => {
     }
   });
 
+  test("fails no request that a standby redirects to it, even if the client's probes are blocked", async () => {
+    const cluster = scriptedCluster();
+    cluster.states[one] = 'sealed';
+    cluster.override = ({ path }) => (path.startsWith('/v1/sys/') ? { status: 403 } : undefined);
+    cluster.clock.schedule(12_000, () => cluster.elect(two));
+    expect((await outcome(cluster, read(cluster.client()))).error).toBeUndefined();
+  });
+
   test('fails no request while standbys still relay its responses', async () => {
     const cluster = scriptedCluster();
     cluster.states[one] = 'sealed';
@@ -334,6 +371,24 @@ describe('a redirect to an unknown address', () => {
       expect(ended).toMatchObject({ result: 'REDIRECT_REFUSED', afterMs: 30_000 });
       expect(ended.error?.message).toContain('http://10.0.0.1:8200, which is not among the nodes');
     }
+  });
+
+  test('does not make a session give up its wrapped secret ID', async () => {
+    const cluster = scriptedCluster();
+    const redirects = [{ status: 307, headers: { location: `${podIp(one)}/v1/sys/wrapping/unwrap` } }];
+    cluster.override = ({ path }) => {
+      if (path.endsWith('/lookup'))
+        return { body: { data: { creation_path: 'auth/approle/role/app/secret-id' } } };
+      return path.endsWith('/unwrap')
+        ? (redirects.pop() ?? { body: { data: { secret_id: 'secret' } } })
+        : undefined;
+    };
+    const vault = cluster.client({ reads: 'any' });
+    const method = appRole({
+      roleId: 'role',
+      secretId: wrappedSecretId({ wrappingToken: 'wrapping', role: 'app' }),
+    });
+    expect((await outcome(cluster, openSession(vault, method))).error).toBeUndefined();
   });
 
   test('fails a request that asks for redirects at once, also after others were served', async () => {

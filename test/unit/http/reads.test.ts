@@ -272,6 +272,17 @@ describe('a server that tells no index', () => {
     ]);
   });
 
+  test('is asked again after a write that went through another node', async () => {
+    const state = { active: two as string };
+    const { vault, sent } = open(older(state));
+    await vault.kv1('kv').write('a', {});
+    await vault.kv1('kv').read('a');
+    state.active = three;
+    await vault.withNode(one).kv1('kv').write('a', {});
+    await vault.kv1('kv').read('a');
+    expect(sent().at(-1)).toEqual([three, 'GET /kv/a', 'stays']);
+  });
+
   test('is waited for during an election, and no standby is read meanwhile', async () => {
     const state: { active: string | undefined } = { active: two };
     const answer = older(state);
@@ -322,6 +333,16 @@ describe('in a cluster of mixed versions', () => {
         .filter(([, what]) => what === 'GET /kv/a')
         .map(([node]) => node),
     ).toEqual([two, two]);
+  });
+
+  test('a write without an index is still covered after a later read has returned one', async () => {
+    const { vault, sent } = open(({ method }) => (method === 'POST' ? { status: 204 } : indexed(7)), {
+      nodes: [],
+    });
+    await vault.kv1('kv').write('a', {});
+    await vault.kv1('kv').read('a');
+    await vault.kv1('kv').read('a');
+    expect(sent().at(-1)).toEqual([one, 'GET /kv/a', `a ${furthest}`]);
   });
 
   test('a newer standby forwards the read after a write that went straight to an older leader', async () => {
