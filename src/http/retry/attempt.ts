@@ -4,6 +4,7 @@ import type { Target } from '../routing/target.ts';
 
 /** The error of an attempt, with the fields that some of its subclasses have. */
 export type AttemptError = VaultError & {
+  readonly node?: string;
   readonly status?: number;
   readonly errors?: readonly string[];
   readonly unsent?: boolean;

@@ -8,8 +8,12 @@ export interface Situation {
   readonly isAtRisk: boolean;
   /** True if standbys only forward requests, as Vault's do. Those of OpenBao serve some of them. */
   readonly standbysForward: boolean;
-  /** True if the current node has left an attempt unanswered, or an earlier attempt met a sealed or frozen one. */
-  readonly isInDoubt: boolean;
+  /** True if the current node has left an attempt unanswered. */
+  readonly isSuspect: boolean;
+  /** True if an earlier attempt met a sealed or frozen node, which the current one may forward to. */
+  readonly metFailedNode: boolean;
+  /** True if the node that reports itself as active has already turned this request away. */
+  readonly failedAtActive: boolean;
   /** True unless the current node has reported its role, and has responded recently. */
   readonly isUnchecked: boolean;
   /** True if the current node's version decides whether it may respond, and has not been queried yet. */
@@ -34,10 +38,11 @@ export type Route =
 
 /** Decides where an attempt goes, or what must be found out first. */
 export function chooseRoute(situation: Situation): Route {
-  const { hasChoice, isAtRisk, isInDoubt, isUnchecked, isUnidentified, needsActive, active } = situation;
+  const { hasChoice, isAtRisk, isSuspect, isUnchecked, isUnidentified, needsActive, active } = situation;
   if (!hasChoice) return isUnidentified ? 'identify' : 'send-to-current';
   // A standby that fails to forward a request leaves its outcome unknown.
-  const avoidsCurrent = isInDoubt || (isAtRisk && situation.standbysForward);
+  const avoidsForwarding = situation.metFailedNode || (isAtRisk && situation.standbysForward);
+  const avoidsCurrent = isSuspect || (avoidsForwarding && !situation.failedAtActive);
   if (active === undefined) {
     if (avoidsCurrent || (needsActive && !isUnidentified)) return 'find-active';
     if (isAtRisk && isUnchecked) return 'check';

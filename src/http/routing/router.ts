@@ -166,7 +166,9 @@ export class Router {
       hasChoice,
       isAtRisk,
       standbysForward: this.#probes.isVault,
-      isInDoubt: hasChoice && (this.nodes.isSuspect(origin) || metFailedNode(history)),
+      isSuspect: this.nodes.isSuspect(origin),
+      metFailedNode: metFailedNode(history),
+      failedAtActive: search?.result?.is === 'found' && hasFailedAt(search.result.origin, history),
       isUnchecked: hasChoice && isAtRisk && lookedUp.isChecked !== true && !this.nodes.isChecked(origin),
       isUnidentified: lookedUp.isIdentified !== true && this.#needsIdentity(request, origin),
       needsActive: !requirement.isMetByStandby,
@@ -271,6 +273,13 @@ export class Router {
 
 function metFailedNode(history: readonly Attempt[]): boolean {
   return history.at(-1)?.cause === 'sealed' || history.some(({ cause }) => cause === 'abandoned');
+}
+
+function hasFailedAt(origin: string, history: readonly Attempt[]): boolean {
+  return history.some(
+    ({ cause, error }) =>
+      error.node === origin && (cause === 'sealed' || cause === 'unreachable' || cause === 'gateway'),
+  );
 }
 
 function targetOf(

@@ -269,6 +269,18 @@ test('an aborted unseal does not move the next share to another node', async () 
   expect(cluster.sent.map(({ origin }) => origin)).toEqual([one, one]);
 });
 
+test.each([
+  ['a read', read],
+  ['a write', write],
+])('%s fails over from a node that rejects it as sealed but reports itself as active', async (_, call) => {
+  const cluster = scriptedCluster();
+  cluster.override = ({ origin, path }) =>
+    origin === one && path === '/v1/kv/a'
+      ? { status: 503, body: { errors: ['Vault is sealed'] } }
+      : undefined;
+  expect((await call(cluster.client())).data.node).toBe(two);
+});
+
 test('a failed probe does not move a request about the node to another one', async () => {
   const cluster = scriptedCluster();
   const vault = cluster.client({ address: two });
