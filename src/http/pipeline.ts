@@ -56,7 +56,14 @@ export class Pipeline implements Context {
     const options = { ...this.options, transport, onEvent: undefined };
     const timeoutMs = Math.min(probe.timeoutMs ?? statusTimeoutMs, options.timeoutMs);
     const accept = route === 'GET /sys/health' ? isNodeStateStatus : undefined;
-    const call = { route, origins: [origin], repeat: 'never', timeoutMs, accept } as const;
+    const call = {
+      route,
+      origins: [origin],
+      repeat: 'never',
+      timeoutMs,
+      accept,
+      signal: probe.signal,
+    } as const;
     const { status, body } = await new Pipeline(options).send(call);
     if (status < 300 || 'version' in Object(body)) return body;
     // The body is not a health status, so the status code came from a rate limit or a gateway, which use the

@@ -55,7 +55,11 @@ export function reportedError(
   // With a lookup, a conflict is thrown only after that has shown that no attempt was applied.
   if (error.code === 'CHECK_AND_SET_FAILED')
     return call.findLost === undefined ? unlessConflictInDoubt(error, attempts) : error;
-  if (error.unsent !== true || attempts.every(({ applied }) => applied === 'no')) return error;
+  if (attempts.every(({ applied }) => applied === 'no')) return error;
+  const lacksVerdict =
+    error.unsent === undefined && (error.code === 'ABORTED' || error.code === 'REDIRECT_REFUSED');
+  if (lacksVerdict) return amendError(error, { message: error.message, unsent: false });
+  if (error.unsent !== true) return error;
   const interrupted = writes ? attempts.findLast(({ applied }) => applied === 'maybe') : undefined;
   if (interrupted !== undefined) return interrupted.error;
   const message = error.message.replace(/nothing was sent/i, 'this attempt was not sent');

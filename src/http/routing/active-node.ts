@@ -1,4 +1,5 @@
-import type { LeaderView, NodeProbes } from './node-probes.ts';
+import { systemClock } from '../../core/clock.ts';
+import { type LeaderView, type NodeProbes, quickProbeMs } from './node-probes.ts';
 import type { NodeStates } from './node-states.ts';
 
 /** The result of a search for the active node. */
@@ -27,8 +28,9 @@ export async function findActiveNode(
 ): Promise<ActiveNode> {
   const views = new Map<string, LeaderView>();
   const isAwaited = origins.map(origin => !nodes.isSilent(origin));
+  const needless = new AbortController();
   const queries = origins.map(async origin => {
-    const view = await probes.leader(origin, { isSuspect: nodes.isSuspect(origin) });
+    const view = await probes.leader(origin, { isSuspect: nodes.isSuspect(origin), signal: needless.signal });
     markSilentNodes(views.set(origin, view), nodes);
     if (isActive(view)) return origin;
     throw new Error('not active');
@@ -38,6 +40,12 @@ export async function findActiveNode(
   await Promise.race([anyActive, Promise.allSettled(queries.filter((_, at) => isAwaited[at]))]);
   if (![...views.values()].some(view => typeof view === 'object')) await anyActive;
   const active = conclude(origins, views, nodes.current(origins));
+  if (active.is === 'found' && views.size < origins.length) {
+    // The probe of a frozen node would keep a finished process alive until its timeout. Like that timeout, this
+    // limit is in real time.
+    const cancel = systemClock.schedule(quickProbeMs, () => needless.abort());
+    void Promise.allSettled(queries).then(cancel);
+  }
   const silent = origins.filter(origin => nodes.isSilent(origin));
   if (active.is !== 'missing' || !probes.isVault || silent.length === 0) return active;
   // The leader may be healthy, and only this client unable to reach it.

@@ -13,6 +13,7 @@ export interface ProbeOptions {
   readonly timeoutMs?: number;
   /** True if requests are stuck at this node, so that the probe must not queue behind them. */
   readonly isSuspect?: boolean;
+  readonly signal?: AbortSignal;
 }
 
 /** Sends one request to one node, without a token, and returns the response body. */

@@ -413,6 +413,18 @@ describe('a redirect to an unknown address', () => {
     expect(await outcome(cluster, call)).toMatchObject({ result: 'REDIRECT_REFUSED', afterMs: 0 });
   });
 
+  test('leaves a write with unsent: false, whether it lasts or the deadline passes', async () => {
+    for (const [deadlineMs, code] of [
+      [60_000, 'REDIRECT_REFUSED'],
+      [1100, 'ABORTED'],
+    ] as const) {
+      const cluster = election();
+      const vault = cluster.client({ address: two, nodes: [] });
+      const { error } = await outcome(cluster, write(vault, deadline(cluster, deadlineMs)));
+      expect(error).toMatchObject({ code, unsent: false });
+    }
+  });
+
   test('fails a snapshot at once', async () => {
     const cluster = scriptedCluster();
     cluster.advertised = podIp;

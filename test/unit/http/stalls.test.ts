@@ -7,6 +7,7 @@ import { nodeTransport } from '../../../src/node/index.ts';
 import { createFakeCluster } from '../../../src/testing/index.ts';
 import { loopback } from '../node/loopback.ts';
 import { transports } from '../node/transports.ts';
+import { scriptedCluster, three, two } from './scripted-cluster.ts';
 
 describe.for<readonly [string, Transport]>([
   ...transports.map(([name, options]) => [name, nodeTransport(options)] as const),
@@ -65,4 +66,12 @@ test("over the fake's transport, a read leaves a paused standby before its timeo
     timeoutMs: 600_000,
   });
   expect((await vault.send({ route: 'GET /sys/mounts' })).node).toBe(active);
+});
+
+test('the probe of a frozen node is aborted once another node is found active, so that a job can exit', async () => {
+  const cluster = scriptedCluster();
+  cluster.states[three] = 'frozen';
+  await cluster.client({ address: two }).write('kv/a');
+  const probe = cluster.sent.find(({ origin }) => origin === three);
+  await expect.poll(() => probe?.signal?.aborted, { timeout: 20_000 }).toBe(true);
 });
