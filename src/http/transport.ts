@@ -35,10 +35,10 @@ export interface TransportRequest {
   readonly skipsQueue?: boolean | undefined;
 }
 
-/** @internal Receives a function that ends the request with the given error. */
+/** Receives a function that ends the request with the given error. */
 export type OnStall = (abandon: (reason: Error) => void) => void;
 
-/** @internal A healthy node serves most requests in far less time. */
+/** A healthy node serves most requests in far less time. */
 export const stallMs = 500;
 
 /** A response whose body has not been read yet. Call either `text` or `stream`, once. */
@@ -90,7 +90,7 @@ export class TransportTimeout extends Error {
   }
 }
 
-/** @internal Ends a request whose node has stopped responding, before its timeout. */
+/** Ends a request whose node has stopped responding, before its timeout. */
 export class TransportAbandoned extends Error {
   override readonly name = 'TransportAbandoned';
   readonly code = 'TRANSPORT_TIMEOUT';
