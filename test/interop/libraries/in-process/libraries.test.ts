@@ -52,7 +52,7 @@ async function run(library: string, mode: Job['mode']): Promise<Observed & { arr
   const arrived: IncomingMessage[] = [];
   const relay: RequestListener = (incoming, response) => {
     const { method, url, headers } = incoming;
-    if (url !== '/v1/sys/seal-status') arrived.push(incoming); // asked only while the library is off
+    if (url !== '/v1/sys/leader') arrived.push(incoming); // asked only while the library is off
     const outgoing = request(address + url, { method, headers }, answer => {
       answer.pipe(response.writeHead(answer.statusCode ?? 502, answer.headers));
     });

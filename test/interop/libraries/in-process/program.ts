@@ -27,8 +27,8 @@ async function newClients(): Promise<readonly VaultClient[]> {
 
 /** Leaves a connection of each kind open: streams have their own. */
 async function reachServer(vault: VaultClient): Promise<void> {
-  assert.equal((await vault.sys.sealStatus()).sealed, false);
-  await download(vault, 'sys/seal-status');
+  assert.equal((await vault.sys.leader()).ha_enabled, false);
+  await download(vault, 'sys/leader');
 }
 
 async function download(vault: VaultClient, path: string): Promise<unknown> {
