@@ -58,19 +58,14 @@ export function shareSteps({ valid, mark, previousMark }: RestoredShares): strin
   const caveat = valid === 'unknown' ? ', and it is unknown whether they are the same as before' : '';
   return [
     `the key shares of the snapshot's time${inParentheses(mark)} are valid now${caveat}. Prove them with rehearseShares before you restart a node that works. Tokens and logins are those of that time too`,
-    ...(lacksUnsealKeyCopy(mark)
-      ? [
-          'restart every node that stayed unsealed, one at a time, before any backup, join or root key rotation: until then it uses the unseal key from before the restore',
-        ]
-      : []),
     `keep the shares from before the restore${inParentheses(previousMark)}: backups that were taken with them need them, and so may a node that missed the restore`,
     'if a holder has left or a share was exposed since the snapshot, that share works again: run rekeyCluster',
   ];
 }
 
 /** Running nodes take a restored unseal key from `core/shamir-kek`. A cluster that began with auto-unseal has none. */
-function lacksUnsealKeyCopy(mark: KeyMark | undefined): boolean {
-  return mark?.seal === 'shamir' && /^0+-/.test(mark.generation ?? '');
+export function lacksUnsealKeyCopy({ valid, mark }: RestoredShares): boolean {
+  return valid !== 'same' && mark?.seal === 'shamir' && /^0+-/.test(mark.generation ?? '');
 }
 
 /** Describes the seal that a snapshot needs, including its KMS key. */

@@ -23,8 +23,13 @@ const nonRetryableCodes: readonly VaultErrorCode[] = [
 ];
 
 export interface Reloaded {
-  /** The nodes that serve the restored data now. */
+  /** The nodes that serve the restored data now, and follow the leader. */
   readonly done: readonly string[];
+  /**
+   * Whether every node followed the leader after a standby had been unsealed, which proves that they all use
+   * the restored raft TLS key. It is `undefined` if no standby was unsealed.
+   */
+  readonly rejoined?: boolean | undefined;
   /** The node that was sealed and could not be unsealed. */
   readonly sealed?: string | undefined;
   /** Why the remaining standbys were not reloaded. */
@@ -62,12 +67,14 @@ export async function reloadStandbys(
 ): Promise<Reloaded> {
   const done: string[] = [];
   let sealed: string | undefined;
+  let rejoined: boolean | undefined;
   try {
+    let leader = await untilReplicated(vault, signal);
     for (const address of standbys) {
       const node = vault.withNode(address);
-      await expectSafeToSeal(vault, await untilReplicated(vault, signal), node, signal);
+      await expectSafeToSeal(vault, leader, node, signal);
       // Those checks can take a while, and a voter may have failed meanwhile.
-      const leader = await untilReplicated(vault, signal);
+      leader = await untilReplicated(vault, signal);
       // A standby that has won an election has reloaded by itself.
       if (leader.nodes[0] !== address) {
         // The seal and the first attempt to unseal ignore the signal, since an abort alone must not leave the node sealed.
@@ -80,14 +87,17 @@ export async function reloadStandbys(
           const message = `${failure.message}; ${address} may still seal itself, so check it before you restart any node`;
           throw new VaultError(failure.code, message, { cause: failure });
         }
+        // The node has loaded the restored raft TLS key. If the others still use another, it is locked out now.
+        rejoined = false;
+        leader = await untilReplicated(vault, signal);
+        rejoined = true;
       }
       done.push(address);
     }
-    await untilReplicated(vault, signal);
-    return { done };
+    return { done, rejoined };
   } catch (error) {
     if (!isVaultError(error) || error.code === 'ABORTED' || error.code === 'INVALID_INPUT') throw error;
-    return { done, sealed, problem: error.message };
+    return { done, rejoined, sealed, problem: error.message };
   }
 }
 

@@ -21,12 +21,8 @@ export interface RestoreSnapshotOptions {
    * Accepts a snapshot with different unseal shares or a different seal. The snapshot's shares and seal are
    * valid afterwards. Keep the current ones for the backups that were taken with them.
    *
-   * It also accepts a snapshot that will or may seal every node because of a keyring rotation, and a snapshot
-   * from Vault 1.x on OpenBao.
-   *
-   * After a restore from before a rekey, on a cluster that was migrated from auto-unseal to Shamir, the
-   * report may ask for a restart. Until then, new backups can be verified only with the shares that the
-   * restore replaced.
+   * It also accepts a snapshot that will or may seal every node because of a keyring rotation, one in which a
+   * namespace with its own seal has other keys, and a snapshot from Vault 1.x on OpenBao.
    */
   readonly force?: boolean | undefined;
   /**
@@ -47,7 +43,8 @@ export interface RestoreSnapshotOptions {
    * The cluster's key shares or recovery shares. If they are given, OpenBao standbys are sealed and unsealed
    * one at a time, so that they drop their state from before the restore. Otherwise, they are reported as
    * `stale`. The shares are rehearsed before the upload, and are used only if the snapshot has the same
-   * shares and the cluster can spare a node.
+   * shares and the cluster can spare a node. If a standby does not rejoin, no other is sealed, and the report
+   * says to restart every node.
    */
   readonly shares?: ShareSource | undefined;
   /**
@@ -57,7 +54,8 @@ export interface RestoreSnapshotOptions {
   readonly timeoutMs?: number | undefined;
   /**
    * A check that reads something that only the snapshot contains. It is polled for every `applied` node until
-   * it returns true, and a failed request counts as false. If the client's token is not valid in the
+   * it returns true, and a failed request counts as false. It does not run on a node that is `sealed` or `away`,
+   * which includes stale standbys, nor on any node if the restore leaves too few unsealed for a leader. If the client's token is not valid in the
    * snapshot, the probe must use another token.
    *
    * With a batch token, the probe may be the only evidence that the restore was applied.

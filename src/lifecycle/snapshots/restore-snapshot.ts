@@ -15,11 +15,13 @@ import { withReusableShares } from '../../seal/shares/reusable-shares.ts';
 import { ApplyWatcher, removeSentinel, setSentinel } from './apply-watcher.ts';
 import { checkKeyring } from './check-keyring.ts';
 import { checkVersion, otherProductWarning } from './check-version.ts';
-import { changesSeal, checkKeyChange, type RestoredShares, shareSteps } from './key-change.ts';
+import { changesSeal, checkKeyChange } from './key-change.ts';
 import { undefinedIfRejected } from './optional-request.ts';
 import { verifyShares } from './reload-standbys.ts';
+import { checkReplacedKeys, restoreKeyRecords } from './replaced-keys.ts';
 import { type RestoreSnapshotOptions, reportProgress } from './restore-options.ts';
 import type { RestoreReport } from './restore-report.ts';
+import { unconfirmedSteps } from './restore-steps.ts';
 import { settleRestore } from './settle-restore.ts';
 import { SnapshotContents } from './snapshot-contents.ts';
 import { openerOf, type SnapshotSource, verifySource } from './snapshot-source.ts';
@@ -44,16 +46,19 @@ const where = 'restoreSnapshot';
  * diverged from the cluster's, requires `force` too. A divergence can go unnoticed after a change of leader,
  * so any restore across a keyring rotation may seal the nodes.
  *
- * OpenBao standbys keep serving the policies and mounts from before the restore. With `shares`, they are
- * sealed and unsealed one at a time. Otherwise, the report is `restart-needed` and names them.
+ * Running nodes keep some keys in memory. Unless the snapshot is known to have the same ones, the report is
+ * `restart-needed` and says to restart every node. If a namespace with its own seal has other keys in the
+ * snapshot, the restore requires `force`, because later writes to that namespace could be lost.
+ *
+ * OpenBao standbys also keep serving the policies and mounts from before the restore. With `shares`, they are
+ * sealed and unsealed one at a time. Otherwise, the report is `restart-needed` and marks them as `stale`.
+ * Vault's community edition and OpenBao with `disable_standby_reads` forward reads, so they need no reload.
  *
  * The raft members stay as they are. A node that was sealed or down is not waited for, and no standby is
- * reloaded without it. It keeps its old keyring, and on OpenBao its old mounts, until it is restarted after
- * it has caught up. Vault's community edition and OpenBao with `disable_standby_reads` forward reads, so
- * their standbys need no reload.
+ * reloaded without it. The report says whether it needs a restart or has to be replaced.
  *
  * Wire: `POST /sys/storage/raft/snapshot` or `snapshot-force` on the leader, sent once; `GET /sys/leader` and
- * `GET /sys/seal-status` on every node. Token: update, and read to compare the shares. The restore may
+ * `GET /sys/seal-status` on every node. Token: update, and read to compare the keys. The restore may
  * invalidate the token. With `shares` it must stay valid, and also needs what `rehearseShares` needs, update
  * and sudo on `sys/seal`, and read on `sys/ha-status` and `sys/storage/raft/configuration`. Retried: the
  * upload never.
@@ -97,7 +102,7 @@ async function restore(
 ): Promise<RestoreReport> {
   const { force = false, signal, unsealKey } = options;
   const open = openerOf(source);
-  const contents = new SnapshotContents();
+  const contents = new SnapshotContents(restoreKeyRecords());
   const time = new SnapshotTime();
   const onProgress = (bytes: number): void => reportProgress(options, 'verify', bytes);
   const good = await verifySource(open, { signal, unsealKey, contents, time, onProgress });
@@ -105,12 +110,13 @@ async function restore(
   const target = await findTarget(vault, signal);
   const { leader } = target;
   const { product, difference } = await checkVersion(leader, contents.origin, options);
-  const clusterKeys = await readClusterKeys(leader, signal).catch(undefinedIfRejected);
+  const clusterKeys = await readClusterKeys(leader, signal, restoreKeyRecords()).catch(undefinedIfRejected);
   const shares = checkKeyChange(contents.mark(), clusterKeys?.mark, force);
   if (!force && shares.mark?.seal === 'shamir') {
     const records = { snapshot: contents.keyRecords, cluster: clusterKeys?.records };
     await checkKeyring(leader, { ...records, takenAtMs: () => time.takenAtMs() }, signal);
   }
+  const replaced = checkReplacedKeys(contents.keyRecords, clusterKeys?.records, force);
   // If the server hides its version, `product` is that of the snapshot. Only OpenBao stores this record.
   const isOpenBao = product === 'openbao' || clusterKeys?.records?.has('core/root-key') === true;
   const unlisted = isOpenBao ? await unlistedStandbySteps(vault, leader, good.meta, signal) : [];
@@ -122,7 +128,7 @@ async function restore(
 
   try {
     const watcher = await send(target, open, good, options);
-    const restored = { ...target, good, shares, isOpenBao, unlisted, provenShares };
+    const restored = { ...target, good, shares, replaced, isOpenBao, unlisted, provenShares };
     const { nextSteps, ...outcome } = await settleRestore(restored, watcher, options);
     const { sha256, archiveBytes, meta, sealedSums } = good;
     return {
@@ -137,7 +143,7 @@ async function restore(
       nextSteps: [...nextSteps, ...(difference === 'product' ? [otherProductWarning] : [])],
     };
   } catch (error) {
-    throw withShareSteps(error, shares);
+    throw withSteps(error, unconfirmedSteps({ shares, replaced }));
   }
 }
 
@@ -194,13 +200,11 @@ async function send(
   });
 }
 
-/**
- * Adds the steps for the key shares to an error, because an aborted or unconfirmed restore may have changed
- * them.
- */
-function withShareSteps(error: unknown, shares: RestoredShares): unknown {
+/** Adds the steps that an error does not name yet, because an aborted or unconfirmed restore may have been applied. */
+function withSteps(error: unknown, steps: readonly string[]): unknown {
   if (!isVaultError(error, 'NOT_CONVERGED') && !isVaultError(error, 'ABORTED')) return error;
-  if (shares.valid === 'same') return error;
-  const message = `${error.message}. If the snapshot was applied, ${shareSteps(shares).join('; ')}`;
+  const missing = steps.filter(step => !error.message.includes(step));
+  if (missing.length === 0) return error;
+  const message = `${error.message}. If the snapshot was applied, ${missing.join('; ')}`;
   return new VaultError(error.code, message, { cause: error.cause });
 }

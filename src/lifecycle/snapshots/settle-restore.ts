@@ -2,19 +2,13 @@ import type { VaultClient } from '../../client.ts';
 import type { GoodSnapshot } from '../../raft/archive/verdict.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
 import type { ApplyWatcher } from './apply-watcher.ts';
-import { changesSeal, type RestoredShares, shareSteps } from './key-change.ts';
+import { changesSeal, type RestoredShares } from './key-change.ts';
 import { reloadStandbys } from './reload-standbys.ts';
+import type { ReplacedKeys } from './replaced-keys.ts';
 import { type RestoreSnapshotOptions, reportProgress } from './restore-options.ts';
-import {
-  nextStepOf,
-  type RestoredNode,
-  type RestoreReport,
-  restartSteps,
-  stateOf,
-  unconfirmedRestoreError,
-  unsealSteps,
-} from './restore-report.ts';
-import { staleStandbys, staleSteps } from './stale-standbys.ts';
+import { type RestoredNode, type RestoreReport, stateOf, unconfirmedRestoreError } from './restore-report.ts';
+import { needsRestart, otherSealSteps, runningClusterSteps, sealedClusterSteps } from './restore-steps.ts';
+import { staleStandbys } from './stale-standbys.ts';
 import { untilApplied } from './until-applied.ts';
 import { untilProbed } from './until-probed.ts';
 
@@ -29,6 +23,7 @@ export interface Uploaded {
   readonly available: readonly string[];
   readonly good: GoodSnapshot;
   readonly shares: RestoredShares;
+  readonly replaced: ReplacedKeys;
   readonly isOpenBao: boolean;
   /** The next steps for members that the client has no address of. */
   readonly unlisted: readonly string[];
@@ -58,57 +53,53 @@ export async function settleRestore(
   const observed = vault.nodes.map(
     (address): RestoredNode => ({ address, state: stateOf(address, available, outcome, view) }),
   );
+  const absent = addressesInState('away', observed).filter(node => !available.includes(node));
+  const known = { absent, shares, replaced: uploaded.replaced, isOpenBao };
   if (outcome === 'sealed') {
     const hasSameShares = shares.valid === 'same' && shares.mark?.seal === 'shamir';
     // A node that has not sealed itself still has the old keyring in memory, even if it has received the snapshot.
     const nodes = observed.map(
       (node): RestoredNode => (hasSameShares && node.state === 'applied' ? { ...node, state: 'away' } : node),
     );
-    const unsealed = nodes.filter(({ state }) => state !== 'sealed');
-    const steps = hasSameShares
-      ? [...unsealSteps(nodes), ...unsealed.flatMap(node => nextStepOf(node, shares, isOpenBao))]
-      : restartSteps(nodes, shares);
-    return { state: 'restart-needed', leader, nodes, nextSteps: [...steps, ...shareSteps(shares)] };
+    const nextSteps = (hasSameShares ? sealedClusterSteps : otherSealSteps)({ ...known, nodes });
+    return { state: 'restart-needed', leader, nodes, nextSteps };
   }
 
-  // A node reloads its state when it applies a snapshot as the leader, and when it becomes the leader.
+  // A node reloads its policies and mounts when it applies a snapshot as the leader, and when it becomes the leader.
   const standbys = addressesInState('applied', observed).filter(
     node => node !== leader && node !== view.leader?.address,
   );
-  const { nodes, problems } = await checkStandbys(uploaded, observed, isOpenBao ? standbys : [], signal);
-  const restarts = [
-    ...staleSteps(nodes.filter(({ stale }) => stale).map(({ address }) => address)),
-    ...unlisted,
-  ];
-  const nodeSteps = [...problems, ...nodes.flatMap(node => nextStepOf(node, shares, isOpenBao))];
+  const { problems, ...checked } = await checkStandbys(uploaded, observed, isOpenBao ? standbys : [], signal);
+  const result = { ...known, ...checked };
+  const { nodes } = result;
+  // With the wrong seal, nodes serve secrets but respond to `sys/seal-status` with 500.
+  const nextSteps = changesSeal(shares)
+    ? otherSealSteps(result)
+    : [...problems, ...runningClusterSteps(result, unlisted)];
   for (const node of addressesInState('applied', nodes)) {
     const notFound = `${outcome === 'applied' ? 'the snapshot was applied, but ' : ''}the probe did not succeed on ${node}`;
     // The error replaces the report, so it has to name the nodes that are sealed or stale.
-    const missing = [notFound, ...nodeSteps, ...restarts].join('; ');
+    const missing = [notFound, ...nextSteps].join('; ');
     if (probe !== undefined)
       await untilProbed(vault.withNode(node), probe, { where, timeoutMs, signal, missing });
   }
-  // With the wrong seal, nodes serve secrets but respond to `sys/seal-status` with 500.
-  if (changesSeal(shares)) {
-    const nextSteps = [...restartSteps(nodes, shares), ...shareSteps(shares)];
-    return { state: 'restart-needed', leader, nodes, nextSteps };
-  }
-  return {
-    state: restarts.length > 0 || problems.length > 0 ? 'restart-needed' : 'applied',
-    leader,
-    nodes,
-    // The restarts come last, because they need the absent nodes back and the shares proven.
-    nextSteps: [...nodeSteps, ...shareSteps(shares), ...restarts],
-  };
+  const isStale = unlisted.length + problems.length > 0 || nodes.some(({ stale }) => stale);
+  return { state: isStale || needsRestart(result) ? 'restart-needed' : 'applied', leader, nodes, nextSteps };
+}
+
+interface CheckedStandbys {
+  readonly nodes: readonly RestoredNode[];
+  readonly replaced: ReplacedKeys;
+  readonly problems: readonly string[];
 }
 
 /** Finds the standbys that serve old state, and reloads them if the caller's shares allow it. */
 async function checkStandbys(
-  { vault, provenShares }: Uploaded,
+  { vault, provenShares, replaced }: Uploaded,
   nodes: readonly RestoredNode[],
   standbys: readonly string[],
   signal: AbortSignal | undefined,
-): Promise<{ readonly nodes: readonly RestoredNode[]; readonly problems: readonly string[] }> {
+): Promise<CheckedStandbys> {
   const stale = await staleStandbys(vault, standbys, signal);
   const reloaded =
     provenShares !== undefined && stale.length > 0
@@ -120,6 +111,8 @@ async function checkStandbys(
       const isStale = stale.includes(address) && !reloaded?.done.includes(address);
       return isStale ? { address, state: 'away', stale: true } : { address, state };
     }),
+    // A reload shows which key the nodes use, whereas the comparison of records shows only which they store.
+    replaced: reloaded?.rejoined === undefined ? replaced : { ...replaced, raftTls: !reloaded.rejoined },
     problems: reloaded?.problem ? [`check why not every standby was reloaded: ${reloaded.problem}`] : [],
   };
 }

@@ -1,7 +1,11 @@
 import { noteOrigin, type SnapshotOrigin } from '../../raft/archive/snapshot-origin.ts';
 import { type StateReader, stateReader } from '../../raft/archive/state-entries.ts';
 import type { KeyMark } from '../../seal/key-generation/key-mark.ts';
-import { isKeyRecord, keyGenerationOfRecords } from '../../seal/key-generation/key-records.ts';
+import {
+  coreKeyRecords,
+  keyGenerationOfRecords,
+  type RecordSelection,
+} from '../../seal/key-generation/key-records.ts';
 
 /**
  * Collects the information that can be read from a snapshot without a key, while a verifier reads it. It
@@ -11,20 +15,23 @@ import { isKeyRecord, keyGenerationOfRecords } from '../../seal/key-generation/k
 export class SnapshotContents implements StateReader {
   readonly origin: SnapshotOrigin = { product: undefined, versions: [] };
   readonly keyRecords: Map<string, Uint8Array> = new Map();
-  /** Records are sorted by name, so the data of the secrets engines need not be parsed. */
-  #pastCore = false;
-  readonly #reader = stateReader({
-    wanted: isKeyRecord,
-    maxValueBytes: 1 << 20,
-    onRecord: ({ key, value }) => {
-      noteOrigin(this.origin, key);
-      if (value !== undefined) this.keyRecords.set(key, value);
-      this.#pastCore = key > 'core/' && !key.startsWith('core/');
-    },
-  });
+  #isComplete = false;
+  readonly #reader: StateReader;
+
+  constructor(selection: RecordSelection = coreKeyRecords) {
+    this.#reader = stateReader({
+      wanted: selection.includes,
+      maxValueBytes: 1 << 20,
+      onRecord: ({ key, value }) => {
+        noteOrigin(this.origin, key);
+        if (value !== undefined) this.keyRecords.set(key, value);
+        this.#isComplete = selection.isComplete(key);
+      },
+    });
+  }
 
   push(bytes: Uint8Array): undefined {
-    if (!this.#pastCore) this.#reader.push(bytes);
+    if (!this.#isComplete) this.#reader.push(bytes);
   }
 
   end(): undefined {}

@@ -3,7 +3,7 @@ import { isVaultError } from '../../core/errors.ts';
 import type { SnapshotMeta } from '../../raft/archive/snapshot-meta.ts';
 import { optionalRequest } from './optional-request.ts';
 
-const staleReason =
+export const staleReason =
   'OpenBao standbys keep the policies, mounts and identities from before a restore in memory, so until then they can grant permissions that the snapshot does not';
 
 /**

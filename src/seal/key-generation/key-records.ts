@@ -20,15 +20,27 @@ export const rootKeyCopies: readonly string[] = ['core/root-key', 'core/master']
 /** A node writes a record below this prefix when it becomes active and after a restore, with its newest key at that time. */
 export const leaderPrefix = 'core/leader/';
 
-/** Returns whether a storage record holds information about the key shares or the keyring. */
-export function isKeyRecord(key: string): boolean {
-  return (
+/** Says which records to collect from a snapshot, whose records are sorted by name. */
+export interface RecordSelection {
+  includes(key: string): boolean;
+  /** Returns whether no selected record can follow this one. It is called for every record, in order. */
+  isComplete(key: string): boolean;
+}
+
+/** Returns whether a record comes after all records with this prefix. */
+export function isPast(prefix: string, key: string): boolean {
+  return key > prefix && !key.startsWith(prefix);
+}
+
+/** The records that hold information about the key shares or the keyring. They precede the secrets engines' data. */
+export const coreKeyRecords: RecordSelection = {
+  includes: key =>
     keyGenerationRecords.includes(key) ||
     rootKeyCopies.includes(key) ||
     key.startsWith('core/upgrade/') ||
-    key.startsWith(leaderPrefix)
-  );
-}
+    key.startsWith(leaderPrefix),
+  isComplete: key => isPast('core/', key),
+};
 
 /** Computes the key generation of a snapshot. Returns `undefined` if its records have an unknown format. */
 export function keyGenerationOfRecords(

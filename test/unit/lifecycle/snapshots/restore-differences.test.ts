@@ -74,14 +74,6 @@ it("a refusal counts as unknown, and this package's own INVALID_INPUT does not",
 describe('a snapshot of other shares', () => {
   const other = fixture('openbao-2.6').bytes;
 
-  it('tells which shares a node needs that missed it', async () => {
-    const cluster = new ScriptedCluster('leader', 'standby', 'dead');
-    const { nextSteps } = await restoreSnapshot(cluster.client(), other, { force: true });
-    expect(nextSteps[0]).toContain(
-      '10.0.0.3:8200 may have missed the restore: unseal it with the key shares that it had before',
-    );
-  });
-
   it('tells which shares may count when the answer to the upload is lost', async () => {
     const cluster = new ScriptedCluster('leader');
     cluster.node(0).restore = () => {

@@ -358,7 +358,7 @@ describe('by force', () => {
     expect(report.nextSteps[2]).toBe(
       "unseal each with the key shares that the snapshot's cluster had when it was taken",
     );
-    expect(report.nextSteps).toHaveLength(8);
+    expect(report.nextSteps).toHaveLength(9);
   });
 
   it('a foreign snapshot is restored also when the leader dies over it', async () => {

@@ -182,6 +182,18 @@ describe('reloading the standbys', () => {
     expect(report.nextSteps[0]).toContain('403');
   });
 
+  it('does not call a standby applied that fails to rejoin, and says to restart every node', async () => {
+    const { cluster, connect, snapshot, shares, count } = await backedUp();
+    const vault = connect(({ path }) => {
+      if (path === '/v1/sys/unseal') cluster.partition(['node1', 'node3'], ['node2']);
+      return undefined;
+    });
+    const report = await restoreSnapshot(vault, snapshot, { shares });
+    expect([report.state, ...states(report)]).toEqual(['restart-needed', 'applied', 'stale', 'stale']);
+    expect(report.nextSteps[1]).toMatch(/^restart every node/);
+    expect(count('sys/seal')).toBe(1);
+  });
+
   it('stops at a node that stays sealed', async () => {
     const { connect, snapshot, shares, count } = await backedUp();
     const vault = connect(({ path }) => (path === '/v1/sys/unseal' ? response(403) : undefined));
