@@ -12,9 +12,11 @@ import {
 } from '../../../src/lifecycle/index.ts';
 import {
   type Flavor,
+  flavors,
   initAndUnseal,
   plainRequest,
   type ServerNode,
+  selectedFlavors,
   startCluster,
   unsealWith,
   waitUntil,
@@ -24,6 +26,7 @@ import { failure } from '../../support/failure.ts';
 
 const tlsRecord = 'sys/raw/core/raft/tls';
 const patient = { timeoutMs: 60_000 };
+const polling = { timeout: 30_000 };
 
 async function start(flavor: Flavor, count: number) {
   const extra = 'raw_storage_endpoint = true';
@@ -151,7 +154,15 @@ describeOnServers('a restore that replaces the raft TLS key', flavor => {
   });
 });
 
-describeOnServer('openbao-2.7.2', 'a restore with the key shares', flavor => {
+/** Describes tests for what only some of the selected servers have. */
+function describeIf(has: (flavor: Flavor) => boolean, name: string, body: (flavor: Flavor) => void) {
+  for (const id of selectedFlavors()) if (has(flavors[id])) describeOnServer(id, name, body);
+}
+
+const reloadsStandbys = ({ product }: Flavor) => product === 'openbao';
+const hasNamespaceSeals = ({ id }: Flavor) => id.startsWith('openbao-2.7');
+
+describeIf(reloadsStandbys, 'a restore with the key shares', flavor => {
   it('needs no restart if the reloaded standbys rejoin with the restored raft TLS key', async () => {
     const cluster = await start(flavor, 3);
     const { vault, shares } = cluster;
@@ -175,7 +186,7 @@ describeOnServer('openbao-2.7.2', 'a restore with the key shares', flavor => {
   });
 });
 
-describeOnServer('openbao-2.7.2', 'a restore of a namespace with its own seal', flavor => {
+describeIf(hasNamespaceSeals, 'a restore of a namespace with its own seal', flavor => {
   async function startWithNamespace() {
     const cluster = await start(flavor, 1);
     const { vault } = cluster;
@@ -183,7 +194,7 @@ describeOnServer('openbao-2.7.2', 'a restore of a namespace with its own seal', 
     const [key] = Object((await vault.write('sys/namespaces/team', { seal }))?.data).key_shares;
     const unseal = async () => {
       await (await findLeader(vault, patient)).write('sys/namespaces/team/unseal', { key });
-      await expect.poll(() => vault.read('team/sys/mounts'), patient).toBeDefined();
+      await expect.poll(() => vault.read('team/sys/mounts'), polling).toBeDefined();
     };
     await unseal();
     await vault.write('team/sys/mounts/kv', { type: 'kv' });
@@ -218,7 +229,7 @@ describeOnServer('openbao-2.7.2', 'a restore of a namespace with its own seal', 
   it('says to unseal it if it had been deleted', async () => {
     const { vault, snapshot, unseal, expectLaterWriteSurvives } = await startWithNamespace();
     await vault.delete('sys/namespaces/team');
-    await expect.poll(() => vault.list('sys/namespaces'), patient).toEqual([]);
+    await expect.poll(() => vault.list('sys/namespaces'), polling).toMatchObject({ data: { keys: [] } });
     expect(await restoreSnapshot(vault, snapshot)).toMatchObject({
       state: 'applied',
       nextSteps: [expect.stringContaining('unseal every namespace')],
