@@ -12,8 +12,6 @@ export interface ReplacedKeys {
   readonly namespaces: boolean;
   /** Whether the snapshot has such a namespace. */
   readonly hasNamespaceSeals: boolean;
-  /** Whether it has one that the cluster lacks, which is sealed after the restore. */
-  readonly addsSealedNamespace: boolean;
 }
 
 const raftTlsRecord = 'core/raft/tls';
@@ -48,11 +46,9 @@ export function checkReplacedKeys(
   force: boolean,
 ): ReplacedKeys {
   const keyrings = [...snapshot.keys()].filter(isNamespaceKeyring);
-  const hasNamespaceSeals = keyrings.length > 0;
-  if (cluster === undefined)
-    return { raftTls: true, namespaces: hasNamespaceSeals, hasNamespaceSeals, addsSealedNamespace: false };
-  const differs = (key: string): boolean => hexOf(snapshot.get(key)) !== hexOf(cluster.get(key));
-  const replaced = keyrings.filter(key => cluster.has(key) && differs(key));
+  const differs = (key: string): boolean =>
+    cluster === undefined || hexOf(snapshot.get(key)) !== hexOf(cluster.get(key));
+  const replaced = keyrings.filter(key => cluster?.has(key) && differs(key));
   if (replaced.length > 0 && !force)
     throw new VaultError(
       'RESTORE_NOT_APPLIED',
@@ -62,9 +58,9 @@ export function checkReplacedKeys(
     );
   return {
     raftTls: differs(raftTlsRecord),
-    namespaces: replaced.length > 0,
-    hasNamespaceSeals,
-    addsSealedNamespace: keyrings.some(key => !cluster.has(key)),
+    // The leader can still hold the keyring of a namespace that an earlier restore removed from storage.
+    namespaces: keyrings.some(differs),
+    hasNamespaceSeals: keyrings.length > 0,
   };
 }
 

@@ -34,8 +34,9 @@ const checkStep =
 const sealNamespacesStep =
   'seal every namespace that has its own seal now, unless it is sealed: what is written to it before the restarts can be lost';
 
+/** A restart seals such a namespace, and so does a server with auto-unseal that has to reload its root keyring. */
 const unsealNamespacesStep =
-  'unseal every namespace that has its own seal, with the key shares that it had when the snapshot was taken';
+  'unseal every namespace that has its own seal and is sealed, with the key shares that it had when the snapshot was taken';
 
 /** Every node needs a restart, unless the restore is known to leave the keys in their memory valid. */
 export function needsRestart({ shares, replaced }: Pick<RestoreResult, 'shares' | 'replaced'>): boolean {
@@ -54,7 +55,7 @@ export function runningClusterSteps(result: RestoreResult, unlisted: readonly st
   // The restarts come after the other steps, because they need the absent nodes back and the shares proven.
   const restarts = needsRestart(result)
     ? [restartStep + reason, ...stepsAfterRestart(result)]
-    : [...staleSteps(stale), ...unlisted, ...(replaced.addsSealedNamespace ? [unsealNamespacesStep] : [])];
+    : [...staleSteps(stale), ...unlisted, ...(replaced.hasNamespaceSeals ? [unsealNamespacesStep] : [])];
   return [
     ...(replaced.namespaces ? [sealNamespacesStep] : []),
     ...nodes.flatMap(node => nodeSteps(node, result)),

@@ -190,6 +190,7 @@ describeIf(hasNamespaceSeals, 'a restore of a namespace with its own seal', flav
   async function startWithNamespace() {
     const cluster = await start(flavor, 1);
     const { vault } = cluster;
+    const empty = await cluster.save();
     const seal = 'seal "shamir" {\n shares = 1\n threshold = 1\n}';
     const [key] = Object((await vault.write('sys/namespaces/team', { seal }))?.data).key_shares;
     const unseal = async () => {
@@ -204,12 +205,12 @@ describeIf(hasNamespaceSeals, 'a restore of a namespace with its own seal', flav
       await unseal();
       expect((await vault.read('team/kv/db'))?.data).toEqual({ written: 'later' });
     };
-    return { ...cluster, unseal, expectLaterWriteSurvives, snapshot: await cluster.save() };
+    return { ...cluster, empty, unseal, expectLaterWriteSurvives, snapshot: await cluster.save() };
   }
 
-  it('needs no step if its keys are the same', async () => {
+  it('needs no restart if its keys are the same', async () => {
     const { vault, snapshot, expectLaterWriteSurvives } = await startWithNamespace();
-    expect(await restoreSnapshot(vault, snapshot)).toMatchObject({ state: 'applied', nextSteps: [] });
+    expect((await restoreSnapshot(vault, snapshot)).state).toBe('applied');
     await expectLaterWriteSurvives();
   });
 
@@ -226,14 +227,14 @@ describeIf(hasNamespaceSeals, 'a restore of a namespace with its own seal', flav
     await expectLaterWriteSurvives();
   });
 
-  it('says to unseal it if it had been deleted', async () => {
-    const { vault, snapshot, unseal, expectLaterWriteSurvives } = await startWithNamespace();
-    await vault.delete('sys/namespaces/team');
-    await expect.poll(() => vault.list('sys/namespaces'), polling).toMatchObject({ data: { keys: [] } });
-    expect(await restoreSnapshot(vault, snapshot)).toMatchObject({
-      state: 'applied',
-      nextSteps: [expect.stringContaining('unseal every namespace')],
-    });
+  it('says to seal it first if an earlier restore removed it, because the leader still has its keyring', async () => {
+    const { vault, empty, snapshot, follow, unseal, expectLaterWriteSurvives } = await startWithNamespace();
+    await vault.write('team/sys/rotate/keyring', {});
+    await restoreSnapshot(vault, empty);
+    const report = await restoreSnapshot(vault, snapshot);
+    expect(report.nextSteps[0]).toMatch(/^seal every namespace/);
+    await vault.write('sys/namespaces/team/seal', {});
+    await follow(report);
     await unseal();
     await expectLaterWriteSurvives();
   });

@@ -176,15 +176,15 @@ describe('restoreSnapshot with a namespace that has its own seal', () => {
   });
 
   it.each([
-    ['has the same keyring', true, true, []],
-    ['was created since the snapshot', true, false, []],
-    ['was deleted since the snapshot', false, true, [unsealsIt]],
-  ])('needs no restart if the namespace %s', async (_, inCluster, inSnapshot, nextSteps) => {
+    ['has the same keyring', true, true, ['applied', unsealsIt]],
+    ['is only in the cluster', true, false, ['applied']],
+    ['is only in the snapshot', false, true, ['restart-needed', sealsIt, restartsAll, unsealsIt]],
+  ])('needs no force if the namespace %s', async (_, inCluster, inSnapshot, expected) => {
     const [data, plain] = await Promise.all([withNamespace('first'), snapshotWith(twoOfThree)]);
     const report = await restoreSnapshot(
       clusterWith(inCluster ? data : plain).client(),
       inSnapshot ? data : plain,
     );
-    expect(report).toMatchObject({ state: 'applied', nextSteps });
+    expect([report.state, ...report.nextSteps]).toEqual(expected);
   });
 });
