@@ -1,6 +1,10 @@
 import { toHex } from '../../core/bytes.ts';
-import { VaultError } from '../../core/errors.ts';
-import { coreKeyRecords, isPast, type RecordSelection } from '../../seal/key-generation/key-records.ts';
+import {
+  coreKeyRecords,
+  isPast,
+  leaderPrefix,
+  type RecordSelection,
+} from '../../seal/key-generation/key-records.ts';
 
 type Records = ReadonlyMap<string, Uint8Array>;
 
@@ -37,31 +41,32 @@ export function restoreKeyRecords(): RecordSelection {
  * A key counts as replaced unless its encrypted record is the same in the snapshot and in the cluster.
  *
  * @param cluster - `undefined` if the cluster's records cannot be read.
- * @throws {@link VaultError} `RESTORE_NOT_APPLIED` without `force` if the leader would go on encrypting a
- *   namespace's writes with a keyring that the restore removes.
  */
-export function checkReplacedKeys(
-  snapshot: Records,
-  cluster: Records | undefined,
-  force: boolean,
-): ReplacedKeys {
+export function findReplacedKeys(snapshot: Records, cluster: Records | undefined): ReplacedKeys {
+  // After an earlier restore, the cluster's records may not be the keys in memory either.
+  const inMemory = cluster && !isRestoredSinceElection(cluster) ? cluster : undefined;
+  const isReplaced = (key: string): boolean =>
+    snapshot.has(key) && hexOf(snapshot.get(key)) !== hexOf(inMemory?.get(key));
   const keyrings = [...snapshot.keys()].filter(isNamespaceKeyring);
-  const differs = (key: string): boolean =>
-    cluster === undefined || hexOf(snapshot.get(key)) !== hexOf(cluster.get(key));
-  const replaced = keyrings.filter(key => cluster?.has(key) && differs(key));
-  if (replaced.length > 0 && !force)
-    throw new VaultError(
-      'RESTORE_NOT_APPLIED',
-      'restoreSnapshot: later writes to a namespace with its own seal could be lost; nothing was changed. ' +
-        `The keys of the namespace with the UUID ${replaced.map(key => key.split('/')[1]).join(', ')} are not those of the snapshot, ` +
-        'as after a rotation, and the leader would go on using them. Have the key shares ready, seal that namespace, and then set "force"',
-    );
   return {
-    raftTls: differs(raftTlsRecord),
+    raftTls: isReplaced(raftTlsRecord),
     // The leader can still hold the keyring of a namespace that an earlier restore removed from storage.
-    namespaces: keyrings.some(differs),
+    namespaces: keyrings.some(isReplaced),
     hasNamespaceSeals: keyrings.length > 0,
   };
+}
+
+/** Returns the UUIDs of the cluster's namespaces that have another keyring in the snapshot. */
+export function namespacesWithOtherKeys(snapshot: Records, cluster: Records | undefined): readonly string[] {
+  return [...snapshot]
+    .filter(([key]) => isNamespaceKeyring(key) && cluster?.has(key))
+    .filter(([key, record]) => toHex(record) !== hexOf(cluster?.get(key)))
+    .map(([key]) => key.split('/')[1] as string);
+}
+
+/** A restore adds the record of the snapshot's leader to the current leader's, and only an election deletes it. */
+function isRestoredSinceElection(cluster: Records): boolean {
+  return [...cluster.keys()].filter(key => key.startsWith(leaderPrefix)).length > 1;
 }
 
 function hexOf(record: Uint8Array | undefined): string | undefined {

@@ -21,8 +21,9 @@ export interface RestoreSnapshotOptions {
    * Accepts a snapshot with different unseal shares or a different seal. The snapshot's shares and seal are
    * valid afterwards. Keep the current ones for the backups that were taken with them.
    *
-   * It also accepts a snapshot that will or may seal every node because of a keyring rotation, one in which a
-   * namespace with its own seal has other keys, and a snapshot from Vault 1.x on OpenBao.
+   * It also accepts a snapshot that will or may seal every node because of a keyring rotation, and a snapshot
+   * from Vault 1.x on OpenBao. If a namespace has to be sealed first and the token cannot read its seal status,
+   * `force` declares that it is sealed.
    */
   readonly force?: boolean | undefined;
   /**

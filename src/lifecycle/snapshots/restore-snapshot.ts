@@ -14,15 +14,15 @@ import { readClusterKeys } from '../../seal/key-generation/read-key-generation.t
 import { withReusableShares } from '../../seal/shares/reusable-shares.ts';
 import { ApplyWatcher, removeSentinel, setSentinel } from './apply-watcher.ts';
 import { checkKeyring } from './check-keyring.ts';
+import { expectSealedNamespaces } from './check-namespaces.ts';
 import { checkVersion, otherProductWarning } from './check-version.ts';
 import { changesSeal, checkKeyChange } from './key-change.ts';
 import { undefinedIfRejected } from './optional-request.ts';
 import { verifyShares } from './reload-standbys.ts';
-import { checkReplacedKeys, restoreKeyRecords } from './replaced-keys.ts';
+import { findReplacedKeys, namespacesWithOtherKeys, restoreKeyRecords } from './replaced-keys.ts';
 import { type RestoreSnapshotOptions, reportProgress } from './restore-options.ts';
 import type { RestoreReport } from './restore-report.ts';
-import { unconfirmedSteps } from './restore-steps.ts';
-import { settleRestore } from './settle-restore.ts';
+import { settleRestore, unconfirmedSteps } from './settle-restore.ts';
 import { SnapshotContents } from './snapshot-contents.ts';
 import { openerOf, type SnapshotSource, verifySource } from './snapshot-source.ts';
 import { SnapshotTime } from './snapshot-time.ts';
@@ -47,8 +47,8 @@ const where = 'restoreSnapshot';
  * so any restore across a keyring rotation may seal the nodes.
  *
  * Running nodes keep some keys in memory. Unless the snapshot is known to have the same ones, the report is
- * `restart-needed` and says to restart every node. If a namespace with its own seal has other keys in the
- * snapshot, the restore requires `force`, because later writes to that namespace could be lost.
+ * `restart-needed` and says to restart every node. A namespace with its own seal that has other keys in the
+ * snapshot must be sealed first, because later writes to it would be lost.
  *
  * OpenBao standbys also keep serving the policies and mounts from before the restore. With `shares`, they are
  * sealed and unsealed one at a time. Otherwise, the report is `restart-needed` and marks them as `stale`.
@@ -116,7 +116,9 @@ async function restore(
     const records = { snapshot: contents.keyRecords, cluster: clusterKeys?.records };
     await checkKeyring(leader, { ...records, takenAtMs: () => time.takenAtMs() }, signal);
   }
-  const replaced = checkReplacedKeys(contents.keyRecords, clusterKeys?.records, force);
+  const namespaces = namespacesWithOtherKeys(contents.keyRecords, clusterKeys?.records);
+  await expectSealedNamespaces(leader, namespaces, force, signal);
+  const replaced = findReplacedKeys(contents.keyRecords, clusterKeys?.records);
   // If the server hides its version, `product` is that of the snapshot. Only OpenBao stores this record.
   const isOpenBao = product === 'openbao' || clusterKeys?.records?.has('core/root-key') === true;
   const unlisted = isOpenBao ? await unlistedStandbySteps(vault, leader, good.meta, signal) : [];
@@ -126,9 +128,9 @@ async function restore(
   const provenShares = mayReload ? options.shares : undefined;
   if (provenShares !== undefined) await verifyShares(vault, provenShares, signal);
 
+  const restored = { ...target, good, shares, replaced, isOpenBao, unlisted, provenShares };
   try {
     const watcher = await send(target, open, good, options);
-    const restored = { ...target, good, shares, replaced, isOpenBao, unlisted, provenShares };
     const { nextSteps, ...outcome } = await settleRestore(restored, watcher, options);
     const { sha256, archiveBytes, meta, sealedSums } = good;
     return {
@@ -143,7 +145,7 @@ async function restore(
       nextSteps: [...nextSteps, ...(difference === 'product' ? [otherProductWarning] : [])],
     };
   } catch (error) {
-    throw withSteps(error, unconfirmedSteps({ shares, replaced }));
+    throw withSteps(error, unconfirmedSteps(restored));
   }
 }
 

@@ -12,17 +12,12 @@ import { staleReason, staleSteps } from './stale-standbys.ts';
 /** What a restore has left behind. */
 export interface RestoreResult {
   readonly nodes: readonly RestoredNode[];
-  /** The nodes that were down or sealed before the upload, and were not seen to receive the snapshot. */
+  /** The nodes that were unreachable or sealed before the upload, and were not seen to receive the snapshot. */
   readonly absent: readonly string[];
   readonly shares: RestoredShares;
   readonly replaced: ReplacedKeys;
   readonly isOpenBao: boolean;
 }
-
-const restartStep =
-  'restart every node, the standbys first and the leader last, and unseal each before you go on to the next. ' +
-  'Do not wait for it to catch up, since it may be locked out until the others have been restarted. ' +
-  'Running nodes can keep keys from before a restore in memory';
 
 const replaceIt =
   'replace it: stop it, call removeNode, and call addNode when it runs with an empty data directory';
@@ -38,23 +33,35 @@ const sealNamespacesStep =
 const unsealNamespacesStep =
   'unseal every namespace that has its own seal and is sealed, with the key shares that it had when the snapshot was taken';
 
+function restartStep(result: RestoreResult): string {
+  const lockedOut = result.absent.filter(address => isLockedOut(address, result));
+  return (
+    'restart every node, the standbys first and the leader last, and unseal each before you go on to the next. ' +
+    'Do not wait for it to catch up, since it may be locked out until the others have been restarted. ' +
+    (lockedOut.length > 0 ? `Leave out ${lockedOut.join(', ')}, which must stay stopped. ` : '') +
+    'Do this before any backup, join or root key rotation: running nodes can keep keys from before a restore in memory'
+  );
+}
+
 /** Every node needs a restart, unless the restore is known to leave the keys in their memory valid. */
-export function needsRestart({ shares, replaced }: Pick<RestoreResult, 'shares' | 'replaced'>): boolean {
+export function needsRestart({ shares, replaced }: RestoreResult): boolean {
   return replaced.raftTls || replaced.namespaces || changesSeal(shares) || lacksUnsealKeyCopy(shares);
 }
 
 /**
- * Returns the steps for a cluster that has a leader and the seal that its data needs.
+ * Returns the steps for a cluster that has a leader.
  *
  * @param unlisted - The steps for OpenBao standbys that the client has no address of.
  */
 export function runningClusterSteps(result: RestoreResult, unlisted: readonly string[]): string[] {
   const { nodes, shares, replaced } = result;
+  // With the wrong seal, nodes serve secrets but respond to `sys/seal-status` with 500.
+  if (changesSeal(shares)) return otherSealSteps(result);
   const stale = nodes.filter(node => node.stale).map(({ address }) => address);
   const reason = stale.length + unlisted.length > 0 ? `, and ${staleReason}` : '';
   // The restarts come after the other steps, because they need the absent nodes back and the shares proven.
   const restarts = needsRestart(result)
-    ? [restartStep + reason, ...stepsAfterRestart(result)]
+    ? [restartStep(result) + reason, ...stepsAfterRestart(result)]
     : [...staleSteps(stale), ...unlisted, ...(replaced.hasNamespaceSeals ? [unsealNamespacesStep] : [])];
   return [
     ...(replaced.namespaces ? [sealNamespacesStep] : []),
@@ -74,7 +81,9 @@ export function sealedClusterSteps(result: RestoreResult): string[] {
     ...nodes.filter(({ state }) => state !== 'sealed').flatMap(node => nodeSteps(node, result)),
     ...shareSteps(shares),
     // Unsealing loads every key from storage, as a restart does.
-    ...(needsRestart(result) && toUnseal.some(({ state }) => state !== 'sealed') ? [restartStep] : []),
+    ...(needsRestart(result) && toUnseal.some(({ state }) => state !== 'sealed')
+      ? [restartStep(result)]
+      : []),
     ...(needsRestart(result) || replaced.hasNamespaceSeals ? stepsAfterRestart(result) : []),
   ];
 }
@@ -114,17 +123,6 @@ export function otherSealSteps(result: RestoreResult): string[] {
   return [...steps, ...stepsAfterRestart(result), ...shareSteps(shares)];
 }
 
-/** Returns the steps that apply if a restore with an unknown outcome was applied. */
-export function unconfirmedSteps(result: Pick<RestoreResult, 'shares' | 'replaced'>): string[] {
-  const { shares, replaced } = result;
-  return [
-    ...(replaced.namespaces ? [sealNamespacesStep] : []),
-    ...shareSteps(shares),
-    ...(needsRestart(result) ? [restartStep] : []),
-    ...(replaced.raftTls ? [checkStep] : []),
-  ];
-}
-
 /** Replacing a node comes last, because a node that joins gets the raft TLS key from the leader's storage. */
 function stepsAfterRestart(result: RestoreResult): string[] {
   const { absent, replaced } = result;
@@ -141,9 +139,12 @@ function stepsAfterRestart(result: RestoreResult): string[] {
   ];
 }
 
-/** A node that lacks the restored raft TLS key cannot receive the snapshot that contains it. */
-function isLockedOut(address: string, { absent, replaced }: RestoreResult): boolean {
-  return replaced.raftTls && absent.includes(address);
+/**
+ * A node that lacks the restored raft TLS key cannot receive the snapshot that contains it. The cluster had a leader,
+ * so if half of the nodes seemed absent, some were only unreachable for this client, and the quorum needs them.
+ */
+function isLockedOut(address: string, { nodes, absent, replaced }: RestoreResult): boolean {
+  return replaced.raftTls && absent.includes(address) && absent.length * 2 < nodes.length;
 }
 
 /** Returns what a node needs that is sealed or has missed the restore, before any restart of all nodes. */
@@ -157,7 +158,7 @@ function nodeSteps({ address, state, stale }: RestoredNode, result: RestoreResul
     return [
       state === 'sealed'
         ? `${address} was sealed or restarted meanwhile: unseal it`
-        : `${address} is unreachable or behind, and may have missed the restore: start it if it is down`,
+        : `${address} is sealed, unreachable or behind, and may have missed the restore: start it if it is down`,
     ];
   if (hasOtherShares)
     return [

@@ -2,7 +2,7 @@ import type { VaultClient } from '../../client.ts';
 import type { GoodSnapshot } from '../../raft/archive/verdict.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
 import type { ApplyWatcher } from './apply-watcher.ts';
-import { changesSeal, type RestoredShares } from './key-change.ts';
+import type { RestoredShares } from './key-change.ts';
 import { reloadStandbys } from './reload-standbys.ts';
 import type { ReplacedKeys } from './replaced-keys.ts';
 import { type RestoreSnapshotOptions, reportProgress } from './restore-options.ts';
@@ -72,10 +72,7 @@ export async function settleRestore(
   const { problems, ...checked } = await checkStandbys(uploaded, observed, isOpenBao ? standbys : [], signal);
   const result = { ...known, ...checked };
   const { nodes } = result;
-  // With the wrong seal, nodes serve secrets but respond to `sys/seal-status` with 500.
-  const nextSteps = changesSeal(shares)
-    ? otherSealSteps(result)
-    : [...problems, ...runningClusterSteps(result, unlisted)];
+  const nextSteps = [...problems, ...runningClusterSteps(result, unlisted)];
   for (const node of addressesInState('applied', nodes)) {
     const notFound = `${outcome === 'applied' ? 'the snapshot was applied, but ' : ''}the probe did not succeed on ${node}`;
     // The error replaces the report, so it has to name the nodes that are sealed or stale.
@@ -85,6 +82,15 @@ export async function settleRestore(
   }
   const isStale = unlisted.length + problems.length > 0 || nodes.some(({ stale }) => stale);
   return { state: isStale || needsRestart(result) ? 'restart-needed' : 'applied', leader, nodes, nextSteps };
+}
+
+/** Returns the steps that apply if a restore with an unknown outcome was applied by every available node. */
+export function unconfirmedSteps({ vault, available, shares, replaced, isOpenBao }: Uploaded): string[] {
+  const nodes = vault.nodes.map(
+    (address): RestoredNode => ({ address, state: available.includes(address) ? 'applied' : 'away' }),
+  );
+  const absent = addressesInState('away', nodes);
+  return runningClusterSteps({ nodes, absent, shares, replaced, isOpenBao }, []);
 }
 
 interface CheckedStandbys {

@@ -144,6 +144,17 @@ describeOnServers('a restore that replaces the raft TLS key', flavor => {
     await cluster.expectEveryNodeRestarts();
   });
 
+  it('still needs the restart after a second run', async () => {
+    const cluster = await start(flavor, 3);
+    const snapshot = await saveWithOtherKey(flavor, cluster, 0);
+    // The snapshot of another cluster would be that of another leader too.
+    await (await findLeader(cluster.vault)).sys.stepDown();
+    await setTimeout(5000);
+    await findLeader(cluster.vault, patient);
+    await restoreSnapshot(cluster.vault, snapshot);
+    expect((await restoreSnapshot(cluster.vault, snapshot)).nextSteps[0]).toMatch(/^restart every node/);
+  });
+
   it.for([0, 2])('says to replace a node that was down, with rotation counter %i', async counter => {
     const cluster = await start(flavor, 3);
     await cluster.nodes[2]?.kill();
@@ -214,13 +225,14 @@ describeIf(hasNamespaceSeals, 'a restore of a namespace with its own seal', flav
     await expectLaterWriteSurvives();
   });
 
-  it('needs force across a rotation of its keyring, and then loses no later write', async () => {
+  it('is rejected across a rotation of its keyring until it is sealed, and then loses no later write', async () => {
     const { vault, snapshot, follow, unseal, expectLaterWriteSurvives } = await startWithNamespace();
     await vault.write('team/sys/rotate/keyring', {});
-    expect((await failure(restoreSnapshot(vault, snapshot))).message).toMatch(/seal that namespace.*"force"/);
+    const { message } = await failure(restoreSnapshot(vault, snapshot, { force: true }));
+    expect(message).toMatch(/namespace team\/ .*seal that namespace, and retry/);
 
     await vault.write('sys/namespaces/team/seal', {});
-    const report = await restoreSnapshot(vault, snapshot, { force: true });
+    const report = await restoreSnapshot(vault, snapshot);
     expect(report.nextSteps.at(-1)).toContain('unseal every namespace');
     await follow(report);
     await unseal();

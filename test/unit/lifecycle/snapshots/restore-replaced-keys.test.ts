@@ -6,11 +6,14 @@ import { VirtualClock } from '../../../support/virtual-clock.ts';
 import { fixture } from '../../raft/archive/archives.ts';
 import { archive, broken, pieces, ScriptedCluster } from '../scripted-cluster.ts';
 
-/** A real snapshot of OpenBao in which these records have other contents. */
-async function snapshotWith(changes: Readonly<Record<string, string>>): Promise<Uint8Array> {
+/** A real snapshot of OpenBao in which these records have other contents, or are missing. */
+async function snapshotWith(changes: Readonly<Record<string, string | undefined>>): Promise<Uint8Array> {
   const records = new Map<string, Uint8Array>();
   for await (const { key, value } of snapshotEntries(archive)) records.set(key, value);
-  for (const [key, text] of Object.entries(changes)) records.set(key, Buffer.from(text));
+  for (const [key, text] of Object.entries(changes)) {
+    if (text === undefined) records.delete(key);
+    else records.set(key, Buffer.from(text));
+  }
   const entries = [...records]
     .map(([key, value]) => ({ key, value }))
     .sort((a, b) => (a.key < b.key ? -1 : 1));
@@ -56,8 +59,16 @@ describe('restoreSnapshot with a snapshot that has another raft TLS key', () => 
       const cluster = new ScriptedCluster('leader', 'standby', state);
       const { nextSteps } = await restoreSnapshot(cluster.client(), otherTlsKey);
       expect(nextSteps).toEqual([restartsAll, checksAll, replacesThird]);
+      expect(nextSteps[0]).toContain('Leave out http://10.0.0.3:8200');
     },
   );
+
+  it('does not say to replace nodes that the quorum needs, which only the client cannot reach', async () => {
+    const cluster = new ScriptedCluster('leader', 'dead', 'dead');
+    const { nextSteps } = await restoreSnapshot(cluster.client(), otherTlsKey);
+    expect(nextSteps.join()).not.toMatch(/Leave out|Do not unseal/);
+    expect(nextSteps.slice(-2)).toEqual([restartsAll, checksAll]);
+  });
 
   it('does not say that a node will catch up which failed during the restore', async () => {
     const cluster = new ScriptedCluster('leader', 'standby', 'standby');
@@ -108,7 +119,7 @@ describe('restoreSnapshot with a snapshot that has another raft TLS key', () => 
       throw broken();
     };
     const { message } = await failure(restoreSnapshot(cluster.client(), otherTlsKey));
-    expect(message).toContain('If the snapshot was applied, restart every node');
+    expect(message).toMatch(/If the snapshot was applied, restart every node.*raft_applied_index/);
   });
 
   it('names the restart once in the error if the probe fails', async () => {
@@ -125,6 +136,30 @@ it("restoreSnapshot says to restart every node if it cannot read the cluster's k
   cluster.node(0).snapshot = () => pieces(archive.subarray(0, 100));
   const { state, nextSteps } = await restoreSnapshot(cluster.client(), await snapshotWith(twoOfThree));
   expect([state, ...nextSteps]).toEqual(['restart-needed', restartsAll, checksAll, replacesThird]);
+});
+
+it('restoreSnapshot says to restart every node again if no election has followed an earlier restore', async () => {
+  const cluster = new ScriptedCluster('leader');
+  const restored = await snapshotWith({ 'core/leader/earlier': 'the leader of the snapshot' });
+  cluster.node(0).snapshot = () => pieces(restored);
+  expect((await restoreSnapshot(cluster.client(), archive)).nextSteps).toEqual([restartsAll, checksAll]);
+});
+
+it('restoreSnapshot needs no restart for a snapshot without a raft TLS key, as the fake of 0.4.0 wrote them', async () => {
+  const snapshot = await snapshotWith({ 'core/raft/tls': undefined });
+  expect((await restoreSnapshot(new ScriptedCluster('leader').client(), snapshot)).state).toBe('applied');
+});
+
+it('restoreSnapshot says to restart before a backup if the nodes cannot load the restored unseal key', async () => {
+  const snapshot = await snapshotWith({
+    'core/shamir-kek': undefined,
+    'core/recovery-key': 'before the migration',
+  });
+  const { state, nextSteps } = await restoreSnapshot(new ScriptedCluster('leader').client(), snapshot, {
+    force: true,
+  });
+  expect(state).toBe('restart-needed');
+  expect(nextSteps.at(-1)).toMatch(/^restart every node.*before any backup/);
 });
 
 it('restoreSnapshot names the shares of a node that missed a restore across a rekey, if it can catch up', async () => {
@@ -153,18 +188,62 @@ describe('restoreSnapshot with a namespace that has its own seal', () => {
     return cluster;
   }
 
-  it('needs force if the keyring of the namespace differs, and then says to seal it first', async () => {
+  async function rotated(sealed: boolean | undefined) {
     const cluster = clusterWith(await withNamespace('rotated'));
-    const snapshot = await withNamespace('first');
-    const error = await failure(restoreSnapshot(cluster.client(), snapshot));
-    expect(error).toMatchObject({
-      code: 'RESTORE_NOT_APPLIED',
-      message: expect.stringContaining('UUID 4f2a'),
+    cluster.answers.set('sys/namespaces', {
+      request_id: '1',
+      data: { key_info: { 'a/b/': { uuid: '4f2a', path: 'a/b/' } } },
     });
-    expect(cluster.uploads).toEqual([]);
+    if (sealed !== undefined)
+      cluster.answers.set('a/sys/namespaces/b/seal-status', { request_id: '2', data: { sealed } });
+    const snapshot = await withNamespace('first');
+    return { cluster, restore: (force: boolean) => restoreSnapshot(cluster.client(), snapshot, { force }) };
+  }
 
-    const { state, nextSteps } = await restoreSnapshot(cluster.client(), snapshot, { force: true });
+  it.each([
+    ['is unsealed', false, false, /namespace a\/b\/ .*retry the restore$/],
+    ['is unsealed, even with force', false, true, /namespace a\/b\/ .*retry the restore$/],
+    ['may be unsealed', undefined, false, /set "force"/],
+  ])('rejects another keyring while the namespace %s', async (_, sealed, force, message) => {
+    const { cluster, restore } = await rotated(sealed);
+    const error = await failure(restore(force));
+    expect(error).toMatchObject({ code: 'RESTORE_NOT_APPLIED', message: expect.stringMatching(message) });
+    expect(cluster.uploads).toEqual([]);
+  });
+
+  it.each([
+    ['if the namespace is sealed', true, false],
+    ['with force if its seal status cannot be read', undefined, true],
+  ])('accepts another keyring %s, and says to restart', async (_, sealed, force) => {
+    const { state, nextSteps } = await (await rotated(sealed)).restore(force);
     expect([state, ...nextSteps]).toEqual(['restart-needed', sealsIt, restartsAll, unsealsIt]);
+  });
+
+  it('says to unseal it after the nodes have sealed themselves', async () => {
+    const snapshot = await withNamespace('first');
+    const cluster = clusterWith(snapshot);
+    cluster.node(0).restore = () => {
+      cluster.node(0).state = 'sealed';
+      return { status: 204 };
+    };
+    expect((await restoreSlowly(cluster, snapshot)).nextSteps.at(-1)).toEqual(unsealsIt);
+  });
+
+  it('names its steps and the seal to configure in the error if the outcome is unknown', async () => {
+    const cluster = clusterWith(archive);
+    cluster.node(0).restore = () => {
+      throw broken();
+    };
+    const snapshot = await snapshotWith({
+      'core/seal-config': '{"type":"transit"}',
+      'core/recovery-config': '{"secret_shares":1,"secret_threshold":1}',
+      'core/namespaces/4f2a': 'its name',
+      'namespaces/4f2a/core/keyring': 'first',
+    });
+    const { message } = await failure(restoreSnapshot(cluster.client(), snapshot, { force: true }));
+    expect(message).toMatch(
+      /applied, seal every namespace.*configure the seal "transit".*restart every node.*unseal every namespace/,
+    );
   });
 
   it("says to seal it first if the cluster's keys cannot be read", async () => {

@@ -1,0 +1,56 @@
+import type { VaultClient } from '../../client.ts';
+import { VaultError } from '../../core/errors.ts';
+import { optionalRequest } from './optional-request.ts';
+
+/**
+ * Checks that the namespaces whose keyrings the restore replaces are sealed. The leader would go on encrypting
+ * the writes to an unsealed one with a key that is no longer in storage, before anybody could seal it.
+ *
+ * @throws {@link VaultError} `RESTORE_NOT_APPLIED` if one is unsealed, or without `force` if that is unknown.
+ */
+export async function expectSealedNamespaces(
+  leader: VaultClient,
+  uuids: readonly string[],
+  force: boolean,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  if (uuids.length === 0) return;
+  const listed = await optionalRequest(
+    leader,
+    (node, call) => node.read('sys/namespaces', { scan: true }, call),
+    signal,
+  );
+  const namespaces = Object.values<{ readonly uuid?: string; readonly path?: string }>(
+    Object(Object(listed?.data).key_info),
+  );
+  for (const uuid of uuids) {
+    const path = namespaces.find(namespace => namespace.uuid === uuid)?.path;
+    const sealed = path === undefined ? undefined : await isSealed(leader, path, signal);
+    if (sealed ?? force) continue;
+    throw new VaultError(
+      'RESTORE_NOT_APPLIED',
+      `restoreSnapshot: later writes to the namespace ${path ?? `with the UUID ${uuid}`} could be lost; nothing was changed. ` +
+        'The snapshot has other keys for its seal, as from before a rotation, and the leader would go on using the current ones. ' +
+        `Have its key shares ready, seal that namespace, and ${sealed === false ? 'retry the restore' : 'set "force", since its seal status cannot be read'}`,
+    );
+  }
+}
+
+function isSealed(
+  leader: VaultClient,
+  path: string,
+  signal: AbortSignal | undefined,
+): Promise<boolean | undefined> {
+  // The parent manages the seal of a namespace.
+  const [, parent = '', name] = /^(.*\/)?([^/]+)\/$/.exec(path) ?? [];
+  return optionalRequest(
+    leader,
+    async (node, call) => {
+      const { sealed } = Object(
+        (await node.read(`${parent}sys/namespaces/${name}/seal-status`, {}, call))?.data,
+      );
+      return typeof sealed === 'boolean' ? sealed : undefined;
+    },
+    signal,
+  );
+}
