@@ -1,4 +1,5 @@
 import type { Secret } from '../core/secret.ts';
+import type { ConnectionWatch } from './connection-watch.ts';
 
 /** An HTTP request that a {@link Transport} sends. */
 export interface TransportRequest {
@@ -33,6 +34,8 @@ export interface TransportRequest {
   readonly onStall?: OnStall | undefined;
   /** @internal True if the request must not wait for a connection of a full pool. */
   readonly skipsQueue?: boolean | undefined;
+  /** @internal Requests a dedicated connection, and is told when it ends. A transport may ignore this. */
+  readonly connectionWatch?: ConnectionWatch | undefined;
 }
 
 /** Receives a function that ends the request with the given error. */

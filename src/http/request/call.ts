@@ -1,4 +1,5 @@
 import type { VaultError } from '../../core/errors.ts';
+import type { ConnectionWatch } from '../connection-watch.ts';
 import type { ResponseError } from '../errors/error-from-response.ts';
 import type { Repeat } from './route.ts';
 
@@ -99,6 +100,8 @@ export interface Call {
   readonly answerTimeoutMs?: number | undefined;
   /** Receives the server's certificate, if the transport can provide it. This requires a new connection. */
   readonly onCertificate?: ((certificate: unknown) => void) | undefined;
+  /** @internal Observes the request's connection, if the transport supports that. */
+  readonly connectionWatch?: ConnectionWatch | undefined;
   readonly authority?: TokenAuthority | undefined;
   readonly namespace?: string | undefined;
   readonly origins?: readonly string[] | undefined;

@@ -197,6 +197,7 @@ export function transportRequest(
     maxTextBytes: request.maxTextBytes,
     totalTimeoutMs: request.totalTimeoutMs,
     onCertificate: call.onCertificate,
+    connectionWatch: call.connectionWatch,
     onStall,
   };
 }

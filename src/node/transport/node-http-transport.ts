@@ -10,6 +10,7 @@ import {
   type TransportResponse,
 } from '../../http/transport.ts';
 import type { ConnectionExpiry } from './connection-expiry.ts';
+import type { ConnectionObserver } from './connection-observer.ts';
 import type { Destination } from './destination.ts';
 import { NodeAgent } from './node-agent.ts';
 import { readTextBody } from './text-body.ts';
@@ -41,7 +42,7 @@ interface Target {
  * Returns a transport that uses `node:http`, which supports all requests, including streams, large uploads
  * and proxies for http://.
  */
-export function nodeHttpTransport(destination: Destination): Transport {
+export function nodeHttpTransport(destination: Destination, observer?: ConnectionObserver): Transport {
   const { origin, address, proxy, expiry } = destination;
   const { secure, host, port, socketPath, authority } = address;
   const protocol = secure ? 'https:' : 'http:';
@@ -50,10 +51,14 @@ export function nodeHttpTransport(destination: Destination): Transport {
     !secure && proxy !== undefined
       ? { ...target, ...proxy, prefix: origin }
       : { ...target, host, port, prefix: address.prefix, headers: {}, advice: undefined };
-  return request => send(resolvedTarget, request);
+  return request => send(resolvedTarget, request, observer);
 }
 
-function send(target: Target, request: TransportRequest): Promise<TransportResponse> {
+function send(
+  target: Target,
+  request: TransportRequest,
+  observer: ConnectionObserver | undefined,
+): Promise<TransportResponse> {
   const { method, body, signal } = request;
   return new Promise((resolve, reject) => {
     signal?.throwIfAborted();
@@ -62,6 +67,7 @@ function send(target: Target, request: TransportRequest): Promise<TransportRespo
     const path = prefix + request.path;
     const headers = headersOf(request, target);
     const outgoing = agent.request({ protocol, hostname: host, port, socketPath, method, path, headers });
+    observer?.observe(outgoing);
     let incoming: IncomingMessage | undefined;
     const isUnsent = trackSending(outgoing);
     const responsesBefore = expiry.responses;

@@ -1,5 +1,7 @@
+import type { ConnectionWatch } from '../../http/connection-watch.ts';
 import type { TlsOptions, Transport } from '../../http/transport.ts';
 import { ConnectionExpiry } from './connection-expiry.ts';
+import { ConnectionObserver } from './connection-observer.ts';
 import { http1Transport } from './http1/http1-transport.ts';
 import { Interceptors } from './interceptors.ts';
 import { parseNodeAddress } from './node-address.ts';
@@ -20,20 +22,21 @@ export function socketTransport({ tls, maxSockets = 256, useNodeHttp, proxyOf }:
   const settings = tlsSettings(tls);
   const pools = new Map<string, Transport>();
   const sparePools = new Map<string, Transport>();
-  const transportTo = (origin: string): Transport => {
+  const watched = new WeakMap<ConnectionWatch, Transport>();
+  const transportTo = (origin: string, observer?: ConnectionObserver): Transport => {
     const address = parseNodeAddress(origin);
     const proxy = proxyOf?.(origin);
     const expiry = new ConnectionExpiry();
     const destination = { origin, address, settings, maxSockets, proxy, expiry };
     let nodeHttp: Transport | undefined;
     const viaNodeHttp: Transport = request => {
-      nodeHttp ??= nodeHttpTransport(destination);
+      nodeHttp ??= nodeHttpTransport(destination, observer);
       return nodeHttp(request);
     };
     // A proxy for http:// needs the absolute URL in the request line, which only the `node:http` transport
-    // sends.
+    // sends. Only that transport reports to an observer.
     const preferred =
-      useNodeHttp || (proxy !== undefined && !address.secure)
+      useNodeHttp || observer !== undefined || (proxy !== undefined && !address.secure)
         ? viaNodeHttp
         : http1Transport(destination, viaNodeHttp);
     // Connections expire when a mock is installed or removed. An older connection would bypass the mock, and
@@ -47,6 +50,12 @@ export function socketTransport({ tls, maxSockets = 256, useNodeHttp, proxyOf }:
     if (request.onCertificate) {
       const headers = { ...request.headers, Connection: 'close' };
       return transportTo(request.origin)({ ...request, headers, streams: undefined });
+    }
+    const { connectionWatch: watch } = request;
+    if (watch !== undefined) {
+      const dedicated = watched.get(watch) ?? transportTo(request.origin, new ConnectionObserver(watch));
+      watched.set(watch, dedicated);
+      return dedicated(request);
     }
     const transports = request.skipsQueue ? sparePools : pools;
     let transport = transports.get(request.origin);

@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
@@ -89,6 +90,8 @@ export class NodeListener {
     this.#watch = undefined;
     for (const socket of this.#sockets.keys()) socket.destroy();
     this.#sockets.clear();
+    // A new process cannot resume the TLS sessions of the old one.
+    this.#tlsServer?.setTicketKeys(randomBytes(48));
     return new Promise(resolve => {
       if (server === undefined) resolve();
       else server.close(() => resolve());

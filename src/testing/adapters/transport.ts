@@ -3,6 +3,7 @@ import type { OnStall, Transport, TransportRequest, TransportResponse } from '..
 import type { Harness } from '../dispatch/harness.ts';
 import type { WireResponse } from '../wire/message.ts';
 import { networkError } from './fetch.ts';
+import { WatchedConnections } from './watched-connections.ts';
 
 const noBody = new Uint8Array();
 
@@ -11,9 +12,10 @@ const stallMs = 500;
 
 /** The client's transport, directly into the nodes of one fake, without sockets. */
 export function fakeTransport(harness: Harness): Transport {
+  const connections = new WatchedConnections(harness);
   return async request => {
     harness.life.check('transport');
-    const { origin, method, path, signal, timeoutMs, onStall } = request;
+    const { origin, method, path, signal, timeoutMs, onStall, connectionWatch } = request;
     if (signal?.aborted) throw signal.reason;
     const node = harness.nodeAt(origin);
     if (node === undefined) throw networkError('ECONNREFUSED', new URL(origin));
@@ -37,6 +39,7 @@ export function fakeTransport(harness: Harness): Transport {
         timeoutMs === undefined ? signal : () => startLimit(timeoutMs),
       );
       if (outcome.kind === 'response') {
+        if (connectionWatch) connections.responded(connectionWatch, node);
         return new FakeResponse(
           method === 'HEAD' ? withoutBody(outcome.response) : outcome.response,
           harness.clock.now(),
@@ -45,6 +48,9 @@ export function fakeTransport(harness: Harness): Transport {
       const { partial, code, chance } = outcome;
       if (partial) return new FakeResponse(partial.response, harness.clock.now(), partial.bytes, chance);
       throw networkError(code, new URL(origin), chance);
+    } catch (error) {
+      if (connectionWatch) connections.close(connectionWatch, 'routine');
+      throw error;
     } finally {
       limit?.stop();
     }
