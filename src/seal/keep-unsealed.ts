@@ -5,21 +5,26 @@ import { singleNodeAddress } from '../cluster/single-node.ts';
 import { type ClientOrSession, clientOf } from '../core/client-of.ts';
 import { eitherSignal } from '../core/either-signal.ts';
 import { InvalidInputError, isVaultError } from '../core/errors.ts';
-import { isError } from '../core/is-error.ts';
 import { notify } from '../core/notify.ts';
-import { sleep } from '../core/wait.ts';
 import { withOptions } from '../http/request/with-options.ts';
 import { checkSealOptions } from './check-options.ts';
-import { isShuttingDown } from './is-shutting-down.ts';
 import { RejectedSets } from './shares/rejected-sets.ts';
 import type { ShareSource } from './shares/share-source.ts';
 import { unsealOnce } from './unseal-node.ts';
+import { NodeWatcher } from './watch/node-watcher.ts';
+import type { Continuity } from './watch/restart-evidence.ts';
 
 /** An event about one node that {@link keepUnsealed} watches. It contains no secret. */
 export type KeepUnsealedEvent = { readonly at?: Date } & (
   | { readonly type: 'opened'; readonly node: string; readonly wrongShares: readonly string[] }
   /** The node is sealed, and is left sealed until someone unseals it manually. */
-  | { readonly type: 'held'; readonly node: string; readonly reason: HoldReason }
+  | {
+      readonly type: 'held';
+      readonly node: string;
+      readonly reason: HoldReason;
+      /** For `sealed-while-running`, a sentence for people: what shows that, or why the cause is unknown. */
+      readonly detail?: string;
+    }
   /**
    * The node could not be unsealed, or the client could not send the poll. The next poll reads the shares
    * again and retries.
@@ -30,6 +35,7 @@ export type KeepUnsealedEvent = { readonly at?: Date } & (
 export type HoldReason =
   /**
    * The node was sealed while its process kept running: by an operator, or by the server to protect itself.
+   * This is also the reason if a restart cannot be told from that, as `detail` then says.
    */
   | 'sealed-while-running'
   /** The `hold` callback returned true, or threw. */
@@ -51,7 +57,8 @@ export interface KeepUnsealedOptions {
   /** Stops watching, as `close()` does. */
   readonly signal?: AbortSignal | undefined;
   /**
-   * The time between polls. Default 1000. A restart that takes less time is mistaken for a deliberate seal.
+   * The time between polls. Default 1000. A node is polled earlier when its connection closes, and to confirm a
+   * failed poll. Behind an HTTP proxy, or with `fetch`, a restart between two polls leaves the node sealed.
    */
   readonly intervalMs?: number | undefined;
   readonly onEvent?: ((event: KeepUnsealedEvent) => void) | undefined;
@@ -61,15 +68,17 @@ export interface KeepUnsealedOptions {
  * Watches nodes and unseals those that were restarted, until it is closed or aborted. Nodes that were sealed
  * deliberately stay sealed.
  *
- * The server does not report why it is sealed, so this infers the reason from its process. A node that was
- * unsealed, went down and came back sealed was restarted. It counts as down if its port, host or DNS name is
- * unreachable, or if it does not respond for 10 s. A node that becomes sealed while it still accepts new
- * connections was sealed deliberately, and is left alone until someone has unsealed it. Only `hold` protects
- * a node that is already sealed at the first poll, that is sealed while this process cannot reach it, or that
- * is sealed and stopped between two polls.
+ * The server does not report why it is sealed, so this keeps a connection to each node: a restart closes it,
+ * and a seal does not. A node also counts as restarted if its port, host or DNS name was unreachable, if a
+ * proxy could not deliver three polls in a row, or if no connection could be established for 10 s. Any other
+ * node that becomes sealed is left alone until someone has unsealed it. That includes a short restart behind an
+ * HTTP proxy, or through a transport that does not report its connections, such as `fetch`.
  *
- * After SIGTERM, Vault's leader closes its port and reports `sealed` until it exits, which counts as a
- * restart. A proxy in front of the node hides the closed port, so such a leader may be left sealed.
+ * Only `hold` protects a node that is already sealed at the first poll, that is sealed while this process
+ * cannot reach it, or that is sealed and then stopped or disconnected before the next poll.
+ *
+ * A closed connection alone is no evidence if the idle timeout may have closed it, if the next one resumes its
+ * TLS session, or if the peer has closed one of the running node within the last hour.
  *
  * Shares that a node has rejected are sent again only after it restarts, or after five minutes if nobody else
  * is unsealing it. The result is a promise that also has `close()`. It keeps the process alive.
@@ -141,24 +150,24 @@ async function keepAllUnsealed(
 }
 
 /**
- * How long a node must be unresponsive to count as restarted. A rebooting host may silently drop packets, but
- * a shorter gap may be a node that is busy sealing itself.
- */
-const rebootMs = 10_000;
-
-/**
  * Rejected shares are retried after this time, because correct shares also fail if someone enters a wrong one
  * between them.
  */
 const retryRejectedMs = 300_000;
 
-/**
- * These codes mean that no process listens, the host is down, or its name no longer resolves (a deleted pod).
- */
-const downCodes: readonly unknown[] = ['ECONNREFUSED', 'EHOSTUNREACH', 'EHOSTDOWN', 'ENOTFOUND'];
+/** What the polls have shown since the node was last unsealed. `sealed` means: without a restart. */
+type NodeHistory = 'unknown' | 'unsealed' | 'down' | 'sealed';
 
-/** What is known of a node from earlier polls. */
-type NodeHistory = 'nothing' | 'open' | 'away' | 'held';
+const details: Readonly<Record<Continuity, string>> = {
+  'same-connection':
+    'the connection to the node stayed open, so it was sealed without a restart, unless an HTTP proxy hides that',
+  'new-connection':
+    'the cause is unknown: the connection to the node was replaced, but an idle timeout or a proxy can do that without a restart',
+  'failed-polls':
+    'the cause is unknown: polls failed before the node was sealed, but did not show that it was down',
+  unobserved:
+    'the cause is unknown: no poll found the node down, and this transport cannot detect a restart between two polls',
+};
 
 async function keepOneUnsealed(
   vault: VaultClient,
@@ -167,23 +176,18 @@ async function keepOneUnsealed(
 ): Promise<void> {
   const { intervalMs = 1000, onEvent } = options;
   const node = singleNodeAddress(vault, 'keepUnsealed');
+  const watcher = new NodeWatcher(vault);
   const rejected = new RejectedSets(vault.clock);
   const report = (event: KeepUnsealedEvent): void =>
     notify(onEvent, { ...event, at: new Date(vault.clock.nowMs()) });
-  let history: NodeHistory = 'nothing';
-  let heldFor: HoldReason | undefined;
-  let silentSinceMs: number | undefined;
-  // A process that is shutting down can respond to several polls, and must not get shares.
-  let isStopping = false;
-  const hold = (reason: HoldReason): void => {
-    if (heldFor !== reason) report({ type: 'held', node, reason });
-    heldFor = reason;
-  };
+  let history: NodeHistory = 'unknown';
+  let hasReportedHold = false;
   const unseal = async (): Promise<boolean> => {
     const { shares } = options;
     try {
       const source = typeof shares === 'function' ? await shares() : shares;
       const { wrongShares } = await unsealOnce(vault, source, { signal }, rejected);
+      watcher.markUnsealed();
       report({ type: 'opened', node, wrongShares });
       return true;
     } catch (error) {
@@ -192,73 +196,32 @@ async function keepOneUnsealed(
     }
   };
   while (!signal.aborted) {
-    const polledAtMs = vault.clock.monotonicMs();
-    let state = await pollNode(vault, signal, error => report({ type: 'failed', node, error }));
-    if (state === 'sealed' && (history === 'open' || isStopping)) {
-      isStopping = await isShuttingDown(vault, signal);
-      if (isStopping) state = 'away';
-      if (signal.aborted) return;
+    const { state, wasDown, continuity, status, error } = await watcher.poll(signal);
+    if (signal.aborted) return;
+    if (error?.code === 'INVALID_INPUT') report({ type: 'failed', node, error });
+    if (wasDown || state === 'unsealed') rejected.forget();
+    // A deliberately sealed node stays held, even across a restart.
+    if (wasDown && history === 'unsealed') history = 'down';
+    if (state === 'unsealed') {
+      history = 'unsealed';
+      hasReportedHold = false;
+    } else if (state === 'sealed' && status?.initialized && status.removed_from_cluster !== true) {
+      if (status.progress === 0) rejected.forget(retryRejectedMs);
+      if (history === 'unsealed') {
+        history = 'sealed';
+        report({ type: 'held', node, reason: 'sealed-while-running', detail: details[continuity] });
+      } else if (history !== 'sealed') {
+        if (await mustHold(options, node)) {
+          if (!hasReportedHold) report({ type: 'held', node, reason: 'hold' });
+          hasReportedHold = true;
+        } else if (await unseal()) {
+          history = 'unsealed';
+          hasReportedHold = false;
+        }
+      }
     }
-    silentSinceMs = state === 'silent' ? (silentSinceMs ?? polledAtMs) : undefined;
-    const silentMs = silentSinceMs === undefined ? 0 : vault.clock.monotonicMs() - silentSinceMs;
-    if (state === 'open' || state === 'away') rejected.forget();
-    if (state === 'sealed') rejected.forget(retryRejectedMs);
-    if (state === 'open') {
-      history = 'open';
-      heldFor = undefined;
-    } else if (state === 'away' || silentMs >= rebootMs) {
-      // A deliberately sealed node stays held, even across a restart.
-      if (history === 'open') history = 'away';
-    } else if (state === 'sealed' || state === 'unsealing') {
-      if (history === 'open') history = 'held';
-      if (history === 'held') hold('sealed-while-running');
-      else if (await mustHold(options, node)) hold('hold');
-      else if (await unseal()) history = 'open';
-    }
-    try {
-      await sleep(vault.clock, intervalMs, { signal, where: 'keepUnsealed' });
-    } catch (error) {
-      if (isVaultError(error, 'ABORTED')) return;
-      throw error;
-    }
+    await watcher.untilNextPoll(intervalMs, signal);
   }
-}
-
-/**
- * Polls one node. `away` means that its process is not running, while a `silent` one may still be running.
- */
-async function pollNode(
-  vault: VaultClient,
-  signal: AbortSignal | undefined,
-  onInvalidInput: (error: unknown) => void,
-): Promise<'open' | 'sealed' | 'unsealing' | 'away' | 'silent' | 'unclear'> {
-  try {
-    const call = { signal, timeoutMs: 3000, repeat: 'never' } as const;
-    const { initialized, sealed, progress, removed_from_cluster } = await vault.request(
-      'GET /sys/seal-status',
-      call,
-    );
-    if (!sealed) return 'open';
-    if (!initialized || removed_from_cluster === true) return 'unclear';
-    return progress > 0 ? 'unsealing' : 'sealed';
-  } catch (error) {
-    if (!isVaultError(error)) throw error;
-    if (error.code === 'INVALID_INPUT') {
-      // Nothing was sent, so this must not count as the silence of a restart.
-      onInvalidInput(error);
-      return 'unclear';
-    }
-    if (isDown(error)) return 'away';
-    // A status of 502 or higher comes from a proxy in front of the node.
-    const { status } = error as { readonly status?: number };
-    return status === undefined || status >= 502 ? 'silent' : 'unclear';
-  }
-}
-
-function isDown(error: unknown): boolean {
-  for (let at = error; isError(at); at = at.cause)
-    if (downCodes.includes((at as { code?: unknown }).code)) return true;
-  return false;
 }
 
 async function mustHold({ hold }: KeepUnsealedOptions, node: string): Promise<boolean> {

@@ -10,6 +10,8 @@ import { type UpgradeRun, where } from './upgrade-run.ts';
 export interface MemberState extends NodeState {
   readonly id: string;
   readonly voter: boolean;
+  /** True if the client reaches it at its `api_addr`. Any other address may be that of a proxy. */
+  readonly isAtApiAddress: boolean;
 }
 
 /**
@@ -74,9 +76,11 @@ function matchNodes(
   const apiAddresses = new Map(
     haNodes.map(node => [hostAndPort(node.cluster_address), hostAndPort(node.api_address)]),
   );
+  const isAtApiAddress = (node: NodeState, server: RaftServer): boolean =>
+    hostAndPort(node.address) === apiAddresses.get(server.address);
   const rules: ((node: NodeState, server: RaftServer) => boolean)[] = [
     (node, server) => hostAndPort(node.address) === hostAndPort(given[server.node_id] ?? ''),
-    (node, server) => hostAndPort(node.address) === apiAddresses.get(server.address),
+    isAtApiAddress,
     (node, server) =>
       machineOf(node) === machineOf(server) &&
       servers.every(other => other === server || machineOf(other) !== machineOf(server)),
@@ -97,7 +101,10 @@ function matchNodes(
   }
   return nodes.flatMap(node => {
     const server = paired.get(node);
-    return server === undefined ? [] : [{ ...node, id: server.node_id, voter: server.voter }];
+    if (server === undefined) return [];
+    return [
+      { ...node, id: server.node_id, voter: server.voter, isAtApiAddress: isAtApiAddress(node, server) },
+    ];
   });
 }
 

@@ -3,9 +3,10 @@ import { isSameSeal, sealTypeOf } from '../../cluster/seal-type.ts';
 import { VaultError } from '../../core/errors.ts';
 import { messageOf } from '../../core/is-error.ts';
 import { productOf } from '../../core/product.ts';
-import { runAtMost, sleep } from '../../core/wait.ts';
-import { isShuttingDown } from '../../seal/is-shutting-down.ts';
+import { runAtMost } from '../../core/wait.ts';
 import { unsealNode } from '../../seal/unseal-node.ts';
+import { isShuttingDown } from '../../seal/watch/is-shutting-down.ts';
+import { NodeWatcher, type Observation } from '../../seal/watch/node-watcher.ts';
 import type { MemberState } from './identify-members.ts';
 import {
   describeNode,
@@ -20,21 +21,42 @@ import type { CheckedNodes } from './preflight-types.ts';
 import { type UpgradeRun, where } from './upgrade-run.ts';
 import { changesEdition, matchesVersion } from './versions.ts';
 
+/** The time between polls while a node restarts. A standby is back in as little as 300 ms. */
+const watchIntervalMs = 100;
+
 /** Calls the caller's `restart`, and waits until the old process has exited. */
 export async function restartNode(run: UpgradeRun, member: MemberState): Promise<void> {
   const { id, address, status: before } = member;
+  const { signal } = run.call;
   run.progress('restart', id);
-  const wasSeenDown = await callRestart(run, member);
-  if (wasSeenDown || !isUnsealed(member)) return;
-  const hasExited = (state: NodeState): boolean =>
-    !isUnsealed(state) || state.status?.version !== before?.version;
+  if (!isUnsealed(member)) return await callRestart(run, member);
+
+  const watcher = new NodeWatcher(run.vault.withNode(address));
+  const isNewProcess = ({ wasDown, status }: Observation): boolean =>
+    wasDown || (status !== undefined && status.version !== before?.version);
+  // The first poll opens the connection that the restart will close.
+  await watcher.poll(signal);
+  if (await seenDuring(watcher, isNewProcess, () => callRestart(run, member))) return;
+
   // With auto-unseal and the same version, the new process looks like the old one.
   const isRestartDetectable = run.plan.to !== undefined || !before?.recovery_seal;
-  const read = () => readNode(run.vault.withNode(address), run.call.signal);
-  if (hasExited(await pollNodes(run, read, hasExited, isRestartDetectable ? undefined : graceMs))) return;
-  if (isRestartDetectable)
+  const isSameProcess = ({ continuity }: Observation): boolean =>
+    continuity === 'same-connection' && member.isAtApiAddress;
+  const last = await pollNodes(
+    run,
+    () => watcher.poll(signal),
+    seen => isNewProcess(seen) || (seen.state === 'sealed' && !isSameProcess(seen)),
+    isRestartDetectable ? undefined : graceMs,
+  );
+  if (isNewProcess(last)) return;
+  if (last.state === 'sealed' && isSameProcess(last))
+    throw restartError(
+      `${id} was sealed but not restarted, and got no share; find out who sealed it, and check what "restart" does`,
+    );
+  if (last.state === 'unsealed' && isRestartDetectable)
     throw restartError(`${id} still runs ${before?.version} and is unsealed; check what "restart" does`);
-  run.unchecked.add(`whether ${id} restarted: it was never seen stopped or sealed`);
+  // In an upgrade, the version will show whether the node has restarted.
+  if (run.plan.to === undefined) run.unchecked.add(`whether ${id} restarted: it was never seen down`);
 }
 
 /** Checks the new process before it receives a key share, and returns when it is unsealed. */
@@ -80,7 +102,8 @@ export async function verifyAndUnseal(
 async function untilStarted(run: UpgradeRun, node: VaultClient, version: string): Promise<NodeState> {
   const read = async (): Promise<NodeState> => {
     const state = await readNode(node, run.call.signal);
-    const isOldProcess = state.status?.sealed === true && (await isShuttingDown(node, run.call.signal));
+    const isOldProcess =
+      state.status?.sealed === true && (await isShuttingDown(node, run.call.signal)) !== 'no';
     return isOldProcess ? { ...state, status: undefined, problem: 'it is shutting down' } : state;
   };
   const responds = ({ status }: NodeState): boolean => status !== undefined;
@@ -93,32 +116,34 @@ async function untilStarted(run: UpgradeRun, node: VaultClient, version: string)
   return responds(seen) ? seen : await pollNodes(run, read, responds);
 }
 
-/**
- * Returns whether the node was seen stopped or sealed during the call. Only a rolling restart needs to know.
- */
-async function callRestart(
-  { vault, plan, call }: UpgradeRun,
-  { id, address }: MemberState,
+/** Polls a node while `work` runs, and returns whether a poll has met the condition. */
+async function seenDuring(
+  watcher: NodeWatcher,
+  condition: (seen: Observation) => boolean,
+  work: () => Promise<void>,
 ): Promise<boolean> {
-  const node = vault.withNode(address);
   const ended = new AbortController();
-  let wasSeenDown = false;
-  const watch = async ({ signal }: AbortController): Promise<void> => {
-    while (!wasSeenDown) {
-      await sleep(vault.clock, 100, { signal });
-      wasSeenDown = !isUnsealed(await readNode(node, signal));
+  const watch = async ({ signal }: AbortController): Promise<boolean> => {
+    for (;;) {
+      await watcher.untilNextPoll(watchIntervalMs, signal);
+      if (signal.aborted) return false;
+      // An abort would close the connection, so a poll in flight is left to finish.
+      if (condition(await watcher.poll(undefined))) return true;
     }
   };
+  const [seen] = await Promise.all([watch(ended), work().finally(() => ended.abort())]);
+  return seen;
+}
+
+async function callRestart({ vault, plan, call }: UpgradeRun, { id, address }: MemberState): Promise<void> {
   const restart = async (signal: AbortSignal): Promise<void> => {
     try {
-      await plan.restart({ id, address, vault: node }, { signal });
+      await plan.restart({ id, address, vault: vault.withNode(address) }, { signal });
     } catch (cause) {
       throw restartError(`"restart" failed for ${id} (${messageOf(cause)})`, cause);
     }
   };
-  if (plan.to === undefined) watch(ended).catch(() => {});
-  const returned = await runAtMost(call.timeoutMs, restart, call).finally(() => ended.abort());
-  if (returned !== undefined) return wasSeenDown;
+  if ((await runAtMost(call.timeoutMs, restart, call)) !== undefined) return;
   throw restartError(
     `"restart" did not return for ${id} within ${call.timeoutMs} ms; it must not wait until the node is unsealed`,
   );

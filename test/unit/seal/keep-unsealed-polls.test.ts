@@ -6,8 +6,9 @@ import { wrongShare } from '../../support/wrong-share.ts';
 import { openCluster } from './open-cluster.ts';
 
 /**
- * Plays one word a second, and returns the events with their second. `open`, `sealed` and `partial` (one share was entered)
- * put the node in that state, `-` leaves it as it is, `ctrl-c` stops the watcher, and any other word fails the poll.
+ * Plays one word for each poll, and returns the events with the number of their poll. `unsealed`, `sealed` and
+ * `partial` (one share was entered) put the node in that state, `restart` restarts it, `-` leaves it as it is,
+ * `ctrl-c` stops the watcher, and any other word fails the poll.
  */
 async function eventsOf(
   script: string,
@@ -16,36 +17,36 @@ async function eventsOf(
   const words = script.split(' ');
   const stop = new AbortController();
   const events: string[] = [];
-  const second = (): number => (fake.clock.now() - startMs) / 1000;
-  let played = -1;
+  let poll = -1;
   const { fake, vault, keys } = openCluster(send => async request => {
-    const word = words[second()];
-    if (played < second()) {
-      played = second();
-      if (word === 'sealed' || word === 'partial') fake.restart('node2');
-      for (const key of keys.slice(0, { open: 3, partial: 1 }[word ?? ''] ?? 0))
+    const isPoll = request.timeoutMs === 3000 && !request.onCertificate;
+    if (isPoll) poll++;
+    const word = words[poll];
+    if (isPoll) {
+      if (word === 'restart') fake.restart('node2');
+      if (word === 'sealed' || word === 'partial') fake.seal('node2');
+      for (const key of keys.slice(0, { unsealed: 3, partial: 1 }[word ?? ''] ?? 0))
         await operator.sys.unseal({ key });
     }
     if (word === undefined) {
       stop.abort();
       throw new Error('the script is over');
     }
-    if (request.path.endsWith('/unseal')) events.push(`${second()}:share`);
+    if (request.path.endsWith('/unseal')) events.push(`${poll}:share`);
     if (word === 'ctrl-c' && request.onCertificate) stop.abort();
     if (/^\d+$/.test(word)) return responseOf(Number(word), '');
-    if (word.startsWith('E')) throw Object.assign(new Error(word), { code: word });
+    if (/^[A-Z]/.test(word)) throw Object.assign(new Error(word), { code: word });
     const response = await send(request);
     if (word !== 'ctrl-c') return response;
     return responseOf(200, (await response.text()).replace('"sealed":false', '"sealed":true'));
   });
   const operator = new VaultClient({ address: fake.node('node2').url, transport: fake.transport });
   fake.clock.freeze();
-  const startMs = fake.clock.now();
   await keepUnsealed(vault.withNode(fake.node('node2').url), {
     shares: keys,
     hold: () => false,
     signal: stop.signal,
-    onEvent: event => events.push(`${second()}:${event.type === 'held' ? event.reason : event.type}`),
+    onEvent: event => events.push(`${poll}:${event.type === 'held' ? event.reason : event.type}`),
     ...options(keys),
   });
   return events.filter((event, at) => !event.endsWith('share') || event !== events[at - 1]).join(' ');
@@ -55,29 +56,54 @@ const times = (count: number, word: string): string => Array(count).fill(word).j
 
 describe('a node whose polls find', () => {
   it.each([
-    ['a restart', 'open ECONNREFUSED sealed -', '2:share 2:opened'],
-    ['a host that is down', 'open EHOSTDOWN sealed', '2:share 2:opened'],
-    ['a seal', 'open sealed - -', '1:sealed-while-running'],
-    ['a seal and a first share', 'open partial -', '1:sealed-while-running'],
-    ['a seal and then a restart', 'open sealed ECONNREFUSED sealed -', '1:sealed-while-running'],
-    ['a seal and then a reboot', `open sealed ${times(12, 'ETIMEDOUT')} sealed`, '1:sealed-while-running'],
+    ['a restart', 'unsealed ECONNREFUSED sealed -', '2:share 2:opened'],
+    ['a restart between two polls', 'unsealed restart -', '1:share 1:opened'],
+    ['a restart just after it was unsealed', 'restart restart', '0:share 0:opened 1:share 1:opened'],
+    ['a restart and then a seal', 'unsealed restart sealed -', '1:share 1:opened 2:sealed-while-running'],
+    ['a seal and then a quick restart', 'unsealed sealed restart -', '1:sealed-while-running'],
+    ['three polls that an HTTP proxy could not deliver', 'unsealed 502 503 502 sealed', '4:share 4:opened'],
+    [
+      'three polls that a TCP proxy could not deliver',
+      `unsealed ${times(3, 'ECONNRESET')} sealed`,
+      '4:share 4:opened',
+    ],
+    ['a seal after two undelivered polls', 'unsealed 502 502 sealed', '3:sealed-while-running'],
+    ['a seal after scattered undelivered polls', 'unsealed 502 502 429 502 sealed', '5:sealed-while-running'],
+    [
+      'a seal that blocks the node for long',
+      `unsealed ${times(150, 'TRANSPORT_TIMEOUT')} sealed`,
+      '151:sealed-while-running',
+    ],
+    ['a host that is down', 'unsealed EHOSTDOWN sealed', '2:share 2:opened'],
+    ['a seal', 'unsealed sealed - -', '1:sealed-while-running'],
+    ['a seal and a first share', 'unsealed partial -', '1:sealed-while-running'],
+    ['a seal and then a restart', 'unsealed sealed ECONNREFUSED sealed -', '1:sealed-while-running'],
+    [
+      'a seal and then a reboot',
+      `unsealed sealed ${times(12, 'ETIMEDOUT')} sealed`,
+      '1:sealed-while-running',
+    ],
     [
       'a seal, an unseal and a restart',
-      'open sealed open ECONNREFUSED sealed',
+      'unsealed sealed unsealed ECONNREFUSED sealed',
       '1:sealed-while-running 4:share 4:opened',
     ],
-    ['two seals', 'open sealed open sealed', '1:sealed-while-running 3:sealed-while-running'],
+    ['two seals', 'unsealed sealed unsealed sealed', '1:sealed-while-running 3:sealed-while-running'],
     ['a seal just after it was unsealed', 'sealed sealed -', '0:share 0:opened 1:sealed-while-running'],
-    ['a seal after 9 s of silence', `open ${times(10, 'ETIMEDOUT')} sealed`, '11:sealed-while-running'],
-    ['a seal after 10 s of silence', `open ${times(11, 'ETIMEDOUT')} sealed`, '12:share 12:opened'],
+    ['a seal after 9 s of silence', `unsealed ${times(10, 'ETIMEDOUT')} sealed`, '11:sealed-while-running'],
+    ['a seal after 10 s of silence', `unsealed ${times(11, 'ETIMEDOUT')} sealed`, '12:share 12:opened'],
     [
       'a seal after two short silences',
-      `open ${times(6, '503')} 429 ${times(6, '503')} sealed`,
+      `unsealed ${times(6, '504')} 429 ${times(6, '504')} sealed`,
       '14:sealed-while-running',
     ],
-    ['a seal after errors of the node itself', `open ${times(12, '500')} sealed`, '13:sealed-while-running'],
+    [
+      'a seal after errors of the node itself',
+      `unsealed ${times(12, '500')} sealed`,
+      '13:sealed-while-running',
+    ],
     ['only errors', 'ETIMEDOUT 429 ECONNREFUSED 429', ''],
-    ['a seal while the watcher is stopped', 'open ctrl-c', ''],
+    ['a seal while the watcher is stopped', 'unsealed ctrl-c', ''],
   ])('%s', async (_, script, expected) => {
     expect(await eventsOf(script)).toBe(expected);
   });
@@ -108,14 +134,15 @@ describe('a node whose polls find', () => {
 
   it.each([
     ['ECONNREFUSED sealed', '3'],
-    ['open ECONNREFUSED sealed', '4'],
-    [`open ${times(11, '502')} sealed`, '14'],
+    ['unsealed ECONNREFUSED sealed', '4'],
+    [`unsealed ${times(11, '502')} sealed`, '14'],
+    ['restart', '2'],
     ['ETIMEDOUT -', undefined],
-  ])('rejected shares and then "%s", gets them again at second %s', async (script, second) => {
+  ])('rejected shares and then "%s", gets them again at poll %s', async (script, poll) => {
     const wrong = (keys: readonly string[]) => ({
       shares: [...keys.slice(0, 2), wrongShare(...keys.slice(0, 2))],
     });
     const events = await eventsOf(`sealed - ${script}`, wrong);
-    expect(events.match(/\d+(?=:share)/g)).toEqual(second === undefined ? ['0'] : ['0', second]);
+    expect(events.match(/\d+(?=:share)/g)).toEqual(poll === undefined ? ['0'] : ['0', poll]);
   });
 });

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import type { Transport } from '../../../src/http/transport.ts';
 import { keepUnsealed } from '../../../src/seal/keep-unsealed.ts';
 import { storedShares } from '../../../src/seal/stores/stored-shares.ts';
 import { failure } from '../../support/failure.ts';
@@ -12,21 +13,24 @@ it.each([
   ['ENOTFOUND', 2, 'opened'],
   ['ETIMEDOUT', 30, 'opened'],
   [502, 30, 'opened'],
+  [502, 0.4, 'opened'],
+  ['ECONNRESET', 0.4, 'opened'],
   ['ETIMEDOUT', 2, 'held'],
   [429, 30, 'held'],
-])('a node that is sealed after %s for %i s is %s', async (fault, seconds, expected) => {
-  let backMs: number | undefined;
+])('a node that is sealed after %s for %d s is %s', async (fault, seconds, expected) => {
+  let polls = 0;
+  let backMs = 0;
   const { fake, vault, keys } = openCluster(send => async request => {
-    if (backMs !== undefined && fake.clock.now() < backMs) {
-      if (typeof fault === 'number') return responseOf(fault, '');
-      throw Object.assign(new Error(fault), { code: fault });
-    }
-    const answer = await send(request);
-    if (backMs === undefined) {
+    // The outage begins at the second poll, and the transport shows nothing of its connections.
+    if (++polls === 2) {
       fake.restart('node2');
       backMs = fake.clock.now() + seconds * 1000;
     }
-    return answer;
+    if (fake.clock.now() < backMs) {
+      if (typeof fault === 'number') return responseOf(fault, '');
+      throw Object.assign(new Error(fault), { code: fault });
+    }
+    return await send({ ...request, connectionWatch: undefined });
   });
   fake.clock.freeze();
   const stop = new AbortController();
@@ -47,7 +51,7 @@ describe('a node that reports "sealed" and then restarts', () => {
     let startMs: number | undefined;
     const { fake, vault, keys } = openCluster(send => async request => {
       startMs ??= fake.clock.now();
-      const second = (fake.clock.now() - startMs) / 1000;
+      const second = Math.floor((fake.clock.now() - startMs) / 1000);
       const fail = (reason: string): Error => Object.assign(new Error(reason), { code: reason });
       if (request.path.endsWith('/unseal')) events.push(`share at ${second} s`);
       if (second === 1) fake.seal('node2');
@@ -73,16 +77,59 @@ describe('a node that reports "sealed" and then restarts', () => {
     expect(await eventsWith('ECONNREFUSED')).toEqual(['share at 5 s', 'opened']);
   });
 
+  it('is unsealed if a proxy could not deliver new connections, and the old process gets no share', async () => {
+    expect(await eventsWith('ECONNRESET')).toEqual(['share at 5 s', 'opened']);
+  });
+
   it('still obeys "hold"', async () => {
     expect(await eventsWith('ECONNREFUSED', true)).toEqual(['hold']);
   });
 
-  it.each([undefined, 'ETIMEDOUT', 'ECONNRESET', 'ENOTFOUND', 'ERR_NOCK_NO_MATCH'])(
+  it.each([undefined, 'ETIMEDOUT', 'ENOTFOUND', 'ERR_NOCK_NO_MATCH'])(
     'is held if the error of a new connection was %s',
     async code => {
       expect(await eventsWith(code)).toEqual(['sealed-while-running']);
     },
   );
+});
+
+describe('the "held" event', () => {
+  /** Seals the node before the second poll, and returns the event. */
+  async function heldEvent(wrap: (send: Transport, polls: number) => Transport): Promise<unknown> {
+    let polls = 0;
+    const { fake, vault, keys } = openCluster(send => request => {
+      if (++polls === 2) fake.seal('node2');
+      return wrap(send, polls)(request);
+    });
+    const stop = new AbortController();
+    const options = { shares: keys, hold: () => false, signal: stop.signal };
+    await keepUnsealed(vault.withNode(fake.node('node2').url), {
+      ...options,
+      onEvent: event => stop.abort(event),
+    });
+    return stop.signal.reason;
+  }
+  const reset: Transport = () => Promise.reject(Object.assign(new Error('reset'), { code: 'ECONNRESET' }));
+
+  it.each<[string, RegExp, Parameters<typeof heldEvent>[0]]>([
+    ['the connection stayed open', /^the connection to the node stayed open/, send => send],
+    ['a poll failed', /^the cause is unknown: polls failed/, (send, polls) => (polls === 2 ? reset : send)],
+    [
+      'the transport gives no evidence',
+      /^the cause is unknown: .*this transport/,
+      send => request => send({ ...request, connectionWatch: undefined }),
+    ],
+    [
+      'the node keeps running behind a proxy that delivers no new connection',
+      /^the connection to the node stayed open/,
+      send => request => (request.onCertificate ? reset : send)(request),
+    ],
+  ])('says why if %s', async (_, detail, wrap) => {
+    expect(await heldEvent(wrap)).toMatchObject({
+      reason: 'sealed-while-running',
+      detail: expect.stringMatching(detail),
+    });
+  });
 });
 
 it('refuses shares that would last for one restart only', async () => {

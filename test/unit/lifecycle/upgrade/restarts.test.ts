@@ -1,7 +1,9 @@
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
-import type { UpgradeProgress } from '../../../../src/lifecycle/upgrade/upgrade-plan.ts';
+import type { Transport } from '../../../../src/http/transport.ts';
+import type { UpgradePlan, UpgradeProgress } from '../../../../src/lifecycle/upgrade/upgrade-plan.ts';
 import { failure } from '../../../support/failure.ts';
+import { responseOf } from '../../../support/response-of.ts';
 import { type OldFake, oldFake, rewriting } from './old-fake.ts';
 
 const flavor = 'openbao-2.7';
@@ -234,6 +236,63 @@ describe('a rolling restart', () => {
     await upgrade({ ...rolling, restart }, {}, vault);
     expect([early, stopping.size]).toEqual([[], 0]);
     expect(await states()).toEqual(['2.6.2', '2.6.2', '2.6.2']);
+  });
+
+  it.each(['shamir', 'transit'])('detects a restart between two polls, with the seal %s', async seal => {
+    const { fake, upgrade } = await oldFake({ seal });
+    const { unchecked } = await upgrade({ ...rolling, restart: ({ id }) => fake.restart(id) });
+    expect(unchecked.join()).not.toContain('restarted');
+  });
+
+  it('sends no share to a node that was sealed and not restarted', async () => {
+    const { fake, upgrade, states } = await oldFake();
+    await expect(upgrade({ ...rolling, restart: ({ id }) => fake.seal(id) })).rejects.toThrow(
+      'node2 was sealed but not restarted, and got no share',
+    );
+    expect(await states()).toEqual(['2.6.2', 'sealed', '2.6.2']);
+  });
+
+  it('does not take one failed poll for a restart', async () => {
+    const { fake, connect, upgrade } = await oldFake();
+    let failPoll: (() => void) | undefined;
+    const vault = connect(async request => {
+      if (failPoll === undefined) return await fake.transport(request);
+      failPoll();
+      failPoll = undefined;
+      return responseOf(502, '');
+    });
+    const restart = (): Promise<void> =>
+      new Promise(resolve => {
+        failPoll = () => void setImmediate().then(resolve);
+      });
+    await expect(upgrade({ ...rolling, restart }, {}, vault)).rejects.toThrow('node2 still runs 2.6.2');
+  });
+
+  it.each<[string, (old: OldFake) => Transport]>([
+    [
+      'the transport gives no evidence',
+      ({ fake }) =>
+        request =>
+          fake.transport({ ...request, connectionWatch: undefined }),
+    ],
+    [
+      'a proxy may have kept the connection open',
+      ({ fake }) =>
+        rewriting(
+          request => {
+            request.connectionWatch?.responded('same');
+            return fake.transport({ ...request, connectionWatch: undefined });
+          },
+          text => text.replaceAll(/("api_address":"http:..)127.0.0.1/g, '$1internal'),
+        ),
+    ],
+  ])('relies on "restart", and says so, if %s', async (_, transport) => {
+    const old = await oldFake();
+    const addresses = Object.fromEntries(old.fake.nodes.map(({ id, url }) => [id, url]));
+    const plan: Partial<UpgradePlan> = { ...rolling, addresses, restart: ({ id }) => old.fake.restart(id) };
+    const { unchecked } = await old.upgrade(plan, {}, old.connect(transport(old)));
+    expect(unchecked).toContain('whether node2 restarted: it was never seen down');
+    expect(await old.states()).toEqual(['2.6.2', '2.6.2', '2.6.2']);
   });
 
   it('does not become an upgrade by accident', async () => {

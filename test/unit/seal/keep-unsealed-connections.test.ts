@@ -1,0 +1,132 @@
+/** `keepUnsealed` over real sockets. The fake listens again at once after a restart, so no poll finds it down. */
+import { setTimeout as delay } from 'node:timers/promises';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { VaultClient } from '../../../src/client.ts';
+import { type Clock, systemClock } from '../../../src/core/clock.ts';
+import { maxAgeMs } from '../../../src/node/transport/connection-expiry.ts';
+import { nodeTransport } from '../../../src/node/transport/node-transport.ts';
+import { keepUnsealed } from '../../../src/seal/keep-unsealed.ts';
+import { createFakeCluster } from '../../../src/testing/index.ts';
+import { startTcpProxy } from '../../support/tcp-proxy.ts';
+import { patiently } from '../node/loopback.ts';
+
+const intervalMs = 600_000;
+
+/** Watches a node through a TCP proxy. Its interval never ends by itself: `pollAfter` ends it. */
+async function watchedNode({ tls = false, idleMs = 0, viaProxy = true } = {}) {
+  const fake = createFakeCluster({ flavor: 'openbao-2.7', nodes: 1, seed: 1 });
+  const { keys } = fake.initAndUnseal();
+  const { url, caPem } = await fake.listen({ tls });
+  const proxy = await startTcpProxy(url, idleMs);
+  let endInterval: (() => void) | undefined;
+  let intervals = 0;
+  const clock: Clock = {
+    ...systemClock,
+    schedule(delayMs, callback) {
+      if (delayMs !== intervalMs) return systemClock.schedule(delayMs, callback);
+      intervals++;
+      endInterval = callback;
+      return () => {};
+    },
+  };
+  const transport = nodeTransport({ tls: tls ? { ca: caPem } : undefined });
+  const vault = new VaultClient({ address: viaProxy ? proxy.address : url, transport, clock });
+  const events: string[] = [];
+  const keeper = keepUnsealed(vault, {
+    shares: keys,
+    hold: () => false,
+    intervalMs,
+    onEvent: event => events.push(event.type === 'held' ? `held: ${event.detail}` : event.type),
+  });
+  onTestFinished(async () => {
+    vi.restoreAllMocks();
+    await keeper.close();
+    await proxy[Symbol.asyncDispose]();
+    await fake[Symbol.asyncDispose]();
+  });
+  const untilPolled = async (cause: () => void): Promise<void> => {
+    const before = intervals;
+    cause();
+    await vi.waitFor(() => expect(intervals).toBeGreaterThan(before), { ...patiently, interval: 1 });
+  };
+  /** Polls after the transport's clock has jumped, so that the connection survives that idle time. */
+  const pollAfter = (ms: number): Promise<void> => {
+    offsetMs += ms;
+    return untilPolled(() => endInterval?.());
+  };
+  let offsetMs = 0;
+  const now = performance.now.bind(performance);
+  vi.spyOn(performance, 'now').mockImplementation(() => now() + offsetMs);
+  await untilPolled(() => {});
+  const nextEvent = (): Promise<string> => vi.waitUntil(() => events.shift() ?? '', patiently);
+  return { fake, proxy, vault, pollAfter, untilPolled, nextEvent, polls: () => intervals };
+}
+
+const replaced = /^held: the cause is unknown: the connection to the node was replaced/;
+
+describe.each([false, true])('keepUnsealed with tls: %s', tls => {
+  it.each([false, true])(
+    'unseals a restarted node before the interval ends, with a proxy: %s',
+    async viaProxy => {
+      const { fake, pollAfter, nextEvent } = await watchedNode({ tls, viaProxy });
+      await pollAfter(20_000);
+      fake.restart('node1');
+      expect(await nextEvent()).toBe('opened');
+    },
+  );
+
+  it('holds a sealed node, although other requests have made the pool replace its connections', async () => {
+    const { fake, vault, pollAfter, nextEvent } = await watchedNode({ tls });
+    await pollAfter(20_000);
+    fake.seal('node1');
+    await expect(vault.request('GET /sys/leader', { repeat: 'never' })).rejects.toThrow('sealed');
+    await pollAfter(0);
+    expect(await nextEvent()).toMatch(/^held: the connection to the node stayed open/);
+  });
+
+  it('does not take the expiry of its own connection for a restart', async () => {
+    const { fake, pollAfter, nextEvent } = await watchedNode({ tls });
+    await pollAfter(maxAgeMs - 15_000);
+    fake.seal('node1');
+    await pollAfter(15_000);
+    expect(await nextEvent()).toMatch(replaced);
+  });
+
+  it('does not take an idle timeout for a restart', async () => {
+    const { fake, pollAfter, nextEvent } = await watchedNode({ tls, idleMs: 500 });
+    await pollAfter(0);
+    fake.seal('node1');
+    expect(await nextEvent()).toMatch(replaced);
+  });
+});
+
+it('keepUnsealed holds a sealed node whose connection was cut, if the next one resumes the TLS session', async () => {
+  const { fake, proxy, pollAfter, nextEvent } = await watchedNode({ tls: true });
+  await pollAfter(20_000);
+  fake.seal('node1');
+  proxy.disconnect();
+  expect(await nextEvent()).toMatch(replaced);
+});
+
+it.each([
+  [0, replaced],
+  [3_600_000, /^opened/],
+])(
+  '%i ms after a proxy has cut the connection to a running node, another cut gives %s',
+  async (ms, expected) => {
+    const { fake, proxy, pollAfter, untilPolled, nextEvent } = await watchedNode();
+    await pollAfter(20_000);
+    await untilPolled(proxy.disconnect);
+    await pollAfter(ms);
+    fake.seal('node1');
+    proxy.disconnect();
+    expect(await nextEvent()).toMatch(expected);
+  },
+);
+
+it('keepUnsealed polls at most ten times a second if the peer closes every connection', async () => {
+  const { polls } = await watchedNode({ idleMs: 20 });
+  const [before, startMs] = [polls(), performance.now()];
+  await delay(600);
+  expect(polls() - before).toBeLessThanOrEqual((performance.now() - startMs) / 100 + 2);
+});
