@@ -7,8 +7,6 @@ import { transportErrorCode } from '../../http/transport.ts';
 /** A connection that has delivered a response. */
 interface ObservedConnection {
   readonly socket: Socket;
-  /** When the request of its last response began. The peer has not seen it idle since any earlier time. */
-  requestedMs: number;
   respondedMs: number;
   /** False if its last response announced the close, and once its close has been reported. */
   isKeptAlive: boolean;
@@ -23,6 +21,7 @@ interface ObservedConnection {
 export class ConnectionObserver {
   readonly #watch: ConnectionWatch;
   #current: ObservedConnection | undefined;
+  #requestedMs = 0;
   #survivedIdleMs = 0;
 
   constructor(watch: ConnectionWatch) {
@@ -31,12 +30,12 @@ export class ConnectionObserver {
 
   /** Call this before the request is written. */
   observe(outgoing: ClientRequest): void {
-    const requestedMs = performance.now();
+    this.#requestedMs = performance.now();
     outgoing.once('response', ({ socket }) => {
       const last = this.#current;
-      const use = { requestedMs, respondedMs: performance.now(), isKeptAlive: false };
+      const use = { respondedMs: performance.now(), isKeptAlive: false };
       if (last?.socket === socket) {
-        this.#survivedIdleMs = Math.max(this.#survivedIdleMs, requestedMs - last.respondedMs);
+        this.#survivedIdleMs = Math.max(this.#survivedIdleMs, this.#requestedMs - last.respondedMs);
         Object.assign(last, use);
         this.#watch.responded('same');
       } else {
@@ -53,7 +52,10 @@ export class ConnectionObserver {
       connection.isKeptAlive = false;
       // The agent would otherwise give the half-closed socket to a request that follows at once.
       connection.socket.destroy();
-      const isEarly = performance.now() - connection.requestedMs < this.#survivedIdleMs;
+      // A request in flight divides the time since the last response into two periods without traffic.
+      const activeMs = Math.max(connection.respondedMs, this.#requestedMs);
+      const idleMs = Math.max(activeMs - connection.respondedMs, performance.now() - activeMs);
+      const isEarly = idleMs < this.#survivedIdleMs;
       this.#watch.closed(isByPeer && isEarly ? 'unexpected' : 'routine');
     };
     connection.socket

@@ -20,7 +20,7 @@ export interface Observation {
   readonly error: VaultError | undefined;
 }
 
-/** The time between polls while a node's state is in doubt. A real restart takes at least three times as long. */
+/** The time between polls while a node's state is in doubt. A real restart takes 200 ms or more. */
 const quickIntervalMs = 100;
 
 /** How long a sealed node behind a proxy gets to exit, before it no longer counts as possibly shutting down. */

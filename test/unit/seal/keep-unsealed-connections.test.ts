@@ -3,6 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
 import { type Clock, systemClock } from '../../../src/core/clock.ts';
+import type { Transport } from '../../../src/http/transport.ts';
 import { maxAgeMs } from '../../../src/node/transport/connection-expiry.ts';
 import { nodeTransport } from '../../../src/node/transport/node-transport.ts';
 import { keepUnsealed } from '../../../src/seal/keep-unsealed.ts';
@@ -13,7 +14,7 @@ import { patiently } from '../node/loopback.ts';
 const intervalMs = 600_000;
 
 /** Watches a node through a TCP proxy. Its interval never ends by itself: `pollAfter` ends it. */
-async function watchedNode({ tls = false, idleMs = 0, viaProxy = true } = {}) {
+async function watchedNode({ tls = false, idleMs = 0, viaProxy = true, latencyMs = 0 } = {}) {
   const fake = createFakeCluster({ flavor: 'openbao-2.7', nodes: 1, seed: 1 });
   const { keys } = fake.initAndUnseal();
   const { url, caPem } = await fake.listen({ tls });
@@ -29,7 +30,13 @@ async function watchedNode({ tls = false, idleMs = 0, viaProxy = true } = {}) {
       return () => {};
     },
   };
-  const transport = nodeTransport({ tls: tls ? { ca: caPem } : undefined });
+  let offsetMs = 0;
+  const send = nodeTransport({ tls: tls ? { ca: caPem } : undefined });
+  const transport: Transport = request => {
+    const response = send(request);
+    offsetMs += latencyMs;
+    return response;
+  };
   const vault = new VaultClient({ address: viaProxy ? proxy.address : url, transport, clock });
   const events: string[] = [];
   const keeper = keepUnsealed(vault, {
@@ -49,17 +56,19 @@ async function watchedNode({ tls = false, idleMs = 0, viaProxy = true } = {}) {
     cause();
     await vi.waitFor(() => expect(intervals).toBeGreaterThan(before), { ...patiently, interval: 1 });
   };
+  const skip = (ms: number): void => {
+    offsetMs += ms;
+  };
   /** Polls after the transport's clock has jumped, so that the connection survives that idle time. */
   const pollAfter = (ms: number): Promise<void> => {
-    offsetMs += ms;
+    skip(ms);
     return untilPolled(() => endInterval?.());
   };
-  let offsetMs = 0;
   const now = performance.now.bind(performance);
   vi.spyOn(performance, 'now').mockImplementation(() => now() + offsetMs);
   await untilPolled(() => {});
   const nextEvent = (): Promise<string> => vi.waitUntil(() => events.shift() ?? '', patiently);
-  return { fake, proxy, vault, pollAfter, untilPolled, nextEvent, polls: () => intervals };
+  return { fake, proxy, vault, skip, pollAfter, untilPolled, nextEvent, polls: () => intervals };
 }
 
 const replaced = /^held: the cause is unknown: the connection to the node was replaced/;
@@ -99,6 +108,32 @@ describe.each([false, true])('keepUnsealed with tls: %s', tls => {
     expect(await nextEvent()).toMatch(replaced);
   });
 });
+
+it('keepUnsealed does not count the duration of a slow poll as idle time', async () => {
+  const { fake, pollAfter, nextEvent } = await watchedNode({ latencyMs: 15_000 });
+  await pollAfter(10_000);
+  fake.restart('node1');
+  expect(await nextEvent()).toBe('opened');
+});
+
+it.each([
+  [15_000, /^opened/],
+  [25_000, /^held: the cause is unknown/],
+])(
+  'if an idle time of 20 s was survived, and a poll after %i ms is dropped 8 s later, keepUnsealed reports %s',
+  async (idleMs, expected) => {
+    const { fake, pollAfter, skip, nextEvent } = await watchedNode();
+    await pollAfter(20_000);
+    fake.pause('node1');
+    const before = fake.requests.all().length;
+    const polled = pollAfter(idleMs);
+    await vi.waitUntil(() => fake.requests.all().length > before, patiently);
+    skip(8000);
+    fake.restart('node1');
+    await polled;
+    expect(await nextEvent()).toMatch(expected);
+  },
+);
 
 it('keepUnsealed holds a sealed node whose connection was cut, if the next one resumes the TLS session', async () => {
   const { fake, proxy, pollAfter, nextEvent } = await watchedNode({ tls: true });

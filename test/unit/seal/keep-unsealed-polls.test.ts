@@ -8,7 +8,8 @@ import { openCluster } from './open-cluster.ts';
 /**
  * Plays one word for each poll, and returns the events with the number of their poll. `unsealed`, `sealed` and
  * `partial` (one share was entered) put the node in that state, `restart` restarts it, `-` leaves it as it is,
- * `ctrl-c` stops the watcher, and any other word fails the poll.
+ * `stopping` reports `sealed` and restarts before the next connection, `ctrl-c` stops the watcher, and
+ * any other word fails the poll.
  */
 async function eventsOf(
   script: string,
@@ -24,7 +25,7 @@ async function eventsOf(
     const word = words[poll];
     if (isPoll) {
       if (word === 'restart') fake.restart('node2');
-      if (word === 'sealed' || word === 'partial') fake.seal('node2');
+      if (word === 'sealed' || word === 'partial' || word === 'stopping') fake.seal('node2');
       for (const key of keys.slice(0, { unsealed: 3, partial: 1 }[word ?? ''] ?? 0))
         await operator.sys.unseal({ key });
     }
@@ -33,6 +34,7 @@ async function eventsOf(
       throw new Error('the script is over');
     }
     if (request.path.endsWith('/unseal')) events.push(`${poll}:share`);
+    if (word === 'stopping' && request.onCertificate) fake.restart('node2');
     if (word === 'ctrl-c' && request.onCertificate) stop.abort();
     if (/^\d+$/.test(word)) return responseOf(Number(word), '');
     if (/^[A-Z]/.test(word)) throw Object.assign(new Error(word), { code: word });
@@ -59,6 +61,7 @@ describe('a node whose polls find', () => {
     ['a restart', 'unsealed ECONNREFUSED sealed -', '2:share 2:opened'],
     ['a restart between two polls', 'unsealed restart -', '1:share 1:opened'],
     ['a restart just after it was unsealed', 'restart restart', '0:share 0:opened 1:share 1:opened'],
+    ['a shutdown behind a proxy that waits for the next process', 'unsealed stopping -', '2:share 2:opened'],
     ['a restart and then a seal', 'unsealed restart sealed -', '1:share 1:opened 2:sealed-while-running'],
     ['a seal and then a quick restart', 'unsealed sealed restart -', '1:sealed-while-running'],
     ['three polls that an HTTP proxy could not deliver', 'unsealed 502 503 502 sealed', '4:share 4:opened'],
