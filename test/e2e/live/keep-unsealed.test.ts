@@ -5,6 +5,26 @@ import { initAndUnseal, startCluster, waitUntil } from '../../servers/index.ts';
 import { describeOnServers, showLogsIfThisTestFails } from '../../servers/vitest/index.ts';
 
 describeOnServers('keepUnsealed', flavor => {
+  it('unseals a node that restarts between two polls', { timeout: 120_000 }, async () => {
+    await using cluster = await startCluster({ flavor: flavor.id });
+    showLogsIfThisTestFails(cluster);
+    const { keys } = await initAndUnseal(cluster);
+    const events: string[] = [];
+    let polls = 0;
+    const watched = new VaultClient({ address: cluster.first.address, onEvent: () => polls++ });
+    await using _keeper = keepUnsealed(watched, {
+      shares: keys,
+      hold: () => false,
+      intervalMs: 600_000,
+      onEvent: ({ type }) => events.push(type),
+    });
+
+    await waitUntil('the first poll', () => polls > 0);
+    await cluster.first.restart();
+    await waitUntil('an event', () => events.length > 0);
+    expect(events).toEqual(['opened']);
+  });
+
   it('unseals a leader after SIGTERM, unless a person had sealed it', { timeout: 180_000 }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id });
     showLogsIfThisTestFails(cluster);
