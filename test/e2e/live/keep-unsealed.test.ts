@@ -15,7 +15,7 @@ describeOnServers('keepUnsealed', flavor => {
     await using _keeper = keepUnsealed(watched, {
       shares: keys,
       hold: () => false,
-      intervalMs: 600_000,
+      intervalMs: 3000,
       onEvent: ({ type }) => events.push(type),
     });
 
