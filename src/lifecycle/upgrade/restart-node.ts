@@ -40,16 +40,17 @@ export async function restartNode(run: UpgradeRun, member: MemberState): Promise
 
   // With auto-unseal and the same version, the new process looks like the old one.
   const isRestartDetectable = run.plan.to !== undefined || !before?.recovery_seal;
-  const isSameProcess = ({ continuity }: Observation): boolean =>
-    continuity === 'same-connection' && member.isAtApiAddress;
-  const last = await pollNodes(
-    run,
-    () => watcher.poll(signal),
-    seen => isNewProcess(seen) || (seen.state === 'sealed' && !isSameProcess(seen)),
-    isRestartDetectable ? undefined : graceMs,
-  );
+  // This outlasts the connection, which the client replaces after a minute.
+  let wasSealedWhileRunning = false;
+  const isDecided = (seen: Observation): boolean => {
+    const isSealed = seen.state === 'sealed';
+    wasSealedWhileRunning ||= isSealed && seen.continuity === 'same-connection' && member.isAtApiAddress;
+    return isNewProcess(seen) || (isSealed && !wasSealedWhileRunning);
+  };
+  const poll = (): Promise<Observation> => watcher.poll(signal);
+  const last = await pollNodes(run, poll, isDecided, isRestartDetectable ? undefined : graceMs);
   if (isNewProcess(last)) return;
-  if (last.state === 'sealed' && isSameProcess(last))
+  if (wasSealedWhileRunning)
     throw restartError(
       `${id} was sealed but not restarted, and got no share; find out who sealed it, and check what "restart" does`,
     );

@@ -13,6 +13,9 @@ export type Continuity =
 /** A proxy can fail a single request to a running node, so it takes this many in a row to count as downtime. */
 const undeliveredLimit = 3;
 
+/** This many quick polls take ten seconds. */
+const shortOutagePolls = 100;
+
 /** How long a node must be unreachable to count as down. A shorter gap is more likely a network problem. */
 const unreachableLimitMs = 10_000;
 
@@ -49,9 +52,12 @@ export class RestartEvidence implements ConnectionWatch {
     return this.#close !== undefined;
   }
 
-  /** True if the last polls were undelivered, but too few to count as downtime. */
+  /**
+   * True while undelivered polls may be a short outage of the proxy. The end of one has to be seen at once, or a
+   * seal soon after it would pass for a restart.
+   */
   get needsConfirmation(): boolean {
-    return this.#undelivered > 0 && this.#undelivered < undeliveredLimit;
+    return this.#undelivered > 0 && this.#undelivered < shortOutagePolls;
   }
 
   /** Records that the node is unsealed, which is the state that later polls are compared with. */

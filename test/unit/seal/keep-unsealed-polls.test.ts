@@ -149,3 +149,26 @@ describe('a node whose polls find', () => {
     expect(events.match(/\d+(?=:share)/g)).toEqual(poll === undefined ? ['0'] : ['0', poll]);
   });
 });
+
+it('keepUnsealed keeps a seal that follows a short outage of the proxy within one interval', async () => {
+  let elapsedMs = (): number => 0;
+  const stop = new AbortController();
+  const events: string[] = [];
+  const { fake, vault } = openCluster(send => async request => {
+    if (elapsedMs() > 20_000) stop.abort();
+    if (elapsedMs() >= 5000 && elapsedMs() < 5600) return responseOf(503, '');
+    if (elapsedMs() >= 7500 && events.length === 0) fake.seal('node2');
+    return await send(request);
+  });
+  fake.clock.freeze();
+  const startMs = vault.clock.monotonicMs();
+  elapsedMs = () => vault.clock.monotonicMs() - startMs;
+  await keepUnsealed(vault.withNode(fake.node('node2').url), {
+    shares: [],
+    hold: () => false,
+    intervalMs: 5000,
+    signal: stop.signal,
+    onEvent: ({ type }) => events.push(type),
+  });
+  expect(events).toEqual(['held']);
+});

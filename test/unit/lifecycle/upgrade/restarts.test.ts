@@ -252,6 +252,25 @@ describe('a rolling restart', () => {
     expect(await states()).toEqual(['2.6.2', 'sealed', '2.6.2']);
   });
 
+  it('sends no share to a sealed node whose connection expires while the run waits for its restart', async () => {
+    const { fake, connect, upgrade, states } = await oldFake();
+    let sealedPolls: number | undefined;
+    const vault = connect(async request => {
+      const response = await fake.transport(request);
+      if (request.connectionWatch && sealedPolls !== undefined && ++sealedPolls === 5)
+        request.connectionWatch.responded('new');
+      return response;
+    });
+    const restart = ({ id }: { id: string }): void => {
+      fake.seal(id);
+      sealedPolls = 0;
+    };
+    await expect(upgrade({ ...rolling, restart }, {}, vault)).rejects.toThrow(
+      'node2 was sealed but not restarted',
+    );
+    expect(await states()).toEqual(['2.6.2', 'sealed', '2.6.2']);
+  });
+
   it('does not take one failed poll for a restart', async () => {
     const { fake, connect, upgrade } = await oldFake();
     let failPoll: (() => void) | undefined;
