@@ -65,7 +65,7 @@ export function namespacesWithOtherKeys(snapshot: Records, cluster: Records | un
 }
 
 /** A restore adds the record of the snapshot's leader to the current leader's, and only an election deletes it. */
-function isRestoredSinceElection(cluster: Records): boolean {
+export function isRestoredSinceElection(cluster: Records): boolean {
   return [...cluster.keys()].filter(key => key.startsWith(leaderPrefix)).length > 1;
 }
 

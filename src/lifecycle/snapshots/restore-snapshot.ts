@@ -7,10 +7,11 @@ import { slowNodeTimeoutMs } from '../../cluster/query-nodes.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { systemClock } from '../../core/clock.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
+import { sleep } from '../../core/wait.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import type { GoodSnapshot } from '../../raft/archive/verdict.ts';
 import { compareKeyGenerations } from '../../seal/key-generation/key-mark.ts';
-import { readClusterKeys } from '../../seal/key-generation/read-key-generation.ts';
+import { type ClusterKeyRecords, readClusterKeys } from '../../seal/key-generation/read-key-generation.ts';
 import { withReusableShares } from '../../seal/shares/reusable-shares.ts';
 import { ApplyWatcher, removeSentinel, setSentinel } from './apply-watcher.ts';
 import { checkKeyring } from './check-keyring.ts';
@@ -19,7 +20,12 @@ import { checkVersion, otherProductWarning } from './check-version.ts';
 import { changesSeal, checkKeyChange } from './key-change.ts';
 import { undefinedIfRejected } from './optional-request.ts';
 import { verifyShares } from './reload-standbys.ts';
-import { findReplacedKeys, namespacesWithOtherKeys, restoreKeyRecords } from './replaced-keys.ts';
+import {
+  findReplacedKeys,
+  isRestoredSinceElection,
+  namespacesWithOtherKeys,
+  restoreKeyRecords,
+} from './replaced-keys.ts';
 import { type RestoreSnapshotOptions, reportProgress } from './restore-options.ts';
 import type { RestoreReport } from './restore-report.ts';
 import { settleRestore, unconfirmedSteps } from './settle-restore.ts';
@@ -110,7 +116,7 @@ async function restore(
   const target = await findTarget(vault, signal);
   const { leader } = target;
   const { product, difference } = await checkVersion(leader, contents.origin, options);
-  const clusterKeys = await readClusterKeys(leader, signal, restoreKeyRecords()).catch(undefinedIfRejected);
+  const clusterKeys = await readKeys(leader, signal);
   const shares = checkKeyChange(contents.mark(), clusterKeys?.mark, force);
   if (!force && shares.mark?.seal === 'shamir') {
     const records = { snapshot: contents.keyRecords, cluster: clusterKeys?.records };
@@ -175,6 +181,20 @@ async function findTarget(vault: VaultClient, signal: AbortSignal | undefined): 
     .filter(node => node.address === address || node.status?.sealed === false)
     .map(node => node.address);
   return { vault, leader, address, available, latencyMs };
+}
+
+/** Reads the cluster's keys, or returns `undefined` if it rejects the request. */
+async function readKeys(
+  leader: VaultClient,
+  signal: AbortSignal | undefined,
+): Promise<ClusterKeyRecords | undefined> {
+  const read = (): Promise<ClusterKeyRecords | undefined> =>
+    readClusterKeys(leader, signal, restoreKeyRecords()).catch(undefinedIfRejected);
+  const keys = await read();
+  if (keys?.records === undefined || !isRestoredSinceElection(keys.records)) return keys;
+  // A new leader deletes the record of its predecessor only a moment after the election.
+  await sleep(leader.clock, 2000, { signal, where });
+  return await read();
 }
 
 /** Uploads the snapshot, and returns a watcher that detects when it is applied. */

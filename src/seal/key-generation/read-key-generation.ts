@@ -14,12 +14,17 @@ export async function readKeyGeneration(leader: VaultClient, signal?: AbortSigna
   return (await readClusterKeys(leader, signal)).mark;
 }
 
+export interface ClusterKeyRecords {
+  readonly mark: KeyMark;
+  readonly records: ReadonlyMap<string, Uint8Array> | undefined;
+}
+
 /** Returns the key generation together with the storage records that it was computed from. */
 export async function readClusterKeys(
   leader: VaultClient,
   signal: AbortSignal | undefined,
   selection?: RecordSelection,
-): Promise<{ readonly mark: KeyMark; readonly records: ReadonlyMap<string, Uint8Array> | undefined }> {
+): Promise<ClusterKeyRecords> {
   const { cluster_id: clusterId, type, n, t, storage_type } = await leader.sys.sealStatus({ signal });
   const records = storage_type === 'raft' ? await readCoreRecords(leader, signal, selection) : undefined;
   const mark = records && keyGenerationOfRecords(records, clusterId);

@@ -94,7 +94,7 @@ describeOnServers('restoring a snapshot', flavor => {
     await node.kill();
     const two = await restoreSnapshot(vault, fileSource(path), { probe });
     expect(two.nodes[away]).toEqual({ address: addresses[away], state: 'away' });
-    expect(two.nextSteps[0]).toContain(`${addresses[away]} was sealed or unreachable`);
+    expect(two.nextSteps.join()).toContain(`${addresses[away]} was sealed or unreachable`);
     await node.start();
     await unsealWith(node, shares);
     await eventually('the follower has caught up', () => probe(vault.withNode(addresses[away] as string)));

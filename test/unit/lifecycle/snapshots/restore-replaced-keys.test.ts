@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { systemClock } from '../../../../src/core/clock.ts';
 import { restoreSnapshot } from '../../../../src/lifecycle/snapshots/restore-snapshot.ts';
 import { snapshotEntries, writeSnapshot } from '../../../../src/raft/archive/index.ts';
 import { failure } from '../../../support/failure.ts';
@@ -138,11 +139,18 @@ it("restoreSnapshot says to restart every node if it cannot read the cluster's k
   expect([state, ...nextSteps]).toEqual(['restart-needed', restartsAll, checksAll, replacesThird]);
 });
 
-it('restoreSnapshot says to restart every node again if no election has followed an earlier restore', async () => {
+it.each([
+  ['stays, as after an earlier restore', Number.POSITIVE_INFINITY, [restartsAll, checksAll]],
+  ['is deleted in a moment, as after an election', 1, []],
+])('restoreSnapshot says to restart only if a second leader record %s', async (_, reads, nextSteps) => {
   const cluster = new ScriptedCluster('leader');
-  const restored = await snapshotWith({ 'core/leader/earlier': 'the leader of the snapshot' });
-  cluster.node(0).snapshot = () => pieces(restored);
-  expect((await restoreSnapshot(cluster.client(), archive)).nextSteps).toEqual([restartsAll, checksAll]);
+  const withTwo = await snapshotWith({ 'core/leader/earlier': 'another leader' });
+  cluster.node(0).snapshot = () => pieces(reads-- > 0 ? withTwo : archive);
+  const clock = {
+    ...systemClock,
+    schedule: (ms: number, run: () => void) => systemClock.schedule(ms / 100, run),
+  };
+  expect((await restoreSnapshot(cluster.client({ clock }), archive)).nextSteps).toEqual(nextSteps);
 });
 
 it('restoreSnapshot needs no restart for a snapshot without a raft TLS key, as the fake of 0.4.0 wrote them', async () => {
