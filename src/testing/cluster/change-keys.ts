@@ -13,6 +13,7 @@ import {
 } from '../storage/barrier.ts';
 import type { Storage } from '../storage/storage.ts';
 import { absentMembers, leaveBehind } from './local-seal-records.ts';
+import { reloadNamespaceKeyring } from './namespace-keyrings.ts';
 import { namespaceKeys } from './namespace-seals.ts';
 import type { FakeNode } from './world.ts';
 
@@ -35,7 +36,9 @@ export function keysInUse(node: FakeNode, core?: ServerCore): KeysInUse | undefi
   const store = own ? core.store : group.store;
   const { unsealKey, rootKey } = (own ? namespaceKeys(node, core) : state) ?? {};
   if (unsealKey === undefined || rootKey === undefined) return undefined;
-  const keyring = openKeyring(store, rootKey);
+  const stored = openKeyring(store, rootKey);
+  const terms = own ? state.namespaceSeals[core.namespace.id]?.keptTerms : undefined;
+  const keyring = stored && terms ? { ...stored, terms } : stored;
   const newest = keyring?.terms.at(-1);
   return keyring && newest && { store, writes: group.store.writes, keyring, newest, unsealKey, rootKey };
 }
@@ -79,6 +82,7 @@ export function changeKeyringKey(node: FakeNode, core: ServerCore): void {
     sinceWrites: writes + (facts.openbao ? 2 : 1),
   };
   putKeyring(store, rootKey, random, { ...keyring, terms: [...keyring.terms, term] });
+  reloadNamespaceKeyring(node, core);
   if (node.group === undefined || core.namespace.id !== rootNamespace.id) return;
   for (const { state } of absentMembers(node.world, node.group))
     state.missedRotation ??= { term: term.term, atMs: term.installMs };

@@ -4,6 +4,7 @@ import { TokenStore } from '../server/token-store.ts';
 import { initializeBarrier, type SealConfig } from '../storage/barrier.ts';
 import { kmsKey } from './kms.ts';
 import { RaftGroup } from './raft-group.ts';
+import { newRaftTlsKey } from './raft-tls.ts';
 import type { FakeNode } from './world.ts';
 
 export interface Initialized {
@@ -49,6 +50,12 @@ export function initialize(node: FakeNode, config: SealConfig): Initialized {
     },
   ];
   group.state.term = 2;
+  if (world.storageType === 'raft')
+    group.state.raftTlsKey = newRaftTlsKey(group, {
+      term: 0,
+      createdSeconds: Math.floor(clock.now() / 1000),
+      keyringTerm: 1,
+    });
   world.onEvent({ atMs: clock.now(), kind: 'initialized', node: node.id });
   return { ...keys, rootToken: entry.id };
 }

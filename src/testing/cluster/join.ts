@@ -112,6 +112,11 @@ export function finishJoin(node: FakeNode, key: Uint8Array): void {
     throw apiError(500, 'leadership lost while committing log');
   }
   const now = world.clock.now();
+  // Two members cannot have the same raft address, so the servers drop the earlier one.
+  const displaced = group.state.peers.find(
+    ({ id, address }) => address === node.clusterAddress && id !== node.id,
+  );
+  if (displaced) removePeer(active, displaced.id);
   const known = group.peer(node.id);
   const permanent = pending.nonVoter || group.state.permanentNonVoters.includes(node.id);
   const reportsMs = now + world.timing.joinUnsealMs + world.timing.firstReportMs;

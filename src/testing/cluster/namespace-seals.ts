@@ -58,8 +58,8 @@ export function closeNamespace(node: FakeNode, core: ServerCore, namespace: Name
   }
 }
 
-export function forgetNamespace(node: FakeNode, { id }: Namespace): void {
-  delete node.state.namespaceSeals[id];
+export function forgetNamespace({ group, world }: FakeNode, { id }: Namespace): void {
+  for (const node of world.nodes) if (node.group === group) delete node.state.namespaceSeals[id];
 }
 
 /** A node that is no longer active loads the mounts again. */
@@ -109,8 +109,11 @@ export function addNamespacePart(
 export function shareNamespaceKeys({ group, state, world }: FakeNode): void {
   for (const [id, seal] of Object.entries(state.namespaceSeals)) {
     if (seal.sharedMs === undefined || seal.sharedMs > world.clock.now()) continue;
-    for (const node of world.nodes)
-      if (node.group === group && node.state.fed) node.state.namespaceSeals[id] = seal;
+    for (const { group: its, state: own } of world.nodes) {
+      if (its !== group || !own.fed || own.namespaceSeals[id]?.unsealKey) continue;
+      // The standby loads the keyring from its storage.
+      own.namespaceSeals[id] = { ...seal, keptTerms: undefined };
+    }
   }
 }
 

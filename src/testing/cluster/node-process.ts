@@ -10,6 +10,7 @@ import { ownDisk } from './local-seal-records.ts';
 import { closureOf, reloadNamespaces } from './namespace-seals.ts';
 import { freshState, type NodeState } from './node-state.ts';
 import type { RaftGroup } from './raft-group.ts';
+import { haveDifferentRaftTlsKeys } from './raft-tls.ts';
 import { reloadUnsealKey } from './reload-keys.ts';
 import { canStart, hasOtherSeal, migrateKeys } from './seal-migration.ts';
 import { statusChanged } from './status-changed.ts';
@@ -113,6 +114,7 @@ export class NodeProcess implements FakeNode {
   }
 
   isConnectedTo(other: FakeNode): boolean {
+    if (haveDifferentRaftTlsKeys(this, other)) return false;
     return other.running && other.state.partition === this.state.partition;
   }
 
@@ -150,6 +152,7 @@ export class NodeProcess implements FakeNode {
     state.unsealKey = undefined;
     state.rootKey = undefined;
     state.unknownRotation = undefined;
+    state.raftTlsKey = undefined;
     this.#dropStaleMemory();
     state.rekey = undefined;
     state.namespaceSeals = {};
@@ -219,6 +222,7 @@ export class NodeProcess implements FakeNode {
       appliedAt,
       oldRecords,
       oldMounts: this.state.oldMounts,
+      oldRaftTlsKey: this.state.oldRaftTlsKey,
       missedRotation,
       configured,
       configuredFor,

@@ -1,8 +1,9 @@
-import type { SealConfig } from '../storage/barrier.ts';
+import type { KeyringTerm, SealConfig } from '../storage/barrier.ts';
 import type { FakeFlavor } from '../wire/flavor.ts';
 import type { Json } from '../wire/json.ts';
 import type { GenerateRootAttempt, RekeyAttempt } from './key-ceremony.ts';
 import { type FakeSeal, shamir } from './kms.ts';
+import type { RaftTlsKey } from './raft-tls.ts';
 
 /**
  * The seal of a namespace on one node. The active node opens it with the namespace's own shares, and standbys get the
@@ -13,6 +14,8 @@ export interface NamespaceSeal {
   readonly nonce: string;
   readonly unsealKey: Uint8Array | undefined;
   readonly wasOpen: boolean;
+  /** The keys that this node had loaded before a restore, and still uses. */
+  readonly keptTerms?: readonly KeyringTerm[] | undefined;
   /** From when on standbys get its key. */
   readonly sharedMs?: number;
   /** A namespace without its own seal was sealed anyway: its mounts are gone until they are loaded again. */
@@ -46,6 +49,10 @@ export interface NodeState {
   oldRecords: Readonly<Record<string, Json | undefined>> | undefined;
   /** The mounts on its disk, if it has missed a restore; `undefined` for one that it lacks. */
   oldMounts: Map<string, Json | undefined> | undefined;
+  /** The raft TLS key in memory, while it is unsealed. */
+  raftTlsKey: RaftTlsKey | undefined;
+  /** The raft TLS key on its disk, if it has missed a restore. */
+  oldRaftTlsKey: RaftTlsKey | undefined;
   /** The first rotation of the keyring that its disk lacks. */
   missedRotation: Rotation | undefined;
   /** The first rotation that its disk has and its memory lacks, until it is unsealed again. */
@@ -133,6 +140,8 @@ export function freshState(flavor: FakeFlavor): NodeState {
     restoredOtherSeal: false,
     oldRecords: undefined,
     oldMounts: undefined,
+    raftTlsKey: undefined,
+    oldRaftTlsKey: undefined,
     missedRotation: undefined,
     unknownRotation: undefined,
     parts: [],

@@ -1,6 +1,7 @@
 import type { Storage } from '../storage/storage.ts';
 import { Store } from '../storage/store.ts';
 import { ChangeLog } from './change-log.ts';
+import type { StoredRaftTlsKey } from './raft-tls.ts';
 
 /** One server in the raft configuration. */
 export interface Peer {
@@ -55,6 +56,8 @@ export interface GroupState {
   leaseEndsMs: number | undefined;
   /** Servers that joined as non-voters. The cluster remembers them after they are removed. */
   permanentNonVoters: string[];
+  /** It is in snapshots, but not in the store, whose number of records and writes the seeded IDs depend on. */
+  raftTlsKey: StoredRaftTlsKey | undefined;
   /** A restore that was accepted and not applied yet. */
   restore:
     | {
@@ -78,6 +81,7 @@ export class RaftGroup {
     electionAtMs: undefined,
     leaseEndsMs: undefined,
     permanentNonVoters: [],
+    raftTlsKey: undefined,
     restore: undefined,
   };
 

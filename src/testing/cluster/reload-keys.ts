@@ -8,6 +8,7 @@ import {
   type UnsealKeyCopy,
 } from '../storage/barrier.ts';
 import { ownDisk } from './local-seal-records.ts';
+import { loadRaftTlsKey } from './raft-tls.ts';
 import { endMigration } from './seal-migration.ts';
 import { copiesOfKeys } from './snapshot-entries.ts';
 import type { FakeNode } from './world.ts';
@@ -26,6 +27,8 @@ export function reloadKeys(node: FakeNode, keyring: Keyring | undefined): boolea
     copies?.rootKey ??
     (node.unsealsItself ? state.unsealKey && openRootKey(group.store, state.unsealKey) : undefined);
   if (rootKey === undefined) return false;
+  // To take the root key from the KMS, it seals every barrier, and unseals only that of the root namespace.
+  if (copies?.rootKey === undefined) state.namespaceSeals = {};
   state.rootKey = rootKey;
   state.unknownRotation = undefined;
   if (!node.unsealsItself) state.unsealKey = copies?.unsealKey ?? state.unsealKey;
@@ -37,6 +40,8 @@ export function catchUp(node: FakeNode, active: FakeNode): void {
   const { state } = node;
   noteRestoredKeyring(node, active);
   state.oldRecords = undefined;
+  state.oldRaftTlsKey = undefined;
+  loadRaftTlsKey(node);
   // It loaded its mounts when it was unsealed, and the snapshot from the active node does not reload them.
   if (state.oldMounts) state.staleMemory = new Map([...state.oldMounts, ...(state.staleMemory ?? [])]);
   state.oldMounts = undefined;

@@ -16,6 +16,7 @@ import { kv2Records } from '../storage/kv2-records.ts';
 import { sealRecord } from '../storage/seal-bytes.ts';
 import type { Storage } from '../storage/storage.ts';
 import type { Json } from '../wire/json.ts';
+import { encodeRaftTlsKey, raftTlsRecord } from './raft-tls.ts';
 import { sealRecordNames, writeSealRecords } from './seal-records.ts';
 import { versionHistory } from './version-history.ts';
 import type { World } from './world.ts';
@@ -58,6 +59,8 @@ export function* serverRecords(
     const tenure = json({ term: raft.term, sinceMs: raft.activeSinceMs });
     yield encrypt(root, [`core/leader/${raft.activeId}`, tenure], raft.activeSinceKeyTerm);
   }
+  if (raft?.raftTlsKey)
+    yield encrypt(root, [raftTlsRecord, encodeRaftTlsKey(raft.raftTlsKey)], raft.raftTlsKey.keyringTerm);
   const name = store.get<{ readonly name: string }>('core/cluster/local/info')?.name;
   if (!facts.openbao) yield ['core/cluster/local/name', json({ name, id: '' })];
 

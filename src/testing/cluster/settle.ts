@@ -4,10 +4,13 @@ import { duePeerChange } from './autopilot.ts';
 import { elect, startActive } from './election.ts';
 import { tryRetryJoin } from './join.ts';
 import { absentMembers, leaveBehind } from './local-seal-records.ts';
+import { keepNamespaceKeyrings } from './namespace-keyrings.ts';
 import { shareNamespaceKeys } from './namespace-seals.ts';
 import type { GroupState, RaftGroup } from './raft-group.ts';
+import { keepRaftTlsKey, loadRaftTlsKey } from './raft-tls.ts';
 import { keyringOf, reloadKeys } from './reload-keys.ts';
 import { rewindTimers } from './rewind-timers.ts';
+import { rotateRaftTlsKey } from './rotate-raft-tls.ts';
 import { hasOtherSeal } from './seal-migration.ts';
 import { openSealedEntries, putRestored } from './snapshot-entries.ts';
 import { keepingStandbyMemory } from './stale-standby-cache.ts';
@@ -48,6 +51,7 @@ function tendActiveNodes(world: World): void {
   for (const node of world.nodes) {
     if (!node.isActive) continue;
     node.core.expire();
+    rotateRaftTlsKey(node);
     if (world.nodes.length > 1) shareNamespaceKeys(node);
     if (--groupsLeft === 0) return;
   }
@@ -148,6 +152,8 @@ function applyRestore(world: World, group: RaftGroup): void {
     node => node.group === group && !node.state.sealed && !node.state.oldRecords,
   );
   const absent = absentMembers(world, group);
+  for (const node of absent) keepRaftTlsKey(node);
+  for (const node of members) keepNamespaceKeyrings(node);
   keepingStandbyMemory(group.store, members, absent, () => replaceStorage(world, group, members, restore));
   const { activeId } = group.state;
   if (activeId !== undefined) startActive(world, group, activeId, restore.atMs);
@@ -174,7 +180,8 @@ function replaceStorage(
     if (!reloadKeys(node, keyring)) node.sealNow(restore.atMs);
   }
   const { rootKey } = members.find(node => !node.state.sealed)?.state ?? {};
-  if (rootKey) openSealedEntries(group.store, rootKey);
+  if (rootKey) openSealedEntries(group, rootKey);
+  for (const node of members) if (!node.state.sealed) loadRaftTlsKey(node);
   const active = members.find(node => node.isActive);
   if (active && canLead(active)) upgradeData(active);
   else active?.sealNow(restore.atMs);

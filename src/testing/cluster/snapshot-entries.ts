@@ -4,6 +4,8 @@ import { copyOf, type Keyring, type KeyringTerm, keyCopies, openKeyring } from '
 import { openBytes } from '../storage/seal-bytes.ts';
 import type { Store } from '../storage/store.ts';
 import type { Json } from '../wire/json.ts';
+import type { RaftGroup } from './raft-group.ts';
+import { decodeRaftTlsKey, raftTlsRecord } from './raft-tls.ts';
 import { putSealRecords, sealRecordNames } from './seal-records.ts';
 import { masterKey, serverRecords } from './server-records.ts';
 import type { World } from './world.ts';
@@ -80,7 +82,7 @@ export function copiesOfKeys(
 }
 
 /** Decrypts the entries of a restored snapshot with its root key. */
-export function openSealedEntries(store: Store, rootKey: Uint8Array): void {
+export function openSealedEntries({ state, store }: RaftGroup, rootKey: Uint8Array): void {
   const sealed = store.get<readonly PackedEntry[]>(sealedKey);
   if (sealed === undefined) return;
   const terms = openKeyring(store, rootKey)?.terms ?? [];
@@ -92,6 +94,12 @@ export function openSealedEntries(store: Store, rootKey: Uint8Array): void {
       ? (parseJson(`${Buffer.concat(pieces)}`) as [string, Json][])
       : earlierEntries(sealed, terms);
   for (const [key, value] of entries) store.put(key, value);
+  const tls = sealed.find(([key]) => key === raftTlsRecord);
+  const record = tls && openEntry(tls, terms);
+  if (tls && record)
+    state.raftTlsKey = decodeRaftTlsKey(record, Buffer.from(tls[1], 'base64').readUInt32BE(0));
+  // Snapshots of earlier releases have no raft TLS key, so the cluster keeps its own.
+  else if (state.raftTlsKey) state.raftTlsKey = { ...state.raftTlsKey, keyringTerm: 1 };
 }
 
 /** Earlier releases wrote one record for each entry of the storage. */

@@ -4,6 +4,7 @@ import { refuse } from '../wire/server-error.ts';
 import { finishJoin } from './join.ts';
 import { sameBytes } from './key-ceremony.ts';
 import { ownDisk } from './local-seal-records.ts';
+import { loadRaftTlsKey } from './raft-tls.ts';
 import { kmsKeyOfData } from './seal-migration.ts';
 import { openSealedEntries } from './snapshot-entries.ts';
 import { statusChanged } from './status-changed.ts';
@@ -72,7 +73,8 @@ export function unsealWith(
   state.unsealAtMs = undefined;
   state.heardFromActiveMs = undefined;
   world.onEvent({ atMs, kind: 'unsealed', node: node.id });
-  if (group && state.oldRecords === undefined) openSealedEntries(group.store, rootKey);
+  if (group && state.oldRecords === undefined) openSealedEntries(group, rootKey);
+  loadRaftTlsKey(node);
   node.core.forget();
   statusChanged(world, atMs);
 }

@@ -1,3 +1,4 @@
+import { mountStorage } from '../cluster/namespace-keyrings.ts';
 import type { FakeNode } from '../cluster/world.ts';
 import { type Random, seededRandom } from '../controls/seeded-random.ts';
 import { convertFields } from '../endpoint/convert-fields.ts';
@@ -113,7 +114,7 @@ class EndpointCall implements Call {
     this.params = hit.kind === 'hit' ? hit.params : noParams;
     this.request = request;
     this.mount = mount as Mount;
-    this.storage = core.mounts.storage(this.mount);
+    this.storage = mountStorage(node, core, this.mount);
     this.core = core;
     this.node = node;
     this.#decision = decision;

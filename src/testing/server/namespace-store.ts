@@ -19,7 +19,7 @@ export type Closure = 'open' | 'sealed' | 'unread' | 'unloaded';
 const prefix = 'core/namespaces/';
 
 /** The prefix of everything that a namespace stores. */
-export function namespacePrefix({ id }: Namespace): string {
+export function namespacePrefix({ id }: Pick<Namespace, 'id'>): string {
   return `ns/${id}/`;
 }
 

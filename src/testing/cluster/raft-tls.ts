@@ -1,0 +1,61 @@
+/** The TLS key with which raft peers authenticate each other. It is part of the data, so a restore replaces it. */
+import { parseJson, stringifyJson } from '../../core/json.ts';
+import type { RaftGroup } from './raft-group.ts';
+import type { FakeNode } from './world.ts';
+
+export interface RaftTlsKey {
+  readonly id: string;
+  /** The rotation counter. */
+  readonly term: number;
+}
+
+export interface StoredRaftTlsKey extends RaftTlsKey {
+  /** It is a stored date, so it is not in milliseconds, which `rewindTimers` would shift. */
+  readonly createdSeconds: number;
+  /** The term of the keyring that encrypts the record. Its bytes stay the same until the next rotation. */
+  readonly keyringTerm: number;
+}
+
+export const raftTlsRecord = 'core/raft/tls';
+
+export const raftTlsPeriodSeconds = 86_400;
+
+/** The ID is derived, because drawing one would shift the seeded IDs. */
+export function newRaftTlsKey(group: RaftGroup, key: Omit<StoredRaftTlsKey, 'id'>): StoredRaftTlsKey {
+  return { ...key, id: `raft-${group.cluster().id}-${group.index()}-${key.createdSeconds}` };
+}
+
+/** A node that is unsealed loads the key from its disk. A running one does so only if the counter has changed. */
+export function loadRaftTlsKey({ group, state }: FakeNode): void {
+  const stored = state.oldRaftTlsKey ?? group?.state.raftTlsKey;
+  if (stored && stored.term !== state.raftTlsKey?.term)
+    state.raftTlsKey = { id: stored.id, term: stored.term };
+}
+
+/** Call it before a restore for each member that misses it. Its disk keeps the present key. */
+export function keepRaftTlsKey({ group, state }: FakeNode): void {
+  const stored = group?.state.raftTlsKey;
+  if (stored) state.oldRaftTlsKey ??= { id: stored.id, term: stored.term };
+}
+
+/** Real servers reject each other with "tls: unrecognized name" then. A sealed node has no key. */
+export function haveDifferentRaftTlsKeys({ state: one }: FakeNode, { state: other }: FakeNode): boolean {
+  return (
+    one.raftTlsKey !== undefined &&
+    other.raftTlsKey !== undefined &&
+    one.raftTlsKey.id !== other.raftTlsKey.id
+  );
+}
+
+export function encodeRaftTlsKey({ id, term, createdSeconds }: StoredRaftTlsKey): Uint8Array {
+  const keys = [{ id, created_time: new Date(createdSeconds * 1000).toISOString() }];
+  return Buffer.from(stringifyJson({ keys, term, active_key_id: id }));
+}
+
+export function decodeRaftTlsKey(record: Uint8Array, keyringTerm: number): StoredRaftTlsKey {
+  const { keys, term } = parseJson(Buffer.from(record).toString()) as {
+    readonly keys: readonly [{ readonly id: string; readonly created_time: string }];
+    readonly term: number;
+  };
+  return { id: keys[0].id, term, createdSeconds: Date.parse(keys[0].created_time) / 1000, keyringTerm };
+}
