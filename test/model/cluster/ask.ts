@@ -6,6 +6,7 @@ interface Answer {
   readonly status: number;
   readonly errors?: readonly string[];
   readonly sealed?: boolean;
+  readonly initialized?: boolean;
   readonly t?: number;
   readonly n?: number;
   readonly version?: string;
@@ -18,6 +19,8 @@ interface Answer {
   readonly data?: {
     readonly value?: string;
     readonly term?: number;
+    readonly sealed?: boolean;
+    readonly key_shares?: readonly string[];
     readonly config?: { readonly servers: readonly { readonly node_id: string }[] };
   };
 }
@@ -48,8 +51,9 @@ export async function until<Found>(
   { site }: Beginning,
   what: string | (() => string),
   find: () => Promise<Found | false | undefined>,
+  timeoutMs = 120_000,
 ): Promise<Found> {
-  for (const endMs = site.clock.nowMs() + 120_000; site.clock.nowMs() < endMs; await site.pass(250)) {
+  for (const endMs = site.clock.nowMs() + timeoutMs; site.clock.nowMs() < endMs; await site.pass(250)) {
     const found = await find();
     if (found) return found;
   }

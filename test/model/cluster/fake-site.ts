@@ -1,8 +1,12 @@
 import type { Clock } from '../../../src/core/clock.ts';
 import { kmsKey } from '../../../src/testing/cluster/kms.ts';
+import { electable } from '../../../src/testing/cluster/quorum.ts';
+import { raftTlsPeriodSeconds } from '../../../src/testing/cluster/raft-tls.ts';
+import { settle } from '../../../src/testing/cluster/settle.ts';
+import type { FakeNode } from '../../../src/testing/cluster/world.ts';
 import { createFakeCluster } from '../../../src/testing/index.ts';
 import { type FakeFlavor, factsOf } from '../../../src/testing/wire/flavor.ts';
-import { machines, type Site } from './site.ts';
+import { machineOf, machines, type Site } from './site.ts';
 
 const flavors = ['openbao-2.7', 'vault-1.21', 'openbao-2.6', 'vault-2.0', 'openbao-2.7'] as const;
 /** Short waits mean few polls. A node that is mute during a restore would cost real time. */
@@ -50,13 +54,26 @@ export async function fakeSite(
   };
   const pass = (ms: number): Promise<void> => new Promise(resolve => clock.schedule(ms, resolve));
   const isVault = flavor.startsWith('vault');
-  const releases = { first: flavor, newest: isVault ? 'vault-2.0' : 'openbao-2.7' } as const;
-  let installed = flavor;
+  const releases = {
+    first: flavor,
+    newest: isVault ? 'vault-2.0' : 'openbao-2.7',
+    previous: isVault ? 'vault-1.21' : 'openbao-2.6',
+  } as const;
+  const installed = new Map(machines.map(machine => [machine, flavor]));
+  const address = (id: string): string => fake.node(machineOf(id)).url;
+  // The public API of the fake can neither give a machine another node ID nor age a key.
+  const world = fake['world'];
+  const nodeOf = (id: string): FakeNode =>
+    world.nodes.find(node => node.id === id) ?? world.addNode(id, address(id));
   let closedPort: string | undefined;
   return {
-    versions: { first: factsOf(flavor).version, newest: factsOf(releases.newest).version },
-    install(release) {
-      installed = releases[release];
+    versions: {
+      first: factsOf(flavor).version,
+      newest: factsOf(releases.newest).version,
+      previous: factsOf(releases.previous).version,
+    },
+    install(release, ids = machines) {
+      for (const id of ids) installed.set(machineOf(id), releases[release]);
     },
     isOpenBao: !isVault,
     clock,
@@ -67,9 +84,16 @@ export async function fakeSite(
       return await fake.transport(request);
     },
     keyService: { type: 'static', key: kmsKey({ type: 'transit' }) as Uint8Array },
-    address: id => fake.node(id).url,
-    start: async (id, type, previous) =>
-      fake.restart(id, { flavor: installed, seal: { type }, previousSeal: previous && { type: previous } }),
+    address,
+    async start(id, type, previous) {
+      const node = nodeOf(id);
+      if (world.nodeAt(node.url) !== node) world.moveTo(node, node.url);
+      fake.restart(id, {
+        flavor: installed.get(machineOf(id)),
+        seal: { type },
+        previousSeal: previous && { type: previous },
+      });
+    },
     stop: async id => fake.kill(id),
     async terminate(id) {
       // The leader of Vault closes its port, seals itself, and responds on open connections for most of a second.
@@ -83,6 +107,8 @@ export async function fakeSite(
       // No real process is back at once, so whoever polls the node sees it down.
       await pass(500);
     },
+    pause: id => fake.pause(id),
+    resume: id => fake.resume(id),
     async wipe(id) {
       fake.wipe(id);
       fake.kill(id);
@@ -92,6 +118,23 @@ export async function fakeSite(
       const mark = fake.mark();
       await check();
       fake.reset(mark);
+    },
+    shortcuts: {
+      elect(id) {
+        const node = nodeOf(id);
+        settle(world);
+        if (node.group === undefined || !electable(world, node.group).includes(node)) return false;
+        fake.elect(id);
+        return true;
+      },
+      rotateRaftTlsKey(leader) {
+        const state = nodeOf(leader).group?.state;
+        const key = state?.raftTlsKey;
+        if (key === undefined || state === undefined) throw new Error(`${leader} has no raft TLS key`);
+        state.raftTlsKey = { ...key, createdSeconds: key.createdSeconds - raftTlsPeriodSeconds };
+        settle(world);
+        if (state.raftTlsKey.id === key.id) throw new Error(`${leader} did not rotate the raft TLS key`);
+      },
     },
     async close() {},
   };

@@ -11,8 +11,11 @@ import { allSteps, live } from './play.ts';
 import { today } from './product.ts';
 import { machines, type Site } from './site.ts';
 
+/** How often each step is drawn, by its name. */
+type Weights = Readonly<Record<string, number>>;
+
 /** Steps that need months to pass, or that send nothing to a server, are left out. */
-const weights: Readonly<Record<string, number>> = {
+const basicWeights: Weights = {
   'SIGTERM under keepUnsealed': 5,
   restore: 5,
   'undo a restore': 6,
@@ -26,6 +29,16 @@ const weights: Readonly<Record<string, number>> = {
   'start a node': 2,
   'replace a node': 1,
   'migrate the seal': 1,
+};
+
+/** These take real servers up to minutes each, so the history that CI plays has none of them. */
+const slowWeights: Weights = {
+  'restore into another cluster': 3,
+  'restore while a node is down': 2,
+  'restore across a raft TLS rotation': 2,
+  'restore a namespace with its own seal': 3,
+  'a node returns empty': 3,
+  'a node of the previous version joins': 2,
 };
 
 /** What a step came to, without what differs between any two runs. */
@@ -46,12 +59,17 @@ export interface Outcome {
 export interface History {
   readonly seed: number;
   readonly length: number;
+  /** Leaves out the slow steps, and checks the sixth invariant only at the end. */
+  readonly isQuick?: boolean;
 }
 
 /** The history that CI plays on real servers. histories.test.ts checks that it still has every kind of step. */
-export const everyKind: History = { seed: 24, length: 15 };
+export const everyKind: History = { seed: 24, length: 15, isQuick: true };
 
-export async function playHistory(site: Site, { seed, length }: History): Promise<readonly Outcome[]> {
+export async function playHistory(
+  site: Site,
+  { seed, length, isQuick }: History,
+): Promise<readonly Outcome[]> {
   const birth: Birth = {
     seed,
     seal: seed % 5 === 0 ? 'transit' : 'shamir',
@@ -59,7 +77,9 @@ export async function playHistory(site: Site, { seed, length }: History): Promis
     adminExpires: false,
     shelf: 'memory',
     killsScripts: false,
+    nextDay: isQuick ? 'at the end' : 'after each procedure',
   };
+  const weights = isQuick ? basicWeights : { ...basicWeights, ...slowWeights };
   const steps = allSteps.map(({ name, arbitrary }) => ({ arbitrary, weight: weights[name] ?? 0 }));
   const commands = fc.sample(fc.oneof(...steps), { seed, numRuns: 10 * length, unbiased: true });
   const outcomes: Outcome[] = [];

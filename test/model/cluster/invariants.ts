@@ -6,53 +6,41 @@
  * 3. Somebody can administer the cluster, or the operator was told beforehand when that ends.
  * 4. Reported success is true. No advice destroys what could have been saved. Steps check their own reports too.
  * 5. Through every node, an ordinary token reads the expected secrets, and is denied what its policy denies.
+ * 6. Every node can restart in turn, and every voter can lead. Each time, every node applies a new write, and serves the
+ *    expected secrets, including those that were written after the step.
  */
 import { verifySnapshot } from '../../../src/raft/archive/index.ts';
 import { combine, parseShare } from '../../../src/shamir/index.ts';
 import { ask, askLeader, caughtUp, leader, typeShares, until } from './ask.ts';
 import { type Backup, invariant, type Model, running, voidSets } from './model.ts';
+import { unsealNamespace } from './namespace.ts';
+import { checkNextDay } from './next-day.ts';
 import { bringBack, createToken, logIn, restart, unseal } from './operator.ts';
+import { expectedSecrets, expectReads } from './reads.ts';
 
-export async function checkInvariants(model: Model): Promise<void> {
+export async function checkInvariants(model: Model, isAfterProcedure: boolean): Promise<void> {
   await logIn(model);
+  // Restarts can seal a namespace, which is no surprise. A restore checks by itself that it has not done so silently.
+  await unsealNamespace(model);
   await checkReads(model);
-  const { aside } = model.site;
-  const afterRestart = async (): Promise<void> => {
-    await checkShares(model);
+  const { site, birth, stepsLeft } = model;
+  // A restart hides what a process holds in memory. Where it cannot be undone, it follows only some steps.
+  const everyStep = site.aside !== undefined;
+  const check = async (): Promise<void> => {
+    if (everyStep || (birth.nextDay === 'at the end' ? stepsLeft === 0 : isAfterProcedure))
+      await checkNextDay(model);
+    if (everyStep || stepsLeft % 5 === 0) await checkShares(model);
     await checkBeliefs(model);
   };
-  // A restart hides what a process holds in memory. Where it cannot be undone, it follows only every fifth step and the last.
-  if (aside) await aside(afterRestart);
-  else await (model.stepsLeft % 5 === 0 ? afterRestart() : checkBeliefs(model));
+  await (site.aside ? site.aside(check) : check());
   await checkBackups(model);
 }
 
-/** A standby applies a write a moment after the leader, so each node is polled. Stale memory never heals by itself. */
 async function checkReads(model: Model): Promise<void> {
-  const reader = { site: model.site, token: await createToken(model, 'ordinary', '1h') };
-  const expected = new Map<string, string | number>([
-    ['secret/app', model.secret],
-    ['sys/mounts', 403],
-  ]);
+  const expected = new Map([...expectedSecrets(model), ['sys/mounts', 403]]);
   for (let team = 1; team <= model.teams; team++)
-    expected.set(`team-${team}/app`, team === model.team ? `of team ${team}` : 403);
-  for (const id of running(model)) {
-    let wrong: string[] = [];
-    await until(
-      model,
-      () => `invariant 5: through ${id}, ${wrong.join('; ')}`,
-      async () => {
-        wrong = [];
-        for (const [path, wanted] of expected) {
-          const { status, data } = await ask(reader, id, path);
-          const found = data?.value ?? status;
-          if (found !== wanted)
-            wrong.push(`${path} gives ${JSON.stringify(found)} instead of ${JSON.stringify(wanted)}`);
-        }
-        return wrong.length === 0;
-      },
-    );
-  }
+    if (team !== model.team) expected.set(`team-${team}/app`, 403);
+  await expectReads(model, await createToken(model, 'ordinary', '1h'), expected, 'invariant 5:');
 }
 
 async function checkShares(model: Model): Promise<void> {
@@ -62,6 +50,7 @@ async function checkShares(model: Model): Promise<void> {
     await (seal === 'shamir' ? tryAllSets(model, id) : unseal(model, id, model.valid));
   if (seal !== 'shamir') await tryAllSets(model, await sealLeader(model));
   await caughtUp(model, running(model));
+  await unsealNamespace(model);
   if (stopped === undefined) return;
   await bringBack(model, stopped);
   if (seal === 'shamir') {

@@ -35,6 +35,7 @@ export interface Backup {
   readonly admin: Login | undefined;
   readonly secret: string;
   readonly team: number;
+  readonly namespaceShare: string | undefined;
   readonly version: string | undefined;
   /** The term of the keyring. */
   readonly term: number;
@@ -51,6 +52,8 @@ export interface Birth {
   readonly shelf: BackupStorageKind;
   /** Whether scripts are killed where a step says so. */
   readonly killsScripts: boolean;
+  /** When the sixth invariant is checked on a site that cannot undo a check. */
+  readonly nextDay: 'after each procedure' | 'at the end';
 }
 
 /** A cluster before its keys exist. */
@@ -94,6 +97,8 @@ export interface Model extends Beginning {
   team: number;
   /** How many teams there have ever been. */
   teams: number;
+  /** The key share of the namespace with its own seal, if the cluster has one. */
+  namespaceShare: string | undefined;
   /** An administrator's token that is in every backup, and so outlives a restore until it expires. */
   lastingToken: string | undefined;
   stepsLeft: number;
@@ -111,6 +116,6 @@ export function voidSets({ sets, valid }: Model): readonly ShareSet[] {
   return sets.filter(set => set !== valid);
 }
 
-export function invariant(number: 1 | 2 | 3 | 4 | 5, holds: boolean, otherwise: string): asserts holds {
+export function invariant(number: 1 | 2 | 3 | 4 | 5 | 6, holds: boolean, otherwise: string): asserts holds {
   if (!holds) throw new Error(`invariant ${number}: ${otherwise}`);
 }

@@ -2,6 +2,7 @@
 import type { VaultClient } from '../../../src/client.ts';
 import { ask, askLeader, caughtUp, lacksKey, until } from './ask.ts';
 import { invariant, type Model, running, type ShareSet } from './model.ts';
+import { namespaceMount } from './namespace.ts';
 import { reportOf, runScript } from './script.ts';
 
 /** Returns whether a node that was just started is unsealed by its key service, or by these shares. */
@@ -29,6 +30,13 @@ export async function restartAndUnseal(model: Model, ids: readonly string[]): Pr
     invariant(1, await unseal(model, id, model.valid), 'the valid shares do not open a node');
 }
 
+/** The stopped member runs again, or is no member any more. */
+export function forgetStopped(model: Model): void {
+  model.stopped = undefined;
+  model.neededByStopped = [];
+  model.stoppedNeedsRestart = false;
+}
+
 /** Starts a member that was away, with the earlier shares if it was said to need them. */
 export async function bringBack(model: Model, id: string): Promise<void> {
   await restart(model, [id]);
@@ -50,9 +58,7 @@ export async function bringBack(model: Model, id: string): Promise<void> {
 export async function startStopped(model: Model): Promise<void> {
   if (model.stopped === undefined) return;
   await bringBack(model, model.stopped);
-  model.stopped = undefined;
-  model.neededByStopped = [];
-  model.stoppedNeedsRestart = false;
+  forgetStopped(model);
   await caughtUp(model, running(model));
 }
 
@@ -92,7 +98,7 @@ export async function renewAdmin(model: Model, vault: VaultClient): Promise<void
 /** Mounts an engine for a new team, and moves the ordinary policy there. A standby caches both mounts and policies. */
 export async function changeTeam(model: Model): Promise<void> {
   const team = ++model.teams;
-  const policy = ['secret/app', `team-${team}/app`]
+  const policy = ['secret/*', `team-${team}/app`, `${namespaceMount}/*`]
     .map(path => `path "${path}" { capabilities = ["read"] }`)
     .join('\n');
   const writes = {

@@ -18,8 +18,10 @@ import { type Command, type Step, seldom } from './step.ts';
 import { backUp, backupSteps } from './steps/backups.ts';
 import { bootstrapSteps, firstBootstrap } from './steps/bootstrap.ts';
 import { keySteps } from './steps/keys.ts';
+import { newcomerSteps } from './steps/newcomers.ts';
 import { nodeSteps } from './steps/nodes.ts';
 import { recoverySteps } from './steps/recovery.ts';
+import { restoreSteps } from './steps/restores.ts';
 import { rollbackSteps } from './steps/rollback.ts';
 import { timeSteps } from './steps/time.ts';
 import { upgradeSteps } from './steps/upgrade.ts';
@@ -28,11 +30,13 @@ export const allSteps: readonly Step[] = [
   ...bootstrapSteps,
   ...keySteps,
   ...backupSteps,
+  ...restoreSteps,
   ...recoverySteps,
   ...nodeSteps,
   ...timeSteps,
   ...upgradeSteps,
   ...rollbackSteps,
+  ...newcomerSteps,
 ];
 
 export interface PlayOptions extends Pick<fc.Parameters, 'seed' | 'numRuns' | 'endOnFailure'> {
@@ -52,6 +56,7 @@ const births: fc.Arbitrary<Birth> = fc.record({
   adminExpires: seldom,
   shelf: fc.nat(5).map(sixth => (sixth < 4 ? 'memory' : sixth < 5 ? 'bucket' : 'locked bucket')),
   killsScripts: fc.constant(true),
+  nextDay: fc.constant('after each procedure'),
 });
 
 /** Returns how often each step and situation was met. Throws with the shortest history that breaks an invariant. */
@@ -126,6 +131,7 @@ async function begin(beginning: Beginning, kill: Kill | undefined, stepsLeft: nu
     secret: '',
     team: 0,
     teams: 0,
+    namespaceShare: undefined,
     lastingToken: undefined,
     stepsLeft,
   });

@@ -14,6 +14,8 @@ export interface Step {
 interface Description<Choices> {
   /** How often it is drawn, compared with others. Default 1. */
   readonly weight?: number;
+  /** Whether it restores, joins, upgrades or migrates. On real servers, only such a step gets the sixth invariant. */
+  readonly isProcedure?: boolean;
   readonly choices: { readonly [Name in keyof Choices]: fc.Arbitrary<Choices[Name]> };
   readonly when?: (model: Readonly<Model>) => boolean;
   readonly run: (model: Model, choices: Choices) => Promise<void>;
@@ -22,7 +24,7 @@ interface Description<Choices> {
 /** One thing that can happen in a history. The invariants are checked after it. */
 export function step<Choices>(
   name: string,
-  { weight = 1, choices, when = () => true, run }: Description<Choices>,
+  { weight = 1, isProcedure = false, choices, when = () => true, run }: Description<Choices>,
 ): Step {
   const arbitrary = fc.record<Choices>(choices).map(
     (chosen): Command => ({
@@ -32,7 +34,7 @@ export function step<Choices>(
         model.heard = [];
         model.met(name);
         await run(model, chosen as Choices);
-        await checkInvariants(model);
+        await checkInvariants(model, isProcedure);
       },
       toString: () => `\n${name} ${JSON.stringify(chosen)}`,
     }),

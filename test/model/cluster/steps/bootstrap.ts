@@ -1,3 +1,4 @@
+import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { firstScheme, keyStoreAt, readSet } from '../custody.ts';
 import { type Beginning, invariant, type ShareSet, wasTold } from '../model.ts';
@@ -54,9 +55,9 @@ async function bootstrap(
 }
 
 /** Makes the cluster. If the keys were lost with a killed script, it starts over as the error advises. */
-export async function firstBootstrap(model: Beginning, kill: Kill | undefined): Promise<ShareSet> {
+export async function firstBootstrap(model: Beginning, kill?: Kill): Promise<ShareSet> {
   const { site, members } = model;
-  const place = { path: join(model.folder, 'first'), scheme: firstScheme };
+  const place = { path: join(mkdtempSync(join(model.folder, 'init-')), 'keys'), scheme: firstScheme };
   await Promise.all(members.map(id => site.start(id, model.seal)));
   const ending = await bootstrap(model, place, kill);
   if (kill && 'code' in ending && wasTold(model, /data directory/)) {
@@ -66,7 +67,7 @@ export async function firstBootstrap(model: Beginning, kill: Kill | undefined): 
       'an error gives up a cluster whose keys are stored',
     );
     await Promise.all(members.map(site.wipe));
-    return await firstBootstrap(model, undefined);
+    return await firstBootstrap(model);
   }
   reportOf(ending);
   return readSet(model, place);

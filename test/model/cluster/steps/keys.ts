@@ -121,6 +121,7 @@ export const keySteps: readonly Step[] = [
   }),
 
   step('migrate the seal', {
+    isProcedure: true,
     choices: { kill: kills(250) },
     async run(model, { kill }) {
       await startStopped(model);

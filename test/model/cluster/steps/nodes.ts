@@ -2,12 +2,19 @@ import fc from 'fast-check';
 import type { Transport } from '../../../../src/http/transport.ts';
 import { ask, caughtUp, leader, typeShares, until } from '../ask.ts';
 import { invariant, type Model, running, wasTold } from '../model.ts';
-import { restartAndUnseal, startStopped } from '../operator.ts';
+import { forgetStopped, restartAndUnseal, startStopped } from '../operator.ts';
 import { connect, type Kill, kills, reportOf, runToEnd, type Script } from '../script.ts';
-import { machines } from '../site.ts';
+import { machineOf, machines } from '../site.ts';
 import { anyOne, pick, type Step, step } from '../step.ts';
 
-const spare = ({ members }: Model): string => machines.find(id => !members.includes(id)) as string;
+export function spare({ members }: Model): string {
+  return machines.find(machine => !members.map(machineOf).includes(machine)) as string;
+}
+
+export async function stopMember(model: Model, which: number): Promise<void> {
+  model.stopped = pick(model.members, which);
+  await model.site.stop(model.stopped);
+}
 
 export function sharesToJoin({ seal, valid }: Model): { readonly shares?: readonly string[] } {
   return seal === 'shamir' ? { shares: valid.shares } : {};
@@ -43,8 +50,7 @@ export async function changeMembers(
   if (leaves === undefined) return;
   await model.site.wipe(leaves);
   model.members = model.members.filter(id => id !== leaves);
-  if (model.stopped === leaves)
-    Object.assign(model, { stopped: undefined, neededByStopped: [], stoppedNeedsRestart: false });
+  if (model.stopped === leaves) forgetStopped(model);
 }
 
 /** "Standbys after a restore" of docs/recovery.md says so. `nextSteps` says so only if the mounts differ, not the policies. */
@@ -99,15 +105,13 @@ export const nodeSteps: readonly Step[] = [
     weight: 2,
     choices: { which: anyOne },
     when: model => model.stopped === undefined,
-    async run(model, { which }) {
-      model.stopped = pick(model.members, which);
-      await model.site.stop(model.stopped);
-    },
+    run: (model, { which }) => stopMember(model, which),
   }),
 
   step('start a node', { choices: {}, when: model => model.stopped !== undefined, run: startStopped }),
 
   step('add a node', {
+    isProcedure: true,
     choices: { kill: kills(50) },
     when: model => model.members.length === 3,
     async run(model, { kill }) {
@@ -132,6 +136,7 @@ export const nodeSteps: readonly Step[] = [
   }),
 
   step('replace a node', {
+    isProcedure: true,
     choices: { which: anyOne, kill: kills(80) },
     when: model => model.members.length === 3,
     async run(model, { which, kill }) {

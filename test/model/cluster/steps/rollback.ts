@@ -129,6 +129,7 @@ async function checkOldVersion(model: Model): Promise<void> {
 
 export const rollbackSteps: readonly Step[] = [
   step('failed upgrade', {
+    isProcedure: true,
     choices: { at: fc.constantFrom('last standby', 'leader') },
     when: model => hasTwoVersions(model) && model.release === 'first',
     async run(model, { at }) {
@@ -141,6 +142,7 @@ export const rollbackSteps: readonly Step[] = [
   }),
 
   step('roll back an upgrade', {
+    isProcedure: true,
     choices: {},
     when: model => hasTwoVersions(model) && model.release === 'newest' && lastOldBackup(model) !== undefined,
     async run(model) {

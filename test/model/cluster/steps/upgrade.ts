@@ -54,5 +54,9 @@ async function upgrade(model: Model, kill: Kill | undefined): Promise<void> {
 }
 
 export const upgradeSteps: readonly Step[] = [
-  step('upgrade', { choices: { kill: kills(200) }, run: (model, { kill }) => upgrade(model, kill) }),
+  step('upgrade', {
+    isProcedure: true,
+    choices: { kill: kills(200) },
+    run: (model, { kill }) => upgrade(model, kill),
+  }),
 ];

@@ -1,0 +1,43 @@
+import { ask, until } from './ask.ts';
+import { type Model, running } from './model.ts';
+import { namespaceMount, namespaceSecret } from './namespace.ts';
+
+/** The value of each path, or the status that denies it. */
+export type Expected = ReadonlyMap<string, string | number>;
+
+/** The secrets that an ordinary token may read. */
+export function expectedSecrets({ secret, team, namespaceShare }: Model): Expected {
+  const expected = new Map([
+    ['secret/app', secret],
+    [`team-${team}/app`, `of team ${team}`],
+  ]);
+  if (namespaceShare !== undefined) expected.set(`${namespaceMount}/app`, namespaceSecret);
+  return expected;
+}
+
+/** A standby applies a write a moment after the leader, so each node is polled. Stale memory never heals by itself. */
+export async function expectReads(
+  model: Model,
+  token: string,
+  expected: Expected,
+  what: string,
+): Promise<void> {
+  for (const id of running(model)) {
+    let wrong: string[] = [];
+    await until(
+      model,
+      () => `${what} through ${id}, ${wrong.join('; ')}`,
+      async () => {
+        wrong = [];
+        for (const [path, wanted] of expected) {
+          const { status, data, errors } = await ask({ site: model.site, token }, id, path);
+          const found = data?.value ?? status;
+          const cause = status === 500 ? ` (${String(errors).replaceAll(/\s+/g, ' ').trim()})` : '';
+          if (found !== wanted)
+            wrong.push(`${path} gives ${JSON.stringify(found)} instead of ${JSON.stringify(wanted)}${cause}`);
+        }
+        return wrong.length === 0;
+      },
+    );
+  }
+}

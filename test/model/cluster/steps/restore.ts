@@ -1,0 +1,142 @@
+/** How the operator restores a backup, and follows the report. */
+import type { RestoreReport } from '../../../../src/lifecycle/index.ts';
+import { ask, askLeader, caughtUp, keyringTerm } from '../ask.ts';
+import { noteGeneration, replaceValid } from '../custody.ts';
+import { type Backup, invariant, type Model, running, wasTold } from '../model.ts';
+import { isNamespaceSealed, sealNamespace, unsealNamespace } from '../namespace.ts';
+import { logIn, restartAndUnseal, startStopped, unseal, writeSecret } from '../operator.ts';
+import { type Kill, reportOf, runScript } from '../script.ts';
+import { noteRestored } from './backups.ts';
+import { rebuild } from './newcomers.ts';
+
+export interface Restore {
+  readonly force?: boolean;
+  /** Whether the script gets the shares, with which it reloads the standbys of OpenBao itself. */
+  readonly withShares?: boolean;
+  readonly kill?: Kill | undefined;
+}
+
+export async function restoreBackup(model: Model, backup: Backup, how: Restore = {}): Promise<void> {
+  const { first, newest } = model.site.versions;
+  if (first !== newest && backup.version === newest && model.release === 'first') {
+    model.met('restore rejects a newer version');
+    const ending = await runRestore(model, backup, { force: true });
+    return invariant(
+      4,
+      'code' in ending && wasTold(model, /"allowVersionMismatch"/),
+      'an old version gets the data of a newer one',
+    );
+  }
+  model.met(model.lineage.includes(backup.name) ? 'restore backwards' : 'restore forwards');
+  if (backup.term !== (await keyringTerm(model))) model.met('restore across a rotation');
+  if (backup.set !== model.valid) model.met('restore across a rekey');
+  if (backup.seal !== model.seal) {
+    model.met('restore across a migration');
+    await startStopped(model);
+  }
+  await writeSecret(model, 'before the restore');
+  if (how.withShares) {
+    model.token = model.lastingToken;
+    if ((await askLeader(model, 'auth/token/lookup-self')).status !== 200) await logIn(model);
+  }
+  await restore(model, backup, how);
+}
+
+function runRestore(model: Model, { name }: Backup, { force = false, withShares, kill }: Restore) {
+  const options = { force, shares: withShares ? model.valid.shares : undefined };
+  return runScript(
+    model,
+    ({ vault, store }) => model.product.restoreSnapshot(vault, () => store.read(name), options),
+    // The shares are rehearsed first, and a restore cannot take over the rekey that a killed rehearsal leaves open.
+    withShares ? undefined : kill,
+  );
+}
+
+async function restore(model: Model, backup: Backup, how: Restore): Promise<void> {
+  const { force = false } = how;
+  const ending = await runRestore(model, backup, how);
+  if ('killed' in ending || ('code' in ending && wasTold(model, /run this again/))) {
+    model.met('killed' in ending ? 'killed restore' : 'unsteady cluster');
+    return await afterInterruption(model, backup, force);
+  }
+  if ('code' in ending && !force && wasTold(model, /"force"/)) {
+    if (wasTold(model, /seal that namespace/)) await sealNamespace(model);
+    return await restore(model, backup, { ...how, force: true });
+  }
+  const report = reportOf(ending);
+  noteReport(model, backup, report);
+  await followReport(model, report);
+}
+
+function noteReport(model: Model, backup: Backup, { shares, nodes, leader }: RestoreReport): void {
+  noteRestored(model, backup);
+  noteGeneration(model.valid, shares?.previousMark);
+  if (wasTold(model, /shares (of the snapshot's time|that the snapshot's cluster had)/))
+    replaceValid(model, backup.set);
+  noteGeneration(model.valid, shares?.mark);
+  if (wasTold(model, new RegExp(`configure the seal "${backup.seal}"`))) model.seal = backup.seal;
+  if (model.stopped && wasTold(model, new RegExp(`${model.site.address(model.stopped)} .*restart it`)))
+    model.stoppedNeedsRestart = true;
+  const having = (wanted: string): string[] =>
+    nodes.filter(({ state }) => state === wanted).map(({ address }) => address);
+  // A leader that loses an election in the middle of a restore seals itself, although the others have the snapshot.
+  if (having('sealed').includes(leader) && having('applied').length > 0) model.met('unsteady cluster');
+  else if (shares?.valid === 'same' && having('sealed').length > 0) model.met('restore seals the nodes');
+}
+
+/** The advice to replace whichever node stays behind is not followed, because it would hide that a node was locked out. */
+async function followReport(model: Model, report: RestoreReport): Promise<void> {
+  const says = (words: RegExp): boolean => report.nextSteps.some(step => words.test(step));
+  const saysOf = (id: string, words: string): boolean =>
+    says(new RegExp(`^${model.site.address(id)} .*${words}`));
+  if (says(/^seal every namespace/) && report.nodes.some(({ state }) => state === 'applied')) {
+    await logIn(model);
+    await sealNamespace(model);
+  }
+  const onlyUnseal = says(/^unseal .* with the same key shares/);
+  if (onlyUnseal) {
+    for (const id of running(model))
+      invariant(1, await unseal(model, id, model.valid), 'the same shares do not unseal a node');
+    for (const id of running(model).filter(one => saysOf(one, 'restart it'))) {
+      await caughtUp(model, [id]);
+      await restartAndUnseal(model, [id]);
+    }
+  }
+  if (says(/restart every node/)) {
+    model.met('restart of every node');
+    const isLeader = (id: string): number => Number(model.site.address(id) === report.leader);
+    const ids = [...running(model)].sort((one, other) => isLeader(one) - isLeader(other));
+    if (says(/stop (all|every) node/)) await restartAndUnseal(model, ids);
+    else for (const id of ids) await restartAndUnseal(model, [id]);
+  } else if (!onlyUnseal) {
+    const named = report.nodes
+      .filter(({ state, stale }) => state === 'sealed' || stale)
+      .map(node => node.address);
+    for (const id of running(model))
+      if (named.includes(model.site.address(id))) await restartAndUnseal(model, [id]);
+  }
+  await logIn(model);
+  if (model.stopped !== undefined && saysOf(model.stopped, 'empty data directory')) {
+    model.met('absent node replaced');
+    await rebuild(model, model.stopped);
+  }
+  if (says(/unseal .*namespace/)) await unsealNamespace(model);
+  invariant(4, !(await isNamespaceSealed(model)), 'a restore leaves a namespace sealed, and nobody said so');
+}
+
+/** Nothing was reported, so this is "A restore was interrupted" of docs/recovery.md. */
+async function afterInterruption(model: Model, backup: Backup, force: boolean): Promise<void> {
+  await model.site.pass(10_000);
+  const statuses = await Promise.all(running(model).map(id => ask(model, id, 'sys/seal-status')));
+  const hasOldData = async (): Promise<boolean> =>
+    (await askLeader(model, 'secret/app')).data?.value === model.secret;
+  const serves = statuses.every(({ sealed }) => sealed === false);
+  if (serves && (await hasOldData())) return await restore(model, backup, { force });
+  model.valid = backup.set;
+  model.seal = backup.seal;
+  await restartAndUnseal(model, running(model));
+  if (await hasOldData()) return await restore(model, backup, { force });
+  noteRestored(model, backup);
+  await logIn(model);
+  if (model.stopped !== undefined) await rebuild(model, model.stopped);
+}
