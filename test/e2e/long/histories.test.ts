@@ -1,12 +1,13 @@
 import { it } from 'vitest';
 import { compareHistory, previousVersion } from '../../model/cluster/compare-history.ts';
+import { nightlySeeds } from '../../model/cluster/history.ts';
 import { describeOnServer, describeOnServers } from '../../servers/vitest/index.ts';
 
 /** A history that begins on the previous version of a product is upgraded, and rolled back. */
 describeOnServers('histories of 15 steps', ({ id }) => {
   const beginnings = [
-    [previousVersion[id], [1, 4, 6, 19, 24, 69]],
-    [id, [9, 29, 35, 68]],
+    [previousVersion[id], nightlySeeds.previous],
+    [id, nightlySeeds.newest],
   ] as const;
   for (const [from, seeds] of beginnings) {
     if (from === undefined) continue;

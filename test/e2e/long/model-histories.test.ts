@@ -12,7 +12,7 @@ describeOnServers('the histories of the fake, shorter', flavor => {
   afterAll(() => kms?.stop());
 
   it.concurrent.for([1, 2, 3, 4, 5, 6, 7, 8, 9, 10])(
-    'history %i keeps the five invariants',
+    'history %i keeps the six invariants',
     { timeout: 1_800_000, retry: 0 },
     async (seed, { expect }) => {
       const met = await playHistories({

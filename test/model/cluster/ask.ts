@@ -21,7 +21,7 @@ interface Answer {
     readonly term?: number;
     readonly sealed?: boolean;
     readonly key_shares?: readonly string[];
-    readonly config?: { readonly servers: readonly { readonly node_id: string }[] };
+    readonly config?: { readonly servers: readonly { readonly node_id: string; readonly voter: boolean }[] };
   };
 }
 

@@ -9,7 +9,7 @@ import { type FakeFlavor, factsOf } from '../../../src/testing/wire/flavor.ts';
 import { machineOf, machines, type Site } from './site.ts';
 
 const flavors = ['openbao-2.7', 'vault-1.21', 'openbao-2.6', 'vault-2.0', 'openbao-2.7'] as const;
-/** Short waits mean few polls. A node that is mute during a restore would cost real time. */
+/** Short waits mean few polls. A node that is mute during a restore, or holds a write without a quorum, would cost real time. */
 const timing = {
   heartbeatMs: 100,
   electionMs: 100,
@@ -20,6 +20,7 @@ const timing = {
   autopilotMs: 250,
   sitOutMs: 1000,
   restoreMs: 0,
+  leaseMs: 0,
 };
 
 /** Timers fire late, as on a busy machine. That saves most polls. */

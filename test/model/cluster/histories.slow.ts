@@ -1,11 +1,13 @@
 /** `VAULT_LIFECYCLE_HISTORIES=5000` plays more histories, and `VAULT_LIFECYCLE_SEED` other ones. */
 import { expect, it } from 'vitest';
 import { fakeSite } from './fake-site.ts';
+import { nightlySeeds, playHistory } from './history.ts';
 import { allSteps, playHistories } from './play.ts';
 import { type Product, today } from './product.ts';
 
 const numRuns = Number(process.env['VAULT_LIFECYCLE_HISTORIES'] ?? 60);
 const situations = [
+  'absent node replaced',
   'backup refuses other shares',
   'bootstrap with outdated keys',
   'emergency login',
@@ -15,7 +17,10 @@ const situations = [
   'node missed a rotation',
   'node opened with earlier shares',
   'old shares destroyed',
+  'older node rejected',
+  'older node upgraded',
   'recovery across a migration',
+  'restart of every node',
   'recovery across a rekey',
   'restore across a migration',
   'restore across a rekey',
@@ -30,7 +35,7 @@ const situations = [
 /** Sixty histories may miss these. The seeds of test/e2e/long/histories.test.ts meet them. */
 const rare = ['restore rejects a newer version', 'restore seals the nodes'];
 
-it(`${numRuns} histories of 30 steps keep the five invariants, and meet every situation`, {
+it(`${numRuns} histories of 30 steps keep the six invariants, and meet every situation`, {
   timeout: numRuns * 60_000,
 }, async () => {
   const { 'complete history': whole, ...met } = await playHistories({ site: fakeSite, numRuns });
@@ -38,6 +43,34 @@ it(`${numRuns} histories of 30 steps keep the five invariants, and meet every si
   expect(whole).toBe(numRuns);
   const usual = Object.keys(met).filter(name => !rare.includes(name));
   expect(usual.sort()).toEqual([...allSteps.map(({ name }) => name), ...situations].sort());
+});
+
+it.each([
+  ['openbao-2.6', 'openbao-2.7', ['restore a namespace with its own seal', 'older node rejected']],
+  ['vault-1.21', 'vault-2.0', ['older node upgraded']],
+] as const)('the nightly histories on %s and %s meet every slow step', async (previous, newest, own) => {
+  const met: string[] = [];
+  for (const [flavor, seeds] of [
+    [previous, nightlySeeds.previous],
+    [newest, nightlySeeds.newest],
+  ] as const) {
+    for (const seed of seeds) {
+      const site = { ...(await fakeSite(seed, flavor)), aside: undefined };
+      met.push(...(await playHistory(site, { seed, length: 15 })).flatMap(outcome => outcome.met));
+    }
+  }
+  const wanted = [
+    'restore into another cluster',
+    'restore while a node is down',
+    'restore across a raft TLS rotation',
+    'absent node replaced',
+    'a node returns empty',
+    'migrate the seal',
+    'newer version',
+    ...rare,
+    ...own,
+  ];
+  expect(wanted.filter(name => !met.includes(name))).toEqual([]);
 });
 
 it.each([

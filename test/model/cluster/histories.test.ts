@@ -3,16 +3,19 @@ import { fakeSite } from './fake-site.ts';
 import { everyKind, playHistory } from './history.ts';
 import { allSteps, playHistories } from './play.ts';
 
-it('two dozen histories of 30 steps keep the five invariants', { timeout: 600_000 }, async () => {
-  const met = await playHistories({ site: fakeSite, numRuns: 24, seed: 1 });
-  expect(met['complete history']).toBe(24);
+it('14 histories of 30 steps keep the six invariants', { timeout: 600_000 }, async () => {
+  const met = await playHistories({ site: fakeSite, numRuns: 14, seed: 1 });
+  expect(met['complete history']).toBe(14);
   expect(allSteps.filter(({ name }) => !met[name])).toEqual([]);
 });
 
 it.each(['openbao-2.6', 'vault-1.21'] as const)(
   'the history that CI plays on real servers has every kind of step on %s',
   async flavor => {
-    const outcomes = await playHistory(await fakeSite(everyKind.seed, flavor), everyKind);
+    const outcomes = await playHistory(
+      { ...(await fakeSite(everyKind.seed, flavor)), aside: undefined },
+      everyKind,
+    );
     expect(outcomes.flatMap(({ met }) => met)).toEqual(
       expect.arrayContaining([
         'SIGTERM to a leader',

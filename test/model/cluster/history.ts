@@ -66,19 +66,32 @@ export interface History {
 /** The history that CI plays on real servers. histories.test.ts checks that it still has every kind of step. */
 export const everyKind: History = { seed: 24, length: 15, isQuick: true };
 
-export async function playHistory(
-  site: Site,
-  { seed, length, isQuick }: History,
-): Promise<readonly Outcome[]> {
-  const birth: Birth = {
+/**
+ * The seeds of the nightly histories on real servers, by the version that they begin with. histories.slow.ts checks that
+ * they still meet every slow step.
+ */
+export const nightlySeeds: Readonly<Record<'previous' | 'newest', readonly number[]>> = {
+  previous: [4, 6, 24, 45],
+  newest: [3, 8, 9, 20, 35, 68],
+};
+
+export function plainBirth(seed: number): Birth {
+  return {
     seed,
     seal: seed % 5 === 0 ? 'transit' : 'shamir',
     custody: 'key file',
     adminExpires: false,
     shelf: 'memory',
     killsScripts: false,
-    nextDay: isQuick ? 'at the end' : 'after each procedure',
+    nextDay: 'after each procedure',
   };
+}
+
+export async function playHistory(
+  site: Site,
+  { seed, length, isQuick }: History,
+): Promise<readonly Outcome[]> {
+  const birth: Birth = { ...plainBirth(seed), ...(isQuick && { nextDay: 'at the end' }) };
   const weights = isQuick ? basicWeights : { ...basicWeights, ...slowWeights };
   const steps = allSteps.map(({ name, arbitrary }) => ({ arbitrary, weight: weights[name] ?? 0 }));
   const commands = fc.sample(fc.oneof(...steps), { seed, numRuns: 10 * length, unbiased: true });

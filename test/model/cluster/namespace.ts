@@ -4,6 +4,8 @@ import { invariant, type Model } from './model.ts';
 
 const name = 'tenant';
 
+export const namespacePath: string = `${name}/`;
+
 /** The KV mount of the namespace, as the root namespace addresses it. */
 export const namespaceMount: string = `${name}/kv`;
 

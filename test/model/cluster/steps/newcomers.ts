@@ -27,6 +27,11 @@ export async function rebuild(model: Model, oldId: string, keepsId = false): Pro
       : product.replaceNode(vault, { oldId, node: node(joins), join }),
   );
   invariant(4, !wasTold(model, /there is no member/), 'a replacement fails although it has succeeded');
+  invariant(
+    4,
+    keepsId || !wasTold(model, /wipe/),
+    'a replacement advises wiping the machine of the new node',
+  );
   await restartJoined(model, joins);
 }
 

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { askLeader } from '../ask.ts';
 import { type Backup, invariant, type Model, type ShareSet, wasTold } from '../model.ts';
+import { namespacePath } from '../namespace.ts';
 import { writeSecret } from '../operator.ts';
 import { kills, reportOf, runScript, runToEnd, type Script } from '../script.ts';
 import { anyOne, pick, type Step, step } from '../step.ts';
@@ -8,7 +9,9 @@ import { anyOne, pick, type Step, step } from '../step.ts';
 /** With auto-unseal the key service opens it, and the shares are only checked. */
 function open({ product, site }: Model, { store }: Script, backup: Backup, { shares }: ShareSet) {
   const seal = backup.seal === 'shamir' ? undefined : site.keyService;
-  return product.openSnapshot(() => store.read(backup.name), { shares, seal });
+  const namespaceShares =
+    backup.namespaceShare === undefined ? {} : { [namespacePath]: [backup.namespaceShare] };
+  return product.openSnapshot(() => store.read(backup.name), { shares, seal, namespaceShares });
 }
 
 const losses = ['overwritten', 'deleted', 'engine disabled'] as const;

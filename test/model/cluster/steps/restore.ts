@@ -118,7 +118,7 @@ async function followReport(model: Model, report: RestoreReport): Promise<void> 
   await logIn(model);
   if (model.stopped !== undefined && saysOf(model.stopped, 'empty data directory')) {
     model.met('absent node replaced');
-    await rebuild(model, model.stopped);
+    await rebuild(model, model.stopped, true);
   }
   if (says(/unseal .*namespace/)) await unsealNamespace(model);
   invariant(4, !(await isNamespaceSealed(model)), 'a restore leaves a namespace sealed, and nobody said so');
@@ -138,5 +138,5 @@ async function afterInterruption(model: Model, backup: Backup, force: boolean): 
   if (await hasOldData()) return await restore(model, backup, { force });
   noteRestored(model, backup);
   await logIn(model);
-  if (model.stopped !== undefined) await rebuild(model, model.stopped);
+  if (model.stopped !== undefined) await rebuild(model, model.stopped, true);
 }

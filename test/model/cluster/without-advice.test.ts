@@ -1,0 +1,10 @@
+import { it } from 'vitest';
+import { fakeSite } from './fake-site.ts';
+import { cases, expectOutcome } from './without-advice.ts';
+
+const flavors = { openbao: 'openbao-2.7', vault: 'vault-2.0' } as const;
+
+it.each(cases.map(one => [one.product, one.title, one] as const))(
+  'without advice on a fake %s, %s',
+  async (product, _, one) => await expectOutcome(await fakeSite(1, flavors[product]), one),
+);

@@ -1,0 +1,93 @@
+/**
+ * What becomes of a cluster whose operator gets no advice. The histories follow every report, so they never see these
+ * failures. The same cases run on the fake and, in test/e2e/long, on real servers.
+ */
+import { expect } from 'vitest';
+import { ask, askLeader, leader, typeShares, until } from './ask.ts';
+import { plainBirth } from './history.ts';
+import { checkInvariants } from './invariants.ts';
+import type { Model } from './model.ts';
+import { live } from './play.ts';
+import { type Product, today } from './product.ts';
+import type { SealType, Site } from './site.ts';
+import { restoreAcrossTlsRotation, restoreIntoAnotherCluster, restoreNamespace } from './steps/restores.ts';
+
+export interface Case {
+  readonly title: string;
+  readonly product: 'openbao' | 'vault';
+  readonly seal?: SealType;
+  readonly run: (model: Model) => Promise<void>;
+  /** The error of the invariant that breaks, if any does. */
+  readonly breaks?: RegExp;
+}
+
+/** The operator still restarts the standbys that the report marks as stale. */
+const silent: Product = {
+  ...today,
+  restoreSnapshot: async (...given) => ({ ...(await today.restoreSnapshot(...given)), nextSteps: [] }),
+};
+
+/** Joins a node of the previous version without the SDK, which would check its version. */
+async function joinOlderNode(model: Model): Promise<void> {
+  const { site } = model;
+  site.install('previous', ['node4']);
+  await site.start('node4', model.seal);
+  await ask(model, 'node4', 'sys/storage/raft/join', { leader_api_addr: site.address(await leader(model)) });
+  await typeShares(model, 'node4', model.valid.shares);
+  await until(model, 'node4 to become a voter', async () => {
+    const { data } = await askLeader(model, 'sys/storage/raft/configuration');
+    return data?.config?.servers.some(({ node_id, voter }) => node_id === 'node4' && voter);
+  });
+  model.members = [...model.members, 'node4'];
+}
+
+export const cases: readonly Case[] = [
+  {
+    title: 'a restore into another cluster locks out the first node that restarts',
+    product: 'vault',
+    seal: 'transit',
+    run: restoreIntoAnotherCluster,
+    breaks: /invariant 6: after a restart of (node\d), \1 to apply a new write/,
+  },
+  {
+    title: 'a restore into another cluster locks out the leader once the stale standbys have restarted',
+    product: 'openbao',
+    seal: 'transit',
+    run: restoreIntoAnotherCluster,
+    breaks: /invariant 5: through node\d, secret\/app gives/,
+  },
+  ...(['openbao', 'vault'] as const).map(product => ({
+    title: 'a node that misses a restore across a raft TLS rotation never catches up',
+    product,
+    run: (model: Model) => restoreAcrossTlsRotation(model, 2),
+    breaks: /waited in vain for node3 to catch up/,
+  })),
+  {
+    title: 'running nodes load a restored raft TLS key whose rotation counter differs',
+    product: 'vault',
+    run: model => restoreAcrossTlsRotation(model, undefined),
+  },
+  {
+    title: 'a restore across a rotation in a namespace with its own seal loses later writes',
+    product: 'openbao',
+    run: model => restoreNamespace(model, { force: true }),
+    breaks:
+      /invariant 6: .* tenant\/kv\/later gives 500 .*read failed: no decryption key available for term 2/,
+  },
+  {
+    title: 'a voter of the previous version never becomes active',
+    product: 'openbao',
+    run: joinOlderNode,
+    breaks: /invariant 6: node4 to become the leader/,
+  },
+  { title: 'a voter of the previous version can lead', product: 'vault', run: joinOlderNode },
+];
+
+export async function expectOutcome(site: Site, { seal = 'shamir', run, breaks }: Case): Promise<void> {
+  const birth = { ...plainBirth(1), seal };
+  const played = live({ site, product: silent, birth, length: 1, met() {} }, async model => {
+    await run(model);
+    await checkInvariants(model, true);
+  });
+  await (breaks ? expect(played).rejects.toThrow(breaks) : played);
+}
