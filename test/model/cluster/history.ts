@@ -141,7 +141,8 @@ function generalize({ site }: Model, line: string): string {
     .replace(/Rollback: .*(never start)/, 'Rollback: $1')
     .replaceAll(/[\w.-]+\.snap/g, 'BACKUP')
     .replaceAll(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, 'TIME')
+    .replaceAll(/[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/g, 'ID')
     .replaceAll(/\b[\da-f]{8,}\b/g, 'ID')
     .replaceAll(site.versions.newest, 'NEWEST')
-    .replaceAll(site.versions.first, 'FIRST');
+    .replaceAll(site.versions.previous, 'PREVIOUS');
 }
