@@ -66,7 +66,7 @@ export async function serverSite(flavor: Flavor, kms: TransitSeal): Promise<Site
       mkdirSync(dataDir);
     },
     pass: ms => setTimeout(Math.min(ms, 10_000)),
-    logs: () => cluster.logTails(40),
+    logs: (lines = 40) => cluster.logTails(lines),
     close: cluster.stop,
   };
   await Promise.all(machines.map(site.wipe));

@@ -59,6 +59,6 @@ export interface Site {
   readonly aside?: ((check: () => Promise<void>) => Promise<void>) | undefined;
   readonly shortcuts?: Shortcuts;
   /** The ends of the servers' logs. */
-  logs?(): string;
+  logs?(lines?: number): string;
   close(): Promise<void>;
 }

@@ -19,6 +19,8 @@ export interface Case {
   readonly run: (model: Model) => Promise<void>;
   /** The error of the invariant that breaks, if any does. */
   readonly breaks?: RegExp;
+  /** What real servers log then. It tells the cause from a lost election. */
+  readonly logs?: string;
 }
 
 /** The operator still restarts the standbys that the report marks as stale. */
@@ -79,15 +81,17 @@ export const cases: readonly Case[] = [
     product: 'openbao',
     run: joinOlderNode,
     breaks: /invariant 6: node4 to become the leader/,
+    logs: 'post-unseal setup failed',
   },
   { title: 'a voter of the previous version can lead', product: 'vault', run: joinOlderNode },
 ];
 
-export async function expectOutcome(site: Site, { seal = 'shamir', run, breaks }: Case): Promise<void> {
+export async function expectOutcome(site: Site, { seal = 'shamir', run, breaks, logs }: Case): Promise<void> {
   const birth = { ...plainBirth(1), seal };
   const played = live({ site, product: silent, birth, length: 1, met() {} }, async model => {
     await run(model);
     await checkInvariants(model, true);
   });
   await (breaks ? expect(played).rejects.toThrow(breaks) : played);
+  if (logs !== undefined && site.logs) expect(site.logs(200)).toContain(logs);
 }
