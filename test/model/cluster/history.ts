@@ -137,7 +137,7 @@ async function upgradeKeysOf({ store, lineage }: Model): Promise<string[]> {
 function generalize({ site }: Model, line: string): string {
   return machines
     .reduce((text, id) => text.replaceAll(site.address(id), id), line)
-    .replaceAll(/node\d/g, 'NODE')
+    .replaceAll(/node\d(-rebuilt)?/g, 'NODE')
     .replace(/Rollback: .*(never start)/, 'Rollback: $1')
     .replaceAll(/[\w.-]+\.snap/g, 'BACKUP')
     .replaceAll(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, 'TIME')
