@@ -46,6 +46,8 @@ export function elect(world: World, group: RaftGroup, atMs: number, forced?: str
     return;
   }
   state.activeId = winner.id;
+  state.leadership = `${group.cluster().id}-${state.term}`;
+  state.restoredLeaders = [];
   state.leaseEndsMs = undefined;
   winner.state.sitsOutUntilMs = 0;
   // Vault forgets a rekey when the leader changes, OpenBao does not

@@ -48,6 +48,10 @@ export interface GroupState {
   term: number;
   /** The active node, or `undefined` if there is none. */
   activeId: string | undefined;
+  /** Identifies the leadership since the last election. */
+  leadership: string;
+  /** The encrypted `core/leader/` records that a restore has brought back. The next election deletes them. */
+  restoredLeaders: readonly (readonly [name: string, base64: string])[];
   activeSinceMs: number;
   /** The term of the keyring at `activeSinceMs`. */
   activeSinceKeyTerm: number | undefined;
@@ -76,6 +80,8 @@ export class RaftGroup {
     peers: [],
     term: 0,
     activeId: undefined,
+    leadership: '',
+    restoredLeaders: [],
     activeSinceMs: 0,
     activeSinceKeyTerm: undefined,
     electionAtMs: undefined,

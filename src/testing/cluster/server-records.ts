@@ -23,6 +23,8 @@ import type { World } from './world.ts';
 
 /** Vault's name for the copy of the root key. */
 export const masterKey = 'core/master';
+/** Each leadership has a record below it. */
+export const leaderPrefix = 'core/leader/';
 /** How long standbys can read a new key of the keyring with the one before. */
 const upgradeMs = 120_000;
 
@@ -57,7 +59,9 @@ export function* serverRecords(
   const raft = world.groups.find(group => group.store === store)?.state;
   if (raft?.activeId !== undefined && raft.activeSinceKeyTerm !== undefined) {
     const tenure = json({ term: raft.term, sinceMs: raft.activeSinceMs });
-    yield encrypt(root, [`core/leader/${raft.activeId}`, tenure], raft.activeSinceKeyTerm);
+    const own = leaderPrefix + raft.leadership;
+    yield encrypt(root, [own, tenure], raft.activeSinceKeyTerm);
+    for (const [name, value] of raft.restoredLeaders) if (name !== own) yield [name, fromBase64(value)];
   }
   if (raft?.raftTlsKey)
     yield encrypt(root, [raftTlsRecord, encodeRaftTlsKey(raft.raftTlsKey)], raft.raftTlsKey.keyringTerm);

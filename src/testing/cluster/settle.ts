@@ -12,6 +12,7 @@ import { keyringOf, reloadKeys } from './reload-keys.ts';
 import { rewindTimers } from './rewind-timers.ts';
 import { rotateRaftTlsKey } from './rotate-raft-tls.ts';
 import { hasOtherSeal } from './seal-migration.ts';
+import { leaderPrefix } from './server-records.ts';
 import { openSealedEntries, putRestored } from './snapshot-entries.ts';
 import { keepingStandbyMemory } from './stale-standby-cache.ts';
 import { statusChanged } from './status-changed.ts';
@@ -168,6 +169,7 @@ function replaceStorage(
 ): void {
   const keyring = members[0] && keyringOf(members[0]);
   putRestored(group.store, restore.entries);
+  group.state.restoredLeaders = restore.entries.filter(([name]) => name.startsWith(leaderPrefix));
   group.changes.spread();
   for (const { group: its, state } of world.nodes) {
     if (its === group && state.fed && state.appliedAt !== undefined) state.appliedAt = group.store.writes;

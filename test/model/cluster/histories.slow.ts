@@ -13,6 +13,7 @@ const situations = [
   'emergency login',
   'killed restore',
   'killed script',
+  'namespace sealed before a restore',
   'newer version',
   'node missed a rotation',
   'node opened with earlier shares',

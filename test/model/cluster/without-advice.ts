@@ -7,10 +7,13 @@ import { ask, askLeader, leader, typeShares, until } from './ask.ts';
 import { plainBirth } from './history.ts';
 import { checkInvariants } from './invariants.ts';
 import type { Model } from './model.ts';
+import { createNamespace, rotateNamespaceKeyring } from './namespace.ts';
+import { writeSecret } from './operator.ts';
 import { live } from './play.ts';
 import { type Product, today } from './product.ts';
+import { connect } from './script.ts';
 import type { SealType, Site } from './site.ts';
-import { restoreAcrossTlsRotation, restoreIntoAnotherCluster, restoreNamespace } from './steps/restores.ts';
+import { restoreAcrossTlsRotation, restoreIntoAnotherCluster } from './steps/restores.ts';
 
 export interface Case {
   readonly title: string;
@@ -28,6 +31,23 @@ const silent: Product = {
   ...today,
   restoreSnapshot: async (...given) => ({ ...(await today.restoreSnapshot(...given)), nextSteps: [] }),
 };
+
+/** Uploads a snapshot without the SDK, which would reject it while the namespace is unsealed. */
+async function restoreUnsealedNamespace(model: Model): Promise<void> {
+  await createNamespace(model);
+  const vault = connect(model).vault.withNode(model.site.address(await leader(model)));
+  const snapshot = new Uint8Array(await new Response(await vault.raft.snapshot()).arrayBuffer());
+  const { secret } = model;
+  await rotateNamespaceKeyring(model);
+  await writeSecret(model, 'before the restore');
+  await vault.raft.restore(snapshot);
+  await until(
+    model,
+    'the restore',
+    async () => (await askLeader(model, 'secret/app')).data?.value === secret,
+  );
+  model.secret = secret;
+}
 
 /** Joins a node of the previous version without the SDK, which would check its version. */
 async function joinOlderNode(model: Model): Promise<void> {
@@ -72,7 +92,7 @@ export const cases: readonly Case[] = [
   {
     title: 'a restore across a rotation in a namespace with its own seal loses later writes',
     product: 'openbao',
-    run: model => restoreNamespace(model, { force: true }),
+    run: restoreUnsealedNamespace,
     breaks:
       /invariant 6: .* tenant\/kv\/later gives 500 .*read failed: no decryption key available for term 2/,
   },

@@ -59,10 +59,13 @@ async function restore(model: Model, backup: Backup, how: Restore): Promise<void
     model.met('killed' in ending ? 'killed restore' : 'unsteady cluster');
     return await afterInterruption(model, backup, force);
   }
-  if ('code' in ending && !force && wasTold(model, /"force"/)) {
-    if (wasTold(model, /seal that namespace/)) await sealNamespace(model);
-    return await restore(model, backup, { ...how, force: true });
+  const error = 'code' in ending ? (model.heard.at(-1) ?? '') : '';
+  if (/seal that namespace, and retry/.test(error) && !(await isNamespaceSealed(model))) {
+    model.met('namespace sealed before a restore');
+    await sealNamespace(model);
+    return await restore(model, backup, how);
   }
+  if (!force && /"force"/.test(error)) return await restore(model, backup, { ...how, force: true });
   const report = reportOf(ending);
   noteReport(model, backup, report);
   await followReport(model, report);

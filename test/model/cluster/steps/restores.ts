@@ -49,7 +49,7 @@ export async function restoreAcrossTlsRotation(
   await restoreBackup(model, backup, how);
 }
 
-export async function restoreNamespace(model: Model, how?: Restore): Promise<void> {
+async function restoreNamespace(model: Model, how?: Restore): Promise<void> {
   if (model.namespaceShare === undefined) await createNamespace(model);
   const backup = await newBackup(model);
   await rotateNamespaceKeyring(model);

@@ -85,6 +85,23 @@ describe('the raft TLS key of a fake cluster', () => {
   });
 });
 
+it('a fake cluster keeps the leader record of a restored snapshot until the next election', async () => {
+  const { cluster, take, restore } = bringUp();
+  async function leaderRecords() {
+    let count = 0;
+    for await (const { key } of snapshotEntries(await take())) if (key.startsWith('core/leader/')) count++;
+    return count;
+  }
+  const snapshot = await take();
+  await restore(snapshot);
+  expect(await leaderRecords()).toBe(1);
+  cluster.elect('node1');
+  await restore(snapshot);
+  expect(await leaderRecords()).toBe(2);
+  cluster.elect('node1');
+  expect(await leaderRecords()).toBe(1);
+});
+
 describe('a fake namespace with its own seal', () => {
   async function withNamespace(options?: FakeClusterOptions) {
     const rig = bringUp({ nodes: 1, ...options });
