@@ -110,13 +110,9 @@ export async function playHistory(
           cause,
         });
       });
-      const { release, seal, members, stopped, team, heard } = model;
+      const { release, seal, members, stopped, team } = model;
       const cluster = { release, seal, members, stopped, team, term: await keyringTerm(model) };
-      // Vault's leader may seal itself before the standbys do, and a race decides whether they follow.
-      const told = met.includes('restore seals the nodes')
-        ? heard.filter(line => line.startsWith('restoreSnapshot:'))
-        : // Another race decides whether an OpenBao node that joins after a restore replays the log from before it.
-          heard.filter(line => !/joins after a restore/.test(line));
+      const told = withoutRaces(model, met);
       const upgradeKeys = met.some(name => /^restore (back|for)wards$/.test(name))
         ? await upgradeKeysOf(model)
         : [];
@@ -124,6 +120,21 @@ export async function playHistory(
     }
   });
   return outcomes;
+}
+
+/** Returns what the operator was told, without what depends on a race among the servers. */
+function withoutRaces({ heard, stopped }: Model, met: readonly string[]): readonly string[] {
+  // Vault's leader may seal itself before the standbys do, and a race decides whether they follow.
+  if (met.includes('restore seals the nodes'))
+    return heard.filter(line => line.startsWith('restoreSnapshot:'));
+  return (
+    heard
+      .filter(
+        line => stopped !== undefined || !/may have missed the restore: it then needs the seal/.test(line),
+      )
+      // Another race decides whether an OpenBao node that joins after a restore replays the log from before it.
+      .filter(line => !/joins after a restore/.test(line))
+  );
 }
 
 async function upgradeKeysOf({ store, lineage }: Model): Promise<string[]> {
