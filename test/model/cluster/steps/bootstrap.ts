@@ -6,8 +6,10 @@ import { startStopped } from '../operator.ts';
 import { type Ending, type Kill, kills, reportOf, runToEnd } from '../script.ts';
 import { anyOne, pick, type Step, step } from '../step.ts';
 
-const everything =
-  'path "*" { capabilities = ["create", "read", "update", "patch", "delete", "list", "sudo"] }';
+function everything({ site }: Beginning): string {
+  const scan = site.isOpenBao ? ', "scan"' : '';
+  return `path "*" { capabilities = ["create", "read", "update", "patch", "delete", "list", "sudo"${scan}] }`;
+}
 
 async function bootstrap(
   model: Beginning,
@@ -28,7 +30,7 @@ async function bootstrap(
         keyStore: await keyStoreAt(model, place),
         autopilot: { server_stabilization_time: '1s' },
         mounts: { secret: { type: 'kv' } },
-        policies: { admin: everything },
+        policies: { admin: everything(model) },
         appRoles: {
           approle: {
             admin: {

@@ -60,7 +60,7 @@ async function restore(model: Model, backup: Backup, how: Restore): Promise<void
     return await afterInterruption(model, backup, force);
   }
   const error = 'code' in ending ? (model.heard.at(-1) ?? '') : '';
-  if (/seal that namespace, and retry/.test(error) && !(await isNamespaceSealed(model))) {
+  if (/seal that namespace/.test(error) && !(await isNamespaceSealed(model))) {
     model.met('namespace sealed before a restore');
     await sealNamespace(model);
     return await restore(model, backup, how);
@@ -83,7 +83,10 @@ function noteReport(model: Model, backup: Backup, { shares, nodes, leader }: Res
   const having = (wanted: string): string[] =>
     nodes.filter(({ state }) => state === wanted).map(({ address }) => address);
   // A leader that loses an election in the middle of a restore seals itself, although the others have the snapshot.
-  if (having('sealed').includes(leader) && having('applied').length > 0) model.met('unsteady cluster');
+  const lostElection = having('sealed').includes(leader) && having('applied').length > 0;
+  // In a cluster that has a namespace with its own seal, an OpenBao standby sometimes hangs when it is reloaded.
+  const hangs = wasTold(model, /not every standby was reloaded: .*no response within/);
+  if (lostElection || hangs) model.met('unsteady cluster');
   else if (shares?.valid === 'same' && having('sealed').length > 0) model.met('restore seals the nodes');
 }
 
