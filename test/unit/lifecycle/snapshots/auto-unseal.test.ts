@@ -34,7 +34,11 @@ it('a new cluster with the same KMS key takes a snapshot without force, and the 
   const { source, token, shares } = await backedUp(1);
   const { root } = await backedUp(2);
   const report = await restoreSnapshot(root, source);
-  expect(report).toMatchObject({ state: 'applied', shares: { valid: 'snapshot' }, differences: ['shares'] });
+  expect(report).toMatchObject({
+    state: 'restart-needed',
+    shares: { valid: 'snapshot' },
+    differences: ['shares'],
+  });
   expect(report.nextSteps[0]).toMatch(/snapshot's time .2 of 3 recovery shares.* are valid now/);
   expect((await rehearseShares(root.withToken(token), shares ?? [])).proven).toHaveLength(3);
 });
