@@ -21,7 +21,7 @@ export function otherId(id: string): string {
 }
 
 /** The version before the newest may be installed on a new machine. */
-export type Installable = Release | 'previous';
+type Installable = Release | 'previous';
 
 /** What the fake does at once, and real servers only after a detour. */
 interface Shortcuts {

@@ -36,7 +36,7 @@ export async function rebuild(model: Model, oldId: string, keepsId = false): Pro
 }
 
 /** Replaces a member with a machine whose image has the previous version. */
-export async function joinPreviousVersion(model: Model, leaves: string): Promise<void> {
+async function joinPreviousVersion(model: Model, leaves: string): Promise<void> {
   const { site, product } = model;
   const joins = spare(model);
   const replace = ({ vault, node }: Script): Promise<unknown> =>
