@@ -84,7 +84,7 @@ function noteReport(model: Model, backup: Backup, { shares, nodes, leader }: Res
     nodes.filter(({ state }) => state === wanted).map(({ address }) => address);
   // A leader that loses an election in the middle of a restore seals itself, although the others have the snapshot.
   const lostElection = having('sealed').includes(leader) && having('applied').length > 0;
-  // In a cluster that has a namespace with its own seal, an OpenBao standby sometimes hangs when it is reloaded.
+  // An OpenBao standby sometimes hangs when it is sealed for its reload.
   const hangs = wasTold(model, /not every standby was reloaded: .*no response within/);
   if (lostElection || hangs) model.met('unsteady cluster');
   else if (shares?.valid === 'same' && having('sealed').length > 0) model.met('restore seals the nodes');
