@@ -1,6 +1,7 @@
 import type { Storage } from '../storage/storage.ts';
 import { Store } from '../storage/store.ts';
 import { ChangeLog } from './change-log.ts';
+import type { StoredRaftTlsKey } from './raft-tls.ts';
 
 /** One server in the raft configuration. */
 export interface Peer {
@@ -47,6 +48,10 @@ export interface GroupState {
   term: number;
   /** The active node, or `undefined` if there is none. */
   activeId: string | undefined;
+  /** Identifies the leadership since the last election. */
+  leadership: string;
+  /** The encrypted `core/leader/` records that a restore has brought back. The next election deletes them. */
+  restoredLeaders: readonly (readonly [name: string, base64: string])[];
   activeSinceMs: number;
   /** The term of the keyring at `activeSinceMs`. */
   activeSinceKeyTerm: number | undefined;
@@ -55,6 +60,8 @@ export interface GroupState {
   leaseEndsMs: number | undefined;
   /** Servers that joined as non-voters. The cluster remembers them after they are removed. */
   permanentNonVoters: string[];
+  /** It is in snapshots, but not in the store, whose number of records and writes the seeded IDs depend on. */
+  raftTlsKey: StoredRaftTlsKey | undefined;
   /** A restore that was accepted and not applied yet. */
   restore:
     | {
@@ -73,11 +80,14 @@ export class RaftGroup {
     peers: [],
     term: 0,
     activeId: undefined,
+    leadership: '',
+    restoredLeaders: [],
     activeSinceMs: 0,
     activeSinceKeyTerm: undefined,
     electionAtMs: undefined,
     leaseEndsMs: undefined,
     permanentNonVoters: [],
+    raftTlsKey: undefined,
     restore: undefined,
   };
 

@@ -16,12 +16,15 @@ import { kv2Records } from '../storage/kv2-records.ts';
 import { sealRecord } from '../storage/seal-bytes.ts';
 import type { Storage } from '../storage/storage.ts';
 import type { Json } from '../wire/json.ts';
+import { encodeRaftTlsKey, raftTlsRecord } from './raft-tls.ts';
 import { sealRecordNames, writeSealRecords } from './seal-records.ts';
 import { versionHistory } from './version-history.ts';
 import type { World } from './world.ts';
 
 /** Vault's name for the copy of the root key. */
 export const masterKey = 'core/master';
+/** Each leadership has a record below it. */
+export const leaderPrefix = 'core/leader/';
 /** How long standbys can read a new key of the keyring with the one before. */
 const upgradeMs = 120_000;
 
@@ -56,8 +59,12 @@ export function* serverRecords(
   const raft = world.groups.find(group => group.store === store)?.state;
   if (raft?.activeId !== undefined && raft.activeSinceKeyTerm !== undefined) {
     const tenure = json({ term: raft.term, sinceMs: raft.activeSinceMs });
-    yield encrypt(root, [`core/leader/${raft.activeId}`, tenure], raft.activeSinceKeyTerm);
+    const own = leaderPrefix + raft.leadership;
+    yield encrypt(root, [own, tenure], raft.activeSinceKeyTerm);
+    for (const [name, value] of raft.restoredLeaders) if (name !== own) yield [name, fromBase64(value)];
   }
+  if (raft?.raftTlsKey)
+    yield encrypt(root, [raftTlsRecord, encodeRaftTlsKey(raft.raftTlsKey)], raft.raftTlsKey.keyringTerm);
   const name = store.get<{ readonly name: string }>('core/cluster/local/info')?.name;
   if (!facts.openbao) yield ['core/cluster/local/name', json({ name, id: '' })];
 

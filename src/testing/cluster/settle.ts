@@ -4,11 +4,15 @@ import { duePeerChange } from './autopilot.ts';
 import { elect, startActive } from './election.ts';
 import { tryRetryJoin } from './join.ts';
 import { absentMembers, leaveBehind } from './local-seal-records.ts';
+import { keepNamespaceKeyrings } from './namespace-keyrings.ts';
 import { shareNamespaceKeys } from './namespace-seals.ts';
 import type { GroupState, RaftGroup } from './raft-group.ts';
+import { keepRaftTlsKey, loadRaftTlsKey } from './raft-tls.ts';
 import { keyringOf, reloadKeys } from './reload-keys.ts';
 import { rewindTimers } from './rewind-timers.ts';
+import { rotateRaftTlsKey } from './rotate-raft-tls.ts';
 import { hasOtherSeal } from './seal-migration.ts';
+import { leaderPrefix } from './server-records.ts';
 import { openSealedEntries, putRestored } from './snapshot-entries.ts';
 import { keepingStandbyMemory } from './stale-standby-cache.ts';
 import { statusChanged } from './status-changed.ts';
@@ -48,6 +52,7 @@ function tendActiveNodes(world: World): void {
   for (const node of world.nodes) {
     if (!node.isActive) continue;
     node.core.expire();
+    rotateRaftTlsKey(node);
     if (world.nodes.length > 1) shareNamespaceKeys(node);
     if (--groupsLeft === 0) return;
   }
@@ -148,6 +153,8 @@ function applyRestore(world: World, group: RaftGroup): void {
     node => node.group === group && !node.state.sealed && !node.state.oldRecords,
   );
   const absent = absentMembers(world, group);
+  for (const node of absent) keepRaftTlsKey(node);
+  for (const node of members) keepNamespaceKeyrings(node);
   keepingStandbyMemory(group.store, members, absent, () => replaceStorage(world, group, members, restore));
   const { activeId } = group.state;
   if (activeId !== undefined) startActive(world, group, activeId, restore.atMs);
@@ -162,6 +169,7 @@ function replaceStorage(
 ): void {
   const keyring = members[0] && keyringOf(members[0]);
   putRestored(group.store, restore.entries);
+  group.state.restoredLeaders = restore.entries.filter(([name]) => name.startsWith(leaderPrefix));
   group.changes.spread();
   for (const { group: its, state } of world.nodes) {
     if (its === group && state.fed && state.appliedAt !== undefined) state.appliedAt = group.store.writes;
@@ -174,7 +182,8 @@ function replaceStorage(
     if (!reloadKeys(node, keyring)) node.sealNow(restore.atMs);
   }
   const { rootKey } = members.find(node => !node.state.sealed)?.state ?? {};
-  if (rootKey) openSealedEntries(group.store, rootKey);
+  if (rootKey) openSealedEntries(group, rootKey);
+  for (const node of members) if (!node.state.sealed) loadRaftTlsKey(node);
   const active = members.find(node => node.isActive);
   if (active && canLead(active)) upgradeData(active);
   else active?.sealNow(restore.atMs);

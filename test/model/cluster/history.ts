@@ -11,8 +11,11 @@ import { allSteps, live } from './play.ts';
 import { today } from './product.ts';
 import { machines, type Site } from './site.ts';
 
+/** How often each step is drawn, by its name. */
+type Weights = Readonly<Record<string, number>>;
+
 /** Steps that need months to pass, or that send nothing to a server, are left out. */
-const weights: Readonly<Record<string, number>> = {
+const basicWeights: Weights = {
   'SIGTERM under keepUnsealed': 5,
   restore: 5,
   'undo a restore': 6,
@@ -26,6 +29,16 @@ const weights: Readonly<Record<string, number>> = {
   'start a node': 2,
   'replace a node': 1,
   'migrate the seal': 1,
+};
+
+/** These take real servers up to minutes each, so the history that CI plays has none of them. */
+const slowWeights: Weights = {
+  'restore into another cluster': 3,
+  'restore while a node is down': 2,
+  'restore across a raft TLS rotation': 2,
+  'restore a namespace with its own seal': 3,
+  'a node returns empty': 3,
+  'a node of the previous version joins': 2,
 };
 
 /** What a step came to, without what differs between any two runs. */
@@ -46,20 +59,40 @@ export interface Outcome {
 export interface History {
   readonly seed: number;
   readonly length: number;
+  /** Leaves out the slow steps, and checks the sixth invariant only at the end. */
+  readonly isQuick?: boolean;
 }
 
 /** The history that CI plays on real servers. histories.test.ts checks that it still has every kind of step. */
-export const everyKind: History = { seed: 24, length: 15 };
+export const everyKind: History = { seed: 24, length: 15, isQuick: true };
 
-export async function playHistory(site: Site, { seed, length }: History): Promise<readonly Outcome[]> {
-  const birth: Birth = {
+/**
+ * The seeds of the nightly histories on real servers, by the version that they begin with. histories.slow.ts checks that
+ * they still meet every slow step.
+ */
+export const nightlySeeds: Readonly<Record<'previous' | 'newest', readonly number[]>> = {
+  previous: [4, 6, 24, 45],
+  newest: [3, 8, 9, 20, 35, 68],
+};
+
+export function plainBirth(seed: number): Birth {
+  return {
     seed,
     seal: seed % 5 === 0 ? 'transit' : 'shamir',
     custody: 'key file',
     adminExpires: false,
     shelf: 'memory',
     killsScripts: false,
+    nextDay: 'after each procedure',
   };
+}
+
+export async function playHistory(
+  site: Site,
+  { seed, length, isQuick }: History,
+): Promise<readonly Outcome[]> {
+  const birth: Birth = { ...plainBirth(seed), ...(isQuick && { nextDay: 'at the end' }) };
+  const weights = isQuick ? basicWeights : { ...basicWeights, ...slowWeights };
   const steps = allSteps.map(({ name, arbitrary }) => ({ arbitrary, weight: weights[name] ?? 0 }));
   const commands = fc.sample(fc.oneof(...steps), { seed, numRuns: 10 * length, unbiased: true });
   const outcomes: Outcome[] = [];
@@ -77,13 +110,9 @@ export async function playHistory(site: Site, { seed, length }: History): Promis
           cause,
         });
       });
-      const { release, seal, members, stopped, team, heard } = model;
+      const { release, seal, members, stopped, team } = model;
       const cluster = { release, seal, members, stopped, team, term: await keyringTerm(model) };
-      // Vault's leader may seal itself before the standbys do, and a race decides whether they follow.
-      const told = met.includes('restore seals the nodes')
-        ? heard.filter(line => line.startsWith('restoreSnapshot:'))
-        : // Another race decides whether an OpenBao node that joins after a restore replays the log from before it.
-          heard.filter(line => !/joins after a restore/.test(line));
+      const told = withoutRaces(model, met);
       const upgradeKeys = met.some(name => /^restore (back|for)wards$/.test(name))
         ? await upgradeKeysOf(model)
         : [];
@@ -91,6 +120,21 @@ export async function playHistory(site: Site, { seed, length }: History): Promis
     }
   });
   return outcomes;
+}
+
+/** Returns what the operator was told, without what depends on a race among the servers. */
+function withoutRaces({ heard, stopped }: Model, met: readonly string[]): readonly string[] {
+  // Vault's leader may seal itself before the standbys do, and a race decides whether they follow.
+  if (met.includes('restore seals the nodes'))
+    return heard.filter(line => line.startsWith('restoreSnapshot:'));
+  return (
+    heard
+      .filter(
+        line => stopped !== undefined || !/may have missed the restore: it then needs the seal/.test(line),
+      )
+      // Another race decides whether an OpenBao node that joins after a restore replays the log from before it.
+      .filter(line => !/joins after a restore/.test(line))
+  );
 }
 
 async function upgradeKeysOf({ store, lineage }: Model): Promise<string[]> {
@@ -104,11 +148,12 @@ async function upgradeKeysOf({ store, lineage }: Model): Promise<string[]> {
 function generalize({ site }: Model, line: string): string {
   return machines
     .reduce((text, id) => text.replaceAll(site.address(id), id), line)
-    .replaceAll(/node\d/g, 'NODE')
+    .replaceAll(/node\d(-rebuilt)?/g, 'NODE')
     .replace(/Rollback: .*(never start)/, 'Rollback: $1')
     .replaceAll(/[\w.-]+\.snap/g, 'BACKUP')
     .replaceAll(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, 'TIME')
+    .replaceAll(/[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/g, 'ID')
     .replaceAll(/\b[\da-f]{8,}\b/g, 'ID')
     .replaceAll(site.versions.newest, 'NEWEST')
-    .replaceAll(site.versions.first, 'FIRST');
+    .replaceAll(site.versions.previous, 'PREVIOUS');
 }
