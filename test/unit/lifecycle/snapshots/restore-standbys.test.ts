@@ -194,6 +194,15 @@ describe('reloading the standbys', () => {
     expect(count('sys/seal')).toBe(1);
   });
 
+  it('proves that the nodes have loaded the raft TLS key from before a rotation', async () => {
+    const { cluster, vault, snapshot, shares } = await backedUp();
+    cluster.clock.advance('25h');
+    const rotated = await restoreSnapshot(vault, snapshot, { shares });
+    expect(rotated).toMatchObject({ state: 'applied', nextSteps: [] });
+    cluster.clock.advance('25h');
+    expect((await restoreSnapshot(vault, snapshot)).nextSteps[0]).toMatch(/^restart every node/);
+  });
+
   it('stops at a node that stays sealed', async () => {
     const { connect, snapshot, shares, count } = await backedUp();
     const vault = connect(({ path }) => (path === '/v1/sys/unseal' ? response(403) : undefined));
