@@ -163,7 +163,7 @@ async function tryShares<Result extends object>(
       `${where}: ${option} are of another generation or cluster${caveat}; ${needs}. Use those that were valid when it was taken`,
     );
   if (areOfOtherScheme(shares, threshold)) throw rejected();
-  const intake = openIntake(shares, threshold, { where, signal, onEvent });
+  const intake = openIntake(shares, threshold, { where, signal, onEvent }, 'snapshot');
   try {
     await takeShares(intake, threshold, onEvent);
     // Every share is unusable if a key store has a single share and the snapshot needs several, or the

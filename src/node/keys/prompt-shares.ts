@@ -1,6 +1,9 @@
 import { InvalidInputError } from '../../core/errors.ts';
-import { askShares, type HeldShare, type ShareQuestion } from '../../lifecycle/index.ts';
+import type { HeldShare, ShareQuestion } from '../../lifecycle/index.ts';
+import { withPrompter } from '../../seal/shares/prompter.ts';
+import { HolderPrompts, type PromptReason } from '../../seal/stores/holder-prompts.ts';
 import { HiddenInput, type LineInput } from './hidden-input.ts';
+import { promptText } from './prompt-text.ts';
 
 export interface PromptSharesOptions {
   /** The number of shares that the cluster requires. */
@@ -20,11 +23,12 @@ export interface PromptSharesOptions {
 
 /**
  * Returns a source of key shares that prompts each holder in turn on a terminal. Typed or pasted input is not
- * echoed. The prompt shows who has entered a share and how many are still needed. An invalid share is
- * rejected immediately, and its holder is prompted again.
+ * echoed. The prompt shows which set of shares it wants, who has entered one, and how many are still needed.
+ * A malformed share is rejected immediately, and its holder is prompted again. If well-formed shares do not
+ * work, their holders can retype them.
  *
- * An empty line skips to the next holder for now. Ctrl-C throws `ABORTED`. If the input is not a terminal,
- * each line is read as one share.
+ * An empty line skips a holder, who is prompted again later only while shares are still needed. Ctrl-D ends
+ * the input, and Ctrl-C throws `ABORTED`. If the input is not a terminal, each line is read as one share.
  *
  * @example
  * ```ts
@@ -40,11 +44,21 @@ export function promptShares(options: PromptSharesOptions): AsyncIterable<HeldSh
   const { threshold, holders, checks, input = process.stdin, output = process.stderr } = options;
   return {
     [Symbol.asyncIterator]() {
-      const lines = new HiddenInput(input, { where: 'promptShares' });
-      const promptOnTerminal = async (question: ShareQuestion): Promise<string | undefined> => {
-        output.write(promptText(question));
+      const open = (): HiddenInput => new HiddenInput(input, { where: 'promptShares' });
+      let lines = open();
+      let isClosed = false;
+      let haveAllAnswered = false;
+      const promptOnTerminal = async (
+        question: ShareQuestion,
+        reason: PromptReason,
+      ): Promise<string | undefined> => {
+        // Holders without names are interchangeable, so skipping one of them skips all.
+        const skipsAll = holders === undefined && (reason === 'enough' || reason === 'rejected');
+        if (skipsAll && haveAllAnswered) return '';
+        output.write(promptText(question, reason, skipsAll));
         const line = await lines.next();
         output.write('\n');
+        if (skipsAll) haveAllAnswered = line?.trim() === '';
         return line;
       };
       const read = async ({ problem }: ShareQuestion): Promise<string | undefined> => {
@@ -55,15 +69,17 @@ export function promptShares(options: PromptSharesOptions): AsyncIterable<HeldSh
         return line;
       };
       // Piped input does not say whose share a line is, so names and check codes only apply to a terminal.
-      const shares = input.isTTY
-        ? askShares({ threshold, holders, checks, ask: promptOnTerminal })
-        : askShares({ threshold, ask: read });
-      // This iterator is written by hand, because a generator cannot be closed while it is waiting for input.
+      const prompts = input.isTTY
+        ? new HolderPrompts({ threshold, holders, checks }, promptOnTerminal)
+        : new HolderPrompts({ threshold }, read);
+      const shares = prompts.shares();
       const close = (): void => {
+        isClosed = true;
         lines.close();
         void shares.return().catch(() => {});
       };
-      return {
+      // This iterator is written by hand, because a generator cannot be closed while it is waiting for input.
+      const iterator: AsyncIterator<HeldShare> = {
         async next() {
           try {
             const result = await shares.next();
@@ -79,16 +95,16 @@ export function promptShares(options: PromptSharesOptions): AsyncIterable<HeldSh
           return { done: true, value: undefined };
         },
       };
+      if (!input.isTTY) return iterator;
+      return withPrompter(iterator, {
+        want: wanted => prompts.want(wanted),
+        async retype(retype) {
+          if (!isClosed) return await prompts.retype(retype);
+          // The terminal was released when the last holder had answered.
+          lines = open();
+          return await prompts.retype(retype).finally(close);
+        },
+      });
     },
   };
-}
-
-function promptText({ holder, answered, missing, problem }: ShareQuestion): string {
-  if (problem !== undefined) return `${problem}\n${holder}, once more: `;
-  const state =
-    missing === 0
-      ? 'Another key share is needed to complete the check.'
-      : `${missing} more key ${missing === 1 ? 'share is' : 'shares are'} needed.`;
-  const received = answered.length === 0 ? '' : `Answered: ${answered.join(', ')}. `;
-  return `${received}${state}\n${holder}, paste your key share (hidden; Enter alone asks the next holder): `;
 }

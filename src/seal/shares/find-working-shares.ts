@@ -33,11 +33,14 @@ export interface NoWorkingShares {
  */
 const maxAttempts = 300;
 
+/** What holders are told when a set was rejected, and nothing shows which share is wrong. */
+export const oneIsWrong = 'the shares were rejected: at least one is mistyped, or from another set';
+
 /**
  * Finds a working set by submitting combinations to a server, and then checks all other shares locally: any
  * `threshold` correct shares determine what every other share must be. A rejection does not say which share
  * is wrong, so it goes on with other combinations, and reads one more share from the source whenever they run
- * out.
+ * out. When the source has no more, the holders can retype theirs.
  */
 export async function findWorkingShares(
   intake: ShareIntake,
@@ -56,8 +59,11 @@ export async function findWorkingShares(
       if (shares.length > threshold && fitOneKey(shares, threshold)) return { ofAnotherKey: true };
     }
     from = shares.length;
-    if ((await intake.next()) === undefined)
-      return { ofAnotherKey: false, ofThreshold: thresholdOf(shares, threshold) };
+    if ((await intake.next({ wereRejected: true })) !== undefined) continue;
+    const ofThreshold = thresholdOf(shares, threshold);
+    if (ofThreshold !== undefined || !(await intake.retype(shares, oneIsWrong)))
+      return { ofAnotherKey: false, ofThreshold };
+    from = 0;
   }
 }
 
@@ -104,7 +110,7 @@ function bytesOf(shares: readonly TakenShare[]): Uint8Array[] {
 }
 
 /** Partitions all shares by whether they are consistent with the set that a server accepted. */
-function partitionShares(proven: readonly TakenShare[], all: readonly TakenShare[]): WorkingShares {
+export function partitionShares(proven: readonly TakenShare[], all: readonly TakenShare[]): WorkingShares {
   const fits = (share: TakenShare): boolean => belongsTo(proven, share);
   return { good: all.filter(fits), wrong: all.filter(share => !fits(share)) };
 }

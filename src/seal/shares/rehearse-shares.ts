@@ -7,7 +7,8 @@ import { SharesRejectedError } from '../errors.ts';
 import { explainRejection } from '../rejection.ts';
 import { RekeyAttempt, type RekeyCall } from '../rekey/rekey-attempt.ts';
 import { withRekeyPermission } from '../rekey/rekey-routes.ts';
-import { findWorkingShares } from './find-working-shares.ts';
+import { findWorkingShares, partitionShares } from './find-working-shares.ts';
+import type { ShareIntake, TakenShare } from './share-intake.ts';
 import type { ShareSource } from './share-source.ts';
 import { openIntake, takeShares } from './take-shares.ts';
 
@@ -82,12 +83,12 @@ async function rehearse(vault: VaultClient, shares: ShareSource, call: RekeyCall
   const intake = openIntake(shares, seal.secret_threshold, call);
   const attempt = new RekeyAttempt(vault, seal, call);
   try {
-    await takeShares(intake, seal.secret_shares, call.onEvent);
+    await takeShares(intake, seal.secret_shares, call.onEvent, seal.secret_threshold);
     if (intake.taken.length < seal.secret_threshold) throw intake.tooFew();
     const found = await findWorkingShares(intake, seal.secret_threshold, chosen => attempt.submit(chosen));
     await attempt.cancel();
     if (found.good !== undefined)
-      return { proven: found.good.map(nameOf), wrong: [...found.wrong.map(nameOf), ...intake.rejected] };
+      return await judgeShares(intake, found.good.slice(0, seal.secret_threshold));
     if (found.ofAnotherKey) return { proven: [], wrong: [...intake.taken.map(nameOf), ...intake.rejected] };
     const why = explainRejection(intake.taken.length, seal.secret_threshold, found);
     const node = vault.nodes[0] as string;
@@ -99,6 +100,15 @@ async function rehearse(vault: VaultClient, shares: ShareSource, call: RekeyCall
     throw error;
   } finally {
     await intake.close();
+  }
+}
+
+/** Checks all shares against a proven set. A share counts as wrong only after its holder could retype it. */
+async function judgeShares(intake: ShareIntake, proven: readonly TakenShare[]): Promise<Rehearsal> {
+  for (;;) {
+    const { good, wrong } = partitionShares(proven, intake.taken);
+    if (!(await intake.retype(wrong, 'this share is mistyped, or from another set')))
+      return { proven: good.map(nameOf), wrong: [...wrong.map(nameOf), ...intake.rejected] };
   }
 }
 

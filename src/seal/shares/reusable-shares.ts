@@ -1,4 +1,5 @@
-import type { KeyShare, ShareSource } from './share-source.ts';
+import { prompterOf, type Retype, withPrompter } from './prompter.ts';
+import type { HeldShare, KeyShare, ShareSource } from './share-source.ts';
 
 /**
  * Caches the key shares of one source for several nodes and attempts, so that each holder is prompted only
@@ -9,12 +10,26 @@ export class ReusableShares implements AsyncIterable<KeyShare> {
   readonly #taken: KeyShare[] = [];
   #pendingRead: Promise<void> | undefined;
   #ended = false;
+  #isRetyping = false;
+  #readers = 0;
 
   constructor(source: AsyncIterable<KeyShare>) {
     this.#iterator = source[Symbol.asyncIterator]();
   }
 
-  async *[Symbol.asyncIterator](): AsyncGenerator<KeyShare, void, undefined> {
+  [Symbol.asyncIterator](): AsyncGenerator<KeyShare, void, undefined> {
+    const prompter = prompterOf(this.#iterator);
+    if (prompter === undefined) return this.#read();
+    // Only the first reader lets holders retype. A later node may reject correct shares because it missed a
+    // rekey, and the remaining nodes still need them.
+    const isFirst = this.#readers++ === 0;
+    return withPrompter(this.#read(), {
+      want: wanted => prompter.want(wanted),
+      retype: async retype => (isFirst ? await this.#retype(retype) : []),
+    });
+  }
+
+  async *#read(): AsyncGenerator<KeyShare, void, undefined> {
     for (let at = 0; ; at++) {
       while (at >= this.#taken.length && !this.#ended) {
         this.#pendingRead ??= this.#readNext();
@@ -28,11 +43,20 @@ export class ReusableShares implements AsyncIterable<KeyShare> {
 
   async close(): Promise<void> {
     this.#taken.length = 0;
-    if (this.#ended) return;
+    if (this.#ended && !this.#isRetyping) return;
     this.#ended = true;
     const closed = Promise.resolve(this.#iterator.return?.()).catch(() => {});
     // A source that is waiting for input closes only after it gets some, so its closing is not awaited.
-    if (this.#pendingRead === undefined) await closed;
+    if (this.#pendingRead === undefined && !this.#isRetyping) await closed;
+  }
+
+  async #retype(retype: Retype): Promise<readonly HeldShare[]> {
+    this.#isRetyping = true;
+    const entered = (await prompterOf(this.#iterator)?.retype(retype)) ?? [];
+    this.#isRetyping = false;
+    for (const [at, earlier] of (this.#taken as HeldShare[]).entries())
+      this.#taken[at] = entered.find(({ holder }) => holder === earlier.holder) ?? earlier;
+    return entered;
   }
 
   async #readNext(): Promise<void> {

@@ -1,19 +1,16 @@
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
-import { reveal, type Secret } from '../../core/secret.ts';
 import { waitFor } from '../../core/wait.ts';
-import { parsePastedShare } from './pasted-share.ts';
+import { checkShare, type TakenShare } from './check-share.ts';
+import { prompterOf, type SharesWanted } from './prompter.ts';
 import type { KeyShare, ShareSource } from './share-source.ts';
 
-/** A share that was read and has passed the local checks. */
-export interface TakenShare {
-  /** The holder, or `shares[0]` where none was named. */
-  readonly name: string;
-  readonly bytes: Uint8Array;
-}
+export type { TakenShare };
 
 export interface IntakeOptions {
   /** How many shares the cluster needs. */
   readonly threshold: number;
+  /** The set of shares that holders are prompted for. Default `current`. */
+  readonly set?: SharesWanted['set'] | undefined;
   /** The name of the public function, which prefixes error messages. */
   readonly where: string;
   readonly signal?: AbortSignal | undefined;
@@ -23,12 +20,6 @@ export interface IntakeOptions {
    */
   readonly onUnusable?: ((problem: string) => void) | undefined;
 }
-
-/**
- * A share has 32 bytes of key material and one for its x coordinate. With a single share, it is the bare
- * 32-byte key.
- */
-const shareBytes = 33;
 
 /**
  * Reads key shares from a source, and validates each as far as possible without a server. `close` zeroes
@@ -41,6 +32,7 @@ export class ShareIntake {
   readonly #offered = new Set<string>();
   #count = 0;
   #ended = false;
+  #isClosed = false;
   #isReading = false;
   #lastProblem = '';
 
@@ -74,10 +66,16 @@ export class ShareIntake {
     return [...this.#offered].filter(name => !this.#taken.some(share => share.name === name));
   }
 
+  /** Whether the source prompts people, who can enter a share again. */
+  get canRetype(): boolean {
+    return prompterOf(this.#iterator) !== undefined;
+  }
+
   /** Reads one more share from the source. Returns `undefined` when the source is exhausted. */
-  async next(): Promise<TakenShare | undefined> {
-    const { where, signal, onUnusable } = this.#options;
+  async next(wanted: Omit<SharesWanted, 'set'> = {}): Promise<TakenShare | undefined> {
+    const { where, signal, onUnusable, threshold, set = 'current' } = this.#options;
     while (!this.#ended && this.#iterator !== undefined) {
+      prompterOf(this.#iterator)?.want({ set, required: threshold, ...wanted });
       this.#isReading = true;
       const result = await waitFor(this.#iterator.next(), { signal, where });
       this.#isReading = false;
@@ -94,6 +92,32 @@ export class ShareIntake {
       }
     }
     return undefined;
+  }
+
+  /**
+   * Lets the holders of these shares enter them again, if the source prompts people. Returns whether any share
+   * in `taken` has changed.
+   */
+  async retype(suspects: readonly TakenShare[], problem: string): Promise<boolean> {
+    const prompter = prompterOf(this.#iterator);
+    if (prompter === undefined || this.#isClosed || suspects.length === 0) return false;
+    const { where, signal, threshold } = this.#options;
+    const holders = suspects.map(({ name }) => name);
+    this.#isReading = true;
+    const entered = await waitFor(prompter.retype({ holders, problem, taken: this.#taken }), {
+      signal,
+      where,
+    });
+    this.#isReading = false;
+    let hasChanged = false;
+    for (const held of entered) {
+      const earlier = this.#taken.find(({ name }) => name === held.holder) as TakenShare;
+      const { bytes } = checkShare(held, [], threshold);
+      hasChanged ||= bytes.some((byte, at) => byte !== earlier.bytes[at]);
+      earlier.bytes.set(bytes);
+      bytes.fill(0);
+    }
+    return hasChanged;
   }
 
   /** The error for a source that has fewer shares than the threshold. */
@@ -114,8 +138,11 @@ export class ShareIntake {
 
   /** Closes the source but keeps the shares. This frees the terminal, which two prompts cannot share. */
   async closeSource(): Promise<void> {
-    if (this.#ended || this.#iterator === undefined) return;
+    // A source that has ended is in use again while holders retype their shares.
+    const isInUse = !this.#isClosed && (!this.#ended || this.#isReading);
+    this.#isClosed = true;
     this.#ended = true;
+    if (!isInUse || this.#iterator === undefined) return;
     const closed = Promise.resolve(this.#iterator.return?.()).catch(() => {});
     // A source that is waiting for input closes only after it gets some, so its closing is not awaited.
     if (!this.#isReading) await closed;
@@ -128,54 +155,13 @@ export class ShareIntake {
 
   #take(given: KeyShare): TakenShare {
     const index = this.#count++;
-    const { holder: name, share: text } =
+    const held =
       typeof given === 'object' && given !== null && 'holder' in given
         ? given
         : { holder: `shares[${index}]`, share: given };
-    this.#offered.add(name);
-    const bytes = readShare(text, name);
-    const problem = problemOf(bytes, this.#taken, this.#options.threshold);
-    if (problem !== undefined) {
-      bytes.fill(0);
-      throw new InvalidInputError(name, problem);
-    }
-    const share = { name, bytes };
+    this.#offered.add(held.holder);
+    const share = checkShare(held, this.#taken, this.#options.threshold);
     this.#taken.push(share);
     return share;
   }
-}
-
-function readShare(share: string | Secret, name: string): Uint8Array {
-  try {
-    return parsePastedShare(reveal(share));
-  } catch (cause) {
-    const reason = isVaultError(cause) ? cause.message.replace(/^\w+: /, '') : 'must be a string';
-    throw new InvalidInputError(name, reason);
-  }
-}
-
-/**
- * Returns what is wrong with a share, judging by its format and by the shares that were accepted before it.
- */
-function problemOf(bytes: Uint8Array, taken: readonly TakenShare[], threshold: number): string | undefined {
-  const { length } = bytes;
-  if (threshold === 1) {
-    if (length === shareBytes - 1) return undefined;
-    return length === shareBytes
-      ? 'is one of several shares, and this cluster has a single one; it is from another cluster or another rekey. After a forced restore, restart the node first'
-      : `has ${length} bytes; the key of a cluster with a single share has ${shareBytes - 1}`;
-  }
-  const [first] = taken;
-  if (first !== undefined && length !== first.bytes.length)
-    return `has ${length} bytes where ${first.name} has ${first.bytes.length}; shares of one key are equally long`;
-  if (length === shareBytes - 1)
-    return `has ${length} bytes: it is truncated, or the key of a cluster with a single share; this one needs ${threshold} shares`;
-  if (length !== shareBytes) return `has ${length} bytes; a key share has ${shareBytes}`;
-  if (bytes.at(-1) === 0)
-    return 'has an x coordinate of 0 (its last byte), which no share has; enter it again';
-  const sameCoordinate = taken.find(other => other.bytes.at(-1) === bytes.at(-1));
-  if (sameCoordinate === undefined) return undefined;
-  return sameCoordinate.bytes.every((byte, at) => byte === bytes[at])
-    ? `is the same share as ${sameCoordinate.name}; each counts once`
-    : `has the x coordinate of ${sameCoordinate.name} and other bytes: one of the two is mistyped, from another cluster, or older than the last rekey; leave it out`;
 }

@@ -1,5 +1,6 @@
 import { notify } from '../../core/notify.ts';
 import type { CeremonyListener } from '../ceremony-event.ts';
+import type { SharesWanted } from './prompter.ts';
 import { ShareIntake } from './share-intake.ts';
 import type { ShareSource } from './share-source.ts';
 
@@ -12,10 +13,12 @@ export function openIntake(
     readonly signal?: AbortSignal | undefined;
     readonly onEvent?: CeremonyListener | undefined;
   },
+  set: SharesWanted['set'] = 'current',
 ): ShareIntake {
   const { where, signal, onEvent } = call;
   const intake: ShareIntake = new ShareIntake(source, {
     threshold,
+    set,
     where,
     signal,
     onUnusable: problem =>
@@ -24,14 +27,19 @@ export function openIntake(
   return intake;
 }
 
-/** Reads shares until there are `needed` or the source ends, and emits an event for each. */
+/**
+ * Reads shares until there are `needed` or the source ends, and emits an event for each.
+ *
+ * @param required - Once there are this many, a prompt lets absent holders be skipped.
+ */
 export async function takeShares(
   intake: ShareIntake,
   needed: number,
   onEvent: CeremonyListener | undefined,
+  required: number = needed,
 ): Promise<void> {
   while (intake.taken.length < needed) {
-    const share = await intake.next();
+    const share = await intake.next({ required });
     if (share === undefined) return;
     notify(onEvent, { type: 'share', holder: share.name, taken: intake.taken.length, needed });
   }

@@ -1,13 +1,16 @@
-import { Secret } from '../../core/secret.ts';
-import { formatShare } from '../../shamir/share-text.ts';
-import { parsePastedShare } from '../shares/pasted-share.ts';
-import { ShareIntake } from '../shares/share-intake.ts';
-import type { HeldShare, KeyShare } from '../shares/share-source.ts';
-import { shareCheck } from './share-check.ts';
+import { withPrompter } from '../shares/prompter.ts';
+import type { HeldShare } from '../shares/share-source.ts';
+import { HolderPrompts } from './holder-prompts.ts';
 
 /** Describes the prompt for one holder, and the progress so far. It contains no secret. */
 export interface ShareQuestion {
   readonly holder: string;
+  /**
+   * Which of their shares the holder must enter: the cluster's current one, the new one of a rekey, or the one
+   * that was valid when a snapshot was taken. Show it, because a resumed rekey may ask for the new shares
+   * first. It is missing if no procedure reads this source directly.
+   */
+  readonly set?: 'current' | 'new' | 'snapshot' | undefined;
   /** The holders whose shares were accepted. */
   readonly answered: readonly string[];
   /**
@@ -15,7 +18,10 @@ export interface ShareQuestion {
    * to find a wrong one.
    */
   readonly missing: number;
-  /** What was wrong with this holder's previous input. */
+  /**
+   * What was wrong with this holder's previous input. If the holder is in `answered`, that input was
+   * well-formed but did not work, and they can retype it.
+   */
   readonly problem: string | undefined;
 }
 
@@ -27,8 +33,9 @@ export interface AskSharesOptions {
   /** The check code of each holder's share, by name, as `holders.json` of `holderFiles` has them. */
   readonly checks?: Readonly<Record<string, string>> | undefined;
   /**
-   * Prompts one person for their share. Return an empty string to skip an absent holder for now, or
-   * `undefined` to stop.
+   * Prompts one person for their share. Return `undefined` to stop, or an empty string to skip an absent
+   * holder. While shares are `missing`, that holder is prompted again after the others. A holder who could
+   * retype a share keeps the earlier one.
    */
   readonly ask: (question: ShareQuestion) => Promise<string | undefined>;
 }
@@ -36,69 +43,14 @@ export interface AskSharesOptions {
 /**
  * Creates a share source that prompts the holders one after another. The format of each share is checked
  * immediately, and a holder who mistyped it is prompted again. With `checks`, it also detects a share from
- * another cluster or from before the last rekey.
+ * another cluster or from before the last rekey. If well-formed shares do not work, their holders can retype
+ * them.
  *
  * `promptShares` prompts on a terminal. Use this function for any other channel, such as a web page or a chat
  * with each holder.
  */
-export async function* askShares({
-  threshold,
-  holders = Array.from({ length: 255 }, (_, at) => `holder ${at + 1}`),
-  checks = {},
-  ask,
-}: AskSharesOptions): AsyncGenerator<HeldShare, void, undefined> {
-  const answered: string[] = [];
-  let problem: string | undefined;
-  const inputs = async function* (): AsyncGenerator<KeyShare, void, undefined> {
-    const waiting = [...holders];
-    for (let holder = waiting.shift(); holder !== undefined; holder = waiting.shift()) {
-      const missing = Math.max(threshold - answered.length, 0);
-      const share = await ask({ holder, answered: [...answered], missing, problem });
-      if (share === undefined) return;
-      problem = await findMismatch(share, holder, checks);
-      if (share.trim() === '') waiting.push(holder);
-      else if (problem === undefined) yield { holder, share };
-      // The `onUnusable` callback below may have set `problem` during the `yield`.
-      if (problem !== undefined) waiting.unshift(holder);
-    }
-  };
-  const intake = new ShareIntake(inputs(), {
-    threshold,
-    where: 'askShares',
-    onUnusable: found => {
-      problem = found;
-    },
-  });
-  try {
-    for (let taken = await intake.next(); taken !== undefined; taken = await intake.next()) {
-      answered.push(taken.name);
-      yield { holder: taken.name, share: new Secret(formatShare(taken.bytes, 'hex')) };
-    }
-  } finally {
-    await intake.close();
-  }
-}
-
-/** Returns a message if the holder's check code shows that this is not the share they were given. */
-async function findMismatch(
-  text: string,
-  holder: string,
-  checks: Readonly<Record<string, string>>,
-): Promise<string | undefined> {
-  const expected = Object.hasOwn(checks, holder) ? checks[holder] : undefined;
-  if (expected === undefined) return undefined;
-  let share: Uint8Array;
-  try {
-    share = parsePastedShare(text);
-  } catch {
-    return undefined; // `ShareIntake` reports malformed input.
-  }
-  const check = await shareCheck(share);
-  const isComplete = share.length === 33;
-  share.fill(0);
-  if (check === expected || !isComplete) return undefined;
-  const owner = Object.keys(checks).find(name => checks[name] === check);
-  return owner === undefined
-    ? `${holder}: this is not the share that ${holder} was given. It is mistyped, from another cluster, or older than the last rekey`
-    : `${holder}: this is the share of ${owner}`;
+export function askShares(options: AskSharesOptions): AsyncGenerator<HeldShare, void, undefined> {
+  const { ask } = options;
+  const prompts = new HolderPrompts(options, question => ask(question));
+  return withPrompter(prompts.shares(), prompts);
 }

@@ -45,8 +45,8 @@ it('refuses at once what cannot be a share, and asks the same holder again', asy
     ['2', 'Alice,Bob'],
     ['Alice, paste', `${share(1).slice(2)}\r`],
     ['Alice: has 32 bytes', `canary-password\r`],
-    ['Alice, once more', `${'ab'.repeat(5000)}\r`], // a whole file
-    ['Alice, once more', `\u0015${share(1)}\r`],
+    ['Alice, paste your key share once more', `${'ab'.repeat(5000)}\r`], // a whole file
+    ['Alice, paste your key share once more', `\u0015${share(1)}\r`],
     ['Bob, paste', `${share(1)}\r`],
     ['is the same share as Alice', `${share(2)}\r`],
     ['TAKEN', ''],
@@ -116,5 +116,7 @@ it('calls no share wrong just because more than the threshold are asked for', as
   const taken = [];
   for await (const { holder } of promptShares({ threshold: 2, holders, input, output })) taken.push(holder);
   expect(taken).toEqual(holders);
-  expect(String(output.read())).toContain('Bob. Another key share is needed to complete the check.\nCarol');
+  expect(String(output.read())).toContain(
+    'Bob. No more key shares are needed, but others can be checked too.\nCarol',
+  );
 });
