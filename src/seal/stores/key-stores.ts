@@ -1,3 +1,4 @@
+import { warn } from '#platform';
 import { checkDurations } from '../../cluster/check-durations.ts';
 import { checkInteger } from '../../core/check-number.ts';
 import { type Clock, systemClock } from '../../core/clock.ts';
@@ -7,6 +8,7 @@ import { compareKeyGenerations } from '../key-generation/key-mark.ts';
 import { chooseKeys, holdsOtherShares } from './choose-keys.ts';
 import { type ClusterKeys, type KeyStore, KeysExistError } from './key-store.ts';
 import { isTransient, retries, retrySave } from './save-keys.ts';
+import { copiesOf, lastCopies, nameOfCopies, type StoreCopies } from './store-copies.ts';
 import { type KeyStoreProblem, listProblems } from './store-problem.ts';
 import {
   callStore,
@@ -25,7 +27,10 @@ export interface KeyStoresOptions {
   readonly atLeast?: number | undefined;
   /** How long to wait for one store. Default 30 000. */
   readonly timeoutMs?: number | undefined;
-  /** Called for each store that failed or has different keys, when enough other stores succeeded. */
+  /**
+   * Called for each store that failed, is empty or has different keys, when enough other stores succeeded.
+   * Without it, a missing copy of the keys causes a process warning.
+   */
   readonly onProblem?: ((problem: KeyStoreProblem) => void) | undefined;
   readonly clock?: Clock | undefined;
 }
@@ -116,6 +121,19 @@ export function keyStores(
     for (const problem of problems) notify(options.onProblem, problem);
   };
 
+  let copies: StoreCopies | undefined;
+  /** Records which stores have the keys, and warns when a copy has gone missing since the last call. */
+  const noteCopies = (held: readonly string[], problems: readonly KeyStoreProblem[]): void => {
+    const holders = stores.filter(({ name }) => held.includes(name));
+    const fresh = problems.filter(({ store }) => !copies?.missing.some(known => known.store === store));
+    copies = {
+      held: holders.map(nameOfCopies),
+      missing: [...problems, ...holders.flatMap(store => copiesOf(store)?.missing ?? [])],
+    };
+    if (options.onProblem === undefined && fresh.length > 0)
+      warn(`keyStores: a copy of the keys is missing: ${listProblems(fresh)}`);
+  };
+
   /** A store that timed out is not retried, because its first attempt is still running. */
   const saveInEnough = async (keys: ClusterKeys): Promise<StoreResult<void>[]> => {
     let results = await callPromptingLast(store => store.save(keys));
@@ -152,7 +170,7 @@ export function keyStores(
     return results.flatMap(({ value }) => value ?? []);
   };
 
-  return {
+  const combined: KeyStore = {
     get name() {
       return stores.map(store => store.name).join(', ');
     },
@@ -195,6 +213,7 @@ export function keyStores(
       const stored = storedIn(results);
       if (stored.length >= atLeast) {
         holding = stores.filter(({ name }) => stored.includes(name));
+        noteCopies(stored, problems);
         return report(problems);
       }
       const have = stored.length === 0 ? 'no store has the keys' : `only ${stored.join(', ')} has the keys`;
@@ -218,12 +237,17 @@ export function keyStores(
         throw new VaultError('NOT_CONVERGED', message, { retryable: true });
       }
       const { keys, others } = chooseKeys(found, atLeast);
-      const empty = results.filter(result => !('error' in result) && result.value === undefined);
-      report([
-        ...problems,
-        ...others,
-        ...empty.map(({ store }) => ({ store, problem: 'has no keys that can be read' })),
-      ]);
+      const empty = results
+        .filter(result => !('error' in result) && result.value === undefined)
+        .map(({ store }) => ({ store, problem: 'has no keys that can be read' }));
+      // A store that encrypts the shares for their holders never returns them, so that is no missing copy.
+      const isReadable = ({ store }: KeyStoreProblem): boolean =>
+        stores.some(({ name, init }) => name === store && init === undefined);
+      noteCopies(
+        found.map(({ store }) => store).filter(store => !others.some(other => other.store === store)),
+        [...problems, ...others, ...empty.filter(isReadable)],
+      );
+      report([...problems, ...others, ...empty]);
       return keys;
     },
     async saveMark(mark) {
@@ -248,6 +272,7 @@ export function keyStores(
       return (await callAll(async store => await store.hasOtherHolders?.())).some(({ value }) => value);
     },
   };
+  return Object.assign(combined, { [lastCopies]: () => copies });
 }
 
 function storedIn(results: readonly StoreResult<void>[]): string[] {

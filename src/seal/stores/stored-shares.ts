@@ -2,10 +2,11 @@ import { InvalidInputError } from '../../core/errors.ts';
 import { Secret } from '../../core/secret.ts';
 import type { HeldShare } from '../shares/share-source.ts';
 import type { KeyStore } from './key-store.ts';
+import { nameOfCopies } from './store-copies.ts';
 
 /**
  * Creates a share source from a key store. The store is not read until a share is needed. With auto-unseal,
- * it yields the recovery keys.
+ * it yields the recovery keys. Each share is named after the stores that it was read from.
  *
  * @throws {@link InvalidInputError} when the store has no shares, or only their holders can decrypt them.
  */
@@ -16,6 +17,7 @@ export async function* storedShares(store: KeyStore): AsyncGenerator<HeldShare, 
     const causes = 'it is missing or empty, or only the holders can decrypt them';
     throw new InvalidInputError(store.name, `has no key shares that can be read; ${causes}`);
   }
+  const name = nameOfCopies(store);
   for (const [at, share] of shares.entries())
-    yield { holder: `${store.name} keys[${at}]`, share: new Secret(share) };
+    yield { holder: `${name} keys[${at}]`, share: new Secret(share) };
 }
