@@ -7,7 +7,7 @@ import { rehearseShares } from '../../src/seal/shares/rehearse-shares.ts';
 import type { ClusterKeys } from '../../src/seal/stores/key-store.ts';
 import { sysKeys } from '../../src/sys/sys-keys.ts';
 import { responseOf } from '../support/response-of.ts';
-import { memoryStore } from '../unit/seal/memory-store.ts';
+import { envelopeStore, memoryStore } from '../unit/seal/memory-store.ts';
 import { failure } from './refusal.ts';
 import { type ReadySubject, startReady } from './shared.ts';
 import { target } from './target.ts';
@@ -49,7 +49,7 @@ describe('a rekey that goes wrong', () => {
   });
 
   it('does not call the new shares void because a holder mistyped one', async () => {
-    const store = Object.assign(memoryStore(), { sealed: true });
+    const store = envelopeStore();
     const old = shares;
     const plan = { ...scheme, shares: old, keyStore: store };
     expect((await rekeyCluster(root, plan)).valid).toBe('new');

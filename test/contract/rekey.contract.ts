@@ -7,7 +7,7 @@ import { rotateKeyring } from '../../src/seal/rotate-keyring.ts';
 import { rehearseShares } from '../../src/seal/shares/rehearse-shares.ts';
 import { unsealNode } from '../../src/seal/unseal-node.ts';
 import { sysKeys } from '../../src/sys/sys-keys.ts';
-import { memoryStore } from '../unit/seal/memory-store.ts';
+import { envelopeStore, memoryStore } from '../unit/seal/memory-store.ts';
 import { Gpg, skipWithoutGpg } from '../unit/testing/pgp/gpg.ts';
 import { fact } from './facts.ts';
 import { failure } from './refusal.ts';
@@ -95,7 +95,7 @@ describe('rekeyCluster', () => {
   });
 
   it('finds out what is valid when only the holders can read the new shares', async () => {
-    const store = Object.assign(memoryStore(), { sealed: true });
+    const store = envelopeStore();
     const old = shares;
     const plan = { ...scheme, keyStore: store };
     expect((await rekeyCluster(root, { ...plan, shares: old })).valid).toBe('new');

@@ -22,6 +22,11 @@ export interface KeyMark {
    * key, and a migration to Shamir change neither.
    */
   readonly generation?: string | undefined;
+  /**
+   * In a key store whose rekey has not finished: identifies that rekey, so that a later run can tell whether
+   * the one that is pending on the server created these shares.
+   */
+  readonly pendingRekey?: string | undefined;
 }
 
 /** Returns whether two marks belong to the same key shares. */
@@ -49,7 +54,7 @@ export function describeKeyGeneration({ seal, shares, threshold, generation }: K
  * make a key file or backup unreadable.
  */
 export function parseMark(value: unknown): KeyMark | undefined {
-  const { clusterId, seal, sealKey, shares, threshold, generation } = Object(value) as Record<
+  const { clusterId, seal, sealKey, shares, threshold, generation, pendingRekey } = Object(value) as Record<
     string,
     unknown
   >;
@@ -61,6 +66,7 @@ export function parseMark(value: unknown): KeyMark | undefined {
     shares,
     threshold,
     ...(isLine(generation) && { generation }),
+    ...(isLine(pendingRekey) && { pendingRekey }),
   };
 }
 

@@ -1,30 +1,23 @@
 import { InvalidInputError } from '../../core/errors.ts';
 import { reveal } from '../../core/secret.ts';
-import { compareKeyGenerations, type KeyMark } from '../key-generation/key-mark.ts';
+import type { KeyMark } from '../key-generation/key-mark.ts';
 import { belongsTo } from '../shares/find-working-shares.ts';
 import { parsePastedShare } from '../shares/pasted-share.ts';
+import { prompterOf } from '../shares/prompter.ts';
 import type { TakenShare } from '../shares/share-intake.ts';
-import type { KeyShare } from '../shares/share-source.ts';
-import { shareCheck } from '../stores/share-check.ts';
+import type { KeyShare, ShareSource } from '../shares/share-source.ts';
+import { nameOfCopies } from '../stores/store-copies.ts';
+import { withoutCheckCode } from './collect-new-shares.ts';
 import type { Scheme } from './rekey-attempt.ts';
 import type { RekeyPlan } from './rekey-plan.ts';
 
-/**
- * Rejects shares from holders that are not the ones in the key store. Returns `false` if that cannot be
- * determined.
- *
- * @param mark - The key generation of `shares`, if known. It is compared when the store has no check codes.
- */
-export async function checkSharesMatchStore(
+/** Rejects shares from holders that the check codes of the key store do not list. */
+export async function rejectOtherShares(
   { keyStore }: RekeyPlan,
   shares: readonly TakenShare[],
-  mark?: KeyMark,
-): Promise<boolean> {
-  const checks = (await keyStore?.loadChecks?.()) ?? [];
-  for (const { bytes } of shares) if (checks.includes(await shareCheck(bytes))) return true;
-  const compared =
-    checks.length > 0 ? 'different' : compareKeyGenerations(await keyStore?.loadMark?.(), mark);
-  if (compared !== 'different') return compared === 'same';
+  checks: readonly string[],
+): Promise<void> {
+  if (checks.length === 0 || (await withoutCheckCode(shares, checks)).length < shares.length) return;
   throw new InvalidInputError(
     'newShares',
     `are not the shares in ${keyStore?.name}. Keep both sets, and run this with the key store that "newShares" came from`,
@@ -65,10 +58,17 @@ export async function rejectCurrentShares(plan: RekeyPlan, set: readonly TakenSh
   // One share is not enough to tell, because it may be mistyped. An async source may prompt people, so only a
   // threshold of shares is read from it.
   let left = Array.isArray(plan.shares) ? plan.shares.length : set.length;
-  for await (const share of plan.shares) {
+  for await (const share of asCurrentShares(plan.shares)) {
     if (isOfSet(share, set)) throw hasCurrentShares(plan);
     if (--left === 0) return;
   }
+}
+
+function asCurrentShares(source: ShareSource): ShareSource {
+  if (!(Symbol.asyncIterator in source)) return source;
+  const iterator = source[Symbol.asyncIterator]();
+  prompterOf(iterator)?.want({ set: 'current' });
+  return { [Symbol.asyncIterator]: () => iterator };
 }
 
 function isOfSet(share: KeyShare, set: readonly TakenShare[]): boolean {
@@ -82,9 +82,9 @@ function isOfSet(share: KeyShare, set: readonly TakenShare[]): boolean {
   }
 }
 
-function hasCurrentShares({ keyStore }: RekeyPlan): InvalidInputError {
+export function hasCurrentShares({ keyStore }: RekeyPlan): InvalidInputError {
   return new InvalidInputError(
     'keyStore',
-    `${keyStore?.name} has the current shares; use an empty key store for the new ones, and keep this one as long as backups need it`,
+    `${nameOfCopies(keyStore)} has the current shares; use an empty key store for the new ones, and keep this one as long as backups need it`,
   );
 }

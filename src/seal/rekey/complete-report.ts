@@ -6,6 +6,7 @@ import { readKeyGeneration } from '../key-generation/read-key-generation.ts';
 import { stepsAfterRotation } from '../rotate-keyring.ts';
 import { writeShareDate } from '../shares/share-date.ts';
 import type { KeyStore } from '../stores/key-store.ts';
+import { nameOfCopies, stepsForMissingCopies } from '../stores/store-copies.ts';
 import { untilReplicated } from '../until-replicated.ts';
 import { stepsAfterRekey } from './next-steps.ts';
 import type { RekeyOutcome, RekeyReport } from './rekey-report.ts';
@@ -17,7 +18,7 @@ import type { RekeyRun } from './rekey-run.ts';
  */
 export async function completeReport(
   run: RekeyRun,
-  { valid, detail, earlier, isStoreUnproven }: RekeyOutcome,
+  { valid, detail, earlier }: RekeyOutcome,
 ): Promise<RekeyReport> {
   const { vault, plan, before, call } = run;
   if (valid === 'old') {
@@ -53,7 +54,8 @@ export async function completeReport(
       missed: (run.missedRotation ?? []).filter(node => !missed.includes(node)),
       isComplete: true,
     }),
-    ...(isStoreUnproven ? [] : await recordKeyGeneration(plan.keyStore, mark)),
+    ...stepsForMissingCopies(plan.keyStore),
+    ...(await recordKeyGeneration(plan.keyStore, mark)),
     ...(await recordDate(run, mark, areNew)),
   ];
   return { valid, detail, mark, previousMark: areNew ? before : undefined, missedNodes: missed, nextSteps };
@@ -70,7 +72,7 @@ async function recordKeyGeneration(
   } catch {
     // The store's error is left out because it may quote the keys.
     return [
-      `${store.name} has the new shares, but could not record their key generation. Keep "mark" of this report with it.`,
+      `${nameOfCopies(store)} has the new shares, but could not record their key generation. Keep "mark" of this report with it.`,
     ];
   }
 }

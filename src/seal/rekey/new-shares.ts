@@ -7,7 +7,7 @@ import { redactKeys } from '../stores/redact-keys.ts';
 import { callOnKeys, type RetryOptions, saveKeys } from '../stores/save-keys.ts';
 import type { RekeyPlan } from './rekey-plan.ts';
 
-const oldSharesStillValid = 'the old shares are still valid';
+export const oldSharesStillValid = 'the old shares are still valid';
 
 /** Saves the new shares in the key store, and passes them to `onKeys`. */
 export async function storeNewShares(
@@ -66,11 +66,7 @@ export async function readBack(plan: RekeyPlan, created: RekeyResult): Promise<r
  *
  * @param end - The end of the error message, which says which shares are valid.
  */
-export function checkAllSupplied(
-  taken: readonly TakenShare[],
-  plan: RekeyPlan,
-  end: string = oldSharesStillValid,
-): void {
+export function checkAllSupplied(taken: readonly TakenShare[], plan: RekeyPlan, end: string): void {
   const { secret_shares: shares, secret_threshold: threshold } = plan;
   if (taken.length < shares)
     throw new InvalidInputError('newShares', `${taken.length} of ${shares} were read back; ${end}`);

@@ -90,6 +90,10 @@ export class RekeyAttempt {
     return (this.#pending as PendingRekey).api;
   }
 
+  get nonce(): string {
+    return (this.#pending as PendingRekey).nonce;
+  }
+
   /**
    * Cancels the rekey on every node that has it pending. It ignores the caller's signal, so that an abort
    * leaves no rekey behind.

@@ -6,18 +6,21 @@ import { currentScheme } from '../current-scheme.ts';
 import { SharesRejectedError } from '../errors.ts';
 import type { KeyMark } from '../key-generation/key-mark.ts';
 import { explainRejection } from '../rejection.ts';
-import { findWorkingShares } from '../shares/find-working-shares.ts';
+import { belongsTo, findWorkingShares } from '../shares/find-working-shares.ts';
+import type { TakenShare } from '../shares/share-intake.ts';
 import type { ShareSource } from '../shares/share-source.ts';
 import { openIntake, takeShares } from '../shares/take-shares.ts';
 import { reserveSpace } from '../stores/reserve-space.ts';
 import { checkStoreScheme } from '../stores/store-scheme.ts';
-import { checkAllSupplied, readBack, storeNewShares } from './new-shares.ts';
+import { collectAndVerify } from './collect-new-shares.ts';
+import { oldSharesStillValid, readBack, storeNewShares } from './new-shares.ts';
 import { RekeyAttempt, type RekeyCall } from './rekey-attempt.ts';
 import type { RekeyPlan } from './rekey-plan.ts';
 import { newSharesAreValid, type RekeyOutcome } from './rekey-report.ts';
-import { resumeRekey, testOldShares } from './resume-rekey.ts';
+import { resumeRekey } from './resume-rekey.ts';
 import { retireKeyring } from './retire-keyring.ts';
-import { areSharesValid, stopIfAborted, verifyNewShares } from './verify-new-shares.ts';
+import { readStoreEvidence, rekeyId } from './store-evidence.ts';
+import { areSharesValid } from './verify-new-shares.ts';
 
 export interface RekeyProgress {
   readonly step: 'started' | 'waiting' | 'new-shares-stored' | 'finished';
@@ -49,12 +52,7 @@ export async function replaceShares(run: RekeyRun, stored: readonly string[]): P
   if (before.clusterId) await plan.keyStore?.excludeCluster?.(before.clusterId);
   if (stored.length === 0 && (await prepareStore(run))) return await createShares(run);
   run.mayBeValid = true;
-  // The store is not empty. If it returned no shares, only their holders can decrypt them and pass them as
-  // `newShares`.
-  const newShares = stored.length > 0 ? stored : plan.newShares;
-  return newShares === undefined
-    ? await testOldShares(vault, plan, call)
-    : await resumeRekey(vault, plan, newShares, before, call);
+  return await resumeRekey(vault, plan, await readStoreEvidence(plan.keyStore, stored, before), before, call);
 }
 
 /**
@@ -85,9 +83,9 @@ async function createShares(run: RekeyRun): Promise<RekeyOutcome> {
   const old = openIntake(plan.shares, threshold, call);
   const { secret_shares, secret_threshold, pgp_keys } = plan;
   const attempt = new RekeyAttempt(vault, { secret_shares, secret_threshold, pgp_keys }, call);
-  const submitOld = async (): Promise<RekeyResult> => {
+  const submitOld = async (): Promise<readonly TakenShare[]> => {
     const found = await findWorkingShares(old, threshold, set => attempt.submit(set));
-    if (found.good !== undefined) return attempt.result as RekeyResult;
+    if (found.good !== undefined) return found.good.slice(0, threshold);
     const why = explainRejection(old.taken.length, threshold, found);
     const message = `${call.where}: the server rejected the current shares: ${why}; nothing has changed`;
     throw new SharesRejectedError(vault.nodes[0] as string, message, { cause: attempt.rejection });
@@ -104,19 +102,21 @@ async function createShares(run: RekeyRun): Promise<RekeyOutcome> {
         run.report({ step: 'waiting', done: 0, remainingMs }),
       );
     }
-    const created = await submitOld();
-    await old.close();
+    const oldSet = await submitOld();
+    const created = attempt.result as RekeyResult;
+    await old.closeSource();
     await storeNewShares(plan, created, byKms, { clock: vault.clock, signal: call.signal });
     // The letters are written before the rekey completes, so they cannot name the new key generation. A
     // failure here is ignored, because the complete mark is saved at the end, where a failure is reported.
     const { clusterId, seal } = before;
+    const pendingRekey = rekeyId(attempt.nonce);
     await plan.keyStore
-      ?.saveMark?.({ clusterId, seal, shares: secret_shares, threshold: secret_threshold })
+      ?.saveMark?.({ clusterId, seal, shares: secret_shares, threshold: secret_threshold, pendingRekey })
       .catch(() => {});
     const detail = `${created.keys.length} new shares; the old ones are still valid`;
     notify(call.onEvent, { type: 'step', step: 'new-shares-stored', detail });
     run.report({ step: 'new-shares-stored', done: 1 });
-    return await activateShares(run, plan.newShares ?? (await readBack(plan, created)), attempt);
+    return await activateShares(run, plan.newShares ?? (await readBack(plan, created)), attempt, oldSet);
   } finally {
     await old.close();
     await attempt.tryToCancel();
@@ -131,15 +131,14 @@ async function activateShares(
   run: RekeyRun,
   source: ShareSource,
   attempt: RekeyAttempt,
+  oldSet: readonly TakenShare[],
 ): Promise<RekeyOutcome> {
   const { vault, plan, call } = run;
-  const newShares = openIntake(source, plan.secret_threshold, call);
+  const newShares = openIntake(source, plan.secret_threshold, call, 'new');
   try {
-    await takeShares(newShares, plan.secret_shares, call.onEvent);
-    checkAllSupplied(newShares.taken, plan);
+    const { api } = attempt;
+    const outcome = await collectAndVerify(newShares, { api, plan, call, state: oldSharesStillValid });
     const set = newShares.taken.slice(0, plan.secret_threshold);
-    stopIfAborted(call);
-    const outcome = await verifyNewShares(attempt.api, set);
     const done = 'the new shares were verified and are valid';
     if (outcome === 'valid') return newSharesAreValid(call, done);
     if (outcome === 'refused') {
@@ -150,8 +149,10 @@ async function activateShares(
     }
     run.mayBeValid = true;
     await attempt.tryToCancel();
+    // Old shares that were entered as new ones would pass this test too.
+    const areOld = set.every(share => belongsTo(oldSet, share));
     // The new shares may be valid by now: it is too late to abort.
-    if (await areSharesValid(vault, set, { ...call, signal: undefined }))
+    if (!areOld && (await areSharesValid(vault, set, { ...call, signal: undefined })))
       return newSharesAreValid(call, done);
     return {
       valid: 'old',

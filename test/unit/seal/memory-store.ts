@@ -1,4 +1,6 @@
 import { type ClusterKeys, type KeyStore, KeysExistError } from '../../../src/seal/stores/key-store.ts';
+import { shareCheck } from '../../../src/seal/stores/share-check.ts';
+import { parseShare } from '../../../src/shamir/share-text.ts';
 
 /** A key store in memory, which may fail as a disk does. */
 export interface MemoryStore extends KeyStore {
@@ -28,4 +30,11 @@ export function memoryStore(): MemoryStore {
     },
   };
   return store;
+}
+
+/** A key store in memory that only the holders can read, and that has check codes, as `holderFiles` with age. */
+export function envelopeStore(): MemoryStore {
+  const store = memoryStore();
+  const loadChecks = () => Promise.all((store.keys?.keys ?? []).map(key => shareCheck(parseShare(key))));
+  return Object.assign(store, { sealed: true, loadChecks });
 }

@@ -64,15 +64,17 @@ it('goes by the mark where envelopes have no check codes', async () => {
   const { made } = await rekey(envelopes('a'));
   const { made: newShares } = await rekey(envelopes('b'), { shares: made });
   const unchecked = { ...envelopes('a'), loadChecks: async () => [] };
-  expect((await failure(rekey(unchecked, { newShares }))).message).toContain('are not the shares in');
+  expect((await failure(rekey(unchecked, { newShares }))).code).toBe('NOT_CONVERGED');
+  const finished = { ...envelopes('b'), loadChecks: async () => [] };
+  expect((await rekey(finished, { newShares })).valid).toBe('new');
 });
 
 it('does not mark envelopes of which nothing is known', async () => {
   const { envelopes, rekey } = site();
   await failure(rekey(envelopes('cancelled'), { newShares: [] }));
   const { made: newShares } = await rekey(envelopes('valid'));
-  const { detail } = await rekey({ ...envelopes('cancelled'), loadChecks: async () => [] }, { newShares });
-  expect(detail).toContain('Check that');
+  const unchecked = { ...envelopes('cancelled'), loadChecks: async () => [] };
+  expect((await failure(rekey(unchecked, { newShares }))).message).toContain('rehearseShares');
   expect((await envelopes('cancelled').loadMark?.())?.generation).toBeUndefined();
 });
 

@@ -1,0 +1,172 @@
+import { PassThrough } from 'node:stream';
+import { describe, expect, it } from 'vitest';
+import { openSnapshot } from '../../../../src/lifecycle/index.ts';
+import { promptShares } from '../../../../src/node/keys/prompt-shares.ts';
+import {
+  generateRootToken,
+  migrateSeal,
+  rehearseShares,
+  rekeyCluster,
+  unsealNode,
+} from '../../../../src/seal/index.ts';
+import { withReusableShares } from '../../../../src/seal/shares/reusable-shares.ts';
+import { askShares, type ShareQuestion } from '../../../../src/seal/stores/ask-shares.ts';
+import { failure } from '../../../support/failure.ts';
+import { envelopeStore, type MemoryStore, memoryStore } from '../../seal/memory-store.ts';
+import { openCluster } from '../../seal/open-cluster.ts';
+import { type Attendance, holderNames, mistyped, ScriptedHolders } from './scripted-holders.ts';
+import { keyboard } from './terminal.ts';
+
+const three = holderNames.slice(0, 3);
+const current = (...names: readonly string[]): string[] => names.map(name => `${name} current`);
+
+function ceremony(attendance: Partial<Attendance> = {}, keyStore: MemoryStore = envelopeStore()) {
+  const cluster = openCluster();
+  const shareOf = (set: string, holder: string): string =>
+    (set === 'new' ? keyStore.keys?.keys : cluster.keys)?.[holderNames.indexOf(holder)] ?? '';
+  const people = new ScriptedHolders({ shareOf, ...attendance });
+  const setRawMode = (isRaw: boolean): object => Object.assign(input, { isRaw });
+  const input = Object.assign(new PassThrough(), { isTTY: true, isRaw: false, setRawMode });
+  const write = (text: string): void => {
+    if (!text.endsWith(': ')) return;
+    const typed = people.answer(text);
+    setImmediate(() => input.write(typed));
+  };
+  const terminal = { threshold: 3, input: input as never, output: { write } };
+  const prompt = () => promptShares({ ...terminal, holders: holderNames });
+  const scheme = { secret_shares: 5, secret_threshold: 3 };
+  const rekey = () =>
+    rekeyCluster(cluster.vault, { ...scheme, shares: prompt(), keyStore, newShares: prompt() });
+  return { ...cluster, asked: people.asked, input, prompt, anonymous: () => promptShares(terminal), rekey };
+}
+
+describe('absent holders', () => {
+  it('are skipped once each when a rehearsal has the threshold', async () => {
+    const { vault, prompt, asked } = ceremony({ present: three });
+    expect(await rehearseShares(vault, prompt())).toEqual({ proven: three, wrong: [] });
+    expect(asked).toEqual(current(...holderNames));
+  });
+
+  it('are skipped with one empty line if they have no names', async () => {
+    const { vault, anonymous, asked } = ceremony({ present: three });
+    expect((await rehearseShares(vault, anonymous())).proven).toHaveLength(3);
+    expect(asked).toHaveLength(4);
+  });
+
+  it('are skipped by askShares, even if it was given a higher threshold than the cluster has', async () => {
+    const { vault, keys } = openCluster();
+    let prompts = 0;
+    const ask = async ({ holder }: ShareQuestion) =>
+      ++prompts > 20 ? undefined : (keys[three.indexOf(holder)] ?? '');
+    await rehearseShares(vault, askShares({ threshold: 5, holders: holderNames, ask }));
+    expect(prompts).toBe(5);
+  });
+
+  it('are not skipped for the new shares of a rekey, and Ctrl-C says which set is valid', async () => {
+    const { rekey, asked } = ceremony({ present: three });
+    expect((await failure(rekey())).message).toMatch(/Ctrl-C; the old shares are still valid$/);
+    expect(asked.slice(-3)).toEqual(['Dan new', 'Eve new', 'Dan new']);
+  });
+});
+
+describe('a holder retypes a well-formed but wrong share', () => {
+  const typos = current('Bob');
+
+  it('alone, when the other shares of a rehearsal identify it', async () => {
+    const { vault, prompt, asked } = ceremony({ typos });
+    expect(await rehearseShares(vault, prompt())).toEqual({ proven: holderNames, wrong: [] });
+    expect(asked).toEqual(current(...holderNames, 'Bob'));
+  });
+
+  it('with the others, when only a threshold has come, and the terminal is released afterwards', async () => {
+    const { vault, anonymous, asked, input } = ceremony({ typos, present: three });
+    await generateRootToken(vault, anonymous());
+    expect(asked).toEqual(current(...three, 'Dan', ...three));
+    expect([input.isRaw, input.listenerCount('data')]).toEqual([false, 0]);
+  });
+
+  it('once for all nodes of a seal migration', async () => {
+    const { vault, fake, prompt, asked } = ceremony({ typos, present: three });
+    const nodes = fake.nodes.map(({ id, url }) => ({ id, vault: vault.withNode(url) }));
+    const restart = ({ id }: { readonly id: string }) => fake.restart(id, { seal: { type: 'transit' } });
+    const report = await migrateSeal(nodes, { from: 'shamir', to: 'transit', shares: prompt(), restart });
+    expect(report.wrongShares).toEqual([]);
+    expect(asked).toEqual(current(...holderNames, ...three));
+  });
+
+  it.each([
+    ['check codes', envelopeStore],
+    ['the other shares', memoryStore],
+  ])('of the new set, which %s identify', async (_, store) => {
+    const { rekey, asked } = ceremony({ typos: ['Bob new'] }, store());
+    expect((await rekey()).valid).toBe('new');
+    expect(asked.slice(3)).toEqual([...holderNames, 'Bob'].map(name => `${name} new`));
+  });
+
+  it('of the new set, which only the server can reject', async () => {
+    const { vault, keys } = openCluster();
+    const keyStore = memoryStore();
+    const ask = async ({ holder, problem }: ShareQuestion) => {
+      const share = keyStore.keys?.keys?.[three.indexOf(holder)] ?? '';
+      return holder === 'Bob' && problem === undefined ? mistyped(share) : share;
+    };
+    const newShares = askShares({ threshold: 3, holders: three, ask });
+    const plan = { secret_shares: 3, secret_threshold: 3, shares: keys, keyStore, newShares };
+    expect((await rekeyCluster(vault, plan)).valid).toBe('new');
+  });
+
+  it.each(['the same share', 'nothing'])('and is reported after entering %s', async again => {
+    const { vault, keys } = openCluster();
+    const ask = async ({ holder, problem }: ShareQuestion) => {
+      const share = keys[holderNames.indexOf(holder)] ?? '';
+      if (holder !== 'Bob') return share;
+      return problem !== undefined && again === 'nothing' ? '' : mistyped(share);
+    };
+    const { wrong } = await rehearseShares(vault, askShares({ threshold: 3, holders: holderNames, ask }));
+    expect(wrong).toEqual(['Bob']);
+  });
+
+  it('unless the callback of askShares has stopped', async () => {
+    const { vault, keys } = openCluster();
+    const answers = [mistyped(keys[0] ?? ''), ...keys.slice(1, 3)];
+    let prompts = 0;
+    const shares = askShares({ threshold: 3, ask: async () => answers[prompts++] });
+    expect((await failure(rehearseShares(vault, shares))).code).toBe('SHARES_REJECTED');
+    expect(prompts).toBe(4);
+  });
+
+  it('unless an earlier node has accepted the same shares', async () => {
+    const { vault, fake, prompt, asked } = ceremony({ present: three });
+    const other = openCluster();
+    const plan = { secret_shares: 5, secret_threshold: 3, shares: other.keys, keyStore: memoryStore() };
+    await rekeyCluster(other.vault, plan);
+    for (const each of [fake, other.fake]) each.restart('node2');
+    await withReusableShares(prompt(), async (shares = []) => {
+      await unsealNode(vault.withNode(vault.nodes[1] ?? ''), shares);
+      const rejected = unsealNode(other.vault.withNode(vault.nodes[1] ?? ''), shares);
+      expect((await failure(rejected)).code).toBe('SHARES_REJECTED');
+    });
+    expect(asked).toEqual(current(...holderNames));
+  });
+
+  it('until the signal aborts, which releases the terminal', async () => {
+    const { vault, keys } = openCluster();
+    const stop = new AbortController();
+    const { input, output } = keyboard(
+      ...[mistyped(keys[0] ?? ''), keys[1], keys[2], ''].map(line => `${line}\r`),
+    );
+    const write = (text: string): void => (text.includes('once more') ? stop.abort() : output.write(text));
+    const shares = promptShares({ threshold: 3, input, output: { write } });
+    expect((await failure(rehearseShares(vault, shares, { signal: stop.signal }))).code).toBe('ABORTED');
+    expect(input.isRaw).toBe(false);
+  });
+});
+
+it("a prompt for the shares of a snapshot says that it wants those of the snapshot's time", async () => {
+  const { vault, keys } = openCluster();
+  const chunks: Uint8Array[] = [];
+  for await (const chunk of await vault.raft.snapshot()) chunks.push(chunk);
+  const { input, output } = keyboard(...keys.map(key => `${key}\r`));
+  await openSnapshot(Buffer.concat(chunks), { shares: promptShares({ threshold: 3, input, output }) });
+  expect(output.shown).toContain("holder 1, paste your key share from the snapshot's time");
+});
