@@ -5,6 +5,7 @@ import { InvalidInputError, isVaultError } from '../../core/errors.ts';
 import { reveal, type Secret } from '../../core/secret.ts';
 import type { RaftConfiguration } from '../../raft/routes.ts';
 import { NotConvergedError } from '../../seal/errors.ts';
+import { nameOfCopies, stepsForMissingCopies } from '../../seal/stores/store-copies.ts';
 import type { SealStatus } from '../../sys/routes.ts';
 import { findAdminLimit } from './admin-lifetime.ts';
 import { applyConfiguration } from './apply-configuration.ts';
@@ -19,12 +20,13 @@ import { applyEmergencyLogin } from './emergency-login.ts';
 import { findActiveNode } from './find-active-node.ts';
 import { findLogin, isTokenValid, type Login } from './find-login.ts';
 import { dropsRootToken, expectNoEarlierCluster, initSeed, keyStoreOf } from './init-seed.ts';
+import { checkInitialToken, isStoredRootToken, type RootOutcome } from './initial-root-token.ts';
 import { joinOthers } from './join-others.ts';
 import { KnownKeys } from './known-keys.ts';
 import { checkStorage, unsealOthers } from './non-raft-storage.ts';
 import { reachNodes } from './reach-nodes.ts';
 import { reviewPlaintextCopy, reviewScheme } from './review-keys.ts';
-import { type RootOutcome, revokeRoot } from './revoke-root.ts';
+import { revokeRoot } from './revoke-root.ts';
 import { howToGetRootToken, rootTokenNotStored, stepsWithoutRootToken } from './root-token-advice.ts';
 import { recordKeyGeneration, reviewStoredKeys } from './stored-generation.ts';
 import { unsealMember, unsealMembers } from './unseal-members.ts';
@@ -130,12 +132,14 @@ export async function bootstrapCluster(
     const storeSteps = await (isUninitialized
       ? recordKeyGeneration(run, login.vault)
       : reviewStoredKeys(run, login.vault, keys.stored));
+    run.hasInitialToken = isUninitialized || (await isStoredRootToken(run, active, keys));
     const { configuration, root } = await applyPlan(run, active, login, keys);
     const unplanned =
       planOnly && ((await run.ledger.read(() => findUnplanned(run, login.vault, configuration))) ?? []);
     const nextSteps = [
       ...(await findLockout(run, login.vault)),
       ...storeSteps,
+      ...stepsForMissingCopies(keyStoreOf(plan)),
       ...root.nextSteps,
       ...(isUninitialized ? [] : reviewScheme(plan, await active.vault.sys.sealStatus(run.call))),
       ...(await reviewPlaintextCopy(plan)),
@@ -244,17 +248,18 @@ async function retireRootToken(
   }
   // A dry run skips this check, because looking up a secret_id takes a POST.
   const limit = planOnly ? undefined : await findAdminLimit(run, login.vault, login.vault);
-  return {
-    rootTokenRevoked: token !== undefined && !(await isTokenValid(run, active.vault.withToken(token))),
-    nextSteps: limit === undefined ? [] : [limit.message],
-  };
+  const isRejected = token !== undefined && !(await isTokenValid(run, active.vault.withToken(token)));
+  const { rootTokenRevoked, nextSteps } = isRejected
+    ? await checkInitialToken(run, login.vault)
+    : { rootTokenRevoked: false, nextSteps: [] };
+  return { rootTokenRevoked, nextSteps: [...nextSteps, ...(limit === undefined ? [] : [limit.message])] };
 }
 
 /** Adds the name of the key store to an error about shares, which does not know where they came from. */
 function nameStore(error: unknown, plan: BootstrapPlan): void {
   const tooFew = error instanceof InvalidInputError && error.where === 'shares';
   if (tooFew || isVaultError(error, 'SHARES_REJECTED'))
-    error.message += `. The shares came from ${keyStoreOf(plan)?.name}. If a rekey or a restore has outdated it, keep it, and pass the shares that this node needs as "shares"`;
+    error.message += `. The shares came from ${nameOfCopies(keyStoreOf(plan))}. If a rekey or a restore has outdated it, keep it, and pass the shares that this node needs as "shares"`;
 }
 
 function invalidTokenError(cause: unknown): NotConvergedError {

@@ -21,7 +21,9 @@ export interface BootstrapReport {
   /** Whether this run initialized the cluster. It is always false with `planOnly`. */
   readonly initialized: boolean;
   /**
-   * True if the root token was revoked, by this run or an earlier one, and the server was seen to reject it.
+   * True if the initial root token is known to be revoked, by this run or an earlier one. A `token` that is not
+   * the key store's may be another one, so all tokens are then looked up, as by `findRootTokens`. It is false
+   * if that is not permitted, or in a dry run.
    */
   readonly rootTokenRevoked: boolean;
   /**

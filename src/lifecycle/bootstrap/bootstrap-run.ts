@@ -112,6 +112,8 @@ export class BootstrapRun {
    * True once the root token is revoked. An error after that point need not carry the token to the caller.
    */
   rootRevoked = false;
+  /** True if the token of this run is known to be the one that init created. */
+  hasInitialToken = false;
   readonly #options: BootstrapOptions;
   #done = 0;
 

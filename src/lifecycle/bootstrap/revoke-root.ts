@@ -10,12 +10,7 @@ import { findMissingPermissions } from './admin-permissions.ts';
 import type { BootstrapPlan } from './bootstrap-plan.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
 import type { Login } from './find-login.ts';
-
-/** Whether the root token was revoked, and what its owner should do if it was kept. */
-export interface RootOutcome {
-  readonly rootTokenRevoked: boolean;
-  readonly nextSteps: readonly string[];
-}
+import { checkInitialToken, type RootOutcome } from './initial-root-token.ts';
 
 /**
  * Revokes the root token once someone else is verified to be able to administer the cluster, and waits until
@@ -43,12 +38,13 @@ async function revoke(run: BootstrapRun, { vault: root, at }: Login): Promise<Ro
   const { admin } = run.plan;
   run.report('revoke-root', 'started');
   const proof = admin === undefined ? undefined : await verifyAdmin(run, root, admin);
+  const { rootTokenRevoked, nextSteps } = await checkInitialToken(run, root);
   if (proof === undefined) await root.auth.token.revokeSelf(run.call);
   else await handOver(run, root, proof.successor);
   run.rootRevoked = true;
   for (const node of run.nodes) await untilRevoked(run, node, at(node));
   run.report('revoke-root', 'done', undefined, 'every node rejects it');
-  return { rootTokenRevoked: true, nextSteps: proof?.nextSteps ?? [] };
+  return { rootTokenRevoked, nextSteps: [...nextSteps, ...(proof?.nextSteps ?? [])] };
 }
 
 /** Logs in as the administrator, and checks their permissions and when their access expires. */

@@ -8,6 +8,7 @@ import {
 } from '../../seal/key-generation/key-mark.ts';
 import { readCoreRecords, readKeyGeneration } from '../../seal/key-generation/read-key-generation.ts';
 import type { ClusterKeys } from '../../seal/stores/key-store.ts';
+import { nameOfCopies } from '../../seal/stores/store-copies.ts';
 import { unsealKeyOf } from '../snapshots/unseal-key.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
 import { keyStoreOf, keyStoresOf } from './init-seed.ts';
@@ -49,11 +50,11 @@ export async function reviewStoredKeys(
     // Without snapshots, or with a store that cannot keep a mark, this warning would appear on every run.
     if (present.generation === undefined || store.loadMark === undefined) return [];
     return [
-      `${store.name} may be outdated: it does not say whether it has the cluster's shares (${describeKeyGeneration(present)}). Verify them with rehearseShares`,
+      `${nameOfCopies(store)} may be outdated: it does not say whether it has the cluster's shares (${describeKeyGeneration(present)}). Verify them with rehearseShares`,
     ];
   }
   return [
-    `${store.name} is outdated, or belongs to another cluster: this one has other shares (${describeKeyGeneration(present)}). ` +
+    `${nameOfCopies(store)} is outdated, or belongs to another cluster: this one has other shares (${describeKeyGeneration(present)}). ` +
       'Before any node restarts, find those, verify them with rehearseShares, and put their store into the plan. Keep this one for the backups that were taken with its shares',
   ];
 }

@@ -6,6 +6,7 @@ import {
 } from '../../../../src/lifecycle/bootstrap/bootstrap-cluster.ts';
 import type { BootstrapPlan } from '../../../../src/lifecycle/bootstrap/bootstrap-plan.ts';
 import { KeysNotHandedOverError } from '../../../../src/lifecycle/bootstrap/errors.ts';
+import { generateRootToken } from '../../../../src/seal/index.ts';
 import type { ClusterKeys, KeyStore } from '../../../../src/seal/stores/key-store.ts';
 import { createFakeCluster, createFakeVault } from '../../../../src/testing/index.ts';
 import { failure } from '../../../support/failure.ts';
@@ -118,6 +119,55 @@ describe('a root token that no store keeps', () => {
       ]);
     },
   );
+});
+
+describe('rootTokenRevoked after a first run that was killed, and whose root token nobody has,', () => {
+  async function killedRun() {
+    const { vault, run } = server();
+    const plan = administrator()(everything);
+    let keys: ClusterKeys = {};
+    const onKeys = (made: ClusterKeys): void => {
+      keys = made;
+    };
+    await run({ ...plan, revokeRootToken: false, onKeys });
+    const initial = vault.withToken(keys.root_token);
+    const { accessor } = await initial.auth.token.lookupSelf();
+    const generate = () => generateRootToken(initial, keys.keys ?? []);
+    return { run, plan, initial, accessor, generate };
+  }
+
+  it.each(['a root token from the key shares', 'an invalid token'])(
+    'is false with %s, and nextSteps names the initial one',
+    async given => {
+      const { run, plan, initial, accessor, generate } = await killedRun();
+      const token = given === 'an invalid token' ? 'expired' : await generate();
+      expect(await run(plan, { token })).toMatchObject({
+        rootTokenRevoked: false,
+        nextSteps: [expect.stringContaining(`revokeAccessor('${accessor}')`)],
+      });
+      await initial.auth.token.revokeAccessor(accessor);
+      expect(await run(plan, { token })).toMatchObject({ rootTokenRevoked: true, nextSteps: [] });
+    },
+  );
+
+  it('is false if the administrator may not list tokens', async () => {
+    const { run, plan, initial } = await killedRun();
+    const admin = `${everything}\npath "auth/token/accessors/*" { capabilities = ["deny"] }`;
+    await initial.sys.policies.write('admin', admin);
+    const report = await run({ ...plan, policies: { admin } }, { token: 'expired' });
+    expect(report).toMatchObject({ rootTokenRevoked: false, nextSteps: [] });
+  });
+
+  it('is false with the key store of another cluster', async () => {
+    const { run, plan } = await killedRun();
+    const mark = { clusterId: 'another', seal: 'shamir', shares: 3, threshold: 2 };
+    const keyStore = {
+      ...envelopes,
+      load: async () => ({ root_token: 'other' }),
+      loadMark: async () => mark,
+    };
+    expect((await run({ ...plan, keyStore })).rootTokenRevoked).toBe(false);
+  });
 });
 
 it('an administrator who has only a token is told when it expires', async () => {

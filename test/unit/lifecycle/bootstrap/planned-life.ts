@@ -46,12 +46,14 @@ export async function planEachStep(subject: Subject, isVault: boolean): Promise<
   };
   const change = async (some = nodes): Promise<string[]> => {
     const { changes } = await dryRun(some);
-    expect((await bootstrapCluster(some, plan, known())).changes).toEqual(changes);
+    const report = await bootstrapCluster(some, plan, known());
+    expect([report.changes, report.rootTokenRevoked]).toEqual([changes, true]);
     expect(await dryRun(some)).toMatchObject({
       changes: [],
       conflicts: [],
       unplanned: [],
-      rootTokenRevoked: true,
+      // Without a key store, only lookups that a dry run does not send show that this token was the initial one.
+      rootTokenRevoked: false,
     });
     return changes.map(({ action, kind, name }) => `${action} ${kind} ${name}`.trim());
   };

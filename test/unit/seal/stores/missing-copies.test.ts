@@ -1,0 +1,60 @@
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { bootstrapCluster } from '../../../../src/lifecycle/index.ts';
+import { rehearseShares, rekeyCluster } from '../../../../src/seal/index.ts';
+import { keyStores } from '../../../../src/seal/stores/key-stores.ts';
+import { storedShares } from '../../../../src/seal/stores/stored-shares.ts';
+import { type MemoryStore, memoryStore } from '../memory-store.ts';
+import { openCluster } from '../open-cluster.ts';
+
+const scheme = { secret_shares: 5, secret_threshold: 3 };
+const missing = 'safe.json: has no keys that can be read';
+
+/** A cluster whose keys are in `office.json`, and no longer in `safe.json`. */
+function site() {
+  const cluster = openCluster();
+  const named = (name: string): MemoryStore => Object.assign(memoryStore(), { name });
+  const [office, safe] = [named('office.json'), named('safe.json')];
+  office.keys = { keys: cluster.keys, root_token: cluster.options.token };
+  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
+  return { ...cluster, office, safe, warnings: () => warn.mock.calls.map(([message]) => message) };
+}
+
+it('a rehearsal names only the store that was read, and the missing copy causes one warning', async () => {
+  const { vault, office, safe, warnings } = site();
+  const store = keyStores([office, safe]);
+  for (let run = 0; run < 2; run++)
+    expect((await rehearseShares(vault, storedShares(store))).proven[0]).toBe('office.json keys[0]');
+  expect(warnings()).toEqual([`keyStores: a copy of the keys is missing: ${missing}`]);
+});
+
+it('keyStores leaves a missing copy to onProblem, and does not count envelopes as one', async () => {
+  const { office, safe, warnings } = site();
+  await keyStores([office, safe], { onProblem() {} }).load();
+  await keyStores([office, { ...safe, init: scheme }]).load();
+  expect(warnings()).toEqual([]);
+});
+
+it('storedShares names only the store that was read of nested keyStores', async () => {
+  const { office, safe } = site();
+  const { value } = await storedShares(keyStores([keyStores([office, safe])])).next();
+  expect(value).toMatchObject({ holder: 'office.json keys[0]' });
+});
+
+it('a rerun of bootstrapCluster has a next step for a missing copy', async () => {
+  const { fake, vault, office, safe } = site();
+  const nodes = fake.nodes.map(({ id, url }) => ({ id, vault: vault.withNode(url) }));
+  const plan = { init: scheme, keyStore: keyStores([office, safe]), revokeRootToken: false };
+  expect((await bootstrapCluster(nodes, plan)).nextSteps).toEqual([expect.stringContaining(missing)]);
+});
+
+it('a rerun of rekeyCluster names only the store that was read, and has a next step for the other', async () => {
+  const { vault, keys: shares, office, safe } = site();
+  office.keys = undefined;
+  const rekey = () => rekeyCluster(vault, { ...scheme, shares, keyStore: keyStores([office, safe]) });
+  expect((await rekey()).nextSteps?.join()).not.toContain('is missing');
+  safe.keys = undefined;
+  const { detail, nextSteps } = await rekey();
+  expect(detail).toMatch(/its shares are in office\.json$/);
+  expect(nextSteps).toContainEqual(expect.stringContaining(missing));
+});
