@@ -2,9 +2,11 @@ import type { ClusterNode } from '../../cluster/cluster-node.ts';
 import { VaultError } from '../../core/errors.ts';
 import type { MigratingNode } from './migrating-nodes.ts';
 import type { SealMigrationPlan } from './migration-plan.ts';
+import { storedSealOf } from './stored-seal.ts';
 
 /** Rejects nodes whose state or seal does not match the plan. It runs before any node is sent a key share. */
 export function checkSeals(nodes: readonly MigratingNode[], { from, to }: SealMigrationPlan): void {
+  const stored = storedSealOf(nodes);
   for (const { node, seal } of nodes) {
     if (seal === undefined) continue;
     const where = `migrateSeal: ${node.id}`;
@@ -16,12 +18,18 @@ export function checkSeals(nodes: readonly MigratingNode[], { from, to }: SealMi
         `${where} does not use integrated storage; restart it with the new seal, and call unsealNode with "migrate"`,
       );
     }
-    const hasOldSeal = seal.type === from && (!seal.migration || seal.storedType === to);
-    if (seal.type !== to && !hasOldSeal) {
+    if (seal.type !== to && seal.type !== from) {
       const has = seal.migration ? 'is migrating to' : 'has';
       throw new VaultError(
         'CLUSTER_MISMATCH',
         `${where} ${has} the seal "${seal.type}", but the plan goes from "${from}" to "${to}"; correct the plan`,
+      );
+    }
+    // This is the rollback of an unfinished migration, which needs evidence of the seal that is stored.
+    if (seal.type === from && seal.migration && seal.storedType !== to && stored === undefined) {
+      throw new VaultError(
+        'CLUSTER_MISMATCH',
+        `${where} is migrating to the seal "${from}", and no active node shows how far that got. Run this again when a node is active, or finish that migration first`,
       );
     }
   }

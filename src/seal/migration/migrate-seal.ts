@@ -23,6 +23,9 @@ import { MigrationRun } from './migration-run.ts';
  * If it is interrupted, run it again with the same plan. On a cluster that has already migrated, it runs only
  * the second round.
  *
+ * For a rollback, swap `from` and `to`. That also works while the migration is unfinished, as long as the
+ * cluster has an active node. If the keys have not been migrated yet, the abandoned seal is not configured again.
+ *
  * Wire: `sys/seal-status`, `sys/leader`, `sys/unseal`, `sys/step-down`, and those of {@link rehearseShares}.
  * Token: read on `sys/storage/raft/configuration`, update and sudo on `sys/step-down`, and what {@link rehearseShares}
  * needs. Retried: reads only; run it again to continue.

@@ -25,6 +25,7 @@ import type {
   SealMigrationProgress,
   SealMigrationReport,
 } from './migration-plan.ts';
+import { findUnprepared, storedSealOf, storesUnder } from './stored-seal.ts';
 
 type NodeStates = readonly MigratingNode[];
 type RunOptions = MigrateSealOptions & { readonly timeoutMs: number };
@@ -75,16 +76,13 @@ export class MigrationRun {
       );
     this.#report('shares-proven', leader);
 
-    await this.#rollingRestart(({ seal }) => seal?.type !== to || seal.sealed, {
-      keepPreviousSeal: true,
-      voters,
-    });
+    await this.#configureNewSeal(voters);
     const migrated = await this.#until('every node to have the migrated keys', states =>
       states.every(({ seal }) => seal?.type === to && !seal.migration) ? leaderAmong(states) : undefined,
     );
     this.#report('migrated', migrated.node);
     await this.#untilCaughtUp();
-    await this.#rollingRestart(({ node }) => !this.#verified.has(node), { keepPreviousSeal: false, voters });
+    await this.#removePreviousSeal(voters);
     await this.#untilCaughtUp();
     return {
       shares: to === 'shamir' ? 'unseal' : 'recovery',
@@ -106,27 +104,57 @@ export class MigrationRun {
     });
   }
 
-  /**
-   * Does a rolling restart of the nodes that `isDue` selects, each only while all other nodes are healthy.
-   */
-  async #rollingRestart(
-    isDue: (node: MigratingNode) => boolean,
-    { keepPreviousSeal, voters }: { readonly keepPreviousSeal: boolean; readonly voters: number },
-  ): Promise<void> {
-    const done = new Set<ClusterNode>();
+  /** The first rolling restart, after which every node has the new seal. */
+  async #configureNewSeal(voters: number): Promise<void> {
+    const { from, to } = this.#plan;
+    const { signal } = this.#options;
+    const restarted: ClusterNode[] = [];
+    let stored: string | undefined;
+    for (;;) {
+      const states = await this.#readStates(signal);
+      stored = storedSealOf(states) ?? stored;
+      // These come first, because the cluster cannot continue once such a node is elected.
+      const unprepared = storedSealOf(states) === from ? await findUnprepared(states, to, signal) : [];
+      const due = states.filter(
+        ({ node, seal }) => !restarted.includes(node) && (seal?.type !== to || seal.sealed),
+      );
+      const next = nextToRestart([...unprepared, ...due]);
+      if (next === undefined) return;
+      const { node, seal } = next;
+      // A node that had not caught up before its first restart needs a second one.
+      if (restarted.filter(one => one === node).length === 2) {
+        throw new VaultError(
+          'NOT_CONVERGED',
+          `${where}: ${node.id} has no pending migration after its restart; make "restart" obey "keepPreviousSeal", and run this again`,
+        );
+      }
+      await this.#takeOutOfService(next, voters);
+      // If the keys are stored under the new seal already, as in a rollback, the previous seal is left out
+      // wherever possible: a node does not start with a seal whose KMS rejects it, even a disabled one.
+      if (stored !== to || from === 'shamir') await this.#restart(node, true);
+      else if (seal !== undefined) await this.#restart(node, storesUnder(from, seal));
+      else await this.#restart(node, false, { orKeep: true });
+      restarted.push(node);
+    }
+  }
+
+  /** The second rolling restart, of the nodes that may still have the previous seal in their configuration. */
+  async #removePreviousSeal(voters: number): Promise<void> {
     for (;;) {
       const states = await this.#readStates(this.#options.signal);
-      const next = nextToRestart(states.filter(one => !done.has(one.node) && isDue(one)));
+      const next = nextToRestart(states.filter(({ node }) => !this.#verified.has(node)));
       if (next === undefined) return;
-      const { node } = next;
-      // A sealed node does not vote, so restarting it cannot affect the quorum.
-      if (next.seal?.sealed !== true) {
-        const leader = await this.#untilCaughtUp(node);
-        if (leader === node && voters > 1) await this.#stepDown(node);
-      }
-      await this.#restart(node, keepPreviousSeal);
-      done.add(node);
+      await this.#takeOutOfService(next, voters);
+      await this.#restart(next.node, false);
     }
+  }
+
+  /** Waits until all other nodes are healthy, and one of them is the leader. */
+  async #takeOutOfService({ node, seal }: MigratingNode, voters: number): Promise<void> {
+    // A sealed node does not vote, so restarting it cannot affect the quorum.
+    if (seal?.sealed === true) return;
+    const leader = await this.#untilCaughtUp(node);
+    if (leader === node && voters > 1) await this.#stepDown(node);
   }
 
   async #stepDown(node: ClusterNode): Promise<void> {
@@ -147,15 +175,19 @@ export class MigrationRun {
     await this.#untilCaughtUp(node);
   }
 
-  async #restart(node: ClusterNode, keepPreviousSeal: boolean): Promise<void> {
+  /**
+   * @param orKeep - For a node that is down, and so does not show whether it has missed the migration. If it
+   *   has, it does not start without the previous seal, and gets a second restart with it.
+   */
+  async #restart(node: ClusterNode, keepPreviousSeal: boolean, { orKeep = false } = {}): Promise<void> {
     const { from, to } = this.#plan;
-    const { signal } = this.#options;
-    this.#report('restarting', node);
-    if (signal?.aborted) throw abortedError(signal, where);
-    await waitFor(Promise.resolve(this.#plan.restart(node, { keepPreviousSeal, signal })), { signal, where });
-    const seal = await this.#until(`${node.id} to respond after its restart; check its log`, states =>
-      sealOf(states, node),
-    );
+    let seal: NodeSeal;
+    try {
+      seal = await this.#start(node, keepPreviousSeal);
+    } catch (error) {
+      if (!orKeep || this.#options.signal?.aborted) throw error;
+      return await this.#restart(node, true);
+    }
     if (seal.type !== to) {
       throw new VaultError(
         'NOT_CONVERGED',
@@ -164,7 +196,18 @@ export class MigrationRun {
     }
     await this.#unseal(node, seal, { keepPreviousSeal });
     // Shamir has no `seal` block to remove later, so the first round already uses the final configuration.
-    if (from === 'shamir' && !seal.migration) this.#verified.add(node);
+    if (!keepPreviousSeal || (from === 'shamir' && !seal.migration)) this.#verified.add(node);
+    else this.#verified.delete(node);
+  }
+
+  async #start(node: ClusterNode, keepPreviousSeal: boolean): Promise<NodeSeal> {
+    const { signal } = this.#options;
+    this.#report('restarting', node);
+    if (signal?.aborted) throw abortedError(signal, where);
+    await waitFor(Promise.resolve(this.#plan.restart(node, { keepPreviousSeal, signal })), { signal, where });
+    return await this.#until(`${node.id} to respond after its restart; check its log`, states =>
+      sealOf(states, node),
+    );
   }
 
   async #unseal(
@@ -254,7 +297,7 @@ function stepsAfter({ from, to }: SealMigrationPlan): string[] {
           'If the shares were replaced under auto-unseal, run rekeyCluster now, before any backup, join or root key rotation. Until then the servers use the unseal key of an earlier Shamir seal for those.',
         ]
       : []),
-    `Take a backup now. Older backups can be decrypted only with the seal "${from}" and ${needs}: keep ${needs} as long as you keep them.`,
+    `Take a backup now. Backups that were taken with the seal "${from}" can be decrypted only with ${needs}: keep ${needs} as long as you keep them.`,
     ...(to === 'shamir'
       ? []
       : ['Never delete the KMS key: recovery shares cannot unseal the cluster or decrypt a new backup.']),

@@ -1,0 +1,101 @@
+import { describe, expect, it } from 'vitest';
+import { VaultClient } from '../../../src/client.ts';
+import { migrateSeal, unsealNode } from '../../../src/seal/index.ts';
+import { createFakeCluster, type FakeFlavor } from '../../../src/testing/index.ts';
+import { movingClock } from '../../support/moving-clock.ts';
+
+type Seal = 'shamir' | 'transit';
+
+function site(flavor: FakeFlavor, first: Seal) {
+  const fake = createFakeCluster({ flavor, seed: 1, seal: { type: first } });
+  const { keys: shares, rootToken: token } = fake.initAndUnseal({ shares: 5, threshold: 3 });
+  const options = { token, transport: fake.transport, clock: movingClock(fake) };
+  const nodes = fake.nodes.map(({ id, url }) => ({
+    id,
+    vault: new VaultClient({ address: url, ...options }),
+  }));
+  /** `before` runs before each restart, and learns whether that configures the transit seal. */
+  const migrate = (from: Seal, to: Seal, before: (id: string, hasTransit: boolean) => void = () => {}) =>
+    migrateSeal(nodes, {
+      from,
+      to,
+      shares,
+      restart({ id }, { keepPreviousSeal }) {
+        before(id, to === 'transit' || keepPreviousSeal);
+        const previousSeal = keepPreviousSeal && from !== 'shamir' ? { type: from } : undefined;
+        fake.restart(id, { seal: { type: to }, previousSeal });
+      },
+    });
+  return {
+    fake,
+    nodes,
+    shares,
+    migrate,
+    stopAfter: (restarts: number, from: Seal, to: Seal, atStop = (_id: string): void => {}) => {
+      let left = restarts;
+      const stop = (id: string): void => {
+        if (left-- > 0) return;
+        atStop(id);
+        throw new Error('ssh: connection lost');
+      };
+      return expect(migrate(from, to, stop)).rejects.toThrow('connection lost');
+    },
+    async expectSeal(type: Seal) {
+      for (const { vault } of nodes)
+        expect(await vault.sys.sealStatus()).toMatchObject({ type, sealed: false, migration: false });
+    },
+  };
+}
+
+describe.each(['openbao-2.7', 'vault-2.0'] as const)('migrateSeal on %s', flavor => {
+  describe.each([
+    ['shamir', 'transit'],
+    ['transit', 'shamir'],
+  ] as const)('rolls back a migration from %s to %s', (from, to) => {
+    it.each([1, 2, 3])('that stopped after %i restarts', async restarts => {
+      const { migrate, stopAfter, expectSeal } = site(flavor, from);
+      await stopAfter(restarts, from, to);
+      await migrate(to, from);
+      await expectSeal(from);
+    });
+
+    it('that stopped after the election, and first restarts the former leader, which could not lead', async () => {
+      const { fake, migrate, stopAfter } = site(flavor, from);
+      const former = fake.leader()?.id;
+      await stopAfter(2, from, to);
+      const restarted: string[] = [];
+      await migrate(to, from, id => restarted.push(id));
+      expect(restarted[0]).toBe(former);
+    });
+  });
+
+  it.each([0, 1])('rolls back without the KMS, which rejected a node after %i restarts', async restarts => {
+    const { fake, migrate, stopAfter, expectSeal } = site(flavor, 'shamir');
+    await stopAfter(restarts, 'shamir', 'transit', id => fake.kill(id));
+    const configured: boolean[] = [];
+    await migrate('transit', 'shamir', (_, hasTransit) => configured.push(hasTransit));
+    expect(configured).toEqual([false, false, false]);
+    await expectSeal('shamir');
+  });
+
+  it('does not roll back a pending migration while no node shows the stored seal', async () => {
+    const { fake, migrate } = site(flavor, 'shamir');
+    for (const { id } of fake.nodes) fake.restart(id, { seal: { type: 'transit' } });
+    await expect(migrate('transit', 'shamir')).rejects.toThrow('no active node shows how far that got');
+  });
+
+  it('resumes with the previous seal on a node that was down during the migration', async () => {
+    const { fake, nodes, shares, migrate, expectSeal } = site(flavor, 'transit');
+    fake.kill('node1');
+    for (const { id, vault } of nodes.slice(1)) {
+      fake.restart(id, { previousSeal: { type: 'transit' } });
+      // An OpenBao standby with a pending migration responds with 500 once it is unsealed.
+      await unsealNode(vault, shares, { migrate: true }).catch(() => {});
+    }
+    fake.clock.advance(30_000);
+    const configured: boolean[] = [];
+    await migrate('transit', 'shamir', (id, hasTransit) => id === 'node1' && configured.push(hasTransit));
+    expect(configured).toEqual([false, true, false]);
+    await expectSeal('shamir');
+  });
+});
