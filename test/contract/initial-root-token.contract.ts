@@ -1,0 +1,34 @@
+import { expect, it, onTestFinished } from 'vitest';
+import { bootstrapCluster } from '../../src/lifecycle/bootstrap/bootstrap-cluster.ts';
+import type { BootstrapPlan } from '../../src/lifecycle/bootstrap/bootstrap-plan.ts';
+import { generateRootToken } from '../../src/seal/root-token/generate-root-token.ts';
+import { startReady } from './shared.ts';
+
+it('bootstrapCluster does not take a root token from key shares for the initial one', async () => {
+  const subject = await startReady({ shares: 3, threshold: 2 });
+  onTestFinished(() => subject.stop());
+  const vault = subject.connect({ clock: subject.clock });
+  const initial = vault.withToken(subject.rootToken);
+  let credentials = { role_id: '', secret_id: '' };
+  const plan: BootstrapPlan = {
+    init: { secret_shares: 3, secret_threshold: 2 },
+    onKeys() {},
+    policies: { admin: 'path "*" { capabilities = ["create", "read", "update", "delete", "list", "sudo"] }' },
+    appRoles: { approle: { admin: { token_policies: ['admin'] } } },
+    deliver({ role_id, secret_id }) {
+      credentials = { role_id, secret_id };
+    },
+    admin: async client => client.withToken((await client.auth.approle().login(credentials)).client_token),
+  };
+  const token = await generateRootToken(initial, subject.unsealKeys);
+  const nodes = subject.nodes.map(({ id, address }) => ({ id, vault: vault.withNode(address) }));
+  const report = await bootstrapCluster(nodes, plan, { token });
+  const { accessor } = await initial.auth.token.lookupSelf();
+  expect(report).toMatchObject({ rootTokenRevoked: false, nextSteps: [expect.stringContaining(accessor)] });
+
+  await initial.auth.token.revokeAccessor(accessor);
+  expect(await bootstrapCluster(nodes, plan, { token })).toMatchObject({
+    rootTokenRevoked: true,
+    nextSteps: [],
+  });
+});
