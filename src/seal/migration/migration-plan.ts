@@ -25,6 +25,9 @@ export interface SealMigrationPlan {
   /**
    * Writes the node's configuration, stops its process if it is running, and starts it again. It must not
    * return while the old process still responds, but need not wait for the new one.
+   *
+   * If the keys are already stored under the new seal, a node that is down is first restarted without the
+   * previous seal. If that fails, this is called again with `keepPreviousSeal`.
    */
   readonly restart: (node: ClusterNode, how: SealRestart) => void | Promise<void>;
   /** Accepts a cluster of fewer than three voters, which is unavailable during each restart. */
