@@ -1,4 +1,4 @@
-import { execFile } from 'node:child_process';
+import { execFile, execFileSync } from 'node:child_process';
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -60,6 +60,11 @@ export class Gpg {
 
   async decrypt(message: Uint8Array): Promise<string> {
     return (await this.#gpg('--decrypt', { input: message })).toString();
+  }
+
+  /** `gpg -d FILE`, as the letter of a holder says. */
+  decryptFile(path: string): string {
+    return execFileSync('gpg', ['--homedir', this.#home, ...quiet, '-d', path], { encoding: 'utf8' });
   }
 
   /** What gpg says a message is made of; it decrypts it for that. */
