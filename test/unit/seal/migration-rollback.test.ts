@@ -78,14 +78,27 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('migrateSeal on %s', flavor
     await expectSeal('shamir');
   });
 
+  it('does not configure the rejected KMS again when "restart" fails for a node that is down', async () => {
+    const { fake, migrate, stopAfter } = site(flavor, 'shamir');
+    await stopAfter(0, 'shamir', 'transit', id => fake.kill(id));
+    const configured: boolean[] = [];
+    const rollback = migrate('transit', 'shamir', (_, hasTransit) => {
+      configured.push(hasTransit);
+      throw new Error('ssh: no route to host');
+    });
+    await expect(rollback).rejects.toThrow('no route to host');
+    expect(configured).toEqual([false]);
+  });
+
   it('does not roll back a pending migration while no node shows the stored seal', async () => {
     const { fake, migrate } = site(flavor, 'shamir');
     for (const { id } of fake.nodes) fake.restart(id, { seal: { type: 'transit' } });
     await expect(migrate('transit', 'shamir')).rejects.toThrow('no active node shows how far that got');
   });
 
-  it('resumes with the previous seal on a node that was down during the migration', async () => {
-    const { fake, nodes, shares, migrate, expectSeal } = site(flavor, 'transit');
+  async function migratedWithoutNode1() {
+    const cluster = site(flavor, 'transit');
+    const { fake, nodes, shares } = cluster;
     fake.kill('node1');
     for (const { id, vault } of nodes.slice(1)) {
       fake.restart(id, { previousSeal: { type: 'transit' } });
@@ -93,9 +106,22 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('migrateSeal on %s', flavor
       await unsealNode(vault, shares, { migrate: true }).catch(() => {});
     }
     fake.clock.advance(30_000);
+    return cluster;
+  }
+
+  it('resumes with the previous seal on a node that was down during the migration', async () => {
+    const { migrate, expectSeal } = await migratedWithoutNode1();
     const configured: boolean[] = [];
     await migrate('transit', 'shamir', (id, hasTransit) => id === 'node1' && configured.push(hasTransit));
     expect(configured).toEqual([false, true, false]);
     await expectSeal('shamir');
+  });
+
+  it('reports both errors if such a node starts with neither configuration', async () => {
+    const { migrate } = await migratedWithoutNode1();
+    const resumed = migrate('transit', 'shamir', (_, hasTransit) => {
+      if (hasTransit) throw new Error('ssh: no route to host');
+    });
+    await expect(resumed).rejects.toThrow(/node1 to respond after its restart.*no route to host/);
   });
 });
