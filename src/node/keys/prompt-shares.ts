@@ -27,8 +27,9 @@ export interface PromptSharesOptions {
  * A malformed share is rejected immediately, and its holder is prompted again. If well-formed shares do not
  * work, their holders can retype them.
  *
- * An empty line skips a holder, who is prompted again later only while shares are still needed. Ctrl-D ends
- * the input, and Ctrl-C throws `ABORTED`. If the input is not a terminal, each line is read as one share.
+ * An empty line skips a holder, who is prompted again later if shares are still needed or are rejected.
+ * Ctrl-D ends the input, and Ctrl-C throws `ABORTED`. If the input is not a terminal, each line is read as one
+ * share.
  *
  * @example
  * ```ts
@@ -47,18 +48,19 @@ export function promptShares(options: PromptSharesOptions): AsyncIterable<HeldSh
       const open = (): HiddenInput => new HiddenInput(input, { where: 'promptShares' });
       let lines = open();
       let isClosed = false;
-      let haveAllAnswered = false;
+      let allSkippedFor: PromptReason | undefined;
       const promptOnTerminal = async (
         question: ShareQuestion,
         reason: PromptReason,
       ): Promise<string | undefined> => {
         // Holders without names are interchangeable, so skipping one of them skips all.
-        const skipsAll = holders === undefined && (reason === 'enough' || reason === 'rejected');
-        if (skipsAll && haveAllAnswered) return '';
+        const isOptional = question.set !== undefined && (reason === 'enough' || reason === 'rejected');
+        const skipsAll = holders === undefined && isOptional;
+        if (skipsAll && allSkippedFor === reason) return '';
         output.write(promptText(question, reason, skipsAll));
         const line = await lines.next();
         output.write('\n');
-        if (skipsAll) haveAllAnswered = line?.trim() === '';
+        if (skipsAll && line?.trim() === '') allSkippedFor = reason;
         return line;
       };
       const read = async ({ problem }: ShareQuestion): Promise<string | undefined> => {
@@ -96,14 +98,16 @@ export function promptShares(options: PromptSharesOptions): AsyncIterable<HeldSh
         },
       };
       if (!input.isTTY) return iterator;
+      const withTerminal = async <Result>(prompt: () => Promise<Result>): Promise<Result> => {
+        if (!isClosed) return await prompt();
+        // The terminal was released when the last holder had answered.
+        lines = open();
+        return await prompt().finally(close);
+      };
       return withPrompter(iterator, {
         want: wanted => prompts.want(wanted),
-        async retype(retype) {
-          if (!isClosed) return await prompts.retype(retype);
-          // The terminal was released when the last holder had answered.
-          lines = open();
-          return await prompts.retype(retype).finally(close);
-        },
+        askSkipped: taken => withTerminal(() => prompts.askSkipped(taken)),
+        retype: retype => withTerminal(() => prompts.retype(retype)),
       });
     },
   };

@@ -23,7 +23,7 @@ export function promptText(question: ShareQuestion, reason: PromptReason, skipsA
   const skip = skipsAll ? 'goes on without more shares' : `goes on without ${holder}`;
   const enter = {
     missing: 'asks the next holder',
-    enough: skip,
+    enough: set === undefined ? 'asks the next holder; Ctrl-D goes on without more shares' : skip,
     rejected: skip,
     retype: 'keeps your earlier entry',
   }[reason];

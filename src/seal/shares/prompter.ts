@@ -22,6 +22,8 @@ export interface Retype {
 export interface Prompter {
   /** Sets what the following prompts ask for. */
   want(wanted: SharesWanted): void;
+  /** After the iteration has ended, prompts the holders who were skipped while there seemed to be enough shares. */
+  askSkipped(taken: readonly TakenShare[]): Promise<HeldShare | undefined>;
   /** Prompts each of these holders once more, and returns what they entered. */
   retype(retype: Retype): Promise<readonly HeldShare[]>;
 }

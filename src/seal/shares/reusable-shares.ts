@@ -1,3 +1,4 @@
+import type { TakenShare } from './check-share.ts';
 import { prompterOf, type Retype, withPrompter } from './prompter.ts';
 import type { HeldShare, KeyShare, ShareSource } from './share-source.ts';
 
@@ -10,7 +11,7 @@ export class ReusableShares implements AsyncIterable<KeyShare> {
   readonly #taken: KeyShare[] = [];
   #pendingRead: Promise<void> | undefined;
   #ended = false;
-  #isRetyping = false;
+  #isAskingAgain = false;
   #readers = 0;
 
   constructor(source: AsyncIterable<KeyShare>) {
@@ -25,6 +26,7 @@ export class ReusableShares implements AsyncIterable<KeyShare> {
     const isFirst = this.#readers++ === 0;
     return withPrompter(this.#read(), {
       want: wanted => prompter.want(wanted),
+      askSkipped: taken => this.#askSkipped(taken),
       retype: async retype => (isFirst ? await this.#retype(retype) : []),
     });
   }
@@ -43,17 +45,25 @@ export class ReusableShares implements AsyncIterable<KeyShare> {
 
   async close(): Promise<void> {
     this.#taken.length = 0;
-    if (this.#ended && !this.#isRetyping) return;
+    if (this.#ended && !this.#isAskingAgain) return;
     this.#ended = true;
     const closed = Promise.resolve(this.#iterator.return?.()).catch(() => {});
     // A source that is waiting for input closes only after it gets some, so its closing is not awaited.
-    if (this.#pendingRead === undefined && !this.#isRetyping) await closed;
+    if (this.#pendingRead === undefined && !this.#isAskingAgain) await closed;
+  }
+
+  async #askSkipped(taken: readonly TakenShare[]): Promise<HeldShare | undefined> {
+    this.#isAskingAgain = true;
+    const held = await prompterOf(this.#iterator)?.askSkipped(taken);
+    this.#isAskingAgain = false;
+    if (held !== undefined) this.#taken.push(held);
+    return held;
   }
 
   async #retype(retype: Retype): Promise<readonly HeldShare[]> {
-    this.#isRetyping = true;
+    this.#isAskingAgain = true;
     const entered = (await prompterOf(this.#iterator)?.retype(retype)) ?? [];
-    this.#isRetyping = false;
+    this.#isAskingAgain = false;
     for (const [at, earlier] of (this.#taken as HeldShare[]).entries())
       this.#taken[at] = entered.find(({ holder }) => holder === earlier.holder) ?? earlier;
     return entered;

@@ -91,7 +91,17 @@ export class ShareIntake {
         onUnusable?.(error.message);
       }
     }
-    return undefined;
+    return wanted.wereRejected ? await this.#askSkipped() : undefined;
+  }
+
+  async #askSkipped(): Promise<TakenShare | undefined> {
+    const prompter = prompterOf(this.#iterator);
+    if (prompter === undefined || this.#isClosed) return undefined;
+    const { where, signal } = this.#options;
+    this.#isReading = true;
+    const held = await waitFor(prompter.askSkipped(this.#taken), { signal, where });
+    this.#isReading = false;
+    return held && this.#take(held);
   }
 
   /**

@@ -34,8 +34,8 @@ export interface AskSharesOptions {
   readonly checks?: Readonly<Record<string, string>> | undefined;
   /**
    * Prompts one person for their share. Return `undefined` to stop, or an empty string to skip an absent
-   * holder. While shares are `missing`, that holder is prompted again after the others. A holder who could
-   * retype a share keeps the earlier one.
+   * holder. That holder is prompted again after the others while shares are `missing`, if the shares are
+   * rejected, or if the question has no `set`. A holder who could retype a share keeps the earlier one.
    */
   readonly ask: (question: ShareQuestion) => Promise<string | undefined>;
 }

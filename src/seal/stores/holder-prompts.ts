@@ -36,6 +36,8 @@ export class HolderPrompts implements Prompter {
   readonly #ask: Ask;
   /** The shares so far, until the iteration ends. */
   readonly #taken: TakenShare[] = [];
+  /** The holders who were skipped while there seemed to be enough shares. */
+  readonly #skipped: string[] = [];
   #wanted: SharesWanted | undefined;
   #isStopped = false;
 
@@ -61,11 +63,33 @@ export class HolderPrompts implements Prompter {
         if (share !== undefined) {
           taken.push(share);
           yield heldShare(share);
-        } else if (missing > 0) waiting.push(holder);
+          continue;
+        }
+        // A source that is wrapped in another one cannot learn how many shares are needed.
+        if (missing > 0 || this.#wanted === undefined) waiting.push(holder);
+        else if (reason === 'enough') this.#skipped.push(holder);
       }
     } finally {
       for (const { bytes } of taken.splice(0)) bytes.fill(0);
     }
+  }
+
+  async askSkipped(taken: readonly TakenShare[]): Promise<HeldShare | undefined> {
+    const answered = taken.map(({ name }) => name);
+    while (!this.#isStopped) {
+      const holder = this.#skipped.shift();
+      if (holder === undefined) break;
+      const share = await this.#prompt(
+        { holder, answered, missing: 0, problem: undefined },
+        'rejected',
+        taken,
+      );
+      if (share === undefined) continue;
+      const held = heldShare(share);
+      share.bytes.fill(0);
+      return held;
+    }
+    return undefined;
   }
 
   async retype({ holders, problem, taken }: Retype): Promise<readonly HeldShare[]> {

@@ -140,7 +140,7 @@ describeOnServers("the manual's ceremonies on a terminal", flavor => {
 
     it('can be run again after Ctrl-C at each prompt', slow, async () => {
       await interruptEverywhere(
-        8,
+        10,
         people => run(program, people),
         () => rehearse(threshold),
       );
@@ -361,7 +361,7 @@ describeOnServers("the manual's ceremonies on a terminal", flavor => {
 
     it('can be run again after Ctrl-C at each prompt', slow, async () => {
       await interruptEverywhere(
-        7,
+        8,
         people => migrate(otherSeal(), people),
         () => expectMigration(otherSeal(), threshold),
       );

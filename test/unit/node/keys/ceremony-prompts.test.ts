@@ -69,6 +69,60 @@ describe('absent holders', () => {
   });
 });
 
+describe('a holder who was skipped', () => {
+  /** Dan is skipped once. */
+  function lateDan(shareOf: (holder: string) => string, holders = holderNames) {
+    let isLate = true;
+    const ask = async ({ holder }: ShareQuestion) => {
+      if (holder !== 'Dan' || !isLate) return shareOf(holder);
+      isLate = false;
+      return '';
+    };
+    return askShares({ threshold: 3, holders, ask });
+  }
+
+  it('is asked again if another generator wraps askShares', async () => {
+    const { vault, keys: shares } = openCluster();
+    const keyStore = envelopeStore();
+    async function* wrapped() {
+      yield* lateDan(holder => keyStore.keys?.keys?.[holderNames.indexOf(holder)] ?? '');
+    }
+    const plan = { secret_shares: 5, secret_threshold: 3, shares, keyStore, newShares: wrapped() };
+    expect((await rekeyCluster(vault, plan)).valid).toBe('new');
+  });
+
+  it('is followed by the next one if another generator wraps promptShares', async () => {
+    const { vault, keys } = openCluster();
+    const { input, output } = keyboard(
+      ...[...keys.slice(0, 3), '', keys[3]].map(line => `${line}\r`),
+      '\u0004',
+    );
+    async function* wrapped() {
+      yield* promptShares({ threshold: 3, input, output });
+    }
+    expect((await rehearseShares(vault, wrapped())).proven).toHaveLength(4);
+    expect(output.shown).toContain('Enter alone asks the next holder; Ctrl-D goes on without more shares');
+  });
+
+  it.each([false, true])('is asked again when the shares are rejected (cached: %s)', async isCached => {
+    const { vault, keys } = openCluster();
+    const entries = keys.with(0, mistyped(keys[0] ?? ''));
+    const source = lateDan(holder => entries[holderNames.indexOf(holder)] ?? '', holderNames.slice(0, 4));
+    const rehearsal = isCached
+      ? withReusableShares(source, (shares = []) => rehearseShares(vault, shares))
+      : rehearseShares(vault, source);
+    expect(await rehearsal).toEqual({ proven: ['Bob', 'Carol', 'Dan'], wrong: ['Alice'] });
+  });
+
+  it('is asked again on a terminal, also without a name', async () => {
+    const { vault, keys } = openCluster();
+    const lines = [mistyped(keys[0] ?? ''), keys[1], keys[2], '', keys[3], ''];
+    const { input, output } = keyboard(...lines.map(line => `${line}\r`));
+    const { wrong } = await rehearseShares(vault, promptShares({ threshold: 3, input, output }));
+    expect([wrong, input.isRaw]).toEqual([['holder 1'], false]);
+  });
+});
+
 describe('a holder retypes a well-formed but wrong share', () => {
   const typos = current('Bob');
 
@@ -91,7 +145,7 @@ describe('a holder retypes a well-formed but wrong share', () => {
     const restart = ({ id }: { readonly id: string }) => fake.restart(id, { seal: { type: 'transit' } });
     const report = await migrateSeal(nodes, { from: 'shamir', to: 'transit', shares: prompt(), restart });
     expect(report.wrongShares).toEqual([]);
-    expect(asked).toEqual(current(...holderNames, ...three));
+    expect(asked).toEqual(current(...holderNames, 'Dan', 'Eve', ...three));
   });
 
   it.each([
@@ -153,7 +207,7 @@ describe('a holder retypes a well-formed but wrong share', () => {
     const { vault, keys } = openCluster();
     const stop = new AbortController();
     const { input, output } = keyboard(
-      ...[mistyped(keys[0] ?? ''), keys[1], keys[2], ''].map(line => `${line}\r`),
+      ...[mistyped(keys[0] ?? ''), keys[1], keys[2], '', ''].map(line => `${line}\r`),
     );
     const write = (text: string): void => (text.includes('once more') ? stop.abort() : output.write(text));
     const shares = promptShares({ threshold: 3, input, output: { write } });
