@@ -8,7 +8,15 @@ import { compareKeyGenerations } from '../key-generation/key-mark.ts';
 import { chooseKeys, holdsOtherShares } from './choose-keys.ts';
 import { type ClusterKeys, type KeyStore, KeysExistError } from './key-store.ts';
 import { isTransient, retries, retrySave } from './save-keys.ts';
-import { copiesOf, lastCopies, nameOfCopies, type StoreCopies } from './store-copies.ts';
+import {
+  type CopyTest,
+  copiesOf,
+  findCopies,
+  lastCopies,
+  nameOfCopies,
+  type StoreCopies,
+  testCopies,
+} from './store-copies.ts';
 import { type KeyStoreProblem, listProblems } from './store-problem.ts';
 import {
   callStore,
@@ -122,6 +130,12 @@ export function keyStores(
   };
 
   let copies: StoreCopies | undefined;
+  /** The stores that have saved the keys, and those that have ever returned any. */
+  const [haveSaved, wereRead] = [new Set<string>(), new Set<string>()];
+  /** A store that encrypts the shares for their holders never returns them, so that is no missing copy. */
+  const isWriteOnly = (name: string): boolean =>
+    !wereRead.has(name) &&
+    (haveSaved.has(name) || stores.some(store => store.name === name && store.init !== undefined));
   /** Records which stores have the keys, and warns when a copy has gone missing since the last call. */
   const noteCopies = (held: readonly string[], problems: readonly KeyStoreProblem[]): void => {
     const holders = stores.filter(({ name }) => held.includes(name));
@@ -213,7 +227,8 @@ export function keyStores(
       const stored = storedIn(results);
       if (stored.length >= atLeast) {
         holding = stores.filter(({ name }) => stored.includes(name));
-        noteCopies(stored, problems);
+        for (const name of stored) haveSaved.add(name);
+        noteCopies(stored, failuresOf(results, 'could not save the keys'));
         return report(problems);
       }
       const have = stored.length === 0 ? 'no store has the keys' : `only ${stored.join(', ')} has the keys`;
@@ -224,8 +239,9 @@ export function keyStores(
     },
     async load() {
       const results = await callAll(store => store.load());
-      const problems = problemsOf(results, {});
       const found = foundIn(results);
+      const problems = problemsOf(results, ...found.map(({ keys }) => keys));
+      for (const { store } of found) wereRead.add(store);
       if (found.length === 0) {
         // A successful save reaches `atLeast` stores. If fewer than that failed, it cannot be hidden in them
         // alone.
@@ -240,18 +256,20 @@ export function keyStores(
       const empty = results
         .filter(result => !('error' in result) && result.value === undefined)
         .map(({ store }) => ({ store, problem: 'has no keys that can be read' }));
-      // A store that encrypts the shares for their holders never returns them, so that is no missing copy.
-      const isReadable = ({ store }: KeyStoreProblem): boolean =>
-        stores.some(({ name, init }) => name === store && init === undefined);
+      const lacking = empty.flatMap(one =>
+        isWriteOnly(one.store) ? (copies?.missing.filter(({ store }) => store === one.store) ?? []) : [one],
+      );
       noteCopies(
         found.map(({ store }) => store).filter(store => !others.some(other => other.store === store)),
-        [...problems, ...others, ...empty.filter(isReadable)],
+        [...failuresOf(results, 'could not be read'), ...others, ...lacking],
       );
       report([...problems, ...others, ...empty]);
       return keys;
     },
     async saveMark(mark) {
       await callAgreeing(async (store, keys) => {
+        // A mark is evidence of the keys, so a store that lacks them must not get one.
+        if (copies?.missing.some(missing => missing.store === store.name)) return;
         const hasGeneration = (await store.loadMark?.())?.generation !== undefined;
         if (!hasGeneration && !(await holdsOtherShares(store, keys))) await store.saveMark?.(mark);
       });
@@ -260,6 +278,7 @@ export function keyStores(
       const marks = await callAgreeing(store => store.loadMark?.());
       if (marks.some(one => marks.some(other => compareKeyGenerations(one, other) === 'different')))
         return undefined;
+      if (new Set(marks.flatMap(mark => mark.pendingRekey ?? [])).size > 1) return undefined;
       return marks.find(mark => mark.generation !== undefined) ?? marks[0];
     },
     async loadChecks() {
@@ -272,7 +291,23 @@ export function keyStores(
       return (await callAll(async store => await store.hasOtherHolders?.())).some(({ value }) => value);
     },
   };
-  return Object.assign(combined, { [lastCopies]: () => copies });
+  const testEach = async (test: CopyTest): Promise<boolean | undefined> => {
+    const results = await callAll(store => findCopies(store, test));
+    const held = results.filter(({ value }) => value).map(({ store }) => store);
+    if (held.length === 0) return results.every(({ value }) => value === false) ? false : undefined;
+    const lacking = results
+      .filter(({ value }) => value === false)
+      .map(({ store }) => ({ store, problem: 'has no check codes or mark of these keys' }));
+    noteCopies(held, [...failuresOf(results, 'could not be read'), ...lacking]);
+    report(lacking);
+    return true;
+  };
+  return Object.assign(combined, { [lastCopies]: () => copies, [testCopies]: testEach });
+}
+
+/** Lists the stores that failed without their errors, which may quote keys that are unknown here. */
+function failuresOf(results: readonly StoreResult<unknown>[], problem: string): KeyStoreProblem[] {
+  return results.filter(result => 'error' in result).map(({ store }) => ({ store, problem }));
 }
 
 function storedIn(results: readonly StoreResult<void>[]): string[] {

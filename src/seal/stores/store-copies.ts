@@ -10,6 +10,18 @@ export interface StoreCopies {
 /** The method with which a combination of stores reports its {@link StoreCopies}. */
 export const lastCopies: unique symbol = Symbol.for('@org/vault-lifecycle/last-copies');
 
+/** Returns whether a store has the keys, or `undefined` if it cannot show that. */
+export type CopyTest = (store: KeyStore) => Promise<boolean | undefined>;
+
+/** The method with which a combination of stores updates its {@link StoreCopies} without reading the keys. */
+export const testCopies: unique symbol = Symbol.for('@org/vault-lifecycle/test-copies');
+
+/** Applies `test` to a store, or to each store of a combination, which records the results. */
+export function findCopies(store: KeyStore, test: CopyTest): Promise<boolean | undefined> {
+  const combined = store as { readonly [testCopies]?: (test: CopyTest) => Promise<boolean | undefined> };
+  return combined[testCopies]?.(test) ?? test(store);
+}
+
 export function copiesOf(store: KeyStore | undefined): StoreCopies | undefined {
   return (store as { readonly [lastCopies]?: () => StoreCopies | undefined } | undefined)?.[lastCopies]?.();
 }
@@ -24,6 +36,6 @@ export function stepsForMissingCopies(store: KeyStore | undefined): string[] {
   const { missing = [] } = copiesOf(store) ?? {};
   if (missing.length === 0) return [];
   return [
-    `A copy of the keys in ${nameOfCopies(store)} is missing: ${listProblems(missing)}. Repair that store, and pass the result of load() to save().`,
+    `A copy of the keys in ${nameOfCopies(store)} is missing: ${listProblems(missing)}. Repair that store, and pass the result of load() to save(), or copy the files if only holders can decrypt them.`,
   ];
 }

@@ -38,12 +38,15 @@ export async function callWithTimeout<Value>(
   return settled?.value ?? { store: store.name, timedOut: true, error: undefined };
 }
 
-export function problemsOf(results: readonly StoreResult<unknown>[], keys: ClusterKeys): KeyStoreProblem[] {
+export function problemsOf(
+  results: readonly StoreResult<unknown>[],
+  ...keys: readonly ClusterKeys[]
+): KeyStoreProblem[] {
   return results
     .filter(result => 'error' in result)
     .map(({ store, error, timedOut }) => ({
       store,
-      problem: timedOut ? 'did not respond in time' : redactKeys(error, keys),
+      problem: timedOut ? 'did not respond in time' : redactKeys(error, ...keys),
     }));
 }
 

@@ -58,3 +58,43 @@ it('a rerun of rekeyCluster names only the store that was read, and has a next s
   expect(detail).toMatch(/its shares are in office\.json$/);
   expect(nextSteps).toContainEqual(expect.stringContaining(missing));
 });
+
+it("a store's error, which may quote its keys, reaches no warning or next step", async () => {
+  const { fake, vault, keys, office, safe, warnings } = site();
+  safe.load = () => Promise.reject(new Error(`bad record ${keys[0]}`));
+  const nodes = fake.nodes.map(({ id, url }) => ({ id, vault: vault.withNode(url) }));
+  const plan = { init: scheme, keyStore: keyStores([office, safe]), revokeRootToken: false };
+  const { nextSteps } = await bootstrapCluster(nodes, plan);
+  const problems: string[] = [];
+  await keyStores([office, safe], { onProblem: ({ problem }) => problems.push(problem) }).load();
+  expect([...warnings(), ...nextSteps].join()).not.toContain('bad record');
+  expect(warnings()).toEqual(['keyStores: a copy of the keys is missing: safe.json: could not be read']);
+  expect(problems).toEqual(['bad record [not shown]']);
+});
+
+it('a write-only store that has just saved the keys is no missing copy', async () => {
+  const { vault, keys: shares, office, safe, warnings } = site();
+  office.keys = undefined;
+  safe.sealed = true;
+  const { nextSteps } = await rekeyCluster(vault, { ...scheme, shares, keyStore: keyStores([office, safe]) });
+  expect([...warnings(), ...(nextSteps ?? [])].join()).not.toContain('is missing');
+});
+
+it('a write-only store that failed to save stays a missing copy', async () => {
+  const { vault, keys: shares, office, safe } = site();
+  office.keys = undefined;
+  Object.assign(safe, { sealed: true, init: scheme, fails: 'before' });
+  const keyStore = keyStores([office, safe], { atLeast: 1 });
+  const { nextSteps } = await rekeyCluster(vault, { ...scheme, shares, keyStore });
+  expect(nextSteps).toContainEqual(expect.stringContaining('is missing: safe.json'));
+});
+
+it('a store that returned the keys it saved, and then loses them, is a missing copy', async () => {
+  const { keys, office, safe, warnings } = site();
+  const store = keyStores([office, safe]);
+  await store.save({ keys });
+  await store.load();
+  safe.keys = undefined;
+  await store.load();
+  expect(warnings()).toEqual([expect.stringContaining(missing)]);
+});
