@@ -27,6 +27,10 @@ export interface KeyMark {
    * the one that is pending on the server created these shares.
    */
   readonly pendingRekey?: string | undefined;
+  /** With `pendingRekey`: the generation that it replaces. While the cluster has that one, these shares are not valid. */
+  readonly previousGeneration?: string | undefined;
+  /** With `pendingRekey`: that rekey was cancelled while it was pending, so these shares never became valid. */
+  readonly cancelled?: boolean | undefined;
 }
 
 /** Returns whether two marks belong to the same key shares. */
@@ -54,10 +58,9 @@ export function describeKeyGeneration({ seal, shares, threshold, generation }: K
  * make a key file or backup unreadable.
  */
 export function parseMark(value: unknown): KeyMark | undefined {
-  const { clusterId, seal, sealKey, shares, threshold, generation, pendingRekey } = Object(value) as Record<
-    string,
-    unknown
-  >;
+  const fields = Object(value) as Record<string, unknown>;
+  const { clusterId, seal, sealKey, shares, threshold, generation } = fields;
+  const { pendingRekey, previousGeneration, cancelled } = fields;
   if (!isLine(seal) || typeof shares !== 'number' || typeof threshold !== 'number') return undefined;
   return {
     ...(isLine(clusterId) && { clusterId }),
@@ -67,6 +70,8 @@ export function parseMark(value: unknown): KeyMark | undefined {
     threshold,
     ...(isLine(generation) && { generation }),
     ...(isLine(pendingRekey) && { pendingRekey }),
+    ...(isLine(previousGeneration) && { previousGeneration }),
+    ...(cancelled === true && { cancelled }),
   };
 }
 

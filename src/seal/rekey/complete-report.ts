@@ -18,7 +18,7 @@ import type { RekeyRun } from './rekey-run.ts';
  */
 export async function completeReport(
   run: RekeyRun,
-  { valid, detail, earlier }: RekeyOutcome,
+  { valid, detail, earlier, isStoreUnproven }: RekeyOutcome,
 ): Promise<RekeyReport> {
   const { vault, plan, before, call } = run;
   if (valid === 'old') {
@@ -42,6 +42,11 @@ export async function completeReport(
     : before;
   const areUnopened = plan.keyStore?.init !== undefined && plan.newShares === undefined;
   const nextSteps = [
+    ...(isStoreUnproven
+      ? [
+          `Check that "newShares" came from ${plan.keyStore?.name}. Keep the files that they came from, together with "mark" of this report.`,
+        ]
+      : []),
     ...stepsAfterRekey({
       before,
       areUnopened,
@@ -55,7 +60,7 @@ export async function completeReport(
       isComplete: true,
     }),
     ...stepsForMissingCopies(plan.keyStore),
-    ...(await recordKeyGeneration(plan.keyStore, mark)),
+    ...(isStoreUnproven ? [] : await recordKeyGeneration(plan.keyStore, mark)),
     ...(await recordDate(run, mark, areNew)),
   ];
   return { valid, detail, mark, previousMark: areNew ? before : undefined, missedNodes: missed, nextSteps };

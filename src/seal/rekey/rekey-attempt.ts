@@ -41,6 +41,8 @@ export class RekeyAttempt {
   rejection: unknown;
   /** The response to the last share of an accepted set. */
   result: RekeyResult | undefined;
+  /** The nonces of the rekeys that this attempt found pending and cancelled, including any that it took over. */
+  readonly cancelled: Set<string> = new Set();
 
   constructor(vault: VaultClient, scheme: Scheme, call: RekeyCall) {
     this.#vault = vault;
@@ -145,7 +147,9 @@ export class RekeyAttempt {
       const status = await api.status(call);
       if (!isPending(status)) return true;
       await api.cancel(status.nonce, call);
-      return !isPending(await api.status(call));
+      if (isPending(await api.status(call))) return false;
+      this.cancelled.add(status.nonce ?? '');
+      return true;
     } catch {
       return false;
     }
@@ -162,6 +166,7 @@ export class RekeyAttempt {
         await api.cancel(before.nonce, call);
       }
       const started = await this.#startAt(api);
+      if (before.started) this.cancelled.add(before.nonce ?? '');
       const { nonce = '', required } = started;
       this.#nonces.add(nonce);
       if (started.verification_required === true) return { api, nonce, required };

@@ -51,8 +51,9 @@ const where = 'rekeyCluster';
  * if that is still pending, and reports which set is valid. `valid: 'old'` means that the new shares never
  * became valid, so start again with an empty key store. With auto-unseal, it replaces the recovery keys.
  *
- * If only holders can decrypt `keyStore`, a resumed run reports `new` only when the store's check codes or its
- * mark show that the valid shares are the store's. It does not rely on what was entered as `newShares`.
+ * If only holders can decrypt `keyStore`, what they enter does not show what it holds. A resumed run reports
+ * `new` or `old` only if the store's check codes or its mark prove it, or if the run itself completes a pending
+ * rekey.
  *
  * Wire: `sys/rotate/root/*` on OpenBao, `sys/rekey/*` on Vault. Token: on OpenBao create, read, update and delete on
  * `sys/rotate/root/*`; on Vault none before 2.0. Retried: as a new attempt, until new shares exist.
@@ -64,8 +65,8 @@ const where = 'rekeyCluster';
  * @throws {@link SharesRejectedError} when the current shares do not work. Nothing was changed.
  * @throws {@link VaultError} `KEYS_NOT_HANDED_OVER` when the new shares could not be stored; the old ones
  *   stay valid. `NOT_CONVERGED` when the cluster is down and the outcome is unknown: both sets are stored, so
- *   run it again. It is also thrown when only the holders can decrypt `keyStore` and `shares` do not work:
- *   the message says how to test the store's shares.
+ *   run it again. It is also thrown when only the holders can decrypt `keyStore` and nothing shows whether
+ *   its shares are valid: the message says how to test them.
  *
  * @example
  * ```ts

@@ -4,8 +4,8 @@ import type { RekeyCall } from './rekey-attempt.ts';
 
 export interface RekeyReport {
   /**
-   * Which set of shares is valid now: the plan's `shares`, or the new ones in its key store. Snapshots from
-   * before the rekey still need the old shares.
+   * Which set of shares is valid now: the plan's `shares`, or the new ones. Snapshots from before the rekey
+   * still need the old shares.
    */
   readonly valid: 'old' | 'new';
   /** A human-readable description of the outcome. */
@@ -31,6 +31,8 @@ export interface RekeyReport {
 export interface RekeyOutcome extends Pick<RekeyReport, 'valid' | 'detail'> {
   /** How far an earlier, interrupted run had got with the new shares. */
   readonly earlier?: 'stored' | 'finished' | undefined;
+  /** Nothing shows that the key store holds the valid shares, so their key generation must not be saved in it. */
+  readonly isStoreUnproven?: boolean;
 }
 
 /** Emits the `new-shares-valid` event, and returns the outcome of a successful rekey. */

@@ -19,7 +19,7 @@ import type { RekeyPlan } from './rekey-plan.ts';
 import { newSharesAreValid, type RekeyOutcome } from './rekey-report.ts';
 import { resumeRekey } from './resume-rekey.ts';
 import { retireKeyring } from './retire-keyring.ts';
-import { readStoreEvidence, rekeyId } from './store-evidence.ts';
+import { readStoreEvidence, recordCancellation, rekeyId } from './store-evidence.ts';
 import { areSharesValid } from './verify-new-shares.ts';
 
 export interface RekeyProgress {
@@ -108,10 +108,17 @@ async function createShares(run: RekeyRun): Promise<RekeyOutcome> {
     await storeNewShares(plan, created, byKms, { clock: vault.clock, signal: call.signal });
     // The letters are written before the rekey completes, so they cannot name the new key generation. A
     // failure here is ignored, because the complete mark is saved at the end, where a failure is reported.
-    const { clusterId, seal } = before;
+    const { clusterId, seal, generation: previousGeneration } = before;
     const pendingRekey = rekeyId(attempt.nonce);
     await plan.keyStore
-      ?.saveMark?.({ clusterId, seal, shares: secret_shares, threshold: secret_threshold, pendingRekey })
+      ?.saveMark?.({
+        clusterId,
+        seal,
+        shares: secret_shares,
+        threshold: secret_threshold,
+        pendingRekey,
+        previousGeneration,
+      })
       .catch(() => {});
     const detail = `${created.keys.length} new shares; the old ones are still valid`;
     notify(call.onEvent, { type: 'step', step: 'new-shares-stored', detail });
@@ -120,6 +127,7 @@ async function createShares(run: RekeyRun): Promise<RekeyOutcome> {
   } finally {
     await old.close();
     await attempt.tryToCancel();
+    if (!run.mayBeValid) await recordCancellation(plan.keyStore, attempt.cancelled);
   }
 }
 

@@ -1,9 +1,10 @@
 import type { VaultClient } from '../../client.ts';
-import { onActiveNode } from '../../cluster/active-node.ts';
+import { activeNode, onActiveNode } from '../../cluster/active-node.ts';
 import { VaultError } from '../../core/errors.ts';
 import { currentScheme } from '../current-scheme.ts';
 import { SharesRejectedError } from '../errors.ts';
-import type { KeyMark } from '../key-generation/key-mark.ts';
+import { compareKeyGenerations, type KeyMark } from '../key-generation/key-mark.ts';
+import { readKeyGeneration } from '../key-generation/read-key-generation.ts';
 import { findWorkingShares, thresholdOf } from '../shares/find-working-shares.ts';
 import type { ShareIntake, TakenShare } from '../shares/share-intake.ts';
 import { openIntake, takeShares } from '../shares/take-shares.ts';
@@ -21,10 +22,16 @@ import { RekeyAttempt, type RekeyCall } from './rekey-attempt.ts';
 import type { RekeyPlan } from './rekey-plan.ts';
 import { newSharesAreValid, type RekeyOutcome } from './rekey-report.ts';
 import { rekeyRoutes } from './rekey-routes.ts';
-import { rekeyId, type StoreEvidence } from './store-evidence.ts';
+import {
+  findCopiesOf,
+  readStoreEvidence,
+  recordCancellation,
+  rekeyId,
+  type StoreEvidence,
+} from './store-evidence.ts';
 import type { Verification } from './verify-new-shares.ts';
 
-/** Resumes a rekey whose key store is not empty. It reports `new` only for shares that are known to be the store's. */
+/** Resumes a rekey whose key store is not empty. What it says about the store never rests on what holders enter. */
 export async function resumeRekey(
   vault: VaultClient,
   plan: RekeyPlan,
@@ -37,26 +44,45 @@ export async function resumeRekey(
   if (newShares === undefined) return await testOldShares(vault, plan, store, call);
   const newIntake = openIntake(newShares, plan.secret_threshold, call, 'new');
   try {
-    const outcome = await finishRekey(vault, plan, store, newIntake, call);
-    const place = `its shares are in ${nameOfCopies(plan.keyStore)}`;
-    if (outcome === 'valid')
-      return newSharesAreValid(call, `finished the rekey that an earlier run began; ${place}`, 'stored');
+    const pending = await finishRekey(vault, plan, store, newIntake, call);
+    const isOfShares = (mark: KeyMark): boolean =>
+      pending === undefined
+        ? compareKeyGenerations(mark, before) === 'same'
+        : mark.pendingRekey === pending.id;
+    const areValid = async (
+      shares: readonly TakenShare[],
+      detail: string,
+      earlier: RekeyOutcome['earlier'],
+    ): Promise<RekeyOutcome> => {
+      if (pending?.isOfStore === false) {
+        const unproven = `finished the pending rekey: "newShares" are valid. Nothing shows that they are in ${plan.keyStore?.name}`;
+        return { ...newSharesAreValid(call, unproven, earlier), isStoreUnproven: true };
+      }
+      if (!wereRead) await findCopiesOf(plan.keyStore, shares, isOfShares);
+      return newSharesAreValid(call, `${detail}; its shares are in ${nameOfCopies(plan.keyStore)}`, earlier);
+    };
+    const finishedNow = 'finished the rekey that an earlier run began';
+    if (pending?.outcome === 'valid') return await areValid(newIntake.taken, finishedNow, 'stored');
+    const mayBeValid = pending?.outcome === 'unknown';
     // The new shares may just have become valid: it is too late to abort.
-    const lateCall = outcome === 'unknown' ? { ...call, signal: undefined } : call;
-    // Holders are not prompted for shares that could not be shown to be the store's.
-    const verdict = canRecognizeShares(store)
-      ? await testShares(vault, plan, store, newIntake, lateCall)
-      : 'unclear';
+    const lateCall = mayBeValid ? { ...call, signal: undefined } : call;
+    // Holders are not prompted for shares that could not be shown to be the new ones.
+    const canTest =
+      canRecognizeShares(store) ||
+      (mayBeValid && compareKeyGenerations(before, await presentMark(vault, lateCall)) === 'different');
+    const verdict = canTest ? await testShares(vault, plan, store, newIntake, lateCall) : 'unclear';
     await newIntake.closeSource();
     if (typeof verdict === 'string')
-      return await testOldShares(vault, plan, store, call, verdict === 'store is invalid');
+      return await testOldShares(vault, plan, store, call, {
+        isStoreInvalid: verdict === 'store is invalid',
+        mayBeValid,
+      });
     await rejectOtherShares(plan, verdict, store.checks);
     await rejectChangedPlan(plan, await currentScheme(vault, lateCall));
     await rejectCurrentShares(plan, verdict);
-    const detail = `an earlier run had finished the rekey; ${place}`;
-    if (outcome === 'unknown') return newSharesAreValid(call, detail, 'stored');
+    if (mayBeValid) return await areValid(verdict, finishedNow, 'stored');
     await rejectCompromisedStore(plan, before);
-    return newSharesAreValid(call, detail, 'finished');
+    return await areValid(verdict, 'an earlier run had finished the rekey', 'finished');
   } finally {
     await newIntake.close();
   }
@@ -67,9 +93,21 @@ function canRecognizeShares({ shares, checks, generation }: StoreEvidence): bool
   return shares.length > 0 || checks.length > 0 || generation === 'same';
 }
 
+async function presentMark(vault: VaultClient, call: RekeyCall): Promise<KeyMark> {
+  return await readKeyGeneration(await activeNode(vault, call), call.signal);
+}
+
+/** A rekey that was pending, and the result of its verification. */
+interface PendingRekey {
+  readonly id: string;
+  /** The server shows only that shares belong to the pending rekey, which may have filled another store. */
+  readonly isOfStore: boolean;
+  readonly outcome: Verification;
+}
+
 /**
  * Verifies the new shares of a rekey that is still pending. All of them must be supplied, as in an
- * uninterrupted run.
+ * uninterrupted run. Returns `undefined` if there is none that this run can finish.
  */
 async function finishRekey(
   vault: VaultClient,
@@ -77,24 +115,25 @@ async function finishRekey(
   store: StoreEvidence,
   newIntake: ShareIntake,
   call: RekeyCall,
-): Promise<Verification | 'none waits'> {
+): Promise<PendingRekey | undefined> {
   const { secret_shares: shares, secret_threshold: threshold } = plan;
   const { api, status } = await onActiveNode(vault, call, async leader => {
     const api = await rekeyRoutes(leader, call.where, call);
     return { api, status: await api.status({ signal: call.signal }) };
   });
-  if (!status.verification_nonce || status.n !== shares || status.t !== threshold) return 'none waits';
+  if (!status.verification_nonce || status.n !== shares || status.t !== threshold) return undefined;
   await rejectChangedPlan(plan, plan);
-  // The server shows only that shares belong to the pending rekey, which may have filled another store.
-  const isOfStore = store.pendingRekey === rekeyId(status.nonce ?? '');
-  if (store.shares.length === 0 && store.checks.length === 0 && !isOfStore) {
-    if (call.takeOver) return 'none waits';
+  const id = rekeyId(status.nonce ?? '');
+  const { mark } = store;
+  const isOfStore = store.shares.length > 0 || store.checks.length > 0 || mark?.pendingRekey === id;
+  if (!isOfStore && (mark?.pendingRekey ?? mark?.generation) !== undefined) {
+    if (call.takeOver) return undefined;
     throw new VaultError(
       'INVALID_REQUEST',
-      `${call.where}: another rekey is in progress, and nothing shows that it created the shares in ${plan.keyStore?.name}; the old shares are still valid. If nobody is working on it, set "takeOver" to cancel it`,
+      `${call.where}: another rekey is in progress, which did not create the shares in ${plan.keyStore?.name}; it has changed no share. If nobody is working on it, set "takeOver" to cancel it`,
     );
   }
-  return await collectAndVerify(newIntake, {
+  const outcome = await collectAndVerify(newIntake, {
     api,
     plan,
     call,
@@ -104,6 +143,7 @@ async function finishRekey(
       await saveAgain(plan, { clock: vault.clock, signal: call.signal });
     },
   });
+  return { id, isOfStore, outcome };
 }
 
 /**
@@ -153,13 +193,14 @@ async function hasPlannedThreshold({ keyStore, secret_threshold }: RekeyPlan): P
  * other set.
  *
  * @param isStoreInvalid - The shares in the store were tested, and are not valid for the cluster.
+ * @param mayBeValid - This run has sent new shares for verification, with an unknown result.
  */
 async function testOldShares(
   vault: VaultClient,
   plan: RekeyPlan,
   store: StoreEvidence,
   call: RekeyCall,
-  isStoreInvalid = false,
+  { isStoreInvalid = false, mayBeValid = false } = {},
 ): Promise<RekeyOutcome> {
   const storeName = nameOfCopies(plan.keyStore);
   const { secret_threshold: threshold, secret_shares } = await currentScheme(vault, call);
@@ -170,9 +211,9 @@ async function testOldShares(
     if (old.taken.length >= threshold) {
       const found = await findWorkingShares(old, threshold, set => attempt.submit(set));
       if (found.good !== undefined) {
-        const areListed = (await withoutCheckCode(found.good, store.checks)).length < found.good.length;
-        if (areListed || store.generation === 'same') throw hasCurrentShares(plan);
-        return isStoreInvalid ? ofAnotherKey(storeName) : notEmpty(storeName);
+        if (!mayBeValid) await recordCancellation(plan.keyStore, attempt.cancelled);
+        if (isStoreInvalid) return ofAnotherKey(storeName);
+        return await judgeStore(vault, plan, store, found.good, call);
       }
     }
     if (isStoreInvalid) {
@@ -183,9 +224,7 @@ async function testOldShares(
         `${call.where}: neither "shares" nor those in ${storeName} are valid for the cluster. Keep both. Find the shares of the last rekey or restore, and verify them with rehearseShares before any restart`,
       );
     }
-    const advice = canRecognizeShares(store)
-      ? 'pass them as "newShares"'
-      : 'verify them with rehearseShares. If they work, that rekey has finished: take a backup, and keep the old shares for older backups';
+    const advice = canRecognizeShares(store) ? 'pass them as "newShares"' : rehearsalAdvice;
     throw new VaultError(
       'NOT_CONVERGED',
       `${call.where}: ${storeName} is not empty, and "shares" could not be verified against the cluster. Keep both. If an earlier run stored new shares there, let all their holders decrypt them, and ${advice}. Otherwise check "shares", and use an empty key store`,
@@ -196,11 +235,37 @@ async function testOldShares(
   }
 }
 
-function notEmpty(storeName: string): RekeyOutcome {
-  return {
-    valid: 'old',
-    detail: `the current shares are still valid. ${storeName} is not empty and may hold these shares: keep it, and start again with an empty key store`,
-  };
+const rehearsalAdvice =
+  'verify them with rehearseShares. If they work, that rekey has finished: take a backup, and keep the old shares for older backups';
+
+/**
+ * Returns `old` only if the store is shown not to hold the shares that the cluster has accepted. Holders who are
+ * asked for their current shares after a finished rekey rightly enter the new ones.
+ */
+async function judgeStore(
+  vault: VaultClient,
+  plan: RekeyPlan,
+  { shares }: StoreEvidence,
+  accepted: readonly TakenShare[],
+  call: RekeyCall,
+): Promise<RekeyOutcome> {
+  const storeName = nameOfCopies(plan.keyStore);
+  if (shares.length > 0) {
+    const detail = `the current shares are still valid. ${storeName} is not empty and may hold these shares: keep it, and start again with an empty key store`;
+    return { valid: 'old', detail };
+  }
+  // The evidence is read again, because another run may have finished the rekey while holders were prompted.
+  const present = await presentMark(vault, call);
+  const { checks, generation } = await readStoreEvidence(plan.keyStore, [], present);
+  if (generation === 'same' || (await withoutCheckCode(accepted, checks)).length < accepted.length) {
+    await findCopiesOf(plan.keyStore, accepted, mark => compareKeyGenerations(mark, present) === 'same');
+    throw hasCurrentShares(plan);
+  }
+  if (checks.length > 0 || generation === 'different') return ofAnotherKey(storeName);
+  throw new VaultError(
+    'NOT_CONVERGED',
+    `${call.where}: "shares" are valid for the cluster, but ${storeName} is not empty, and nothing shows whether it holds them. Keep both the old shares and that store. Let its holders decrypt their shares, and ${rehearsalAdvice}. If they do not, rekey into an empty key store`,
+  );
 }
 
 function ofAnotherKey(storeName: string): RekeyOutcome {

@@ -1,7 +1,10 @@
 import { toHex } from '../../core/bytes.ts';
 import { sha256 } from '../../raft/archive/sha256.ts';
 import { compareKeyGenerations, type KeyMark } from '../key-generation/key-mark.ts';
+import type { TakenShare } from '../shares/share-intake.ts';
 import type { KeyStore } from '../stores/key-store.ts';
+import { findCopies } from '../stores/store-copies.ts';
+import { withoutCheckCode } from './collect-new-shares.ts';
 
 /**
  * What shows which shares a used key store holds. Shares that holders enter do not show it, because they may
@@ -11,9 +14,9 @@ export interface StoreEvidence {
   /** The shares themselves, if the store can be read. */
   readonly shares: readonly string[];
   readonly checks: readonly string[];
-  /** How the key generation in the store compares with the cluster's. */
+  /** Whether the store's mark shows that its shares are the cluster's, or that they are not. */
   readonly generation: ReturnType<typeof compareKeyGenerations>;
-  readonly pendingRekey: string | undefined;
+  readonly mark: KeyMark | undefined;
 }
 
 export async function readStoreEvidence(
@@ -21,15 +24,54 @@ export async function readStoreEvidence(
   shares: readonly string[],
   present: KeyMark,
 ): Promise<StoreEvidence> {
-  if (shares.length > 0) return { shares, checks: [], generation: 'unknown', pendingRekey: undefined };
+  if (shares.length > 0) return { shares, checks: [], generation: 'unknown', mark: undefined };
   const checks = (await store?.loadChecks?.()) ?? [];
   const mark = await store?.loadMark?.();
-  return {
-    shares,
-    checks,
-    generation: compareKeyGenerations(mark, present),
-    pendingRekey: mark?.pendingRekey,
-  };
+  return { shares, checks, generation: compareMark(mark, present), mark };
+}
+
+function compareMark(mark: KeyMark | undefined, present: KeyMark): StoreEvidence['generation'] {
+  // A changed generation proves nothing, because another rekey may have changed it.
+  const isUnchanged = present.generation !== undefined && mark?.previousGeneration === present.generation;
+  return isUnchanged || mark?.cancelled ? 'different' : compareKeyGenerations(mark, present);
+}
+
+/**
+ * Records in the store's mark that its rekey is one of those that were cancelled. Without that, a later run
+ * that cannot read the key generation could not tell it from a finished one.
+ */
+export async function recordCancellation(
+  store: KeyStore | undefined,
+  nonces: ReadonlySet<string>,
+): Promise<void> {
+  if (nonces.size === 0) return;
+  try {
+    const mark = await store?.loadMark?.();
+    if (mark !== undefined && [...nonces].some(nonce => rekeyId(nonce) === mark.pendingRekey))
+      await store?.saveMark?.({ ...mark, cancelled: true });
+  } catch {
+    // The failure must not hide the run's result, and only makes a later run say less.
+  }
+}
+
+/**
+ * Of several stores that cannot be read, determines which have the valid shares, so that only those are named.
+ *
+ * @param isOfShares - Returns whether a mark belongs to these shares.
+ */
+export async function findCopiesOf(
+  keyStore: KeyStore | undefined,
+  valid: readonly TakenShare[],
+  isOfShares: (mark: KeyMark) => boolean,
+): Promise<void> {
+  if (keyStore === undefined) return;
+  await findCopies(keyStore, async store => {
+    const checks = (await store.loadChecks?.()) ?? [];
+    if (checks.length > 0) return (await withoutCheckCode(valid, checks)).length < valid.length;
+    if (store.loadMark === undefined) return undefined;
+    const mark = await store.loadMark();
+    return mark !== undefined && isOfShares(mark);
+  }).catch(() => {}); // The shares are valid by now, and the caller must learn that.
 }
 
 /** Returns the `pendingRekey` of a mark. The nonce itself is not stored, because it can cancel the rekey. */

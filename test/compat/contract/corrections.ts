@@ -12,8 +12,8 @@ export const corrections: readonly {
   test,
   failsWith: 'verify them with rehearseShares',
   reason:
-    'Its store cannot be read and has no check codes or mark. The same calls with the two sets swapped reported ' +
-    '"new" for the shares of a cancelled rekey.',
+    'It reruns a finished rekey whose store cannot be read and has no check codes or mark. The same calls with ' +
+    'the two sets swapped reported "new" for the shares of a cancelled rekey, and "old" for dead ones.',
 }));
 
 /** Lines that no other build can be held to. They are replaced, so that the rest of their test still runs. */

@@ -30,9 +30,9 @@ async function leaveWaiting(vault: VaultClient, shares: readonly string[], store
 it('says to keep a place that it cannot read, which may hold the current shares', async () => {
   const { vault, keys } = openCluster();
   const keyStore = Object.assign(memoryStore(), { sealed: true, keys: { keys } });
-  expect(await rekeyCluster(vault, { ...scheme, shares: keys, keyStore })).toMatchObject({
-    valid: 'old',
-    detail: expect.stringContaining('may hold these shares: keep it'),
+  await expect(rekeyCluster(vault, { ...scheme, shares: keys, keyStore })).rejects.toMatchObject({
+    code: 'NOT_CONVERGED',
+    message: expect.stringContaining('Keep both the old shares and that store'),
   });
 });
 

@@ -11,7 +11,7 @@ import { responseOf } from '../../support/response-of.ts';
 import { wrongShare } from '../../support/wrong-share.ts';
 import { networkError } from '../http/scripted-transport.ts';
 import pgp from './fixtures/pgp-keys.json' with { type: 'json' };
-import { envelopeStore, memoryStore } from './memory-store.ts';
+import { memoryStore } from './memory-store.ts';
 import { openCluster } from './open-cluster.ts';
 
 const scheme = { secret_shares: 5, secret_threshold: 3 };
@@ -141,7 +141,7 @@ it('finishes an interrupted rekey whose store only the holders can read', async 
     const update = await api.update({ key, nonce });
     if (update.complete) newShares = update.keys;
   }
-  const keyStore = Object.assign(envelopeStore(), { keys: { keys: newShares } });
+  const keyStore = Object.assign(memoryStore(), { keys: { keys: newShares }, sealed: true });
   expect((await rekeyCluster(vault, { ...scheme, shares: keys, keyStore, newShares })).valid).toBe('new');
   await expectValid(vault, newShares);
 });
