@@ -6,6 +6,7 @@ import { readKeyGeneration } from '../key-generation/read-key-generation.ts';
 import { stepsAfterRotation } from '../rotate-keyring.ts';
 import { writeShareDate } from '../shares/share-date.ts';
 import type { KeyStore } from '../stores/key-store.ts';
+import { nameOfCopies, stepsForMissingCopies } from '../stores/store-copies.ts';
 import { untilReplicated } from '../until-replicated.ts';
 import { stepsAfterRekey } from './next-steps.ts';
 import type { RekeyOutcome, RekeyReport } from './rekey-report.ts';
@@ -41,6 +42,11 @@ export async function completeReport(
     : before;
   const areUnopened = plan.keyStore?.init !== undefined && plan.newShares === undefined;
   const nextSteps = [
+    ...(isStoreUnproven
+      ? [
+          `Check that "newShares" came from ${plan.keyStore?.name}. Keep the files that they came from, together with "mark" of this report.`,
+        ]
+      : []),
     ...stepsAfterRekey({
       before,
       areUnopened,
@@ -53,6 +59,7 @@ export async function completeReport(
       missed: (run.missedRotation ?? []).filter(node => !missed.includes(node)),
       isComplete: true,
     }),
+    ...stepsForMissingCopies(plan.keyStore),
     ...(isStoreUnproven ? [] : await recordKeyGeneration(plan.keyStore, mark)),
     ...(await recordDate(run, mark, areNew)),
   ];
@@ -70,7 +77,7 @@ async function recordKeyGeneration(
   } catch {
     // The store's error is left out because it may quote the keys.
     return [
-      `${store.name} has the new shares, but could not record their key generation. Keep "mark" of this report with it.`,
+      `${nameOfCopies(store)} has the new shares, but could not record their key generation. Keep "mark" of this report with it.`,
     ];
   }
 }
