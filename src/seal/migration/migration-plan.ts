@@ -27,8 +27,8 @@ export interface SealMigrationPlan {
    * return while the old process still responds, but need not wait for the new one.
    *
    * If the keys are already stored under the new seal, a node that is down is first restarted without the
-   * previous seal. If this returns and the node does not respond within `timeoutMs`, this is called again with
-   * `keepPreviousSeal`. An error that this throws always ends the run.
+   * previous seal. If this throws, or the node does not respond within `timeoutMs`, this is called again with
+   * `keepPreviousSeal`.
    */
   readonly restart: (node: ClusterNode, how: SealRestart) => void | Promise<void>;
   /** Accepts a cluster of fewer than three voters, which is unavailable during each restart. */

@@ -1,6 +1,6 @@
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { isLeaderUnavailable } from '../../cluster/find-leader.ts';
-import { isVaultError, VaultError } from '../../core/errors.ts';
+import { VaultError } from '../../core/errors.ts';
 import { messageOf } from '../../core/is-error.ts';
 import { notify } from '../../core/notify.ts';
 import { abortedError } from '../../core/on-abort.ts';
@@ -178,22 +178,23 @@ export class MigrationRun {
 
   /**
    * @param orKeep - For a node that is down, and so does not show whether it has missed the migration. If it
-   *   has, it does not start without the previous seal, and gets a second restart with it. An error of
-   *   `restart` is no reason for that, because the node may never have been started.
+   *   has, it does not start without the previous seal, and gets a second restart with it. `restart` may throw
+   *   because the node did not start, so its error counts as that too.
    */
   async #restart(node: ClusterNode, keepPreviousSeal: boolean, { orKeep = false } = {}): Promise<void> {
     const { from, to } = this.#plan;
     const { signal } = this.#options;
     this.#report('restarting', node);
     if (signal?.aborted) throw abortedError(signal, where);
-    await waitFor(Promise.resolve(this.#plan.restart(node, { keepPreviousSeal, signal })), { signal, where });
     let seal: NodeSeal;
     try {
+      const restarted = this.#plan.restart(node, { keepPreviousSeal, signal });
+      await waitFor(Promise.resolve(restarted), { signal, where });
       seal = await this.#until(`${node.id} to respond after its restart; check its log`, states =>
         sealOf(states, node),
       );
     } catch (error) {
-      if (!orKeep || !isVaultError(error, 'NOT_CONVERGED')) throw error;
+      if (!orKeep || signal?.aborted) throw error;
       return await this.#restartWithPreviousSeal(node, error);
     }
     if (seal.type !== to) {
@@ -208,12 +209,12 @@ export class MigrationRun {
     else this.#verified.delete(node);
   }
 
-  async #restartWithPreviousSeal(node: ClusterNode, first: VaultError): Promise<void> {
+  async #restartWithPreviousSeal(node: ClusterNode, first: unknown): Promise<void> {
     try {
       await this.#restart(node, true);
     } catch (error) {
       if (this.#options.signal?.aborted) throw error;
-      const message = `${first.message}. A second restart, with the previous seal, failed too: ${messageOf(error)}`;
+      const message = `${messageOf(first)}. A second restart, with the previous seal, failed too: ${messageOf(error)}`;
       throw new VaultError('NOT_CONVERGED', message, { cause: error });
     }
   }

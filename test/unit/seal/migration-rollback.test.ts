@@ -78,16 +78,15 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('migrateSeal on %s', flavor
     await expectSeal('shamir');
   });
 
-  it('does not configure the rejected KMS again when "restart" fails for a node that is down', async () => {
-    const { fake, migrate, stopAfter } = site(flavor, 'shamir');
+  it('rolls back in a second run if "restart" failed in the first for a node that is down', async () => {
+    const { fake, migrate, stopAfter, expectSeal } = site(flavor, 'shamir');
     await stopAfter(0, 'shamir', 'transit', id => fake.kill(id));
-    const configured: boolean[] = [];
-    const rollback = migrate('transit', 'shamir', (_, hasTransit) => {
-      configured.push(hasTransit);
+    const rollback = migrate('transit', 'shamir', () => {
       throw new Error('ssh: no route to host');
     });
     await expect(rollback).rejects.toThrow('no route to host');
-    expect(configured).toEqual([false]);
+    await migrate('transit', 'shamir', (_, hasTransit) => expect(hasTransit).toBe(false));
+    await expectSeal('shamir');
   });
 
   it('does not roll back a pending migration while no node shows the stored seal', async () => {
@@ -114,6 +113,15 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('migrateSeal on %s', flavor
     const configured: boolean[] = [];
     await migrate('transit', 'shamir', (id, hasTransit) => id === 'node1' && configured.push(hasTransit));
     expect(configured).toEqual([false, true, false]);
+    await expectSeal('shamir');
+  });
+
+  it('resumes with the previous seal if "restart" throws because such a node does not start', async () => {
+    const { migrate, expectSeal } = await migratedWithoutNode1();
+    let calls = 0;
+    await migrate('transit', 'shamir', id => {
+      if (id === 'node1' && ++calls === 1) throw new Error('the service failed to start');
+    });
     await expectSeal('shamir');
   });
 
