@@ -24,15 +24,18 @@ export async function checkInvariants(model: Model, isAfterProcedure: boolean): 
   await unsealNamespace(model);
   await checkReads(model);
   const { site, birth, stepsLeft } = model;
-  // A restart hides what a process holds in memory. Where it cannot be undone, it follows only some steps.
-  const everyStep = site.aside !== undefined;
-  const check = async (): Promise<void> => {
-    if (everyStep || (birth.nextDay === 'at the end' ? stepsLeft === 0 : isAfterProcedure))
-      await checkNextDay(model);
-    if (everyStep || stepsLeft % 5 === 0) await checkShares(model);
+  const afterRestart = async (): Promise<void> => {
+    await checkShares(model);
     await checkBeliefs(model);
   };
-  await (site.aside ? site.aside(check) : check());
+  // A restart hides what a process holds in memory. Where it cannot be undone, it follows only some steps.
+  if (site.aside) {
+    await site.aside(() => checkNextDay(model));
+    await site.aside(afterRestart);
+  } else {
+    if (birth.nextDay === 'at the end' ? stepsLeft === 0 : isAfterProcedure) await checkNextDay(model);
+    await (stepsLeft % 5 === 0 ? afterRestart() : checkBeliefs(model));
+  }
   await checkBackups(model);
 }
 

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import type { Transport } from '../../../../src/http/transport.ts';
 import { ask, caughtUp, leader, typeShares, until } from '../ask.ts';
+import { makeLeader } from '../make-leader.ts';
 import { invariant, type Model, running, wasTold } from '../model.ts';
 import { forgetStopped, restartAndUnseal, startStopped } from '../operator.ts';
 import { connect, type Kill, kills, reportOf, runToEnd, type Script } from '../script.ts';
@@ -12,8 +13,13 @@ export function spare({ members }: Model): string {
 }
 
 export async function stopMember(model: Model, which: number): Promise<void> {
-  model.stopped = pick(model.members, which);
-  await model.site.stop(model.stopped);
+  const id = pick(model.members, which);
+  // What a later restore reports depends on whether an election lay between. A history that real servers play must not
+  // leave that to chance.
+  if (model.site.aside === undefined)
+    await until(model, `${id} to become the leader`, () => makeLeader(model, id));
+  model.stopped = id;
+  await model.site.stop(id);
 }
 
 export function sharesToJoin({ seal, valid }: Model): { readonly shares?: readonly string[] } {
