@@ -35,6 +35,8 @@ export async function restoreBackup(model: Model, backup: Backup, how: Restore =
     await startStopped(model);
   }
   await writeSecret(model, 'before the restore');
+  // A new leader deletes the records of earlier ones a moment later. Until then they look like those of a restore.
+  await model.site.pass(2000);
   if (how.withShares) {
     model.token = model.lastingToken;
     if ((await askLeader(model, 'auth/token/lookup-self')).status !== 200) await logIn(model);
