@@ -3,7 +3,7 @@ import type { FakeFlavor } from '../wire/flavor.ts';
 import type { Json } from '../wire/json.ts';
 import type { GenerateRootAttempt, RekeyAttempt } from './key-ceremony.ts';
 import { type FakeSeal, shamir } from './kms.ts';
-import type { RaftTlsKey } from './raft-tls.ts';
+import type { RaftTlsKey } from './raft-tls-key.ts';
 
 /**
  * The seal of a namespace on one node. The active node opens it with the namespace's own shares, and standbys get the

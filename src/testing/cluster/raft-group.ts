@@ -1,7 +1,7 @@
 import type { Storage } from '../storage/storage.ts';
 import { Store } from '../storage/store.ts';
 import { ChangeLog } from './change-log.ts';
-import type { StoredRaftTlsKey } from './raft-tls.ts';
+import type { StoredRaftTlsKey } from './raft-tls-key.ts';
 
 /** One server in the raft configuration. */
 export interface Peer {

@@ -1,20 +1,8 @@
 /** The TLS key with which raft peers authenticate each other. It is part of the data, so a restore replaces it. */
 import { parseJson, stringifyJson } from '../../core/json.ts';
 import type { RaftGroup } from './raft-group.ts';
+import type { StoredRaftTlsKey } from './raft-tls-key.ts';
 import type { FakeNode } from './world.ts';
-
-export interface RaftTlsKey {
-  readonly id: string;
-  /** The rotation counter. */
-  readonly term: number;
-}
-
-export interface StoredRaftTlsKey extends RaftTlsKey {
-  /** It is a stored date, so it is not in milliseconds, which `rewindTimers` would shift. */
-  readonly createdSeconds: number;
-  /** The term of the keyring that encrypts the record. Its bytes stay the same until the next rotation. */
-  readonly keyringTerm: number;
-}
 
 export const raftTlsRecord = 'core/raft/tls';
 
