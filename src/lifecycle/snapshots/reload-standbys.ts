@@ -97,7 +97,9 @@ export async function reloadStandbys(
     return { done, rejoined };
   } catch (error) {
     if (!isVaultError(error) || error.code === 'ABORTED' || error.code === 'INVALID_INPUT') throw error;
-    return { done, rejoined, sealed, problem: error.message };
+    // OpenBao sometimes hangs while it seals a standby.
+    const advice = sealed === undefined ? '' : `. If ${sealed} does not respond, kill it and start it again`;
+    return { done, rejoined, sealed, problem: error.message + advice };
   }
 }
 

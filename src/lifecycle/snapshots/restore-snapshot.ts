@@ -131,7 +131,8 @@ async function restore(
   // Shares that are verified now can unseal a node after the restore only if the snapshot has the same ones.
   const mayReload =
     isOpenBao && vault.nodes.length > 1 && compareKeyGenerations(shares.mark, shares.previousMark) === 'same';
-  const provenShares = mayReload ? options.shares : undefined;
+  // A reload of the standbys cannot replace a namespace's keyring in the leader.
+  const provenShares = mayReload && !replaced.namespaces ? options.shares : undefined;
   if (provenShares !== undefined) await verifyShares(vault, provenShares, signal);
 
   const restored = { ...target, good, shares, replaced, isOpenBao, unlisted, provenShares };

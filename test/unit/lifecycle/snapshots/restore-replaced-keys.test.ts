@@ -227,6 +227,16 @@ describe('restoreSnapshot with a namespace that has its own seal', () => {
     expect([state, ...nextSteps]).toEqual(['restart-needed', sealsIt, restartsAll, unsealsIt]);
   });
 
+  it('does not use the shares for a reload if every node needs a restart anyway', async () => {
+    const cluster = new ScriptedCluster('leader', 'standby', 'standby');
+    const plain = await snapshotWith(twoOfThree);
+    cluster.node(0).snapshot = () => pieces(plain);
+    const report = await restoreSnapshot(cluster.client(), await withNamespace('first'), {
+      shares: ['unused'],
+    });
+    expect(report.nextSteps).toEqual([sealsIt, restartsAll, unsealsIt]);
+  });
+
   it('says to unseal it after the nodes have sealed themselves', async () => {
     const snapshot = await withNamespace('first');
     const cluster = clusterWith(snapshot);

@@ -235,7 +235,7 @@ describe('reloading the standbys', () => {
     const vault = connect(({ path }) => (path === '/v1/sys/unseal' ? response(status) : undefined));
     const report = await restoreSnapshot(vault, snapshot, { shares });
     expect(states(report)).toEqual(['applied', 'sealed', 'stale']);
-    expect(report.nextSteps[0]).toContain(`${status}`);
+    expect(report.nextSteps[0]).toMatch(new RegExp(`${status}.* does not respond, kill it`));
     expect(count('sys/unseal') > 1).toBe(retries);
   });
 
