@@ -74,7 +74,10 @@ export async function replaceNode(
     // A node that has joined already is checked too, because it would take the place of one that can lead.
     const version = await previewVersion(node, leader, signal);
     if (version.refusal !== undefined && join.nonVoter !== true)
-      throw new InvalidInputError('node', version.refusal);
+      throw new InvalidInputError(
+        'node',
+        `${version.refusal}. If it has joined through retry_join, it stays a member meanwhile`,
+      );
     // The removal is planned before the new node is added, so that an unsafe replacement changes nothing.
     const voter = { id: node.id, voter: true, leader: false, healthy: true };
     return { old, version, plan: await settledPlan(leader, { kind: 'remove', id: oldId }, options, [voter]) };
@@ -141,7 +144,7 @@ async function expectOldMember(
     return old;
   }
   const done = ids.includes(node.id)
-    ? `. ${node.id} is a member: if ${oldId} was the id of the old node, it has been replaced, and all that is left is to stop it and wipe its data directory, unless ${node.id} now runs in its place`
+    ? `. ${node.id} is a member: if ${oldId} was the id of the old node, it has been replaced, and all that is left is to stop it and wipe its data directory, unless ${node.id} now runs in its place. Call addNode first, which waits until ${node.id} is a voter`
     : '';
   throw new InvalidInputError('oldId', `there is no member ${oldId}; there are ${ids.join(', ')}${done}`);
 }

@@ -60,6 +60,9 @@ const where = 'restoreSnapshot';
  * sealed and unsealed one at a time. Otherwise, the report is `restart-needed` and marks them as `stale`.
  * Vault's community edition and OpenBao with `disable_standby_reads` forward reads, so they need no reload.
  *
+ * If the snapshot is of another cluster that still runs, block the network between the two first. Otherwise
+ * Vault's followers can mark themselves as removed, which leaves no quorum.
+ *
  * The raft members stay as they are. A node that was sealed or down is not waited for, and no standby is
  * reloaded without it. The report says whether it needs a restart or has to be replaced.
  *

@@ -118,7 +118,8 @@ export function otherSealSteps(result: RestoreResult): string[] {
   steps.push("log in with a token or a login of the snapshot's cluster");
   if (nodes.length > 1)
     steps.push(
-      'if a node reports that it was removed, wait until another one leads; then move its data directory aside, and join it again',
+      'if a node reports that it was removed, wait until another one leads; then move its data directory aside, and join it again. ' +
+        'If too few are left for a leader, call planRecovery with the removed nodes as "lost"',
     );
   return [...steps, ...stepsAfterRestart(result), ...shareSteps(shares)];
 }

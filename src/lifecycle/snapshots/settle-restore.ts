@@ -101,14 +101,17 @@ interface CheckedStandbys {
 
 /** Finds the standbys that serve old state, and reloads them if the caller's shares allow it. */
 async function checkStandbys(
-  { vault, provenShares, replaced }: Uploaded,
+  { vault, available, provenShares, replaced }: Uploaded,
   nodes: readonly RestoredNode[],
   standbys: readonly string[],
   signal: AbortSignal | undefined,
 ): Promise<CheckedStandbys> {
   const stale = await staleStandbys(vault, standbys, signal);
+  const canSpareNode = nodes.every(
+    ({ address, state }) => state === 'applied' || available.includes(address),
+  );
   const reloaded =
-    provenShares !== undefined && stale.length > 0
+    provenShares !== undefined && stale.length > 0 && canSpareNode
       ? await reloadStandbys(vault, stale, provenShares, signal)
       : undefined;
   return {

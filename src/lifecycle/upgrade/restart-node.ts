@@ -21,7 +21,7 @@ import type { CheckedNodes } from './preflight-types.ts';
 import { type UpgradeRun, where } from './upgrade-run.ts';
 import { changesEdition, matchesVersion } from './versions.ts';
 
-/** The time between polls while a node restarts. A standby is back in as little as 200 ms. */
+/** The time between polls while a node restarts. A standby is back in as little as 150 ms. */
 const watchIntervalMs = 100;
 
 /** Calls the caller's `restart`, and waits until the old process has exited. */

@@ -20,7 +20,7 @@ export interface Observation {
   readonly error: VaultError | undefined;
 }
 
-/** The time between polls while a node's state is in doubt. A real restart takes 200 ms or more. */
+/** The time between polls while a node's state is in doubt. A real restart takes longer. */
 const quickIntervalMs = 100;
 
 /** How long a sealed node behind a proxy gets to exit, before it no longer counts as possibly shutting down. */
@@ -61,7 +61,7 @@ export class NodeWatcher {
     let state: Observation['state'] = wasDown ? 'down' : 'unknown';
     if (poll.outcome === 'unsealed') {
       state = 'unsealed';
-      this.markUnsealed();
+      this.#recordUnsealed();
     } else if (poll.outcome === 'sealed') state = await this.#confirmSealed(signal);
     const { status, error } = poll;
     return { state, wasDown: wasDown || state === 'down', continuity: evidence.continuity, status, error };
@@ -69,6 +69,12 @@ export class NodeWatcher {
 
   /** Call this after unsealing the node, so that a seal before the next poll is not taken for a restart. */
   markUnsealed(): void {
+    this.#recordUnsealed();
+    // Unsealing took time. After a full interval more, a restart's close would pass for an idle timeout.
+    this.#hurry.abort();
+  }
+
+  #recordUnsealed(): void {
     this.#evidence.unsealed();
     this.#mayBeShuttingDown = true;
     this.#sealedSinceMs = undefined;

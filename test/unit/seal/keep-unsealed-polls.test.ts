@@ -172,3 +172,21 @@ it('keepUnsealed keeps a seal that follows a short outage of the proxy within on
   });
   expect(events).toEqual(['held']);
 });
+
+it('keepUnsealed polls right after an unseal, so that its connection is not idle for longer than an interval', async () => {
+  const stop = new AbortController();
+  const pollsMs: number[] = [];
+  const { fake, vault, keys } = openCluster(send => async request => {
+    if (request.connectionWatch && pollsMs.push(vault.clock.monotonicMs()) === 3) stop.abort();
+    return await send(request);
+  });
+  fake.clock.freeze();
+  fake.restart('node2');
+  await keepUnsealed(vault.withNode(fake.node('node2').url), {
+    shares: keys,
+    hold: () => false,
+    signal: stop.signal,
+  });
+  const [first, second, third] = pollsMs as [number, number, number];
+  expect([second - first, third - second]).toEqual([100, 1000]);
+});

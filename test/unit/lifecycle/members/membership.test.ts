@@ -250,6 +250,7 @@ describe('a replacement that was interrupted', () => {
     expect((await replace(old)).changed).toBe(true);
     const again = await failure(replace(old));
     expect(again.code).toBe('INVALID_INPUT');
+    expect(again.message).toContain('Call addNode first');
     expect(again.message).toContain(
       `${fresh.id} is a member: if ${old} was the id of the old node, it has been replaced, and all that is left is to stop it and wipe`,
     );

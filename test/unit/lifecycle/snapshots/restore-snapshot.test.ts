@@ -358,6 +358,7 @@ describe('by force', () => {
     expect(report.nextSteps[2]).toBe(
       "unseal each with the key shares that the snapshot's cluster had when it was taken",
     );
+    expect(report.nextSteps[4]).toMatch(/was removed.*too few are left for a leader, call planRecovery/);
     expect(report.nextSteps).toHaveLength(9);
   });
 

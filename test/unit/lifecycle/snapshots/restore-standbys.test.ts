@@ -139,6 +139,14 @@ describe('with key shares, no standby is sealed', () => {
     expect(report.nextSteps[0]).toContain(`${urls[2]} is down or does not follow the leader`);
   });
 
+  it('if another node was down, which the report names without waiting for it', async () => {
+    const { cluster, vault, snapshot, shares, urls, count } = await backedUp();
+    cluster.kill('node3');
+    const { nextSteps } = await restoreSnapshot(vault, snapshot, { shares });
+    expect(nextSteps[0]).toContain(`${urls[2]} was sealed or unreachable`);
+    expect(count('sys/seal')).toBe(0);
+  });
+
   it('in a cluster of two voters', async () => {
     const { vault, snapshot, shares, count } = await backedUp({ nodes: 2 });
     expect((await restoreSnapshot(vault, snapshot, { shares })).nextSteps[0]).toContain(
