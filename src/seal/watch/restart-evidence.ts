@@ -30,7 +30,7 @@ export class RestartEvidence implements ConnectionWatch {
   #unreachableSinceMs: number | undefined;
   /** A close that may be a restart. The next response decides. */
   #close: Exclude<CloseCause, 'routine'> | undefined;
-  /** True if no response has arrived since that close. */
+  /** True if no response has arrived since the last close of any cause. */
   #isCloseLatest = false;
   #connection: ConnectionKind | undefined;
   #distrustedUntilMs = Number.NEGATIVE_INFINITY;
@@ -42,8 +42,7 @@ export class RestartEvidence implements ConnectionWatch {
   }
 
   closed(cause: CloseCause): void {
-    if (cause === 'routine') return;
-    this.#close = cause;
+    if (cause !== 'routine') this.#close = cause;
     this.#isCloseLatest = true;
   }
 
@@ -72,6 +71,8 @@ export class RestartEvidence implements ConnectionWatch {
     this.#unreachableSinceMs = isUnreachable ? (this.#unreachableSinceMs ?? startedMs) : undefined;
     if (status !== undefined) return this.#wasClosedByRestart(status.sealed, nowMs);
     this.continuity = 'failed-polls';
+    // An idle timeout can fail the poll that crosses it, but not the next one, which has a new connection.
+    if (this.#isCloseLatest && this.#undelivered > 1) this.#close ??= 'unexpected';
     const isDown =
       outcome === 'down' ||
       this.#undelivered >= undeliveredLimit ||
