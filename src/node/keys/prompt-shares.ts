@@ -58,8 +58,7 @@ export function promptShares(options: PromptSharesOptions): AsyncIterable<HeldSh
         const skipsAll = holders === undefined && isOptional;
         if (skipsAll && allSkippedFor === reason) return '';
         output.write(promptText(question, reason, skipsAll));
-        const line = await lines.next();
-        output.write('\n');
+        const line = await lines.next().finally(() => output.write('\n'));
         if (skipsAll && line?.trim() === '') allSkippedFor = reason;
         return line;
       };

@@ -85,6 +85,6 @@ function isOfSet(share: KeyShare, set: readonly TakenShare[]): boolean {
 export function hasCurrentShares({ keyStore }: RekeyPlan): InvalidInputError {
   return new InvalidInputError(
     'keyStore',
-    `${nameOfCopies(keyStore)} has the current shares; use an empty key store for the new ones, and keep this one as long as backups need it`,
+    `${nameOfCopies(keyStore)} has the current shares; use an empty key store for the new ones, and keep this one as long as backups need it. If an earlier run of this rekey filled it, that rekey has finished`,
   );
 }

@@ -152,7 +152,7 @@ async function activateShares(
     if (outcome === 'refused') {
       throw new SharesRejectedError(
         vault.nodes[0] as string,
-        `${call.where}: the server did not accept the new shares that were read back: one is mistyped, or the leader changed. The old shares are still valid`,
+        `${call.where}: the server did not accept the new shares that were read back: one is mistyped or from another set, or the leader changed. The old shares are still valid`,
       );
     }
     run.mayBeValid = true;

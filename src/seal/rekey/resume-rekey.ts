@@ -63,6 +63,11 @@ export async function resumeRekey(
     };
     const finishedNow = 'finished the rekey that an earlier run began';
     if (pending?.outcome === 'valid') return await areValid(newIntake.taken, finishedNow, 'stored');
+    if (pending?.outcome === 'refused' && store.mark?.pendingRekey === pending.id && !call.takeOver)
+      throw new VaultError(
+        'INVALID_REQUEST',
+        `${call.where}: the server rejected "newShares" for the pending rekey of ${plan.keyStore?.name}. Run this again with the new shares from that store, or set "takeOver" to cancel the rekey`,
+      );
     const mayBeValid = pending?.outcome === 'unknown';
     // The new shares may just have become valid: it is too late to abort.
     const lateCall = mayBeValid ? { ...call, signal: undefined } : call;

@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import type { VaultClient } from '../../../src/client.ts';
 import { rekeyCluster } from '../../../src/seal/rekey/rekey-cluster.ts';
 import { rekeyRoutes } from '../../../src/seal/rekey/rekey-routes.ts';
+import { rekeyId } from '../../../src/seal/rekey/store-evidence.ts';
 import { rotateKeyring } from '../../../src/seal/rotate-keyring.ts';
 import { rehearseShares } from '../../../src/seal/shares/rehearse-shares.ts';
 import { formatShare } from '../../../src/shamir/share-text.ts';
@@ -144,6 +145,24 @@ it('finishes an interrupted rekey whose store only the holders can read', async 
   const keyStore = Object.assign(memoryStore(), { keys: { keys: newShares }, sealed: true });
   expect((await rekeyCluster(vault, { ...scheme, shares: keys, keyStore, newShares })).valid).toBe('new');
   await expectValid(vault, newShares);
+});
+
+it("says to run a store's pending rekey again if the old shares were entered as its new ones", async () => {
+  const { vault, keys } = openCluster();
+  const api = await rekeyRoutes(vault, 'test', {});
+  const { nonce = '' } = await api.start({ ...scheme, require_verification: true });
+  let newShares: readonly string[] = [];
+  for (const key of keys.slice(0, 3)) {
+    const update = await api.update({ key, nonce });
+    if (update.complete) newShares = update.keys;
+  }
+  const loadMark = async () => ({ seal: 'shamir', shares: 5, threshold: 3, pendingRekey: rekeyId(nonce) });
+  const keyStore = Object.assign(memoryStore(), { keys: { keys: newShares }, sealed: true, loadMark });
+  const plan = { ...scheme, shares: keys, keyStore };
+  await expect(rekeyCluster(vault, { ...plan, newShares: keys })).rejects.toThrow(
+    'Run this again with the new shares',
+  );
+  expect((await rekeyCluster(vault, { ...plan, newShares })).valid).toBe('new');
 });
 
 it('knows stored shares of another threshold for void', async () => {
