@@ -1,7 +1,7 @@
 import type { Random } from '../controls/seeded-random.ts';
 import { refuse } from '../wire/server-error.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
-import { toPem } from '../x509/der.ts';
+import { toPem } from '../x509/pem.ts';
 import { curvePem, newScalar } from './ecdsa.ts';
 import { ed25519Pkcs8 } from './ed25519.ts';
 import { newRsaKey } from './rsa-key.ts';

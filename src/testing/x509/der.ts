@@ -58,13 +58,3 @@ function bounds(value: Buffer): [start: number, end: number] {
   if (end > value.length) throw new RangeError('data truncated');
   return [start, end];
 }
-
-/** Without a last newline, as servers return it. */
-export function toPem(label: string, value: Buffer): string {
-  return `-----BEGIN ${label}-----\n${value.toString('base64').replaceAll(/.{1,64}/g, '$&\n')}-----END ${label}-----`;
-}
-
-/** The bytes of the first block; empty if there is none. */
-export function fromPem(text: string): Buffer {
-  return Buffer.from(/-----BEGIN [^-]+-----([^-]+)-----END /.exec(text)?.[1] ?? '', 'base64');
-}

@@ -1,16 +1,5 @@
 import { createPrivateKey, createPublicKey, type KeyObject, sign } from 'node:crypto';
-import {
-  childAt,
-  childrenOf,
-  contentOf,
-  der,
-  fromPem,
-  integer,
-  objectId,
-  sequence,
-  time,
-  toPem,
-} from './der.ts';
+import { childAt, childrenOf, contentOf, der, integer, objectId, sequence, time } from './der.ts';
 import {
   alternativeNamesId,
   authorityKeyId,
@@ -19,6 +8,7 @@ import {
   subjectKeyIdId,
 } from './extensions.ts';
 import { type AlternativeNames, readCommonName, readGeneralNames } from './names.ts';
+import { fromPem, toPem } from './pem.ts';
 
 export interface Signer {
   readonly name: Buffer;

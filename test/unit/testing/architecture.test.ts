@@ -7,7 +7,7 @@ import { describeImport, files, imports } from '../../support/source-imports.ts'
  */
 const allowedImports: Readonly<Record<string, readonly string[]>> = {
   wire: [],
-  x509: [],
+  x509: ['wire'],
   controls: ['wire'],
   storage: ['wire', 'controls'],
   records: ['wire'],

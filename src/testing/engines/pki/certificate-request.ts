@@ -11,9 +11,9 @@ import { refuse, refuseMulti } from '../../wire/server-error.ts';
 import { timeProblem } from '../../wire/time-problem.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { urlProblem } from '../../wire/url-problem.ts';
-import { fromPem } from '../../x509/der.ts';
 import { readSigningRequest, type SigningRequest } from '../../x509/documents.ts';
 import type { AlternativeNames } from '../../x509/names.ts';
+import { fromPem } from '../../x509/pem.ts';
 
 export const requestFields = {
   common_name: 'string',

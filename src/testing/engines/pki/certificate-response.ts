@@ -1,8 +1,8 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import type { Facts } from '../../wire/flavor.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { fromPem } from '../../x509/der.ts';
 import { keyIdsOf } from '../../x509/extensions.ts';
+import { fromPem } from '../../x509/pem.ts';
 import type { RequestInput } from './certificate-request.ts';
 import { isSignedBy } from './issuers.ts';
 

@@ -3,7 +3,7 @@ import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import type { Answer } from '../../endpoint/logical-response.ts';
 import { unsupportedRoute } from '../../engine-parts/settings.ts';
 import { refuse } from '../../wire/server-error.ts';
-import { fromPem } from '../../x509/der.ts';
+import { fromPem } from '../../x509/pem.ts';
 import { listPage, pageFields, pageOf } from '../list-page.ts';
 import { authorityOf } from './certificate-response.ts';
 import type { Revocation } from './crl.ts';
