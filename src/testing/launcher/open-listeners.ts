@@ -2,8 +2,11 @@ import { readFileSync } from 'node:fs';
 import type { Listening } from '../adapters/listen.ts';
 import type { TlsFiles } from '../adapters/tls-files.ts';
 import type { FakeVault } from '../api/fake-vault.ts';
+import { certificatesIn } from '../engine-parts/certificates-in.ts';
+import { keyPairProblem } from '../engine-parts/key-pair.ts';
 import type { ConfiguredListener } from '../server-config/index.ts';
 import type { FakeFlavor } from '../wire/flavor.ts';
+import { pemBlocks, toPem } from '../x509/pem.ts';
 import { LauncherProblem } from './launcher-io.ts';
 import type { ServerLog } from './log-line.ts';
 import type { BannerListener } from './server-banner.ts';
@@ -83,7 +86,19 @@ function filesOf(tls: WantedListener['tls']): TlsFiles | undefined {
     }
   };
   const files = { cert: read(certFile), key: read(keyFile) };
-  return clientCaFile === undefined ? files : { ...files, clientCa: read(clientCaFile) };
+  const problem =
+    pemBlocks(files.key).length === 0 ? 'decoded PEM is blank' : keyPairProblem(files.cert, files.key);
+  if (problem !== undefined) throw listenerProblem(`error loading TLS cert: ${problem}`);
+  // The file may have text before its first block, which `listen` would take for a path.
+  const clean = (pem: string): string =>
+    pemBlocks(pem)
+      .map(({ type, bytes }) => `${toPem(type, bytes)}\n`)
+      .join('');
+  const pair = { cert: clean(files.cert), key: clean(files.key) };
+  if (clientCaFile === undefined) return pair;
+  const clientCa = certificatesIn(read(clientCaFile)).join('');
+  if (clientCa === '') throw listenerProblem('failed to parse CA certificate in tls_client_ca_file');
+  return { ...pair, clientCa };
 }
 
 function problemOf(error: unknown, address: string): string {
@@ -94,11 +109,6 @@ function problemOf(error: unknown, address: string): string {
       code === 'EADDRINUSE' ? 'address already in use' : code === 'EACCES' ? 'permission denied' : code;
     return `listen tcp ${address}: bind: ${words}`;
   }
-  if (message.includes('does not belong')) {
-    return 'error loading TLS cert: tls: private key does not match public key';
-  }
-  if (message.startsWith('tls'))
-    return 'error loading TLS cert: tls: failed to find any PEM data in certificate input';
   return message;
 }
 

@@ -2,6 +2,7 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { request } from 'node:http';
 import { type RequestOptions, request as secureRequest } from 'node:https';
 import { join } from 'node:path';
+import { certificatesIn } from '../engine-parts/certificates-in.ts';
 import type { Facts } from '../wire/flavor.ts';
 import { type LauncherIo, LauncherProblem } from './launcher-io.ts';
 import type { ReadFlags } from './read-flags.ts';
@@ -47,8 +48,7 @@ function filesIn(folder: string): string[] {
 
 function readCertificates(file: string): Buffer {
   const pem = readFileSync(file);
-  if (!pem.includes('-----BEGIN CERTIFICATE-----'))
-    throw new LauncherProblem(`Couldn't parse PEM in: ${file}`);
+  if (certificatesIn(pem).length === 0) throw new LauncherProblem(`Couldn't parse PEM in: ${file}`);
   return pem;
 }
 

@@ -1,7 +1,8 @@
-import { certificatesIn } from '../../engine-parts/certificates-in.ts';
+import { parseCertificate } from '../../engine-parts/certificates-in.ts';
+import { parsePrivateKey } from '../../engine-parts/key-pair.ts';
 import type { Facts } from '../../wire/flavor.ts';
 import { refuse } from '../../wire/server-error.ts';
-import { UnsupportedByFake } from '../../wire/unsupported.ts';
+import { pemBlocks } from '../../x509/pem.ts';
 import { decodeProblem } from './decode-settings.ts';
 import type { AnyRole } from './records.ts';
 
@@ -19,7 +20,7 @@ export function checkCredential(
     throw refuse(`invalid credential_type ${JSON.stringify(type)}`);
   const problem =
     decodeProblem(config, { key_bits: 'int' }, facts) ??
-    (type === 'rsa_private_key' ? keyProblem(config) : certificateProblem(config));
+    (type === 'rsa_private_key' ? keyProblem(config) : certificateProblem(config, facts));
   if (problem !== undefined) throw refuse(`credential_config validation failed: ${problem}`);
 }
 
@@ -28,15 +29,27 @@ function keyProblem({ format = '', key_bits = '' }: Config): string | undefined 
   return rsaBits.includes(Number(key_bits)) ? undefined : `invalid key_bits: ${key_bits}`;
 }
 
-function certificateProblem(config: Config): string | undefined {
-  const { key_type = '', key_bits = '', signature_bits = '', ca_cert = '' } = config;
+function certificateProblem(config: Config, facts: Facts): string | undefined {
+  const { key_type = '', key_bits = '', signature_bits = '', ca_cert = '', ca_private_key = '' } = config;
   if (!['rsa', 'ec', 'ed25519'].includes(key_type)) return 'invalid key_type';
   const sizes = key_type === 'rsa' ? rsaBits : [0, 224, 256, 384, 521];
   if (key_type !== 'ed25519' && !sizes.includes(Number(key_bits))) return 'invalid key_bits';
   if (![0, 256, 384, 512].includes(Number(signature_bits))) return 'invalid signature_bits';
   const missing = ['common_name_template', 'ca_cert', 'ca_private_key'].find(name => !config[name]);
   if (missing !== undefined) return `missing required ${missing}`;
-  if (certificatesIn(ca_cert).length === 0)
-    throw new UnsupportedByFake('a ca_cert that is not a certificate in PEM');
+  return bundleProblem(`${ca_cert}\n${ca_private_key}`, facts);
+}
+
+/** A server joins the CA's certificate and key, and tells them apart by their content alone. */
+function bundleProblem(bundle: string, { openbao }: Facts): string | undefined {
+  const blocks = pemBlocks(bundle);
+  const [key, secondKey] = blocks.flatMap(({ bytes }) => parsePrivateKey(bytes) ?? []);
+  const [certificate] = blocks.flatMap(({ bytes }) => parseCertificate(bytes) ?? []);
+  if (secondKey) return 'more than one private key given; provide only one private key in the bundle';
+  if (blocks.at(-1)?.rest !== '') return 'no data found in PEM block';
+  if (key === undefined) return 'private key not found in the PEM bundle';
+  if (certificate === undefined) return 'certificate not found in the PEM bundle';
+  if (openbao && !certificate.checkPrivateKey(key))
+    return 'verification of parsed bundle failed: public key of certificate does not match private key';
   return undefined;
 }

@@ -1,9 +1,11 @@
 import { certificatesIn } from '../../engine-parts/certificates-in.ts';
+import { keyPairProblem } from '../../engine-parts/key-pair.ts';
 import type { Facts } from '../../wire/flavor.ts';
 import { DurationError, fieldSeconds } from '../../wire/go-duration.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { parseGoBool } from '../../wire/weak-decode.ts';
+import { pemBlocks, toPem } from '../../x509/pem.ts';
 import { decodeProblem, type SettingTypes } from './decode-settings.ts';
 import { usernameTemplateProblem } from './username-template.ts';
 
@@ -65,11 +67,24 @@ const credentials: Rule = ({ self_managed, username, password, connection_url })
   return isMissing && "must either provide username/password or set self-managed to 'true'";
 };
 
-/** Vault crashes on an invalid one, so there is no message to repeat. */
-const clientCertificate: Rule = ({ tls_certificate: pem }) => {
-  if (pem && certificatesIn(pem).length === 0)
-    throw new UnsupportedByFake('a tls_certificate that is not a certificate in PEM');
-  return undefined;
+/** Vault uses only the first PEM block of each field. It crashes if there is none, so there is no message to return. */
+const clientCertificate: Rule = ({ tls_certificate, private_key }) => {
+  if (!tls_certificate || !private_key) return undefined;
+  const firstBlock = (name: string, pem: Json | undefined): string => {
+    const [block] = pemBlocks(String(pem));
+    if (block === undefined) throw new UnsupportedByFake(`a ${name} that is not in PEM`);
+    return toPem(block.type, block.bytes);
+  };
+  const problem = keyPairProblem(
+    firstBlock('tls_certificate', tls_certificate),
+    firstBlock('private_key', private_key),
+  );
+  return problem && `unable to load cert: ${problem}`;
+};
+
+const certificateWithKey: Rule = ({ tls_certificate_key: pem }) => {
+  const problem = !!pem && keyPairProblem(String(pem), String(pem));
+  return problem && `unable to load tls_certificate_key_data: ${problem}`;
 };
 
 const postgresql: readonly Rule[] = [
@@ -99,10 +114,7 @@ const mysql: readonly Rule[] = [
   url,
   lifetime,
   certificate('tls_ca', 'failed to append CA to client options'),
-  certificate(
-    'tls_certificate_key',
-    'unable to load tls_certificate_key_data: tls: failed to find any PEM data in certificate input',
-  ),
+  certificateWithKey,
   onVault(oneOf('auth_type', ['gcp_iam', 'cert'], type => `invalid auth_type ${type} provided`)),
 ];
 

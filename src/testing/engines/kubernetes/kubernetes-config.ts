@@ -3,6 +3,7 @@ import type { InputOf } from '../../endpoint/fields.ts';
 import { hasTrailingData, readPublicKey, trailingData } from '../../engine-parts/verify-jwt.ts';
 import { refuse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
+import { pemBlocks } from '../../x509/pem.ts';
 
 export const configFields = {
   disable_iss_validation: 'bool',
@@ -32,7 +33,7 @@ export function writeConfig({ storage, input, core }: Call<InputOf<typeof config
   if (openbao && disable_local_ca_jwt && kubernetes_ca_cert === '') {
     throw refuse('kubernetes_ca_cert must be given when disable_local_ca_jwt is true');
   }
-  if (!openbao && kubernetes_ca_cert !== '' && !pem.test(kubernetes_ca_cert)) {
+  if (!openbao && kubernetes_ca_cert !== '' && pemBlocks(kubernetes_ca_cert).length === 0) {
     throw refuse('The provided CA PEM data contains no valid certificates');
   }
   if (input.use_annotations_as_alias_metadata) {

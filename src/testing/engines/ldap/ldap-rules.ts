@@ -1,8 +1,9 @@
-import { createPrivateKey, type KeyObject } from 'node:crypto';
-import { certificatesIn } from '../../engine-parts/certificates-in.ts';
+import { parseCertificate } from '../../engine-parts/certificates-in.ts';
+import { keyPairProblem } from '../../engine-parts/key-pair.ts';
 import type { JsonObject } from '../../wire/json.ts';
 import { refuseMulti } from '../../wire/server-error.ts';
 import { templateProblem } from '../../wire/template-problem.ts';
+import { pemBlocks } from '../../x509/pem.ts';
 import { enterpriseProblems, type Problem, scheduleProblem } from '../setting-rules.ts';
 
 const tlsVersion = /^tls1[0-3]$/;
@@ -18,7 +19,7 @@ export function configProblems(own: JsonObject): Problem[] {
       return problem && `invalid ${name}: template: queryTemplate:1: ${problem}`;
     }),
     certificateProblem(text('certificate')),
-    keyPairProblem(text('client_tls_cert'), text('client_tls_key')),
+    clientCertificateProblem(text('client_tls_cert'), text('client_tls_key')),
     !tlsVersion.test(min) && "invalid 'tls_min_version'",
     !tlsVersion.test(max) && "invalid 'tls_max_version'",
     max < min && "'tls_max_version' must be greater than or equal to 'tls_min_version'",
@@ -30,24 +31,15 @@ export function configProblems(own: JsonObject): Problem[] {
 /** Only the first PEM block counts. */
 function certificateProblem(pem: string): Problem {
   if (pem === '') return undefined;
-  const [block, type] = /-----BEGIN ([^-]+)-----.*?-----END \1-----/s.exec(pem) ?? [];
+  const [block] = pemBlocks(pem);
   const failed = 'failed to parse server tls cert: failed to';
-  if (type !== 'CERTIFICATE') return `${failed} decode PEM block in the certificate`;
-  return certificatesIn(block).length === 0 && `${failed} parse certificate x509: malformed certificate`;
+  if (block?.type !== 'CERTIFICATE') return `${failed} decode PEM block in the certificate`;
+  return !parseCertificate(block.bytes) && `${failed} parse certificate x509: malformed certificate`;
 }
 
-function keyPairProblem(certificatePem: string, keyPem: string): Problem {
+function clientCertificateProblem(certificatePem: string, keyPem: string): Problem {
   if (certificatePem === '' && keyPem === '') return undefined;
   if (certificatePem === '' || keyPem === '') return 'both client_tls_cert and client_tls_key must be set';
-  const failed = 'failed to parse client X509 key pair: tls:';
-  const [certificate] = certificatesIn(certificatePem);
-  if (certificate === undefined) return `${failed} failed to find any PEM data in certificate input`;
-  let key: KeyObject;
-  try {
-    key = createPrivateKey(keyPem);
-  } catch {
-    // OpenSSL has many codes for a text that is not a key, and this call fails for no other reason.
-    return `${failed} failed to find any PEM data in key input`;
-  }
-  return !certificate.checkPrivateKey(key) && `${failed} private key does not match public key`;
+  const problem = keyPairProblem(certificatePem, keyPem);
+  return problem && `failed to parse client X509 key pair: ${problem}`;
 }

@@ -1,5 +1,6 @@
 import { join } from '../../cluster/join.ts';
 import type { FakeNode } from '../../cluster/world.ts';
+import { keyPairProblem } from '../../engine-parts/key-pair.ts';
 import type { WireRequest, WireResponse } from '../../wire/message.ts';
 import { parseRawBody } from '../../wire/parse-body.ts';
 import { errorsReply, jsonReply } from '../../wire/reply.ts';
@@ -27,9 +28,9 @@ export function raftJoin(node: FakeNode, wire: WireRequest): WireResponse {
   }
   const certificate = text('leader_client_cert');
   const key = text('leader_client_key');
-  if ((certificate !== '' || key !== '') && !certificate.includes('-----BEGIN')) {
-    throw refuse('tls: failed to find any PEM data in certificate input');
-  }
+  if ((certificate === '') !== (key === '')) throw refuse('invalid certificate parameters');
+  const problem = certificate && keyPairProblem(certificate, key);
+  if (problem) throw refuse(problem);
   return jsonReply(
     200,
     join(node, {

@@ -1,0 +1,75 @@
+import { describe, expect, it } from 'vitest';
+import { createCertificateAuthority } from '../servers/certificate-authority.ts';
+import { refusal } from './refusal.ts';
+import { sharedCluster, sharedNode, unique } from './shared.ts';
+
+const authority = createCertificateAuthority();
+const { certificatePem, keyPem } = authority.issue();
+const crlf = (pem: string) => `${pem.trim()}\n`.replaceAll('\n', '\r\n');
+
+const damages: [string, (pem: string) => string][] = [
+  ['spaces for line breaks', pem => pem.replaceAll('\n', ' ')],
+  ['escaped line breaks', pem => pem.replaceAll('\n', '\\n')],
+  ['indented lines', pem => pem.replace(/^/gm, '  ')],
+  ['a byte order mark', pem => `\ufeff${pem}`],
+  ['CRLF without the last LF', pem => crlf(pem).slice(0, -1)],
+];
+
+const errorOf = async (call: Promise<unknown>) => (await refusal('INVALID_REQUEST', call)).errors.join();
+
+describe('a field that takes PEM', () => {
+  it('accepts CRLF and surrounding text in a certificate role, and rejects damaged line breaks', async () => {
+    const { root } = await sharedNode();
+    const mount = unique('cert');
+    await root.write(`sys/auth/${mount}`, { type: 'cert' });
+    const write = (certificate: string) => root.write(`auth/${mount}/certs/web`, { certificate });
+    await write(`subject=test\n${crlf(authority.caPem)}the end`);
+    for (const [name, damage] of damages)
+      expect(await errorOf(write(damage(authority.caPem))), name).toBe('failed to parse certificate');
+  });
+
+  it("rejects a damaged or missing key of a database role's CA", async () => {
+    const { root } = await sharedNode();
+    const mount = unique('database');
+    await root.write(`sys/mounts/${mount}`, { type: 'database' });
+    const write = (ca_cert: string, ca_private_key: string) =>
+      root.write(`${mount}/roles/app`, {
+        db_name: 'db',
+        credential_type: 'client_certificate',
+        credential_config: { key_type: 'ec', common_name_template: 'app', ca_cert, ca_private_key },
+      });
+    await write(crlf(certificatePem), crlf(keyPem));
+    for (const [name, damage] of damages)
+      expect(await errorOf(write(certificatePem, damage(keyPem))), name).toContain(
+        'no data found in PEM block',
+      );
+    expect(await errorOf(write(certificatePem, certificatePem))).toContain('private key not found');
+    expect(await errorOf(write(keyPem, keyPem))).toContain('more than one private key');
+    expect(await errorOf(write(` ${certificatePem}`, keyPem))).toContain('certificate not found');
+  });
+
+  it('rejects a damaged, swapped or mismatched client certificate of a join', async () => {
+    const cluster = await sharedCluster();
+    const node = cluster.at(await cluster.active());
+    const join = (leader_client_cert: string, leader_client_key: string) =>
+      node.write('sys/storage/raft/join', {
+        leader_api_addr: 'https://127.0.0.1:0',
+        leader_client_cert,
+        leader_client_key,
+      });
+    // A member ignores a valid join.
+    await join(crlf(certificatePem), crlf(keyPem));
+    for (const [name, damage] of damages) {
+      expect(await errorOf(join(damage(certificatePem), keyPem)), name).toContain(
+        'PEM data in certificate input',
+      );
+      expect(await errorOf(join(certificatePem, damage(keyPem))), name).toContain('PEM data in key input');
+    }
+    expect(await errorOf(join(keyPem, certificatePem))).toContain('PEM inputs may have been switched');
+    expect(await errorOf(join(certificatePem, certificatePem))).toContain('a certificate rather than a key');
+    expect(await errorOf(join(certificatePem, authority.issue().keyPem))).toContain(
+      'does not match public key',
+    );
+    expect(await errorOf(join(certificatePem, ''))).toBe('invalid certificate parameters');
+  });
+});
