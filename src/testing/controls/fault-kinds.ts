@@ -6,7 +6,10 @@ import type { Effect, ResetPhase } from './fault-effect.ts';
 
 /** The faults that can be injected into matching requests. */
 export interface FaultKinds {
-  /** Returns this response instead of the server's. The server never sees the request. */
+  /**
+   * Returns this response instead of the server's. The server never sees the request. From status 400 on, the default
+   * body is a server's `{ errors: […] }`. Pass `''` for the empty response of a gateway.
+   */
   respond(status: number, body?: unknown, headers?: Readonly<Record<string, string>>): Fault;
   /**
    * Processes the request immediately, but delays the response by `by`, plus a random amount of up to
@@ -31,7 +34,10 @@ export function faultKinds(set: (effect: Effect) => Fault): FaultKinds {
       checkArgument('faults.respond status', status, finalStatus);
       checkArgument('faults.respond body', body, writable);
       checkArgument('faults.respond headers', headers, headerFields);
-      return set({ kind: 'respond', response: responseOf(status, body, headers) });
+      return set({
+        kind: 'respond',
+        response: responseOf(status, body === undefined ? defaultBody(status) : body, headers),
+      });
     },
     delay(by, jitter = 0) {
       checkArgument('faults.delay by', by, aStep);
@@ -85,15 +91,35 @@ const headerFields: Rule = {
   },
 };
 
+/**
+ * A server's 404 has no message. Neither have 502 to 504 here, so that a client takes them for an outage and retries
+ * them, which it would not do for "Vault is sealed".
+ */
+const defaultErrors: Readonly<Record<number, string>> = {
+  400: 'invalid request',
+  403: '1 error occurred:\n\t* permission denied\n\n',
+  405: '1 error occurred:\n\t* unsupported operation\n\n',
+  412: 'required index state not present',
+  413: 'http: request body too large',
+  429: 'rate limit quota exceeded',
+  500: 'internal error',
+};
+
+function defaultBody(status: number): unknown {
+  return status < 400 ? '' : { errors: [defaultErrors[status] ?? []].flat() };
+}
+
 function responseOf(status: number, body: unknown, headers: Readonly<Record<string, string>>): WireResponse {
   const isBytes = body instanceof Uint8Array;
-  const isJson = body !== undefined && !isBytes && typeof body !== 'string';
+  const isJson = !isBytes && typeof body !== 'string';
   const text = isJson ? `${JSON.stringify(body)}\n` : typeof body === 'string' ? body : '';
   return {
     status,
     headers: [
       ['Cache-Control', 'no-store'],
-      ...(isJson ? [['Content-Type', 'application/json'] as const] : []),
+      ...(isJson && !new Headers(headers).has('Content-Type')
+        ? [['Content-Type', 'application/json'] as const]
+        : []),
       ...Object.entries(headers),
     ],
     body: isBytes ? body : new TextEncoder().encode(text),

@@ -13,6 +13,7 @@ import {
   type RequestMatch,
   requestMatches,
 } from './request-match.ts';
+import { secretMatches } from './secret-match.ts';
 import type { Random } from './seeded-random.ts';
 
 /** The servers that faults are set on. */
@@ -78,7 +79,8 @@ export class Faults {
 
   /**
    * Injects a fault into matching requests, as in
-   * `vault.faults.on({ path: 'secret/*' }).respond(503).times(2)`.
+   * `vault.faults.on({ path: 'secret/*' }).respond(503).times(2)`. A string can also name a KV v2 secret as `seed`
+   * does: `secret/app/db` matches `secret/data/app/db`, `secret/metadata/app/db` and its other endpoints.
    *
    * @throws {@link InvalidInputError} for an unknown node, and for a response that no server could send, such
    * as a status below 200.
@@ -251,8 +253,11 @@ export class Faults {
    * Returns the effect of the faults on a request, and counts the fault as triggered. Used internally by the
    * fake.
    */
-  strike(request: MatchedRequest): Strike {
-    const fault = this.#requestFaults.find(one => requestMatches(one.match, request) && one.strikes());
+  strike(request: MatchedRequest, kvMount?: () => string | undefined): Strike {
+    const mount = this.#requestFaults.length > 0 ? kvMount?.() : undefined;
+    const matches = (match: RequestMatch): boolean =>
+      requestMatches(match, request) || (mount !== undefined && secretMatches(match, request, mount));
+    const fault = this.#requestFaults.find(one => matches(one.match) && one.strikes());
     if (fault !== undefined) return strikeOf(fault.effect, this.#random);
     return this.#buggify === undefined ? noStrike : strikeByChance(this.#buggify);
   }

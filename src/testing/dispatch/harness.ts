@@ -36,6 +36,7 @@ import type { WireOutcome, WireRequest } from '../wire/message.ts';
 import { jsonReply } from '../wire/reply.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
 import { engineCatalog } from './engine-catalog.ts';
+import { kvMountOf } from './kv-mount.ts';
 import { RequestSignal } from './request-signal.ts';
 import { serveRequest } from './serve-request.ts';
 
@@ -213,7 +214,7 @@ export class Harness implements World {
     if (loading) return loading.then(() => this.exchange(node, wire, signal));
     const request = servedRequest(wire, node.id, this.clock.now());
     this.requests.add(request);
-    const strike = this.faults.strike(request);
+    const strike = this.faults.strike(request, () => kvMountOf(node, wire, request.path));
     const served = this.#serve({ node, wire, request, strike });
     return served.outcome.kind === 'wait' || served.lateMs > 0
       ? this.#answerLater(

@@ -1,0 +1,130 @@
+import { describe, expect, it } from 'vitest';
+import { VaultClient } from '../../../../src/index.ts';
+import { createFakeVault } from '../../../../src/testing/index.ts';
+import { ask } from '../ask.ts';
+
+function setUp() {
+  const fake = createFakeVault({ rootToken: 'root' });
+  fake.seed({
+    mounts: { old: 'kv', 'team/kv': 'kv-v2' },
+    kv: { 'secret/app/db': { key: 'value' } },
+  });
+  const vault = new VaultClient({
+    address: fake.url,
+    transport: fake.transport,
+    token: 'root',
+    retry: { attempts: 1 },
+  });
+  return { fake, vault };
+}
+
+describe('faults.respond', () => {
+  it.each([
+    [400, 'INVALID_REQUEST'],
+    [403, 'PERMISSION_DENIED'],
+    [404, 'NOT_FOUND'],
+    [405, 'UNSUPPORTED_BY_SERVER'],
+    [412, 'STALE_INDEX'],
+    [413, 'PAYLOAD_TOO_LARGE'],
+    [429, 'RATE_LIMITED'],
+    [500, 'SERVER_ERROR'],
+    [503, 'NO_ACTIVE_NODE'],
+  ])('makes the client report %i as %s by default', async (status, code) => {
+    const { fake, vault } = setUp();
+    fake.faults.on({ path: 'secret/data/*' }).respond(status);
+    await expect(vault.kv('secret').get('app/db')).rejects.toMatchObject({ code, status });
+  });
+
+  it.each([
+    [403, 'secret/data/app/db', 'nobody'],
+    [404, 'secret/data/none', 'root'],
+  ])('sends the same body for %i as the server', async (status, path, token) => {
+    const { fake } = setUp();
+    fake.seed({ tokens: { nobody: { policies: ['default'] } } });
+    const own = await ask(fake, `GET ${path}`, undefined, { token });
+    fake.faults.on({ path }).respond(status);
+    expect(await ask(fake, `GET ${path}`)).toMatchObject({ status: own.status, body: own.body });
+  });
+
+  it('sends a JSON list of errors with every error status, and no body with a success', async () => {
+    const { fake } = setUp();
+    for (let status = 400; status < 600; status++) {
+      fake.faults.on({}).respond(status).times(1);
+      const response = await fake.fetch('/v1/secret/data/app/db');
+      expect(response.headers.get('content-type')).toBe('application/json');
+      expect(await response.json()).toEqual({ errors: expect.any(Array) });
+    }
+    fake.faults.on({}).respond(200);
+    expect(await (await fake.fetch('/v1/secret/data/app/db')).text()).toBe('');
+  });
+
+  it.each([502, 503, 504])(
+    'leaves %i an outage, which the client retries past its limit for errors',
+    async status => {
+      const { fake } = setUp();
+      const { url: address, transport } = fake;
+      const vault = new VaultClient({ address, transport, token: 'root', clock: fake.clock.forClient });
+      fake.faults.on({ path: 'secret/data/*' }).respond(status).times(6);
+      const ticking = setInterval(() => fake.clock.advance('200ms'));
+      const secret = await vault
+        .kv('secret')
+        .get('app/db')
+        .finally(() => clearInterval(ticking));
+      expect(secret.data).toEqual({ key: 'value' });
+    },
+  );
+
+  it("sends a gateway's empty response if the body is an empty string", async () => {
+    const { fake, vault } = setUp();
+    fake.faults.on({ path: 'secret/data/*' }).respond(403, '');
+    await expect(vault.kv('secret').get('app/db')).rejects.toMatchObject({ code: 'PROTOCOL' });
+  });
+
+  it('sends only the Content-Type that the test sets', async () => {
+    const { fake } = setUp();
+    fake.faults.on({}).respond(502, undefined, { 'content-type': 'text/html' });
+    expect((await fake.fetch('/v1/sys/health')).headers.get('content-type')).toBe('text/html');
+  });
+});
+
+describe('a fault on a secret as seed spells it', () => {
+  it.each([
+    ['secret/app/db', 'GET secret/data/app/db', true],
+    ['secret/app/db', 'POST secret/destroy/app/db', true],
+    ['/v1/secret/app/db', 'GET secret/metadata/app/db', true],
+    ['secret/app/*', 'GET secret/subkeys/app/db', true],
+    ['secret/app/', 'LIST secret/metadata/app', true],
+    ['secret/app/db?version=1', 'GET secret/data/app/db?version=1', true],
+    ['secret/config', 'GET secret/data/config', true],
+    ['team/kv/app', 'GET team/kv/data/app', true],
+    ['secret/app/db', 'GET secret/app/db', true],
+    ['secret/app/db', 'GET secret/data/app/other', false],
+    ['secret/app/db', 'GET secret/other/app/db', false],
+    ['secret/app/db', 'GET team/kv/data/app/db', false],
+    ['secret/+/db', 'GET secret/data/app/db', false],
+    ['secret/data/app', 'GET secret/metadata/data/app', false],
+    ['old/app', 'GET old/data/app', false],
+  ])('%s, for %s, triggers: %s', async (path, request, triggers) => {
+    const { fake } = setUp();
+    const fault = fake.faults.on({ path }).respond(500);
+    await ask(fake, request);
+    expect(fault.struck).toBe(Number(triggers));
+  });
+
+  it('triggers in a namespace, named by header or by path', async () => {
+    const { fake, vault } = setUp();
+    await vault.write('sys/namespaces/shop', {});
+    await vault.withNamespace('shop').write('sys/mounts/own', { type: 'kv-v2' });
+    fake.faults.on({ path: 'own/app' }).respond(403);
+    fake.faults.on({ path: 'shop/own/app' }).respond(429);
+    await expect(vault.withNamespace('shop').read('own/data/app')).rejects.toMatchObject({ status: 403 });
+    await expect(vault.read('shop/own/data/app')).rejects.toMatchObject({ status: 429 });
+  });
+
+  it('triggers on a sealed server too', async () => {
+    const { fake, vault } = setUp();
+    await vault.sys.seal();
+    fake.faults.on({ path: 'secret/app/db' }).respond(500);
+    expect((await ask(fake, 'GET secret/data/app/db')).status).toBe(500);
+  });
+});
