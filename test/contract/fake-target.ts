@@ -11,7 +11,10 @@ export function startFakes(flavor: FakeFlavor, options: StartOptions): Subject {
     flavor,
     ...(allowApiAudit !== undefined && { unsafeAllowApiAudit: allowApiAudit }),
     ...(disableStandbyReads !== undefined && { disableStandbyReads }),
-    ...(audit && { audit: [{ type: 'file', path: 'file', options: { file_path: 'audit.log' } }] }),
+    ...(audit &&
+      flavor.startsWith('openbao') && {
+        audit: [{ type: 'file', path: 'file', options: { file_path: 'audit.log' } }],
+      }),
   };
   if (storage === 'inmem') {
     const fake = createFakeVault({ ...settings, storage, state: 'uninitialized' });

@@ -1,7 +1,10 @@
 import type { AuditedLine } from '../cluster/world.ts';
 import type { Harness } from '../dispatch/harness.ts';
 
-/** The output of the audit devices of all nodes. The fake writes no files, so read its file devices here. */
+/**
+ * The output of the audit devices of all nodes. The fake writes no files, so read its file devices here. Like a server,
+ * it audits nothing until a device is enabled. Reading the lines of no device emits a process warning.
+ */
 export interface AuditTap {
   /**
    * Returns the lines, oldest first, without newlines. `which` filters them by device (such as `file/`) or by
@@ -23,11 +26,17 @@ export interface AuditWhich {
 }
 
 export function auditTap(harness: Harness): AuditTap {
-  const lines = ({ device, node }: AuditWhich = {}): readonly string[] =>
-    harness.auditLines.entries
-      .filter(line => device === undefined || line.device === device || line.device === `${device}/`)
-      .filter(line => node === undefined || line.node === node)
-      .map(line => line.line);
+  let hasWarned = false;
+  const lines = ({ device, node }: AuditWhich = {}): readonly string[] => {
+    const isWanted = (path: string): boolean =>
+      device === undefined || path === device || path === `${device}/`;
+    const found = harness.auditLines.entries.filter(line => isWanted(line.device));
+    if (found.length === 0 && !hasWarned && !harness.nodes.some(one => one.auditDevices.some(isWanted))) {
+      hasWarned = true;
+      warnOfMissingDevice(harness, device);
+    }
+    return found.filter(line => node === undefined || line.node === node).map(line => line.line);
+  };
   return {
     lines,
     entries: which =>
@@ -37,4 +46,29 @@ export function auditTap(harness: Harness): AuditTap {
       harness.auditLines.entries.length = 0;
     },
   };
+}
+
+/** This is no error, because a test may well assert that nothing was audited. */
+function warnOfMissingDevice({ facts }: Harness, device: string | undefined): void {
+  const advice = facts.openbao
+    ? "create the fake with audit: [{ type: 'file', path: 'file', options: { file_path: 'discard' } }]"
+    : enableByApi;
+  const named = device === undefined ? '' : ` at ${JSON.stringify(device)}`;
+  process.emitWarning(`fake.audit has no entries, because no audit device is enabled${named}; ${advice}`);
+}
+
+const enableByApi = "write { type: 'file', options: { file_path: 'discard' } } to sys/audit/file";
+
+/** This is no error either, because one set of options may serve several flavors. */
+export function warnOfIgnoredDevices({ facts, declaredAudit }: Harness): void {
+  if (declaredAudit.length === 0) return;
+  const paths = new Set(declaredAudit.map(({ path }) => path.replace(/\/$/, '')));
+  if (!facts.openbao)
+    process.emitWarning(
+      `the fake ignores "audit", because only OpenBao declares audit devices; on Vault, ${enableByApi}`,
+    );
+  else if (paths.size < declaredAudit.length)
+    process.emitWarning(
+      'the fake enables only the last device of each path in "audit"; give each its own path',
+    );
 }

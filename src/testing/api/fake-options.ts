@@ -22,7 +22,7 @@ export interface FakeOptions<F extends FakeFlavor = Flavor> {
    * `UNSUPPORTED_BY_FAKE`.
    */
   readonly unsupported?: 'throw' | 'respond-501';
-  /** The audit devices declared in the server's configuration. OpenBao only. */
+  /** The audit devices declared in the server's configuration. OpenBao only: Vault ignores them with a warning. */
   readonly audit?: readonly DeclaredAudit[];
   /** Sets `unsafe_allow_api_audit_creation`. OpenBao only. */
   readonly unsafeAllowApiAudit?: boolean;

@@ -21,7 +21,7 @@ import type { RequestLog } from '../controls/request-log.ts';
 import { markState, resetState, type StateMark } from '../dispatch/checkpoint.ts';
 import { Harness } from '../dispatch/harness.ts';
 import type { Facts, FakeFlavor, Flavor } from '../wire/flavor.ts';
-import { type AuditTap, auditTap } from './audit-tap.ts';
+import { type AuditTap, auditTap, warnOfIgnoredDevices } from './audit-tap.ts';
 import type { FakeOptions } from './fake-options.ts';
 import { type Inspector, inspector } from './inspector.ts';
 import { type SeedState, seedState } from './seed-state.ts';
@@ -73,6 +73,7 @@ export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
     this.faults = this.world.faults;
     this.requests = this.world.requests;
     this.audit = auditTap(this.world);
+    warnOfIgnoredDevices(this.world);
     this.inspect = inspector(this.world);
     this.transport = fakeTransport(this.world);
     // shown by console.log and test reporters

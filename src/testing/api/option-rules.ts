@@ -46,21 +46,27 @@ export const aSeal: Rule = {
   accepts: value => sealMembers.accepts(value) && aString.accepts((value as FakeSeal).type),
 };
 
+const anAuditDevice: Rule = {
+  ...objectOf<DeclaredAudit>({
+    type: aString,
+    path: aString,
+    description: { must: 'a string', accepts: value => typeof value === 'string' },
+    local: aBoolean,
+    options: anObject,
+  }),
+  must: 'an object with "type" and "path"',
+  accepts: value =>
+    anObject.accepts(value) &&
+    ['type', 'path'].every(name => (value as Record<string, unknown>)[name] !== undefined),
+};
+
 function fakeRules(): Rules<FakeOptions> {
   return {
     flavor: oneOf(...flavors),
     seed: either({ must: 'a number', accepts: value => Number.isFinite(value) }, aString),
     now: aFunction,
     unsupported: oneOf('throw', 'respond-501'),
-    audit: arrayOf(
-      objectOf<DeclaredAudit>({
-        type: aString,
-        path: aString,
-        description: { must: 'a string', accepts: value => typeof value === 'string' },
-        local: aBoolean,
-        options: anObject,
-      }),
-    ),
+    audit: arrayOf(anAuditDevice),
     unsafeAllowApiAudit: aBoolean,
     ui: aBoolean,
     diagnostics: objectOf<Diagnostics>({

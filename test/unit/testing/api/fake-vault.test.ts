@@ -168,7 +168,11 @@ describe.each(flavors)('a fake of %s', flavor => {
 
   it('has audit entries for every request, with the hashes from sys/audit-hash', async () => {
     const device = { type: 'file', path: 'file', options: { file_path: '/var/log/audit.log' } };
-    const vault = createFakeVault({ flavor, audit: [device], unsafeAllowApiAudit: true });
+    const vault = createFakeVault({
+      flavor,
+      audit: flavor === 'vault-1.21' ? [] : [device],
+      unsafeAllowApiAudit: true,
+    });
     if (flavor === 'vault-1.21')
       await ask(vault, 'PUT', 'sys/audit/file', { type: 'file', options: device.options });
     vault.audit.clear();
