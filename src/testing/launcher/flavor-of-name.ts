@@ -13,7 +13,7 @@ export interface CalledAs {
 
 /** The flavor to imitate: by the name of the command, unless the environment says otherwise. */
 export function calledAs(path: string, env: NodeJS.ProcessEnv): CalledAs | { readonly problem: string } {
-  const name = basename(path).replace(/\.(?:[cm]?[jt]s|exe)$/, '');
+  const name = env['VAULT_FAKE_COMMAND'] || basename(path).replace(/\.(?:[cm]?[jt]s|exe)$/, '');
   const wanted = env['VAULT_FAKE_FLAVOR'];
   if (wanted === undefined || wanted === '') {
     const guessed = path.includes('node_modules') && basename(path) === 'vault-fake.js';

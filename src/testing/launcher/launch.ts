@@ -1,8 +1,9 @@
-import { factsOf, flavors } from '../wire/flavor.ts';
+import { type Facts, factsOf, flavors } from '../wire/flavor.ts';
 import { calledAs } from './flavor-of-name.ts';
 import { type LauncherIo, LauncherProblem } from './launcher-io.ts';
 import { asksToDecode, runDecode } from './run-decode.ts';
 import { runLink } from './run-link.ts';
+import { findRealCli, runRealCli } from './run-real-cli.ts';
 import { runServer } from './run-server.ts';
 import { runStatus } from './run-status.ts';
 import { versionText } from './version-text.ts';
@@ -46,19 +47,34 @@ export async function launch(path: string, args: readonly string[], io: Launcher
       case '--help':
         io.out(usage(called.name));
         return command === '' ? 127 : 0;
-      default: {
-        const cli = facts.openbao ? 'bao' : 'vault';
-        io.err(
-          `vault-fake: "${command}" is not here; use the real ${cli} CLI with ${cli.toUpperCase()}_ADDR set to the fake\n`,
-        );
-        return 1;
-      }
+      default:
+        return await runOtherCommand(called.name, args, facts, io);
     }
   } catch (error) {
     if (!(error instanceof LauncherProblem)) throw error;
     io.out(`${error.message}\n`);
     return 1;
   }
+}
+
+/** Under the name of a real CLI, the fake must not hide it. */
+async function runOtherCommand(
+  name: string,
+  args: readonly string[],
+  facts: Facts,
+  io: LauncherIo,
+): Promise<number> {
+  const hidesCli = name === 'vault' || name === 'bao';
+  const file = hidesCli ? findRealCli(name, io.env) : undefined;
+  if (file !== undefined) return await runRealCli(file, args, io);
+  const cli = hidesCli ? name : facts.openbao ? 'bao' : 'vault';
+  const advice = hidesCli
+    ? `, and no other "${cli}" is on the PATH; install the real CLI, and run it`
+    : `; run the real ${cli} CLI`;
+  io.err(
+    `vault-fake: the fake has no command "${args[0]}"${advice} with ${cli.toUpperCase()}_ADDR set to the fake\n`,
+  );
+  return 1;
 }
 
 function usage(name: string): string {
@@ -75,5 +91,6 @@ Commands:
 
 Linked as "vault" it is Vault 1.21, as "bao" OpenBao 2.7; VAULT_FAKE_FLAVOR overrides.
 Its values: ${flavors.join(', ')}.
+A linked command passes any other command on to the real CLI of its name on the PATH.
 `;
 }

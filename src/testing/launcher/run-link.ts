@@ -18,6 +18,7 @@ export function runLink(args: readonly string[], launcher: string, io: LauncherI
     );
   }
   const commands = Object.entries(flavorOfCommand).map(([name, flavor]) => ({
+    name,
     file: join(folder, name),
     flavor,
   }));
@@ -25,8 +26,8 @@ export function runLink(args: readonly string[], launcher: string, io: LauncherI
     for (const { file } of commands) refuseForeign(file);
     const quoted = `'${realpathSync(launcher).replaceAll("'", `'\\''`)}'`;
     mkdirSync(folder, { recursive: true });
-    for (const { file, flavor } of commands) {
-      const script = `${header}export VAULT_FAKE_FLAVOR="\${VAULT_FAKE_FLAVOR:-${flavor}}"\nexec node ${quoted} "$@"\n`;
+    for (const { name, file, flavor } of commands) {
+      const script = `${header}export VAULT_FAKE_COMMAND=${name} VAULT_FAKE_FLAVOR="\${VAULT_FAKE_FLAVOR:-${flavor}}"\nexec node ${quoted} "$@"\n`;
       writeFileSync(file, script, { mode: 0o755 });
       io.out(`${file}: ${flavor}\n`);
     }
@@ -37,10 +38,14 @@ export function runLink(args: readonly string[], launcher: string, io: LauncherI
   return 0;
 }
 
+/** Whether this file, which must exist, is one that `link` wrote. */
+export function isLinkScript(file: string): boolean {
+  const found = lstatSync(file);
+  return found.isFile() && found.size < 8192 && readFileSync(file, 'utf8').startsWith(header);
+}
+
 /** It may be the real binary, or a link to it. */
 function refuseForeign(file: string): void {
-  const found = lstatSync(file, { throwIfNoEntry: false });
-  if (found === undefined) return;
-  if (found.isFile() && found.size < 8192 && readFileSync(file, 'utf8').startsWith(header)) return;
+  if (lstatSync(file, { throwIfNoEntry: false }) === undefined || isLinkScript(file)) return;
   throw new LauncherProblem(`vault-fake: ${file} already exists; remove it or choose another folder`);
 }

@@ -5,6 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
+import { createCertificateAuthority } from '../../../servers/certificate-authority.ts';
 import { type Launched, launcherIn } from './launched.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'vault-lifecycle-'));
@@ -55,11 +56,11 @@ describe('the name of the command', () => {
   test('client commands need the real CLI', async () => {
     expect(await run('vault', ['kv', 'get', 'secret/x'])).toEqual([
       1,
-      'vault-fake: "kv" is not here; use the real vault CLI with VAULT_ADDR set to the fake\n',
+      'vault-fake: the fake has no command "kv", and no other "vault" is on the PATH; install the real CLI, and run it with VAULT_ADDR set to the fake\n',
     ]);
-    expect(await run('bao', ['operator', 'init'])).toEqual([
+    expect(await run('vault-fake', ['operator', 'init'])).toEqual([
       1,
-      'vault-fake: "operator" is not here; use the real bao CLI with BAO_ADDR set to the fake\n',
+      'vault-fake: the fake has no command "operator"; run the real bao CLI with BAO_ADDR set to the fake\n',
     ]);
   });
 });
@@ -348,6 +349,43 @@ describe('server -config', () => {
       'Error parsing listener configuration.\nError initializing listener of type tcp: error loading TLS cert: open no.pem: no such file or directory\n',
     );
   });
+
+  test.each([
+    ['cert', 'error loading TLS cert: tls: failed to find any PEM data in certificate input'],
+    ['key', 'error loading TLS cert: decoded PEM is blank'],
+    ['client_ca', 'failed to parse CA certificate in tls_client_ca_file'],
+  ])("a byte order mark in a listener's %s file is rejected, as on the server", async (damaged, problem) => {
+    const [code, printed] = await run('vault', [
+      'server',
+      tlsConfig(name => (name === damaged ? '\ufeff' : '')),
+    ]);
+    expect([code, printed]).toEqual([1, expect.stringContaining(`listener of type tcp: ${problem}\n`)]);
+  });
+
+  test("text before the PEM blocks of a listener's files is skipped", async () => {
+    const server = await serve('vault', [tlsConfig(() => 'Bag Attributes\n')]);
+    expect(server.out()).toContain('tls: "enabled"');
+  });
+
+  /** The flag for a configuration with TLS, whose files begin with what `prefix` returns for their names. */
+  function tlsConfig(prefix: (name: string) => string): string {
+    const authority = createCertificateAuthority();
+    const { certificatePem, keyPem } = authority.issue();
+    const own = mkdtempSync(join(folder, 'tls-'));
+    const settings = Object.entries({ cert: certificatePem, key: keyPem, client_ca: authority.caPem }).map(
+      ([name, pem]) => {
+        writeFileSync(join(own, name), prefix(name) + pem);
+        return `tls_${name}_file = ${JSON.stringify(join(own, name))}`;
+      },
+    );
+    const listener = [
+      'address = "127.0.0.1:0"',
+      'tls_require_and_verify_client_cert = true',
+      ...settings,
+    ].join('\n');
+    writeFileSync(join(own, 'server.hcl'), `storage "inmem" {}\nlistener "tcp" {\n${listener}\n}`);
+    return `-config=${join(own, 'server.hcl')}`;
+  }
 
   test('a port in use is reported like on the server', async () => {
     const taken = createServer();

@@ -1,0 +1,59 @@
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { linkLauncher } from '../../../interop/suites/server-under-test.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'real-cli-'));
+const at = (...names: string[]) => join(folder, ...names);
+afterAll(() => rmSync(folder, { recursive: true }));
+
+// `bin` has symbolic links to the fake, and `linked` and `again` the scripts of `link`.
+beforeAll(async () => {
+  const launcher = join(await linkLauncher(folder), 'vault-fake.mjs');
+  for (const name of ['linked', 'again']) execFileSync(process.execPath, [launcher, 'link', at(name)]);
+  for (const name of ['node', 'real', 'plain', 'folder/vault']) mkdirSync(at(name), { recursive: true });
+  symlinkSync(process.execPath, at('node/node'));
+  writeFileSync(at('plain/vault'), 'not executable');
+  const script = `#!/bin/sh
+    [ "$1" = agent ] && { trap 'exit 5' TERM; echo started; while :; do /bin/sleep 0.05; done; }
+    [ "$1" = crash ] && kill -KILL $$
+    read -r line; printf '%s|' "$@" "$line" "$VAULT_ADDR"; echo problem >&2; exit 2`;
+  writeFileSync(at('real/vault'), script, { mode: 0o755 });
+});
+
+const env = (...names: string[]) => ({
+  PATH: ['linked', 'bin', 'again', 'plain', 'folder', 'missing', 'node', ...names]
+    .map(name => at(name))
+    .join(':'),
+  VAULT_ADDR: 'address',
+});
+const run = (name: string, args: string[], variables: object) =>
+  spawnSync(name, args, { env: { ...variables }, input: 'typed\n', encoding: 'utf8' });
+
+test('a linked command passes a command that the fake lacks to the real CLI, with streams and exit code', () => {
+  const variables = { ...env('real'), VAULT_FAKE_FLAVOR: 'openbao-2.6' };
+  expect(run('vault', ['kv', 'put', 'a b', ''], variables)).toMatchObject({
+    stdout: 'kv|put|a b||typed|address|',
+    stderr: 'problem\n',
+    status: 2,
+  });
+  expect(run('vault', ['version'], variables).stdout).toMatch(/^OpenBao v2\.6/);
+});
+
+test('a linked command says that no real CLI of its name is on the PATH', () => {
+  expect(run('bao', ['kv', 'put'], env('real'))).toMatchObject({
+    stderr: expect.stringContaining('no other "bao" is on the PATH'),
+    status: 1,
+  });
+});
+
+test('a linked command passes a signal on, and reports one that ends the real CLI', async () => {
+  const child = spawn('vault', ['agent'], { env: env('real') });
+  await once(child.stdout, 'data');
+  child.kill('SIGTERM');
+  expect(await once(child, 'exit')).toEqual([5, null]);
+  expect(run('vault', ['crash'], env('real')).status).toBe(137);
+});
