@@ -46,6 +46,25 @@ export const testRunners: Cases = {
     await runJest(project, 'Babel');
   },
 
+  async 'jest-msw'(project) {
+    await project.install('jest');
+    project.write({
+      '.babelrc': babel,
+      'app.test.js': `import { createFakeVault } from '@org/vault-lifecycle/testing';
+        import { mswHandlers } from '@org/vault-lifecycle/testing/msw';
+        import { http } from 'msw';
+        import { setupServer } from 'msw/node';
+        it('works', async () => {
+          const server = setupServer(...mswHandlers(createFakeVault(), http, 'https://vault.invalid'));
+          server.listen({ onUnhandledRequest: 'error' });
+          const response = await fetch('https://vault.invalid/v1/sys/health').finally(() => server.close());
+          expect(await response.json()).toMatchObject({ sealed: false });
+          console.log('it works');
+        });`,
+    });
+    await runJest(project, 'Babel');
+  },
+
   async 'jest-pnpm'(project) {
     await project.use('pnpm');
     await project.run('pnpm add "$TARBALL"');
