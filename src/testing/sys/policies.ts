@@ -113,7 +113,7 @@ const routes = endpoints({
       const answer = write(call, call.params.name, old ? { ...rest, policy: rules } : rest);
       if (!old) return answer;
       const warning = "'rules' is deprecated, please use 'policy' instead";
-      return { ...answer, data: null, warnings: [warning, ...(answer?.warnings ?? [])] };
+      return { ...answer, data: null, warnings: [...(answer?.warnings ?? []), warning] };
     },
   },
   'DELETE /sys/policy/{+name}': { fields: {}, run: call => remove(call, call.params.name) },
