@@ -38,11 +38,13 @@ export function enableMount(
   if (kind === 'secret' && (asked === 'kv-v1' || asked === 'kv-v2')) {
     type = 'kv';
     options = { ...options, version: asked === 'kv-v2' ? '2' : '1' };
-  } else if (kind === 'secret' && asked === 'generic') type = 'kv';
+  }
   if (type !== 'kv' && (options['version'] ?? '') !== '') {
     const what = kind === 'auth' ? 'auth method' : 'secrets engine';
     throw refuse(`${what} ${JSON.stringify(type)} does not allow setting a version`);
   }
+  // Servers resolve this legacy name after the check above, so it never takes a version.
+  if (kind === 'secret' && asked === 'generic') type = 'kv';
   if (kind === 'secret' && (protectedMount.test(full) || isAgentRegistry(full, core.facts)))
     throw refuse(`cannot mount ${JSON.stringify(full)}`);
   if (kind === 'auth' && type === 'token' && facts.openbao) {
