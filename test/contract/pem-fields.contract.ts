@@ -38,14 +38,18 @@ describe('a field that takes PEM', () => {
         credential_type: 'client_certificate',
         credential_config: { key_type: 'ec', common_name_template: 'app', ca_cert, ca_private_key },
       });
-    await write(crlf(certificatePem), crlf(keyPem));
+    await root.write(`sys/mounts/${mount}-ca`, { type: 'pki' });
+    const ca = await root.write(`${mount}-ca/root/generate/exported`, { common_name: 'ca', key_type: 'ec' });
+    const [caPem, caKey] = [String(ca?.data?.['certificate']), String(ca?.data?.['private_key'])];
+    await write(crlf(caPem), crlf(caKey));
     for (const [name, damage] of damages)
-      expect(await errorOf(write(certificatePem, damage(keyPem))), name).toContain(
+      expect(await errorOf(write(caPem, damage(caKey))), name).toContain(
         'no data found in PEM block',
       );
-    expect(await errorOf(write(certificatePem, certificatePem))).toContain('private key not found');
-    expect(await errorOf(write(keyPem, keyPem))).toContain('more than one private key');
-    expect(await errorOf(write(` ${certificatePem}`, keyPem))).toContain('certificate not found');
+    expect(await errorOf(write(caPem, caPem))).toContain('private key not found');
+    expect(await errorOf(write(caKey, caKey))).toContain('more than one private key');
+    expect(await errorOf(write(` ${caPem}`, caKey))).toContain('certificate not found');
+    expect(await errorOf(write(certificatePem, keyPem))).toContain('not marked for CA use');
   });
 
   it('rejects a damaged, swapped or mismatched client certificate of a join', async () => {

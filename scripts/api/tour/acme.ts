@@ -2,7 +2,7 @@ import { createHash, generateKeyPairSync, sign, X509Certificate } from 'node:cry
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { setTimeout } from 'node:timers/promises';
-import { fromPem } from '../../../src/testing/x509/der.ts';
+import { fromPem } from '../../../src/testing/x509/pem.ts';
 import type { Fields, Recorder } from '../recorder.ts';
 
 const encode = (value: object): string => Buffer.from(JSON.stringify(value)).toString('base64url');

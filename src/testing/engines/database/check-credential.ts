@@ -49,6 +49,7 @@ function bundleProblem(bundle: string, { openbao }: Facts): string | undefined {
   if (blocks.at(-1)?.rest !== '') return 'no data found in PEM block';
   if (key === undefined) return 'private key not found in the PEM bundle';
   if (certificate === undefined) return 'certificate not found in the PEM bundle';
+  if (!certificate.ca) return 'the given certificate is not marked for CA use';
   if (openbao && !certificate.checkPrivateKey(key))
     return 'verification of parsed bundle failed: public key of certificate does not match private key';
   return undefined;
