@@ -26,6 +26,7 @@ import type { FakeOptions } from './fake-options.ts';
 import { type Inspector, inspector } from './inspector.ts';
 import { type SeedState, seedState } from './seed-state.ts';
 import { type DirectoryUsers, setDirectory } from './set-directory.ts';
+import { markJwks, resetJwks, setJwks } from './set-jwks.ts';
 import { mountStub, type StubEngine, type StubHandler } from './stub-engine.ts';
 
 /** The base class of `FakeVault` and `FakeCluster`. */
@@ -128,12 +129,29 @@ export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
   }
 
   /**
+   * Sets the JWK Set that an identity provider publishes, for JWT logins. The fake fetches nothing.
+   *
+   * `url` is a `jwks_url` (also one in `jwks_pairs`) or an `oidc_discovery_url`, spelled exactly as in the
+   * configuration. The keys serve every mount with that URL, on all nodes and in all namespaces, and you can
+   * set them before the mount exists. Each call replaces the keys of its URL, and `reset` restores those of
+   * the checkpoint.
+   *
+   * Like a server, a mount caches the keys at a login. It accepts a retired key until it sees a token that no
+   * cached key verifies, or until you write its configuration again.
+   *
+   * @throws {@link InvalidInputError} if a key is not a public RSA, ECDSA or Ed25519 key.
+   */
+  setJwks(url: string, jwks: { readonly keys: readonly object[] }): void {
+    setJwks(this.world, url, jwks);
+  }
+
+  /**
    * Saves a checkpoint of the fake's entire state for `reset`. This is cheap, regardless of how much data is
    * stored.
    */
   mark(): StateMark {
     this.world.life.check('mark');
-    return markState(this.world);
+    return markJwks(this.world, markState(this.world));
   }
 
   /**
@@ -144,7 +162,9 @@ export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
    */
   reset(to: StateMark | undefined = this.#first): void {
     this.world.life.check('reset');
-    if (to !== undefined) resetState(this.world, to);
+    if (to === undefined) return;
+    resetState(this.world, to);
+    resetJwks(this.world, to);
   }
 
   /**
@@ -246,7 +266,7 @@ export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
    * Saves the state that `reset` restores by default. Each subclass calls it at the end of its constructor.
    */
   protected made(): void {
-    this.#first = markState(this.world);
+    this.#first = markJwks(this.world, markState(this.world));
   }
 }
 

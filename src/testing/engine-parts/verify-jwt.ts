@@ -1,7 +1,8 @@
-import { constants, createPublicKey, type KeyObject, verify } from 'node:crypto';
+import { constants, type KeyObject, verify } from 'node:crypto';
 import { GoSyntaxError, parseGoJson } from '../wire/go-json-parse.ts';
+import { goQuote } from '../wire/go-quote.ts';
 import type { JsonObject } from '../wire/json.ts';
-import { refuse } from '../wire/server-error.ts';
+import { type Refusal, refuse } from '../wire/server-error.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
 
 /** The algorithms that a configuration may allow. Default: all. */
@@ -21,27 +22,63 @@ export interface VerifiedJwt {
   readonly claims: JsonObject;
 }
 
+/** A token whose signature has not been checked yet. */
+export interface ParsedJwt {
+  readonly algorithm: string;
+  /** Empty if the header has none. */
+  readonly kid: string;
+  /** Servers support no critical extension, so no key verifies such a token. */
+  readonly hasCriticalHeader: boolean;
+  isSignedBy(key: KeyObject): boolean;
+  /** Parses the claims, once the signature is accepted. */
+  verified(): VerifiedJwt;
+}
+
+type Malformed = (why: string) => Refusal;
+
 /** Parses a compact token and verifies its signature, unless `any` key will do. Throws the server's refusal. */
 export function verifyJwt(text: string, keys: readonly KeyObject[] | 'any'): VerifiedJwt {
+  const token = parseJwt(text, badSignature);
+  if (keys === 'any' ? token.hasCriticalHeader : !keys.some(token.isSignedBy))
+    throw badSignature('no known key successfully validated the token signature');
+  return token.verified();
+}
+
+/** Parses a compact token. `malformed` words the error, which depends on where the keys come from. */
+export function parseJwt(text: string, malformed: Malformed): ParsedJwt {
   const parts = text.replace(/\s/g, '').split('.');
   const [head, payload, tail] = parts;
   if (parts.length !== 3 || head === undefined || payload === undefined || tail === undefined) {
-    throw wrong('go-jose/go-jose: compact JWS format must have three parts');
+    throw malformed('go-jose/go-jose: compact JWS format must have three parts');
   }
-  const [headBytes, payloadBytes, signature] = [decode(head), decode(payload), decode(tail)];
-  const header = parseHeader(headBytes.toString('utf8'));
+  const headBytes = decode(head, malformed);
+  const payloadBytes = decode(payload, malformed);
+  const signature = decode(tail, malformed);
+  const header = parseHeader(headBytes.toString('utf8'), malformed);
+  const textOf = (name: string, label: string): string => {
+    const value = header[name] ?? '';
+    if (typeof value === 'string') return value;
+    const kind = Array.isArray(value) ? 'array' : typeof value === 'boolean' ? 'bool' : typeof value;
+    throw malformed(
+      `failed to unmarshal ${label}: json: cannot unmarshal ${kind} into Go value of type string: ${goQuote(JSON.stringify(value))}`,
+    );
+  };
+  const algorithm = textOf('alg', 'algorithm');
+  const hasCriticalHeader = header['crit'] !== undefined;
   const signed = Buffer.from(`${head}.${payload}`);
-  const algorithm = typeof header['alg'] === 'string' ? header['alg'] : '';
-  // critical extensions are not supported
-  const isPlain = header['crit'] === undefined;
-  if (!isPlain || (keys !== 'any' && !keys.some(key => isSignedBy(key, algorithm, signed, signature)))) {
-    throw wrong('no known key successfully validated the token signature');
-  }
-  return { algorithm, claims: parseClaims(payloadBytes.toString('utf8')) };
+  return {
+    algorithm,
+    kid: textOf('kid', 'key ID'),
+    hasCriticalHeader,
+    isSignedBy: key => !hasCriticalHeader && isSignedBy(key, algorithm, signed, signature),
+    verified: () => ({ algorithm, claims: parseClaims(payloadBytes.toString('utf8')) }),
+  };
 }
 
 function isSignedBy(key: KeyObject, algorithm: string, signed: Buffer, signature: Buffer): boolean {
   if (!algorithms.includes(algorithm) || signature.length === 0) return false;
+  // Go rejects shorter RSA keys as insecure.
+  if ((key.asymmetricKeyDetails?.modulusLength ?? 1024) < 1024) return false;
   const hash = `sha${algorithm.slice(2)}`;
   switch (algorithm.slice(0, 2)) {
     case 'RS':
@@ -61,19 +98,19 @@ function isSignedBy(key: KeyObject, algorithm: string, signed: Buffer, signature
   }
 }
 
-function decode(text: string): Buffer {
+function decode(text: string, malformed: Malformed): Buffer {
   const odd = text.search(/[^\w-]/);
   const at = odd !== -1 ? odd : text.length % 4 === 1 ? text.length - 1 : -1;
-  if (at !== -1) throw wrong(`illegal base64 data at input byte ${at}`);
+  if (at !== -1) throw malformed(`illegal base64 data at input byte ${at}`);
   return Buffer.from(text, 'base64url');
 }
 
-function parseHeader(text: string): JsonObject {
+function parseHeader(text: string, malformed: Malformed): JsonObject {
   try {
     const header = parseGoJson(text, 'v2');
     if (typeof header === 'object' && header !== null && !Array.isArray(header)) return header as JsonObject;
   } catch (error) {
-    if (error instanceof GoSyntaxError) throw wrong(error.text);
+    if (error instanceof GoSyntaxError) throw malformed(error.text);
     throw error;
   }
   throw new UnsupportedByFake('a JWT whose header is not a JSON object');
@@ -89,27 +126,6 @@ function parseClaims(text: string): JsonObject {
   throw new UnsupportedByFake('a signed JWT whose claims are not a JSON object');
 }
 
-function wrong(text: string): ReturnType<typeof refuse> {
+export function badSignature(text: string): Refusal {
   return refuse(`error validating token: error verifying token signature: ${text}`);
-}
-
-export const trailingData = 'unexpected trailing data after parsed PEM block';
-
-/** Whether anything follows the first PEM block, such as a second key. */
-export function hasTrailingData(pem: string): boolean {
-  return /-----END [A-Z0-9 ]+-----\s*\S/.test(pem);
-}
-
-/** A public key from the configuration. Throws the server's refusal. */
-export function readPublicKey(pem: string): KeyObject {
-  if (!/-----BEGIN [A-Z0-9 ]+-----.*-----END [A-Z0-9 ]+-----/s.test(pem)) {
-    throw refuse('error parsing public key: data does not contain any valid public keys');
-  }
-  try {
-    const [, firstType = ''] = /-----BEGIN ([A-Z0-9 ]+)-----/.exec(pem) ?? [];
-    if (/^((RSA )?PUBLIC KEY|CERTIFICATE)$/.test(firstType)) return createPublicKey(pem);
-  } catch {
-    // reported below
-  }
-  throw new UnsupportedByFake('a PEM in jwt_validation_pubkeys that is not a public key');
 }

@@ -57,7 +57,7 @@ export function beginLogin({
     scope,
     state,
   });
-  return { data: { auth_url: `${config.oidc_discovery_url?.replace(/\/$/, '')}/authorize?${query}` } };
+  return { data: { auth_url: `${config.oidc_discovery_url.replace(/\/$/, '')}/authorize?${query}` } };
 }
 
 export function finishLogin(

@@ -1,6 +1,8 @@
+import type { Core } from '../../endpoint/core.ts';
 import { globMatches } from '../../engine-parts/glob-matches.ts';
 import { audiencesOf, claimAt, invalidToken, textClaim, timeClaim } from '../../engine-parts/read-claims.ts';
 import type { VerifiedJwt } from '../../engine-parts/verify-jwt.ts';
+import { goQuote } from '../../wire/go-quote.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
 import { anyNames } from '../../wire/null-prototype.ts';
 import { refuse } from '../../wire/server-error.ts';
@@ -12,12 +14,13 @@ import type { JwtRole } from './jwt-role.ts';
 const defaults = { leeway: 150, skew: 60 };
 
 /** Checks issuer, subject, audience, algorithm and times. Throws the server's refusal. */
-export function checkToken(token: VerifiedJwt, config: JwtConfig, role: JwtRole, nowMs: number): void {
+export function checkToken(token: VerifiedJwt, config: JwtConfig, role: JwtRole, core: Core): void {
   const { claims, algorithm } = token;
   const allowed = config.jwt_supported_algs;
   if (allowed.length > 0 && !allowed.includes(algorithm)) {
     throw invalidToken('invalid algorithm (alg) header parameter: token signed with unexpected algorithm');
   }
+  if (core.facts.flavor === 'openbao-2.7') checkUnambiguous(claims);
   const [issuer, subject] = [textClaim(claims, 'iss'), textClaim(claims, 'sub')];
   const audiences = audiencesOf(claims);
   const times = {
@@ -35,9 +38,21 @@ export function checkToken(token: VerifiedJwt, config: JwtConfig, role: JwtRole,
   if (bound.length > 0 && !audiences.some(audience => bound.includes(audience))) {
     throw invalidToken('invalid audience (aud) claim: audience claim does not match any expected audience');
   }
-  checkTimes(times, role, nowMs / 1000);
-  if (audiences.length > 0 && bound.length === 0) {
+  checkTimes(times, role, core.now() / 1000);
+  const hasAudience = audiences.length > 0 && (core.facts.openbao || claims['aud'] !== '');
+  if (hasAudience && bound.length === 0) {
     throw refuse('audience claim found in JWT but no audiences bound to the role');
+  }
+}
+
+function checkUnambiguous(claims: JsonObject): void {
+  for (const name of ['iss', 'sub', 'aud', 'exp', 'nbf', 'iat', 'jti']) {
+    const anyCase = new RegExp(`^${name}$`, 'iu');
+    const other = Object.keys(claims).find(key => key !== name && anyCase.test(key));
+    if (other === undefined) continue;
+    throw invalidToken(
+      `ambiguous claim: key ${goQuote(other)} collides with registered claim "${name}" under case folding`,
+    );
   }
 }
 

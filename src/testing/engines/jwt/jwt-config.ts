@@ -1,15 +1,15 @@
 import type { Call } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
-import { certificatesIn } from '../../engine-parts/certificates-in.ts';
-import { algorithms, hasTrailingData, readPublicKey, trailingData } from '../../engine-parts/verify-jwt.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
+import { readPublicKey } from '../../engine-parts/read-public-key.ts';
+import { algorithms } from '../../engine-parts/verify-jwt.ts';
 import type { Storage } from '../../storage/storage.ts';
 import type { Facts } from '../../wire/flavor.ts';
 import { goQuote } from '../../wire/go-quote.ts';
-import type { JsonObject } from '../../wire/json.ts';
+import type { Json, JsonObject } from '../../wire/json.ts';
 import { refuse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
-import { urlProblem } from '../../wire/url-problem.ts';
-import { type Problem, rejectFirst } from '../setting-rules.ts';
+import { checkDiscovery, checkJwks, discoveryProblem } from './key-sources.ts';
 
 export const configFields = {
   bound_issuer: 'string',
@@ -32,137 +32,137 @@ export const configFields = {
   unsupported_critical_cert_extensions: 'comma-strings',
 } as const;
 
-/** How tokens are verified. Keys that would have to be fetched are not supported. */
+/** How tokens are verified. */
 export type JwtConfig = {
   readonly bound_issuer: string;
   readonly default_role: string;
+  readonly jwks_ca_pem: string;
+  readonly jwks_pairs: readonly Json[];
+  readonly jwks_url: string;
   readonly jwt_supported_algs: readonly string[];
   readonly jwt_validation_pubkeys: readonly string[];
   readonly namespace_in_state: boolean;
-  readonly oidc_client_id?: string | undefined;
-  readonly oidc_discovery_ca_pem?: string | undefined;
-  readonly oidc_discovery_url?: string | undefined;
+  readonly oidc_client_id: string;
+  readonly oidc_discovery_ca_pem: string;
+  readonly oidc_discovery_url: string;
   readonly oidc_response_mode: string;
   readonly oidc_response_types: readonly string[];
+  readonly override_allowed_server_names: readonly string[];
+  readonly unsupported_critical_cert_extensions: readonly string[];
+  /** Counts the writes, because each one empties the cache of fetched keys. */
+  readonly revision: number;
 };
+
+type ConfigInput = InputOf<typeof configFields>;
 
 export function readConfig(storage: Storage): JwtConfig | undefined {
   return storage.get<JwtConfig>('config');
 }
 
-const providers = /^(azure|gsuite|secureauth|ibmisam|kubernetes)$/;
+const providers = /^(azure|gsuite|secureauth|ibmisam)$/;
 
-export function writeConfig({ storage, input, core }: Call<InputOf<typeof configFields>>): undefined {
-  const { openbao } = core.facts;
-  const pubkeys = input.jwt_validation_pubkeys ?? [];
+export function writeConfig({ storage, input, core }: Call<ConfigInput>): Answer | undefined {
+  const config = configOf(input, readConfig(storage));
+  const warning = checkKeys(config, input, core.facts);
+  for (const alg of config.jwt_supported_algs) {
+    if (algorithms.includes(alg)) continue;
+    throw refuse(`invalid jwt_supported_algs: unsupported signing algorithm ${goQuote(alg)}`);
+  }
+  const { oidc_response_mode: mode, oidc_response_types: types } = config;
+  if (!/^(query|form_post)?$/.test(mode)) throw refuse(`invalid response_mode: ${goQuote(mode)}`);
+  if (!types.every(type => /^(code|id_token)$/.test(type))) {
+    throw refuse(`invalid response_types [${types.join(' ')}]. 'code' and 'id_token' are allowed`);
+  }
+  if (types.includes('id_token') && mode !== 'form_post')
+    throw refuse('query response_mode may not be used with an id_token response_type');
   const provider = input.provider_config?.['provider'];
-  const ways = [
-    pubkeys.length > 0,
-    Boolean(input.jwks_url),
-    (input.jwks_pairs ?? []).length > 0,
-    Boolean(input.oidc_discovery_url),
-    openbao && pubkeys.length === 0 && provider !== undefined,
-  ].filter(Boolean).length;
-  if (ways !== 1) {
+  if (provider === undefined && Object.keys(input.provider_config ?? {}).length > 0)
+    throw refuse("invalid provider_config: 'provider' field not found in provider_config");
+  checkProvider(provider, core.facts);
+  storage.put('config', config);
+  return warning === undefined ? undefined : { data: null, warnings: [warning] };
+}
+
+/** A write replaces everything but `namespace_in_state`. */
+function configOf(input: ConfigInput, before: JwtConfig | undefined): JwtConfig {
+  return {
+    bound_issuer: input.bound_issuer ?? '',
+    default_role: input.default_role ?? '',
+    jwks_ca_pem: input.jwks_ca_pem ?? '',
+    jwks_pairs: input.jwks_pairs ?? [],
+    jwks_url: input.jwks_url ?? '',
+    jwt_supported_algs: input.jwt_supported_algs ?? [],
+    jwt_validation_pubkeys: input.jwt_validation_pubkeys ?? [],
+    namespace_in_state: input.namespace_in_state ?? before?.namespace_in_state ?? true,
+    oidc_client_id: input.oidc_client_id ?? '',
+    oidc_discovery_ca_pem: input.oidc_discovery_ca_pem ?? '',
+    oidc_discovery_url: input.oidc_discovery_url ?? '',
+    oidc_response_mode: input.oidc_response_mode ?? '',
+    oidc_response_types: input.oidc_response_types ?? [],
+    override_allowed_server_names: input.override_allowed_server_names ?? [],
+    unsupported_critical_cert_extensions: input.unsupported_critical_cert_extensions ?? [],
+    revision: (before?.revision ?? 0) + 1,
+  };
+}
+
+/** Checks the one source of keys, and ignores the CAs of the others. Returns the warning of `skip_jwks_validation`. */
+function checkKeys(config: JwtConfig, input: ConfigInput, facts: Facts): string | undefined {
+  const { openbao } = facts;
+  const sources = [
+    config.jwt_validation_pubkeys.length > 0,
+    config.jwks_url !== '',
+    config.jwks_pairs.length > 0,
+    config.oidc_discovery_url !== '',
+    openbao && input.provider_config?.['provider'] === 'kubernetes',
+  ];
+  if (sources.filter(Boolean).length !== 1) {
     throw refuse(
       openbao
         ? "exactly one of 'jwt_validation_pubkeys', 'jwks_url', 'jwks_pairs', 'oidc_discovery_url', or 'provider_config' must be set"
         : "exactly one of 'jwt_validation_pubkeys', 'jwks_url', 'jwks_pairs' or 'oidc_discovery_url' must be set",
     );
   }
-  const { oidc_client_id, oidc_discovery_url, oidc_discovery_ca_pem = '' } = input;
-  const forBrowsers = oidc_client_id &&
-    oidc_discovery_url && { oidc_client_id, oidc_discovery_url, oidc_discovery_ca_pem };
-  if (pubkeys.length === 0 && !forBrowsers)
-    throw new UnsupportedByFake('auth/jwt/config with keys that must be fetched');
   if (Boolean(input.oidc_client_id) !== Boolean(input.oidc_client_secret)) {
     throw refuse("both 'oidc_client_id' and 'oidc_client_secret' must be set for OIDC");
   }
-  if (oidc_client_id && !forBrowsers) throw refuse("'oidc_discovery_url' must be set for OIDC");
-  if (forBrowsers && !input.skip_jwks_validation) rejectFirst(discoveryProblems(input, core.facts));
-  for (const pem of pubkeys) {
-    if (hasTrailingData(pem)) throw refuse(`error parsing public key: ${trailingData}`);
-    readPublicKey(pem);
+  const skip = input.skip_jwks_validation ?? false;
+  if (config.oidc_discovery_url !== '') return checkDiscovery(config, facts, skip);
+  if (config.oidc_client_id !== '') throw refuse("'oidc_discovery_url' must be set for OIDC");
+  for (const pem of config.jwt_validation_pubkeys) {
+    const key = readPublicKey(pem);
+    if (typeof key === 'string') throw refuse(`error parsing public key: ${key}`);
   }
-  const algs = input.jwt_supported_algs ?? [];
-  for (const alg of algs) {
-    if (algorithms.includes(alg)) continue;
-    throw refuse(`invalid jwt_supported_algs: unsupported signing algorithm ${goQuote(alg)}`);
-  }
-  const mode = input.oidc_response_mode ?? '';
-  if (!/^(query|form_post)?$/.test(mode)) throw refuse(`invalid response_mode: ${goQuote(mode)}`);
-  const types = input.oidc_response_types ?? [];
-  if (!types.every(type => /^(code|id_token)$/.test(type))) {
-    throw refuse(`invalid response_types [${types.join(' ')}]. 'code' and 'id_token' are allowed`);
-  }
-  if (types.includes('id_token') && mode !== 'form_post')
-    throw refuse('query response_mode may not be used with an id_token response_type');
-  if (provider === undefined && Object.keys(input.provider_config ?? {}).length > 0)
-    throw refuse("invalid provider_config: 'provider' field not found in provider_config");
-  checkProvider(provider);
-  storage.put('config', {
-    bound_issuer: input.bound_issuer ?? '',
-    default_role: input.default_role ?? '',
-    jwt_supported_algs: algs,
-    jwt_validation_pubkeys: pubkeys,
-    namespace_in_state: input.namespace_in_state ?? readConfig(storage)?.namespace_in_state ?? true,
-    ...forBrowsers,
-    oidc_response_mode: mode,
-    oidc_response_types: types,
-  });
-  return undefined;
+  return checkJwks(config, facts, skip);
 }
 
-/** What a server rejects before it connects to the provider. Only OpenBao 2.7 says why. */
-function discoveryProblems(input: InputOf<typeof configFields>, { flavor, openbao }: Facts): Problem[] {
-  const { oidc_discovery_url: url = '', oidc_discovery_ca_pem: caPem, jwt_supported_algs = [] } = input;
-  const unparsable = urlProblem(url);
-  const algorithm = jwt_supported_algs.find(name => !algorithms.includes(name));
-  const reason = [
-    unparsable && `issuer ${url} is invalid (${unparsable}): invalid issuer`,
-    !/^https?:/i.test(url) && `issuer ${url} schema is not http or https: invalid issuer`,
-    algorithm !== undefined && `unsupported algorithm ${algorithm}: invalid parameter`,
-    caPem && certificatesIn(caPem).length === 0 && 'invalid CA certificate',
-  ].find(Boolean);
-  const details = `: error creating provider: NewConfig: invalid provider config: Config.Validate: ${reason}`;
-  return [
-    // A server appends this path itself, so no provider would respond.
-    url.includes('/.well-known/') &&
-      (openbao
-        ? "'oidc_discovery_url' contains '.well-known' component"
-        : 'error checking oidc discovery URL'),
-    !openbao &&
-      input.unsupported_critical_cert_extensions?.some(oid => !/^-?\d+(\.-?\d+)*$/.test(oid)) &&
-      'error checking oidc discovery URL',
-    reason && `error checking oidc discovery URL${flavor === 'openbao-2.7' ? details : ''}`,
-  ];
-}
-
-function checkProvider(provider: unknown): void {
+function checkProvider(provider: unknown, { openbao }: Facts): void {
   if (provider === undefined) return;
-  if (typeof provider !== 'string' || providers.test(provider)) {
+  if (typeof provider !== 'string' || providers.test(provider) || (openbao && provider === 'kubernetes')) {
     throw new UnsupportedByFake('provider_config of auth/jwt/config');
   }
   throw refuse(`invalid provider_config: provider ${goQuote(provider)} not found in custom providers`);
 }
 
-export function configView(config: JwtConfig, openbao: boolean): JsonObject {
+export function configResponse(config: JwtConfig, { openbao }: Facts): Answer {
+  const {
+    revision: _revision,
+    jwks_pairs,
+    override_allowed_server_names,
+    unsupported_critical_cert_extensions,
+    ...shared
+  } = config;
+  const data = { ...shared, provider_config: {} };
+  if (!openbao) return { data: sorted({ ...data, jwks_pairs, unsupported_critical_cert_extensions }) };
+  const problem = discoveryProblem(config);
   return {
-    bound_issuer: config.bound_issuer,
-    default_role: config.default_role,
-    jwks_ca_pem: '',
-    jwks_pairs: openbao ? undefined : [],
-    jwks_url: '',
-    jwt_supported_algs: config.jwt_supported_algs,
-    jwt_validation_pubkeys: config.jwt_validation_pubkeys,
-    namespace_in_state: config.namespace_in_state,
-    oidc_client_id: config.oidc_client_id ?? '',
-    oidc_discovery_ca_pem: config.oidc_discovery_ca_pem ?? '',
-    oidc_discovery_url: config.oidc_discovery_url ?? '',
-    oidc_response_mode: config.oidc_response_mode,
-    oidc_response_types: config.oidc_response_types,
-    ...(openbao && { override_allowed_server_names: [] }),
-    provider_config: {},
-    ...(openbao ? { status: 'valid' } : { unsupported_critical_cert_extensions: [] }),
+    data: sorted({ ...data, override_allowed_server_names, status: problem ? 'invalid' : 'valid' }),
+    ...(problem && {
+      warnings: [`failed to construct JWK validator: keyset configuration error: ${problem}`],
+    }),
   };
+}
+
+/** Go writes the keys of a map in order. */
+function sorted(data: JsonObject): JsonObject {
+  return Object.fromEntries(Object.entries(data).sort(([a], [b]) => (a < b ? -1 : 1)));
 }

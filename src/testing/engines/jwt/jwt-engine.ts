@@ -3,11 +3,12 @@ import type { Call, Engine } from '../../endpoint/engine.ts';
 import type { LoginGrant } from '../../endpoint/logical-response.ts';
 import { openbao } from '../../engine-parts/settings.ts';
 import type { TokenEntry } from '../../records/token.ts';
+import { vaultFlavors } from '../../wire/flavor.ts';
 import { refuseMulti } from '../../wire/server-error.ts';
 import { listPage, pageFields } from '../list-page.ts';
 import { limitsOf } from '../login-grant.ts';
 import { tokenFieldsOnly } from '../token-fields.ts';
-import { configFields, configView, readConfig, writeConfig } from './jwt-config.ts';
+import { configFields, configResponse, readConfig, writeConfig } from './jwt-config.ts';
 import { logIn } from './jwt-login.ts';
 import { readRole, roleFields, roleView, writeRole } from './jwt-role.ts';
 import { oidcRoutes } from './oidc-routes.ts';
@@ -29,12 +30,17 @@ const routes = endpoints({
     fields: {},
     run({ storage, core }) {
       const config = readConfig(storage);
-      return config && { data: configView(config, core.facts.openbao) };
+      return config && configResponse(config, core.facts);
     },
   },
   'POST /auth/{+jwt}/config': {
     fields: configFields,
-    fieldsOnly: { skip_jwks_validation: openbao },
+    fieldsOnly: {
+      jwks_pairs: vaultFlavors,
+      override_allowed_server_names: openbao,
+      skip_jwks_validation: openbao,
+      unsupported_critical_cert_extensions: vaultFlavors,
+    },
     run: writeConfig,
   },
   'LIST /auth/{+jwt}/role': {
@@ -64,7 +70,7 @@ const routes = endpoints({
   'POST /auth/{+jwt}/login': { fields: loginFields, unauthenticated: true, run: logIn },
 });
 
-/** Logins with a signed token. Its keys are configured, not fetched. */
+/** Logins with a signed token. Its keys are in the configuration, or come from `setJwks`. */
 export const jwtEngine: Engine = {
   type: 'jwt',
   class: 'auth',

@@ -1,6 +1,7 @@
 import type { Call } from '../../endpoint/engine.ts';
 import type { Answer } from '../../endpoint/logical-response.ts';
-import { readPublicKey, verifyJwt } from '../../engine-parts/verify-jwt.ts';
+import { publicKeysOf } from '../../engine-parts/read-public-key.ts';
+import { verifyJwt } from '../../engine-parts/verify-jwt.ts';
 import { goQuote } from '../../wire/go-quote.ts';
 import type { JsonObject } from '../../wire/json.ts';
 import { Refusal, refuse } from '../../wire/server-error.ts';
@@ -9,6 +10,7 @@ import { checkAddress, grantOf } from '../login-grant.ts';
 import { checkBoundClaims, checkToken, identityOf } from './claims.ts';
 import { readConfig } from './jwt-config.ts';
 import { type JwtRole, readRole } from './jwt-role.ts';
+import { verifyWithJwks } from './verify-with-jwks.ts';
 
 type LoginInput = { readonly role?: string; readonly jwt?: string };
 
@@ -30,9 +32,12 @@ export function logIn(call: Call<LoginInput, unknown>): Answer {
   if (role.role_type === 'oidc') throw refuse('role with oidc role_type is not allowed');
   if (!input.jwt) throw refuse('missing token');
   checkAddress(call, role);
-  if (config.oidc_discovery_url) throw new UnsupportedByFake('auth/jwt/login with keys that must be fetched');
-  const token = verifyJwt(input.jwt, config.jwt_validation_pubkeys.map(readPublicKey));
-  checkToken(token, config, role, core.now());
+  const pubkeys = config.jwt_validation_pubkeys;
+  const token =
+    pubkeys.length > 0
+      ? verifyJwt(input.jwt, publicKeysOf(pubkeys))
+      : verifyWithJwks(call, config, input.jwt);
+  checkToken(token, config, role, core);
   return grantFor(call, role, token.claims);
 }
 

@@ -1,6 +1,6 @@
 import type { Call } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
-import { hasTrailingData, readPublicKey, trailingData } from '../../engine-parts/verify-jwt.ts';
+import { readPublicKey } from '../../engine-parts/read-public-key.ts';
 import { refuse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { pemBlocks } from '../../x509/pem.ts';
@@ -39,12 +39,9 @@ export function writeConfig({ storage, input, core }: Call<InputOf<typeof config
   if (input.use_annotations_as_alias_metadata) {
     throw new UnsupportedByFake('use_annotations_as_alias_metadata of auth/kubernetes/config');
   }
-  const noValidKey = `data does not contain any valid ${openbao ? '' : 'RSA or ECDSA '}public keys`;
-  for (const key of pem_keys) {
-    if (!pem.test(key)) throw refuse(noValidKey);
-    if (openbao && hasTrailingData(key)) throw refuse(trailingData);
-    const type = readPublicKey(key).asymmetricKeyType;
-    if (!openbao && type !== 'rsa' && type !== 'ec') throw refuse(noValidKey);
+  for (const text of pem_keys) {
+    const key = readPublicKey(text, openbao ? 'usual' : 'vault-kubernetes');
+    if (typeof key === 'string') throw refuse(key);
   }
   storage.put('config', {
     disable_iss_validation: input.disable_iss_validation ?? true,

@@ -2,7 +2,8 @@ import type { Call } from '../../endpoint/engine.ts';
 import type { Answer } from '../../endpoint/logical-response.ts';
 import { globMatches } from '../../engine-parts/glob-matches.ts';
 import { audiencesOf, claimAt, timeClaim } from '../../engine-parts/read-claims.ts';
-import { readPublicKey, verifyJwt } from '../../engine-parts/verify-jwt.ts';
+import { publicKeysOf } from '../../engine-parts/read-public-key.ts';
+import { verifyJwt } from '../../engine-parts/verify-jwt.ts';
 import { goQuote } from '../../wire/go-quote.ts';
 import type { JsonObject } from '../../wire/json.ts';
 import { Refusal, refuse } from '../../wire/server-error.ts';
@@ -72,7 +73,7 @@ export function bindingProblem(role: KubernetesRole, account: ServiceAccount): s
 
 function claimsOf(jwt: string, { pem_keys }: KubernetesConfig): JsonObject {
   try {
-    return verifyJwt(jwt, pem_keys.length > 0 ? pem_keys.map(readPublicKey) : 'any').claims;
+    return verifyJwt(jwt, pem_keys.length > 0 ? publicKeysOf(pem_keys) : 'any').claims;
   } catch (error) {
     throw error instanceof Refusal ? refuse('permission denied', 403) : error;
   }

@@ -166,14 +166,4 @@ describe.each<Flavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('jwt as %s',
     expect(refused.status).toBe(500);
     expect((refused.body['errors'] as string[])[0]).toMatch('role app does not exist during renewal');
   });
-
-  it.each([
-    ['jwks_url', 'https://issuer/keys'],
-    ['oidc_discovery_url', 'https://issuer'],
-  ])('throws for %s, because it fetches no keys', async (field, url) => {
-    const { asking } = await begin(flavor);
-    await expect(asking.ask('POST auth/jwt/config', { [field]: url })).rejects.toThrow(
-      'the fake does not support this',
-    );
-  });
 });

@@ -1,0 +1,121 @@
+import { createPrivateKey, generateKeyPairSync } from 'node:crypto';
+import { describe, expect, it } from 'vitest';
+import { VaultClient } from '../../../../../src/index.ts';
+import { createFakeCluster, createFakeVault, type FakeFlavor } from '../../../../../src/testing/index.ts';
+import { failure } from '../../../../support/failure.ts';
+import { jwtIssuer } from '../../../../support/logins/jwt-issuer.ts';
+
+const url = 'https://id.example/keys';
+const [issuer, next] = [jwtIssuer('ES256', 'one'), jwtIssuer('ES256', 'two')];
+const loggedIn = { auth: expect.anything() };
+const unverified = 'failed to verify id token signature';
+
+async function setUp(root: VaultClient, config: Record<string, unknown> = { jwks_url: url }) {
+  await root.sys.auth.enable('jwt', { type: 'jwt' });
+  await root.write('auth/jwt/config', config);
+  await root.write('auth/jwt/role/ci', { role_type: 'jwt', user_claim: 'sub', bound_subject: 'job' });
+  return (by = issuer) => root.write('auth/jwt/login', { role: 'ci', jwt: by.sign({ sub: 'job' }) });
+}
+
+function begin(flavor: FakeFlavor = 'openbao-2.7') {
+  const fake = createFakeVault({ flavor });
+  const root = new VaultClient({ address: fake.url, transport: fake.transport, token: fake.keys.root });
+  return { fake, root };
+}
+
+describe('setJwks', () => {
+  it.each([
+    { jwks_url: url },
+    { oidc_discovery_url: url },
+    { jwks_pairs: [{ jwks_url: 'https://other.example' }, { jwks_url: url }] },
+  ])('is named by the error of a login without keys, for %j', async config => {
+    const { fake, root } = begin('vault-2.0');
+    const logIn = await setUp(root, config);
+    fake.setJwks('https://other.example', next.jwks);
+    expect(await failure(logIn())).toMatchObject({
+      code: 'UNSUPPORTED_BY_FAKE',
+      message: expect.stringContaining(`fake.setJwks("${url}", { keys })`),
+    });
+    fake.setJwks(url, issuer.jwks);
+    expect(await logIn()).toMatchObject(loggedIn);
+  });
+
+  it('is named without the password and the query of a URL', async () => {
+    const logIn = await setUp(begin().root, { jwks_url: 'https://ada:hunter2@id.example/keys?key=hunter2' });
+    expect((await failure(logIn())).message).toContain('setJwks("https://...@id.example/keys?..."');
+  });
+
+  it('serves a mount that is enabled later in a namespace, and no other fake', async () => {
+    const { fake, root } = begin();
+    fake.setJwks(url, issuer.jwks);
+    await root.write('sys/namespaces/team', {});
+    expect(await (await setUp(root.withNamespace('team')))()).toMatchObject(loggedIn);
+    expect((await failure((await setUp(begin().root))())).code).toBe('UNSUPPORTED_BY_FAKE');
+  });
+
+  it('is undone by reset, together with the keys that a mount has cached', async () => {
+    const { fake, root } = begin();
+    const logIn = await setUp(root);
+    const withoutKeys = fake.mark();
+    fake.setJwks(url, issuer.jwks);
+    const withKeys = fake.mark();
+    fake.setJwks(url, next.jwks);
+    await logIn(next);
+    fake.reset(withKeys);
+    expect((await failure(logIn(next))).message).toContain(unverified);
+    expect(await logIn()).toMatchObject(loggedIn);
+    fake.reset(withoutKeys);
+    expect((await failure(logIn())).code).toBe('UNSUPPORTED_BY_FAKE');
+    fake.setJwks(url, issuer.jwks);
+    fake.reset();
+    expect((await failure((await setUp(root))())).code).toBe('UNSUPPORTED_BY_FAKE');
+  });
+
+  it('takes effect on a retired key after the server was sealed', async () => {
+    const { fake, root } = begin();
+    const logIn = await setUp(root);
+    fake.setJwks(url, issuer.jwks);
+    await logIn();
+    fake.setJwks(url, next.jwks);
+    await root.sys.seal();
+    for (const key of fake.keys.unseal) await root.sys.unseal({ key });
+    expect((await failure(logIn())).message).toContain(unverified);
+  });
+
+  it('serves every node of a cluster, also if it is called before initialization', async () => {
+    const cluster = createFakeCluster({ nodes: 3 });
+    cluster.setJwks(url, issuer.jwks);
+    const { rootToken: token } = cluster.initAndUnseal();
+    const address = cluster.nodes[0]?.url ?? '';
+    const logIn = await setUp(new VaultClient({ address, transport: cluster.transport, token }));
+    expect(await logIn()).toMatchObject(loggedIn);
+    cluster.setJwks(url, next.jwks);
+    cluster.elect(cluster.nodes.find(node => node !== cluster.leader())?.id ?? '');
+    expect(await logIn(next)).toMatchObject(loggedIn);
+    expect((await failure(logIn())).message).toContain(unverified);
+  });
+
+  const jwk = issuer.jwks.keys[0];
+  const exchangeKey = generateKeyPairSync('x25519').publicKey.export({ format: 'jwk' });
+  it.each([
+    ['a mount path', 'jwt', issuer.jwks, 'setJwks url'],
+    ['JSON text', url, JSON.stringify(issuer.jwks), 'must be a JWK Set'],
+    ['a list', url, [jwk], 'must be a JWK Set'],
+    ['nothing', url, undefined, 'must be a JWK Set'],
+    ['a null key', url, { keys: [jwk, null] }, 'keys[1]'],
+    ['PEM', url, { keys: [issuer.publicPem] }, 'keys[0]'],
+    [
+      'a private key',
+      url,
+      { keys: [createPrivateKey(issuer.privatePem).export({ format: 'jwk' })] },
+      'public',
+    ],
+    ['an X25519 key', url, { keys: [exchangeKey] }, 'keys[0]'],
+    ['an incomplete key', url, { keys: [{ kty: 'RSA' }] }, 'keys[0]'],
+    ['a numeric kid', url, { keys: [{ ...jwk, kid: 1 }] }, 'keys[0].kid'],
+  ])('rejects %s', (_name, where, jwks, message) => {
+    expect(() => begin().fake.setJwks(where, jwks as never)).toThrow(
+      expect.objectContaining({ code: 'INVALID_INPUT', message: expect.stringContaining(message) }),
+    );
+  });
+});
