@@ -26,7 +26,7 @@ import type { FakeOptions } from './fake-options.ts';
 import { type Inspector, inspector } from './inspector.ts';
 import { type SeedState, seedState } from './seed-state.ts';
 import { type DirectoryUsers, setDirectory } from './set-directory.ts';
-import { markJwks, resetJwks, setJwks } from './set-jwks.ts';
+import { setJwks } from './set-jwks.ts';
 import { mountStub, type StubEngine, type StubHandler } from './stub-engine.ts';
 
 /** The base class of `FakeVault` and `FakeCluster`. */
@@ -151,7 +151,7 @@ export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
    */
   mark(): StateMark {
     this.world.life.check('mark');
-    return markJwks(this.world, markState(this.world));
+    return markState(this.world);
   }
 
   /**
@@ -162,9 +162,7 @@ export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
    */
   reset(to: StateMark | undefined = this.#first): void {
     this.world.life.check('reset');
-    if (to === undefined) return;
-    resetState(this.world, to);
-    resetJwks(this.world, to);
+    if (to !== undefined) resetState(this.world, to);
   }
 
   /**
@@ -266,7 +264,7 @@ export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
    * Saves the state that `reset` restores by default. Each subclass calls it at the end of its constructor.
    */
   protected made(): void {
-    this.#first = markJwks(this.world, markState(this.world));
+    this.#first = markState(this.world);
   }
 }
 

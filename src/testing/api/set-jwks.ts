@@ -1,12 +1,6 @@
 import { createPublicKey, type JsonWebKey } from 'node:crypto';
 import { InvalidInputError } from '../../core/errors.ts';
-import {
-  type PublishedJwks,
-  type PublishedKey,
-  publishedJwks,
-  publishJwks,
-} from '../cluster/published-jwks.ts';
-import type { StateMark } from '../dispatch/checkpoint.ts';
+import type { PublishedKey } from '../cluster/world.ts';
 import type { Harness } from '../dispatch/harness.ts';
 
 /** Replaces the keys that an identity provider publishes at a URL. */
@@ -21,7 +15,8 @@ export function setJwks(harness: Harness, url: string, jwks: { readonly keys: re
   if (!Array.isArray(jwks?.keys))
     throw new InvalidInputError('setJwks jwks', 'must be a JWK Set, an object with a list "keys"');
   const keys = jwks.keys.map((jwk, index) => readJwk(jwk, `setJwks jwks.keys[${index}]`));
-  publishJwks(harness, new Map(publishedJwks(harness)).set(url, keys));
+  // Checkpoints share the old map.
+  harness.jwks = new Map(harness.jwks).set(url, keys);
 }
 
 function readJwk(jwk: JsonWebKey | undefined, where: string): PublishedKey {
@@ -40,17 +35,4 @@ function readJwk(jwk: JsonWebKey | undefined, where: string): PublishedKey {
   } catch {
     throw invalid();
   }
-}
-
-const marked = new WeakMap<StateMark, PublishedJwks>();
-
-/** Adds the published keys to a checkpoint. */
-export function markJwks(harness: Harness, mark: StateMark): StateMark {
-  marked.set(mark, publishedJwks(harness));
-  return mark;
-}
-
-/** Restores the keys of a checkpoint. */
-export function resetJwks(harness: Harness, to: StateMark): void {
-  publishJwks(harness, marked.get(to) ?? new Map());
 }

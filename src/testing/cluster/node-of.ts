@@ -2,7 +2,7 @@ import type { Call } from '../endpoint/engine.ts';
 import type { ServerCore } from '../server/server-core.ts';
 import type { FakeNode } from './world.ts';
 
-/** The server that answers a call. Only `sys/` endpoints may use it. */
+/** The node that serves a call, for endpoints that need more than their own storage. */
 export function nodeOf(call: Pick<Call, 'node'>): FakeNode {
   return call.node as FakeNode;
 }

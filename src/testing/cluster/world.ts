@@ -1,3 +1,4 @@
+import type { KeyObject } from 'node:crypto';
 import type { BuggifySite } from '../controls/buggify.ts';
 import type { DatabaseListener } from '../controls/database-users.ts';
 import type { FakeClock } from '../controls/fake-clock.ts';
@@ -110,6 +111,15 @@ export interface AuditedLine extends AuditLine {
   readonly node: string;
 }
 
+/** One key of a JWK Set. `kid` is empty if it has none. */
+export interface PublishedKey {
+  readonly kid: string;
+  readonly key: KeyObject;
+}
+
+/** The JWK Sets of identity providers, by the URL that a configuration names. */
+export type PublishedJwks = ReadonlyMap<string, readonly PublishedKey[]>;
+
 /** What all nodes of one fake share: clock, randomness, addresses, clusters. */
 export interface World {
   /** Of the flavor that nodes begin with. Ask a node for what differs between versions. */
@@ -126,6 +136,8 @@ export interface World {
   readonly diagnostics: Diagnostics;
   readonly engines: EngineCatalog;
   readonly databaseListeners: ReadonlySet<DatabaseListener>;
+  /** Providers are outside the servers, so their keys are not in storage, where a restore would roll them back. */
+  readonly jwks: PublishedJwks;
   /** Called when policies have allowed the present request. */
   onAllowed(access: NeededAccess): void;
   /** The stubs of a test, by the uuid of the mount and the path below it: `UUID/`, `UUID/oidc/`. */

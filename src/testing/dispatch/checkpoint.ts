@@ -3,7 +3,7 @@ import type { Batch } from '../cluster/change-log.ts';
 import type { NodeState } from '../cluster/node-state.ts';
 import type { GroupState, RaftGroup } from '../cluster/raft-group.ts';
 import { rewindTimers } from '../cluster/rewind-timers.ts';
-import type { FakeNode } from '../cluster/world.ts';
+import type { FakeNode, PublishedJwks } from '../cluster/world.ts';
 import type { Engine } from '../endpoint/engine.ts';
 import type { StoreMark } from '../storage/store.ts';
 import type { Harness } from './harness.ts';
@@ -29,13 +29,14 @@ interface KeptState {
   }[];
   readonly nodes: readonly { readonly node: FakeNode; readonly state: NodeState }[];
   readonly stubs: readonly (readonly [mount: string, engine: Engine])[];
+  readonly jwks: PublishedJwks;
 }
 
 const marks = new WeakMap<StateMark, { readonly of: Harness; readonly kept: KeptState }>();
 
 /** Keeps the state of every node and cluster. The storage is shared until it is written, so this is cheap. */
 export function markState(harness: Harness): StateMark {
-  const { clock, groups, nodes, stubs } = harness;
+  const { clock, groups, nodes, stubs, jwks } = harness;
   const kept: KeptState = {
     atMs: clock.now(),
     groups: groups.map(group => ({
@@ -46,6 +47,7 @@ export function markState(harness: Harness): StateMark {
     })),
     nodes: nodes.map(node => ({ node, state: structuredClone(node.state) })),
     stubs: [...stubs],
+    jwks,
   };
   marks.set(kept, { of: harness, kept });
   return kept;
@@ -56,9 +58,10 @@ export function resetState(harness: Harness, to: StateMark): void {
   const mark = marks.get(to);
   if (mark?.of !== harness)
     throw new InvalidInputError('reset', 'this mark is not from this fake; pass what its mark() returned');
-  const { atMs, groups, nodes, stubs } = mark.kept;
+  const { atMs, groups, nodes, stubs, jwks } = mark.kept;
   harness.groups.splice(0, harness.groups.length, ...groups.map(({ group }) => group));
   harness.keepOnly(nodes.map(({ node }) => node));
+  harness.jwks = jwks;
   harness.stubs.clear();
   for (const [mount, engine] of stubs) harness.stubs.set(mount, engine);
   for (const { group, store, changes, state } of groups) {

@@ -83,6 +83,7 @@ export class Harness implements World {
   readonly stubs: Map<string, Engine> = new Map();
   readonly databaseListeners: Set<DatabaseListener> = new Set();
   readonly declaredAudit: readonly DeclaredAudit[];
+  jwks: World['jwks'] = new Map();
   readonly nodes: FakeNode[] = [];
   readonly groups: RaftGroup[] = [];
   readonly faults: Faults;

@@ -21,7 +21,7 @@ const allowedImports: Readonly<Record<string, readonly string[]>> = {
   'engines/token': ['wire', 'storage', 'records', 'policy', 'endpoint', 'server', 'engines'],
   'engines/approle': ['wire', 'storage', 'records', 'endpoint', 'server', 'engines'],
   'engines/userpass': ['wire', 'storage', 'records', 'endpoint', 'server', 'engines'],
-  'engines/jwt': ['wire', 'storage', 'records', 'endpoint', 'cluster', 'engines', 'x509', 'engine-parts'],
+  'engines/jwt': ['wire', 'storage', 'records', 'endpoint', 'cluster', 'engines', 'engine-parts'],
   'engines/kv': ['wire', 'storage', 'policy', 'endpoint', 'audit', 'engines'],
   'engines/transit': ['wire', 'controls', 'storage', 'endpoint', 'engines', 'engine-parts'],
   'engines/identity': ['wire', 'records', 'endpoint', 'server', 'engines'],

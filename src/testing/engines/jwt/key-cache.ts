@@ -1,5 +1,5 @@
 import { nodeOf } from '../../cluster/node-of.ts';
-import type { PublishedKey } from '../../cluster/published-jwks.ts';
+import type { PublishedKey } from '../../cluster/world.ts';
 import type { Call } from '../../endpoint/engine.ts';
 import type { JwtConfig } from './jwt-config.ts';
 

@@ -6,7 +6,6 @@ import type { Json, JsonObject } from '../../wire/json.ts';
 import { refuse } from '../../wire/server-error.ts';
 import { urlProblem } from '../../wire/url-problem.ts';
 import { goPrint } from '../../wire/weak-decode.ts';
-import { pemBlocks, toPem } from '../../x509/pem.ts';
 import type { JwtConfig } from './jwt-config.ts';
 
 /** Where a server fetches a JWK Set. */
@@ -119,8 +118,7 @@ export function requestProblem(url: string): string | undefined {
   return reason ? `Get ${goQuote(url)}: ${reason}` : undefined;
 }
 
-/** One certificate that can be read is enough. Go skips blocks with headers. */
+/** One certificate that can be read is enough. */
 function isBadCa(pem: string): boolean {
-  const blocks = pemBlocks(pem).filter(({ hasHeaders }) => !hasHeaders);
-  return pem !== '' && !blocks.some(({ type, bytes }) => certificatesIn(toPem(type, bytes)).length > 0);
+  return pem !== '' && certificatesIn(pem).length === 0;
 }

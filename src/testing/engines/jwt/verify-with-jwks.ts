@@ -1,5 +1,5 @@
 import { nodeOf } from '../../cluster/node-of.ts';
-import { type PublishedJwks, type PublishedKey, publishedJwks } from '../../cluster/published-jwks.ts';
+import type { PublishedJwks, PublishedKey } from '../../cluster/world.ts';
 import type { Call } from '../../endpoint/engine.ts';
 import { invalidToken } from '../../engine-parts/read-claims.ts';
 import { algorithms, badSignature, parseJwt, type VerifiedJwt } from '../../engine-parts/verify-jwt.ts';
@@ -51,7 +51,7 @@ function checkUsable({ core }: Login, config: JwtConfig): void {
 }
 
 function suppliedSets(call: Login, config: JwtConfig): PublishedJwks {
-  const published = publishedJwks(nodeOf(call).world);
+  const published = nodeOf(call).world.jwks;
   const urls = config.oidc_discovery_url
     ? [config.oidc_discovery_url]
     : jwksSources(config).map(({ url }) => url);

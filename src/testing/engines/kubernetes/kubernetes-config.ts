@@ -23,8 +23,6 @@ export type KubernetesConfig = {
   readonly pem_keys: readonly string[];
 };
 
-const pem = /-----BEGIN .*-----END /s;
-
 /** Replaces the whole configuration, and stores it as it is read back. The fake acts as a server that runs in a pod. */
 export function writeConfig({ storage, input, core }: Call<InputOf<typeof configFields>>): undefined {
   const { openbao } = core.facts;
