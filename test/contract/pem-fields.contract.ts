@@ -43,9 +43,7 @@ describe('a field that takes PEM', () => {
     const [caPem, caKey] = [String(ca?.data?.['certificate']), String(ca?.data?.['private_key'])];
     await write(crlf(caPem), crlf(caKey));
     for (const [name, damage] of damages)
-      expect(await errorOf(write(caPem, damage(caKey))), name).toContain(
-        'no data found in PEM block',
-      );
+      expect(await errorOf(write(caPem, damage(caKey))), name).toContain('no data found in PEM block');
     expect(await errorOf(write(caPem, caPem))).toContain('private key not found');
     expect(await errorOf(write(caKey, caKey))).toContain('more than one private key');
     expect(await errorOf(write(` ${caPem}`, caKey))).toContain('certificate not found');
