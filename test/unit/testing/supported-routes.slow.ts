@@ -37,7 +37,7 @@ function recorded(flavor: FakeFlavor): Operation[] {
 const rows = (
   readFileSync(new URL('../../../docs/testing.md', import.meta.url), 'utf8')
     .split('## Engines and auth methods')[1]
-    ?.split('\n## ')[0] ?? ''
+    ?.split('\n##')[0] ?? ''
 )
   .split('\n')
   .filter(line => line.startsWith('| `'))
