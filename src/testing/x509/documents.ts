@@ -7,7 +7,7 @@ import {
   subjectKeyId,
   subjectKeyIdId,
 } from './extensions.ts';
-import { type AlternativeNames, readCommonName, readGeneralNames } from './names.ts';
+import { type AlternativeNames, readCommonName, readGeneralNames, readUserIds } from './names.ts';
 import { fromPem, toPem } from './pem.ts';
 
 export interface Signer {
@@ -28,6 +28,7 @@ export interface CertificateContent {
 
 export interface SigningRequest extends AlternativeNames {
   readonly commonName: string;
+  readonly userIds: readonly string[];
   readonly publicKey: KeyObject;
 }
 
@@ -45,7 +46,7 @@ export function writeCertificate(signer: Signer, content: CertificateContent): s
   return signed('CERTIFICATE', signer.key, [
     der(0xa0, integer(2)),
     integer((first & 0x3f) | 0x40, ...rest),
-    algorithmOf(signer.key),
+    algorithmOf(signer.key).identifier,
     signer.name,
     sequence(time(content.notBeforeMs), time(content.notAfterMs)),
     content.subject,
@@ -66,7 +67,7 @@ export function writeCrl(
   const entries = revoked.map(({ pem, atMs }) => sequence(childAt(fromPem(pem), 0, 1), time(atMs)));
   return signed('X509 CRL', signer.key, [
     integer(1),
-    algorithmOf(signer.key),
+    algorithmOf(signer.key).identifier,
     signer.name,
     time(nowMs),
     time(nowMs + 72 * 3_600_000),
@@ -89,18 +90,42 @@ export function readSigningRequest(bytes: Buffer): SigningRequest {
   return {
     ...readGeneralNames(names === undefined ? [] : childrenOf(names)),
     commonName: readCommonName(childAt(bytes, 0, 1)),
+    userIds: readUserIds(childAt(bytes, 0, 1)),
     publicKey: createPublicKey({ key: childAt(bytes, 0, 2), type: 'spki', format: 'der' }),
   };
 }
 
-/** Ed25519, or RSA or ECDSA with SHA-256. */
-function algorithmOf({ asymmetricKeyType }: KeyObject): Buffer {
-  if (asymmetricKeyType === 'rsa') return sequence(objectId('2a864886f70d01010b'), der(0x05));
-  return sequence(objectId(asymmetricKeyType === 'ec' ? '2a8648ce3d040302' : '2b6570'));
+interface Algorithm {
+  /** As servers spell it. */
+  readonly name: string;
+  readonly hash: string | null;
+  readonly identifier: Buffer;
+}
+
+/** The default of servers for a key: the size of an ECDSA hash follows the curve. */
+function algorithmOf({ asymmetricKeyType, asymmetricKeyDetails }: KeyObject): Algorithm {
+  if (asymmetricKeyType === 'rsa') {
+    const identifier = sequence(objectId('2a864886f70d01010b'), der(0x05));
+    return { name: 'SHA256WithRSA', hash: 'sha256', identifier };
+  }
+  if (asymmetricKeyType !== 'ec')
+    return { name: 'Ed25519', hash: null, identifier: sequence(objectId('2b6570')) };
+  const curve = asymmetricKeyDetails?.namedCurve;
+  const [bits, id] = curve === 'secp521r1' ? [512, '04'] : curve === 'secp384r1' ? [384, '03'] : [256, '02'];
+  return {
+    name: `ECDSAWithSHA${bits}`,
+    hash: `sha${bits}`,
+    identifier: sequence(objectId(`2a8648ce3d0403${id}`)),
+  };
+}
+
+export function algorithmName(key: KeyObject): string {
+  return algorithmOf(key).name;
 }
 
 function signed(label: string, key: KeyObject, parts: readonly Buffer[]): string {
   const content = sequence(...parts);
-  const signature = sign(key.asymmetricKeyType === 'ed25519' ? null : 'sha256', content, key);
-  return toPem(label, sequence(content, algorithmOf(key), der(0x03, Buffer.from([0]), signature)));
+  const { hash, identifier } = algorithmOf(key);
+  const signature = sign(hash, content, key);
+  return toPem(label, sequence(content, identifier, der(0x03, Buffer.from([0]), signature)));
 }

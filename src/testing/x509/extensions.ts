@@ -6,6 +6,8 @@ import { type AlternativeNames, generalNames, uriName } from './names.ts';
 
 export const alternativeNamesId = '551d11';
 export const subjectKeyIdId = '551d0e';
+const basicConstraintsId = '551d13';
+const keyUsageId = '551d0f';
 
 const yes = der(0x01, Buffer.from([0xff]));
 
@@ -46,14 +48,14 @@ function positions(known: readonly string[], names: readonly string[]): number[]
 
 export function basicConstraints(isCa: boolean, maxPathLength = -1): Buffer[] {
   const limit = maxPathLength < 0 ? [] : [integer(Math.min(maxPathLength, 127))];
-  return extension('551d13', isCa ? sequence(yes, ...limit) : sequence(), true);
+  return extension(basicConstraintsId, isCa ? sequence(yes, ...limit) : sequence(), true);
 }
 
 export function keyUsage(names: readonly string[]): Buffer[] {
   const bits = positions(usages, names);
   if (bits.length === 0) return [];
   const byte = bits.reduce((sum, bit) => sum | (0x80 >> bit), 0);
-  return extension('551d0f', der(0x03, Buffer.from([7 - Math.max(...bits), byte])), true);
+  return extension(keyUsageId, der(0x03, Buffer.from([7 - Math.max(...bits), byte])), true);
 }
 
 export function extendedKeyUsage(names: readonly string[]): Buffer[] {
@@ -97,10 +99,29 @@ export function findExtension(extensions: Buffer, id: string): Buffer | undefine
   return found && contentOf(childAt(found, -1));
 }
 
-export function keyIdsOf({ raw }: X509Certificate): Record<'authority_key_id' | 'subject_key_id', string> {
+function extensionOf({ raw }: X509Certificate, id: string): Buffer | undefined {
   const extensions = childrenOf(childAt(raw, 0)).find(part => part[0] === 0xa3);
+  return extensions && findExtension(childAt(extensions, 0), id);
+}
+
+export function allowsCrlSigning(certificate: X509Certificate): boolean {
+  const value = extensionOf(certificate, keyUsageId);
+  const bits = (value && contentOf(value)[1]) ?? 0;
+  return (bits & (0x80 >> usages.indexOf('crlsign'))) !== 0;
+}
+
+/** How many authorities may follow this one in a chain; -1 if there is no limit. */
+export function maxPathLengthOf(certificate: X509Certificate): number {
+  const value = extensionOf(certificate, basicConstraintsId);
+  const limit = value && childrenOf(value).find(part => part[0] === 0x02);
+  return limit ? Number.parseInt(contentOf(limit).toString('hex'), 16) : -1;
+}
+
+export function keyIdsOf(
+  certificate: X509Certificate,
+): Record<'authority_key_id' | 'subject_key_id', string> {
   const idAt = (extension: string, ...path: readonly number[]): string => {
-    const value = extensions && findExtension(childAt(extensions, 0), extension);
+    const value = extensionOf(certificate, extension);
     return value
       ? contentOf(childAt(value, ...path))
           .toString('hex')

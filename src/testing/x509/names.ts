@@ -12,6 +12,7 @@ const attributes = {
   ou: '55040b',
 };
 const commonNameId = '550403';
+const userIdId = '0992268993f22c640101';
 
 export type SubjectParts = { readonly [Name in keyof typeof attributes]?: readonly string[] };
 
@@ -24,7 +25,11 @@ export interface AlternativeNames {
 
 const tags = { email: 0x81, dns: 0x82, uri: 0x86, ip: 0x87 };
 
-export function distinguishedName(commonName: string, parts: SubjectParts = {}): Buffer {
+export function distinguishedName(
+  commonName: string,
+  parts: SubjectParts = {},
+  userIds: readonly string[] = [],
+): Buffer {
   const set = (id: string, values: readonly string[] = []): Buffer[] => {
     const pairs = values.filter(Boolean).map(value => sequence(objectId(id), directoryString(value)));
     return pairs.length === 0 ? [] : [der(0x31, ...pairs.sort(Buffer.compare))];
@@ -32,18 +37,30 @@ export function distinguishedName(commonName: string, parts: SubjectParts = {}):
   const others = Object.entries(attributes).flatMap(([name, id]) =>
     set(id, parts[name as keyof SubjectParts]),
   );
-  return sequence(...others, ...set(commonNameId, [commonName]));
+  return sequence(
+    ...others,
+    ...set(commonNameId, [commonName]),
+    ...userIds.flatMap(id => set(userIdId, [id])),
+  );
 }
 
 function directoryString(text: string): Buffer {
   return der(/^[A-Za-z0-9 '()+,./:=?-]*$/.test(text) ? 0x13 : 0x0c, Buffer.from(text));
 }
 
-export function readCommonName(name: Buffer): string {
-  const pair = childrenOf(name)
+function readAttribute(name: Buffer, id: string): string[] {
+  return childrenOf(name)
     .flatMap(childrenOf)
-    .find(each => childAt(each, 0).equals(objectId(commonNameId)));
-  return pair === undefined ? '' : contentOf(childAt(pair, 1)).toString();
+    .filter(pair => childAt(pair, 0).equals(objectId(id)))
+    .map(pair => contentOf(childAt(pair, 1)).toString());
+}
+
+export function readCommonName(name: Buffer): string {
+  return readAttribute(name, commonNameId)[0] ?? '';
+}
+
+export function readUserIds(name: Buffer): string[] {
+  return readAttribute(name, userIdId);
 }
 
 export function uriName(uri: string): Buffer {

@@ -1,13 +1,16 @@
-import { createPrivateKey, createPublicKey, type KeyObject } from 'node:crypto';
-import { endpoints } from '../../endpoint/endpoints.ts';
+import { createPrivateKey, createPublicKey, type KeyObject, X509Certificate } from 'node:crypto';
+import { type EndpointSpec, endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
+import type { Answer } from '../../endpoint/logical-response.ts';
 import { unusedInput } from '../../endpoint/unused-fields.ts';
 import { newPrivateKey } from '../../engine-parts/private-key.ts';
+import { requireDefaults } from '../../engine-parts/settings.ts';
+import { checkName } from '../../wire/check-name.ts';
 import { refuse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
-import { type Signer, writeCertificate, writeSigningRequest } from '../../x509/documents.ts';
-import { alternativeNames, basicConstraints, keyUsage } from '../../x509/extensions.ts';
+import { algorithmName, type Signer, writeCertificate, writeSigningRequest } from '../../x509/documents.ts';
+import { alternativeNames, basicConstraints, keyUsage, maxPathLengthOf } from '../../x509/extensions.ts';
 import { distinguishedName } from '../../x509/names.ts';
 import {
   checkHashBits,
@@ -19,10 +22,17 @@ import {
   requestFields,
 } from './certificate-request.ts';
 import { certificateData, encoded, expiryMsOf, keyData, serialOf } from './certificate-response.ts';
-import { checkConstraints, checkNewName } from './check-authority.ts';
-import { rebuildCrl } from './crl.ts';
-import { importIssuers } from './import-issuers.ts';
-import { addIssuer, allIssuers, chainOf, signingIssuer, urlExtensions } from './issuers.ts';
+import { checkConstraints, checkIssuerName, checkNewName } from './check-authority.ts';
+import { crlProblems, crlWarnings, rebuildCrls } from './crl.ts';
+import {
+  chainOf,
+  configureIssuers,
+  type Issuer,
+  issuersConfig,
+  saveIssuer,
+  signingIssuer,
+  urlExtensions,
+} from './issuers.ts';
 import { subjectFields } from './pki-role.ts';
 import { urlWarnings } from './url-routes.ts';
 
@@ -37,6 +47,13 @@ const generateFields = {
   key_type: 'string',
   key_bits: 'int',
   key_name: 'string',
+} as const;
+const rootFields = { ...generateFields, issuer_name: 'string' } as const;
+// Servers accept `issuer_name` when they sign, and do not use it.
+const signFields = {
+  ...authorityFields,
+  csr: 'string',
+  issuer_ref: 'string',
   issuer_name: 'string',
 } as const;
 
@@ -50,6 +67,13 @@ const truncated = "the signed intermediary CA certificate's notAfter was truncat
 const forIntermediates =
   'Since this certificate is an intermediate, it might be useful to regenerate this certificate after fixing this problem for the root mount.';
 
+const noIntermediates = 'certificate cannot be used to issue intermediate CA certificates.';
+
+function checkAuthorityRequest(call: Call<AuthorityInput>): void {
+  checkRequest(call);
+  requireDefaults(call, unusedInput(call, { user_ids: 'comma-strings' }), { user_ids: [] });
+}
+
 /** Makes and stores the key of an authority. `exported` is its PEM, if the caller asked for it. */
 function generateKey(call: Call<InputOf<typeof generateFields>, { readonly type: string }>): {
   keyId: string;
@@ -61,7 +85,7 @@ function generateKey(call: Call<InputOf<typeof generateFields>, { readonly type:
   if (type === 'existing' || type === 'kms') throw new UnsupportedByFake(`a PKI authority of type ${type}`);
   if (type !== 'internal' && type !== 'exported')
     throw refuse('the "exported" path parameter must be "internal", "existing", exported" or "kms"');
-  checkRequest(call);
+  checkAuthorityRequest(call);
   const { signature_bits = 0 } = unusedInput(call, { signature_bits: 'int' });
   if (!core.facts.openbao) unusedInput(call, { managed_key_id: 'string', managed_key_name: 'string' });
   checkKeyType(input.key_type, core.facts);
@@ -80,16 +104,45 @@ function generateKey(call: Call<InputOf<typeof generateFields>, { readonly type:
   return { keyId, signer, exported: type === 'exported' ? pem : undefined };
 }
 
+/** An intermediate gets one less than its issuer, unless the request says otherwise. */
+function pathLength({ input, core }: Call<AuthorityInput>, issuer: Issuer | undefined): number {
+  const above = issuer ? maxPathLengthOf(new X509Certificate(issuer.pem)) : -1;
+  if (above === 0)
+    throw refuse(
+      'signing certificate has a max path length of zero, and cannot issue further CA certificates',
+    );
+  const length = input.max_path_length ?? Math.max(above - 1, -1);
+  if (core.facts.vault2 && above > 0 && (length < 0 || length >= above)) {
+    throw refuse(
+      `requested max_path_length ${length} is not allowed: the signing CA has a pathLenConstraint of ${above}, so the intermediate's pathLenConstraint must be a non-negative value less than ${above}`,
+    );
+  }
+  return length;
+}
+
+function zeroLengthWarnings({ core }: Call<unknown>, isRoot: boolean): string[] {
+  if (isRoot) return [`Max path length of the generated certificate is zero. This ${noIntermediates}`];
+  if (!core.facts.vault2)
+    return [`Max path length of the signed certificate is zero. This ${noIntermediates}`];
+  return [
+    `Max path length of the signed certificate is zero. This CA ${noIntermediates}`,
+    'Max path length of the generated certificate is zero. This CA certificate cannot be used to issue further intermediate CA certificates.',
+  ];
+}
+
+/** Without an issuer, the certificate is a root. */
 function certify(
   call: Call<AuthorityInput>,
   signer: Signer,
   commonName: string,
   publicKey: KeyObject,
-  issuerEndsMs = Number.POSITIVE_INFINITY,
+  issuer?: Issuer,
 ): { pem: string; warnings: string[] } {
   const { input, core, storage } = call;
   const { notAfterMs, warnings } = endOf(call);
   const { openbao } = core.facts;
+  const maxPathLength = pathLength(call, issuer);
+  const issuerEndsMs = issuer ? expiryMsOf(issuer.pem) : Number.POSITIVE_INFINITY;
   const outlives = Math.floor(notAfterMs / 1000) * 1000 > issuerEndsMs;
   const subject = distinguishedName(commonName, input);
   const pem = writeCertificate(signer, {
@@ -100,8 +153,8 @@ function certify(
     notAfterMs: outlives && !openbao ? issuerEndsMs : notAfterMs,
     extensions: [
       ...keyUsage(['CertSign', 'CRLSign']),
-      ...basicConstraints(true, input.max_path_length),
-      ...urlExtensions(storage),
+      ...basicConstraints(true, maxPathLength),
+      ...urlExtensions(storage, issuer),
       ...alternativeNames(namesOf(call, commonName)),
     ],
   });
@@ -111,70 +164,86 @@ function certify(
     warnings: [
       ...(outlives && openbao ? [outlivesIssuer] : []),
       ...(subject.equals(distinguishedName('')) ? [noSubject] : []),
-      ...urlWarnings(storage),
+      ...urlWarnings(storage, issuer),
+      ...(maxPathLength === 0 ? zeroLengthWarnings(call, issuer === undefined) : []),
       ...(openbao ? warnings : []),
       ...(outlives && !openbao ? [truncated] : []),
     ],
   };
 }
 
+const generateRoot: EndpointSpec<'{type}', typeof rootFields> = {
+  fields: rootFields,
+  run(call) {
+    const { input, storage, core } = call;
+    checkIssuerName(storage, input.issuer_name);
+    checkConstraints(call, true);
+    const { keyId, signer, exported } = generateKey(call);
+    const { pem, warnings } = certify(call, signer, input.common_name ?? '', createPublicKey(signer.key));
+    const id = core.random.uuid();
+    const name = input.issuer_name?.trim() ?? '';
+    saveIssuer(storage, { id, name, pem, keyId, revocationAlgorithm: algorithmName(signer.key) });
+    if (issuersConfig(storage).default_follows_latest_issuer) configureIssuers(storage, { default: id });
+    rebuildCrls(storage, core.now());
+    return {
+      data: {
+        ...certificateData(input, { pem, chain: [], key: exported }),
+        issuer_id: id,
+        issuer_name: name,
+        key_id: keyId,
+        key_name: input.key_name?.trim() ?? '',
+      },
+      // Vault reports each problem twice.
+      warnings: [...warnings, ...crlWarnings(storage), ...(core.facts.openbao ? [] : crlProblems(storage))],
+    };
+  },
+};
+
+const generateIntermediate: EndpointSpec<'{type}', typeof generateFields> = {
+  fields: generateFields,
+  run(call) {
+    const { input, storage } = call;
+    unusedInput(call, { add_basic_constraints: 'bool' });
+    const { keyId, signer, exported } = generateKey(call);
+    const csr = writeSigningRequest(signer, alternativeNames(namesOf(call, input.common_name ?? '')));
+    return {
+      data: { csr: encoded(input, csr), key_id: keyId, ...(exported && keyData(input, exported)) },
+      warnings: urlWarnings(storage).map(text => `${text} ${forIntermediates}`),
+    };
+  },
+};
+
+function signIntermediate(call: Call<InputOf<typeof signFields>>, reference: string | undefined): Answer {
+  const { input, storage } = call;
+  checkAuthorityRequest(call);
+  checkConstraints(call, false);
+  unusedInput(call, { signature_bits: 'int' });
+  if (reference === '') throw refuse('missing issuer reference');
+  const issuer = signingIssuer(storage, reference);
+  const csr = readCsr(input.csr);
+  const { pem, warnings } = certify(
+    call,
+    issuer.signer,
+    input.common_name || csr.commonName,
+    csr.publicKey,
+    issuer,
+  );
+  const chain = chainOf(storage, issuer);
+  const ca_chain = [pem, ...chain].map(each => encoded(input, each));
+  return { data: { ...certificateData(input, { pem, chain }), ca_chain }, warnings };
+}
+
 export const authorityRoutes: RouteTable = endpoints({
-  'POST /{+pki}/root/generate/{type}': {
-    fields: generateFields,
-    run(call) {
-      const { common_name = '', issuer_name = '', key_name = '' } = call.input;
-      checkNewName(
-        'issuer',
-        call.input.issuer_name,
-        allIssuers(call.storage).map(({ name }) => name),
-      );
-      checkConstraints(call, true);
-      const { keyId, signer, exported } = generateKey(call);
-      const { pem, warnings } = certify(call, signer, common_name, createPublicKey(signer.key));
-      const id = call.core.random.uuid();
-      addIssuer(call.storage, { id, name: issuer_name, pem, keyId });
-      rebuildCrl(call.storage, call.core.now());
-      const data = certificateData(call.input, { pem, chain: [], key: exported });
-      return { data: { ...data, issuer_id: id, issuer_name, key_id: keyId, key_name }, warnings };
-    },
-  },
-  'POST /{+pki}/intermediate/generate/{type}': {
-    fields: generateFields,
-    run(call) {
-      const { input, storage } = call;
-      unusedInput(call, { add_basic_constraints: 'bool' });
-      const { keyId, signer, exported } = generateKey(call);
-      const csr = writeSigningRequest(signer, alternativeNames(namesOf(call, input.common_name ?? '')));
-      return {
-        data: { csr: encoded(input, csr), key_id: keyId, ...(exported && keyData(input, exported)) },
-        warnings: urlWarnings(storage).map(text => `${text} ${forIntermediates}`),
-      };
-    },
-  },
+  'POST /{+pki}/root/generate/{type}': generateRoot,
+  'POST /{+pki}/issuers/generate/root/{type}': generateRoot,
+  'POST /{+pki}/intermediate/generate/{type}': generateIntermediate,
+  'POST /{+pki}/issuers/generate/intermediate/{type}': generateIntermediate,
   'POST /{+pki}/root/sign-intermediate': {
-    fields: { ...authorityFields, csr: 'string', issuer_ref: 'string' },
-    run(call) {
-      const { input, storage } = call;
-      checkRequest(call);
-      checkConstraints(call, false);
-      unusedInput(call, { signature_bits: 'int' });
-      if (input.issuer_ref === '') throw refuse('missing issuer reference');
-      const issuer = signingIssuer(storage, input.issuer_ref);
-      const csr = readCsr(input.csr);
-      const { pem, warnings } = certify(
-        call,
-        issuer.signer,
-        input.common_name || csr.commonName,
-        csr.publicKey,
-        expiryMsOf(issuer.pem),
-      );
-      const chain = chainOf(storage, issuer);
-      const ca_chain = [pem, ...chain].map(each => encoded(input, each));
-      return { data: { ...certificateData(input, { pem, chain }), ca_chain }, warnings };
-    },
+    fields: signFields,
+    run: call => signIntermediate(call, call.input.issuer_ref),
   },
-  'POST /{+pki}/intermediate/set-signed': {
-    fields: { certificate: 'string' },
-    run: call => importIssuers(call, call.input.certificate ?? ''),
+  'POST /{+pki}/issuer/{issuer_ref}/sign-intermediate': {
+    fields: signFields,
+    run: call => signIntermediate(call, checkName(call.params.issuer_ref)),
   },
 });

@@ -13,7 +13,8 @@ import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { urlProblem } from '../../wire/url-problem.ts';
 import { readSigningRequest, type SigningRequest } from '../../x509/documents.ts';
 import type { AlternativeNames } from '../../x509/names.ts';
-import { fromPem } from '../../x509/pem.ts';
+import { structProblem } from '../../x509/parse-problems.ts';
+import { pemBlocks } from '../../x509/pem.ts';
 
 export const requestFields = {
   common_name: 'string',
@@ -36,7 +37,6 @@ const unsupportedFields = {
   key_ref: 'string',
   skid: 'string',
   other_sans: 'comma-strings',
-  user_ids: 'comma-strings',
   key_usage: 'comma-strings',
   ext_key_usage: 'comma-strings',
   permitted_dns_domains: 'comma-strings',
@@ -64,10 +64,12 @@ export function checkHashBits(keyType: string, bits: number, { openbao }: Facts)
 
 export function readCsr(pem = ''): SigningRequest {
   if (pem === '') throw refuse('"csr" is empty');
-  const bytes = fromPem(pem);
-  if (bytes.length === 0) throw refuse('csr contains no data');
+  const [block] = pemBlocks(pem);
+  if (block === undefined) throw refuse('csr contains no data');
+  const problem = structProblem(block.bytes, ['certificateRequest', 'tbsCertificateRequest']);
+  if (problem !== undefined) throw refuse(`certificate request could not be parsed: ${problem}`);
   try {
-    return readSigningRequest(bytes);
+    return readSigningRequest(block.bytes);
   } catch {
     throw refuse('certificate request could not be parsed: asn1: syntax error');
   }

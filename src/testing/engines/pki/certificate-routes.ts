@@ -6,16 +6,24 @@ import { refuse } from '../../wire/server-error.ts';
 import { fromPem } from '../../x509/pem.ts';
 import { listPage, pageFields, pageOf } from '../list-page.ts';
 import { authorityOf } from './certificate-response.ts';
-import type { Revocation } from './crl.ts';
-import { chainOf, findIssuer, noDefaultIssuer } from './issuers.ts';
+import { findCrl, type Revocation, refuseMissingCrl } from './crl.ts';
+import { chainOf, findIssuer, noKeyFor, noSuchIssuer } from './issuers.ts';
 import { revocationTimes, revoke, storedSerial } from './revocation.ts';
 
 type Published = 'ca' | 'ca_chain' | 'crl';
 
 function published(call: Call<unknown>, what: Published): string | undefined {
   const issuer = findIssuer(call.storage);
-  if (issuer === undefined || what === 'ca') return issuer?.pem;
-  return what === 'crl' ? call.storage.get<string>('crl') : chainOf(call.storage, issuer).join('\n');
+  if (!issuer?.keyId) return undefined;
+  if (what === 'crl') return findCrl(call.storage, issuer, call.core.now());
+  return what === 'ca' ? issuer.pem : chainOf(call.storage, issuer).join('\n');
+}
+
+function refuseUnpublished({ storage }: Call<unknown>, what: Published): never {
+  const issuer = findIssuer(storage);
+  if (issuer === undefined) throw refuse(noSuchIssuer(), what === 'crl' ? 500 : 400);
+  if (what === 'crl') refuseMissingCrl(issuer, 'default');
+  throw refuse(noKeyFor(issuer));
 }
 
 function download(
@@ -37,8 +45,7 @@ function download(
 }
 
 function readPublished(call: Call<unknown>, what: Published): Answer {
-  const certificate = published(call, what);
-  if (certificate === undefined) throw refuse(noDefaultIssuer, what === 'crl' ? 500 : 400);
+  const certificate = published(call, what) ?? refuseUnpublished(call, what);
   return {
     data: {
       certificate,
@@ -82,7 +89,7 @@ export const certificateRoutes: RouteTable = endpoints({
           certificate,
           ...authorityOf(certificate, call.core.facts),
           ...revocationTimes(revocation),
-          ...(revocation && { issuer_id: revocation.issuerId }),
+          ...(revocation?.issuerId && { issuer_id: revocation.issuerId }),
         },
       };
     },

@@ -1,8 +1,10 @@
 import type { Call } from '../../endpoint/engine.ts';
 import { unusedInput } from '../../endpoint/unused-fields.ts';
+import type { Storage } from '../../storage/storage.ts';
 import { goQuote } from '../../wire/go-quote.ts';
 import { refuse, refuseMulti } from '../../wire/server-error.ts';
 import { firstWrongCidr } from '../parse-addresses.ts';
+import { allIssuers, type Issuer } from './issuers.ts';
 
 /** Rejects the name of a new key or issuer. An empty name is not the same as none. */
 export function checkNewName(
@@ -17,6 +19,14 @@ export function checkNewName(
     throw refuse(`reserved keyword 'default' can not be used as ${kind} name`);
   if (!/^\w([\w.-]*\w)?$/.test(name)) throw refuse(`${kind} name contained invalid characters`);
   if (taken.includes(name)) throw refuse(`${kind} name already in use`);
+}
+
+/** An issuer may keep its own name. No name may be the id of an issuer, since both are references. */
+export function checkIssuerName(storage: Storage, name: string | undefined, renamed?: Issuer): void {
+  const taken = allIssuers(storage).flatMap(each =>
+    each.id === renamed?.id ? [each.id] : [each.id, each.name],
+  );
+  checkNewName('issuer', name, taken);
 }
 
 /** Rejects invalid limits on what an authority may sign. */

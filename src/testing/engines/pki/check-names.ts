@@ -43,6 +43,13 @@ export function checkNames(
   );
 }
 
+export function checkUserIds({ allowed_user_ids: allowed }: Role, userIds: readonly string[]): void {
+  const wrong = userIds.find(
+    id => !allowed.some(each => each.toLowerCase() === id.toLowerCase() || globMatches(each, id)),
+  );
+  if (wrong !== undefined) throw refuse(`user_id ${wrong} is not allowed by this role`);
+}
+
 function allows(role: Role, name: string, facts: Facts): boolean {
   const host = name.slice(name.indexOf('@') + 1);
   if (host.includes('*') && (!role.allow_wildcard_certificates || host !== name)) return false;

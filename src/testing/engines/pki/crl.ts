@@ -1,14 +1,62 @@
 import type { Storage } from '../../storage/storage.ts';
+import { refuse } from '../../wire/server-error.ts';
 import { writeCrl } from '../../x509/documents.ts';
-import { findIssuer, signingIssuer } from './issuers.ts';
+import { allIssuers, type Issuer, isSignedBy, issuersConfig, signerFor, usagesOf } from './issuers.ts';
 
+/** `issuerId` is empty, or names a deleted issuer, if the issuer is no longer in the mount. */
 export type Revocation = { readonly pem: string; readonly atMs: number; readonly issuerId: string };
 
-/** Stores the revocation list of the default issuer. As on servers, reading it does not renew it. */
-export function rebuildCrl(storage: Storage, nowMs: number): void {
-  if (findIssuer(storage) === undefined) return;
-  const { id, signer } = signingIssuer(storage);
-  const all = storage.list('revoked/').map(serial => storage.get(`revoked/${serial}`) as Revocation);
-  const revoked = all.filter(({ issuerId }) => issuerId === id);
-  storage.put('crl', writeCrl(signer, nowMs, revoked));
+/** By the id of the issuer. */
+type Crls = Readonly<Record<string, string>>;
+
+export function issuerOf(storage: Storage, pem: string, id = ''): Issuer | undefined {
+  const issuers = allIssuers(storage);
+  return issuers.find(each => each.id === id) ?? issuers.find(each => isSignedBy(pem, each.pem));
+}
+
+function signsCrls(issuer: Issuer): boolean {
+  return issuer.keyId !== '' && usagesOf(issuer).includes('crl-signing');
+}
+
+/** Certificates whose issuer was deleted go on the list of the default issuer. */
+function buildCrls(storage: Storage, nowMs: number): Crls {
+  const revocations = storage.list('revoked/').map(serial => storage.get(`revoked/${serial}`) as Revocation);
+  const listOf = ({ pem, issuerId }: Revocation): string =>
+    issuerOf(storage, pem, issuerId)?.id ?? issuersConfig(storage).default;
+  return Object.fromEntries(
+    allIssuers(storage)
+      .filter(signsCrls)
+      .map(issuer => {
+        const revoked = revocations.filter(each => listOf(each) === issuer.id);
+        return [issuer.id, writeCrl(signerFor(storage, issuer), nowMs, revoked)];
+      }),
+  );
+}
+
+/** Stores the revocation list of each issuer. As on servers, reading a list does not renew it. */
+export function rebuildCrls(storage: Storage, nowMs: number): void {
+  storage.put('crls', { ...storage.get<Crls>('crls'), ...buildCrls(storage, nowMs) });
+}
+
+export function crlProblems(storage: Storage): string[] {
+  return allIssuers(storage)
+    .filter(issuer => issuer.keyId !== '' && !signsCrls(issuer))
+    .map(
+      ({ id }) =>
+        `warning from local CRL rebuild: Issuer equivalency set with associated keys lacked an issuer with CRL Signing KeyUsage; refusing to rebuild CRL for this group of issuers: ${id}`,
+    );
+}
+
+/** What servers say after they have rebuilt the lists. */
+export function crlWarnings(storage: Storage): string[] {
+  return crlProblems(storage).map((text, index) => `Warning ${index + 1} during CRL rebuild: ${text}`);
+}
+
+/** Snapshots from before 0.5.0 have no list for each issuer, so theirs are built on demand. */
+export function findCrl(storage: Storage, { id }: Issuer, nowMs: number): string | undefined {
+  return (storage.get<Crls>('crls') ?? buildCrls(storage, nowMs))[id];
+}
+
+export function refuseMissingCrl({ id }: Issuer, reference: string): never {
+  throw refuse(`unable to find CRL for issuer: id:${id}/ref:${reference}`, 500);
 }

@@ -1,10 +1,11 @@
 import { createPublicKey } from 'node:crypto';
-import { endpoints } from '../../endpoint/endpoints.ts';
+import { type EndpointSpec, endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
+import type { InputOf } from '../../endpoint/fields.ts';
 import type { Answer } from '../../endpoint/logical-response.ts';
-import { unusedInput } from '../../endpoint/unused-fields.ts';
 import { newPrivateKey } from '../../engine-parts/private-key.ts';
 import { openbao } from '../../engine-parts/settings.ts';
+import { checkName } from '../../wire/check-name.ts';
 import { goTime } from '../../wire/go-time.ts';
 import { refuse, refuseMulti } from '../../wire/server-error.ts';
 import { type SigningRequest, writeCertificate } from '../../x509/documents.ts';
@@ -20,26 +21,44 @@ import {
   requestFields,
 } from './certificate-request.ts';
 import { authorityOf, certificateData, expiryMsOf, serialOf } from './certificate-response.ts';
-import { type AskedNames, checkNames } from './check-names.ts';
-import { chainOf, signingIssuer, urlExtensions } from './issuers.ts';
+import { type AskedNames, checkNames, checkUserIds } from './check-names.ts';
+import { chainOf, type Issuer, signingIssuer, urlExtensions } from './issuers.ts';
 import { type Role, usableRole } from './pki-role.ts';
 
+const leafFields = { ...requestFields, issuer_ref: 'string', user_ids: 'comma-strings' } as const;
+const issueFields = { ...leafFields, key_type: 'string', key_bits: 'int' } as const;
+const signFields = { ...leafFields, csr: 'string' } as const;
+
+/** An issuer in the path replaces that of the role. Servers ignore an `issuer_ref` in the body. */
+function roleAt(call: Call<unknown, { readonly role: string; readonly issuer_ref?: string }>): Role {
+  const { role: name, issuer_ref } = call.params;
+  const role = usableRole(call, name);
+  return issuer_ref === undefined ? role : { ...role, issuer_ref: checkName(issuer_ref) };
+}
+
+/** Applies the issuer's `leaf_not_after_behavior`. */
+function expiryWithin({ pem, leafNotAfter }: Issuer, notAfterMs: number): number {
+  const issuerMs = expiryMsOf(pem);
+  if (notAfterMs <= issuerMs || leafNotAfter === 'permit') return notAfterMs;
+  if (leafNotAfter === 'truncate') return issuerMs;
+  throw refuse(
+    `cannot satisfy request, as TTL would result in notAfter of ${goTime(notAfterMs)} that is beyond the expiration of the CA certificate at ${goTime(issuerMs)}`,
+  );
+}
+
 /** Makes a certificate for the key of a CSR, or else for a new key. */
-function issue(call: Call<RequestInput>, role: Role, csr?: SigningRequest): Answer {
+function issue(call: Call<InputOf<typeof leafFields>>, role: Role, csr?: SigningRequest): Answer {
   const { input, storage, core } = call;
   const { openbao } = core.facts;
   checkRequest(call);
-  unusedInput(call, { issuer_ref: 'string' });
   checkKeyType(role.key_type, core.facts);
   const issuer = signingIssuer(storage, role.issuer_ref);
   const asked = askedNames(call, role, csr);
   checkNames(role, asked, core.facts);
-  const { notAfterMs, warnings } = endOf(call, role);
-  if (notAfterMs > expiryMsOf(issuer.pem)) {
-    throw refuse(
-      `cannot satisfy request, as TTL would result in notAfter of ${goTime(notAfterMs)} that is beyond the expiration of the CA certificate at ${goTime(expiryMsOf(issuer.pem))}`,
-    );
-  }
+  const userIds = input.user_ids?.length ? input.user_ids : (csr?.userIds ?? []);
+  checkUserIds(role, userIds);
+  const { notAfterMs: requestedMs, warnings } = endOf(call, role);
+  const notAfterMs = expiryWithin(issuer, requestedMs);
   const ttl = Math.max(1, Math.round((notAfterMs - core.now()) / 1000));
   const notBeforeMs = core.now() - (role.not_before_duration || 30) * 1000;
   if (openbao && notBeforeMs > notAfterMs) {
@@ -51,7 +70,7 @@ function issue(call: Call<RequestInput>, role: Role, csr?: SigningRequest): Answ
   if (!openbao && call.request.data['cert_metadata'] !== undefined)
     throw refuseMulti('certificate metadata is only supported on Vault Enterprise');
   const key = csr ? undefined : newPrivateKey(role, core.random);
-  const subject = distinguishedName(asked.commonName, role);
+  const subject = distinguishedName(asked.commonName, role, userIds);
   const pem = writeCertificate(issuer.signer, {
     serial: core.random.bytes(20),
     subject,
@@ -60,7 +79,7 @@ function issue(call: Call<RequestInput>, role: Role, csr?: SigningRequest): Answ
     notAfterMs,
     extensions: [
       ...usageOf(role),
-      ...urlExtensions(storage),
+      ...urlExtensions(storage, issuer),
       ...alternativeNames(asked, subject.equals(distinguishedName(''))),
     ],
   });
@@ -123,35 +142,39 @@ function checkKey(role: Role, { publicKey }: SigningRequest): void {
     throw refuse(`role requires a minimum of a ${role.key_bits}-bit key, but CSR's key is ${bits} bits`);
 }
 
+const issueEndpoint: EndpointSpec<'{role}', typeof issueFields> = {
+  fields: issueFields,
+  fieldsOnly: { key_type: openbao, key_bits: openbao },
+  run(call) {
+    const role = roleAt(call);
+    const { key_type, key_bits = 0 } = call.input;
+    if (role.key_type !== 'any') {
+      const answer = issue(call, role);
+      const ignored =
+        key_type || key_bits ? ['parameters key_type and key_bits ignored as role had specific values'] : [];
+      return { ...answer, warnings: [...(answer.warnings ?? []), ...ignored] };
+    }
+    if (key_type) return issue(call, { ...role, key_type, key_bits });
+    const unless = call.core.facts.openbao
+      ? ' without providing key_type and/or key_bits request parameters'
+      : ', only signing';
+    throw refuse(`role key type "any" not allowed for issuing certificates${unless}`);
+  },
+};
+
+const signEndpoint: EndpointSpec<'{role}', typeof signFields> = {
+  fields: signFields,
+  run(call) {
+    const role = roleAt(call);
+    const csr = readCsr(call.input.csr);
+    checkKey(role, csr);
+    return issue(call, role, csr);
+  },
+};
+
 export const issueRoutes: RouteTable = endpoints({
-  'POST /{+pki}/issue/{role}': {
-    fields: { ...requestFields, key_type: 'string', key_bits: 'int' },
-    fieldsOnly: { key_type: openbao, key_bits: openbao },
-    run(call) {
-      const role = usableRole(call, call.params.role);
-      const { key_type, key_bits = 0 } = call.input;
-      if (role.key_type !== 'any') {
-        const answer = issue(call, role);
-        const ignored =
-          key_type || key_bits
-            ? ['parameters key_type and key_bits ignored as role had specific values']
-            : [];
-        return { ...answer, warnings: [...(answer.warnings ?? []), ...ignored] };
-      }
-      if (key_type) return issue(call, { ...role, key_type, key_bits });
-      const unless = call.core.facts.openbao
-        ? ' without providing key_type and/or key_bits request parameters'
-        : ', only signing';
-      throw refuse(`role key type "any" not allowed for issuing certificates${unless}`);
-    },
-  },
-  'POST /{+pki}/sign/{role}': {
-    fields: { ...requestFields, csr: 'string' },
-    run(call) {
-      const role = usableRole(call, call.params.role);
-      const csr = readCsr(call.input.csr);
-      checkKey(role, csr);
-      return issue(call, role, csr);
-    },
-  },
+  'POST /{+pki}/issue/{role}': issueEndpoint,
+  'POST /{+pki}/issuer/{issuer_ref}/issue/{role}': issueEndpoint,
+  'POST /{+pki}/sign/{role}': signEndpoint,
+  'POST /{+pki}/issuer/{issuer_ref}/sign/{role}': signEndpoint,
 });

@@ -3,14 +3,16 @@ import type { Engine } from '../../endpoint/engine.ts';
 import { unsupportedRoute } from '../../engine-parts/settings.ts';
 import { authorityRoutes } from './authority-routes.ts';
 import { certificateRoutes } from './certificate-routes.ts';
+import { importRoutes } from './import-issuers.ts';
 import { issueRoutes } from './issue-routes.ts';
+import { issuerRoutes } from './issuer-routes.ts';
 import { roleRoutes } from './pki-role.ts';
 import { revokeCertificate } from './revocation.ts';
+import { tidyRoutes } from './tidy-routes.ts';
 import { urlRoutes } from './url-routes.ts';
 
 /** Servers answer these without a token, so a 403 would hide that the fake does not support them. */
 const publicPaths = [
-  'issuers',
   'issuer/{+path}',
   'cert/{serial}/{+path}',
   'crl/{+path}',
@@ -29,6 +31,9 @@ export const pkiEngine: Engine = {
   class: 'secret',
   routes: {
     ...authorityRoutes,
+    ...importRoutes,
+    ...issuerRoutes,
+    ...tidyRoutes,
     ...urlRoutes,
     ...roleRoutes,
     ...issueRoutes,

@@ -4,10 +4,11 @@ import type { Storage } from '../../storage/storage.ts';
 import { goTime } from '../../wire/go-time.ts';
 import type { JsonObject } from '../../wire/json.ts';
 import { refuse, refuseMulti } from '../../wire/server-error.ts';
+import { pemBlocks, toPem } from '../../x509/pem.ts';
 import { expiryMsOf, serialOf } from './certificate-response.ts';
-import { type Revocation, rebuildCrl } from './crl.ts';
-import { parseCertificate } from './import-issuers.ts';
-import { allIssuers, isSignedBy } from './issuers.ts';
+import { crlWarnings, issuerOf, type Revocation, rebuildCrls } from './crl.ts';
+import { allIssuers } from './issuers.ts';
+import { readCertificate } from './read-blocks.ts';
 
 export function storedSerial(serial: string): string {
   return serial.toLowerCase().replaceAll('-', ':');
@@ -23,21 +24,32 @@ export function revocationTimes(revocation?: Revocation): JsonObject {
 /** Returns `undefined` for a certificate that has expired, or does within two seconds. */
 export function revokeCertificate(storage: Storage, pem: string, atMs: number): Revocation | undefined {
   const serial = serialOf(pem);
-  const issuers = allIssuers(storage);
-  const itself = issuers.find(issuer => issuer.pem === pem);
+  const itself = allIssuers(storage).find(issuer => issuer.pem === pem);
   if (itself) throw refuse(`adding issuer (id: ${itself.id}) to its own CRL is not allowed`);
-  const issuer = issuers.find(each => isSignedBy(pem, each.pem));
-  if (!issuer)
-    throw refuseMulti(
-      'unable to verify signature on presented cert from any present issuer in this mount; certificates from previous CAs will need to have their issuing CA and key re-imported if revocation is necessary',
-    );
   const known = storage.get<Revocation>(`revoked/${serial}`);
   if (known || expiryMsOf(pem) < atMs + 2000) return known;
-  const revocation = { pem, atMs, issuerId: issuer.id };
+  const revocation = { pem, atMs, issuerId: issuerOf(storage, pem)?.id ?? '' };
   storage.put(`certs/${serial}`, pem);
   storage.put(`revoked/${serial}`, revocation);
-  rebuildCrl(storage, atMs);
+  rebuildCrls(storage, atMs);
   return revocation;
+}
+
+/** Reads a certificate from a request. It must be stored in the mount, or be signed by one of its issuers. */
+function presentedCertificate(storage: Storage, text: string): string {
+  if (text.length < 75)
+    throw refuseMulti(
+      'provided certificate data was too short; perhaps a path was passed to the API rather than the contents of a PEM file',
+    );
+  const [block] = pemBlocks(text);
+  if (block === undefined) throw refuseMulti('certificate contains no PEM data');
+  const certificate = readCertificate(block.bytes);
+  if (typeof certificate === 'string') throw refuseMulti(`certificate could not be parsed: ${certificate}`);
+  const pem = toPem('CERTIFICATE', certificate.raw);
+  if (storage.get(`certs/${serialOf(pem)}`) === pem || issuerOf(storage, pem)) return pem;
+  throw refuseMulti(
+    'unable to verify signature on presented cert from any present issuer in this mount; certificates from previous CAs will need to have their issuing CA and key re-imported if revocation is necessary',
+  );
 }
 
 export function revoke({
@@ -50,16 +62,17 @@ export function revoke({
     throw refuse('The serial number or certificate to revoke must be provided.');
   if (serial_number && certificate)
     throw refuse('Must provide either the certificate or the serial to revoke; not both.');
-  if (certificate && certificate.length < 75)
-    throw refuseMulti(
-      'provided certificate data was too short; perhaps a path was passed to the API rather than the contents of a PEM file',
-    );
   const pem = certificate
-    ? parseCertificate(certificate).toString().trim()
+    ? presentedCertificate(storage, certificate)
     : storage.get<string>(`certs/${storedSerial(serial_number)}`);
   if (pem === undefined) throw refuse(`certificate with serial ${serial_number} not found.`);
+  const wasRevoked = storage.get(`revoked/${serialOf(pem)}`) !== undefined;
   const revocation = revokeCertificate(storage, pem, core.now());
-  if (revocation) return { data: { ...revocationTimes(revocation), state: 'revoked' } };
+  if (revocation)
+    return {
+      data: { ...revocationTimes(revocation), state: 'revoked' },
+      warnings: wasRevoked ? [] : crlWarnings(storage),
+    };
   const advice = core.facts.openbao
     ? ". Enable 'AllowExpiredCertRevocation' to allow revoking expired certificates."
     : '';

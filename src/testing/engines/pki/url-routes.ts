@@ -3,9 +3,10 @@ import type { RouteTable } from '../../endpoint/engine.ts';
 import { requireDefaults, withZeroes } from '../../engine-parts/settings.ts';
 import type { Storage } from '../../storage/storage.ts';
 import type { Facts } from '../../wire/flavor.ts';
+import type { JsonObject } from '../../wire/json.ts';
 import { refuse } from '../../wire/server-error.ts';
 import { urlProblem } from '../../wire/url-problem.ts';
-import { type Urls, urlExtensions } from './issuers.ts';
+import { type Issuer, type Urls, urlExtensions } from './issuers.ts';
 
 const fields = {
   issuing_certificates: 'comma-strings',
@@ -25,9 +26,18 @@ function isUrl(text: string, { openbao }: Facts): boolean {
   return host !== '' || path === '' || path.includes('.');
 }
 
+export function checkUrls(input: JsonObject, facts: Facts): void {
+  for (const [name, urls] of Object.entries(input)) {
+    const wrong = Array.isArray(urls) ? urls.find(url => !isUrl(url, facts)) : undefined;
+    // Servers overlook an empty item.
+    if (wrong)
+      throw refuse(`invalid URL found in Authority Information Access (AIA) parameter ${name}: ${wrong}`);
+  }
+}
+
 /** What servers say about each new authority until `config/urls` is written. */
-export function urlWarnings(storage: Storage): string[] {
-  if (urlExtensions(storage).length > 0) return [];
+export function urlWarnings(storage: Storage, issuer?: Issuer): string[] {
+  if (urlExtensions(storage, issuer).length > 0) return [];
   return [
     "This mount hasn't configured any authority information access (AIA) fields; this may make it harder for systems to find missing certificates in the chain or to validate revocation status of certificates. Consider updating /config/urls or the newly generated issuer with this information.",
   ];
@@ -42,12 +52,7 @@ export const urlRoutes: RouteTable = endpoints({
     fields,
     run(call) {
       requireDefaults(call, call.input, { enable_templating: false, delta_crl_distribution_points: [] });
-      for (const [name, urls] of Object.entries(call.input)) {
-        const wrong = Array.isArray(urls) ? urls.find(url => !isUrl(url, call.core.facts)) : undefined;
-        // Servers overlook an empty item.
-        if (wrong)
-          throw refuse(`invalid URL found in Authority Information Access (AIA) parameter ${name}: ${wrong}`);
-      }
+      checkUrls(call.input, call.core.facts);
       const data = withZeroes(fields, { ...call.storage.get<Urls>('urls'), ...call.input });
       call.storage.put('urls', data);
       return { data };

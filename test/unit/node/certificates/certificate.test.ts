@@ -138,9 +138,9 @@ it('the fake fails loudly for routes and settings that it lacks', async () => {
   await pki(root).writeRole('web', { allowed_domains_template: true });
   for (const call of [
     open,
-    () => root.write('pki/tidy'),
+    () => root.write('pki/root/rotate/internal'),
     () => root.patch('pki/roles/web', {}),
-    () => root.withToken(undefined).read('pki/issuer/default/pem'),
+    () => root.withToken(undefined).read('pki/issuer/default/crl/delta'),
     () => root.write('ssh/creds/otp'),
   ]) {
     await expect(call()).rejects.toMatchObject({ code: 'UNSUPPORTED_BY_FAKE' });
