@@ -15,6 +15,24 @@ const request = { common_name: 'a.example.com' };
 // Other tests move the clock of a fake.
 const verify = 'openssl verify -no_check_time -CAfile root';
 
+/** Only `openssl ca` can backdate a certificate. Vault issues none that would be valid before its issuer. */
+const selfSign =
+  'openssl ca -batch -notext -selfsign -config config -startdate 20000101000000Z -enddate 20990101000000Z';
+const config = `[ca]
+default_ca = root
+[root]
+database = index
+new_certs_dir = .
+rand_serial = yes
+default_md = default
+policy = names
+x509_extensions = extensions
+[names]
+commonName = supplied
+[extensions]
+basicConstraints = critical, CA:true
+`;
+
 async function mountEmpty() {
   const node = await sharedNode();
   const { root } = node;
@@ -80,9 +98,8 @@ it.for([
     needsProgram(context, 'openssl');
     const { engine, write } = await mountEmpty();
     const shop = workshop();
-    shop.run(
-      `openssl req -x509 -newkey ${newKey} -nodes -keyout key -out root -subj /CN=Offline -days 20000`,
-    );
+    shop.run(`openssl req -new -newkey ${newKey} -nodes -keyout key -out csr -subj /CN=Offline`);
+    shop.run(`${selfSign} -keyfile key -in csr -out root`, { config, index: '' });
     await write('config/ca', { pem_bundle: shop.read('root') + shop.run(`openssl ${convert} -in key`) });
     const { certificate: leaf } = await engine.issue('web', request);
     expect(shop.run(`${verify} leaf`, { leaf })).toContain('OK');

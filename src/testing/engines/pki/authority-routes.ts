@@ -22,7 +22,7 @@ import {
   requestFields,
 } from './certificate-request.ts';
 import { certificateData, encoded, expiryMsOf, keyData, serialOf } from './certificate-response.ts';
-import { checkConstraints, checkIssuerName, checkNewName } from './check-authority.ts';
+import { checkConstraints, checkIssuerName, checkNewName, checkNotBefore } from './check-authority.ts';
 import { crlProblems, crlWarnings, rebuildCrls } from './crl.ts';
 import {
   chainOf,
@@ -141,6 +141,8 @@ function certify(
   const { input, core, storage } = call;
   const { notAfterMs, warnings } = endOf(call);
   const { openbao } = core.facts;
+  const notBeforeMs = core.now() - (input.not_before_duration || 30) * 1000;
+  if (issuer) checkNotBefore(issuer, notBeforeMs, core.facts);
   const maxPathLength = pathLength(call, issuer);
   const issuerEndsMs = issuer ? expiryMsOf(issuer.pem) : Number.POSITIVE_INFINITY;
   const outlives = Math.floor(notAfterMs / 1000) * 1000 > issuerEndsMs;
@@ -149,7 +151,7 @@ function certify(
     serial: core.random.bytes(20),
     subject,
     publicKey,
-    notBeforeMs: core.now() - (input.not_before_duration || 30) * 1000,
+    notBeforeMs,
     notAfterMs: outlives && !openbao ? issuerEndsMs : notAfterMs,
     extensions: [
       ...keyUsage(['CertSign', 'CRLSign']),

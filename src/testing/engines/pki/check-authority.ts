@@ -1,6 +1,8 @@
+import { X509Certificate } from 'node:crypto';
 import type { Call } from '../../endpoint/engine.ts';
 import { unusedInput } from '../../endpoint/unused-fields.ts';
 import type { Storage } from '../../storage/storage.ts';
+import type { Facts } from '../../wire/flavor.ts';
 import { goQuote } from '../../wire/go-quote.ts';
 import { refuse, refuseMulti } from '../../wire/server-error.ts';
 import { firstWrongCidr } from '../parse-addresses.ts';
@@ -27,6 +29,12 @@ export function checkIssuerName(storage: Storage, name: string | undefined, rena
     each.id === renamed?.id ? [each.id] : [each.id, each.name],
   );
   checkNewName('issuer', name, taken);
+}
+
+/** Vault 2 signs nothing that would be valid before its issuer, which matters for a CA that was just imported. */
+export function checkNotBefore({ pem }: Issuer, notBeforeMs: number, { vault2 }: Facts): void {
+  if (vault2 && notBeforeMs < Date.parse(new X509Certificate(pem).validFrom))
+    throw refuse("notBefore before signer's notBefore");
 }
 
 /** Rejects invalid limits on what an authority may sign. */

@@ -21,6 +21,7 @@ import {
   requestFields,
 } from './certificate-request.ts';
 import { authorityOf, certificateData, expiryMsOf, serialOf } from './certificate-response.ts';
+import { checkNotBefore } from './check-authority.ts';
 import { type AskedNames, checkNames, checkUserIds } from './check-names.ts';
 import { chainOf, type Issuer, signingIssuer, urlExtensions } from './issuers.ts';
 import { type Role, usableRole } from './pki-role.ts';
@@ -67,6 +68,7 @@ function issue(call: Call<InputOf<typeof leafFields>>, role: Role, csr?: Signing
     );
   }
   if (notBeforeMs > notAfterMs) throw refuse('notAfter before notBefore');
+  checkNotBefore(issuer, notBeforeMs, core.facts);
   if (!openbao && call.request.data['cert_metadata'] !== undefined)
     throw refuseMulti('certificate metadata is only supported on Vault Enterprise');
   const key = csr ? undefined : newPrivateKey(role, core.random);
