@@ -1,4 +1,6 @@
-import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
+import type { KeyObject, X509Certificate } from 'node:crypto';
+import { parseCertificate } from '../../engine-parts/certificates-in.ts';
+import { parsePrivateKey } from '../../engine-parts/key-pair.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { certificateProblem, structProblem } from '../../x509/parse-problems.ts';
 
@@ -6,19 +8,13 @@ const curves = ['secp224r1', 'prime256v1', 'secp384r1', 'secp521r1'];
 
 /** Returns the certificate in the bytes of a PEM block, or the reason that a server gives for rejecting them. */
 export function readCertificate(bytes: Buffer): X509Certificate | string {
-  const problem = certificateProblem(bytes);
-  if (problem !== undefined) return problem;
-  try {
-    return new X509Certificate(bytes);
-  } catch {
-    return 'x509: malformed certificate';
-  }
+  return certificateProblem(bytes) ?? parseCertificate(bytes) ?? 'x509: malformed certificate';
 }
 
 /** The same for a private key. Servers try each encoding, whatever the label of the block says. */
 export function readPrivateKey(bytes: Buffer): KeyObject | string {
   const problems = ['ecPrivateKey', 'pkcs1PrivateKey', 'pkcs8'].map(name => structProblem(bytes, [name]));
-  const key = problems.includes(undefined) ? decodeKey(bytes) : undefined;
+  const key = problems.includes(undefined) ? parsePrivateKey(bytes) : undefined;
   if (key === undefined) {
     const [sec1, pkcs1, pkcs8] = problems.map(problem => problem ?? 'asn1: syntax error');
     return `failed to parse PEM block: got errors attempting to parse DER private key:\n1. x509: failed to parse EC private key: ${sec1}\n2. ${pkcs1}\n3. ${pkcs8}`;
@@ -29,15 +25,4 @@ export function readPrivateKey(bytes: Buffer): KeyObject | string {
   throw new UnsupportedByFake(
     `an imported PKI key of type ${`${type} ${modulusLength || namedCurve}`.trim()}`,
   );
-}
-
-function decodeKey(bytes: Buffer): KeyObject | undefined {
-  for (const type of ['pkcs8', 'sec1', 'pkcs1'] as const) {
-    try {
-      return createPrivateKey({ key: bytes, format: 'der', type });
-    } catch {
-      // The next encoding may fit.
-    }
-  }
-  return undefined;
 }
