@@ -57,6 +57,8 @@ const groups: readonly Group[] = [
       ...all('example', 'permitted_dns_domains excluded_dns_domains'),
       other_sans: '1.2.3;UTF8:a',
       use_csr_values: true,
+      key_usage: 'DigitalSignature',
+      ext_key_usage: 'ServerAuth',
     },
   },
   {
