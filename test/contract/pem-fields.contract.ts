@@ -40,7 +40,10 @@ describe('a field that takes PEM', () => {
       });
     await root.write(`sys/mounts/${mount}-ca`, { type: 'pki' });
     const ca = await root.write(`${mount}-ca/root/generate/exported`, { common_name: 'ca', key_type: 'ec' });
-    const [caPem, caKey] = [String(ca?.data?.['certificate']), String(ca?.data?.['private_key'])];
+    const { certificate: caPem, private_key: caKey } = (ca?.data ?? {}) as Record<
+      'certificate' | 'private_key',
+      string
+    >;
     await write(crlf(caPem), crlf(caKey));
     for (const [name, damage] of damages)
       expect(await errorOf(write(caPem, damage(caKey))), name).toContain('no data found in PEM block');

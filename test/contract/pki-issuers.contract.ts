@@ -71,6 +71,43 @@ it('pki issues with the issuer of the path, else of the role, else with the defa
   await expect(engine.issue('web', request)).rejects.toThrow('no default issuer');
 });
 
+it('pki lists a revoked certificate on the CRLs of a renewed intermediate and of its predecessor', async context => {
+  needsProgram(context, 'openssl');
+  const [top, below] = [await mountEmpty(), await mountEmpty()];
+  await top.generateRoot('top');
+  const { csr = '' } = await below.write('intermediate/generate/internal', {
+    common_name: 'below',
+    key_type: 'ec',
+  });
+  const ids: string[] = [];
+  for (const ttl of ['10h', '20h']) {
+    const { certificate = '' } = await top.write('root/sign-intermediate', {
+      csr,
+      common_name: 'below',
+      ttl,
+    });
+    ids.push(String((await below.write('intermediate/set-signed', { certificate }))['imported_issuers']));
+  }
+  await below.write('config/issuers', { default: ids[1] ?? '' });
+  const issued = await below.engine.issue('web', request);
+  await below.engine.revoke(issued);
+  for (const id of ids) {
+    const { crl = '' } = await below.read(`issuer/${id}/crl`);
+    expect(workshop().run('openssl crl -noout -text -in crl', { crl })).toContain(
+      new X509Certificate(issued.certificate).serialNumber,
+    );
+  }
+});
+
+it('pki imports a certificate as a CA by its basic constraints, whatever its key usage', async context => {
+  needsProgram(context, 'openssl');
+  const { write } = await mountEmpty();
+  const pem_bundle = workshop().run(
+    'openssl req -x509 -newkey ed25519 -nodes -keyout key -subj /CN=Odd -addext keyUsage=digitalSignature',
+  );
+  expect((await write('issuers/import/cert', { pem_bundle }))['imported_issuers']).toHaveLength(1);
+});
+
 it('pki lists a revoked certificate on the CRL of its own issuer', async context => {
   needsProgram(context, 'openssl');
   const { engine, write, read, generateRoot } = await mountEmpty();

@@ -110,6 +110,13 @@ export function allowsCrlSigning(certificate: X509Certificate): boolean {
   return (bits & (0x80 >> usages.indexOf('crlsign'))) !== 0;
 }
 
+/** Unlike `certificate.ca`, and like a server, this ignores the key usage. */
+export function isAuthority(certificate: X509Certificate): boolean {
+  const value = extensionOf(certificate, basicConstraintsId);
+  const flag = value && childrenOf(value).find(part => part[0] === 0x01);
+  return flag !== undefined && contentOf(flag)[0] !== 0;
+}
+
 /** How many authorities may follow this one in a chain; -1 if there is no limit. */
 export function maxPathLengthOf(certificate: X509Certificate): number {
   const value = extensionOf(certificate, basicConstraintsId);

@@ -2,6 +2,7 @@ import { parseCertificate } from '../../engine-parts/certificates-in.ts';
 import { parsePrivateKey } from '../../engine-parts/key-pair.ts';
 import type { Facts } from '../../wire/flavor.ts';
 import { refuse } from '../../wire/server-error.ts';
+import { isAuthority } from '../../x509/extensions.ts';
 import { pemBlocks } from '../../x509/pem.ts';
 import { decodeProblem } from './decode-settings.ts';
 import type { AnyRole } from './records.ts';
@@ -49,7 +50,7 @@ function bundleProblem(bundle: string, { openbao }: Facts): string | undefined {
   if (blocks.at(-1)?.rest !== '') return 'no data found in PEM block';
   if (key === undefined) return 'private key not found in the PEM bundle';
   if (certificate === undefined) return 'certificate not found in the PEM bundle';
-  if (!certificate.ca) return 'the given certificate is not marked for CA use';
+  if (!isAuthority(certificate)) return 'the given certificate is not marked for CA use';
   if (openbao && !certificate.checkPrivateKey(key))
     return 'verification of parsed bundle failed: public key of certificate does not match private key';
   return undefined;

@@ -1,7 +1,8 @@
+import { X509Certificate } from 'node:crypto';
 import type { Storage } from '../../storage/storage.ts';
 import { refuse } from '../../wire/server-error.ts';
 import { writeCrl } from '../../x509/documents.ts';
-import { allIssuers, type Issuer, isSignedBy, issuersConfig, signerFor, usagesOf } from './issuers.ts';
+import { allIssuers, findIssuer, type Issuer, isSignedBy, signerFor, usagesOf } from './issuers.ts';
 
 /** `issuerId` is empty, or names a deleted issuer, if the issuer is no longer in the mount. */
 export type Revocation = { readonly pem: string; readonly atMs: number; readonly issuerId: string };
@@ -18,16 +19,22 @@ function signsCrls(issuer: Issuer): boolean {
   return issuer.keyId !== '' && usagesOf(issuer).includes('crl-signing');
 }
 
+/** A renewed issuer has the key and the subject of its predecessor, and servers give both the same list. */
+function sharesCrl(one: Issuer, other: Issuer | undefined): boolean {
+  const subjectOf = ({ pem }: Issuer): string => new X509Certificate(pem).subject;
+  return one.keyId === other?.keyId && subjectOf(one) === subjectOf(other);
+}
+
 /** Certificates whose issuer was deleted go on the list of the default issuer. */
 function buildCrls(storage: Storage, nowMs: number): Crls {
   const revocations = storage.list('revoked/').map(serial => storage.get(`revoked/${serial}`) as Revocation);
-  const listOf = ({ pem, issuerId }: Revocation): string =>
-    issuerOf(storage, pem, issuerId)?.id ?? issuersConfig(storage).default;
+  const listOf = ({ pem, issuerId }: Revocation): Issuer | undefined =>
+    issuerOf(storage, pem, issuerId) ?? findIssuer(storage);
   return Object.fromEntries(
     allIssuers(storage)
       .filter(signsCrls)
       .map(issuer => {
-        const revoked = revocations.filter(each => listOf(each) === issuer.id);
+        const revoked = revocations.filter(each => sharesCrl(issuer, listOf(each)));
         return [issuer.id, writeCrl(signerFor(storage, issuer), nowMs, revoked)];
       }),
   );

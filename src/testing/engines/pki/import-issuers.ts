@@ -5,7 +5,7 @@ import type { Answer } from '../../endpoint/logical-response.ts';
 import type { Storage } from '../../storage/storage.ts';
 import type { Facts } from '../../wire/flavor.ts';
 import { refuse } from '../../wire/server-error.ts';
-import { allowsCrlSigning } from '../../x509/extensions.ts';
+import { allowsCrlSigning, isAuthority } from '../../x509/extensions.ts';
 import { type PemBlock, pemBlocks, toPem } from '../../x509/pem.ts';
 import { crlWarnings, rebuildCrls } from './crl.ts';
 import {
@@ -61,7 +61,7 @@ function keyIn({ bytes }: PemBlock, index: number): KeyObject {
 
 function authorityIn({ type, bytes }: PemBlock, index: number, { openbao }: Facts): X509Certificate {
   const certificate = readCertificate(bytes);
-  if (typeof certificate !== 'string' && certificate.ca) return certificate;
+  if (typeof certificate !== 'string' && isAuthority(certificate)) return certificate;
   const reason =
     typeof certificate === 'string'
       ? `${openbao ? '' : 'unable to parse certificate: '}${certificate}`
