@@ -65,7 +65,7 @@ async function runOtherCommand(
   io: LauncherIo,
 ): Promise<number> {
   const hidesCli = name === 'vault' || name === 'bao';
-  const file = hidesCli ? findRealCli(name, io.env) : undefined;
+  const file = hidesCli ? findRealCli(name, args, io.env) : undefined;
   if (file !== undefined) return await runRealCli(file, args, io);
   const cli = hidesCli ? name : facts.openbao ? 'bao' : 'vault';
   const advice = hidesCli

@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process';
+import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { accessSync, constants, realpathSync, statSync } from 'node:fs';
 import { constants as os } from 'node:os';
@@ -8,14 +9,30 @@ import { isLinkScript } from './run-link.ts';
 import { systemError } from './server-options.ts';
 
 /** The real CLI that the fake hides: the first executable of this name on the `PATH` that does not start the fake. */
-export function findRealCli(name: string, env: NodeJS.ProcessEnv): string | undefined {
+export function findRealCli(
+  name: string,
+  args: readonly string[],
+  env: NodeJS.ProcessEnv,
+): string | undefined {
   const folders = env['PATH']?.split(delimiter) ?? [];
-  return folders.map(folder => resolve(folder, name)).find(isRealCli);
+  const isUntried = (file: string): boolean => !env['VAULT_FAKE_TRIED']?.includes(callId(file, args));
+  return folders.map(folder => resolve(folder, name)).find(file => isRealCli(file) && isUntried(file));
+}
+
+/**
+ * A version manager's shim may call the fake back with the same arguments, so the environment lists the calls under
+ * way. It lists hashes, because arguments may be secret.
+ */
+function callId(file: string, args: readonly string[]): string {
+  return createHash('sha256')
+    .update(JSON.stringify([file, args]))
+    .digest('hex');
 }
 
 /** Runs the CLI with the standard streams of this process, and passes signals on. Returns its exit code. */
 export async function runRealCli(file: string, args: readonly string[], io: LauncherIo): Promise<number> {
   const { VAULT_FAKE_COMMAND: _, ...env } = io.env;
+  env['VAULT_FAKE_TRIED'] = `${env['VAULT_FAKE_TRIED'] ?? ''} ${callId(file, args)}`;
   const child = spawn(file, args, { env, stdio: 'inherit' });
   const signals = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT', 'SIGUSR1', 'SIGUSR2'] as const;
   const forward = (signal: NodeJS.Signals): void => void child.kill(signal);

@@ -19,6 +19,7 @@ beforeAll(async () => {
   writeFileSync(at('plain/vault'), 'not executable');
   const script = `#!/bin/sh
     [ "$1" = agent ] && { trap 'exit 5' TERM; echo started; while :; do /bin/sleep 0.05; done; }
+    [ "$1" = exec ] && exec vault kv
     [ "$1" = crash ] && kill -KILL $$
     read -r line; printf '%s|' "$@" "$line" "$VAULT_ADDR"; echo problem >&2; exit 2`;
   writeFileSync(at('real/vault'), script, { mode: 0o755 });
@@ -41,6 +42,19 @@ test('a linked command passes a command that the fake lacks to the real CLI, wit
     status: 2,
   });
   expect(run('vault', ['version'], variables).stdout).toMatch(/^OpenBao v2\.6/);
+});
+
+test('a linked command does not loop with a shim that calls it back', () => {
+  mkdirSync(at('shim'));
+  const shim = `#!/bin/sh
+    [ -n "$CALLED" ] && exit 99
+    CALLED=1 exec vault "$@"`;
+  writeFileSync(at('shim/vault'), shim, { mode: 0o755 });
+  expect(run('vault', ['kv'], env('shim', 'real'))).toMatchObject({ stdout: 'kv|typed|address|', status: 2 });
+});
+
+test('the real CLI can start a linked command itself, as an agent does', () => {
+  expect(run('vault', ['exec'], env('real'))).toMatchObject({ stdout: 'kv|typed|address|', status: 2 });
 });
 
 test('a linked command says that no real CLI of its name is on the PATH', () => {
