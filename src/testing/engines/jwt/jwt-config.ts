@@ -55,8 +55,10 @@ export type JwtConfig = {
 
 type ConfigInput = InputOf<typeof configFields>;
 
+/** A snapshot from before 0.5.0 lacks some of the fields. */
 export function readConfig(storage: Storage): JwtConfig | undefined {
-  return storage.get<JwtConfig>('config');
+  const stored = storage.get<JwtConfig>('config');
+  return stored && { ...configOf({}, undefined), ...stored };
 }
 
 const providers = /^(azure|gsuite|secureauth|ibmisam)$/;

@@ -60,6 +60,7 @@ export class TestServer {
       disableStandbyReads: false,
       unsafeAllowApiAudit: false,
       ui: true,
+      jwks: new Map(),
       diagnostics: { prometheus: true, openMetrics: true, introspection: true, rawStorage: true },
       engines: engineCatalog,
       stubs: new Map(),

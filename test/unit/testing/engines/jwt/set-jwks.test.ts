@@ -1,7 +1,9 @@
 import { createPrivateKey, generateKeyPairSync } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { VaultClient } from '../../../../../src/index.ts';
+import { configResponse, readConfig } from '../../../../../src/testing/engines/jwt/jwt-config.ts';
 import { createFakeCluster, createFakeVault, type FakeFlavor } from '../../../../../src/testing/index.ts';
+import { factsOf } from '../../../../../src/testing/wire/flavor.ts';
 import { failure } from '../../../../support/failure.ts';
 import { jwtIssuer } from '../../../../support/logins/jwt-issuer.ts';
 
@@ -117,5 +119,18 @@ describe('setJwks', () => {
     expect(() => begin().fake.setJwks(where, jwks as never)).toThrow(
       expect.objectContaining({ code: 'INVALID_INPUT', message: expect.stringContaining(message) }),
     );
+  });
+});
+
+it('a JWT configuration from a snapshot of 0.4.0 reads back as valid, with defaults for the newer fields', () => {
+  const stored = {
+    bound_issuer: 'ci',
+    default_role: '',
+    jwt_supported_algs: [],
+    jwt_validation_pubkeys: ['key'],
+  };
+  const config = readConfig({ get: () => stored } as never);
+  expect(config && configResponse(config, factsOf('openbao-2.7'))).toEqual({
+    data: expect.objectContaining({ ...stored, jwks_url: '', oidc_discovery_url: '', status: 'valid' }),
   });
 });
