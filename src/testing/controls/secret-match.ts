@@ -5,7 +5,8 @@ const operations = ['data', 'metadata', 'detailed-metadata', 'subkeys', 'delete'
 
 /**
  * Whether a rule that names a secret as `seed` does, such as `secret/app/db`, matches a request to the KV v2 engine at
- * `mount`, such as `secret/data/app/db`. A rule that could mean one of the engine's API paths keeps that meaning.
+ * `mount`, such as `secret/data/app/db`. A rule whose segment after the mount could mean `data`, `metadata`
+ * or another operation keeps that meaning. `secret/config` matches both the engine's settings and the secret `config`.
  */
 export function secretMatches(match: RequestMatch, request: MatchedRequest, mount: string): boolean {
   if (typeof match.path !== 'string') return false;
