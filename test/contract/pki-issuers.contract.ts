@@ -99,6 +99,18 @@ it('pki lists a revoked certificate on the CRLs of a renewed intermediate and of
   }
 });
 
+it('pki signs no RSA key below 2048 bits, neither for an intermediate nor with a role for any key', async context => {
+  needsProgram(context, 'openssl');
+  const { write, generateRoot } = await mountEmpty();
+  await generateRoot('top');
+  await write('roles/any', { allow_any_name: true, key_type: 'any', ttl: '1h' });
+  const csr = workshop().run('openssl req -new -newkey rsa:1024 -nodes -keyout key -subj /CN=weak');
+  for (const path of ['root/sign-intermediate', 'sign/any']) {
+    const { errors } = await refusal('INVALID_REQUEST', write(path, { csr, ttl: '1h' }));
+    expect(errors.join(), path).toContain('RSA keys < 2048 bits are unsafe and not supported');
+  }
+});
+
 it('pki imports a certificate as a CA by its basic constraints, whatever its key usage', async context => {
   needsProgram(context, 'openssl');
   const { write } = await mountEmpty();

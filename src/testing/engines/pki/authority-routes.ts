@@ -13,6 +13,7 @@ import { algorithmName, type Signer, writeCertificate, writeSigningRequest } fro
 import { alternativeNames, basicConstraints, keyUsage, maxPathLengthOf } from '../../x509/extensions.ts';
 import { distinguishedName } from '../../x509/names.ts';
 import {
+  checkAnyKey,
   checkHashBits,
   checkKeyType,
   checkRequest,
@@ -223,6 +224,7 @@ function signIntermediate(call: Call<InputOf<typeof signFields>>, reference: str
   if (reference === '') throw refuse('missing issuer reference');
   const issuer = signingIssuer(storage, reference);
   const csr = readCsr(input.csr);
+  checkAnyKey(csr);
   const { pem, warnings } = certify(
     call,
     issuer.signer,

@@ -62,6 +62,12 @@ export function checkHashBits(keyType: string, bits: number, { openbao }: Facts)
     throw refuse(`unsupported hash signature algorithm${openbao ? '' : ' for keyType rsa'}: ${bits}`);
 }
 
+/** Applies where no role demands a type of key. */
+export function checkAnyKey({ publicKey }: SigningRequest): void {
+  if ((publicKey.asymmetricKeyDetails?.modulusLength ?? 2048) < 2048)
+    throw refuse('RSA keys < 2048 bits are unsafe and not supported');
+}
+
 export function readCsr(pem = ''): SigningRequest {
   if (pem === '') throw refuse('"csr" is empty');
   const [block] = pemBlocks(pem);

@@ -12,6 +12,7 @@ import { type SigningRequest, writeCertificate } from '../../x509/documents.ts';
 import { alternativeNames, basicConstraints, extendedKeyUsage, keyUsage } from '../../x509/extensions.ts';
 import { distinguishedName } from '../../x509/names.ts';
 import {
+  checkAnyKey,
   checkKeyType,
   checkRequest,
   endOf,
@@ -135,7 +136,6 @@ function usageOf(role: Role): Buffer[] {
 }
 
 function checkKey(role: Role, { publicKey }: SigningRequest): void {
-  if (role.key_type === 'any') return;
   if (role.key_type !== publicKey.asymmetricKeyType)
     throw refuse(`role requires keys of type ${role.key_type}`);
   const { modulusLength, namedCurve = '' } = publicKey.asymmetricKeyDetails ?? {};
@@ -169,7 +169,8 @@ const signEndpoint: EndpointSpec<'{role}', typeof signFields> = {
   run(call) {
     const role = roleAt(call);
     const csr = readCsr(call.input.csr);
-    checkKey(role, csr);
+    if (role.key_type === 'any') checkAnyKey(csr);
+    else checkKey(role, csr);
     return issue(call, role, csr);
   },
 };
