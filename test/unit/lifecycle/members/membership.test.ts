@@ -350,6 +350,20 @@ async function leading(root: VaultClient): Promise<{ address: string; leader: st
   return { address, leader: servers.find(server => server.leader)?.node_id ?? '' };
 }
 
+it('removeNode checks the quorum again after a step-down, and keeps the old leader if a voter died meanwhile', async () => {
+  const { fake, root } = fourNodes();
+  const { leader } = await leading(root);
+  const [spare = '', dying = ''] = fake.nodes.map(({ id }) => id).filter(id => id !== leader);
+  await removeNode(root, spare);
+  const removal = removeNode(root, leader, {
+    stepDown: true,
+    onProgress: ({ step }) => step === 'step-down' && fake.kill(dying),
+  });
+  await expect(removal).rejects.toMatchObject({ code: 'QUORUM_AT_RISK' });
+  expect(fake.leader()?.id).not.toBe(leader);
+  expect((await root.raft.configuration()).servers.map(({ node_id }) => node_id)).toContain(leader);
+});
+
 describe('a change of members', () => {
   function withSpare() {
     const { fake, root, keys } = fourNodes();

@@ -345,6 +345,23 @@ describe('sinks', () => {
   });
 });
 
+it('saveSnapshot fails without a commit if the sink cannot write the last chunk', async () => {
+  const calls: string[] = [];
+  let freeBytes = archive.length - 1;
+  const sink: SnapshotSink = {
+    open: async () => ({
+      async write(chunk) {
+        freeBytes -= chunk.length;
+        if (freeBytes < 0) throw new Error('no space left on device');
+      },
+      commit: async () => void calls.push('commit'),
+      discard: async () => void calls.push('discard'),
+    }),
+  };
+  await expect(saveSnapshot(new ScriptedCluster('leader').client(), sink)).rejects.toThrow('no space left');
+  expect(calls).toEqual(['discard']);
+});
+
 describe('calling it off', () => {
   it('leaves nothing, at whatever byte', async () => {
     const step = Math.ceil(archive.length / 60);
