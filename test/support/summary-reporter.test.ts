@@ -1,17 +1,25 @@
-import { expect, test } from 'vitest';
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
 import type { TestModule } from 'vitest/node';
 import { totals } from './summary-reporter.ts';
 
 function moduleOf(
   state: 'passed' | 'failed',
   tests: readonly string[],
-  { errors = [], flaky = false }: { errors?: readonly Error[]; flaky?: boolean } = {},
+  {
+    errors = [],
+    suiteErrors = [],
+    flaky = false,
+  }: { errors?: readonly Error[]; suiteErrors?: readonly Error[]; flaky?: boolean } = {},
 ): TestModule {
   const module = {
     state: () => state,
     relativeModuleId: 'test/a.test.ts',
     errors: () => errors,
-    children: { allTests: () => all },
+    children: { allTests: () => all, allSuites: () => [{ fullName: 'suite', errors: () => suiteErrors }] },
   };
   const all = tests.map((result, index) => ({
     project: { name: 'unit' },
@@ -64,6 +72,43 @@ test('a file that does not load, a hook that breaks and an error outside of ever
     passed: 1,
     failed: 2,
     failures: ['2 errors outside of every test'],
+  });
+});
+
+test("the error of a file's or a suite's hook is listed beside a failed test of that file", () => {
+  const hooks = { errors: [new Error('cannot stop')], suiteErrors: [new Error('cannot start')] };
+  expect(totals([moduleOf('failed', ['failed'], hooks)], 0)).toMatchObject({
+    failed: 3,
+    failures: [
+      'unit test/a.test.ts > number 0: 1 is not 2',
+      'test/a.test.ts: cannot stop',
+      'test/a.test.ts > suite: cannot start',
+    ],
+  });
+});
+
+test("the reporter for node:test counts the site's checks, and names those that failed", () => {
+  const folder = mkdtempSync(join(tmpdir(), 'totals-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const [checks, file] = [join(folder, 'checks.mjs'), join(folder, 'totals')];
+  writeFileSync(
+    checks,
+    `import { describe, it } from 'node:test';
+    describe('pages', () => {
+      it('load', () => {});
+      it.skip('print', () => {});
+      it('link', () => { throw new Error('dead link'); });
+    });`,
+  );
+  const reporter = new URL('../../.ci/node-test-totals.mjs', import.meta.url);
+  spawnSync(process.execPath, ['--test', `--test-reporter=${reporter}`, checks], {
+    env: { ...process.env, VAULT_LIFECYCLE_TOTALS: file },
+  });
+  expect(JSON.parse(readFileSync(file, 'utf8'))).toEqual({
+    passed: 1,
+    failed: 1,
+    failures: ['link: dead link'],
+    passedLater: [],
   });
 });
 

@@ -29,25 +29,29 @@ export function totals(modules: readonly TestModule[], unhandledErrors: number):
   const failures = unhandledErrors > 0 ? [`${unhandledErrors} errors outside of every test`] : [];
   const passedLater: string[] = [];
   for (const module of modules) {
-    let failedTests = 0;
+    const before = failures.length;
     for (const test of module.children.allTests()) {
       const { state, errors } = test.result();
       if (state === 'passed') {
         counts.passed++;
         if (test.diagnostic()?.flaky) passedLater.push(`${nameOf(test)}: ${firstLine(errors)}`);
       } else if (state === 'skipped') counts.skipped++;
-      else {
-        failedTests++;
-        failures.push(`${nameOf(test)}: ${firstLine(errors)}`);
-      }
+      else failures.push(`${nameOf(test)}: ${firstLine(errors)}`);
     }
-    if (module.state() === 'failed' && failedTests === 0) {
-      failedTests = 1;
-      failures.push(`${module.relativeModuleId}: ${firstLine(module.errors())}`);
-    }
-    counts.failed += failedTests;
+    failures.push(...hookFailures(module));
+    if (module.state() === 'failed' && failures.length === before)
+      failures.push(`${module.relativeModuleId}: failed without an error`);
+    counts.failed += failures.length - before;
   }
   return { ...counts, failures, passedLater };
+}
+
+/** The errors of a file that does not load, and of its `beforeAll` and `afterAll` hooks. They belong to no test. */
+function hookFailures(module: TestModule): string[] {
+  const suites = [...module.children.allSuites()].map(suite => [` > ${suite.fullName}`, suite] as const);
+  return [['', module] as const, ...suites]
+    .filter(([, scope]) => scope.errors().length > 0)
+    .map(([name, scope]) => `${module.relativeModuleId}${name}: ${firstLine(scope.errors())}`);
 }
 
 function nameOf(test: TestCase): string {
