@@ -7,7 +7,7 @@ import type { Json, JsonObject } from '../../wire/json.ts';
 import { anyNames } from '../../wire/null-prototype.ts';
 import { refuse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
-import type { JwtConfig } from './jwt-config.ts';
+import type { JwtConfig } from './config-record.ts';
 import type { JwtRole } from './jwt-role.ts';
 
 /** Defaults in seconds, if role and token set nothing. */

@@ -6,9 +6,10 @@ import { algorithms } from '../../engine-parts/verify-jwt.ts';
 import type { Storage } from '../../storage/storage.ts';
 import type { Facts } from '../../wire/flavor.ts';
 import { goQuote } from '../../wire/go-quote.ts';
-import type { Json, JsonObject } from '../../wire/json.ts';
+import type { JsonObject } from '../../wire/json.ts';
 import { refuse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
+import type { JwtConfig } from './config-record.ts';
 import { checkDiscovery, checkJwks, discoveryProblem } from './key-sources.ts';
 
 export const configFields = {
@@ -31,27 +32,6 @@ export const configFields = {
   skip_jwks_validation: 'bool',
   unsupported_critical_cert_extensions: 'comma-strings',
 } as const;
-
-/** How tokens are verified. */
-export type JwtConfig = {
-  readonly bound_issuer: string;
-  readonly default_role: string;
-  readonly jwks_ca_pem: string;
-  readonly jwks_pairs: readonly Json[];
-  readonly jwks_url: string;
-  readonly jwt_supported_algs: readonly string[];
-  readonly jwt_validation_pubkeys: readonly string[];
-  readonly namespace_in_state: boolean;
-  readonly oidc_client_id: string;
-  readonly oidc_discovery_ca_pem: string;
-  readonly oidc_discovery_url: string;
-  readonly oidc_response_mode: string;
-  readonly oidc_response_types: readonly string[];
-  readonly override_allowed_server_names: readonly string[];
-  readonly unsupported_critical_cert_extensions: readonly string[];
-  /** Counts the writes, because each one empties the cache of fetched keys. */
-  readonly revision: number;
-};
 
 type ConfigInput = InputOf<typeof configFields>;
 

@@ -1,7 +1,7 @@
 import { nodeOf } from '../../cluster/node-of.ts';
 import type { PublishedKey } from '../../cluster/world.ts';
 import type { Call } from '../../endpoint/engine.ts';
-import type { JwtConfig } from './jwt-config.ts';
+import type { JwtConfig } from './config-record.ts';
 
 /** What one node has fetched for one mount, by URL. */
 export interface KeyCache {

@@ -6,7 +6,7 @@ import type { Json, JsonObject } from '../../wire/json.ts';
 import { refuse } from '../../wire/server-error.ts';
 import { urlProblem } from '../../wire/url-problem.ts';
 import { goPrint } from '../../wire/weak-decode.ts';
-import type { JwtConfig } from './jwt-config.ts';
+import type { JwtConfig } from './config-record.ts';
 
 /** Where a server fetches a JWK Set. */
 export interface JwksSource {

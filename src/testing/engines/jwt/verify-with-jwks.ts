@@ -7,7 +7,7 @@ import { goQuote } from '../../wire/go-quote.ts';
 import { type Refusal, refuse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { urlProblem } from '../../wire/url-problem.ts';
-import type { JwtConfig } from './jwt-config.ts';
+import type { JwtConfig } from './config-record.ts';
 import { type KeyCache, keyCacheOf } from './key-cache.ts';
 import { discoveryProblem, jwksSources, requestProblem } from './key-sources.ts';
 
