@@ -1,5 +1,5 @@
 import { createPrivateKey, createPublicKey, type KeyObject, X509Certificate } from 'node:crypto';
-import { endpoints } from '../../endpoint/endpoints.ts';
+import { type EndpointSpec, endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, Place, RouteTable } from '../../endpoint/engine.ts';
 import type { Answer } from '../../endpoint/logical-response.ts';
 import type { Storage } from '../../storage/storage.ts';
@@ -168,15 +168,14 @@ function importBundle(call: Call<unknown>, bundle: string, allows: 'certificates
   };
 }
 
+const importWithKeys: EndpointSpec<'', { readonly pem_bundle: 'string' }> = {
+  fields: { pem_bundle: 'string' },
+  run: call => importBundle(call, call.input.pem_bundle ?? '', 'keys too'),
+};
+
 export const importRoutes: RouteTable = endpoints({
-  'POST /{+pki}/config/ca': {
-    fields: { pem_bundle: 'string' },
-    run: call => importBundle(call, call.input.pem_bundle ?? '', 'keys too'),
-  },
-  'POST /{+pki}/issuers/import/bundle': {
-    fields: { pem_bundle: 'string' },
-    run: call => importBundle(call, call.input.pem_bundle ?? '', 'keys too'),
-  },
+  'POST /{+pki}/config/ca': importWithKeys,
+  'POST /{+pki}/issuers/import/bundle': importWithKeys,
   'POST /{+pki}/issuers/import/cert': {
     fields: { pem_bundle: 'string' },
     run: call => importBundle(call, call.input.pem_bundle ?? '', 'certificates'),
