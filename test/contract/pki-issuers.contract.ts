@@ -220,3 +220,19 @@ it('pki tidy removes a certificate only after it has expired and the safety buff
   expect(await tidy('1')).toEqual([ca, valid.serial_number].sort());
   expect(await read('tidy-status')).toMatchObject({ cert_store_deleted_count: 1 });
 });
+
+it('pki tidy removes an expired issuer, unless it is the default', async context => {
+  needsProgram(context, 'openssl');
+  const { node, write, read, list } = await mountEmpty();
+  for (const name of ['first', 'second']) {
+    const shop = workshop();
+    shop.run(`openssl req -new -newkey ed25519 -nodes -keyout key -out csr -subj /CN=${name}`);
+    shop.run(`${selfSign.replace('2099', '2001')} -keyfile key -in csr -out root`, { config, index: '' });
+    await write('config/ca', { pem_bundle: shop.read('root') + shop.read('key') });
+  }
+  const kept = (await read('config/issuers'))['default'];
+  expect(await list('issuers')).toHaveLength(2);
+  await write('tidy', { tidy_expired_issuers: true });
+  await node.eventually('tidy has finished', async () => (await read('tidy-status'))['state'] === 'Finished');
+  expect(await list('issuers')).toEqual([kept]);
+});
