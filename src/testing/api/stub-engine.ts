@@ -4,7 +4,7 @@ import { parseJson, stringifyJson } from '../../core/json.ts';
 import { settle } from '../cluster/settle.ts';
 import type { Harness } from '../dispatch/harness.ts';
 import type { Call, Engine } from '../endpoint/engine.ts';
-import type { Answer, LoginGrant, SecretLease } from '../endpoint/logical-response.ts';
+import type { LogicalResponse, LoginGrant, SecretLease } from '../endpoint/logical-response.ts';
 import type { Operation } from '../policy/decision.ts';
 import type { Mount } from '../records/mount.ts';
 import type { TokenEntry } from '../records/token.ts';
@@ -229,7 +229,7 @@ function callerOf(token: TokenEntry, { core }: Call): StubCaller {
   };
 }
 
-function answerOf(said: StubAnswer | undefined, call: Call): Answer | undefined {
+function answerOf(said: StubAnswer | undefined, call: Call): LogicalResponse | undefined {
   if (said === undefined) return undefined;
   if (said instanceof Promise)
     throw new InvalidInputError('stubEngine', 'the handler must return its response; it must not be async');

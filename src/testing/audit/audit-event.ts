@@ -1,5 +1,5 @@
 import type { LogicalRequest } from '../endpoint/logical-request.ts';
-import type { Answer, WrapInfo } from '../endpoint/logical-response.ts';
+import type { LogicalResponse, WrapInfo } from '../endpoint/logical-response.ts';
 import type { Decision } from '../policy/decision.ts';
 
 /** A request or a response for the audit log. */
@@ -12,7 +12,7 @@ export interface AuditEvent {
   /** The policies of the caller, if there is one. */
   readonly policies: readonly string[];
   readonly identityPolicies: readonly string[];
-  readonly answer: Answer | undefined;
+  readonly answer: LogicalResponse | undefined;
   /** Set if the answer was wrapped. */
   readonly wrapInfo: WrapInfo | undefined;
   readonly error: string | undefined;

@@ -1,4 +1,4 @@
-import type { Answer, WrapInfo } from '../endpoint/logical-response.ts';
+import type { LogicalResponse, WrapInfo } from '../endpoint/logical-response.ts';
 import { isFrameWarning } from '../endpoint/parameter-warnings.ts';
 import { struct, writeGoJson } from '../wire/go-json-write.ts';
 import type { Json, JsonObject } from '../wire/json.ts';
@@ -111,7 +111,7 @@ function dataOf(event: AuditEvent, outcome: Outcome, style: AuditStyle): JsonObj
 }
 
 /** An answer that is not JSON is logged as one string. */
-function rawData({ status }: Answer, raw: NonNullable<Answer['raw']>): JsonObject {
+function rawData({ status }: LogicalResponse, raw: NonNullable<LogicalResponse['raw']>): JsonObject {
   return {
     http_content_type: raw.contentType,
     http_raw_body: new TextDecoder().decode(raw.body),
@@ -140,12 +140,12 @@ function writtenAnswer({ request, answer }: AuditEvent, { facts }: AuditStyle): 
   };
 }
 
-function isWrittenByEngine({ status, data, warnings }: Answer): boolean {
+function isWrittenByEngine({ status, data, warnings }: LogicalResponse): boolean {
   return status !== undefined && (data !== undefined || (warnings?.length ?? 0) > 0);
 }
 
 /** Warnings of the server are outside the text that the engine wrote. */
-function outerWarnings(answer: Answer | undefined): readonly string[] {
+function outerWarnings(answer: LogicalResponse | undefined): readonly string[] {
   const warnings = answer?.warnings ?? [];
   return answer !== undefined && isWrittenByEngine(answer) ? warnings.filter(isFrameWarning) : warnings;
 }

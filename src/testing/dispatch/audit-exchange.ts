@@ -1,10 +1,10 @@
-import type { Answer, WrapInfo } from '../endpoint/logical-response.ts';
+import type { LogicalResponse, WrapInfo } from '../endpoint/logical-response.ts';
 import type { Refusal } from '../wire/server-error.ts';
 import type { LogicalExchange } from './logical-exchange.ts';
 
 /** What became of a request, for its second line in the audit log. */
 export interface Audited {
-  readonly answer?: Answer | undefined;
+  readonly answer?: LogicalResponse | undefined;
   readonly wrapInfo?: WrapInfo | undefined;
   readonly refusal?: Refusal | undefined;
   readonly isForwarded?: boolean | undefined;

@@ -1,4 +1,4 @@
-import type { Answer, SecretLease } from '../endpoint/logical-response.ts';
+import type { LogicalResponse, SecretLease } from '../endpoint/logical-response.ts';
 import { login } from '../server/login.ts';
 import { wrapAnswer } from '../server/wrapping.ts';
 import { Refusal, refuse } from '../wire/server-error.ts';
@@ -7,7 +7,7 @@ import type { LogicalExchange } from './logical-exchange.ts';
 import { envelope, isEmptyList } from './write-response.ts';
 
 /** Makes the token of a login and the lease of a secret, which the endpoint only describes. */
-export function issueWhatWasGranted(exchange: LogicalExchange, answer: Answer): Answer {
+export function issueWhatWasGranted(exchange: LogicalExchange, answer: LogicalResponse): LogicalResponse {
   const { core, input, request } = exchange;
   const granted = answer.login ? login(core, request, answer, answer.login) : answer;
   if (!granted.lease) return granted;
@@ -17,9 +17,9 @@ export function issueWhatWasGranted(exchange: LogicalExchange, answer: Answer): 
 
 function withLease(
   { caller, core, request }: LogicalExchange,
-  { lease: _lease, ...answer }: Answer,
+  { lease: _lease, ...answer }: LogicalResponse,
   asked: SecretLease,
-): Answer {
+): LogicalResponse {
   if (caller === undefined) throw new Refusal(403, 'permission denied');
   const { lease, warnings } = core.leases.issue(request, caller, asked);
   return {
@@ -32,7 +32,10 @@ function withLease(
 }
 
 /** Puts an answer behind a single-use token, as `X-Vault-Wrap-TTL` asks. */
-export function wrap(exchange: LogicalExchange, answer: Answer): NonNullable<Answer['wrapInfo']> {
+export function wrap(
+  exchange: LogicalExchange,
+  answer: LogicalResponse,
+): NonNullable<LogicalResponse['wrapInfo']> {
   if (isEmptyList(exchange, answer)) throw refuse('unsupported path', 404);
   if (exchange.input.wrapFormat === 'jwt') throw new UnsupportedByFake('X-Vault-Wrap-Format: jwt');
   const body = answer.raw
@@ -42,7 +45,7 @@ export function wrap(exchange: LogicalExchange, answer: Answer): NonNullable<Ans
 }
 
 /** An empty list has no `keys`. */
-export function withoutEmptyKeys(answer: Answer): Answer {
+export function withoutEmptyKeys(answer: LogicalResponse): LogicalResponse {
   const keys = answer.data?.['keys'];
   if (!Array.isArray(keys) || keys.length > 0) return answer;
   const { keys: _none, ...data } = answer.data ?? {};

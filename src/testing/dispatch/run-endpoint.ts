@@ -1,7 +1,7 @@
 import { namespaceKeys } from '../cluster/namespace-seals.ts';
 import { ignoredNames } from '../endpoint/convert-fields.ts';
 import type { Call } from '../endpoint/engine.ts';
-import type { Answer } from '../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../endpoint/logical-response.ts';
 import { frameWarnings } from '../endpoint/parameter-warnings.ts';
 import { endpointOf } from '../endpoint/route-index.ts';
 import { checkOwnSeal } from '../server/in-namespace.ts';
@@ -11,7 +11,7 @@ import { answerHelp } from './help/path-help.ts';
 import type { Hit, LogicalExchange } from './logical-exchange.ts';
 
 /** Calls the endpoint that the path leads to. Throws the server's refusal if there is none. */
-export function runEndpoint(exchange: LogicalExchange): Answer | undefined {
+export function runEndpoint(exchange: LogicalExchange): LogicalResponse | undefined {
   const { core, hit, input, mount, node, operation, wire } = exchange;
   const { path } = input;
   if (mount === undefined || isAboutClosedNamespace(exchange))
@@ -76,8 +76,8 @@ function checkedInput(exchange: LogicalExchange, hit: Hit): Call['input'] {
 function withParameterWarnings(
   { input: { data } }: LogicalExchange,
   { endpoint, params }: Hit,
-  answer: Answer | undefined,
-): Answer | undefined {
+  answer: LogicalResponse | undefined,
+): LogicalResponse | undefined {
   const names = Object.keys(data);
   if (answer === undefined || answer.raw || names.length === 0) return answer;
   const replaced = names.filter(name => Object.hasOwn(params, name)).sort();

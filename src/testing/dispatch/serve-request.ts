@@ -4,7 +4,7 @@ import { onActive } from '../cluster/on-active.ts';
 import { settle } from '../cluster/settle.ts';
 import { crashStandbysWithout } from '../cluster/versions.ts';
 import type { FakeNode } from '../cluster/world.ts';
-import type { Answer } from '../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../endpoint/logical-response.ts';
 import { type RouteHit, routeIndexOf } from '../endpoint/route-index.ts';
 import { checkLeaseId } from '../server/check-lease-id.ts';
 import { checkInNamespace } from '../server/in-namespace.ts';
@@ -173,7 +173,7 @@ function respond(exchange: LogicalExchange): WireResponse {
   }
 }
 
-function answerOf(exchange: LogicalExchange): Answer | undefined {
+function answerOf(exchange: LogicalExchange): LogicalResponse | undefined {
   const { core, input, mount, node } = exchange;
   const audit = (phase: 'request' | 'response', what: Audited): void => {
     if (core.audit.on) auditExchange(exchange, phase, what);
@@ -199,7 +199,7 @@ function answerOf(exchange: LogicalExchange): Answer | undefined {
     // 17. A login gets its token, a secret its lease, and the answer is wrapped if the client asked for it.
     if (answer?.login || answer?.lease) answer = issueWhatWasGranted(exchange, answer);
     const asksToWrap = input.wrapTtl > 0 && answer !== undefined && !isEmpty(answer) && !answer.wrapInfo;
-    const wrapInfo = asksToWrap ? wrap(exchange, answer as Answer) : answer?.wrapInfo;
+    const wrapInfo = asksToWrap ? wrap(exchange, answer as LogicalResponse) : answer?.wrapInfo;
 
     // 18. The answer is audited before the client gets it.
     audit('response', { answer, wrapInfo });

@@ -1,5 +1,5 @@
 import { raftIndex } from '../cluster/applied-write.ts';
-import type { Answer, AuthBlock, WrapInfo } from '../endpoint/logical-response.ts';
+import type { AuthBlock, LogicalResponse, WrapInfo } from '../endpoint/logical-response.ts';
 import { isFrameWarning } from '../endpoint/parameter-warnings.ts';
 import { endpointOf } from '../endpoint/route-index.ts';
 import type { Facts } from '../wire/flavor.ts';
@@ -10,14 +10,14 @@ import { emptyReply, errorsReply, jsonReply, rawReply, textReply } from '../wire
 import type { LogicalExchange } from './logical-exchange.ts';
 
 /** Writes what an endpoint answered as HTTP: status, headers and the JSON that every answer has around its data. */
-export function writeAnswer(exchange: LogicalExchange, answer: Answer | undefined): WireResponse {
+export function writeAnswer(exchange: LogicalExchange, answer: LogicalResponse | undefined): WireResponse {
   const response = writeBody(exchange, answer);
   const { facts } = exchange.core;
   const hasIndex = facts.tellsRaftIndex && exchange.node.world.storageType === 'raft';
   return hasIndex ? withRaftIndex(exchange, response, answer?.raw !== undefined) : response;
 }
 
-function writeBody(exchange: LogicalExchange, answer: Answer | undefined): WireResponse {
+function writeBody(exchange: LogicalExchange, answer: LogicalResponse | undefined): WireResponse {
   const { core, operation } = exchange;
   if (operation === 'help' && answer?.data) return jsonReply(200, answer.data);
   if (answer?.wrapInfo) return textReply(200, `${wrappedEnvelope(answer.wrapInfo, core.facts)}\n`);
@@ -39,7 +39,7 @@ function writeBody(exchange: LogicalExchange, answer: Answer | undefined): WireR
 }
 
 /** Whether there is nothing to write. */
-export function isEmpty(answer: Answer): boolean {
+export function isEmpty(answer: LogicalResponse): boolean {
   return (
     answer.data === undefined &&
     answer.auth === undefined &&
@@ -50,19 +50,22 @@ export function isEmpty(answer: Answer): boolean {
   );
 }
 
-export function isEmptyList({ isList }: LogicalExchange, { data, warnings, listsOther }: Answer): boolean {
+export function isEmptyList(
+  { isList }: LogicalExchange,
+  { data, warnings, listsOther }: LogicalResponse,
+): boolean {
   if (!isList || warnings?.length || listsOther) return false;
   const keys = data?.['keys'];
   return keys === undefined || keys === null || (Array.isArray(keys) && keys.length === 0);
 }
 
-function withoutFrameWarnings(answer: Answer): Answer {
+function withoutFrameWarnings(answer: LogicalResponse): LogicalResponse {
   const { warnings } = answer;
   return warnings ? { ...answer, warnings: warnings.filter(warning => !isFrameWarning(warning)) } : answer;
 }
 
 /** The JSON around every answer: request id, lease, data, warnings, auth. */
-export function envelope({ core, hit, mount, request }: LogicalExchange, answer: Answer): string {
+export function envelope({ core, hit, mount, request }: LogicalExchange, answer: LogicalResponse): string {
   const { data = null, leaseId = '', renewable = false, leaseDuration = 0, auth } = answer;
   const warnings = answer.warnings?.length ? answer.warnings : answer.listsNoWarnings ? [] : null;
   let text = `{${answer.onTop && data ? onTop(data) : ''}"request_id":"${request.id}"`;

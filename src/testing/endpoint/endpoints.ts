@@ -1,7 +1,7 @@
 import type { FakeFlavor } from '../wire/flavor.ts';
 import type { Call, Endpoint, ParamsOf } from './engine.ts';
 import type { Fields, InputOf } from './fields.ts';
-import type { Answer } from './logical-response.ts';
+import type { LogicalResponse } from './logical-response.ts';
 
 export interface EndpointSpec<R, F extends Fields> {
   readonly fields: F;
@@ -13,7 +13,7 @@ export interface EndpointSpec<R, F extends Fields> {
   /** Fields that only some flavors have. The others ignore them with a warning. */
   readonly fieldsOnly?: { readonly [N in keyof F]?: readonly FakeFlavor[] };
   exists?(call: Call<InputOf<F>, ParamsOf<R>>): boolean;
-  run(call: Call<InputOf<F>, ParamsOf<R>>): Answer | undefined;
+  run(call: Call<InputOf<F>, ParamsOf<R>>): LogicalResponse | undefined;
 }
 
 /**

@@ -6,7 +6,13 @@ import type { FakeFlavor } from '../wire/flavor.ts';
 import type { Core } from './core.ts';
 import type { Fields, InputOf } from './fields.ts';
 import type { LogicalRequest } from './logical-request.ts';
-import type { Answer, EngineLease, LoginGrant, RenewedLease, SecretLease } from './logical-response.ts';
+import type {
+  EngineLease,
+  LogicalResponse,
+  LoginGrant,
+  RenewedLease,
+  SecretLease,
+} from './logical-response.ts';
 
 type NamesOf<R> = R extends `${string}{${infer P}}${infer Rest}`
   ? (P extends `+${infer Q}` ? Q : P) | NamesOf<Rest>
@@ -60,7 +66,7 @@ export interface Endpoint {
    * `update`.
    */
   readonly exists: ((call: Call) => boolean) | undefined;
-  readonly run: (call: Call) => Answer | undefined;
+  readonly run: (call: Call) => LogicalResponse | undefined;
 }
 
 /** A mount type's endpoints, keyed by route: `'GET /{kv2}/data/{+path}'`. */
@@ -75,7 +81,7 @@ export interface Engine {
   /** Called once, when it is mounted. */
   readonly mounted?: (storage: Storage, core: Core) => void;
   /** Answers paths of the mount that match no route, instead of `unsupported path`. */
-  readonly unmatched?: (call: Call) => Answer | undefined;
+  readonly unmatched?: (call: Call) => LogicalResponse | undefined;
   /** Called when a token was revoked, to delete what belongs to it (cubbyhole). */
   readonly tokenRevoked?: (entry: TokenEntry, storage: Storage, core: Core) => void;
   /** Called when a token of this auth method is renewed. Returns new limits, or throws a refusal. */

@@ -70,7 +70,7 @@ export interface RenewedLease extends EngineLease {
  * list whose `data.keys` is empty. `data: null` is still an answer with a body. `{ status: 404 }` becomes
  * `{"errors":[]}`.
  */
-export interface Answer {
+export interface LogicalResponse {
   readonly data?: JsonObject | null;
   readonly warnings?: readonly string[];
   /** A list that has other members instead of `keys`. */

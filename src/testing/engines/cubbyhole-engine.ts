@@ -1,6 +1,6 @@
 import { endpoints } from '../endpoint/endpoints.ts';
 import type { Call, Engine } from '../endpoint/engine.ts';
-import type { Answer } from '../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../endpoint/logical-response.ts';
 import type { Storage } from '../storage/storage.ts';
 import type { JsonObject } from '../wire/json.ts';
 import { refuse, refuseMulti } from '../wire/server-error.ts';
@@ -17,7 +17,11 @@ function own(call: Call): Storage {
 }
 
 /** A wrapping token can still read its content here, as before `sys/wrapping/unwrap` existed. */
-function wrappedResponse({ core, caller, params }: Call<unknown, { path: string }>): Answer | undefined {
+function wrappedResponse({
+  core,
+  caller,
+  params,
+}: Call<unknown, { path: string }>): LogicalResponse | undefined {
   if (params.path !== 'response') return undefined;
   const wrapped = core.root.get<{ readonly body: string }>(`sys/wrapping/${caller.id}`);
   return wrapped && { data: { response: wrapped.body }, warnings: [oldWay] };

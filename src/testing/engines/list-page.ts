@@ -1,5 +1,5 @@
 import type { Call } from '../endpoint/engine.ts';
-import type { Answer } from '../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../endpoint/logical-response.ts';
 import type { Storage } from '../storage/storage.ts';
 
 export const pageFields = { after: 'string', limit: 'int' } as const;
@@ -8,7 +8,7 @@ export const pageFields = { after: 'string', limit: 'int' } as const;
 export function listPage(
   call: Call<{ readonly after?: string; readonly limit?: number }>,
   keys: readonly string[],
-): Answer {
+): LogicalResponse {
   const { after = '', limit = 0 } = call.input;
   // an empty list has no keys, which only shows if a warning prevents the 404
   if (!call.core.facts.openbao) return { data: keys.length > 0 ? { keys } : {}, ...ignored(call.input) };
@@ -21,7 +21,10 @@ export function pageOf(keys: readonly string[], after: string, limit: number): r
   return limit > 0 ? rest.slice(0, limit) : rest;
 }
 
-function ignored(input: { readonly after?: string; readonly limit?: number }): Pick<Answer, 'warnings'> {
+function ignored(input: {
+  readonly after?: string;
+  readonly limit?: number;
+}): Pick<LogicalResponse, 'warnings'> {
   const names = Object.keys(input).sort();
   if (names.length === 0) return {};
   return { warnings: [`Endpoint ignored these unrecognized parameters: [${names.join(' ')}]`] };

@@ -1,7 +1,7 @@
 import { fromBase64 } from '../../core/bytes.ts';
 import type { TokenSpec } from '../endpoint/core.ts';
 import type { LogicalRequest } from '../endpoint/logical-request.ts';
-import type { Answer, AuthBlock } from '../endpoint/logical-response.ts';
+import type { AuthBlock, LogicalResponse } from '../endpoint/logical-response.ts';
 import { DroppedConnection } from '../wire/dropped-connection.ts';
 import { struct } from '../wire/go-json-write.ts';
 import type { Json, JsonObject } from '../wire/json.ts';
@@ -43,7 +43,7 @@ export function secondFactorFor(
   core: ServerCore,
   request: LogicalRequest,
   spec: TokenSpec,
-): Answer | undefined {
+): LogicalResponse | undefined {
   const enforcements = loginEnforcements(core.root).filter(one => appliesTo(core, one, spec));
   if (enforcements.length === 0) return undefined;
   if (request.headers['x-vault-mfa'] !== undefined)
@@ -99,7 +99,7 @@ function unfinished(requirement: JsonObject): AuthBlock {
 }
 
 /** Completes a login with the codes for its methods, given by id or name. Throws the server's refusal. */
-export function completeLogin(core: ServerCore, id: string, payload: JsonObject): Answer {
+export function completeLogin(core: ServerCore, id: string, payload: JsonObject): LogicalResponse {
   if (id === '') throw refuse('missing request ID');
   const waiting = core.root.get(pending + id) as unknown as Waiting | undefined;
   if (waiting === undefined || core.now() - waiting.atMs >= patienceMs) throw refuse('invalid request ID');

@@ -1,13 +1,18 @@
 import type { TokenSpec } from '../endpoint/core.ts';
 import type { LogicalRequest } from '../endpoint/logical-request.ts';
-import type { Answer, LoginGrant } from '../endpoint/logical-response.ts';
+import type { LogicalResponse, LoginGrant } from '../endpoint/logical-response.ts';
 import type { Mount } from '../records/mount.ts';
 import { refuse } from '../wire/server-error.ts';
 import { secondFactorFor } from './login-mfa.ts';
 import type { ServerCore } from './server-core.ts';
 
 /** Creates the entity and the token that a login granted. */
-export function login(core: ServerCore, request: LogicalRequest, answer: Answer, grant: LoginGrant): Answer {
+export function login(
+  core: ServerCore,
+  request: LogicalRequest,
+  answer: LogicalResponse,
+  grant: LoginGrant,
+): LogicalResponse {
   const { mount } = request;
   const entity = grant.alias && core.identity.atLogin(mount, grant.alias.name, grant.alias.metadata);
   if (entity) core.identity.joinExternalGroups(entity.id, mount, grant.groupAliases ?? []);

@@ -1,5 +1,5 @@
 import type { LogicalRequest } from '../endpoint/logical-request.ts';
-import type { Answer, WrapInfo } from '../endpoint/logical-response.ts';
+import type { LogicalResponse, WrapInfo } from '../endpoint/logical-response.ts';
 import type { Mount } from '../records/mount.ts';
 import type { Namespace } from '../records/namespace.ts';
 import type { TokenEntry } from '../records/token.ts';
@@ -26,7 +26,7 @@ const prefix = 'sys/wrapping/';
 export function wrapAnswer(
   core: ServerCore,
   request: LogicalRequest,
-  answer: Answer,
+  answer: LogicalResponse,
   body: string,
 ): WrapInfo {
   const accessor = answer.wrappedAccessor ?? answer.auth?.accessor;

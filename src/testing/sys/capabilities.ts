@@ -1,7 +1,7 @@
 import { coreOf } from '../cluster/node-of.ts';
 import { endpoints } from '../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../endpoint/engine.ts';
-import type { Answer } from '../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../endpoint/logical-response.ts';
 import type { Covering } from '../endpoint/route-coverage.ts';
 import type { TokenEntry } from '../records/token.ts';
 import type { Json } from '../wire/json.ts';
@@ -57,7 +57,7 @@ function askedPaths(input: Asked): readonly string[] {
   return paths;
 }
 
-function capabilities(call: Pick<Call, 'core'>, entry: TokenEntry, input: Asked): Answer {
+function capabilities(call: Pick<Call, 'core'>, entry: TokenEntry, input: Asked): LogicalResponse {
   const core = coreOf(call);
   const acl = core.acl(entry);
   const capabilitiesAt = (path: string): readonly string[] => {

@@ -1,7 +1,7 @@
 import { coreOf } from '../cluster/node-of.ts';
 import { endpoints } from '../endpoint/endpoints.ts';
 import type { RouteTable } from '../endpoint/engine.ts';
-import type { Answer } from '../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../endpoint/logical-response.ts';
 import type { Covering } from '../endpoint/route-coverage.ts';
 import type { TokenEntry } from '../records/token.ts';
 import { rootNamespace } from '../server/root-namespace.ts';
@@ -150,7 +150,11 @@ function secretView({ facts, clock }: ServerCore, lease: StoredLease): JsonObjec
   };
 }
 
-function renew(core: ServerCore, leaseId: string | undefined, increment: number | undefined): Answer {
+function renew(
+  core: ServerCore,
+  leaseId: string | undefined,
+  increment: number | undefined,
+): LogicalResponse {
   if (!leaseId) throw refuse('lease_id must be specified');
   const secret = core.leases.find(leaseId);
   if (secret) {
@@ -169,7 +173,7 @@ function revoke(
   core: ServerCore,
   leaseId: string | undefined,
   sync: boolean | undefined,
-): Answer | undefined {
+): LogicalResponse | undefined {
   if (!leaseId) throw refuse('lease_id must be specified');
   const secret = core.leases.find(leaseId);
   if (secret) core.leases.revoke(secret, { mayFail: sync !== false });
@@ -182,7 +186,7 @@ function revokePrefix(
   core: ServerCore,
   below: string,
   sync: boolean | 'force' | undefined,
-): Answer | undefined {
+): LogicalResponse | undefined {
   core.leases.revokeBelow(asFolder(below), { mayFail: (sync ?? true) === true });
   for (const id of core.store.keys(prefix + asFolder(below))) {
     const entry = tokenOf(core, asFolder(below) + id);

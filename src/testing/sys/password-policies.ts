@@ -1,7 +1,7 @@
 import type { Core } from '../endpoint/core.ts';
 import { endpoints } from '../endpoint/endpoints.ts';
 import type { RouteTable } from '../endpoint/engine.ts';
-import type { Answer } from '../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../endpoint/logical-response.ts';
 import { generatePassword, tryOut } from '../password-policy/generate-password.ts';
 import {
   type PasswordPolicy,
@@ -62,7 +62,7 @@ function stored(core: Core, name: string): string {
   return text;
 }
 
-function write(core: Core, name: string, given: string): Answer | undefined {
+function write(core: Core, name: string, given: string): LogicalResponse | undefined {
   if (given === '') throw refuseMulti('missing policy', 400);
   const decoded = decodeBase64(given);
   const text = decoded instanceof Uint8Array ? Buffer.from(decoded).toString() : given;

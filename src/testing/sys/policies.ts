@@ -1,7 +1,7 @@
 import { coreOf } from '../cluster/node-of.ts';
 import { endpoints } from '../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../endpoint/engine.ts';
-import type { Answer } from '../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../endpoint/logical-response.ts';
 import type { Covering } from '../endpoint/route-coverage.ts';
 import { controlGroupPolicy, parsePolicy } from '../policy/index.ts';
 import type { StoredPolicy } from '../server/policy-store.ts';
@@ -133,7 +133,7 @@ function folderOf(name: string): string {
   return name.endsWith('/') ? name : `${name}/`;
 }
 
-function detailed(call: AnyCall, keys: readonly string[]): Answer {
+function detailed(call: AnyCall, keys: readonly string[]): LogicalResponse {
   const info = anyNames<Json>();
   for (const key of keys) {
     const found = shown(call, key);
@@ -149,7 +149,7 @@ function inFolder(call: AnyCall, name: string): readonly string[] {
   return policies.names().filter(each => each.startsWith(folder));
 }
 
-function legacyList(call: AnyCall): Answer {
+function legacyList(call: AnyCall): LogicalResponse {
   const keys = listed(call);
   return { data: { keys, policies: keys }, onTop: true };
 }
@@ -179,7 +179,7 @@ function shown(
   return { name, text: stored?.text ?? '', members };
 }
 
-function write(call: AnyCall, asked: string, input: PolicyInput): Answer | undefined {
+function write(call: AnyCall, asked: string, input: PolicyInput): LogicalResponse | undefined {
   const core = coreOf(call);
   const { facts, policies } = core;
   const name = asked.toLowerCase();
@@ -195,7 +195,7 @@ function write(call: AnyCall, asked: string, input: PolicyInput): Answer | undef
   return warns ? { data: null, warnings: [`policy name was converted to ${name}`] } : undefined;
 }
 
-function patch(call: AnyCall, asked: string, input: PolicyInput): Answer {
+function patch(call: AnyCall, asked: string, input: PolicyInput): LogicalResponse {
   const core = coreOf(call);
   if (!core.facts.openbao) throw refuse('1 error occurred:\n\t* unsupported operation\n\n', 405);
   const name = asked.toLowerCase();

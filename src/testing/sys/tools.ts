@@ -4,7 +4,7 @@ import type { Core } from '../endpoint/core.ts';
 import { endpoints } from '../endpoint/endpoints.ts';
 import type { RouteTable } from '../endpoint/engine.ts';
 import { hashAlgorithm } from '../endpoint/hash-algorithms.ts';
-import type { Answer } from '../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../endpoint/logical-response.ts';
 import { frameWarnings } from '../endpoint/parameter-warnings.ts';
 import { decodeBase64 } from '../wire/go-base64.ts';
 import { refuse } from '../wire/server-error.ts';
@@ -47,7 +47,7 @@ export const toolRoutes: RouteTable = routes;
 function hash(
   { input = '', format = 'hex' }: { readonly input?: string; readonly format?: string },
   algorithm = 'sha2-256',
-): Answer {
+): LogicalResponse {
   const bytes = decodeBase64(input);
   if ('badByte' in bytes)
     throw refuse(`unable to decode input as base64: illegal base64 data at input byte ${bytes.badByte}`);
@@ -66,7 +66,7 @@ function random(
   { bytes = 32, format = 'base64' }: { readonly bytes?: number; readonly format?: string },
   source: string,
   inUrl: string | undefined,
-): Answer {
+): LogicalResponse {
   if (inUrl !== undefined && !/^[+-]?\d+$/.test(inUrl))
     throw refuse(
       `error parsing url-set byte count: strconv.Atoi: parsing ${JSON.stringify(inUrl)}: invalid syntax`,

@@ -1,6 +1,6 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Engine, RouteTable } from '../../endpoint/engine.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { type RouteHit, RouteIndex, type RoutePattern, routeIndexOf } from '../../endpoint/route-index.ts';
 import { rawHandler } from '../../sys/raw-handlers.ts';
 import { type FakeFlavor, vaultFlavors } from '../../wire/flavor.ts';
@@ -19,7 +19,7 @@ export function helpHit({ engine, facts, path }: Pick<HelpTopic, 'engine' | 'fac
 }
 
 /** Answers `?help=1`, in the servers' layout and with the fake's own texts. */
-export function answerHelp(topic: HelpTopic): Answer {
+export function answerHelp(topic: HelpTopic): LogicalResponse {
   const { engine, facts, mount, path } = topic;
   const asked = `GET /${mount.path}${path}?help=1`;
   // a stub describes no paths

@@ -1,6 +1,6 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, Engine } from '../../endpoint/engine.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { goQuote } from '../../wire/go-quote.ts';
 import { refuse, refuseMulti } from '../../wire/server-error.ts';
 import { listPage, pageFields } from '../list-page.ts';
@@ -37,7 +37,9 @@ function knownRole({ storage }: Call<unknown, unknown>, name: string): AppRole {
   return role;
 }
 
-function lookUp(call: Call<{ readonly secret_id?: string }, { readonly role: string }>): Answer | undefined {
+function lookUp(
+  call: Call<{ readonly secret_id?: string }, { readonly role: string }>,
+): LogicalResponse | undefined {
   const { storage, core, input, params } = call;
   if (!input.secret_id) throw refuse('missing secret_id');
   const found = findSecretId(storage, knownRole(call, params.role), input.secret_id, core);
@@ -55,7 +57,7 @@ function missingAccessor(accessor: string): string {
 
 function lookUpAccessor(
   call: Call<{ readonly secret_id_accessor?: string }, { readonly role: string }>,
-): Answer | undefined {
+): LogicalResponse | undefined {
   const { storage, core, input, params } = call;
   if (!input.secret_id_accessor) throw refuse('missing secret_id_accessor');
   const role = knownRole(call, params.role);

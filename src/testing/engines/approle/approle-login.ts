@@ -1,5 +1,5 @@
 import type { Call } from '../../endpoint/engine.ts';
-import type { Answer, LoginGrant } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse, LoginGrant } from '../../endpoint/logical-response.ts';
 import type { TokenEntry } from '../../records/token.ts';
 import { inCidrs } from '../../server/cidr.ts';
 import { checkLockout, countFailure, forgetFailures } from '../../server/user-lockout.ts';
@@ -19,7 +19,7 @@ export function nobody({ core }: Call): never {
   );
 }
 
-export function logIn(call: Call<LoginInput>): Answer {
+export function logIn(call: Call<LoginInput>): LogicalResponse {
   const { storage, mount, input } = call;
   const roleId = (input.role_id ?? '').trim();
   if (roleId === '') nobody(call);

@@ -1,6 +1,6 @@
 import type { Call } from '../../endpoint/engine.ts';
 import type { FieldValue } from '../../endpoint/fields.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import type { Storage } from '../../storage/storage.ts';
 import { DroppedConnection } from '../../wire/dropped-connection.ts';
 import type { Facts } from '../../wire/flavor.ts';
@@ -83,7 +83,7 @@ function newAppRole(name: string, roleId: string): AppRole {
 }
 
 /** Creates or updates a role. */
-export function writeAppRole(call: Call<RoleInput>, roleName: string): Answer | undefined {
+export function writeAppRole(call: Call<RoleInput>, roleName: string): LogicalResponse | undefined {
   const { storage, core, mount } = call;
   const { openbao } = core.facts;
   if (roleName.length > 4096) throw refuse('role_name is longer than maximum of 4096 bytes');

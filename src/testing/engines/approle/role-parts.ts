@@ -1,7 +1,7 @@
 import { type EndpointSpec, endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, Endpoint } from '../../endpoint/engine.ts';
 import type { Fields } from '../../endpoint/fields.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
 import { refuse, refuseMulti } from '../../wire/server-error.ts';
 import { firstWrongCidr } from '../parse-addresses.ts';
@@ -152,7 +152,7 @@ function partEndpoints(): Record<string, PartSpec> {
     };
     table[`GET ${route}`] = {
       fields: {},
-      run(call: Call): Answer | undefined {
+      run(call: Call): LogicalResponse | undefined {
         const found = role(call);
         if (found === undefined) return { status: 404 };
         return { data: part.read(found), ...(part.warnings && { warnings: part.warnings }) };

@@ -1,7 +1,7 @@
 import type { Core } from '../../endpoint/core.ts';
 import type { Call } from '../../endpoint/engine.ts';
 import type { FieldValue } from '../../endpoint/fields.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import type { Storage } from '../../storage/storage.ts';
 import { goQuote, goQuoteList } from '../../wire/go-quote.ts';
 import { goTime } from '../../wire/go-time.ts';
@@ -116,7 +116,7 @@ export function createSecretId(
   call: Call<SecretIdInput>,
   roleName: string,
   secretId: string | undefined,
-): Answer {
+): LogicalResponse {
   const { storage, core, input } = call;
   if (secretId === '') throw refuse('missing secret_id');
   const role = readAppRole(storage, roleName);

@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import type { Call } from '../../endpoint/engine.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import type { JsonObject } from '../../wire/json.ts';
 import { refuse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
@@ -9,7 +9,7 @@ import { checkAddress, grantOf } from '../login-grant.ts';
 import type { LoginSettings } from '../login-settings.ts';
 import { hasNames, isValidAt, subjectPart, trustsChain } from './trusts-chain.ts';
 
-export function logIn(call: Call<{ readonly name?: string }, unknown>): Answer {
+export function logIn(call: Call<{ readonly name?: string }, unknown>): LogicalResponse {
   const { storage, core, request, input } = call;
   const { openbao } = core.facts;
   const chain = request.clientChain?.map(bytes => new X509Certificate(bytes));

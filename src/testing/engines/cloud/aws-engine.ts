@@ -1,7 +1,7 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, Engine } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { globMatches } from '../../engine-parts/glob-matches.ts';
 import { unsupportedRoute } from '../../engine-parts/settings.ts';
 import type { Json } from '../../wire/json.ts';
@@ -82,7 +82,7 @@ function isBound({ own }: LoginSettings, principal: string): boolean {
   );
 }
 
-function logIn(call: Call<InputOf<typeof loginFields>>): Answer {
+function logIn(call: Call<InputOf<typeof loginFields>>): LogicalResponse {
   const { storage, input, request } = call;
   requireUnset(request.data, ['pkcs7', 'identity']);
   if (!input.iam_request_headers) throw refuse("didn't supply required authentication values");

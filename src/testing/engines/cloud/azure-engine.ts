@@ -1,7 +1,7 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, Engine } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { audiencesOf, timeClaim } from '../../engine-parts/read-claims.ts';
 import { unsupportedRoute } from '../../engine-parts/settings.ts';
 import { goQuote, goQuoteList } from '../../wire/go-quote.ts';
@@ -64,7 +64,7 @@ function boundsProblem(own: JsonObject, claims: JsonObject, login: Login): strin
   return lacks('resource_groups', [login.resource_group_name]) ? 'resource group not authorized' : undefined;
 }
 
-function logIn(call: Call<Login>): Answer {
+function logIn(call: Call<Login>): LogicalResponse {
   const { storage, core, input } = call;
   const { role: name, jwt, subscription_id = '', resource_group_name = '', ...machine } = input;
   if (!jwt || !name) throw refuse(`${jwt ? 'role' : 'jwt'} is required`);

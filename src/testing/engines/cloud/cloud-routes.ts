@@ -1,6 +1,6 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { verifyJwt } from '../../engine-parts/verify-jwt.ts';
 import type { Storage } from '../../storage/storage.ts';
 import { goQuoteList } from '../../wire/go-quote.ts';
@@ -86,7 +86,7 @@ export function cloudConfigRoutes(path: string, spec: ConfigSpec, unset?: JsonOb
 }
 
 /** @param written - The answer to a write. Default: 204. */
-export function cloudRoleRoutes(type: string, spec: RoleSpec, written?: Answer): RouteTable {
+export function cloudRoleRoutes(type: string, spec: RoleSpec, written?: LogicalResponse): RouteTable {
   const keyOf = ({ params }: Call): string => `role/${params['name']?.toLowerCase()}`;
   const stored = (call: Call) => call.storage.get<LoginSettings>(keyOf(call));
   const { fields } = fieldsOf(spec.table);

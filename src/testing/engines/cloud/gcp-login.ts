@@ -1,5 +1,5 @@
 import type { Call, Engine } from '../../endpoint/engine.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { audiencesOf, claimAt, timeClaim } from '../../engine-parts/read-claims.ts';
 import { goQuoteList } from '../../wire/go-quote.ts';
 import type { JsonObject } from '../../wire/json.ts';
@@ -62,7 +62,7 @@ function boundsProblem(own: JsonObject, metadata: Metadata): string | undefined 
     : `service account ${email} (id: ${id}) is not authorized for role`;
 }
 
-export function logIn(call: Call<{ readonly role?: string; readonly jwt?: string }>): Answer {
+export function logIn(call: Call<{ readonly role?: string; readonly jwt?: string }>): LogicalResponse {
   const { storage, core } = call;
   const { role: name, jwt } = call.input;
   if (!name) throw refuse('role is required');

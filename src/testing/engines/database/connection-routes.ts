@@ -1,7 +1,7 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, Place, RouteTable } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { frameWarnings } from '../../endpoint/parameter-warnings.ts';
 import { canonicalVersion, missingVersion } from '../../server/plugin-versions.ts';
 import { shipsWith } from '../../server/shipped-plugins.ts';
@@ -65,7 +65,7 @@ export const connectionRoutes: RouteTable = endpoints({
   },
 });
 
-function read({ core, storage }: Place, name: string): Answer | undefined {
+function read({ core, storage }: Place, name: string): LogicalResponse | undefined {
   const connection = storage.get<Connection>(`config/${name}`);
   if (connection === undefined) return undefined;
   const { verify_connection, ...shown } = connection;
@@ -89,7 +89,7 @@ function read({ core, storage }: Place, name: string): Answer | undefined {
 function write(
   { core: { facts }, storage, input, request }: Call<InputOf<typeof fields>>,
   name: string,
-): Answer | undefined {
+): LogicalResponse | undefined {
   const old = storage.get<Connection>(`config/${name}`);
   const plugin_name = input.plugin_name ?? old?.plugin_name ?? '';
   if (plugin_name === '') throw refuse('empty plugin name');

@@ -1,5 +1,10 @@
 import type { Place } from '../../endpoint/engine.ts';
-import type { Answer, EngineLease, RenewedLease, SecretLease } from '../../endpoint/logical-response.ts';
+import type {
+  EngineLease,
+  LogicalResponse,
+  RenewedLease,
+  SecretLease,
+} from '../../endpoint/logical-response.ts';
 import { calculateTtl } from '../../server/calculate-ttl.ts';
 import { refuse } from '../../wire/server-error.ts';
 import { changeUser, type User } from './change-user.ts';
@@ -10,7 +15,7 @@ import { connectionOf, Failure, type Role } from './records.ts';
 /** A user outlives its lease by this much in the database. */
 const graceSeconds = 5;
 
-export function createUser(place: Place, name: string, displayName: string): Answer {
+export function createUser(place: Place, name: string, displayName: string): LogicalResponse {
   const { core, storage } = place;
   const role = storage.get<Role>(`role/${name}`);
   if (role === undefined) throw refuse(`unknown role: ${name}`);

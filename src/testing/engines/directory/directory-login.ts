@@ -1,6 +1,6 @@
 import type { Core } from '../../endpoint/core.ts';
 import type { Call, Engine } from '../../endpoint/engine.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import type { Storage } from '../../storage/storage.ts';
 import type { Refusal } from '../../wire/server-error.ts';
 import { checkAddress, checkSamePolicies, grantOf, limitsOf } from '../login-grant.ts';
@@ -32,7 +32,7 @@ export function logInAt(
   directory: Directory,
   call: Call<unknown, unknown>,
   credentials: Credentials,
-): Answer {
+): LogicalResponse {
   const { storage, core } = call;
   const config = configOf(directory, storage);
   checkAddress(call, config);

@@ -1,7 +1,7 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import type { Entity, EntityAlias } from '../../records/identity.ts';
 import {
   allAliasIds,
@@ -42,7 +42,7 @@ function conflict({ vault2 }: Facts, text: string): Refusal {
   return refuse(`${vault2 ? 'alias' : 'Alias'} ${text}`);
 }
 
-function writeAlias(call: AliasCall, id = ''): Answer | undefined {
+function writeAlias(call: AliasCall, id = ''): LogicalResponse | undefined {
   const { core, input } = call;
   const { name = '', mount_accessor: accessor = '' } = input;
   checkAliasMetadata(input.custom_metadata);
@@ -60,7 +60,7 @@ function writeAlias(call: AliasCall, id = ''): Answer | undefined {
   return createAlias(call, name, accessor);
 }
 
-function createAlias({ core, input }: AliasCall, name: string, accessor: string): Answer {
+function createAlias({ core, input }: AliasCall, name: string, accessor: string): LogicalResponse {
   const { root, random, facts } = core;
   const canonicalId = canonicalOf(input);
   const known = readEntity(root, canonicalId);
@@ -88,7 +88,7 @@ function updateAlias(
   owner: Entity,
   alias: EntityAlias,
   customMetadata: EntityAlias['custom_metadata'],
-): Answer | undefined {
+): LogicalResponse | undefined {
   const { core, input } = call;
   const { root } = core;
   const name = input.name || alias.name;
@@ -146,7 +146,7 @@ function sameTexts(a: EntityAlias['metadata'], b: EntityAlias['metadata']): bool
   return JSON.stringify(left) === JSON.stringify(Object.entries(b ?? {}).sort());
 }
 
-function readAlias({ core, params }: Call<unknown, { readonly id: string }>): Answer | undefined {
+function readAlias({ core, params }: Call<unknown, { readonly id: string }>): LogicalResponse | undefined {
   const owner = entityByAliasId(core.root, params.id);
   const alias = owner?.aliases.find(({ id }) => id === params.id);
   return owner && alias && { data: loneAliasView(core, alias, owner) };
@@ -159,7 +159,7 @@ function removeAlias({ core, params }: Call<unknown, { readonly id: string }>): 
   putEntity(core.root, { ...left, aliases: left.aliases.filter(({ id }) => id !== params.id) });
 }
 
-function listAliases({ core }: Call): Answer {
+function listAliases({ core }: Call): LogicalResponse {
   const mountOfAlias = mountsOfList(core);
   const info: Record<string, Json> = {};
   const keys: string[] = [];

@@ -2,7 +2,7 @@ import type { Core } from '../../endpoint/core.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { unusedInput } from '../../endpoint/unused-fields.ts';
 import type { Entity } from '../../records/identity.ts';
 import {
@@ -33,7 +33,7 @@ const entityFields = {
 type EntityInput = InputOf<typeof entityFields>;
 
 /** Creates an entity, or updates the one with this id or name. */
-function writeEntity(call: Call<EntityInput, unknown>, id = '', name = ''): Answer | undefined {
+function writeEntity(call: Call<EntityInput, unknown>, id = '', name = ''): LogicalResponse | undefined {
   const { core, input } = call;
   const { root, facts, random } = core;
   if (facts.vault2) unusedInput(call, { external_id: 'string' });
@@ -60,7 +60,7 @@ function writeEntity(call: Call<EntityInput, unknown>, id = '', name = ''): Answ
   return { data: { aliases: null, id: before.id, name: name === '' ? before.name : name } };
 }
 
-function read(core: Core, entity: Entity | undefined): Answer | undefined {
+function read(core: Core, entity: Entity | undefined): LogicalResponse | undefined {
   return entity && { data: entityView(core, entity) };
 }
 
@@ -70,7 +70,7 @@ function remove(core: Core, entity: Entity | undefined): undefined {
   dropEntity(core.root, entity);
 }
 
-function listById({ core }: Call): Answer {
+function listById({ core }: Call): LogicalResponse {
   const mountOfAlias = mountsOfList(core);
   const keys: string[] = [];
   const info: Record<string, Json> = {};

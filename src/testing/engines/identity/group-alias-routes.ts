@@ -1,7 +1,7 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import type { Group, GroupAlias } from '../../records/identity.ts';
 import {
   allGroups,
@@ -25,7 +25,7 @@ const aliasFields = {
   canonical_id: 'string',
 } as const;
 
-function writeAlias(call: Call<InputOf<typeof aliasFields>, unknown>, id = ''): Answer | undefined {
+function writeAlias(call: Call<InputOf<typeof aliasFields>, unknown>, id = ''): LogicalResponse | undefined {
   const { core, input } = call;
   const { root } = core;
   const { name = '', mount_accessor: accessor = '', canonical_id: canonicalId = '' } = input;
@@ -65,7 +65,7 @@ function newExternalGroup({ core }: Pick<Call, 'core'>): Group {
   return { ...newGroup(core, core.now() + momentMs), type: 'external' };
 }
 
-function listAliases({ core }: Call): Answer {
+function listAliases({ core }: Call): LogicalResponse {
   const mountOfAlias = mountsOfList(core);
   const all = allGroups(core.root).flatMap(group => (group.alias ? [{ group, alias: group.alias }] : []));
   const info: Record<string, Json> = {};

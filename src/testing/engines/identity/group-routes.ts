@@ -2,7 +2,7 @@ import type { Core } from '../../endpoint/core.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import type { Group } from '../../records/identity.ts';
 import { readEntity } from '../../server/entity-records.ts';
 import {
@@ -52,7 +52,7 @@ export function newGroup({ random, facts }: Core, nowMs: number): Group {
 }
 
 /** Creates a group, or updates the one with this id or name. */
-function writeGroup(call: Call<GroupInput, unknown>, id = '', name = ''): Answer | undefined {
+function writeGroup(call: Call<GroupInput, unknown>, id = '', name = ''): LogicalResponse | undefined {
   const { core, input } = call;
   const { root, facts } = core;
   const byId = readGroup(root, id);
@@ -129,7 +129,7 @@ function setChildren({ root }: Core, id: string, children: readonly string[]): v
   }
 }
 
-function read(core: Core, group: Group | undefined): Answer | undefined {
+function read(core: Core, group: Group | undefined): LogicalResponse | undefined {
   return group && { data: groupView(core, group) };
 }
 
@@ -137,7 +137,7 @@ function remove(core: Core, group: Group | undefined): undefined {
   if (group) dropGroup(core.root, group);
 }
 
-function listById({ core }: Call): Answer {
+function listById({ core }: Call): LogicalResponse {
   const mountOfAlias = mountsOfList(core);
   const keys: string[] = [];
   const info: Record<string, Json> = {};

@@ -1,6 +1,6 @@
 import type { Call } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import type { Entity, EntityAlias } from '../../records/identity.ts';
 import { dropEntity, hideAlias, putEntity, readEntity, reread } from '../../server/entity-records.ts';
 import { addMember, directGroups, readGroup, removeMember } from '../../server/group-records.ts';
@@ -21,7 +21,7 @@ interface Clash {
 }
 
 /** Merges entities: aliases and memberships move, policies and metadata do not. */
-export function mergeEntities(call: Call<InputOf<typeof mergeFields>>): Answer | undefined {
+export function mergeEntities(call: Call<InputOf<typeof mergeFields>>): LogicalResponse | undefined {
   const { core, input } = call;
   const { root } = core;
   const toId = input.to_entity_id ?? '';
@@ -84,7 +84,7 @@ function clashesOf(to: Entity, from: readonly Entity[]): readonly Clash[] {
 }
 
 /** The refusal also lists the conflicting aliases. */
-function clashAnswer({ core }: Call, to: Entity, clashes: readonly Clash[]): Answer {
+function clashAnswer({ core }: Call, to: Entity, clashes: readonly Clash[]): LogicalResponse {
   if (clashes.length > 1) throw new UnsupportedByFake('identity/entity/merge with more than one clash');
   const shown = (entity: Entity, alias: EntityAlias): object => {
     const mount = core.mounts.byAccessor(alias.mount_accessor);

@@ -3,7 +3,7 @@ import type { Core } from '../../endpoint/core.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { unusedInput } from '../../endpoint/unused-fields.ts';
 import { readEntity } from '../../server/entity-records.ts';
 import {
@@ -129,7 +129,7 @@ function byId(core: Core, { method_id }: { readonly method_id: string }): TotpMe
   return mfaMethod(core.root, method_id);
 }
 
-function read(core: Core, params: { readonly method_id: string }): Answer | undefined {
+function read(core: Core, params: { readonly method_id: string }): LogicalResponse | undefined {
   const method = byId(core, params);
   return method && { data: shown(method) };
 }
@@ -138,7 +138,7 @@ function shown(method: TotpMethod): JsonObject {
   return { ...method, type: 'totp', namespace_id: 'root', namespace_path: '' };
 }
 
-function listing(core: Core): Answer {
+function listing(core: Core): LogicalResponse {
   const methods = mfaMethods(core.root);
   const info = Object.fromEntries(methods.map(method => [method.id, shown(method)]));
   return { data: { keys: methods.map(({ id }) => id), key_info: info } };
@@ -180,7 +180,11 @@ function target(
 }
 
 /** Generates an entity's key, once. The QR code is always empty, as with `qr_size` 0. */
-function generate({ core, request }: Call, methodId: string | undefined, entity: string | undefined): Answer {
+function generate(
+  { core, request }: Call,
+  methodId: string | undefined,
+  entity: string | undefined,
+): LogicalResponse {
   if (request.namespace.path !== '') throw new UnsupportedByFake('login MFA in a namespace');
   const { method, entityId } = target(core, methodId, entity);
   const keys = mfaKeys(core.root, entityId) ?? {};

@@ -1,5 +1,5 @@
 import type { Call } from '../../endpoint/engine.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { audiencesOf } from '../../engine-parts/read-claims.ts';
 import { goQuote } from '../../wire/go-quote.ts';
 import type { JsonObject } from '../../wire/json.ts';
@@ -30,7 +30,7 @@ export function beginLogin({
   storage,
   core,
   input,
-}: Call<{ readonly [Name in 'role' | 'redirect_uri' | 'client_nonce']?: string }>): Answer {
+}: Call<{ readonly [Name in 'role' | 'redirect_uri' | 'client_nonce']?: string }>): LogicalResponse {
   const { redirect_uri, client_nonce = '' } = input;
   const config = readConfig(storage);
   if (config === undefined) throw refuse('could not load configuration');
@@ -62,7 +62,7 @@ export function beginLogin({
 
 export function finishLogin(
   call: Call<{ readonly [Name in 'state' | 'code' | 'client_nonce']?: string }>,
-): Answer {
+): LogicalResponse {
   const { storage, core, input } = call;
   const config = readConfig(storage);
   if (config === undefined) throw loginFailed(call, 'Could not load configuration');

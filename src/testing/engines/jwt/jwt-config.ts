@@ -1,6 +1,6 @@
 import type { Call } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { readPublicKey } from '../../engine-parts/read-public-key.ts';
 import { algorithms } from '../../engine-parts/verify-jwt.ts';
 import type { Storage } from '../../storage/storage.ts';
@@ -43,7 +43,7 @@ export function readConfig(storage: Storage): JwtConfig | undefined {
 
 const providers = /^(azure|gsuite|secureauth|ibmisam)$/;
 
-export function writeConfig({ storage, input, core }: Call<ConfigInput>): Answer | undefined {
+export function writeConfig({ storage, input, core }: Call<ConfigInput>): LogicalResponse | undefined {
   const config = configOf(input, readConfig(storage));
   const warning = checkKeys(config, input, core.facts);
   for (const alg of config.jwt_supported_algs) {
@@ -125,7 +125,7 @@ function checkProvider(provider: unknown, { openbao }: Facts): void {
   throw refuse(`invalid provider_config: provider ${goQuote(provider)} not found in custom providers`);
 }
 
-export function configResponse(config: JwtConfig, { openbao }: Facts): Answer {
+export function configResponse(config: JwtConfig, { openbao }: Facts): LogicalResponse {
   const {
     revision: _revision,
     jwks_pairs,

@@ -1,5 +1,5 @@
 import type { Call } from '../../endpoint/engine.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { publicKeysOf } from '../../engine-parts/read-public-key.ts';
 import { verifyJwt } from '../../engine-parts/verify-jwt.ts';
 import { goQuote } from '../../wire/go-quote.ts';
@@ -21,7 +21,7 @@ export function roleToLogIn(storage: Call['storage'], name: string): JwtRole {
   return role;
 }
 
-export function logIn(call: Call<LoginInput, unknown>): Answer {
+export function logIn(call: Call<LoginInput, unknown>): LogicalResponse {
   const { storage, core, request, input } = call;
   if (!core.facts.openbao && request.data['distributed_claim_access_token'] !== undefined) {
     throw new UnsupportedByFake('distributed_claim_access_token of auth/jwt/login');
@@ -42,7 +42,11 @@ export function logIn(call: Call<LoginInput, unknown>): Answer {
 }
 
 /** The login of the owner of a verified token, if the role accepts its claims. */
-export function grantFor(call: Pick<Call, 'mount' | 'request'>, role: JwtRole, claims: JsonObject): Answer {
+export function grantFor(
+  call: Pick<Call, 'mount' | 'request'>,
+  role: JwtRole,
+  claims: JsonObject,
+): LogicalResponse {
   const { name, metadata, groups } = identityOf(claims, role);
   checkBoundClaims(claims, role);
   if (name === '') throw new Refusal(500, 'missing name in alias');

@@ -1,6 +1,6 @@
 import type { Call } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import type { Storage } from '../../storage/storage.ts';
 import type { Facts } from '../../wire/flavor.ts';
 import { goQuote } from '../../wire/go-quote.ts';
@@ -106,7 +106,7 @@ export function readRole(storage: Storage, name: string): JwtRole | undefined {
 }
 
 /** Creates or updates a role. The type is required each time. */
-export function writeRole(call: Call<RoleInput>, roleName: string): Answer | undefined {
+export function writeRole(call: Call<RoleInput>, roleName: string): LogicalResponse | undefined {
   const { storage, core, mount, input } = call;
   const name = roleName.toLowerCase();
   const before = readRole(storage, name) ?? { ...newRole, name };

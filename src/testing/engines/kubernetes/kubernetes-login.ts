@@ -1,5 +1,5 @@
 import type { Call } from '../../endpoint/engine.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { globMatches } from '../../engine-parts/glob-matches.ts';
 import { audiencesOf, claimAt, timeClaim } from '../../engine-parts/read-claims.ts';
 import { publicKeysOf } from '../../engine-parts/read-public-key.ts';
@@ -21,7 +21,9 @@ export type ServiceAccount = {
 };
 
 /** Makes every check that the server makes itself. The TokenReview that would follow counts as passed. */
-export function logIn(call: Call<{ readonly role?: string; readonly jwt?: string }, unknown>): Answer {
+export function logIn(
+  call: Call<{ readonly role?: string; readonly jwt?: string }, unknown>,
+): LogicalResponse {
   const { storage, core, input } = call;
   if (!input.role) throw refuse('missing role');
   if (!input.jwt) throw refuse('missing jwt');

@@ -1,6 +1,6 @@
 import type { Call } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import type { Storage } from '../../storage/storage.ts';
 import type { Facts } from '../../wire/flavor.ts';
 import type { JsonObject } from '../../wire/json.ts';
@@ -41,7 +41,7 @@ export function readRole(storage: Storage, name: string): KubernetesRole | undef
   return storage.get<KubernetesRole>(`role/${name.toLowerCase()}`);
 }
 
-export function writeRole(call: Call<InputOf<typeof roleFields>>, name: string): Answer | undefined {
+export function writeRole(call: Call<InputOf<typeof roleFields>>, name: string): LogicalResponse | undefined {
   const { storage, core, mount, input } = call;
   if (input.bound_service_account_namespace_selector) {
     throw new UnsupportedByFake('bound_service_account_namespace_selector of a Kubernetes role');

@@ -1,5 +1,5 @@
 import type { Call } from '../../endpoint/engine.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import type { Operation } from '../../policy/decision.ts';
 
 const commands: Readonly<Partial<Record<Operation, string>>> = {
@@ -12,12 +12,12 @@ const commands: Readonly<Partial<Record<Operation, string>>> = {
   delete: 'delete',
 };
 
-export function notFound(warning: string): Answer {
+export function notFound(warning: string): LogicalResponse {
   return { status: 404, data: null, warnings: [warning] };
 }
 
 /** The answer to a path without `data/` or `metadata/`. */
-export function invalidPath({ core, request }: Pick<Call, 'core' | 'request'>): Answer {
+export function invalidPath({ core, request }: Pick<Call, 'core' | 'request'>): LogicalResponse {
   const cli = core.facts.openbao ? 'bao' : 'vault';
   return notFound(
     `Invalid path for a versioned K/V secrets engine. See the API docs for the appropriate API endpoints to use. If using the ${core.facts.product} CLI, use '${cli} kv ${commands[request.operation] ?? 'get'}' for this operation.`,

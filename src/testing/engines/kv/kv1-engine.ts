@@ -1,13 +1,13 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, Engine } from '../../endpoint/engine.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { DurationError, parseServerDuration } from '../../wire/go-duration.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
 import { refuse, refuseMulti } from '../../wire/server-error.ts';
 import { folderOf, scanKeys } from '../list-page.ts';
 
 /** Accepts any parameter. Only OpenBao lists the ignored ones, and only if there is an answer. */
-function ignoring(call: Call): Pick<Answer, 'warnings'> {
+function ignoring(call: Call): Pick<LogicalResponse, 'warnings'> {
   const names = Object.keys(call.request.data).sort();
   if (names.length === 0 || !call.core.facts.openbao) return {};
   return { warnings: [`Endpoint ignored these unrecognized parameters: [${names.join(' ')}]`] };
@@ -30,11 +30,11 @@ function secondsOf(value: Json | undefined): number | undefined {
   }
 }
 
-function list(call: Call, path: string): Answer {
+function list(call: Call, path: string): LogicalResponse {
   return { data: { keys: call.storage.list(folderOf(path)) }, ...ignoring(call) };
 }
 
-function scan(call: Call, path: string): Answer {
+function scan(call: Call, path: string): LogicalResponse {
   return { data: { keys: scanKeys(call.storage, folderOf(path)) }, ...ignoring(call) };
 }
 

@@ -1,5 +1,5 @@
 import type { Call } from '../../endpoint/engine.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
 import { anyNames } from '../../wire/null-prototype.ts';
 import { refuse } from '../../wire/server-error.ts';
@@ -25,7 +25,7 @@ import {
 type DataInput = { readonly data?: JsonObject; readonly options?: JsonObject; readonly version?: number };
 type PathParams = { readonly path: string };
 
-const emptyNotFound: Answer = {
+const emptyNotFound: LogicalResponse = {
   status: 404,
   raw: { contentType: 'application/json', body: new Uint8Array(0) },
 };
@@ -40,7 +40,7 @@ function isFolder({ core, params }: Call<DataInput, PathParams>): boolean {
   return !core.facts.openbao && params.path.endsWith('/');
 }
 
-export function readData(call: Call<DataInput, PathParams>): Answer {
+export function readData(call: Call<DataInput, PathParams>): LogicalResponse {
   if (isFolder(call)) return invalidPath(call);
   const { storage, params, core } = call;
   const key = readKey(storage, params.path);
@@ -52,7 +52,7 @@ export function readData(call: Call<DataInput, PathParams>): Answer {
   return { data: { data: readSecret(storage, params.path, version), metadata } };
 }
 
-export function writeData(call: Call<DataInput, PathParams>): Answer {
+export function writeData(call: Call<DataInput, PathParams>): LogicalResponse {
   const { storage, params, core, request } = call;
   if (!Object.hasOwn(request.data, 'data')) throw refuse('no data provided');
   const secret = call.input.data ?? null;
@@ -63,7 +63,7 @@ export function writeData(call: Call<DataInput, PathParams>): Answer {
 }
 
 /** Merges changes into the newest version, and stores a new one. */
-export function patchData(call: Call<DataInput, PathParams>): Answer {
+export function patchData(call: Call<DataInput, PathParams>): LogicalResponse {
   const { storage, params, core, request } = call;
   if (!Object.hasOwn(request.data, 'data')) throw refuse('no data provided');
   const key = readKey(storage, params.path);
@@ -82,7 +82,7 @@ function putVersion(
   key: KeyMetadata,
   config: Kv2Config,
   secret: JsonObject | null,
-): Answer {
+): LogicalResponse {
   const { storage, params, core } = call;
   const { key: next, dropped } = addVersion(key, config, core.now(), attribution(call));
   writeSecret(storage, params.path, next.currentVersion, secret);
@@ -156,7 +156,7 @@ function changeVersions(
 }
 
 /** Marks the newest version as deleted. */
-export function deleteNewest(call: Call<Record<never, never>, PathParams>): Answer | undefined {
+export function deleteNewest(call: Call<Record<never, never>, PathParams>): LogicalResponse | undefined {
   if (isFolder(call)) return invalidPath(call);
   const { storage, params, core } = call;
   const key = readKey(storage, params.path);
@@ -210,7 +210,7 @@ export function destroyVersions(
 /** The structure of a secret, without its values. */
 export function readSubkeys(
   call: Call<{ readonly version?: number; readonly depth?: number }, PathParams>,
-): Answer {
+): LogicalResponse {
   const { storage, params, core, input } = call;
   const key = readKey(storage, params.path);
   const version = key && askedVersion(key, input.version);

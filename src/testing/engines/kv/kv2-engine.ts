@@ -1,6 +1,6 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, Engine } from '../../endpoint/engine.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { refuseMulti } from '../../wire/server-error.ts';
 import { listPage, pageFields } from '../list-page.ts';
 import { invalidPath, notFound } from './invalid-path.ts';
@@ -33,7 +33,10 @@ const versionsField = { versions: 'comma-ints' } as const;
 const isKnown = ({ storage, params }: { storage: Call['storage']; params: { path: string } }): boolean =>
   readKey(storage, params.path) !== undefined;
 
-function list(call: Call<{ readonly after?: string; readonly limit?: number }>, path: string): Answer {
+function list(
+  call: Call<{ readonly after?: string; readonly limit?: number }>,
+  path: string,
+): LogicalResponse {
   return listPage(call, keysOf({ ...call, input: {} }, path, false));
 }
 
@@ -41,7 +44,7 @@ function detailed(
   call: Call<{ readonly after?: string; readonly limit?: number }>,
   path: string,
   deep: boolean,
-): Answer {
+): LogicalResponse {
   return call.core.facts.openbao ? detailedKeys(call, path, deep) : invalidPath(call);
 }
 
@@ -108,7 +111,7 @@ const routes = endpoints({
 const ownPaths = /^(config|(data|delete|undelete|destroy|subkeys|metadata|detailed-metadata)(\/.*)?)$/;
 const ownPathsOfVault = /^(config|(delete|undelete|destroy|subkeys)(\/.*)?)$/;
 
-function unmatched(call: Call): Answer | undefined {
+function unmatched(call: Call): LogicalResponse | undefined {
   const { request, mount, core } = call;
   const { openbao } = core.facts;
   const { operation } = request;

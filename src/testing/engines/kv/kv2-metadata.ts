@@ -1,6 +1,6 @@
 import type { Core } from '../../endpoint/core.ts';
 import type { Call } from '../../endpoint/engine.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { goDuration } from '../../wire/go-time.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
 import { anyNames } from '../../wire/null-prototype.ts';
@@ -39,12 +39,12 @@ type MetadataInput = {
 };
 type PathParams = { readonly path: string };
 
-export function readMetadata({ storage, params, core }: Call<unknown, PathParams>): Answer {
+export function readMetadata({ storage, params, core }: Call<unknown, PathParams>): LogicalResponse {
   const key = readKey(storage, params.path);
   return key === undefined ? { status: 404 } : { data: keyView(key, core.facts.openbao) };
 }
 
-export function writeMetadata(call: Call<MetadataInput, PathParams>): Answer | undefined {
+export function writeMetadata(call: Call<MetadataInput, PathParams>): LogicalResponse | undefined {
   const { storage, params, core, input } = call;
   if (!changesAnything(input)) return undefined;
   const custom = input.custom_metadata && customMetadata(input.custom_metadata, core.facts.openbao);
@@ -61,7 +61,7 @@ export function writeMetadata(call: Call<MetadataInput, PathParams>): Answer | u
 }
 
 /** Updates what is sent. Custom metadata is merged, and `null` removes a name. */
-export function patchMetadata(call: Call<MetadataInput, PathParams>): Answer | undefined {
+export function patchMetadata(call: Call<MetadataInput, PathParams>): LogicalResponse | undefined {
   const { storage, params, core, input } = call;
   if (core.facts.openbao && !changesAnything(input)) return { status: 204 };
   const key = readKey(storage, params.path);
@@ -151,7 +151,7 @@ export function keysOf(call: Call<PageInput>, path: string, deep: boolean): read
 }
 
 /** The keys of a folder with their metadata. */
-export function detailedKeys(call: Call<PageInput>, path: string, deep: boolean): Answer {
+export function detailedKeys(call: Call<PageInput>, path: string, deep: boolean): LogicalResponse {
   const keys = keysOf(call, path, deep);
   const info = anyNames<JsonObject>();
   for (const name of keys) {
@@ -161,7 +161,7 @@ export function detailedKeys(call: Call<PageInput>, path: string, deep: boolean)
   return { data: { keys, key_info: info } };
 }
 
-export function configView({ storage, core }: Call): Answer {
+export function configView({ storage, core }: Call): LogicalResponse {
   const config = readConfig(storage);
   return {
     data: {

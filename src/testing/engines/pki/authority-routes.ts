@@ -2,7 +2,7 @@ import { createPrivateKey, createPublicKey, type KeyObject, X509Certificate } fr
 import { type EndpointSpec, endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { unusedInput } from '../../endpoint/unused-fields.ts';
 import { newPrivateKey } from '../../engine-parts/private-key.ts';
 import { requireDefaults } from '../../engine-parts/settings.ts';
@@ -216,7 +216,10 @@ const generateIntermediate: EndpointSpec<'{type}', typeof generateFields> = {
   },
 };
 
-function signIntermediate(call: Call<InputOf<typeof signFields>>, reference: string | undefined): Answer {
+function signIntermediate(
+  call: Call<InputOf<typeof signFields>>,
+  reference: string | undefined,
+): LogicalResponse {
   const { input, storage } = call;
   checkAuthorityRequest(call);
   checkConstraints(call, false);

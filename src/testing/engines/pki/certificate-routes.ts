@@ -1,6 +1,6 @@
 import { type EndpointSpec, endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { unsupportedRoute } from '../../engine-parts/settings.ts';
 import { refuse } from '../../wire/server-error.ts';
 import { fromPem } from '../../x509/pem.ts';
@@ -44,7 +44,7 @@ function download(
   };
 }
 
-function readPublished(call: Call<unknown>, what: Published): Answer {
+function readPublished(call: Call<unknown>, what: Published): LogicalResponse {
   const certificate = published(call, what) ?? refuseUnpublished(call, what);
   return {
     data: {
@@ -60,7 +60,7 @@ function readPublished(call: Call<unknown>, what: Published): Answer {
 function listSerials(
   call: Call<{ readonly after?: string; readonly limit?: number }>,
   folder: string,
-): Answer {
+): LogicalResponse {
   const serials = call.storage.list(folder);
   if (!call.core.facts.openbao) return listPage(call, serials);
   const { after = '', limit = 0 } = call.input;

@@ -1,7 +1,7 @@
 import { createPrivateKey, createPublicKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { type EndpointSpec, endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, Place, RouteTable } from '../../endpoint/engine.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import type { Storage } from '../../storage/storage.ts';
 import type { Facts } from '../../wire/flavor.ts';
 import { refuse } from '../../wire/server-error.ts';
@@ -134,7 +134,11 @@ function idsOf(items: readonly Imported[], isNew: boolean): string[] | null {
 }
 
 /** Adds the keys of a bundle, and its certificates as issuers, each with the stored key that fits it. */
-function importBundle(call: Call<unknown>, bundle: string, allows: 'certificates' | 'keys too'): Answer {
+function importBundle(
+  call: Call<unknown>,
+  bundle: string,
+  allows: 'certificates' | 'keys too',
+): LogicalResponse {
   const { storage, core } = call;
   const blocks = splitBundle(bundle, core.facts);
   if (blocks.keys.length > 0 && allows === 'certificates')

@@ -2,7 +2,7 @@ import { createPublicKey } from 'node:crypto';
 import { type EndpointSpec, endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { newPrivateKey } from '../../engine-parts/private-key.ts';
 import { openbao } from '../../engine-parts/settings.ts';
 import { checkName } from '../../wire/check-name.ts';
@@ -49,7 +49,7 @@ function expiryWithin({ pem, leafNotAfter }: Issuer, notAfterMs: number): number
 }
 
 /** Makes a certificate for the key of a CSR, or else for a new key. */
-function issue(call: Call<InputOf<typeof leafFields>>, role: Role, csr?: SigningRequest): Answer {
+function issue(call: Call<InputOf<typeof leafFields>>, role: Role, csr?: SigningRequest): LogicalResponse {
   const { input, storage, core } = call;
   const { openbao } = core.facts;
   checkRequest(call);

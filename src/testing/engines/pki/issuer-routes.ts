@@ -1,6 +1,6 @@
 import { type EndpointSpec, endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import type { Storage } from '../../storage/storage.ts';
 import { checkName } from '../../wire/check-name.ts';
 import type { Facts } from '../../wire/flavor.ts';
@@ -73,7 +73,7 @@ function rolesThatUse(storage: Storage, reference: string): string[] {
   return count === 0 ? [] : [`${count} roles reference ${reference}`];
 }
 
-function update(call: IssuerCall, change: (issuer: Issuer) => Issuer): Answer {
+function update(call: IssuerCall, change: (issuer: Issuer) => Issuer): LogicalResponse {
   const { storage, core } = call;
   const before = issuerAt(call);
   const issuer = change(before);
@@ -84,7 +84,7 @@ function update(call: IssuerCall, change: (issuer: Issuer) => Issuer): Answer {
   };
 }
 
-function remove({ storage, params, core }: IssuerCall): Answer {
+function remove({ storage, params, core }: IssuerCall): LogicalResponse {
   const issuer = findIssuer(storage, checkName(params.issuer_ref));
   if (issuer === undefined) return { data: null };
   const warnings = [...rolesThatUse(storage, issuer.name), ...rolesThatUse(storage, issuer.id)];
@@ -123,7 +123,7 @@ function download(
   };
 }
 
-function listIssuers(call: Call<{ readonly after?: string; readonly limit?: number }>): Answer {
+function listIssuers(call: Call<{ readonly after?: string; readonly limit?: number }>): LogicalResponse {
   const { storage, input, core } = call;
   const ids = allIssuers(storage)
     .map(({ id }) => id)

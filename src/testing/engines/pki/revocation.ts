@@ -1,5 +1,5 @@
 import type { Call } from '../../endpoint/engine.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import type { Storage } from '../../storage/storage.ts';
 import { goTime } from '../../wire/go-time.ts';
 import type { JsonObject } from '../../wire/json.ts';
@@ -56,7 +56,7 @@ export function revoke({
   input,
   storage,
   core,
-}: Call<{ readonly serial_number?: string; readonly certificate?: string }>): Answer {
+}: Call<{ readonly serial_number?: string; readonly certificate?: string }>): LogicalResponse {
   const { serial_number = '', certificate } = input;
   if (!serial_number && !certificate)
     throw refuse('The serial number or certificate to revoke must be provided.');

@@ -1,7 +1,7 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import {
   type FieldsOnly,
   openbao,
@@ -111,7 +111,7 @@ function readSettings({
 }
 
 /** Servers tidy in the background. The fake has finished when it responds. */
-function startTidy(call: Call<InputOf<typeof fields>>): Answer {
+function startTidy(call: Call<InputOf<typeof fields>>): LogicalResponse {
   const { storage, core } = call;
   const settings = readSettings(call.input);
   storage.put('tidy-status', {
@@ -132,7 +132,7 @@ function startTidy(call: Call<InputOf<typeof fields>>): Answer {
 }
 
 /** Unlike other responses, this one has no request id. */
-function accepted(warning: string, { mountType }: Facts): Answer {
+function accepted(warning: string, { mountType }: Facts): LogicalResponse {
   const envelope = struct({
     request_id: '',
     lease_id: '',

@@ -2,7 +2,7 @@ import { createHash, createPrivateKey } from 'node:crypto';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { splitList } from '../../engine-parts/settings.ts';
 import type { JsonObject } from '../../wire/json.ts';
 import { refuse, refuseMulti } from '../../wire/server-error.ts';
@@ -22,7 +22,7 @@ const fields = {
 
 type SignCall = Call<InputOf<typeof fields>, { readonly role: string }>;
 
-function signKey(call: SignCall): Answer {
+function signKey(call: SignCall): LogicalResponse {
   const { input, core } = call;
   const role = usableRole(call, call.params.role);
   const publicKey = readPublicKey(input.public_key);

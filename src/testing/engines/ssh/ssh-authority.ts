@@ -1,7 +1,7 @@
 import { createPublicKey } from 'node:crypto';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { type KeyKind, newPrivateKey } from '../../engine-parts/private-key.ts';
 import { requireDefaults } from '../../engine-parts/settings.ts';
 import { refuse, refuseMulti } from '../../wire/server-error.ts';
@@ -22,7 +22,7 @@ export function defaultAuthority(call: Call<unknown>): Authority | undefined {
   return newest;
 }
 
-function readAuthority(call: Call<unknown>): Answer {
+function readAuthority(call: Call<unknown>): LogicalResponse {
   const authority = defaultAuthority(call);
   if (authority === undefined) throw refuse("keys haven't been configured yet");
   return {

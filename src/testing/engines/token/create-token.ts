@@ -1,7 +1,7 @@
 import type { TokenSpec } from '../../endpoint/core.ts';
 import type { Call } from '../../endpoint/engine.ts';
 import type { FieldValue } from '../../endpoint/fields.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { globMatches } from '../../policy/index.ts';
 import type { TokenEntry } from '../../records/token.ts';
 import { sanitizePolicies } from '../../server/sanitize-policies.ts';
@@ -39,7 +39,7 @@ export function createToken(
   call: Call<CreateInput>,
   orphanPath: boolean,
   role: TokenRole | undefined,
-): Answer {
+): LogicalResponse {
   const { input, core, request } = call;
   const parent = call.caller;
   if (parent.type === 'batch') throw refuse('batch tokens cannot create more tokens');

@@ -1,6 +1,6 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, Engine } from '../../endpoint/engine.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import type { Namespace } from '../../records/namespace.ts';
 import type { TokenEntry } from '../../records/token.ts';
 import { Refusal, refuse, refuseMulti } from '../../wire/server-error.ts';
@@ -24,17 +24,17 @@ function byAccessor({ core, request }: Call, accessor: string | undefined): Toke
   return entry;
 }
 
-function lookUp(call: Call, text: string): Answer {
+function lookUp(call: Call, text: string): LogicalResponse {
   const id = text === '' ? call.caller.id : text;
   return { data: tokenView(text === '' ? call.caller : knownToken(text, call), id, call.core) };
 }
 
-function lookUpSelf(call: Call): Answer {
+function lookUpSelf(call: Call): LogicalResponse {
   return { data: tokenView(call.caller, call.request.clientToken, call.core) };
 }
 
 /** If the auth method answers 204, there is nothing to renew, and the token stays as it is. */
-function renew(call: Call, entry: TokenEntry | undefined, increment: number): Answer | undefined {
+function renew(call: Call, entry: TokenEntry | undefined, increment: number): LogicalResponse | undefined {
   if (entry === undefined) throw refuse('token not found');
   try {
     const { auth, warnings } = call.core.tokens.renew(entry, increment);

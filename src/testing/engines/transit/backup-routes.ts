@@ -1,6 +1,6 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { checkName } from '../../wire/check-name.ts';
 import { decodeBase64, toBase64 } from '../../wire/go-base64.ts';
 import { GoSyntaxError, parseGoJson } from '../../wire/go-json-parse.ts';
@@ -15,7 +15,7 @@ import { orRefuse } from './key-failure.ts';
 import { fromBackup } from './restore-format.ts';
 import { failIfSoftDeleted, putKey, storedKey } from './transit-key.ts';
 
-function backup(call: Call<unknown, { readonly name: string }>): Answer {
+function backup(call: Call<unknown, { readonly name: string }>): LogicalResponse {
   const { core, params, storage } = call;
   checkName(params.name);
   const key = findKey(call, params.name);

@@ -1,7 +1,7 @@
 import { constants, createCipheriv, createPrivateKey, publicEncrypt } from 'node:crypto';
 import { fromBase64 } from '../../../core/bytes.ts';
 import type { Call } from '../../endpoint/engine.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { ed25519Pkcs8 } from '../../engine-parts/ed25519.ts';
 import { checkName } from '../../wire/check-name.ts';
 import { toBase64 } from '../../wire/go-base64.ts';
@@ -18,7 +18,10 @@ const hashFunctions = new Set(['sha1', 'sha224', 'sha256', 'sha384', 'sha512']);
  * Wraps each version of a key for an RSA key, in the format of imports: with a new AES key, which is encrypted with
  * OAEP.
  */
-export function byokExport(call: Call<{ readonly hash?: string }, Ends>, asked: string): Answer | undefined {
+export function byokExport(
+  call: Call<{ readonly hash?: string }, Ends>,
+  asked: string,
+): LogicalResponse | undefined {
   const { input, params, core } = call;
   checkName(params.destination);
   checkName(params.source);

@@ -1,6 +1,6 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { checkName } from '../../wire/check-name.ts';
 import { vaultFlavors } from '../../wire/flavor.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
@@ -55,7 +55,7 @@ function encrypt(
     SingleInput & { readonly type?: string; readonly convergent_encryption?: boolean; readonly iv?: string },
     Named
   >,
-): Answer {
+): LogicalResponse {
   const { input, params, core, storage } = call;
   checkName(params.name);
   if (input.iv) throw new UnsupportedByFake('iv of transit/encrypt');
@@ -74,7 +74,7 @@ function encrypt(
   return answer(call, items, results, failure => ({ error: failure.text }));
 }
 
-function decrypt(call: Call<SingleInput, Named>): Answer {
+function decrypt(call: Call<SingleInput, Named>): LogicalResponse {
   checkName(call.params.name);
   const items = itemsOf(call, 'ciphertext');
   checkContexts(items);
@@ -124,7 +124,7 @@ function answer(
   items: readonly CipherItem[],
   results: readonly (JsonObject | KeyFailure)[],
   failed: (failure: KeyFailure) => JsonObject,
-): Answer {
+): LogicalResponse {
   const { input } = call;
   if (!isSent(input.batch_input)) return singleAnswer(results);
   const failures = results.filter(result => result instanceof KeyFailure);

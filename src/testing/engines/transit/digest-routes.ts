@@ -3,7 +3,7 @@ import { checkRandomBytes } from '../../endpoint/check-random-bytes.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import { hashAlgorithm } from '../../endpoint/hash-algorithms.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { toBase64 } from '../../wire/go-base64.ts';
 import { goQuote } from '../../wire/go-quote.ts';
 import { refuse } from '../../wire/server-error.ts';
@@ -17,7 +17,7 @@ interface RandomInput {
 }
 
 /** Random bytes. One segment after `random` is a source or a length, two are both. */
-function random(call: Call<RandomInput>, first: string, second: string): Answer {
+function random(call: Call<RandomInput>, first: string, second: string): LogicalResponse {
   const { input, core } = call;
   const isSource = second !== '' || sources.has(first);
   const source = isSource ? first || 'platform' : 'platform';
@@ -53,7 +53,7 @@ interface HashInput {
   readonly format?: string;
 }
 
-function hash(call: Call<HashInput>, urlAlgorithm: string): Answer {
+function hash(call: Call<HashInput>, urlAlgorithm: string): LogicalResponse {
   const { input } = call;
   if (input.input === undefined) throw refuse('input missing');
   const bytes = decodeInput(input.input);

@@ -1,6 +1,6 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { checkName } from '../../wire/check-name.ts';
 import { refuse, refuseMulti } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
@@ -25,7 +25,7 @@ const isExportType = (name: string): name is ExportType => exportTypes.has(name)
 function exportKey(
   call: Call<unknown, { readonly type: string; readonly name: string }>,
   asked: string,
-): Answer | undefined {
+): LogicalResponse | undefined {
   const { params, core } = call;
   checkName(params.name);
   if (!isExportType(params.type)) {

@@ -1,6 +1,6 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { checkName } from '../../wire/check-name.ts';
 import type { Json } from '../../wire/json.ts';
 import { refuse } from '../../wire/server-error.ts';
@@ -18,7 +18,7 @@ interface HmacInput {
   readonly batch_input?: Json;
 }
 
-function hmac(call: Call<HmacInput, { readonly name: string }>, urlAlgorithm: string): Answer {
+function hmac(call: Call<HmacInput, { readonly name: string }>, urlAlgorithm: string): LogicalResponse {
   const { input, params, core } = call;
   checkName(params.name);
   const key = findKey(call, params.name);

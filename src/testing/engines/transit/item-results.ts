@@ -1,4 +1,4 @@
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { struct } from '../../wire/go-json-write.ts';
 import type { JsonObject } from '../../wire/json.ts';
 import { KeyFailure } from './key-failure.ts';
@@ -8,7 +8,7 @@ export function batchAnswer(
   results: readonly (JsonObject | KeyFailure)[],
   references: readonly string[],
   failed: (failure: KeyFailure) => JsonObject,
-): Answer {
+): LogicalResponse {
   const shown = results.map((result, index) =>
     struct({
       ...(result instanceof KeyFailure ? failed(result) : result),
@@ -19,7 +19,7 @@ export function batchAnswer(
 }
 
 /** The result of a request without a batch. */
-export function singleAnswer(results: readonly (JsonObject | KeyFailure)[]): Answer {
+export function singleAnswer(results: readonly (JsonObject | KeyFailure)[]): LogicalResponse {
   const only = results[0] as JsonObject | KeyFailure;
   if (only instanceof KeyFailure) throw only.toRefusal();
   return { data: only };

@@ -1,6 +1,6 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { checkName } from '../../wire/check-name.ts';
 import { refuse } from '../../wire/server-error.ts';
 import { findKey } from './find-key.ts';
@@ -18,7 +18,7 @@ interface ConfigInput {
 
 type Named = { readonly name: string };
 
-function configure(call: Call<ConfigInput, Named>): Answer {
+function configure(call: Call<ConfigInput, Named>): LogicalResponse {
   const { input, params, core, storage } = call;
   checkName(params.name);
   const key = findKey(call, params.name);
@@ -78,7 +78,7 @@ function isChanged(before: TransitKey, after: TransitKey): boolean {
   return (Object.keys(after) as (keyof TransitKey)[]).some(name => after[name] !== before[name]);
 }
 
-function trim(call: Call<{ readonly min_available_version?: number }, Named>): Answer {
+function trim(call: Call<{ readonly min_available_version?: number }, Named>): LogicalResponse {
   const { input, params, storage } = call;
   checkName(params.name);
   const key = findKey(call, params.name);

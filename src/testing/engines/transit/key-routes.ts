@@ -1,6 +1,6 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { ed25519Key } from '../../engine-parts/ed25519.ts';
 import { checkName } from '../../wire/check-name.ts';
 import { vaultFlavors } from '../../wire/flavor.ts';
@@ -60,7 +60,7 @@ const createFields = {
   hybrid_key_type_ec: 'string',
 } as const;
 
-function create(call: Call<CreateInput, Named>): Answer {
+function create(call: Call<CreateInput, Named>): LogicalResponse {
   const { input, params, core, storage } = call;
   checkName(params.name);
   const { type = 'aes256-gcm96', key_size: keySize = 0, auto_rotate_period: period = 0 } = input;
@@ -132,7 +132,7 @@ function unknownType({ core, input }: Call<CreateInput, Named>, type: string): u
   }
 }
 
-function read(call: Call<{ readonly context?: string }, Named>): Answer | undefined {
+function read(call: Call<{ readonly context?: string }, Named>): LogicalResponse | undefined {
   checkName(call.params.name);
   const context = decodeBase64(call.input.context ?? '');
   const key = findKey(call, call.params.name);
@@ -155,7 +155,7 @@ function remove({ storage, params }: Call<Record<never, never>, Named>): undefin
   deleteKey(storage, params.name);
 }
 
-function rotate(call: Call<{ readonly external_key_ref?: string }, Named>): Answer {
+function rotate(call: Call<{ readonly external_key_ref?: string }, Named>): LogicalResponse {
   const { params, core, storage } = call;
   checkName(params.name);
   const key = findKey(call, params.name);
@@ -170,7 +170,10 @@ function rotate(call: Call<{ readonly external_key_ref?: string }, Named>): Answ
   return { data: keyView(call, next) };
 }
 
-function setSoftDeleted(call: Call<Record<never, never>, Named>, softDeleted: boolean): Answer | undefined {
+function setSoftDeleted(
+  call: Call<Record<never, never>, Named>,
+  softDeleted: boolean,
+): LogicalResponse | undefined {
   checkName(call.params.name);
   const key = findKey(call, call.params.name);
   if (key === undefined) return undefined;

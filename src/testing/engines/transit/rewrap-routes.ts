@@ -1,6 +1,6 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { checkName } from '../../wire/check-name.ts';
 import { vaultFlavors } from '../../wire/flavor.ts';
 import { decodeBase64, toBase64 } from '../../wire/go-base64.ts';
@@ -31,7 +31,7 @@ interface RewrapInput {
 
 type RewrapItem = CipherItem & { readonly encryptPadding: string };
 
-function rewrap(call: Call<RewrapInput, Named>): Answer {
+function rewrap(call: Call<RewrapInput, Named>): LogicalResponse {
   const { input, params } = call;
   checkName(params.name);
   const items = itemsOf(call);
@@ -96,7 +96,7 @@ interface DataKeyInput {
   readonly padding_scheme?: string;
 }
 
-function dataKey(call: Call<DataKeyInput, Named & { readonly plaintext: string }>): Answer {
+function dataKey(call: Call<DataKeyInput, Named & { readonly plaintext: string }>): LogicalResponse {
   const { input, params, core } = call;
   checkName(params.name);
   const { openbao } = core.facts;

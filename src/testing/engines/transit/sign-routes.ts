@@ -1,6 +1,6 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { checkName } from '../../wire/check-name.ts';
 import { vaultFlavors } from '../../wire/flavor.ts';
 import type { Json } from '../../wire/json.ts';
@@ -32,7 +32,7 @@ type Input = SignInput & {
   readonly signature_context?: string;
 };
 
-function sign(call: Call<Input, Named>, urlAlgorithm: string): Answer {
+function sign(call: Call<Input, Named>, urlAlgorithm: string): LogicalResponse {
   const { input, params, core } = call;
   const { facts } = core;
   checkName(params.name);

@@ -1,5 +1,5 @@
 import type { Call } from '../../endpoint/engine.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { checkName } from '../../wire/check-name.ts';
 import type { Json } from '../../wire/json.ts';
 import { refuse } from '../../wire/server-error.ts';
@@ -33,7 +33,7 @@ type VerifyInput = SignInput & {
 type VerifyCall = Call<VerifyInput, { readonly name: string }>;
 type Kind = 'signature' | 'hmac';
 
-export function verify(call: VerifyCall, urlAlgorithm: string): Answer {
+export function verify(call: VerifyCall, urlAlgorithm: string): LogicalResponse {
   const { input, params, core } = call;
   const { openbao } = core.facts;
   checkName(params.name);

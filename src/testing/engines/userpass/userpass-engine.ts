@@ -1,6 +1,6 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, Engine } from '../../endpoint/engine.ts';
-import type { Answer, LoginGrant } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse, LoginGrant } from '../../endpoint/logical-response.ts';
 import type { TokenEntry } from '../../records/token.ts';
 import { sanitizePolicies } from '../../server/sanitize-policies.ts';
 import { checkLockout, countFailure, forgetFailures } from '../../server/user-lockout.ts';
@@ -30,7 +30,7 @@ function checkName({ params, core }: Call<unknown, { readonly username: string }
     : refuse('failed to determine alias name from login request', 500);
 }
 
-function logIn(call: Call<{ readonly password?: string }, { readonly username: string }>): Answer {
+function logIn(call: Call<{ readonly password?: string }, { readonly username: string }>): LogicalResponse {
   const { storage, core, input } = call;
   checkName(call);
   const username = call.params.username.toLowerCase();

@@ -1,6 +1,6 @@
 import { toBase64, toHex } from '../../../core/bytes.ts';
 import type { PgpKeys } from '../../cluster/key-ceremony.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import type { Storage } from '../../storage/storage.ts';
 import type { JsonObject } from '../../wire/json.ts';
 import { refuse } from '../../wire/server-error.ts';
@@ -30,7 +30,7 @@ export function putBackup(
   store.put(backupKey(kind), { nonce, keys } satisfies Backup);
 }
 
-export function readBackup(store: Storage, kind: Kind = 'unseal'): Answer {
+export function readBackup(store: Storage, kind: Kind = 'unseal'): LogicalResponse {
   const backup = store.get<Backup>(backupKey(kind));
   if (backup === undefined) throw refuse('no backed-up keys found');
   const { nonce, keys } = backup;

@@ -1,7 +1,7 @@
 import { coreOf } from '../../cluster/node-of.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, Endpoint, RouteTable } from '../../endpoint/engine.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import type { Covering } from '../../endpoint/route-coverage.ts';
 import { refuse, refuseMulti } from '../../wire/server-error.ts';
 import { deleteBackup, readBackup } from './rekey-backup.ts';
@@ -58,7 +58,7 @@ function closed(path: string, refusal: () => unknown): Record<string, Endpoint> 
 }
 
 /** The older path for rotating the encryption key. It expects plain JSON. */
-function readBackupAsBefore(call: Pick<Call, 'core'>): Answer {
+function readBackupAsBefore(call: Pick<Call, 'core'>): LogicalResponse {
   const { store, facts } = coreOf(call);
   const backup = readBackup(store);
   if (facts.flavor !== 'openbao-2.6') return backup;

@@ -1,6 +1,6 @@
 import { coreOf } from '../../cluster/node-of.ts';
 import type { Call } from '../../endpoint/engine.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import type { Mount } from '../../records/mount.ts';
 import { isAgentRegistry } from '../../server/built-ins.ts';
 import { deprecationStatus, shipsWith } from '../../server/shipped-plugins.ts';
@@ -26,7 +26,7 @@ export function enableMount(
   kind: Mount['class'],
   path: string,
   input: MountInput,
-): Answer | undefined {
+): LogicalResponse | undefined {
   const core = coreOf(call);
   const { facts, mounts } = core;
   const { full } = pathsOf(kind, path);

@@ -1,7 +1,7 @@
 import { coreOf } from '../../cluster/node-of.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import type { Covering } from '../../endpoint/route-coverage.ts';
 import type { Mount } from '../../records/mount.ts';
 import type { Json } from '../../wire/json.ts';
@@ -80,7 +80,7 @@ const routes = endpoints({
 
 export const mountRoutes: RouteTable = routes;
 
-function listMounts(call: Pick<Call, 'core'>, kind: Mount['class']): Answer {
+function listMounts(call: Pick<Call, 'core'>, kind: Mount['class']): LogicalResponse {
   const data: Record<string, Json> = {};
   for (const mount of coreOf(call).mounts.all()) {
     if (mount.class !== kind) continue;
@@ -89,7 +89,7 @@ function listMounts(call: Pick<Call, 'core'>, kind: Mount['class']): Answer {
   return { data, onTop: true };
 }
 
-function readMount(call: Pick<Call, 'core'>, kind: Mount['class'], path: string): Answer {
+function readMount(call: Pick<Call, 'core'>, kind: Mount['class'], path: string): LogicalResponse {
   const { shown, full } = pathsOf(kind, path);
   const mount = coreOf(call).mounts.at(full);
   if (mount === undefined) {

@@ -1,6 +1,6 @@
 import { coreOf } from '../../cluster/node-of.ts';
 import type { Call } from '../../endpoint/engine.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { unusedInput } from '../../endpoint/unused-fields.ts';
 import type { Mount } from '../../records/mount.ts';
 import { isAgentRegistry } from '../../server/built-ins.ts';
@@ -22,7 +22,7 @@ import {
 } from './mount-config.ts';
 import { pathsOf } from './mount-paths.ts';
 
-export function readTune(call: Pick<Call, 'core'>, kind: Mount['class'], path: string): Answer {
+export function readTune(call: Pick<Call, 'core'>, kind: Mount['class'], path: string): LogicalResponse {
   const { mounts } = coreOf(call);
   const { full } = pathsOf(kind, path);
   const mount = mounts.at(full);
@@ -51,7 +51,7 @@ export function tuneMount(
   kind: Mount['class'],
   path: string,
   input: JsonObject,
-): Answer | undefined {
+): LogicalResponse | undefined {
   const core = coreOf(call);
   const { facts, mounts } = core;
   if (!facts.openbao) {

@@ -7,7 +7,7 @@ import {
 import { coreOf, nodeOf } from '../../cluster/node-of.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import type { NamespaceEntry } from '../../server/namespace-store.ts';
 import { decodeBase64 } from '../../wire/go-base64.ts';
 import { refuse, refuseMulti } from '../../wire/server-error.ts';
@@ -88,7 +88,7 @@ function known(call: Named): NamespaceEntry {
   );
 }
 
-function status(call: Named, entry: NamespaceEntry): Answer {
+function status(call: Named, entry: NamespaceEntry): LogicalResponse {
   const data = namespaceSealStatus(nodeOf(call), coreOf(call), entry);
   if (data === undefined) throw refuse('namespace is not sealable');
   return { data };

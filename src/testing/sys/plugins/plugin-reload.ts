@@ -1,5 +1,5 @@
 import type { Call } from '../../endpoint/engine.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { pluginNames } from '../../server/shipped-plugins.ts';
 import { multiError, Refusal, refuse } from '../../wire/server-error.ts';
 
@@ -9,7 +9,7 @@ type AnyCall = Pick<Call, 'core' | 'request'>;
 const singletons = new Set(['system', 'token', 'identity', 'cubbyhole']);
 
 /** Reloads every mount of a plugin. It has no visible effect. */
-export function reloadPlugin(call: AnyCall, plugin: string): Answer {
+export function reloadPlugin(call: AnyCall, plugin: string): LogicalResponse {
   const { facts, mounts } = call.core;
   if (facts.openbao) {
     const shown = JSON.stringify(plugin);
@@ -22,7 +22,7 @@ export function reloadPlugin(call: AnyCall, plugin: string): Answer {
   return { ...reloaded(call), ...(!isMounted && { warnings: ['no plugins were reloaded'] }) };
 }
 
-export function reloadMounts(call: AnyCall, paths: readonly string[]): Answer {
+export function reloadMounts(call: AnyCall, paths: readonly string[]): LogicalResponse {
   const { facts, mounts } = call.core;
   const problems: string[] = [];
   for (const path of paths) {
@@ -39,6 +39,6 @@ export function reloadMounts(call: AnyCall, paths: readonly string[]): Answer {
   return reloaded(call);
 }
 
-function reloaded({ request }: AnyCall): Answer {
+function reloaded({ request }: AnyCall): LogicalResponse {
   return { data: { reload_id: request.id } };
 }

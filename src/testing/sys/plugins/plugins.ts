@@ -1,6 +1,6 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { RouteTable } from '../../endpoint/engine.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { noList } from '../../endpoint/no-list.ts';
 import {
   deprecationStatus,
@@ -176,7 +176,7 @@ function typed(path: string): { readonly type: PluginType; readonly name: string
   return type && { type, name: path.slice(type.length + 1) };
 }
 
-function deprecated(what: string, name: string): Answer {
+function deprecated(what: string, name: string): LogicalResponse {
   return {
     data: null,
     warnings: [`Deprecated API endpoint, cannot ${what} catalog for ${JSON.stringify(name)}`],

@@ -7,7 +7,7 @@ import { advanceSeed, packEntries, snapshotEntries } from '../../cluster/snapsho
 import type { FakeNode } from '../../cluster/world.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import type { Covering } from '../../endpoint/route-coverage.ts';
 import { vaultFlavors } from '../../wire/flavor.ts';
 import { struct } from '../../wire/go-json-write.ts';
@@ -19,7 +19,7 @@ import { refuse, refuseMulti } from '../../wire/server-error.ts';
 export type RaftRoutes =
   `${'GET' | 'POST' | 'DELETE'} /sys/storage/raft/${'configuration' | 'remove-peer' | 'promote' | 'demote' | `autopilot/${string}` | `snapshot${string}`}`;
 
-function configuration(call: Parameters<typeof raftOf>[0]): Answer {
+function configuration(call: Parameters<typeof raftOf>[0]): LogicalResponse {
   const { group } = raftOf(call);
   const servers = group.state.peers.map(peer =>
     struct({
@@ -193,7 +193,7 @@ function checkAutopilot(config: AutopilotConfig, sent: Readonly<Record<string, u
   }
 }
 
-function takeSnapshot(call: AnyCall): Answer {
+function takeSnapshot(call: AnyCall): LogicalResponse {
   const { node, group } = raftOf(call);
   const { world, state } = node;
   const { unsealKey, rootKey } = state;
@@ -221,7 +221,7 @@ function takeSnapshot(call: AnyCall): Answer {
   };
 }
 
-function restore(call: AnyCall, force: boolean): Answer {
+function restore(call: AnyCall, force: boolean): LogicalResponse {
   const { node, group } = raftOf(call);
   const { world, state } = node;
   const entries = readArchive(bodyOf(call), {

@@ -1,7 +1,7 @@
 import type { Core } from '../../endpoint/core.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { RouteTable } from '../../endpoint/engine.ts';
-import type { Answer } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { allEntities } from '../../server/entity-records.ts';
 import { vaultFlavors } from '../../wire/flavor.ts';
 import { struct } from '../../wire/go-json-write.ts';
@@ -83,7 +83,11 @@ function configOf(core: Core): Config {
   return core.root.get<Config>(configKey) ?? { enabled: 'default', retention_months: 48 };
 }
 
-function setConfig(core: Core, enabled: string | undefined, months: number | undefined): Answer | undefined {
+function setConfig(
+  core: Core,
+  enabled: string | undefined,
+  months: number | undefined,
+): LogicalResponse | undefined {
   const before = configOf(core);
   const warnings: string[] = [];
   let retention_months = months ?? before.retention_months;
@@ -99,7 +103,7 @@ function setConfig(core: Core, enabled: string | undefined, months: number | und
   return warnings.length > 0 ? { data: null, warnings } : undefined;
 }
 
-function activity(core: Core): Answer {
+function activity(core: Core): LogicalResponse {
   const now = new Date(core.now());
   const endOfLastMonth = Date.UTC(now.getUTCFullYear(), now.getUTCMonth()) - 1000;
   return {

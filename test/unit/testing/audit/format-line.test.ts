@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { AuditEvent } from '../../../../src/testing/audit/audit-event.ts';
 import { auditHash, formatAuditLine } from '../../../../src/testing/audit/index.ts';
-import type { Answer, AuthBlock } from '../../../../src/testing/endpoint/logical-response.ts';
+import type { AuthBlock, LogicalResponse } from '../../../../src/testing/endpoint/logical-response.ts';
 import type { Operation } from '../../../../src/testing/policy/decision.ts';
 import type { AuditDevice } from '../../../../src/testing/records/audit-device.ts';
 import type { Mount } from '../../../../src/testing/records/mount.ts';
@@ -123,7 +123,7 @@ function errorOf(line: Line): string | undefined {
   return line.error;
 }
 
-function answerOf({ response, request }: Line): Answer | undefined {
+function answerOf({ response, request }: Line): LogicalResponse | undefined {
   if (response === undefined) return undefined;
   const granted = response['auth'] as JsonObject | undefined;
   const data = response['data'] as JsonObject | undefined;
