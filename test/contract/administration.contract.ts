@@ -8,7 +8,7 @@ import {
   quotas,
   remount,
 } from '../../src/engines/admin/index.ts';
-import { failure, refusal } from './refusal.ts';
+import { failure, responseError } from './errors.ts';
 import { type ReadySubject, startReady } from './shared.ts';
 import { target } from './target.ts';
 
@@ -25,9 +25,9 @@ afterAll(() => subject?.stop());
 describe('namespaces', () => {
   if (target().line === 'vault-1.21') {
     it('are unsupported by the community edition, not missing', async () => {
-      await refusal('UNSUPPORTED_BY_SERVER', namespaces(root).list());
+      await responseError('UNSUPPORTED_BY_SERVER', namespaces(root).list());
       for (const method of ['create', 'read', 'delete', 'lock', 'unlock'] as const)
-        await refusal('UNSUPPORTED_BY_SERVER', namespaces(root)[method]('a'));
+        await responseError('UNSUPPORTED_BY_SERVER', namespaces(root)[method]('a'));
     });
     return;
   }
@@ -40,7 +40,7 @@ describe('namespaces', () => {
     await top.patch('team', { custom_metadata: { a: null, c: '3' } });
     expect((await top.read('team/')).custom_metadata).toEqual({ b: '2', c: '3' });
     expect([await top.list(), await inner.list()]).toEqual([['team/'], ['test/']]);
-    await refusal('INVALID_REQUEST', top.delete('team'));
+    await responseError('INVALID_REQUEST', top.delete('team'));
     await inner.delete('test');
     await top.delete('team');
     expect(await top.list()).toEqual([]);
@@ -53,7 +53,7 @@ describe('namespaces', () => {
     const inside = subject.connect({ token: subject.rootToken, namespace: 'locked', retry: { attempts: 1 } });
     const key = await top.lock('locked');
     expect((await failure(inside.sys.mounts.list())).message).toContain('locked by an administrator');
-    await refusal('INVALID_REQUEST', top.unlock('locked', 'canary-wrong-key'));
+    await responseError('INVALID_REQUEST', top.unlock('locked', 'canary-wrong-key'));
     await top.unlock('locked', key);
     await top.lock('locked');
     await top.unlock('locked');
@@ -73,7 +73,7 @@ describe('quotas', () => {
     });
     expect(await quotas(root).listRateLimits()).toEqual(['slow']);
     await kv.write('a', { n: 1 });
-    await refusal('RATE_LIMITED', kv.read('a'));
+    await responseError('RATE_LIMITED', kv.read('a'));
     await quotas(root).deleteRateLimit('slow');
     expect(await kv.read('a')).toEqual({ n: 1 });
     expect(await quotas(root).listRateLimits()).toEqual([]);
@@ -102,7 +102,7 @@ it('plugins are listed, read and reloaded, and need a plugin directory to be reg
   const own = { type: 'secret', name: 'own', command: 'own', sha256: 'a'.repeat(64) } as const;
   expect((await failure(catalog.register(own))).message).toContain('plugin directory is not configured');
   await catalog.deregister(own);
-  await refusal('NOT_FOUND', catalog.read(own));
+  await responseError('NOT_FOUND', catalog.read(own));
 });
 
 it('leases are listed, counted and revoked by force below one prefix only', async () => {
@@ -131,7 +131,7 @@ describe('remount', () => {
     await root.kv1('here').write('a', { n: 1 });
     await remount(root, { from: 'here', to: 'over/there' });
     expect(await root.kv1('over/there').read('a')).toEqual({ n: 1 });
-    await refusal('INVALID_REQUEST', remount(root, { from: 'here', to: 'elsewhere' }));
+    await responseError('INVALID_REQUEST', remount(root, { from: 'here', to: 'elsewhere' }));
     await root.sys.auth.enable('apps', { type: 'approle' });
     await remount(root, { from: 'auth/apps', to: 'auth/services' });
     expect(Object.keys(await root.sys.auth.list()).sort()).toEqual(['services/', 'token/']);
@@ -158,5 +158,5 @@ it('password policies use exactly the characters of their rules, also those that
   expect([password.length, new Set(password)]).toEqual([60, new Set(characters)]);
   await policies.delete('odd');
   expect(await policies.list()).toEqual(['copy']);
-  await refusal('NOT_FOUND', policies.read('odd'));
+  await responseError('NOT_FOUND', policies.read('odd'));
 });

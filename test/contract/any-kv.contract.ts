@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import { refusal } from './refusal.ts';
+import { responseError } from './errors.ts';
 import { sharedNode, unique } from './shared.ts';
 
 async function engine(version: string) {
@@ -22,7 +22,7 @@ it.each([
     expect(JSON.stringify((await root.read(`${mount}/${stored}`)).data)).toContain('ada');
     expect(await secrets.list()).toEqual(['app/']);
     await secrets.delete('app/db');
-    await refusal('NOT_FOUND', secrets.get('app/db'));
+    await responseError('NOT_FOUND', secrets.get('app/db'));
   },
 );
 
@@ -38,7 +38,7 @@ it('vault.secrets goes on after the engine was upgraded', async () => {
 it('vault.secrets is denied with a token that has no access to the mount', async () => {
   const { root, mount } = await engine('1');
   const { auth } = await root.write('auth/token/create', { policies: ['default'] });
-  await refusal(
+  await responseError(
     'PERMISSION_DENIED',
     root.withToken(auth?.client_token).secrets(mount).write('app', { a: 1 }),
   );

@@ -3,7 +3,7 @@ import { api } from '../../src/api/index.ts';
 import { database } from '../../src/engines/index.ts';
 import type { ServerInfo, VaultClient } from '../../src/index.ts';
 import { surveyCluster } from '../../src/lifecycle/index.ts';
-import { refusal } from './refusal.ts';
+import { responseError } from './errors.ts';
 import { sharedNode, unique } from './shared.ts';
 import { target } from './target.ts';
 
@@ -30,12 +30,12 @@ describe('any path', () => {
     expect(old.data.data).toEqual({ user: 'ada' });
     expect((await root.list(`${mount}/metadata/`)).data.keys).toEqual(['app/', 'first']);
     expect((await root.delete(`${mount}/metadata/app/db`)).data).toBeNull();
-    await refusal('NOT_FOUND', root.read(`${mount}/metadata/app/db`));
+    await responseError('NOT_FOUND', root.read(`${mount}/metadata/app/db`));
   });
 
   it('lists nothing where there is nothing, and fails where there is no engine', async () => {
     expect((await root.list(`${mount}/metadata/no/such/folder`)).data).toEqual({ keys: [] });
-    await refusal('UNSUPPORTED_BY_SERVER', root.list('no-such-engine/x'));
+    await responseError('UNSUPPORTED_BY_SERVER', root.list('no-such-engine/x'));
   });
 
   it('has its answer in data though the server sends it bare, and a login in auth', async () => {
@@ -90,7 +90,7 @@ describe('what a server says of itself', () => {
   it('is true of namespaces', async () => {
     const namespaces = api(root, 'sys').list('namespaces');
     if (info.can.namespaces) expect(Array.isArray((await namespaces).data.keys)).toBe(true);
-    else await refusal('NOT_FOUND', namespaces);
+    else await responseError('NOT_FOUND', namespaces);
   });
 
   it('is true of lists in parts and of whole trees', async () => {
@@ -102,7 +102,7 @@ describe('what a server says of itself', () => {
     expect(first.data.keys).toEqual(info.can.pages ? ['a'] : ['a', 'b/']);
     const tree = kv.scan('metadata/{+path}', { path: folder });
     if (info.can.scan) expect((await tree).data.keys).toEqual(['a', 'b/c']);
-    else await refusal('NOT_FOUND', tree);
+    else await responseError('NOT_FOUND', tree);
   });
 
   it('is true of the versions of policies', async () => {

@@ -3,8 +3,8 @@ import type { AppRoleApi } from '../../src/auth/approle.ts';
 import type { VaultClient } from '../../src/client.ts';
 import { Secret } from '../../src/core/secret.ts';
 import { rotateSecretId } from '../../src/lifecycle/credentials/rotate-secret-id.ts';
+import { failure, messageLike, responseError } from './errors.ts';
 import { fact } from './facts.ts';
-import { failure, messageLike, refusal } from './refusal.ts';
 import { type ReadySubject, sharedNode, unique } from './shared.ts';
 
 let subject: ReadySubject;
@@ -25,8 +25,8 @@ beforeAll(async () => {
 describe('roles', () => {
   it('that nobody has made are an empty list', async () => {
     expect(await approle.listRoles()).toEqual([]);
-    expect((await refusal('NOT_FOUND', approle.readRole('no-such-role'))).errors).toEqual([]);
-    expect((await refusal('NOT_FOUND', approle.readRoleId('no-such-role'))).errors).toEqual([]);
+    expect((await responseError('NOT_FOUND', approle.readRole('no-such-role'))).errors).toEqual([]);
+    expect((await responseError('NOT_FOUND', approle.readRoleId('no-such-role'))).errors).toEqual([]);
     await approle.deleteRole('no-such-role');
   });
 
@@ -61,7 +61,10 @@ describe('roles', () => {
   });
 
   it('are refused when nothing would be checked', async () => {
-    const error = await refusal('SERVER_ERROR', approle.writeRole(unique('role'), { bind_secret_id: false }));
+    const error = await responseError(
+      'SERVER_ERROR',
+      approle.writeRole(unique('role'), { bind_secret_id: false }),
+    );
     expect(error.name).toBe('ServerError');
     expect(error.message).toMatch(
       messageLike(
@@ -73,7 +76,7 @@ describe('roles', () => {
 
   it('are refused when a token could outlive its end', async () => {
     const call = approle.writeRole(unique('role'), { token_ttl: '2h', token_max_ttl: '1h' });
-    const error = await refusal('INVALID_REQUEST', call);
+    const error = await responseError('INVALID_REQUEST', call);
     expect(error.message).toMatch(
       messageLike(
         "POST /auth/{+approle}/role/{role}: 400 'token_ttl' cannot be greater than 'token_max_ttl'",
@@ -115,13 +118,13 @@ describe('secret ids', () => {
     const nothing = '00000000-0000-4000-8000-000000000000';
     expect(await approle.lookupSecretId(role, 'canary-unknown-secret-id')).toBeUndefined();
     expect(await approle.lookupSecretIdAccessor(role, nothing)).toBeUndefined();
-    const error = await refusal('SERVER_ERROR', approle.destroySecretIdAccessor(role, nothing));
+    const error = await responseError('SERVER_ERROR', approle.destroySecretIdAccessor(role, nothing));
     expect(error.errors[0]).toContain('failed to find accessor entry for secret_id_accessor');
   });
 
   it('are not taken for missing where no AppRole is mounted', async () => {
     const elsewhere = root.auth.approle(unique('approle'));
-    await refusal('UNSUPPORTED_BY_SERVER', elsewhere.lookupSecretIdAccessor(role, 'any'));
+    await responseError('UNSUPPORTED_BY_SERVER', elsewhere.lookupSecretIdAccessor(role, 'any'));
   });
 
   it('are destroyed by their accessor', async () => {
@@ -131,11 +134,11 @@ describe('secret ids', () => {
   });
 
   it('of an unknown role are an error', async () => {
-    const making = await refusal('NOT_FOUND', approle.createSecretId('no-such-role'));
+    const making = await responseError('NOT_FOUND', approle.createSecretId('no-such-role'));
     expect(making.message).toMatch(
       messageLike('POST /auth/{+approle}/role/{role}/secret-id: 404 role "no-such-role" does not exist'),
     );
-    const listing = await refusal('INVALID_REQUEST', approle.listSecretIdAccessors('no-such-role'));
+    const listing = await responseError('INVALID_REQUEST', approle.listSecretIdAccessors('no-such-role'));
     expect(listing.errors).toEqual(['role "no-such-role" does not exist']);
   });
 
@@ -156,7 +159,7 @@ describe('secret ids', () => {
     expect(made.secret_id).toBe(secret_id);
     const role_id = await approle.readRoleId(role);
     expect((await anonymous.login({ role_id, secret_id })).metadata).toMatchObject({ role_name: role });
-    const again = await refusal('SERVER_ERROR', approle.createCustomSecretId(role, { secret_id }));
+    const again = await responseError('SERVER_ERROR', approle.createCustomSecretId(role, { secret_id }));
     expect(again.errors[0]).toContain('SecretID is already registered');
   });
 });
@@ -198,13 +201,13 @@ describe('a login', () => {
       'POST /auth/{+approle}/login: 400 invalid role or secret ID (check the role ID, and issue a new secret ID if this one is expired or used up; five failed logins lock the role)',
     );
     const wrong = { role_id, secret_id: 'canary-wrong-secret-id' };
-    const first = await refusal('CREDENTIALS_REJECTED', anonymous.login(wrong));
+    const first = await responseError('CREDENTIALS_REJECTED', anonymous.login(wrong));
     expect(first.name).toBe('InvalidRequestError');
     expect(first).toMatchObject({ attempts: 1, retryable: false });
     expect(first.message).toMatch(message);
     const stranger = { role_id: unique('no-such-role-id'), secret_id };
-    expect((await refusal('CREDENTIALS_REJECTED', anonymous.login(stranger))).message).toMatch(message);
-    const missing = await refusal('INVALID_REQUEST', anonymous.login({ role_id }));
+    expect((await responseError('CREDENTIALS_REJECTED', anonymous.login(stranger))).message).toMatch(message);
+    const missing = await responseError('INVALID_REQUEST', anonymous.login({ role_id }));
     expect(missing.message).toMatch(messageLike('POST /auth/{+approle}/login: 400 missing secret_id'));
   });
 
@@ -229,7 +232,7 @@ describe('a login', () => {
     expect((await approle.lookupSecretId(role, secret_id))?.secret_id_num_uses).toBe(1);
     await anonymous.login({ role_id, secret_id });
     expect(await approle.lookupSecretId(role, secret_id)).toBeUndefined();
-    await refusal('CREDENTIALS_REJECTED', anonymous.login({ role_id, secret_id }));
+    await responseError('CREDENTIALS_REJECTED', anonymous.login({ role_id, secret_id }));
   });
 
   it('works without a secret id when only the address is checked', async () => {
@@ -280,18 +283,18 @@ describe('a login', () => {
     const lockedId = await approle.readRoleId(locked);
     const { secret_id } = await approle.createSecretId(locked);
     for (let tries = 0; tries < 5; tries++) {
-      await refusal(
+      await responseError(
         'CREDENTIALS_REJECTED',
         anonymous.login({ role_id: lockedId, secret_id: 'canary-wrong-id' }),
       );
     }
-    const error = await refusal('PERMISSION_DENIED', anonymous.login({ role_id: lockedId, secret_id }));
+    const error = await responseError('PERMISSION_DENIED', anonymous.login({ role_id: lockedId, secret_id }));
     expect(error.errors).toEqual(['permission denied']);
   });
 
   it('where nothing is mounted is PERMISSION_DENIED', async () => {
     const nowhere = subject.vault.auth.approle(unique('nowhere'));
-    await refusal('PERMISSION_DENIED', nowhere.login({ role_id, secret_id: 'x' }));
+    await responseError('PERMISSION_DENIED', nowhere.login({ role_id, secret_id: 'x' }));
   });
 });
 

@@ -11,7 +11,7 @@ import { leastPolicy } from '../../src/policy/index.ts';
 import { alertOptions, type BusyDay, busyDay, summaryOf } from '../unit/audit/busy-day.ts';
 import { all, entryOf } from '../unit/audit/logs.ts';
 import { clientWith, isAllowed } from '../unit/policy/policy-helpers.ts';
-import { refusal } from './refusal.ts';
+import { responseError } from './errors.ts';
 import { type ReadySubject, startReady } from './shared.ts';
 
 let subject: ReadySubject;
@@ -80,7 +80,7 @@ it('tokenEntries finds what a token did, also after it was revoked', async () =>
   expect(await pathsOf(dead, client_token, 'file/')).toEqual(['shop/data/late']);
   for (const token of [client_token, accessor, alive[0]?.auth?.accessor ?? ''])
     expect(await pathsOf(whole, token)).toEqual(['shop/data/config', 'shop/data/late']);
-  await refusal('INVALID_REQUEST', pathsOf(whole, client_token, 'no-such-device'));
+  await responseError('INVALID_REQUEST', pathsOf(whole, client_token, 'no-such-device'));
 });
 
 it('tokenEntries tells two batch tokens apart, which have no accessor', async () => {
@@ -109,7 +109,7 @@ it('a service runs under the policy from its log, and breaks without any one cap
   expect(grants).toHaveLength(7);
   for (const { index, 0: grant } of grants) {
     await day.admin.sys.policies.write('shop', policy.slice(0, index) + policy.slice(index + grant.length));
-    await refusal('PERMISSION_DENIED', service());
+    await responseError('PERMISSION_DENIED', service());
   }
   await day.admin.sys.policies.write('shop', policy);
   await service();

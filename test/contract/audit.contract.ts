@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { messageLike, responseError } from './errors.ts';
 import { fact } from './facts.ts';
-import { messageLike, refusal } from './refusal.ts';
 import { type ReadySubject, sharedNode, startReady, unique } from './shared.ts';
 
 describe('an audit device', () => {
@@ -72,20 +72,23 @@ describe('an audit device', () => {
 
   it('is refused when it cannot work', async () => {
     const { audit } = subject.root.sys;
-    const nowhere = await refusal('INVALID_REQUEST', audit.enable(unique('file'), { type: 'file' }));
+    const nowhere = await responseError('INVALID_REQUEST', audit.enable(unique('file'), { type: 'file' }));
     expect(nowhere.errors).toEqual([fact('auditWithoutFile')]);
-    const unknown = await refusal('INVALID_REQUEST', audit.enable(unique('x'), { type: 'no-such-type' }));
+    const unknown = await responseError(
+      'INVALID_REQUEST',
+      audit.enable(unique('x'), { type: 'no-such-type' }),
+    );
     expect(unknown.errors).toEqual([fact('auditOfUnknownType')]);
     const path = unique('file');
     await audit.enable(path, { type: 'file', options: { file_path: 'audit.log' } });
     const again = audit.enable(path, { type: 'file', options: { file_path: 'audit-3.log' } });
-    expect((await refusal('INVALID_REQUEST', again)).errors).toEqual([fact('auditPathInUse')]);
+    expect((await responseError('INVALID_REQUEST', again)).errors).toEqual([fact('auditPathInUse')]);
     await audit.disable(path);
   });
 
   it('that is not there hashes nothing', async () => {
     const path = unique('nothing');
-    const error = await refusal('INVALID_REQUEST', subject.root.sys.audit.hash(path, 'canary-input'));
+    const error = await responseError('INVALID_REQUEST', subject.root.sys.audit.hash(path, 'canary-input'));
     expect(error.message).toMatch(
       messageLike(`POST /sys/audit-hash/{+path}: 400 unknown audit backend "${path}/"`),
     );
@@ -95,7 +98,7 @@ describe('an audit device', () => {
     const policy = unique('no-sudo');
     await subject.root.sys.policies.write(policy, 'path "sys/audit*" { capabilities = ["read", "update"] }');
     const { client_token } = await subject.root.auth.token.create({ policies: [policy], ttl: '10m' });
-    await refusal('PERMISSION_DENIED', subject.vault.withToken(client_token).sys.audit.list());
+    await responseError('PERMISSION_DENIED', subject.vault.withToken(client_token).sys.audit.list());
   });
 });
 
@@ -117,7 +120,7 @@ describe('a server as its maker ships it', () => {
       type: 'file',
       options: { file_path: 'audit-2.log' },
     });
-    const error = await refusal('UNSUPPORTED_BY_SERVER', call);
+    const error = await responseError('UNSUPPORTED_BY_SERVER', call);
     expect(error.name).toBe('UnsupportedByServerError');
     expect(error.status).toBe(400);
     expect(error.message).toMatch(
@@ -128,7 +131,7 @@ describe('a server as its maker ships it', () => {
   });
 
   it.runIf(creates === 'refused')('does not let go of a declared device', async () => {
-    const error = await refusal('INVALID_REQUEST', subject.root.sys.audit.disable('file'));
+    const error = await responseError('INVALID_REQUEST', subject.root.sys.audit.disable('file'));
     expect(error.errors).toEqual(['cannot disable configuration-managed audit device']);
   });
 

@@ -17,7 +17,7 @@ import {
 } from '../../src/lifecycle/index.ts';
 import { combine } from '../../src/shamir/index.ts';
 import { MemoryStore } from '../unit/lifecycle/memory-store.ts';
-import { failure } from './refusal.ts';
+import { failure } from './errors.ts';
 import { type ReadySubject, startReady, unique } from './shared.ts';
 import { type Subject, type SubjectNode, start, target } from './target.ts';
 

@@ -9,8 +9,8 @@ import { replaceNode } from '../../src/lifecycle/members/replace-node.ts';
 import type { ClusterEvent } from '../../src/lifecycle/watch/cluster-view.ts';
 import { watchCluster } from '../../src/lifecycle/watch/watch-cluster.ts';
 import type { WatchEvent } from '../../src/lifecycle/watch/watch-event.ts';
+import { failure } from './errors.ts';
 import { fact } from './facts.ts';
-import { failure } from './refusal.ts';
 import { type ReadySubject, startReady } from './shared.ts';
 import type { SubjectNode } from './target.ts';
 

@@ -8,9 +8,9 @@ import { fromEnv, secretIdFile } from '../../src/node/index.ts';
 import { loadConfig } from '../../src/secrets/index.ts';
 import { wrappedSecretId } from '../../src/session/methods/index.ts';
 import { createCertificateAuthority } from '../servers/certificate-authority.ts';
+import { failure } from './errors.ts';
 import { kvWith } from './kv-fixtures.ts';
 import { listeningServer } from './listening-server.ts';
-import { failure } from './refusal.ts';
 import { type ReadySubject, sharedNode, startReady, unique } from './shared.ts';
 import type { SubjectNode } from './target.ts';
 

@@ -11,7 +11,7 @@ import {
   startPostgres,
 } from '../servers/start-postgres.ts';
 import { notRun } from '../support/needs-program.ts';
-import { failure, refusal } from './refusal.ts';
+import { failure, responseError } from './errors.ts';
 import { type ReadySubject, sharedNode, startReady, unique } from './shared.ts';
 import { target } from './target.ts';
 
@@ -110,10 +110,12 @@ describe('the database engine', () => {
     await db.writeRole('other', { default_ttl: '5m' });
     expect(await db.readRole('other')).toMatchObject({ ...role, default_ttl: 300 });
     expect(await db.listRoles({ after: 'b' })).toEqual(['other']);
-    expect((await refusal('SERVER_ERROR', db.credentials('other'))).message).toContain('not an allowed role');
+    expect((await responseError('SERVER_ERROR', db.credentials('other'))).message).toContain(
+      'not an allowed role',
+    );
     await db.deleteRole('other');
-    await refusal('NOT_FOUND', db.readRole('other'));
-    await refusal('INVALID_REQUEST', db.credentials('other'));
+    await responseError('NOT_FOUND', db.readRole('other'));
+    await responseError('INVALID_REQUEST', db.credentials('other'));
   });
 
   it('shows a connection without its password, and cannot drop users once it is deleted', async () => {
@@ -125,7 +127,7 @@ describe('the database engine', () => {
     await db.writeRole('app-second', { ...role, db_name: 'second' });
     const { data, lease_id } = await db.credentials('app-second');
     await db.deleteConnection('second');
-    await refusal('INVALID_REQUEST', subject.root.sys.leases.revoke(lease_id));
+    await responseError('INVALID_REQUEST', subject.root.sys.leases.revoke(lease_id));
     expect(await users.canLogIn(data)).toBe(true);
     await db.writeConnection('second', connection);
     await subject.root.sys.leases.revoke(lease_id);
@@ -151,11 +153,11 @@ describe('the database engine', () => {
   });
 
   it('stores no static role for a user that the database lacks', async () => {
-    await refusal(
+    await responseError(
       'SERVER_ERROR',
       db.writeStaticRole('app-none', { db_name: 'pg', username: 'none', rotation_period: '1h' }),
     );
-    await refusal('NOT_FOUND', db.readStaticRole('app-none'));
+    await responseError('NOT_FOUND', db.readStaticRole('app-none'));
   });
 
   it('keeps working after its own password was rotated', async () => {

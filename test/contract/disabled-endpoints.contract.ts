@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
-import { messageLike, refusal } from './refusal.ts';
+import { messageLike, responseError } from './errors.ts';
 import { type ReadySubject, sharedNode, unique } from './shared.ts';
 import { start } from './target.ts';
 
@@ -121,7 +121,7 @@ describe('a token that may nothing', () => {
   // Anyone may tell a server without standbys to step down, and a wrapping token is looked at before the caller's.
   const others = ['sys.stepDown', 'sys.wrapping.rewrap'];
   it.each(names.filter(name => !others.includes(name)))('does not get through %s', async name => {
-    const error = await refusal('PERMISSION_DENIED', locked[name]?.() ?? Promise.resolve());
+    const error = await responseError('PERMISSION_DENIED', locked[name]?.() ?? Promise.resolve());
     expect(error).toMatchObject({
       name: 'PermissionDeniedError',
       status: 403,
@@ -144,7 +144,7 @@ describe('a sealed server', () => {
       // Sealing again is fine, and so is stepping down where there is nobody to step down for.
       for (const name of names.filter(one => one !== 'sys.seal' && one !== 'sys.stepDown')) {
         const call = all[name]?.() ?? Promise.resolve();
-        const error = await refusal('SEALED', call).catch((cause: unknown) => {
+        const error = await responseError('SEALED', call).catch((cause: unknown) => {
           throw new Error(`${name} got through`, { cause });
         });
         expect(error).toMatchObject({ name: 'SealedError', status: 503, retryable: false });
@@ -153,8 +153,8 @@ describe('a sealed server', () => {
         );
       }
       const login = subject.vault.auth.approle().login({ role_id: 'x', secret_id: secretId });
-      await refusal('SEALED', login);
-      await refusal('SEALED', sys.wrapping.unwrap('canary-wrapping-token'));
+      await responseError('SEALED', login);
+      await responseError('SEALED', sys.wrapping.unwrap('canary-wrapping-token'));
       expect((await sys.sealStatus()).sealed).toBe(true);
     } finally {
       await subject.stop();

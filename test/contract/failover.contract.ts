@@ -1,8 +1,8 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
 import { isVaultError } from '../../src/core/errors.ts';
+import { failure, responseError } from './errors.ts';
 import { fact } from './facts.ts';
-import { failure, refusal } from './refusal.ts';
 import { type ReadySubject, sharedCluster, unique } from './shared.ts';
 import type { SubjectNode } from './target.ts';
 
@@ -35,7 +35,7 @@ describe('stepping down', () => {
   it('needs sudo', async () => {
     const { client_token } = await (await leader()).auth.token.create({ policies: ['default'], ttl: '10m' });
     const limited = subject.at(await subject.active()).withToken(client_token);
-    await refusal('PERMISSION_DENIED', limited.sys.stepDown());
+    await responseError('PERMISSION_DENIED', limited.sys.stepDown());
   });
 
   it('moves the lead to another node, and a client of all nodes goes on', async () => {
@@ -184,7 +184,7 @@ describe('a cluster without a quorum', () => {
       return (await subject.root.kv1(mount).read('survives', { timeoutMs: 5000 }))['n'] === 1;
     });
     await healthy();
-    await refusal('NOT_FOUND', (await leader()).kv1(mount).read('lost'));
+    await responseError('NOT_FOUND', (await leader()).kv1(mount).read('lost'));
     expect(fact('rootToken').test(subject.rootToken)).toBe(true);
   });
 });

@@ -2,7 +2,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
 import { fetchTransport } from '../../src/http/fetch-transport.ts';
 import { verifySnapshot } from '../../src/raft/archive/index.ts';
-import { failure, messageLike, refusal } from './refusal.ts';
+import { failure, messageLike, responseError } from './errors.ts';
 import { type ReadySubject, sharedCluster, unique } from './shared.ts';
 import type { SubjectNode } from './target.ts';
 
@@ -32,9 +32,12 @@ describe('a client on fetch', () => {
   });
 
   it('is refused with the same errors', async () => {
-    const nothing = await refusal('NOT_FOUND', vault.kv(mount).read('nothing'));
+    const nothing = await responseError('NOT_FOUND', vault.kv(mount).read('nothing'));
     expect(nothing.message).toMatch(messageLike('GET /{+kv2}/data/{+path}: 404 no such secret or version'));
-    await refusal('PERMISSION_DENIED', vault.withToken('canary-unknown-token').kv(mount).read('nothing'));
+    await responseError(
+      'PERMISSION_DENIED',
+      vault.withToken('canary-unknown-token').kv(mount).read('nothing'),
+    );
     const called = await failure(vault.sys.mounts.list({ signal: AbortSignal.abort() }));
     expect(called).toMatchObject({ code: 'ABORTED', unsent: true });
     const nobody = subject.connect({
@@ -78,7 +81,7 @@ describe('a client on fetch', () => {
       yield half.slice(0, 1000);
       yield half.slice(1000);
     });
-    expect((await refusal('SERVER_ERROR', call)).errors[0]).toContain('unexpected EOF');
+    expect((await responseError('SERVER_ERROR', call)).errors[0]).toContain('unexpected EOF');
   });
 
   it('gives up after the time the caller allows', async () => {

@@ -19,7 +19,7 @@ import {
 } from '../../src/lifecycle/index.ts';
 import { keyFile } from '../../src/node/keys/key-file.ts';
 import { MemoryStore } from '../unit/lifecycle/memory-store.ts';
-import { failure } from './refusal.ts';
+import { failure } from './errors.ts';
 import { type Subject, type SubjectNode, start } from './target.ts';
 
 const init = { secret_shares: 3, secret_threshold: 2 };

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { failure } from './refusal.ts';
+import { failure } from './errors.ts';
 import { sharedNode } from './shared.ts';
 
 it.each([204, 299, 500])('a node that answers %i when it is active, as asked, is active', async status => {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { api } from '../../src/api/index.ts';
 import { identity } from '../../src/engines/identity/index.ts';
-import { refusal } from './refusal.ts';
+import { responseError } from './errors.ts';
 import { sharedNode, unique } from './shared.ts';
 
 async function setUp() {
@@ -27,7 +27,7 @@ it.each(['entities', 'groups'] as const)(
     await records.rename(made, `${name}2`);
     expect((await records.read(`${name}2`)).id).toBe(made.id);
     await records.delete(`${name}2`);
-    await refusal('NOT_FOUND', records.read(made));
+    await responseError('NOT_FOUND', records.read(made));
     await records.delete(made);
   },
 );
@@ -45,7 +45,7 @@ it('an alias from an earlier login is moved to an entity, whose groups then gran
   expect(await login()).toMatchObject({ entity_id: ada.id, policies: ['all', 'default', 'team'] });
   expect(await entityAliases.list()).toContain(id);
   await entityAliases.delete(id);
-  await refusal('NOT_FOUND', entityAliases.read(id));
+  await responseError('NOT_FOUND', entityAliases.read(id));
 });
 
 it('an external group is found by its alias', async () => {

@@ -8,8 +8,8 @@ import { formatShare } from '../../src/shamir/share-text.ts';
 import { split } from '../../src/shamir/split.ts';
 import type { InitRequest, InitResult } from '../../src/sys/routes.ts';
 import { wrongShare } from '../support/wrong-share.ts';
+import { failure, responseError } from './errors.ts';
 import { fact } from './facts.ts';
-import { failure, refusal } from './refusal.ts';
 import { type ReadySubject, startReady } from './shared.ts';
 import { type Subject, type SubjectNode, start, target } from './target.ts';
 
@@ -46,14 +46,14 @@ describe('a node that was never initialized', () => {
 
   it('takes no share', async () => {
     const key = '00'.repeat(32);
-    const error = await refusal('NOT_INITIALIZED', subject.vault.sys.unseal({ key }));
+    const error = await responseError('NOT_INITIALIZED', subject.vault.sys.unseal({ key }));
     expect(error.name).toBe('InvalidRequestError');
     expect(error.message).toBe('PUT /sys/unseal: 400 Vault is not initialized (initialize or join it first)');
   });
 
   it('is sealed for everything else, whatever the token', async () => {
     for (const vault of [subject.vault, subject.vault.withToken('no-such-token-canary')]) {
-      const error = await refusal('SEALED', vault.sys.mounts.list());
+      const error = await responseError('SEALED', vault.sys.mounts.list());
       expect(error.name).toBe('SealedError');
       expect(error.status).toBe(503);
       expect(error.retryable).toBe(false);
@@ -87,7 +87,7 @@ describe('a node that was never initialized', () => {
 
   it('refuses recovery shares, which belong to another kind of seal', async () => {
     const request = { secret_shares: 1, secret_threshold: 1, recovery_shares: 1, recovery_threshold: 1 };
-    const error = await refusal('INVALID_REQUEST', subject.vault.sys.init(request));
+    const error = await responseError('INVALID_REQUEST', subject.vault.sys.init(request));
     expect(error.message).toBe(
       'PUT /sys/init: 400 parameters recovery_shares,recovery_threshold not applicable to seal type shamir',
     );
@@ -96,7 +96,7 @@ describe('a node that was never initialized', () => {
 
   it('refuses a PGP key that is none before it writes anything', async () => {
     const request = { secret_shares: 1, secret_threshold: 1, pgp_keys: ['AAAA'] };
-    const error = await refusal('INVALID_REQUEST', subject.vault.sys.init(request));
+    const error = await responseError('INVALID_REQUEST', subject.vault.sys.init(request));
     expect(error.message).toMatch(/^PUT \/sys\/init: 400 .*error parsing given PGP key: /);
     expect(await subject.vault.sys.initialized()).toBe(false);
   });
@@ -131,7 +131,7 @@ describe('initializing', () => {
 
   it('works once', async () => {
     const again = subject.vault.sys.init({ secret_shares: 1, secret_threshold: 1 });
-    const error = await refusal('ALREADY_INITIALIZED', again);
+    const error = await responseError('ALREADY_INITIALIZED', again);
     expect(error.name).toBe('InvalidRequestError');
     expect(error.message).toBe(
       'PUT /sys/init: 400 Vault is already initialized (only the first init returns the keys)',
@@ -165,7 +165,7 @@ describe('initializing', () => {
       ],
     ];
     for (const [key, message] of cases) {
-      expect((await refusal('INVALID_REQUEST', sys.unseal({ key }))).message).toBe(message);
+      expect((await responseError('INVALID_REQUEST', sys.unseal({ key }))).message).toBe(message);
     }
     expect((await sys.sealStatus()).progress).toBe(0);
   });
@@ -183,7 +183,7 @@ describe('initializing', () => {
     await sys.unseal({ key: first });
     await sys.unseal({ key: second });
     const wrong = sys.unseal({ key: wrongShare(first, second) });
-    const error = await refusal('INVALID_REQUEST', wrong);
+    const error = await responseError('INVALID_REQUEST', wrong);
     expect(error.message).toContain('message authentication failed');
     expect(error.message).not.toContain('\n');
     expect(await sys.sealStatus()).toMatchObject({ sealed: true, progress: 0, nonce: '' });
@@ -195,7 +195,7 @@ describe('initializing', () => {
     const forged = `${'00'.repeat(32)}${first.slice(64)}`;
     await sys.unseal({ key: first });
     await sys.unseal({ key: second });
-    const error = await refusal('INVALID_REQUEST', sys.unseal({ key: forged }));
+    const error = await responseError('INVALID_REQUEST', sys.unseal({ key: forged }));
     expect(error.message).toBe(
       'PUT /sys/unseal: 400 invalid key: failed to compute combined key: duplicate part detected',
     );
@@ -221,7 +221,7 @@ describe('initializing', () => {
   it('is over once unsealed: shares are ignored and there is nothing to reset', async () => {
     const { sys } = subject.vault;
     expect(await sys.unseal({ key: '11'.repeat(32) })).toMatchObject({ sealed: false, progress: 0 });
-    const error = await refusal('INVALID_REQUEST', sys.unseal({ reset: true }));
+    const error = await responseError('INVALID_REQUEST', sys.unseal({ reset: true }));
     expect(error.message).toBe('PUT /sys/unseal: 400 vault is unsealed');
   });
 });
@@ -251,7 +251,7 @@ describe('sealing', () => {
       [undefined, 'no token was sent;'],
       [client_token, 'the token needs "sudo" and "update" on this path'],
     ]) {
-      const error = await refusal('PERMISSION_DENIED', subject.vault.withToken(token).sys.seal());
+      const error = await responseError('PERMISSION_DENIED', subject.vault.withToken(token).sys.seal());
       expect(error.name).toBe('PermissionDeniedError');
       expect(error.message).toContain(`PUT /sys/seal: 403 permission denied (${advice}`);
     }
@@ -263,7 +263,7 @@ describe('sealing', () => {
     await root.sys.seal();
     expect((await root.sys.sealStatus()).sealed).toBe(true);
     expect(await root.sys.health()).toMatchObject({ state: 'sealed', status: 503 });
-    await refusal('SEALED', root.sys.mounts.list());
+    await responseError('SEALED', root.sys.mounts.list());
     await subject.vault.sys.seal();
   });
 
@@ -389,11 +389,11 @@ describe('an init that is refused after it began', () => {
     try {
       const { sys } = subject.vault;
       const request = { secret_shares: 1, secret_threshold: 1, root_token_pgp_key: 'AAAA' };
-      const error = await refusal('INVALID_REQUEST', sys.init(request));
+      const error = await responseError('INVALID_REQUEST', sys.init(request));
       expect(error.message).toMatch(/^PUT \/sys\/init: 400 error parsing given PGP key: /);
       expect(await sys.initialized()).toBe(true);
       expect((await sys.sealStatus()).sealed).toBe(true);
-      await refusal('ALREADY_INITIALIZED', sys.init({ secret_shares: 1, secret_threshold: 1 }));
+      await responseError('ALREADY_INITIALIZED', sys.init({ secret_shares: 1, secret_threshold: 1 }));
     } finally {
       await subject.stop();
     }

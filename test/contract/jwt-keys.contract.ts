@@ -5,7 +5,7 @@ import { createCertificateAuthority } from '../servers/certificate-authority.ts'
 import { mountLogin } from '../support/logins/describe-login.ts';
 import { startHttpStandIn } from '../support/logins/http-stand-in.ts';
 import { type JwtIssuer, jwtIssuer } from '../support/logins/jwt-issuer.ts';
-import { failure } from './refusal.ts';
+import { failure } from './errors.ts';
 import { sharedNode } from './shared.ts';
 import { target } from './target.ts';
 import { fakeFlavorOf } from './target-ids.ts';

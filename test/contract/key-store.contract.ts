@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { vaultKeyStore } from '../../src/seal/stores/vault-key-store.ts';
-import { failure } from './refusal.ts';
+import { failure } from './errors.ts';
 import { type ReadySubject, sharedNode, unique } from './shared.ts';
 
 const share = (fill: number): Buffer => Buffer.alloc(33, fill);

@@ -10,8 +10,8 @@ import {
   readSubkeys,
 } from '../../src/secrets/index.ts';
 import { collect } from './collect.ts';
+import { failure, responseError } from './errors.ts';
 import { clientThatMay, clientWithHook, kvWith } from './kv-fixtures.ts';
-import { failure, refusal } from './refusal.ts';
 import { sharedNode } from './shared.ts';
 
 let root: VaultClient;
@@ -48,12 +48,12 @@ it('readSubkeys shows fields without values, to a token that may not read them',
   await root.kv(mount).write('a', { n: 2 });
   await root.kv(mount).delete('a');
   expect((await readSubkeys(vault, mount, 'a', { version: 1, depth: 1 })).subkeys).toEqual({ db: null });
-  await refusal('NOT_FOUND', readSubkeys(vault, mount, 'a'));
+  await responseError('NOT_FOUND', readSubkeys(vault, mount, 'a'));
 });
 
 it('patchMetadata changes only what it names', async () => {
   const mount = await kvWith(2);
-  await refusal('NOT_FOUND', patchMetadata(root, mount, 'a', { max_versions: 1 }));
+  await responseError('NOT_FOUND', patchMetadata(root, mount, 'a', { max_versions: 1 }));
   await root.kv(mount).writeMetadata('a', { max_versions: 3, custom_metadata: { a: '1', b: '2' } });
   await patchMetadata(root, mount, 'a', { custom_metadata: { a: null, c: '3' } });
   const { max_versions, custom_metadata } = await root.kv(mount).readMetadata('a');
@@ -132,7 +132,7 @@ describe('a move in KV version 2', () => {
     await kv.write('a/x', { n: 2 }, { cas: 1 });
     await kv.delete('a/gone');
     expect(await moveFolder(root, aToB(mount))).toEqual({ done: ['a/x'], skipped: ['a/gone'] });
-    await refusal('NOT_FOUND', kv.get('a/x', { version: 1 }));
+    await responseError('NOT_FOUND', kv.get('a/x', { version: 1 }));
     await kv.undelete('a/x', [1, 2]);
     expect((await kv.get('a/x', { version: 1 })).data).toEqual({ n: 1 });
     await moveFolder(root, { ...aToB(mount), purge: true });
@@ -160,7 +160,7 @@ describe('a move in KV version 2', () => {
       [`${mount}/metadata/a/closed*`]: ['deny'],
       [`${mount}/data/a/hidden`]: ['deny'],
     });
-    await refusal('PERMISSION_DENIED', listFolder(vault, mount));
+    await responseError('PERMISSION_DENIED', listFolder(vault, mount));
     const denied: string[] = [];
     const read = await collect(readFolder(vault, mount, '', { onError: (_, path) => denied.push(path) }));
     expect([read.length, denied]).toEqual([1, ['a/closed/', 'a/hidden']]);

@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { Kv1 } from '../../src/secrets/kv/kv1.ts';
 import type { Kv2 } from '../../src/secrets/kv/kv2.ts';
-import { failure, messageLike, refusal } from './refusal.ts';
+import { failure, messageLike, responseError } from './errors.ts';
 import { type ReadySubject, sharedNode, unique } from './shared.ts';
 import { target } from './target.ts';
 
@@ -34,7 +34,7 @@ describe('KV version 1', () => {
     expect(await kv.read(path)).toEqual({ only: 'this' });
     await kv.delete(path);
     await kv.delete(path);
-    const error = await refusal('NOT_FOUND', kv.read(path));
+    const error = await responseError('NOT_FOUND', kv.read(path));
     expect(error.name).toBe('NotFoundError');
     expect(error.errors).toEqual([]);
     expect(error.message).toMatch(messageLike('GET /{+kv1}/{+path}: 404 no reason given'));
@@ -77,7 +77,7 @@ describe('KV version 1', () => {
   });
 
   it('refuses an empty secret', async () => {
-    const error = await refusal('INVALID_REQUEST', kv.write(unique('s'), {}));
+    const error = await responseError('INVALID_REQUEST', kv.write(unique('s'), {}));
     expect(error.message).toMatch(messageLike('POST /{+kv1}/{+path}: 400 missing data fields'));
   });
 });
@@ -124,26 +124,26 @@ describe('KV version 2', () => {
 
   it('that was never written is NOT_FOUND, a version that never was too', async () => {
     const path = unique('s');
-    const error = await refusal('NOT_FOUND', kv.read(path));
+    const error = await responseError('NOT_FOUND', kv.read(path));
     expect(error.name).toBe('NotFoundError');
     expect(error.message).toMatch(messageLike('GET /{+kv2}/data/{+path}: 404 no such secret or version'));
     await kv.write(path, { n: 1 });
-    await refusal('NOT_FOUND', kv.read(path, { version: 7 }));
-    expect((await refusal('NOT_FOUND', kv.readMetadata(unique('s')))).errors).toEqual([]);
+    await responseError('NOT_FOUND', kv.read(path, { version: 7 }));
+    expect((await responseError('NOT_FOUND', kv.readMetadata(unique('s')))).errors).toEqual([]);
   });
 
   it('checks and sets', async () => {
     const path = unique('s');
     await kv.write(path, { n: 1 }, { cas: 0 });
     await kv.write(path, { n: 2 }, { cas: 1 });
-    const late = await refusal('CHECK_AND_SET_FAILED', kv.write(path, { n: 3 }, { cas: 1 }));
+    const late = await responseError('CHECK_AND_SET_FAILED', kv.write(path, { n: 3 }, { cas: 1 }));
     expect(late.name).toBe('InvalidRequestError');
     expect(late.message).toMatch(
       messageLike(
         'POST /{+kv2}/data/{+path}: 400 check-and-set parameter did not match the current version (it has changed since you read it; read it again)',
       ),
     );
-    await refusal('CHECK_AND_SET_FAILED', kv.write(path, { n: 3 }, { cas: 0 }));
+    await responseError('CHECK_AND_SET_FAILED', kv.write(path, { n: 3 }, { cas: 0 }));
     expect((await kv.read(path)).data).toEqual({ n: 2 });
   });
 
@@ -160,7 +160,7 @@ describe('KV version 2', () => {
   it('may insist on it', async () => {
     const path = unique('s');
     await kv.writeMetadata(path, { cas_required: true });
-    const error = await refusal('CHECK_AND_SET_FAILED', kv.write(path, { n: 1 }));
+    const error = await responseError('CHECK_AND_SET_FAILED', kv.write(path, { n: 1 }));
     expect(error.errors).toEqual(['check-and-set parameter required for this call']);
     expect(error.message).toMatch(
       messageLike(
@@ -181,12 +181,12 @@ describe('KV version 2', () => {
       expect((await kv.readMetadata(path)).current_metadata_version).toBeUndefined();
       return;
     }
-    expect((await refusal('CHECK_AND_SET_FAILED', unchecked)).message).toMatch(
+    expect((await responseError('CHECK_AND_SET_FAILED', unchecked)).message).toMatch(
       messageLike(
         'POST /{+kv2}/metadata/{+path}: 400 metadata check-and-set parameter required for this call (pass "metadata_cas": the version that you read, or 0 for a new secret)',
       ),
     );
-    await refusal('CHECK_AND_SET_FAILED', outdated());
+    await responseError('CHECK_AND_SET_FAILED', outdated());
     const { current_metadata_version } = await kv.readMetadata(path);
     await kv.writeMetadata(path, { max_versions: 3, metadata_cas: current_metadata_version });
     expect(await kv.readMetadata(path)).toMatchObject({ max_versions: 3, metadata_cas_required: true });
@@ -198,8 +198,8 @@ describe('KV version 2', () => {
     const patched = await kv.patch(path, { change: 'new', drop: null, deep: { b: null, c: 3 } });
     expect(patched.version).toBe(2);
     expect((await kv.read(path)).data).toEqual({ keep: 'k', change: 'new', deep: { a: 1, c: 3 } });
-    await refusal('CHECK_AND_SET_FAILED', kv.patch(path, { x: 1 }, { cas: 1 }));
-    await refusal('NOT_FOUND', kv.patch(unique('s'), { x: 1 }));
+    await responseError('CHECK_AND_SET_FAILED', kv.patch(path, { x: 1 }, { cas: 1 }));
+    await responseError('NOT_FOUND', kv.patch(unique('s'), { x: 1 }));
   });
 
   it('deletes and undeletes: a deleted version is data null, not an error', async () => {
@@ -226,16 +226,16 @@ describe('KV version 2', () => {
     expect((await kv.get(path)).data).toEqual(canary);
     expect((await kv.get(path, { version: 1 })).data).toEqual({ n: 1 });
     await kv.delete(path);
-    const deleted = await refusal('NOT_FOUND', kv.get(path));
+    const deleted = await responseError('NOT_FOUND', kv.get(path));
     expect(deleted.name).toBe('NotFoundError');
     expect(deleted.message).toMatch(
       /^GET \/[\w-]+\/data\/[\w-]+: 404 version 2 was deleted at 20\S+Z; undelete restores it$/,
     );
     await kv.destroy(path, [1]);
-    expect((await refusal('NOT_FOUND', kv.get(path, { version: 1 }))).message).toMatch(
+    expect((await responseError('NOT_FOUND', kv.get(path, { version: 1 }))).message).toMatch(
       messageLike('GET /{+kv2}/data/{+path}: 404 version 1 is destroyed'),
     );
-    expect((await refusal('NOT_FOUND', kv.get(unique('s')))).message).toMatch(
+    expect((await responseError('NOT_FOUND', kv.get(unique('s')))).message).toMatch(
       messageLike('GET /{+kv2}/data/{+path}: 404 no such secret or version'),
     );
   });
@@ -273,8 +273,8 @@ describe('KV version 2', () => {
     expect((await kv.read(path)).metadata.custom_metadata).toEqual({ owner: 'blue' });
     await kv.deleteMetadata(path);
     await kv.deleteMetadata(path);
-    await refusal('NOT_FOUND', kv.readMetadata(path));
-    await refusal('NOT_FOUND', kv.read(path));
+    await responseError('NOT_FOUND', kv.readMetadata(path));
+    await responseError('NOT_FOUND', kv.read(path));
   });
 
   it('lists secrets and folders, the folders with a slash', async () => {
@@ -364,11 +364,11 @@ describe('KV version 2', () => {
       [() => kv.write(path, 'canary-text' as never), 'data: must be an object of names and values'],
     ];
     for (const [call, message] of cases) expect((await failure(call)).message).toBe(message);
-    await refusal('NOT_FOUND', kv.readMetadata(path));
+    await responseError('NOT_FOUND', kv.readMetadata(path));
   });
 
   it('that is not there is told apart from a secret that is not there', async () => {
-    const error = await refusal('UNSUPPORTED_BY_SERVER', subject.root.kv(unique('nowhere')).read('s'));
+    const error = await responseError('UNSUPPORTED_BY_SERVER', subject.root.kv(unique('nowhere')).read('s'));
     expect(error.name).toBe('UnsupportedByServerError');
     expect(error.errors[0]).toContain('no handler for route');
   });
@@ -377,7 +377,7 @@ describe('KV version 2', () => {
     const path = unique('s');
     await kv.write(path, canary);
     const { client_token } = await subject.root.auth.token.create({ policies: ['default'], ttl: '10m' });
-    const error = await refusal(
+    const error = await responseError(
       'PERMISSION_DENIED',
       subject.vault.withToken(client_token).kv(mount).read(path),
     );
@@ -469,7 +469,7 @@ describe('a method for the other version of the engine', () => {
     routes.length = 0;
     await Promise.all(['a', 'b', 'c'].map(name => vault.kv(two).write(name, { name })));
     await vault.kv(two).delete('a');
-    await refusal('NOT_FOUND', vault.kv(two).read('none'));
+    await responseError('NOT_FOUND', vault.kv(two).read('none'));
     await vault.kv1(one).write('plain', { n: 1 });
     expect(routes.filter(route => route.startsWith('GET /sys/'))).toHaveLength(1);
     for (const name of ['a', 'b', 'c']) await vault.kv(two).deleteMetadata(name);
@@ -515,6 +515,9 @@ describe('a method for the other version of the engine', () => {
 
   it('that cannot be told is denied as before', async () => {
     const { client_token } = await subject.root.auth.token.create({ policies: ['default'], ttl: '10m' });
-    await refusal('PERMISSION_DENIED', subject.vault.withToken(client_token).kv(two).write('s', { n: 1 }));
+    await responseError(
+      'PERMISSION_DENIED',
+      subject.vault.withToken(client_token).kv(two).write('s', { n: 1 }),
+    );
   });
 });

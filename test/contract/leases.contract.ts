@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, it } from 'vitest';
-import { refusal } from './refusal.ts';
+import { responseError } from './errors.ts';
 import { type ReadySubject, sharedNode, unique } from './shared.ts';
 
 let subject: ReadySubject;
@@ -41,7 +41,7 @@ describe('leases', () => {
 
   it('of tokens are renewed elsewhere', async () => {
     const { leaseId } = await login();
-    const error = await refusal(
+    const error = await responseError(
       'INVALID_REQUEST',
       subject.root.sys.leases.renew(leaseId, { increment: '1h' }),
     );
@@ -51,8 +51,8 @@ describe('leases', () => {
   it('end their token when they are revoked', async () => {
     const { token, leaseId } = await login();
     await subject.root.sys.leases.revoke(leaseId);
-    await refusal('PERMISSION_DENIED', subject.vault.withToken(token).auth.token.lookupSelf());
-    const error = await refusal('INVALID_REQUEST', subject.root.sys.leases.lookup(leaseId));
+    await responseError('PERMISSION_DENIED', subject.vault.withToken(token).auth.token.lookupSelf());
+    const error = await responseError('INVALID_REQUEST', subject.root.sys.leases.lookup(leaseId));
     expect(error.message).toBe('POST /sys/leases/lookup: 400 invalid lease');
     await subject.root.sys.leases.revoke(leaseId);
   });
@@ -61,12 +61,12 @@ describe('leases', () => {
     const tokens = [(await login()).token, (await login()).token];
     await subject.root.sys.leases.revokePrefix(`auth/${mount}/`);
     for (const token of tokens) {
-      await refusal('PERMISSION_DENIED', subject.vault.withToken(token).auth.token.lookupSelf());
+      await responseError('PERMISSION_DENIED', subject.vault.withToken(token).auth.token.lookupSelf());
     }
   });
 
   it('that are not there cannot be renewed', async () => {
-    const error = await refusal('INVALID_REQUEST', subject.root.sys.leases.renew('no/such/lease'));
+    const error = await responseError('INVALID_REQUEST', subject.root.sys.leases.renew('no/such/lease'));
     expect(error.message).toBe('POST /sys/leases/renew: 400 lease not found');
   });
 
@@ -76,7 +76,7 @@ describe('leases', () => {
     await subject.root.sys.policies.write(policy, 'path "sys/leases/*" { capabilities = ["update"] }');
     const { client_token } = await subject.root.auth.token.create({ policies: [policy], ttl: '10m' });
     const limited = subject.vault.withToken(client_token);
-    await refusal('PERMISSION_DENIED', limited.sys.leases.revokePrefix(`auth/${mount}/`));
+    await responseError('PERMISSION_DENIED', limited.sys.leases.revokePrefix(`auth/${mount}/`));
     expect((await subject.vault.withToken(token).auth.token.lookupSelf()).ttl).toBeGreaterThan(0);
   });
 });

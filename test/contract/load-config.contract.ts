@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { z } from 'zod';
 import { loadConfig } from '../../src/secrets/index.ts';
+import { failure, responseError } from './errors.ts';
 import { clientThatMay, kvWith } from './kv-fixtures.ts';
-import { failure, refusal } from './refusal.ts';
 import { sharedNode, unique } from './shared.ts';
 
 const schema = z.object({ mail: z.object({ host: z.string(), port: z.number() }) });
@@ -29,7 +29,7 @@ it.each([true, false])(
     await root.kv1(own).delete('b/c');
     await config.check();
     await root.kv(common).delete('a');
-    await refusal('NOT_FOUND', config.check());
+    await responseError('NOT_FOUND', config.check());
     expect(config.current).toEqual({ mail });
   },
 );
@@ -38,12 +38,12 @@ it('loadConfig names missing secrets, and a denied one even if it is optional', 
   const { root } = await sharedNode();
   const mount = await kvWith(2, { a: { mail } });
   const from = [`${mount}/b`, `${mount}/data/a`];
-  const missing = await refusal('NOT_FOUND', loadConfig(root, { from, schema }));
+  const missing = await responseError('NOT_FOUND', loadConfig(root, { from, schema }));
   expect(missing.message).toContain(`${from.join(', ')}; paths are written without the "data/"`);
   const vault = await clientThatMay({ [`${mount}/data/a`]: ['read'] });
   for (const path of [`${mount}/b`, 'no-mount/b']) {
     const loading = loadConfig(vault, { from: [`${mount}/a`, { path, optional: true }], schema });
-    expect((await refusal('PERMISSION_DENIED', loading)).message).toContain(path);
+    expect((await responseError('PERMISSION_DENIED', loading)).message).toContain(path);
   }
 });
 

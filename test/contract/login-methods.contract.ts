@@ -13,7 +13,7 @@ import {
 } from '../support/logins/describe-login.ts';
 import type { LoginType } from '../support/logins/login-cases.ts';
 import { temporaryFile } from '../support/logins/temporary-file.ts';
-import { failure } from './refusal.ts';
+import { failure } from './errors.ts';
 import { target } from './target.ts';
 import type { Line } from './target-ids.ts';
 

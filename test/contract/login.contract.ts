@@ -3,7 +3,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { MfaRequiredError, type MfaRequirement } from '../../src/auth/mfa.ts';
 import { appRole, openSession } from '../../src/index.ts';
 import { totp } from '../support/logins/totp.ts';
-import { failure, messageLike, refusal } from './refusal.ts';
+import { failure, messageLike, responseError } from './errors.ts';
 import { type ReadySubject, sharedNode, unique } from './shared.ts';
 import { target } from './target.ts';
 
@@ -57,7 +57,7 @@ describe('a login at a mount that is not there', () => {
   it('is told apart from a role that is locked', async () => {
     const { mount, role_id, secret_id } = await makeRole();
     const nowhere = subject.vault.auth.approle(unique('nowhere'));
-    const missing = await refusal('PERMISSION_DENIED', nowhere.login({ role_id, secret_id }));
+    const missing = await responseError('PERMISSION_DENIED', nowhere.login({ role_id, secret_id }));
     expect(missing.message).toMatch(
       messageLike(
         'POST /auth/{+approle}/login: 403 permission denied (there is no auth method at this mount; check "mount" and the namespace)',
@@ -66,8 +66,8 @@ describe('a login at a mount that is not there', () => {
     expect(missing.name).toBe('AuthMountMissingError');
     const approle = subject.vault.auth.approle(mount);
     for (let times = 0; times < 5; times++)
-      await refusal('CREDENTIALS_REJECTED', approle.login({ role_id, secret_id: `wrong-${times}` }));
-    const locked = await refusal('PERMISSION_DENIED', approle.login({ role_id, secret_id }));
+      await responseError('CREDENTIALS_REJECTED', approle.login({ role_id, secret_id: `wrong-${times}` }));
+    const locked = await responseError('PERMISSION_DENIED', approle.login({ role_id, secret_id }));
     expect(locked.name).toBe('PermissionDeniedError');
     expect(locked.message).toMatch(messageLike('POST /auth/{+approle}/login: 403 permission denied'));
   });
@@ -127,7 +127,7 @@ describe('a login that wants a second factor', () => {
     expect(inspect(error) + JSON.stringify(error)).not.toContain(requirement.mfa_request_id);
 
     // The secret_id is spent, so only this login can be completed.
-    const wrong = await refusal(
+    const wrong = await responseError(
       'PERMISSION_DENIED',
       subject.vault.auth.validateMfa(requirement, { [phone]: '000000' }),
     );
@@ -136,7 +136,7 @@ describe('a login that wants a second factor', () => {
     expect(auth).toMatchObject({ token_policies: ['default'], renewable: true });
     const info = await subject.vault.withToken(auth.client_token).auth.token.lookupSelf();
     expect(info.path).toBe(`auth/${mount}/login`);
-    await refusal('INVALID_REQUEST', subject.vault.auth.validateMfa(requirement, { [phone]: code(1) }));
+    await responseError('INVALID_REQUEST', subject.vault.auth.validateMfa(requirement, { [phone]: code(1) }));
   });
 
   it('is completed at once by who can answer', async () => {

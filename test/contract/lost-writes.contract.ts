@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Transport } from '../../src/http/transport.ts';
 import { networkError } from '../unit/http/scripted-transport.ts';
+import { failure } from './errors.ts';
 import { kvWith } from './kv-fixtures.ts';
-import { failure } from './refusal.ts';
 import { sharedNode } from './shared.ts';
 
 describe.each([0, -3_600_000, 3_600_000])(

@@ -2,8 +2,8 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
 import type { RaftConfiguration } from '../../src/raft/routes.ts';
 import type { InitResult } from '../../src/sys/routes.ts';
+import { failure, responseError } from './errors.ts';
 import { fact } from './facts.ts';
-import { failure, refusal } from './refusal.ts';
 import { sharedNode } from './shared.ts';
 import { type Subject, type SubjectNode, start, target } from './target.ts';
 
@@ -41,7 +41,7 @@ async function join(node: SubjectNode, leader: SubjectNode = node1): Promise<boo
 
 describe('a node that wants to join', () => {
   it('cannot while the other is not initialized; why is only in its log', async () => {
-    const error = await refusal('SERVER_ERROR', join(node2));
+    const error = await responseError('SERVER_ERROR', join(node2));
     expect(error.name).toBe('ServerError');
     expect(error.message).toBe(
       'POST /sys/storage/raft/join: 500 failed to join raft cluster: failed to get raft challenge',
@@ -87,13 +87,13 @@ describe('a node that wants to join', () => {
 
   it('cannot be initialized any more', async () => {
     const call = at(node2).sys.init({ secret_shares: 1, secret_threshold: 1 });
-    await refusal('ALREADY_INITIALIZED', call);
+    await responseError('ALREADY_INITIALIZED', call);
   });
 
   it('does not get in with the wrong shares, and may try again', async () => {
     const { sys } = at(node2);
     await sys.unseal({ key: `${'11'.repeat(32)}01` });
-    const error = await refusal('SERVER_ERROR', sys.unseal({ key: `${'22'.repeat(32)}02` }));
+    const error = await responseError('SERVER_ERROR', sys.unseal({ key: `${'22'.repeat(32)}02` }));
     expect(error.message).toMatch(
       /^PUT \/sys\/unseal: 500 error decrypting challenge: .*message authentication failed/s,
     );
@@ -173,7 +173,7 @@ describe('autopilot', () => {
     const { autopilot } = root.raft;
     const change = autopilot.configure({ disable_upgrade_migration: true });
     if (target().line === 'vault-1.21') {
-      const { errors } = await refusal('INVALID_REQUEST', change);
+      const { errors } = await responseError('INVALID_REQUEST', change);
       expect(errors).toEqual(['disable_upgrade_migration is only available in Vault Enterprise']);
       expect((await autopilot.configuration())?.disable_upgrade_migration).toBe(false);
     } else {
@@ -208,7 +208,7 @@ describe('autopilot', () => {
       cleanup_dead_servers: true,
       dead_server_last_contact_threshold: '30s',
     });
-    const error = await refusal('INVALID_REQUEST', call);
+    const error = await responseError('INVALID_REQUEST', call);
     expect(error.errors[0]).toContain('dead_server_last_contact_threshold should not be set to less than 1m');
     expect((await root.raft.autopilot.configuration())?.cleanup_dead_servers).toBe(false);
   });
@@ -252,7 +252,7 @@ describe('the members', () => {
       () => at(node1).raft.autopilot.configure({ min_quorum: 1 }),
       () => at(node1).raft.snapshot(),
     ]) {
-      await refusal('PERMISSION_DENIED', call());
+      await responseError('PERMISSION_DENIED', call());
     }
   });
 
@@ -260,17 +260,17 @@ describe('the members', () => {
   it.runIf(demotes === 'yes')('are demoted and promoted', async () => {
     await root.raft.demote('node3');
     await subject.eventually('node3 has no vote', async () => (await members())['node3'] === false);
-    const again = await refusal('SERVER_ERROR', root.raft.demote('node3'));
+    const again = await responseError('SERVER_ERROR', root.raft.demote('node3'));
     expect(again.message).toBe('POST /sys/storage/raft/demote: 500 server is already a non-voter');
     await root.raft.promote('node3');
     await subject.eventually('node3 has its vote', async () => (await members())['node3'] === true);
-    const once = await refusal('SERVER_ERROR', root.raft.promote('node3'));
+    const once = await responseError('SERVER_ERROR', root.raft.promote('node3'));
     expect(once.errors[0]).toContain('server is not a non-voter');
   });
 
   it.runIf(demotes === 'no')('are neither demoted nor promoted', async () => {
     for (const call of [root.raft.demote.bind(root.raft), root.raft.promote.bind(root.raft)]) {
-      const error = await refusal('UNSUPPORTED_BY_SERVER', call('node3'));
+      const error = await responseError('UNSUPPORTED_BY_SERVER', call('node3'));
       expect(error.status).toBe(404);
       expect(error.message).toContain('this server does not support it');
     }
@@ -322,7 +322,7 @@ describe('the members', () => {
     await root.raft.removePeer('node3');
     await root.raft.removePeer('node2');
     await subject.eventually('node1 is alone', async () => Object.keys(await members()).length === 1);
-    const error = await refusal('SERVER_ERROR', root.raft.removePeer('node1'));
+    const error = await responseError('SERVER_ERROR', root.raft.removePeer('node1'));
     expect(error.errors[0]).toContain('need at least one voter in configuration');
     expect(await members()).toEqual({ node1: true });
   });
@@ -337,10 +337,10 @@ describe('a server without integrated storage', () => {
       () => other.raft.autopilot.state(),
       () => other.raft.snapshot(),
     ]) {
-      const error = await refusal('UNSUPPORTED_BY_SERVER', call());
+      const error = await responseError('UNSUPPORTED_BY_SERVER', call());
       expect(error.status).toBe(404);
     }
     const join = other.raft.join({ leader_api_addr: 'http://127.0.0.1:1' });
-    expect((await refusal('SERVER_ERROR', join)).errors).toEqual(['raft backend not in use']);
+    expect((await responseError('SERVER_ERROR', join)).errors).toEqual(['raft backend not in use']);
   });
 });

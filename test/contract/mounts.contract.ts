@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from 'vitest';
+import { messageLike, responseError } from './errors.ts';
 import { fact } from './facts.ts';
-import { messageLike, refusal } from './refusal.ts';
 import { type ReadySubject, sharedNode, unique } from './shared.ts';
 
 let subject: ReadySubject;
@@ -58,7 +58,7 @@ describe('secrets engines', () => {
     const { root } = subject;
     const path = unique('kv');
     await root.sys.mounts.enable(path, { type: 'kv' });
-    const error = await refusal('INVALID_REQUEST', root.sys.mounts.enable(path, { type: 'kv' }));
+    const error = await responseError('INVALID_REQUEST', root.sys.mounts.enable(path, { type: 'kv' }));
     expect(error.name).toBe('InvalidRequestError');
     expect(error.message).toMatch(
       messageLike(`POST /sys/mounts/{+path}: 400 path is already in use at ${path}/`),
@@ -68,7 +68,7 @@ describe('secrets engines', () => {
 
   it('refuse a type that is not there', async () => {
     const call = subject.root.sys.mounts.enable(unique('x'), { type: 'no-such-engine' });
-    const error = await refusal('INVALID_REQUEST', call);
+    const error = await responseError('INVALID_REQUEST', call);
     expect(error.message).toMatch(
       messageLike('POST /sys/mounts/{+path}: 400 plugin not found in the catalog: no-such-engine'),
     );
@@ -79,7 +79,7 @@ describe('secrets engines', () => {
   });
 
   it('do not let the server disable itself', async () => {
-    const error = await refusal('INVALID_REQUEST', subject.root.sys.mounts.disable('sys'));
+    const error = await responseError('INVALID_REQUEST', subject.root.sys.mounts.disable('sys'));
     expect(error.message).toMatch(messageLike('DELETE /sys/mounts/{+path}: 400 cannot unmount "sys/"'));
   });
 
@@ -108,16 +108,19 @@ describe('secrets engines', () => {
 
   it('that are not there cannot be tuned', async () => {
     const path = unique('nothing');
-    const reading = await refusal('INVALID_REQUEST', subject.root.sys.mounts.readTune(path));
+    const reading = await responseError('INVALID_REQUEST', subject.root.sys.mounts.readTune(path));
     expect(reading.message).toMatch(
       messageLike(`GET /sys/mounts/{+path}/tune: 400 cannot fetch sysview for path "${path}/"`),
     );
-    const tuning = await refusal('INVALID_REQUEST', subject.root.sys.mounts.tune(path, { description: 'x' }));
+    const tuning = await responseError(
+      'INVALID_REQUEST',
+      subject.root.sys.mounts.tune(path, { description: 'x' }),
+    );
     expect(tuning.message).toContain('no mount entry found');
   });
 
   it('need a token that may', async () => {
-    const error = await refusal('PERMISSION_DENIED', subject.vault.sys.mounts.list());
+    const error = await responseError('PERMISSION_DENIED', subject.vault.sys.mounts.list());
     expect(error.message).toBe(
       'GET /sys/mounts: 403 permission denied (no token was sent; set "token" (VAULT_TOKEN), or log in with openSession and use session.vault)',
     );
@@ -125,11 +128,11 @@ describe('secrets engines', () => {
 
   it('are told apart from paths without one: a valid token sees that nothing is there', async () => {
     const path = unique('nowhere');
-    const error = await refusal('UNSUPPORTED_BY_SERVER', subject.root.kv1(path).read('x'));
+    const error = await responseError('UNSUPPORTED_BY_SERVER', subject.root.kv1(path).read('x'));
     expect(error.name).toBe('UnsupportedByServerError');
     expect(error.status).toBe(404);
     expect(error.errors).toEqual([`no handler for route "${path}/x". route entry not found.`]);
-    await refusal('PERMISSION_DENIED', subject.vault.kv1(path).read('x'));
+    await responseError('PERMISSION_DENIED', subject.vault.kv1(path).read('x'));
   });
 });
 
@@ -165,7 +168,7 @@ describe('auth methods', () => {
 
     await root.sys.auth.disable(path);
     expect(await root.sys.auth.list()).not.toHaveProperty([`${path}/`]);
-    const error = await refusal('PERMISSION_DENIED', own.auth.token.lookupSelf());
+    const error = await responseError('PERMISSION_DENIED', own.auth.token.lookupSelf());
     expect(error.errors).toEqual(fact('deadToken'));
   });
 
@@ -173,7 +176,7 @@ describe('auth methods', () => {
     const path = unique('approle');
     await subject.root.sys.auth.enable(path, { type: 'approle' });
     const again = subject.root.sys.auth.enable(path, { type: 'approle' });
-    const error = await refusal('INVALID_REQUEST', again);
+    const error = await responseError('INVALID_REQUEST', again);
     expect(error.message).toMatch(
       messageLike(`POST /sys/auth/{+path}: 400 path is already in use at ${path}/`),
     );
@@ -194,7 +197,7 @@ describe('auth methods', () => {
       () => limited.sys.auth.disable('approle-not-there'),
       () => limited.sys.auth.readTune('token'),
     ]) {
-      const error = await refusal('PERMISSION_DENIED', call());
+      const error = await responseError('PERMISSION_DENIED', call());
       expect(error.errors).toEqual(['1 error occurred:\n\t* permission denied\n\n']);
       expect(error.message).toMatch(/: 403 permission denied \(the token needs "sudo" and /);
     }
@@ -202,7 +205,7 @@ describe('auth methods', () => {
   });
 
   it('keep the token store', async () => {
-    const error = await refusal('INVALID_REQUEST', subject.root.sys.auth.disable('token'));
+    const error = await responseError('INVALID_REQUEST', subject.root.sys.auth.disable('token'));
     expect(error.message).toMatch(
       messageLike('DELETE /sys/auth/{+path}: 400 token credential backend cannot be disabled'),
     );

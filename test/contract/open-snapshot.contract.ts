@@ -11,7 +11,7 @@ import {
   snapshotOf,
 } from '../unit/lifecycle/snapshot-reader/random-tree.ts';
 import { memoryStore } from '../unit/seal/memory-store.ts';
-import { failure } from './refusal.ts';
+import { failure } from './errors.ts';
 import { type ReadySubject, startReady, unique } from './shared.ts';
 import { target } from './target.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { createCertificateAuthority } from '../servers/certificate-authority.ts';
-import { refusal } from './refusal.ts';
+import { responseError } from './errors.ts';
 import { sharedCluster, sharedNode, unique } from './shared.ts';
 
 const authority = createCertificateAuthority();
@@ -15,7 +15,8 @@ const damages: [string, (pem: string) => string][] = [
   ['CRLF without the last LF', pem => crlf(pem).slice(0, -1)],
 ];
 
-const errorOf = async (call: Promise<unknown>) => (await refusal('INVALID_REQUEST', call)).errors.join();
+const errorOf = async (call: Promise<unknown>) =>
+  (await responseError('INVALID_REQUEST', call)).errors.join();
 
 describe('a field that takes PEM', () => {
   it('accepts CRLF and surrounding text in a certificate role, and rejects damaged line breaks', async () => {

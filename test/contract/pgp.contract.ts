@@ -3,8 +3,8 @@ import { initCluster } from '../../src/lifecycle/bootstrap/init-cluster.ts';
 import { checkPgpKey } from '../../src/seal/check-pgp-key.ts';
 import { Gpg, skipWithoutGpg } from '../unit/testing/pgp/gpg.ts';
 import vectors from '../unit/testing/pgp/vectors.json' with { type: 'json' };
+import { failure, responseError } from './errors.ts';
 import { fact } from './facts.ts';
-import { failure, refusal } from './refusal.ts';
 import { type Subject, type SubjectNode, start } from './target.ts';
 
 const { keys } = vectors;
@@ -60,7 +60,7 @@ describe('an init with PGP keys', () => {
       const request = { ...one, pgp_keys: [key] };
       const unsent = await failure(initCluster({ id: 'node1', vault }, request, { onKeys }));
       expect(unsent).toMatchObject({ code: 'INVALID_INPUT', where: 'pgp_keys[0]' });
-      const refused = await refusal('INVALID_REQUEST', vault.sys.init(request));
+      const refused = await responseError('INVALID_REQUEST', vault.sys.init(request));
       expect(refused.message).toMatch(
         /error setting up encryption for PGP message: .*no valid encryption keys/,
       );
@@ -76,7 +76,7 @@ describe('an init with PGP keys', () => {
       const node = { id: 'node1', vault: subject.vault };
       const request = { ...one, pgp_keys: [keys['ed25519 that only signs'].key] };
       // What the check is for: the server takes the key, fails with it, and cannot be initialized any more.
-      const refused = await refusal('INVALID_REQUEST', subject.vault.sys.init(request));
+      const refused = await responseError('INVALID_REQUEST', subject.vault.sys.init(request));
       expect(refused.message).toContain('setting up encryption');
       expect((await subject.vault.sys.sealStatus()).initialized).toBe(false);
       const error = await failure(initCluster(node, one, { onKeys }));

@@ -3,7 +3,7 @@ import { expect, it, vi } from 'vitest';
 import { pki } from '../../src/engines/pki/index.ts';
 import { needsProgram } from '../support/needs-program.ts';
 import { workshop } from '../unit/node/certificates/tools.ts';
-import { refusal } from './refusal.ts';
+import { responseError } from './errors.ts';
 import { sharedNode, unique } from './shared.ts';
 
 // Other programs take seconds on a busy machine.
@@ -106,7 +106,7 @@ it('pki signs no RSA key below 2048 bits, neither for an intermediate nor with a
   await write('roles/any', { allow_any_name: true, key_type: 'any', ttl: '1h' });
   const csr = workshop().run('openssl req -new -newkey rsa:1024 -nodes -keyout key -subj /CN=weak');
   for (const path of ['root/sign-intermediate', 'sign/any']) {
-    const { errors } = await refusal('INVALID_REQUEST', write(path, { csr, ttl: '1h' }));
+    const { errors } = await responseError('INVALID_REQUEST', write(path, { csr, ttl: '1h' }));
     expect(errors.join(), path).toContain('RSA keys < 2048 bits are unsafe and not supported');
   }
 });
@@ -198,7 +198,7 @@ it.for<[string, (pem: string) => string]>([
     ['intermediate/set-signed', 'certificate', certificate],
   ] as const) {
     await write(path, { [field]: pem });
-    await refusal('INVALID_REQUEST', write(path, { [field]: damage(pem) }));
+    await responseError('INVALID_REQUEST', write(path, { [field]: damage(pem) }));
   }
 });
 

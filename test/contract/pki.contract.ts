@@ -5,8 +5,8 @@ import { openSession } from '../../src/index.ts';
 import { userpass } from '../../src/session/methods/index.ts';
 import { needsProgram } from '../support/needs-program.ts';
 import { mountPki, workshop } from '../unit/node/certificates/tools.ts';
+import { responseError } from './errors.ts';
 import { fact } from './facts.ts';
-import { refusal } from './refusal.ts';
 import { sharedNode, unique } from './shared.ts';
 import { target } from './target.ts';
 
@@ -100,7 +100,7 @@ it('pki signs a request of openssl with an intermediate authority', async contex
 it('pki revokes a certificate that is not stored by its PEM, and none that has expired', async () => {
   const { engine } = await setUp({ no_store: true });
   const issued = await engine.issue('web', request);
-  await refusal('NOT_FOUND', engine.readCertificate(issued.serial_number));
+  await responseError('NOT_FOUND', engine.readCertificate(issued.serial_number));
   expect((await engine.revoke(issued))?.revocation_time).toBeGreaterThan(0);
   expect(await engine.listCertificates()).toContain(issued.serial_number);
   expect(await engine.revoke(await engine.issue('web', { ...request, ttl: 1 }))).toBeUndefined();
@@ -119,7 +119,7 @@ it('pki replaces, lists and deletes roles', async () => {
   expect(await engine.listRoles()).toEqual(['web']);
   await engine.deleteRole('web');
   expect(await engine.listRoles()).toEqual([]);
-  await refusal('NOT_FOUND', engine.readRole('web'));
+  await responseError('NOT_FOUND', engine.readRole('web'));
 });
 
 it('certificate renews with a new key, and throws at once what the server refuses', async () => {
@@ -129,8 +129,8 @@ it('certificate renews with a new key, and throws at once what the server refuse
   const first = tls.current;
   expect((await tls.renew()).key.reveal() === first.key.reveal()).toBe(false);
   expect(new X509Certificate(tls.current.cert).verify(new X509Certificate(first.ca).publicKey)).toBe(true);
-  await refusal('PERMISSION_DENIED', certificate(session, { mount, role: 'other', request }));
-  await refusal(
+  await responseError('PERMISSION_DENIED', certificate(session, { mount, role: 'other', request }));
+  await responseError(
     'INVALID_REQUEST',
     certificate(session, { mount, role: 'web', request: { common_name: 'a.org' } }),
   );

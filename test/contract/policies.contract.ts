@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
+import { messageLike, responseError } from './errors.ts';
 import { fact } from './facts.ts';
-import { messageLike, refusal } from './refusal.ts';
 import { type ReadySubject, sharedNode, unique } from './shared.ts';
 import { target } from './target.ts';
 
@@ -32,7 +32,7 @@ describe('policies', () => {
 
   it('that are not there: reading says NOT_FOUND, deleting says nothing', async () => {
     const name = unique('policy');
-    const error = await refusal('NOT_FOUND', subject.root.sys.policies.read(name));
+    const error = await responseError('NOT_FOUND', subject.root.sys.policies.read(name));
     expect(error.name).toBe('NotFoundError');
     expect(error.errors).toEqual([]);
     expect(error.message).toMatch(messageLike('GET /sys/policies/acl/{+name}: 404 no reason given'));
@@ -64,22 +64,22 @@ describe('policies', () => {
         ['secret/x'],
       ),
     ).toEqual({ 'secret/x': ['deny'] });
-    const error = await refusal('PERMISSION_DENIED', limited.sys.mounts.list());
+    const error = await responseError('PERMISSION_DENIED', limited.sys.mounts.list());
     expect(error.status).toBe(403);
   });
 
   it('are refused with the words of the parser', async () => {
     const { policies } = subject.root.sys;
-    const broken = await refusal('INVALID_REQUEST', policies.write(unique('p'), 'path "a" {'));
+    const broken = await responseError('INVALID_REQUEST', policies.write(unique('p'), 'path "a" {'));
     expect(broken.message).toMatch(
       messageLike(
         'POST /sys/policies/acl/{+name}: 400 failed to parse policy: At 1:12: object expected closing RBRACE got: EOF',
       ),
     );
     const unknown = policies.write(unique('p'), 'path "a" { capabilities = ["bogus"] }');
-    const capability = await refusal('INVALID_REQUEST', unknown);
+    const capability = await responseError('INVALID_REQUEST', unknown);
     expect(capability.errors).toEqual([fact('unknownCapability')]);
-    const empty = await refusal('INVALID_REQUEST', policies.write(unique('p'), ''));
+    const empty = await responseError('INVALID_REQUEST', policies.write(unique('p'), ''));
     expect(empty.errors).toEqual(["'policy' parameter not supplied or empty"]);
   });
 
@@ -96,12 +96,12 @@ describe('policies', () => {
 
   it('that are built in cannot be taken away', async () => {
     const { policies } = subject.root.sys;
-    const root = await refusal('INVALID_REQUEST', policies.delete('root'));
+    const root = await responseError('INVALID_REQUEST', policies.delete('root'));
     expect(root.errors).toEqual(['cannot delete "root" policy']);
-    const normal = await refusal('INVALID_REQUEST', policies.delete('default'));
+    const normal = await responseError('INVALID_REQUEST', policies.delete('default'));
     expect(normal.errors).toEqual(['cannot delete default policy']);
     const update = policies.write('root', 'path "a" { capabilities = ["read"] }');
-    expect((await refusal('INVALID_REQUEST', update)).errors).toEqual(['cannot update "root" policy']);
+    expect((await responseError('INVALID_REQUEST', update)).errors).toEqual(['cannot update "root" policy']);
   });
 
   it('are checked and set by version where the server has versions, and not written unchecked elsewhere', async () => {
@@ -114,7 +114,7 @@ describe('policies', () => {
         await expect(policies.write(name, { policy, ...ignored })).rejects.toMatchObject({
           code: 'UNSUPPORTED_BY_SERVER',
         });
-      await refusal('NOT_FOUND', policies.read(name));
+      await responseError('NOT_FOUND', policies.read(name));
     }
     const again = subject.root.write(`sys/policies/acl/${name}`, { policy, cas: 9 }).then(
       () => 'written',
@@ -130,7 +130,7 @@ describe('policies', () => {
     const name = unique('policy');
     const policy = 'path "a" { capabilities = ["read"] }';
     await policies.write(name, policy);
-    const error = await refusal('CHECK_AND_SET_FAILED', policies.write(name, { policy, cas: 9 }));
+    const error = await responseError('CHECK_AND_SET_FAILED', policies.write(name, { policy, cas: 9 }));
     expect(error.name).toBe('InvalidRequestError');
   });
 });
@@ -155,7 +155,7 @@ describe('what a policy allows', () => {
       () => kv.list(),
     ];
     for (const call of calls) {
-      const error = await refusal('PERMISSION_DENIED', call());
+      const error = await responseError('PERMISSION_DENIED', call());
       expect(error.retryable).toBe(false);
     }
     expect(await subject.root.kv1(mount).read('app/a')).toEqual({ path: 'app/a' });
@@ -167,23 +167,23 @@ describe('what a policy allows', () => {
       path "${mount}/app/a" { capabilities = ["deny"] }
       path "${mount}/+/b"   { capabilities = ["update"] }
     `);
-    await refusal('PERMISSION_DENIED', vault.kv1(mount).read('app/a'));
+    await responseError('PERMISSION_DENIED', vault.kv1(mount).read('app/a'));
     expect(await vault.kv1(mount).read('app/b')).toEqual({ path: 'app/b' });
-    await refusal('PERMISSION_DENIED', vault.kv1(mount).write('app/b', { x: 1 }));
+    await responseError('PERMISSION_DENIED', vault.kv1(mount).write('app/b', { x: 1 }));
   });
 
   it('takes + as exactly one segment', async () => {
     const kv = (await holding(`path "${mount}/+/a" { capabilities = ["read"] }`)).kv1(mount);
     expect(await kv.read('app/a')).toEqual({ path: 'app/a' });
-    await refusal('PERMISSION_DENIED', kv.read('app/deep/c'));
+    await responseError('PERMISSION_DENIED', kv.read('app/deep/c'));
   });
 
   it('tells a new secret from an old one', async () => {
     const creating = (await holding(`path "${mount}/*" { capabilities = ["create"] }`)).kv1(mount);
     await creating.write(unique('new'), { x: 1 });
-    await refusal('PERMISSION_DENIED', creating.write('other', { x: 1 }));
+    await responseError('PERMISSION_DENIED', creating.write('other', { x: 1 }));
     const updating = (await holding(`path "${mount}/*" { capabilities = ["update"] }`)).kv1(mount);
-    await refusal('PERMISSION_DENIED', updating.write(unique('new'), { x: 1 }));
+    await responseError('PERMISSION_DENIED', updating.write(unique('new'), { x: 1 }));
   });
 
   it('looks at parameters', async () => {
@@ -196,7 +196,7 @@ describe('what a policy allows', () => {
     ).kv1(mount);
     await kv.write(unique('p'), { colour: 'blue' });
     for (const data of [{ colour: 'green' }, { size: 1 }, { colour: 'red', secret: 1 }]) {
-      await refusal('PERMISSION_DENIED', kv.write(unique('p'), data));
+      await responseError('PERMISSION_DENIED', kv.write(unique('p'), data));
     }
   });
 
@@ -208,9 +208,9 @@ describe('what a policy allows', () => {
     const kv = subject.vault.withToken(client_token).kv1(mount);
     expect(await kv.read('other')).toEqual({ path: 'other' });
     await policies.write(policy, `path "${mount}/other" { capabilities = ["deny"] }`);
-    await refusal('PERMISSION_DENIED', kv.read('other'));
+    await responseError('PERMISSION_DENIED', kv.read('other'));
     await policies.delete(policy);
-    await refusal('PERMISSION_DENIED', kv.read('other'));
+    await responseError('PERMISSION_DENIED', kv.read('other'));
   });
 });
 
@@ -236,11 +236,11 @@ describe('capabilities', () => {
 
   it('of nobody are an error', async () => {
     const { capabilities } = subject.root.sys;
-    const token = await refusal('INVALID_REQUEST', capabilities.ofToken('no-such-canary-token', ['a']));
+    const token = await responseError('INVALID_REQUEST', capabilities.ofToken('no-such-canary-token', ['a']));
     expect(token.message).toBe('POST /sys/capabilities: 400 invalid token');
-    const accessor = await refusal('INVALID_REQUEST', capabilities.ofAccessor('no-such', ['a']));
+    const accessor = await responseError('INVALID_REQUEST', capabilities.ofAccessor('no-such', ['a']));
     expect(accessor.message).toBe('POST /sys/capabilities-accessor: 400 invalid accessor');
-    const nothing = await refusal('INVALID_REQUEST', capabilities.self([]));
+    const nothing = await responseError('INVALID_REQUEST', capabilities.self([]));
     expect(nothing.message).toContain('paths must be supplied');
   });
 });

@@ -9,7 +9,7 @@ import {
 } from '../../src/policy/index.ts';
 import { readNeeds } from '../../src/policy/needs.ts';
 import { clientWith, isAllowed, policyOf } from '../unit/policy/policy-helpers.ts';
-import { failure, refusal } from './refusal.ts';
+import { failure, responseError } from './errors.ts';
 import { sharedNode, unique } from './shared.ts';
 import { target } from './target.ts';
 
@@ -49,7 +49,7 @@ describe('the least policy from the log of a fake', () => {
     const client = await clientWith(root, policy);
     await program(client);
     await program(client);
-    await refusal('PERMISSION_DENIED', client.kv(kv).get('other'));
+    await responseError('PERMISSION_DENIED', client.kv(kv).get('other'));
     expect(lintPolicy(policy, { mounts: { [kv]: 'kv-v2' } })).toMatchObject([
       { rule: 'escalation', path: 'auth/token/create' },
     ]);
@@ -74,7 +74,7 @@ describe('the least policy from the log of a fake', () => {
       leastPolicy(names.map(name => ({ path: `${kv}/data/${name}`, capabilities: ['create' as const] }))),
     );
     for (const name of names) await client.kv(kv).write(name, { mode: 'on' });
-    await refusal('PERMISSION_DENIED', client.kv(kv).write('axb', { mode: 'on' }));
+    await responseError('PERMISSION_DENIED', client.kv(kv).write('axb', { mode: 'on' }));
   });
 });
 
@@ -90,7 +90,7 @@ describe('assertCapabilities', () => {
       'a/no': ['read'],
       'sys/audit': ['read', 'sudo'],
     } as const;
-    const error = await refusal('PERMISSION_DENIED', assertCapabilities(client, needs));
+    const error = await responseError('PERMISSION_DENIED', assertCapabilities(client, needs));
     expect(error).toBeInstanceOf(MissingCapabilitiesError);
     expect(error.message).toBe(
       'assertCapabilities: 403 the token lacks update and delete on "a/b", read on "a/no", sudo on "sys/audit"; change its policies',
@@ -125,8 +125,8 @@ describe('assertCapabilities', () => {
 
   it('fails if the token may not ask', async () => {
     const client = await clientWith(root, policyOf('a read'));
-    expect((await refusal('PERMISSION_DENIED', assertCapabilities(client, { a: ['read'] }))).route).toBe(
-      'POST /sys/capabilities-self',
-    );
+    expect(
+      (await responseError('PERMISSION_DENIED', assertCapabilities(client, { a: ['read'] }))).route,
+    ).toBe('POST /sys/capabilities-self');
   });
 });

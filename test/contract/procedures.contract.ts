@@ -14,8 +14,8 @@ import { joinNode } from '../../src/lifecycle/members/join-node.ts';
 import { NotConvergedError } from '../../src/seal/errors.ts';
 import { unsealNode } from '../../src/seal/unseal-node.ts';
 import type { InitResult } from '../../src/sys/routes.ts';
+import { failure as failureOf } from './errors.ts';
 import { fact } from './facts.ts';
-import { failure as failureOf } from './refusal.ts';
 import { type Subject, type SubjectNode, start } from './target.ts';
 
 function clusterNode(subject: Subject, node: SubjectNode): ClusterNode {

@@ -5,7 +5,7 @@ import { unsealNode } from '../../src/seal/unseal-node.ts';
 import { formatShare } from '../../src/shamir/share-text.ts';
 import { split } from '../../src/shamir/split.ts';
 import { sysKeys } from '../../src/sys/sys-keys.ts';
-import { failure } from './refusal.ts';
+import { failure } from './errors.ts';
 import { type ReadySubject, startReady } from './shared.ts';
 import type { SubjectNode } from './target.ts';
 

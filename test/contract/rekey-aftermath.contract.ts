@@ -14,7 +14,7 @@ import { vaultKeyStore } from '../../src/seal/stores/vault-key-store.ts';
 import { unsealNode } from '../../src/seal/unseal-node.ts';
 import { wrongShare } from '../support/wrong-share.ts';
 import { memoryStore } from '../unit/seal/memory-store.ts';
-import { failure } from './refusal.ts';
+import { failure } from './errors.ts';
 import { type ReadySubject, startReady, unique } from './shared.ts';
 import type { SubjectNode } from './target.ts';
 

@@ -8,7 +8,7 @@ import type { ClusterKeys } from '../../src/seal/stores/key-store.ts';
 import { sysKeys } from '../../src/sys/sys-keys.ts';
 import { responseOf } from '../support/response-of.ts';
 import { envelopeStore, memoryStore } from '../unit/seal/memory-store.ts';
-import { failure } from './refusal.ts';
+import { failure } from './errors.ts';
 import { type ReadySubject, startReady } from './shared.ts';
 import { target } from './target.ts';
 

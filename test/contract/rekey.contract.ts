@@ -9,8 +9,8 @@ import { unsealNode } from '../../src/seal/unseal-node.ts';
 import { sysKeys } from '../../src/sys/sys-keys.ts';
 import { envelopeStore, memoryStore } from '../unit/seal/memory-store.ts';
 import { Gpg, skipWithoutGpg } from '../unit/testing/pgp/gpg.ts';
+import { failure } from './errors.ts';
 import { fact } from './facts.ts';
-import { failure } from './refusal.ts';
 import { type ReadySubject, startReady } from './shared.ts';
 import type { SubjectNode } from './target.ts';
 

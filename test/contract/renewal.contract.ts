@@ -2,7 +2,7 @@ import { beforeAll, expect, it } from 'vitest';
 import { appRole, openSession, type SessionEvent } from '../../src/index.ts';
 import { userpass } from '../../src/session/methods/index.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
-import { failure } from './refusal.ts';
+import { failure } from './errors.ts';
 import { type ReadySubject, sharedNode, unique } from './shared.ts';
 
 let subject: ReadySubject;

@@ -1,8 +1,8 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
 import type { HttpEvent } from '../../src/http/request/call.ts';
+import { failure, messageLike, responseError } from './errors.ts';
 import { fact } from './facts.ts';
-import { failure, messageLike, refusal } from './refusal.ts';
 import { type ReadySubject, sharedNode, unique } from './shared.ts';
 
 let subject: ReadySubject;
@@ -132,7 +132,7 @@ describe('what is refused before anything is sent', () => {
       messageLike('POST /{+kv1}/{+path}: aborted by the caller before it was sent'),
     );
     expect(error.cause).toBe(reason);
-    await refusal('NOT_FOUND', root.kv1(mount).read('s'));
+    await responseError('NOT_FOUND', root.kv1(mount).read('s'));
     expect(sent()).toBeLessThanOrEqual(1);
   });
 });
@@ -154,9 +154,12 @@ describe('a request', () => {
   });
 
   it('tells a path that is not there from an operation that is not there', async () => {
-    const path = await refusal('UNSUPPORTED_BY_SERVER', root.send({ route: 'GET /sys/no-such-path' }));
+    const path = await responseError('UNSUPPORTED_BY_SERVER', root.send({ route: 'GET /sys/no-such-path' }));
     expect(path.status).toBe(404);
-    const operation = await refusal('UNSUPPORTED_BY_SERVER', root.send({ route: 'GET /sys/wrapping/wrap' }));
+    const operation = await responseError(
+      'UNSUPPORTED_BY_SERVER',
+      root.send({ route: 'GET /sys/wrapping/wrap' }),
+    );
     expect(operation.status).toBe(405);
     for (const error of [path, operation]) {
       expect(error.name).toBe('UnsupportedByServerError');
@@ -165,18 +168,21 @@ describe('a request', () => {
   });
 
   it('to a mount that does not exist says so', async () => {
-    const secret = await refusal('UNSUPPORTED_BY_SERVER', subject.root.kv('nowhere').get('app'));
+    const secret = await responseError('UNSUPPORTED_BY_SERVER', subject.root.kv('nowhere').get('app'));
     expect(secret.message).toMatch(
       /^GET \/nowhere\/data\/app: 404 .*no secrets engine is mounted at this path/,
     );
-    const role = await refusal('UNSUPPORTED_BY_SERVER', subject.root.auth.approle('nowhere').readRole('app'));
+    const role = await responseError(
+      'UNSUPPORTED_BY_SERVER',
+      subject.root.auth.approle('nowhere').readRole('app'),
+    );
     expect(role.message).toContain('no auth method is mounted at this path');
   });
 
   it('names its path in the message, and keeps to its route everywhere else', async () => {
     const events: HttpEvent[] = [];
     const vault = subject.connect({ token: subject.rootToken, onEvent: event => events.push(event) });
-    const error = await refusal('NOT_FOUND', vault.kv1(mount).read('canary-path-of-a-secret'));
+    const error = await responseError('NOT_FOUND', vault.kv1(mount).read('canary-path-of-a-secret'));
     expect(JSON.stringify(events)).not.toContain('canary-path');
     expect(events).toEqual([
       {
@@ -239,7 +245,7 @@ describe('a request', () => {
     await vault.sys.auth.enable(approle, { type: 'approle' });
     events.length = 0;
     const call = vault.auth.approle(approle).writeRole('r', { bind_secret_id: false });
-    const error = await refusal('SERVER_ERROR', call);
+    const error = await responseError('SERVER_ERROR', call);
     expect(error).toMatchObject({ attempts: 4, retryable: true, status: 500 });
     expect(events.filter(type => type === 'response')).toHaveLength(4);
     expect(events.filter(type => type === 'retry')).toHaveLength(3);
@@ -286,6 +292,6 @@ describe('clients of clients', () => {
     expect(other.nodes).toEqual(root.nodes);
     expect((await other.auth.token.lookupSelf()).policies).toEqual(['default']);
     expect((await root.auth.token.lookupSelf()).policies).toEqual(['root']);
-    await refusal('PERMISSION_DENIED', root.withToken(undefined).auth.token.lookupSelf());
+    await responseError('PERMISSION_DENIED', root.withToken(undefined).auth.token.lookupSelf());
   });
 });

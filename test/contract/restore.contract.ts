@@ -2,8 +2,8 @@ import { afterEach, expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
 import { isVaultError } from '../../src/core/errors.ts';
 import { findLeader, openSnapshot, recoverSecrets, restoreSnapshot } from '../../src/lifecycle/index.ts';
+import { failure } from './errors.ts';
 import { fact } from './facts.ts';
-import { failure } from './refusal.ts';
 import { type ReadyOptions, type ReadySubject, startReady } from './shared.ts';
 import type { SubjectNode } from './target.ts';
 

@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from 'vitest';
+import { responseError } from './errors.ts';
 import { fact } from './facts.ts';
-import { refusal } from './refusal.ts';
 import { type ReadySubject, sharedNode, startReady, unique } from './shared.ts';
 
 describe('a value that is too large', () => {
@@ -21,7 +21,7 @@ describe('a value that is too large', () => {
     const fields = Object.fromEntries(
       Array.from({ length: size.fields }, (_, n) => [`field-${n}`, 'x'.repeat(size.length)]),
     );
-    const error = await refusal('PAYLOAD_TOO_LARGE', vault.kv1(mount).write('s', fields));
+    const error = await responseError('PAYLOAD_TOO_LARGE', vault.kv1(mount).write('s', fields));
     expect(error.retryable).toBe(false);
     expect(statuses).toEqual([error.status]);
   }, 60_000);
@@ -38,7 +38,7 @@ describe('a cluster of which every node is sealed', () => {
         token: subject.rootToken,
         onEvent: event => event.type === 'retry' && event.delayMs > 0 && retries.push(event.code),
       });
-      await refusal('SEALED', vault.sys.mounts.list());
+      await responseError('SEALED', vault.sys.mounts.list());
       expect(retries).toEqual([]);
     } finally {
       await subject.stop();

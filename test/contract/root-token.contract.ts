@@ -8,7 +8,7 @@ import { withRootToken } from '../../src/seal/root-token/with-root-token.ts';
 import { sysKeys } from '../../src/sys/sys-keys.ts';
 import { responseOf } from '../support/response-of.ts';
 import { wrongShare } from '../support/wrong-share.ts';
-import { failure } from './refusal.ts';
+import { failure } from './errors.ts';
 import { type ReadySubject, sharedNode, startReady, unique } from './shared.ts';
 import { target } from './target.ts';
 

@@ -16,7 +16,7 @@ import {
   watchCluster,
 } from '../../src/lifecycle/index.ts';
 import { MemoryStore } from '../unit/lifecycle/memory-store.ts';
-import { failure } from './refusal.ts';
+import { failure } from './errors.ts';
 import { type ReadySubject, startReady } from './shared.ts';
 import type { SubjectNode } from './target.ts';
 

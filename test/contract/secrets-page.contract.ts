@@ -3,7 +3,7 @@ import { transformSync } from 'esbuild';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { isVaultError, type Kv2, type VaultClient } from '../../src/index.ts';
 import { clientWith, policyOf } from '../unit/policy/policy-helpers.ts';
-import { refusal } from './refusal.ts';
+import { responseError } from './errors.ts';
 import { sharedNode, unique } from './shared.ts';
 
 type TryLock = (kv: Kv2, path: string) => Promise<(() => Promise<unknown>) | undefined>;
@@ -54,7 +54,7 @@ describe('the lock of docs/secrets.md', () => {
     const releaseFormer = await acquire(path);
     await kv.write(path, { owner: null });
     const release = await acquire(path);
-    await refusal('CHECK_AND_SET_FAILED', releaseFormer());
+    await responseError('CHECK_AND_SET_FAILED', releaseFormer());
     expect(await tryLock(kv, path)).toBeUndefined();
     await release();
   });
@@ -63,7 +63,7 @@ describe('the lock of docs/secrets.md', () => {
     const path = unique('lock');
     await acquire(path);
     await kv.delete(path);
-    await refusal('CHECK_AND_SET_FAILED', kv.write(path, { owner: 'next' }, { cas: 0 }));
+    await responseError('CHECK_AND_SET_FAILED', kv.write(path, { owner: 'next' }, { cas: 0 }));
     await kv.deleteMetadata(path);
     expect(await kv.write(path, { owner: 'next' }, { cas: 0 })).toMatchObject({ version: 1 });
   });
@@ -77,10 +77,10 @@ it('a Date is stored and read back as an ISO string', async () => {
 
 it('a soft-deleted secret is NOT_FOUND for get, but readMetadata and list find it', async () => {
   const path = unique('s');
-  await refusal('NOT_FOUND', kv.readMetadata(path));
+  await responseError('NOT_FOUND', kv.readMetadata(path));
   await kv.write(path, { n: 1 });
   await kv.delete(path);
-  await refusal('NOT_FOUND', kv.get(path));
+  await responseError('NOT_FOUND', kv.get(path));
   expect(await kv.readMetadata(path)).toMatchObject({ current_version: 1 });
   expect(await kv.list()).toContain(path);
 });

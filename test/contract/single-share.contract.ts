@@ -4,7 +4,7 @@ import { rekeyCluster } from '../../src/seal/rekey/rekey-cluster.ts';
 import { generateRootToken } from '../../src/seal/root-token/generate-root-token.ts';
 import { rehearseShares } from '../../src/seal/shares/rehearse-shares.ts';
 import { memoryStore } from '../unit/seal/memory-store.ts';
-import { failure } from './refusal.ts';
+import { failure } from './errors.ts';
 import { type ReadySubject, startReady } from './shared.ts';
 
 describe('a cluster with a single key share', () => {

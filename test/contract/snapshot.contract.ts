@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
 import { verifySnapshot } from '../../src/raft/archive/index.ts';
+import { failure, responseError } from './errors.ts';
 import { fact } from './facts.ts';
-import { failure, refusal } from './refusal.ts';
 import { type ReadySubject, startReady, unique } from './shared.ts';
 import type { SubjectNode } from './target.ts';
 
@@ -63,15 +63,15 @@ describe('a snapshot', () => {
   it('needs a token that may', async () => {
     const { client_token } = await leader.auth.token.create({ policies: ['default'], ttl: '10m' });
     const limited = subject.at(active).withToken(client_token);
-    await refusal('PERMISSION_DENIED', limited.raft.snapshot());
-    await refusal('PERMISSION_DENIED', limited.raft.restore(new Uint8Array(20)));
+    await responseError('PERMISSION_DENIED', limited.raft.snapshot());
+    await responseError('PERMISSION_DENIED', limited.raft.restore(new Uint8Array(20)));
   });
 });
 
 describe('a restore', () => {
   it('is refused for what is no snapshot', async () => {
     const text = new TextEncoder().encode('this is no snapshot but a canary-text in some bytes');
-    const error = await refusal('SERVER_ERROR', leader.raft.restore(text));
+    const error = await responseError('SERVER_ERROR', leader.raft.restore(text));
     expect(error.errors[0]).toContain('gzip: invalid header');
     expect(error.attempts).toBe(1);
     const nothing = await failure(leader.raft.restore(undefined as unknown as Uint8Array));
@@ -82,7 +82,10 @@ describe('a restore', () => {
 
   it('is refused for a damaged snapshot', async () => {
     const snapshot = await bytesOf(await leader.raft.snapshot());
-    const error = await refusal('SERVER_ERROR', leader.raft.restore(snapshot.slice(0, snapshot.length / 2)));
+    const error = await responseError(
+      'SERVER_ERROR',
+      leader.raft.restore(snapshot.slice(0, snapshot.length / 2)),
+    );
     expect(error.errors[0]).toContain('unexpected EOF');
     expect((await leader.sys.health()).state).toBe('active');
   });
@@ -91,7 +94,7 @@ describe('a restore', () => {
     const other = await startReady({ shares: 1, threshold: 1 });
     try {
       const foreign = await bytesOf(await other.root.raft.snapshot());
-      const error = await refusal('INVALID_REQUEST', leader.raft.restore(foreign));
+      const error = await responseError('INVALID_REQUEST', leader.raft.restore(foreign));
       expect(error.message).toBe(
         'POST /sys/storage/raft/snapshot: 400 could not verify hash file, possibly the snapshot is using a ' +
           'different set of unseal keys; use the snapshot-force API to bypass this check',
@@ -125,7 +128,7 @@ describe('a restore', () => {
     });
     expect(await kv.read('kept')).toEqual({ n: 1 });
     const own = subject.at(active).withToken(later.client_token);
-    await refusal('PERMISSION_DENIED', own.auth.token.lookupSelf());
+    await responseError('PERMISSION_DENIED', own.auth.token.lookupSelf());
     const { servers } = await leader.raft.configuration();
     expect(servers.map(({ node_id }) => node_id).sort()).toEqual(['node1', 'node2', 'node3']);
   });
@@ -171,7 +174,7 @@ describe('a restore', () => {
       await two.eventually('it is active', async () => (await two.vault.sys.health()).state === 'active');
       const found = await two.vault.withToken(one.rootToken).kv1('told').read('s');
       expect(found).toEqual({ from: 'one' });
-      await refusal('PERMISSION_DENIED', two.root.auth.token.lookupSelf());
+      await responseError('PERMISSION_DENIED', two.root.auth.token.lookupSelf());
     } finally {
       await one.stop();
       await two.stop();

@@ -2,7 +2,7 @@ import { beforeEach, expect, it, vi } from 'vitest';
 import { type SshCaRequest, ssh } from '../../src/engines/ssh/index.ts';
 import { needsProgram } from '../support/needs-program.ts';
 import { workshop } from '../unit/node/certificates/tools.ts';
-import { failure, refusal } from './refusal.ts';
+import { failure, responseError } from './errors.ts';
 import { sharedNode, unique } from './shared.ts';
 
 // RSA keys and other programs take seconds on a busy machine.
@@ -45,7 +45,7 @@ it.each([
   expect(shown).toContain(`Serial: ${BigInt(`0x${signed.serial_number}`)}`);
   for (const key of [ca, public_key])
     expect(shown).toContain(run('ssh-keygen -l -f key', { key }).split(' ')[1]);
-  await refusal('INVALID_REQUEST', engine.sign('ops', { public_key, valid_principals: 'eve' }));
+  await responseError('INVALID_REQUEST', engine.sign('ops', { public_key, valid_principals: 'eve' }));
 });
 
 it('ssh signs host keys by a role, and never sends a private key', async () => {

@@ -3,8 +3,8 @@ import type { VaultClient } from '../../src/client.ts';
 import type { HttpEvent } from '../../src/http/request/call.ts';
 import { RedirectRefusedError } from '../../src/http/routing/redirects.ts';
 import { rotateSecretId } from '../../src/lifecycle/credentials/rotate-secret-id.ts';
+import { failure, messageLike, responseError } from './errors.ts';
 import { fact } from './facts.ts';
-import { failure, messageLike, refusal } from './refusal.ts';
 import { type ReadySubject, sharedCluster, unique } from './shared.ts';
 import type { SubjectNode } from './target.ts';
 
@@ -101,7 +101,7 @@ describe('a standby', () => {
     const { token } = await subject.root.withNode(active.address).sys.wrapping.wrap({ n: 1 }, { ttl: '5m' });
     const opened = await subject.at(standby).sys.wrapping.unwrap(token);
     expect(opened.data).toEqual({ n: 1 });
-    await refusal('WRAPPING_TOKEN_INVALID', subject.at(active).sys.wrapping.unwrap(token));
+    await responseError('WRAPPING_TOKEN_INVALID', subject.at(active).sys.wrapping.unwrap(token));
   });
 
   it('wraps what the active node answers, and fails to wrap what it answers itself', async () => {
@@ -192,6 +192,6 @@ describe('a redirect', () => {
       ),
     );
     expect(asked.filter(node => node === active.address)).toEqual([]);
-    await refusal('NOT_FOUND', subject.root.withNode(active.address).kv1(mount).read(path));
+    await responseError('NOT_FOUND', subject.root.withNode(active.address).kv1(mount).read(path));
   });
 });

@@ -1,8 +1,8 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
 import { Secret } from '../../src/core/secret.ts';
+import { failure, messageLike, responseError } from './errors.ts';
 import { fact } from './facts.ts';
-import { failure, messageLike, refusal } from './refusal.ts';
 import { type ReadySubject, sharedNode, unique } from './shared.ts';
 
 let subject: ReadySubject;
@@ -72,9 +72,9 @@ describe('a new token', () => {
     expect(auth.client_token).toMatch(fact('batchToken'));
     const own = holder(auth.client_token);
     expect((await own.auth.token.lookupSelf()).type).toBe('batch');
-    const renewing = await refusal('INVALID_REQUEST', own.auth.token.renewSelf());
+    const renewing = await responseError('INVALID_REQUEST', own.auth.token.renewSelf());
     expect(renewing.errors).toEqual(['batch tokens cannot be renewed']);
-    const revoking = await refusal('INVALID_REQUEST', own.auth.token.revokeSelf());
+    const revoking = await responseError('INVALID_REQUEST', own.auth.token.revokeSelf());
     expect(revoking.errors).toEqual(['batch tokens cannot be revoked']);
   });
 
@@ -83,8 +83,8 @@ describe('a new token', () => {
     const policy = unique('creator');
     await root.sys.policies.write(policy, 'path "auth/token/create" { capabilities = ["update"] }');
     const creator = await root.auth.token.create({ policies: [policy], ttl: '10m' });
-    await refusal('PERMISSION_DENIED', holder(client_token).auth.token.create());
-    const error = await refusal(
+    await responseError('PERMISSION_DENIED', holder(client_token).auth.token.create());
+    const error = await responseError(
       'INVALID_REQUEST',
       holder(creator.client_token).auth.token.create({ policies: ['other'] }),
     );
@@ -96,7 +96,7 @@ describe('a new token', () => {
   it('is refused for what makes no sense', async () => {
     const { create } = { create: root.auth.token.create.bind(root.auth.token) };
     const refused = async (call: Promise<unknown>): Promise<readonly string[]> =>
-      (await refusal('INVALID_REQUEST', call)).errors;
+      (await responseError('INVALID_REQUEST', call)).errors;
     expect(await refused(create({ ttl: '-5m' }))).toEqual(['ttl must be positive']);
     expect(await refused(create({ type: 'batch', num_uses: 1, policies: ['a'] }))).toEqual([
       'batch tokens cannot have "num_uses" set',
@@ -109,11 +109,11 @@ describe('a new token', () => {
     const auth = await root.auth.token.create({ id, policies: ['default'], ttl: '10m' });
     expect(auth.client_token).toBe(id);
     expect((await holder(id).auth.token.lookupSelf()).id).toBe(id);
-    const denied = await refusal('PERMISSION_DENIED', holder(id).sys.seal());
+    const denied = await responseError('PERMISSION_DENIED', holder(id).sys.seal());
     expect(denied.message).toBe(
       'PUT /sys/seal: 403 permission denied (the token needs "sudo" and "update" on this path, or "create" for something new, or it has expired)',
     );
-    const again = await refusal('INVALID_REQUEST', root.auth.token.create({ id }));
+    const again = await responseError('INVALID_REQUEST', root.auth.token.create({ id }));
     expect(again.errors).toEqual(['cannot create a token with a duplicate ID']);
   });
 });
@@ -143,9 +143,12 @@ describe('looking up a token', () => {
   });
 
   it('that nobody has says so, without repeating it', async () => {
-    const unknown = await refusal('PERMISSION_DENIED', root.auth.token.lookup('canary-unknown-token'));
+    const unknown = await responseError('PERMISSION_DENIED', root.auth.token.lookup('canary-unknown-token'));
     expect(unknown.message).toBe('POST /auth/token/lookup: 403 bad token');
-    const accessor = await refusal('INVALID_REQUEST', root.auth.token.lookupAccessor('no-such-accessor'));
+    const accessor = await responseError(
+      'INVALID_REQUEST',
+      root.auth.token.lookupAccessor('no-such-accessor'),
+    );
     expect(accessor.message).toBe('POST /auth/token/lookup-accessor: 400 invalid accessor');
   });
 });
@@ -153,12 +156,12 @@ describe('looking up a token', () => {
 describe('a request', () => {
   it('without a token, with a dead one and with one that may not are all PERMISSION_DENIED', async () => {
     const { client_token } = await root.auth.token.create({ policies: ['default'], ttl: '10m' });
-    const nobody = await refusal('PERMISSION_DENIED', subject.vault.sys.policies.list());
+    const nobody = await responseError('PERMISSION_DENIED', subject.vault.sys.policies.list());
     expect(nobody.errors).toEqual(['permission denied']);
-    const stranger = await refusal('PERMISSION_DENIED', holder('canary-garbage').sys.policies.list());
+    const stranger = await responseError('PERMISSION_DENIED', holder('canary-garbage').sys.policies.list());
     expect(stranger.errors).toEqual(fact('deadToken'));
     expect(stranger.message).toContain('LIST /sys/policies/acl: 403 permission denied');
-    const limited = await refusal('PERMISSION_DENIED', holder(client_token).sys.policies.list());
+    const limited = await responseError('PERMISSION_DENIED', holder(client_token).sys.policies.list());
     expect(limited.errors).toEqual(['1 error occurred:\n\t* permission denied\n\n']);
     for (const error of [nobody, stranger, limited]) {
       expect(error).toMatchObject({ name: 'PermissionDeniedError', retryable: false, attempts: 1 });
@@ -210,7 +213,7 @@ describe('renewing a token', () => {
 
   it('is refused where there is nothing to renew', async () => {
     const refused = async (call: Promise<unknown>): Promise<readonly string[]> =>
-      (await refusal('INVALID_REQUEST', call)).errors;
+      (await responseError('INVALID_REQUEST', call)).errors;
     expect(await refused(root.auth.token.renewSelf())).toEqual(['invalid lease ID']);
     const fixed = await root.auth.token.create({ renewable: false, policies: ['default'], ttl: '10m' });
     expect(await refused(root.auth.token.renew(fixed.client_token))).toEqual(['lease is not renewable']);
@@ -222,7 +225,7 @@ describe('renewing a token', () => {
 
 describe('a token ends', () => {
   async function expectDead(token: string): Promise<void> {
-    const error = await refusal('PERMISSION_DENIED', holder(token).auth.token.lookupSelf());
+    const error = await responseError('PERMISSION_DENIED', holder(token).auth.token.lookupSelf());
     expect(error.errors).toEqual(fact('deadToken'));
   }
 
@@ -231,9 +234,9 @@ describe('a token ends', () => {
     expect((await holder(client_token).auth.token.lookupSelf()).ttl).toBeLessThanOrEqual(1);
     await subject.passTime(2200);
     await expectDead(client_token);
-    const error = await refusal('INVALID_REQUEST', root.auth.token.lookupAccessor(accessor));
+    const error = await responseError('INVALID_REQUEST', root.auth.token.lookupAccessor(accessor));
     expect(error.errors).toEqual(['1 error occurred:\n\t* invalid accessor\n\n']);
-    const renewing = await refusal('INVALID_REQUEST', root.auth.token.renew(client_token));
+    const renewing = await responseError('INVALID_REQUEST', root.auth.token.renew(client_token));
     expect(renewing.errors).toEqual(['token not found']);
   });
 
@@ -299,7 +302,7 @@ describe('a token ends', () => {
     await root.auth.token.revokeOrphan(parent.client_token);
     await expectDead(parent.client_token);
     expect((await holder(child.client_token).auth.token.lookupSelf()).orphan).toBe(true);
-    const gone = await refusal('INVALID_REQUEST', root.auth.token.revokeOrphan(parent.client_token));
+    const gone = await responseError('INVALID_REQUEST', root.auth.token.revokeOrphan(parent.client_token));
     expect(gone.errors).toEqual(['token to revoke not found']);
   });
 
@@ -307,7 +310,7 @@ describe('a token ends', () => {
     const { client_token } = await root.auth.token.create({ policies: ['default'], num_uses: 3, ttl: '10m' });
     const own = holder(client_token);
     expect((await own.auth.token.lookupSelf()).num_uses).toBe(2);
-    await refusal('PERMISSION_DENIED', own.sys.mounts.list());
+    await responseError('PERMISSION_DENIED', own.sys.mounts.list());
     expect((await own.auth.token.lookupSelf()).num_uses).toBe(-1);
     await expectDead(client_token);
   });
@@ -316,7 +319,7 @@ describe('a token ends', () => {
 describe('token roles', () => {
   it('that nobody has made are an empty list', async () => {
     expect(await root.auth.token.roles.list()).toEqual([]);
-    const error = await refusal('NOT_FOUND', root.auth.token.roles.read('no-such-role'));
+    const error = await responseError('NOT_FOUND', root.auth.token.roles.read('no-such-role'));
     expect(error.errors).toEqual([]);
   });
 
@@ -344,11 +347,14 @@ describe('token roles', () => {
     const info = await root.auth.token.lookup(auth.client_token);
     expect(info).toMatchObject({ role, path: `auth/token/create/${role}/suffix`, creation_ttl: 600 });
     expect(info.period).toBeUndefined(); // the role keeps it
-    const error = await refusal('INVALID_REQUEST', root.auth.token.create({ policies: ['c'] }, { role }));
+    const error = await responseError(
+      'INVALID_REQUEST',
+      root.auth.token.create({ policies: ['c'] }, { role }),
+    );
     expect(error.errors[0]).toContain("must be subset of the role's allowed policies");
     await roles.delete(role);
     expect(await roles.list()).toEqual([]);
-    const unknown = await refusal('INVALID_REQUEST', root.auth.token.create({}, { role }));
+    const unknown = await responseError('INVALID_REQUEST', root.auth.token.create({}, { role }));
     expect(unknown.message).toMatch(messageLike(`POST /auth/token/create/{role}: 400 unknown role ${role}`));
   });
 });

@@ -11,7 +11,7 @@ import {
   transit,
 } from '../../src/engines/transit/index.ts';
 import { collect } from './collect.ts';
-import { failure, refusal } from './refusal.ts';
+import { failure, responseError } from './errors.ts';
 import { sharedNode, unique } from './shared.ts';
 
 let engine: Transit;
@@ -58,8 +58,8 @@ describe('transit', () => {
       );
       aes.setAAD(Buffer.from('row 7')).setAuthTag(bytes.subarray(-16));
       expect(`${aes.update(bytes.subarray(12, -16))}${aes.final()}`).toBe('card');
-      await refusal('INVALID_REQUEST', engine.decrypt(key, ciphertext, { associated_data: 'row 8' }));
-      await refusal('INVALID_REQUEST', engine.rewrap(key, ciphertext));
+      await responseError('INVALID_REQUEST', engine.decrypt(key, ciphertext, { associated_data: 'row 8' }));
+      await responseError('INVALID_REQUEST', engine.rewrap(key, ciphertext));
     }
   });
 
@@ -138,7 +138,7 @@ describe('a transit key', () => {
     await engine.keys.configure(key, { min_decryption_version: 2, min_encryption_version: 2 });
     await engine.keys.trim(key, 2);
     expect((await engine.keys.read(key)).min_available_version).toBe(2);
-    await refusal('INVALID_REQUEST', engine.decrypt(key, ciphertext));
+    await responseError('INVALID_REQUEST', engine.decrypt(key, ciphertext));
     expect(await texts(engine.decryptMany(key, fresh))).toEqual(['a', 'a']);
   });
 
@@ -148,10 +148,10 @@ describe('a transit key', () => {
     const backup = await engine.keys.backup(key);
     expect((await failure(engine.keys.restore(key, backup))).message).toContain('already exists');
     await engine.keys.restore(key, backup, { force: true });
-    await refusal('INVALID_REQUEST', engine.keys.delete(key));
+    await responseError('INVALID_REQUEST', engine.keys.delete(key));
     await engine.keys.configure(key, { deletion_allowed: true });
     await engine.keys.delete(key);
-    await refusal('NOT_FOUND', engine.keys.read(key));
+    await responseError('NOT_FOUND', engine.keys.read(key));
     await engine.keys.restore(key, `${backup.reveal()}\r\n`);
     expect(await engine.keys.list()).toContain(key);
     expect(await engine.decryptText(key, ciphertext)).toBe('a');
@@ -205,7 +205,7 @@ describe('transit batches', () => {
 
   it('throw for a missing key, also with onError', async () => {
     const results = engine.decryptMany('missing', ['vault:v1:AAAA'], { onError() {} });
-    expect((await refusal('INVALID_REQUEST', collect(results))).message).toContain('key not found');
+    expect((await responseError('INVALID_REQUEST', collect(results))).message).toContain('key not found');
   });
 });
 

@@ -1,8 +1,8 @@
 import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
 import { type WatchSecretOptions, watchSecret } from '../../src/secrets/index.ts';
+import { failure, responseError } from './errors.ts';
 import { clientThatMay, clientWithHook, kvWith } from './kv-fixtures.ts';
-import { failure, refusal } from './refusal.ts';
 import { sharedNode, unique } from './shared.ts';
 
 let root: VaultClient;
@@ -87,7 +87,7 @@ describe('watchSecret', () => {
     const { news, write } = await watching(await clientThatMay({ [`${mount}/data/a`]: ['read'] }), mount);
     await write(2);
     expect(await news()).toEqual([2]);
-    await refusal(
+    await responseError(
       'PERMISSION_DENIED',
       watching(await clientThatMay({ [`${mount}/metadata/a`]: ['read'] }), mount),
     );

@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { TokenApi } from '../../src/auth/token.ts';
 import { isVaultError } from '../../src/core/errors.ts';
-import { failure, refusal } from './refusal.ts';
+import { failure, responseError } from './errors.ts';
 import { type ReadySubject, sharedNode, unique } from './shared.ts';
 
 let subject: ReadySubject;
@@ -26,12 +26,12 @@ describe('a wrapped answer', () => {
     const opened = await vault.sys.wrapping.unwrap(info.token);
     expect(opened.data).toEqual({ password: 'canary-wrapped', n: 1 });
 
-    const again = await refusal('WRAPPING_TOKEN_INVALID', vault.sys.wrapping.unwrap(info.token));
+    const again = await responseError('WRAPPING_TOKEN_INVALID', vault.sys.wrapping.unwrap(info.token));
     expect(again.name).toBe('InvalidRequestError');
     expect(again.message).toBe(
       `POST /sys/wrapping/unwrap: 400 ${notValid} (it has expired, was already used, or never existed)`,
     );
-    await refusal('WRAPPING_TOKEN_INVALID', vault.sys.wrapping.lookup(info.token));
+    await responseError('WRAPPING_TOKEN_INVALID', vault.sys.wrapping.lookup(info.token));
   });
 
   it('gives back what was wrapped, or refuses it', async () => {
@@ -73,7 +73,7 @@ describe('a wrapped answer', () => {
   it('is gone after its time', async () => {
     const info = await subject.root.sys.wrapping.wrap({ n: 1 }, { ttl: '1s' });
     await subject.passTime(2500);
-    await refusal('WRAPPING_TOKEN_INVALID', subject.vault.sys.wrapping.unwrap(info.token));
+    await responseError('WRAPPING_TOKEN_INVALID', subject.vault.sys.wrapping.unwrap(info.token));
   });
 
   it('is wrapped anew with its origin and its content kept, and the old token is dead', async () => {
@@ -82,22 +82,22 @@ describe('a wrapped answer', () => {
     const second = await root.sys.wrapping.rewrap(first.token);
     expect(second.token).not.toBe(first.token);
     expect(second).toMatchObject({ ttl: 300, creation_path: 'sys/wrapping/wrap' });
-    await refusal('WRAPPING_TOKEN_INVALID', vault.sys.wrapping.unwrap(first.token));
+    await responseError('WRAPPING_TOKEN_INVALID', vault.sys.wrapping.unwrap(first.token));
     expect((await vault.sys.wrapping.unwrap(second.token)).data).toEqual({ n: 7 });
   });
 
   it('is no use anywhere else: its token opens it and may do nothing more', async () => {
     const info = await subject.root.sys.wrapping.wrap({ n: 1 }, { ttl: '5m' });
     const holder = subject.vault.withToken(info.token);
-    await refusal('PERMISSION_DENIED', holder.sys.mounts.list());
-    await refusal('WRAPPING_TOKEN_INVALID', subject.vault.sys.wrapping.unwrap(info.token));
+    await responseError('PERMISSION_DENIED', holder.sys.mounts.list());
+    await responseError('WRAPPING_TOKEN_INVALID', subject.vault.sys.wrapping.unwrap(info.token));
   });
 
   it('is never an ordinary token', async () => {
     const { client_token } = await subject.root.auth.token.create({ policies: ['default'], ttl: '10m' });
-    await refusal('WRAPPING_TOKEN_INVALID', subject.vault.sys.wrapping.lookup(client_token));
-    await refusal('WRAPPING_TOKEN_INVALID', subject.vault.sys.wrapping.unwrap(client_token));
-    await refusal('WRAPPING_TOKEN_INVALID', subject.vault.sys.wrapping.unwrap('canary-no-such-token'));
+    await responseError('WRAPPING_TOKEN_INVALID', subject.vault.sys.wrapping.lookup(client_token));
+    await responseError('WRAPPING_TOKEN_INVALID', subject.vault.sys.wrapping.unwrap(client_token));
+    await responseError('WRAPPING_TOKEN_INVALID', subject.vault.sys.wrapping.unwrap('canary-no-such-token'));
   });
 
   it.each([
@@ -107,7 +107,7 @@ describe('a wrapped answer', () => {
     const { root } = subject;
     expect((await failure(root.auth.token.createWrapped({}, { ttl }))).code).toBe('INVALID_INPUT');
     const call = { route: 'POST /sys/wrapping/wrap', body: { n: 1 }, headers: { 'X-Vault-Wrap-TTL': ttl } };
-    expect((await refusal('INVALID_REQUEST', root.send(call))).errors).toEqual([reason]);
+    expect((await responseError('INVALID_REQUEST', root.send(call))).errors).toEqual([reason]);
   });
 
   it('is missed when the server did not wrap', async () => {
@@ -126,7 +126,7 @@ describe('a wrapped answer', () => {
       params: { kv1: 'cubbyhole', path: unique('nothing') },
       wrapTtl: '1m',
     });
-    await refusal('NOT_FOUND', call);
+    await responseError('NOT_FOUND', call);
   });
 });
 
@@ -140,8 +140,8 @@ describe('the cubbyhole', () => {
     expect((await root.request('LIST /cubbyhole')).data.keys).toContain(path);
     const { client_token } = await root.auth.token.create({ policies: ['default'], ttl: '10m' });
     const other = subject.vault.withToken(client_token);
-    await refusal('NOT_FOUND', other.request('GET /cubbyhole/{+path}', { params: { path } }));
+    await responseError('NOT_FOUND', other.request('GET /cubbyhole/{+path}', { params: { path } }));
     await root.request('DELETE /cubbyhole/{+path}', { params: { path } });
-    await refusal('NOT_FOUND', root.request('GET /cubbyhole/{+path}', { params: { path } }));
+    await responseError('NOT_FOUND', root.request('GET /cubbyhole/{+path}', { params: { path } }));
   });
 });

@@ -1,5 +1,5 @@
 import type { FakeFlavor } from '../../src/testing/wire/flavor.ts';
-import type { RawAnswer, RawRequest } from './raw-request.ts';
+import type { RawRequest, RawResponse } from './raw-request.ts';
 import type { Scenario, Step, Until } from './scenario.ts';
 import type { Running, Target } from './targets.ts';
 
@@ -9,7 +9,7 @@ export interface Exchange {
   readonly step: number;
   /** The step's `do`, with its names left in. */
   readonly what: string;
-  readonly answer: RawAnswer;
+  readonly answer: RawResponse;
   /** Keys of values that are no one's chance. */
   readonly exact?: readonly string[] | undefined;
   /** Since the scenario began, by the target's clock. */
@@ -63,7 +63,7 @@ export async function play(
 }
 
 /** Takes one step; `saved` grows by what it saves. */
-export async function take(step: Step, running: Running, saved: Map<string, string>): Promise<RawAnswer> {
+export async function take(step: Step, running: Running, saved: Map<string, string>): Promise<RawResponse> {
   await running.passTime(step.after === undefined ? 1 : msOf(step.after));
   const request = requestOf(step, saved);
   const end = running.nowMs() + longestWaitMs;
@@ -109,7 +109,7 @@ function fill(
   return text.replace(/\$\{(\w+)\}/g, (_all, name: string) => quoted(saved.get(name) ?? 'not-saved'));
 }
 
-function matches(until: Until, answer: RawAnswer): boolean {
+function matches(until: Until, answer: RawResponse): boolean {
   if (until.status !== undefined && answer.status !== until.status) return false;
   return Object.entries(until.body ?? {}).every(
     ([path, value]) => JSON.stringify(valueAt(answer.text, path)) === JSON.stringify(value),

@@ -1,7 +1,7 @@
 import { request } from 'node:http';
 
 /** What one exchange looks like from outside, nothing read into it. */
-export interface RawAnswer {
+export interface RawResponse {
   readonly status: number;
   /** Names in lower case, in order of the names. */
   readonly headers: readonly (readonly [name: string, value: string])[];
@@ -17,7 +17,7 @@ export interface RawRequest {
 }
 
 /** One exchange on its own connection, with any method: LIST and SCAN too. Follows no redirect. */
-export function rawRequest(address: string, asked: RawRequest): Promise<RawAnswer> {
+export function rawRequest(address: string, asked: RawRequest): Promise<RawResponse> {
   const { hostname, port } = new URL(address);
   return new Promise((resolve, reject) => {
     const outgoing = request(
@@ -59,7 +59,7 @@ export async function rawFetch(
   fetch: typeof globalThis.fetch,
   address: string,
   asked: RawRequest,
-): Promise<RawAnswer> {
+): Promise<RawResponse> {
   const response = await fetch(`${address}/v1/${asked.path}`, {
     method: asked.method,
     headers: { ...asked.headers },
@@ -72,7 +72,7 @@ export async function rawFetch(
 /** What belongs to the connection, not to the answer. */
 const ofConnection = new Set(['date', 'connection', 'keep-alive', 'transfer-encoding']);
 
-function inOrder(headers: readonly (readonly [string, string])[]): RawAnswer['headers'] {
+function inOrder(headers: readonly (readonly [string, string])[]): RawResponse['headers'] {
   return headers
     .map(([name, value]) => [name.toLowerCase(), value] as const)
     .filter(([name]) => !ofConnection.has(name))

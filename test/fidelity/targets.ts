@@ -22,7 +22,7 @@ import { startPostgres } from '../servers/start-postgres.ts';
 import { directories, startClouds } from '../support/logins/cloud-stand-ins.ts';
 import { fullVault } from '../support/logins/plugin-server.ts';
 import { proofsAt } from './proofs.ts';
-import { type RawAnswer, type RawRequest, rawFetch, rawRequest } from './raw-request.ts';
+import { type RawRequest, type RawResponse, rawFetch, rawRequest } from './raw-request.ts';
 import type { ServerKind } from './scenario.ts';
 
 /** Servers for one scenario, whatever they are made of. */
@@ -31,7 +31,7 @@ export interface Running {
   readonly rootToken: string;
   /** What else a scenario may name: the address of `postgres`. */
   readonly names?: ReadonlyMap<string, string>;
-  ask(node: number, request: RawRequest): Promise<RawAnswer>;
+  ask(node: number, request: RawRequest): Promise<RawResponse>;
   passTime(ms: number): Promise<void>;
   nowMs(): number;
   stop(): Promise<void>;

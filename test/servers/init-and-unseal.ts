@@ -1,4 +1,4 @@
-import type { PlainAnswer } from './plain-request.ts';
+import type { PlainResponse } from './plain-request.ts';
 import { plainRequest } from './plain-request.ts';
 import type { ServerNode } from './server-node.ts';
 import type { ServerCluster } from './start-cluster.ts';
@@ -82,7 +82,7 @@ async function formCluster(cluster: ServerCluster, keys: readonly string[], toke
   await stabilize('10s');
 }
 
-function must(what: string, answer: PlainAnswer): Record<string, unknown> {
+function must(what: string, answer: PlainResponse): Record<string, unknown> {
   if (answer.status === 200 || answer.status === 204) return answer.body ?? {};
   throw new Error(`${what}: ${answer.status} ${JSON.stringify(answer.body?.['errors'] ?? '')}`);
 }

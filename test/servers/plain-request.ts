@@ -1,7 +1,7 @@
 import { request as httpRequest } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 
-export interface PlainAnswer {
+export interface PlainResponse {
   readonly status: number;
   /** The parsed body, `undefined` when there is none or it is not JSON. */
   readonly body: Record<string, unknown> | undefined;
@@ -18,7 +18,7 @@ export function plainRequest(
   method: string,
   path: string,
   options: { token?: string; body?: unknown; timeoutMs?: number } = {},
-): Promise<PlainAnswer> {
+): Promise<PlainResponse> {
   const { token, body, timeoutMs = 60_000 } = options;
   const url = new URL(path, `${server.address}/v1/`);
   const send = url.protocol === 'https:' ? httpsRequest : httpRequest;

@@ -1,6 +1,6 @@
 import { createFakeCluster, createFakeVault, type Fake, type Flavor } from '../../../src/testing/index.ts';
 import { take } from '../../fidelity/play.ts';
-import { type RawAnswer, rawFetch } from '../../fidelity/raw-request.ts';
+import { type RawResponse, rawFetch } from '../../fidelity/raw-request.ts';
 import type { Step } from '../../fidelity/scenario.ts';
 import type { Running } from '../../fidelity/targets.ts';
 import { preamble } from '../fuzz/operations.ts';
@@ -94,7 +94,7 @@ export class ServerUnderTest {
   }
 
   /** Takes a drawn step; undefined when the fake does not do such a thing, or the connection broke. */
-  async take(step: Step): Promise<RawAnswer | undefined> {
+  async take(step: Step): Promise<RawResponse | undefined> {
     try {
       return await take(step, this.#running, this.#saved);
     } catch (error) {

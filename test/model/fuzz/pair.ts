@@ -1,7 +1,7 @@
 import type { FakeFlavor } from '../../../src/testing/wire/flavor.ts';
 import { Comparison, type Difference } from '../../fidelity/compare.ts';
 import { type Exchange, take } from '../../fidelity/play.ts';
-import type { RawAnswer } from '../../fidelity/raw-request.ts';
+import type { RawResponse } from '../../fidelity/raw-request.ts';
 import { type RenamedExchange, rename } from '../../fidelity/rename.ts';
 import type { Step } from '../../fidelity/scenario.ts';
 import type { Running } from '../../fidelity/targets.ts';
@@ -74,7 +74,7 @@ export class Pair {
 }
 
 /** The connection was reset: the same on both sides is no difference. */
-function cutOff(error: unknown): RawAnswer {
+function cutOff(error: unknown): RawResponse {
   for (let cause = error; cause instanceof Error; cause = cause.cause) {
     if ((cause as NodeJS.ErrnoException).code === 'ECONNRESET') return { status: 0, headers: [], text: '' };
   }

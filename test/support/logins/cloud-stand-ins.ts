@@ -10,7 +10,7 @@ import { der, integer, objectId, sequence, time } from '../../../src/testing/x50
 import { toPem } from '../../../src/testing/x509/pem.ts';
 import { createCertificateAuthority } from '../../servers/certificate-authority.ts';
 import { createDoomedFolder } from '../../servers/reaper.ts';
-import { type SeenRequest, type StandInAnswer, startHttpStandIn } from './http-stand-in.ts';
+import { type SeenRequest, type StandInResponse, startHttpStandIn } from './http-stand-in.ts';
 import { type JwtIssuer, jwtIssuer } from './jwt-issuer.ts';
 
 /** Signs for every cloud. */
@@ -70,10 +70,13 @@ export const directories: Readonly<Record<string, DirectoryUsers>> = {
   okta: { ada: { password: 'right' } },
 };
 
-const accessToken: StandInAnswer = [200, { access_token: 'unused', token_type: 'Bearer', expires_in: 3600 }];
+const accessToken: StandInResponse = [
+  200,
+  { access_token: 'unused', token_type: 'Bearer', expires_in: 3600 },
+];
 
 /** Three of these names cannot be changed in a plugin's configuration, which is why the stand-in is a proxy. */
-const hosts: Readonly<Record<string, (request: SeenRequest) => StandInAnswer>> = {
+const hosts: Readonly<Record<string, (request: SeenRequest) => StandInResponse>> = {
   'sts.example'({ headers }) {
     const xml = { 'content-type': 'text/xml' };
     if (!headers.authorization?.includes('=AKIDEXAMPLE/')) return [403, 'InvalidClientTokenId', xml];

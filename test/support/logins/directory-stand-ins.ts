@@ -7,7 +7,7 @@ import {
   type CertificateAuthority,
   createCertificateAuthority,
 } from '../../servers/certificate-authority.ts';
-import { type StandInAnswer, startHttpStandIn } from './http-stand-in.ts';
+import { type StandInResponse, startHttpStandIn } from './http-stand-in.ts';
 
 /** A directory on loopback whose only user is `ada`. */
 export interface DirectoryStandIn extends AsyncDisposable {
@@ -88,7 +88,7 @@ export const oktaAuthority: CertificateAuthority = createCertificateAuthority();
 /** Okta. With `verify`, Ada has a second factor, and that function answers for it. */
 export async function startOkta(
   password: string,
-  verify?: (code: string | undefined) => StandInAnswer,
+  verify?: (code: string | undefined) => StandInResponse,
 ): Promise<DirectoryStandIn> {
   const factors = ['push', 'token:software:totp'].map(factorType => ({
     id: 'factor',

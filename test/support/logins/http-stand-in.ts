@@ -12,7 +12,7 @@ export interface SeenRequest {
 }
 
 /** Status, body and headers. A body that is not a string is sent as JSON. */
-export type StandInAnswer = readonly [number, unknown, Readonly<Record<string, string>>?];
+export type StandInResponse = readonly [number, unknown, Readonly<Record<string, string>>?];
 
 export interface HttpStandIn extends AsyncDisposable {
   readonly address: string;
@@ -21,7 +21,7 @@ export interface HttpStandIn extends AsyncDisposable {
 
 /** Starts a web service on loopback, in place of an identity provider or a metadata service. */
 export async function startHttpStandIn(
-  answer: (request: SeenRequest) => StandInAnswer | Promise<StandInAnswer>,
+  answer: (request: SeenRequest) => StandInResponse | Promise<StandInResponse>,
   tls?: { readonly certificatePem: string; readonly keyPem: string },
 ): Promise<HttpStandIn> {
   const requests: SeenRequest[] = [];

@@ -3,11 +3,11 @@ import { TransportTimeout } from '../../../src/http/transport.ts';
 import { VaultClient } from '../../../src/index.ts';
 import { createFakeVault } from '../../../src/testing/index.ts';
 import { manualClock } from './manual-clock.ts';
-import { networkError, type ScriptedAnswer, scriptedTransport } from './scripted-transport.ts';
+import { networkError, type ScriptedResponse, scriptedTransport } from './scripted-transport.ts';
 
 const [address, other] = ['http://node1:8200', 'http://node2:8200'];
 const missing = { status: 404, body: { errors: [] } };
-const handlers: Readonly<Record<string, ScriptedAnswer>> = {
+const handlers: Readonly<Record<string, ScriptedResponse>> = {
   'GET /v1/secret/data/none': missing,
   'GET /v1/secret/data/app': { body: { data: { data: { colour: 'blue' }, metadata: { version: 1 } } } },
   'POST /v1/secret/data/app': { body: { data: { version: 1 } } },
@@ -15,7 +15,7 @@ const handlers: Readonly<Record<string, ScriptedAnswer>> = {
 };
 
 /** A client of mocks that know only the program's own paths. */
-function mocked(otherwise: () => ScriptedAnswer | Error | Promise<never>, namespace = '') {
+function mocked(otherwise: () => ScriptedResponse | Error | Promise<never>, namespace = '') {
   const transport = scriptedTransport(({ method, path }) => handlers[`${method} ${path}`] ?? otherwise());
   const clock = manualClock();
   const vault = new VaultClient({ address, nodes: [other], namespace, transport, clock });
@@ -74,7 +74,7 @@ test('derived clients share the version of a mount within one namespace', async 
 });
 
 describe('when an outage takes the question for the version of an engine of version 1', () => {
-  const open = (...later: ScriptedAnswer[]) => {
+  const open = (...later: ScriptedResponse[]) => {
     const transport = scriptedTransport(networkError('ECONNREFUSED', 'connect'), ...later);
     return { vault: new VaultClient({ address, transport, clock: manualClock() }), sent: transport.sent };
   };
@@ -139,7 +139,7 @@ describe.each([
   });
 });
 
-describe.each<[string, ScriptedAnswer | Error]>([
+describe.each<[string, ScriptedResponse | Error]>([
   ['nock 14', networkError('ERR_NOCK_NO_MATCH')],
   ['nock 15', { status: 501 }],
   ["undici's MockAgent", networkError('UND_MOCK_ERR_MOCK_NOT_MATCHED')],
@@ -148,7 +148,7 @@ describe.each<[string, ScriptedAnswer | Error]>([
   ['a gateway', { status: 403 }],
   ['a gateway that validates queries', { status: 400, body: { message: 'unknown parameter' } }],
 ])('when %s rejects what the client adds', (_, rejection) => {
-  const only = (path: string, response: ScriptedAnswer) => {
+  const only = (path: string, response: ScriptedResponse) => {
     const transport = scriptedTransport(request => (request.path === path ? response : rejection));
     return new VaultClient({ address, transport, clock: manualClock() });
   };
@@ -162,7 +162,7 @@ describe.each<[string, ScriptedAnswer | Error]>([
 });
 
 test('a mock that expects the limit keeps its empty list and its denial', async () => {
-  const list = (response: ScriptedAnswer) => {
+  const list = (response: ScriptedResponse) => {
     const transport = scriptedTransport(response, networkError('ERR_NOCK_NO_MATCH'));
     return new VaultClient({ address, transport }).list('kv');
   };

@@ -2,11 +2,11 @@ import { expect, test } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
 import { TransportTimeout } from '../../../src/http/transport.ts';
 import { manualClock } from './manual-clock.ts';
-import { networkError, type ScriptedAnswer, scriptedTransport } from './scripted-transport.ts';
+import { networkError, type ScriptedResponse, scriptedTransport } from './scripted-transport.ts';
 
 const community = { version: '1.21.0', performance_standby: false, enterprise: false };
 
-function open(health: ScriptedAnswer | Error) {
+function open(health: ScriptedResponse | Error) {
   const transport = scriptedTransport(({ path }) =>
     path === '/v1/sys/health' ? health : { body: { data: {} } },
   );
@@ -49,7 +49,7 @@ test.each([
   expect(paths()).toEqual(['/sys/health', '/kv/a', '/kv/a']);
 });
 
-function inNamespace(...steps: readonly (ScriptedAnswer | Error)[]) {
+function inNamespace(...steps: readonly (ScriptedResponse | Error)[]) {
   const transport = scriptedTransport(...steps);
   const vault = new VaultClient({
     address: 'http://node1:8200',

@@ -2,13 +2,13 @@ import { describe, expect, test } from 'vitest';
 import { VaultClient, type VaultClientOptions } from '../../../src/client.ts';
 import type { TransportRequest } from '../../../src/http/transport.ts';
 import { manualClock } from './manual-clock.ts';
-import { networkError, type ScriptedAnswer, scriptedTransport } from './scripted-transport.ts';
+import { networkError, type ScriptedResponse, scriptedTransport } from './scripted-transport.ts';
 
 const [one, two, three] = ['http://node1:8200', 'http://node2:8200', 'http://node3:8200'];
 const lost = networkError('ECONNRESET');
 const gone = networkError('ECONNREFUSED', 'connect');
 
-type Answering = (request: TransportRequest) => ScriptedAnswer | Error;
+type Answering = (request: TransportRequest) => ScriptedResponse | Error;
 
 function open(answer: Answering, options: Partial<VaultClientOptions> = {}) {
   const transport = scriptedTransport(answer);
@@ -42,7 +42,7 @@ function open(answer: Answering, options: Partial<VaultClientOptions> = {}) {
   return { vault, clock, sent };
 }
 
-const indexed = (value: number | string, cluster = 'a', body: object = {}): ScriptedAnswer => ({
+const indexed = (value: number | string, cluster = 'a', body: object = {}): ScriptedResponse => ({
   body: { data: {}, version: '2.7.2', ...body }, // also stands for the node's health
   headers: { 'x-vault-index': btoa(JSON.stringify({ cluster, value: String(value) })) },
 });

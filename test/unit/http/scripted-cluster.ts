@@ -6,7 +6,7 @@ import {
   TransportTimeout,
 } from '../../../src/http/transport.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
-import { networkError, type ScriptedAnswer, scriptedTransport } from './scripted-transport.ts';
+import { networkError, type ScriptedResponse, scriptedTransport } from './scripted-transport.ts';
 
 export const one = 'http://node1:8200';
 export const two = 'http://node2:8200';
@@ -26,7 +26,7 @@ export interface ScriptedCluster {
   /** Whether a standby holds a request that it forwards to a frozen leader, instead of redirecting it. */
   holdsForwarded: boolean;
   /** Replaces the response of a node. */
-  override(request: TransportRequest): ScriptedAnswer | undefined;
+  override(request: TransportRequest): ScriptedResponse | undefined;
   /** The nodes at which the client has abandoned a request. */
   readonly abandoned: string[];
   readonly sent: TransportRequest[];
@@ -91,7 +91,7 @@ export function scriptedCluster(product: 'vault' | 'openbao' = 'vault'): Scripte
     }).finally(() => cancels.map(cancel => cancel()));
   }
 
-  async function respond(request: TransportRequest): Promise<ScriptedAnswer | Error> {
+  async function respond(request: TransportRequest): Promise<ScriptedResponse | Error> {
     const { origin, path, headers } = request;
     const state = cluster.states[origin];
     const leader_address = cluster.advertised(cluster.leader);

@@ -1,6 +1,6 @@
 import type { Transport, TransportRequest, TransportResponse } from '../../../src/http/transport.ts';
 
-export interface ScriptedAnswer {
+export interface ScriptedResponse {
   readonly status?: number;
   /** An object is sent as JSON, a text as it is. */
   readonly body?: object | string;
@@ -8,9 +8,9 @@ export interface ScriptedAnswer {
 }
 
 export type Step =
-  | ScriptedAnswer
+  | ScriptedResponse
   | Error
-  | ((request: TransportRequest) => ScriptedAnswer | Error | Promise<ScriptedAnswer | Error>);
+  | ((request: TransportRequest) => ScriptedResponse | Error | Promise<ScriptedResponse | Error>);
 
 export interface ScriptedTransport extends Transport {
   /** What was sent, in order. */
@@ -31,7 +31,7 @@ export function scriptedTransport(...steps: readonly Step[]): ScriptedTransport 
   return Object.assign(transport, { sent });
 }
 
-function respond({ status = 200, body, headers = {} }: ScriptedAnswer): TransportResponse {
+function respond({ status = 200, body, headers = {} }: ScriptedResponse): TransportResponse {
   const isJson = typeof body === 'object';
   const text = isJson ? JSON.stringify(body) : (body ?? '');
   const all: Record<string, string> = { ...(isJson && { 'content-type': 'application/json' }), ...headers };

@@ -3,7 +3,7 @@ import { VaultClient } from '../../../src/client.ts';
 import { type CacheEvent, secretCache } from '../../../src/secrets/index.ts';
 import { failure } from '../../support/failure.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
-import { networkError, type ScriptedAnswer, scriptedTransport } from '../http/scripted-transport.ts';
+import { networkError, type ScriptedResponse, scriptedTransport } from '../http/scripted-transport.ts';
 import { slowFake } from './slow-fake.ts';
 
 const secret = { body: { data: { data: { colour: 'blue' }, metadata: { version: 1 } } } };
@@ -11,7 +11,7 @@ const refused = networkError('ECONNREFUSED', 'connect');
 const leaderless = { status: 500, body: { errors: ['active cluster node not found'] } };
 const grey = { fallback: { colour: 'grey' } };
 
-async function inOutage(outage: ScriptedAnswer | Error | Promise<never>, signal?: AbortSignal) {
+async function inOutage(outage: ScriptedResponse | Error | Promise<never>, signal?: AbortSignal) {
   const clock = new VirtualClock();
   const server: { answer: typeof outage } = { answer: secret };
   const transport = scriptedTransport(() => server.answer);

@@ -13,11 +13,11 @@ import { createFakeVault } from '../../../src/testing/index.ts';
 import { freePort } from '../../servers/free-port.ts';
 import { failure } from '../../support/failure.ts';
 import { loginContext, mountLogin } from '../../support/logins/describe-login.ts';
-import { type StandInAnswer, startHttpStandIn } from '../../support/logins/http-stand-in.ts';
+import { type StandInResponse, startHttpStandIn } from '../../support/logins/http-stand-in.ts';
 import { temporaryFile } from '../../support/logins/temporary-file.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 
-async function answering(answer: StandInAnswer) {
+async function answering(answer: StandInResponse) {
   const server = await startHttpStandIn(() => answer);
   onTestFinished(async () => await server[Symbol.asyncDispose]());
   const clock = new VirtualClock();
@@ -88,7 +88,7 @@ describe('on the fake', () => {
 });
 
 describe('oidc', () => {
-  const link: StandInAnswer = [200, { data: { auth_url: 'https://provider.example/?state=s&nonce=n' } }];
+  const link: StandInResponse = [200, { data: { auth_url: 'https://provider.example/?state=s&nonce=n' } }];
 
   it('waits longer than other logins, gives up in time, and frees its port', async () => {
     const { vault, clock } = await answering(link);

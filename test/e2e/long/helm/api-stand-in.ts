@@ -2,7 +2,7 @@ import type { IssuedCertificate } from '../../../servers/index.ts';
 import {
   type HttpStandIn,
   type SeenRequest,
-  type StandInAnswer,
+  type StandInResponse,
   startHttpStandIn,
 } from '../../../support/logins/http-stand-in.ts';
 
@@ -31,7 +31,7 @@ function serveSecret(
   { method, url, body }: SeenRequest,
   secrets: Map<string, object>,
   name: string,
-): StandInAnswer {
+): StandInResponse {
   if (method === 'POST') {
     const secret = JSON.parse(body);
     if (secrets.has(secret.metadata.name)) return [409, { kind: 'Status' }];

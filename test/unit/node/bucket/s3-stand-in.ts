@@ -8,7 +8,7 @@ import type { BackupBucketOptions } from '../../../../src/node/bucket/bucket-opt
 import { element } from '../../../../src/node/bucket/xml.ts';
 import { signAwsRequest } from '../../../../src/node/logins/sign-aws-request.ts';
 import type { S3Server } from '../../../servers/start-s3.ts';
-import { type Ignored, refusal, type S3Answer, StandInBucket } from './stand-in-bucket.ts';
+import { type Ignored, refusal, type S3Response, StandInBucket } from './stand-in-bucket.ts';
 
 const credentials = { accessKeyId: 'testaccess', secretAccessKey: 'testsecret123' };
 const region = 'us-east-1';
@@ -70,7 +70,7 @@ export class S3StandIn {
     };
   }
 
-  async #answer(request: TransportRequest): Promise<S3Answer> {
+  async #answer(request: TransportRequest): Promise<S3Response> {
     const { method, headers } = request;
     const body = await bytesOf(request.body);
     const [path = '', search] = request.path.split('?');
@@ -85,7 +85,7 @@ export class S3StandIn {
   }
 
   /** Uses the signer of the package. Only the real servers show that this one is right. */
-  #refuse({ method, path: target, headers }: TransportRequest, body: Buffer): S3Answer | undefined {
+  #refuse({ method, path: target, headers }: TransportRequest, body: Buffer): S3Response | undefined {
     const { authorization = '', 'x-amz-date': date = '', 'content-md5': md5 } = headers;
     const [, id, signedRegion, names = ''] =
       /=(.*?)\/\d+\/(.*?)\/.*SignedHeaders=(.*?),/.exec(authorization) ?? [];
@@ -115,7 +115,7 @@ export async function bytesOf(body: TransportRequest['body'] = ''): Promise<Buff
   return Buffer.concat(pieces);
 }
 
-export function responseOf({ status = 200, headers = {}, body = '' }: S3Answer): TransportResponse {
+export function responseOf({ status = 200, headers = {}, body = '' }: S3Response): TransportResponse {
   return {
     status,
     header: name => headers[name],

@@ -10,7 +10,7 @@ export interface S3Request {
   readonly body: Buffer;
 }
 
-export interface S3Answer {
+export interface S3Response {
   readonly status?: number;
   readonly headers?: Headers;
   readonly body?: string | Buffer;
@@ -35,7 +35,7 @@ type Upload = Entry & {
 /** Small, so that ordinary tests meet a second page. */
 export const standInPageSize = 5;
 
-export function refusal(status: number, code: string, more = ''): S3Answer {
+export function refusal(status: number, code: string, more = ''): S3Response {
   return { status, body: `<Error>${element('Code', code)}${more}</Error>` };
 }
 
@@ -55,7 +55,7 @@ export class StandInBucket {
     this.#ignores = ignores;
   }
 
-  answer(request: S3Request): S3Answer {
+  answer(request: S3Request): S3Response {
     const { method, key, query, headers, body } = request;
     if (key === '') return this.#list(query);
     if (headers['x-amz-object-lock-mode'] && !this.#objectLock) return refusal(400, 'InvalidRequest');
@@ -72,7 +72,7 @@ export class StandInBucket {
     return {};
   }
 
-  #list(query: S3Request['query']): S3Answer {
+  #list(query: S3Request['query']): S3Response {
     if ('object-lock' in query)
       return this.#objectLock
         ? { body: element('ObjectLockEnabled', 'Enabled') }
@@ -102,7 +102,7 @@ export class StandInBucket {
     ]);
   }
 
-  #get({ key, query, headers }: S3Request): S3Answer {
+  #get({ key, query, headers }: S3Request): S3Response {
     const found = this.#find(key, query['versionId']);
     if (found?.body === undefined) return refusal(404, 'NoSuchKey');
     const own = { ...found.headers, etag: `"${found.id}"`, 'x-amz-version-id': found.id };
@@ -112,7 +112,7 @@ export class StandInBucket {
     return { status: 206, headers: { ...own, 'content-range': range }, body: found.body.subarray(from) };
   }
 
-  #delete(request: S3Request): S3Answer {
+  #delete(request: S3Request): S3Response {
     const { versionId } = request.query;
     const found = this.#find(request.key, versionId);
     const isLocked =
@@ -125,7 +125,7 @@ export class StandInBucket {
     return { status: 204 };
   }
 
-  #inUpload(request: S3Request): S3Answer {
+  #inUpload(request: S3Request): S3Response {
     const { method, query, body } = request;
     const upload = this.#uploads.get(query['uploadId'] ?? '');
     if (upload?.key !== request.key) return refusal(404, 'NoSuchUpload');
@@ -143,7 +143,7 @@ export class StandInBucket {
     return { status: 204 };
   }
 
-  #complete(upload: Upload, request: S3Request): S3Answer {
+  #complete(upload: Upload, request: S3Request): S3Response {
     if (this.#ignores !== 'conditions of uploads' && this.#isTaken(request))
       return refusal(412, 'PreconditionFailed');
     const bodies: Buffer[] = [];
@@ -195,7 +195,7 @@ function page<One extends Entry>(
   after: string | undefined,
   [root, next]: readonly [string, string],
   describe: (entry: One) => [element: string, xml: string],
-): S3Answer {
+): S3Response {
   const placeOf = ({ key, id }: One): string => `${key} ${2e9 - Number(id)}`;
   const left = entries
     .filter(entry => placeOf(entry) > (after ?? ''))

@@ -2,7 +2,7 @@ import { connect } from 'node:net';
 import { turns } from '../turns.ts';
 
 /** What came back on one connection, and how it ended. */
-export interface RawAnswer {
+export interface RawResponse {
   readonly text: string;
   readonly end: 'closed' | 'open' | 'reset';
 }
@@ -12,13 +12,13 @@ export function sendRaw(
   url: string,
   bytes: string | Uint8Array,
   { halfClose = false, quietMs = 80 }: { halfClose?: boolean; quietMs?: number } = {},
-): Promise<RawAnswer> {
+): Promise<RawResponse> {
   const { hostname, port } = new URL(url);
   return new Promise(resolve => {
     const socket = connect(Number(port), hostname);
     let text = '';
     let pieces = 0;
-    const done = (end: RawAnswer['end']): void => {
+    const done = (end: RawResponse['end']): void => {
       clearTimeout(timer);
       socket.destroy();
       resolve({ text, end });
