@@ -26,7 +26,7 @@ async function afterSuchWrite() {
 }
 
 describe('a leader whose applied index is behind its committed index', () => {
-  it('does not hold up a bootstrap', async () => {
+  it('does not block bootstrapCluster', async () => {
     const { fake, vault, rootToken: token } = await afterSuchWrite();
     const nodes = fake.nodes.map(({ id, url }) => ({ id, vault: vault.withNode(url) }));
     const init = { secret_shares: 3, secret_threshold: 2 };
@@ -34,12 +34,12 @@ describe('a leader whose applied index is behind its committed index', () => {
     expect(report.nodes.map(({ state }) => state)).toEqual(['active', 'standby', 'standby']);
   });
 
-  it('has not missed a rekey', async () => {
+  it('is not reported by untilReplicated as having missed a rekey', async () => {
     const { vault } = await afterSuchWrite();
     expect(await untilReplicated(vault)).toEqual({ missed: [], isComplete: true });
   });
 
-  it('has applied a restore, and its standbys are reloaded', async () => {
+  it('counts as having applied a restore, and its standbys are reloaded', async () => {
     const { fake, vault, keys } = await afterSuchWrite();
     const snapshot = new Uint8Array(await new Response(await vault.raft.snapshot()).arrayBuffer());
     const hurry = setInterval(() => fake.clock.advance(100), 1);

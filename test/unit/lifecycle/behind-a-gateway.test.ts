@@ -40,7 +40,7 @@ it.each([
   ['the token of a dry run', 'auth/token/lookup-self'],
   ['a policy that is not in the plan', 'sys/policies/acl/other'],
   ["the server's configuration", 'sys/config/state'],
-])('a dry run of bootstrapCluster does without %s', async (_, path) => {
+])('a dry run of bootstrapCluster succeeds if a gateway blocks reading %s', async (_, path) => {
   const { root, vault, keys, blocked } = await behindGateway(reads(path));
   for (const name of ['app', 'other']) await root.sys.policies.write(name, `# old\n${policy}`);
   const plan = {
@@ -57,7 +57,7 @@ it.each([
   expect(blocked).not.toEqual([]);
 });
 
-it('bootstrapCluster writes a policy that it cannot compare, and its dry run does not guess', async () => {
+it('bootstrapCluster writes a policy that a gateway blocks it from reading, but its dry run fails', async () => {
   const { root, vault, keys } = await behindGateway(reads('sys/policies/acl/app'));
   const bootstrap = (planOnly: boolean) =>
     bootstrapCluster(
@@ -70,7 +70,7 @@ it('bootstrapCluster writes a policy that it cannot compare, and its dry run doe
   expect((await root.sys.policies.read('app')).policy).toBe(policy);
 });
 
-it('moveFolder reports an empty source that it cannot explain', async () => {
+it('moveFolder reports an empty source if a gateway blocks its diagnostic requests', async () => {
   const { vault, blocked } = await behindGateway(({ path }) => /\/data\/old$|\/metadata\/new/.test(path));
   const report = await moveFolder(vault, {
     from: { mount: 'secret', path: 'old' },
@@ -80,7 +80,7 @@ it('moveFolder reports an empty source that it cannot explain', async () => {
   expect(new Set(blocked.map(path => path.split('/')[3]))).toEqual(new Set(['data', 'metadata']));
 });
 
-it("recoverSecrets does without the engine's settings", async () => {
+it("recoverSecrets succeeds if a gateway blocks reading the engine's settings", async () => {
   const { root, vault, keys, blocked } = await behindGateway(reads('secret/config'));
   await root.kv('secret').write('app', { colour: 'blue' });
   const backup = await openSnapshot(await snapshotOf(root), { shares: keys.keys });
@@ -103,12 +103,12 @@ it('withRootToken uses the routes that the gateway lets through', async () => {
   expect([policies, blocked.length > 0]).toEqual([['root'], true]);
 });
 
-it('withRootToken does not blame the token if the gateway blocks all of them', async () => {
+it('withRootToken throws PROTOCOL if a gateway blocks every generate-root route', async () => {
   const { vault, keys } = await behindGateway(({ path }) => path.includes('generate-root'));
   await expect(withRootToken(vault, keys.keys, async () => {})).rejects.toMatchObject({ code: 'PROTOCOL' });
 });
 
-it('a certificate that would outlive its issuer does without not_after', async () => {
+it('a certificate that would outlive its issuer is issued even if a gateway blocks not_after', async () => {
   const { root, vault, blocked } = await behindGateway(({ body }) => String(body).includes('not_after'));
   await root.sys.mounts.enable('pki', { type: 'pki' });
   await pki(root).writeRole('web', { key_type: 'ec', ttl: '1h' });

@@ -10,11 +10,11 @@ const check = (mount: string, step: Step) =>
     {},
   );
 
-it('an engine that is not of version 2 does not pass as ready', async () => {
+it('isUpgraded throws UNSUPPORTED_BY_SERVER for an engine that is not KV v2', async () => {
   await expect(check('old', { body: { data: {} } })).rejects.toMatchObject({ code: 'UNSUPPORTED_BY_SERVER' });
 });
 
-it('the name of a mount is not taken for the message of an upgrade', async () => {
+it('isUpgraded does not mistake a mount named "upgrading" for the upgrade message', async () => {
   expect(await check('upgrading', { status: 403, body: { errors: ['permission denied'] } })).toBe(true);
 });
 

@@ -11,17 +11,17 @@ const kept: SnapshotSink = {
   open: async () => ({ write: async () => {}, commit: async () => {}, discard: async () => {} }),
 };
 
-// One that fails later would end the process, and vitest fails for it, when nobody caught that.
+// An unhandled rejection from an observer would crash the process, and vitest fails the run if there is one.
 describe.each([
   [
-    'at once',
+    'synchronously',
     () => {
       throw new Error('observer');
     },
   ],
-  ['later', async () => await Promise.reject(new Error('observer'))],
+  ['asynchronously', async () => await Promise.reject(new Error('observer'))],
 ])('an observer that fails %s', (_when, observer) => {
-  it('stops no bootstrap, whose keys exist once', async () => {
+  it('does not interrupt bootstrapCluster, which delivers the keys once', async () => {
     const fake = createFakeVault({ state: 'uninitialized', storage: 'raft' });
     const vault = new VaultClient({ address: fake.url, transport: fake.transport });
     let keys = 0;
@@ -37,7 +37,7 @@ describe.each([
     expect(keys).toBe(1);
   });
 
-  it('stops no unseal, no snapshot and no restore', async () => {
+  it('does not interrupt unsealNode, saveSnapshot or restoreSnapshot', async () => {
     const fake = createFakeVault({ state: 'sealed', storage: 'raft' });
     const vault = new VaultClient({
       address: fake.url,

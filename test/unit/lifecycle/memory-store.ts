@@ -1,12 +1,12 @@
 import type { BackupStore } from '../../../src/lifecycle/backups/backup-store.ts';
 import type { SnapshotSink } from '../../../src/lifecycle/snapshots/snapshot-sink.ts';
 
-/** A store in memory that keeps the rules of the interface, and counts what is open. */
+/** An in-memory `BackupStore` that follows the contract of the interface, and counts unfinished writes. */
 export class MemoryStore implements BackupStore {
   readonly files: Map<string, Uint8Array> = new Map();
   /** Puts that were neither committed nor discarded yet. */
   open = 0;
-  /** Called with each name before it is committed; what it throws is the store's failure. */
+  /** Called with each name before it is committed. If it throws, the commit fails. */
   onCommit: (name: string) => void | Promise<void> = () => {};
 
   async list(): Promise<readonly string[]> {

@@ -6,12 +6,12 @@ export interface ScriptedNode {
   address: string;
   state: 'leader' | 'standby' | 'sealed' | 'dead';
   clusterId: string;
-  /** What a snapshot of this node is, piece by piece. What it throws breaks the connection. */
+  /** Yields this node's snapshot in chunks. If it throws, the connection breaks. */
   snapshot: () => AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
-  /** What becomes of an upload. Default: it is taken, and the cubbyhole is emptied as a restore does. */
+  /** Handles an upload. By default it accepts the upload, and empties the cubbyhole as a restore does. */
   restore: (bytes: Uint8Array, force: boolean) => { status: number; body?: unknown };
   appliedIndex: number;
-  /** Of its seal: `shamir`, or a KMS. */
+  /** The seal type: `shamir`, or a KMS. */
   sealType: string;
   initialized: boolean;
 }
@@ -24,12 +24,12 @@ export interface Seen {
 
 export const archive: Uint8Array = fixture('openbao-2.7').bytes;
 
-/** Cuts bytes into pieces. */
+/** Splits bytes into chunks. */
 export function* pieces(bytes: Uint8Array, size = 1000): Generator<Uint8Array, void, undefined> {
   for (let at = 0; at < bytes.length; at += size) yield bytes.subarray(at, at + size);
 }
 
-/** The same out of one buffer, filled again and again, as who reads a file by hand may do. */
+/** Like `pieces`, but reuses one buffer for every chunk, as a hand-written file reader may. */
 export async function* reusing(bytes: Uint8Array, size = 5000): AsyncGenerator<Uint8Array, void, undefined> {
   const buffer = Buffer.alloc(size);
   for (const piece of pieces(bytes, size)) {
@@ -39,17 +39,17 @@ export async function* reusing(bytes: Uint8Array, size = 5000): AsyncGenerator<U
   }
 }
 
-/** As many nodes as there are states, in this process, doing what a test wants and no more than procedures on snapshots ask for. */
+/** An in-process cluster with one scripted node per state. It serves only what the snapshot procedures request. */
 export class ScriptedCluster {
   readonly nodes: ScriptedNode[];
   readonly seen: Seen[] = [];
   readonly uploads: { readonly origin: string; readonly bytes: Uint8Array; readonly force: boolean }[] = [];
-  readonly transport: Transport = request => this.#answer(request);
-  /** Of a KV engine of version 2 at `kv`. */
+  readonly transport: Transport = request => this.#respond(request);
+  /** The secrets of a KV v2 engine mounted at `kv`. */
   readonly secrets: Map<string, { data: unknown; version: number }> = new Map();
   readonly cubbyhole: Set<string> = new Set();
   /** The body for any other path. */
-  readonly answers: Map<string, unknown> = new Map();
+  readonly responses: Map<string, unknown> = new Map();
 
   constructor(...states: ScriptedNode['state'][]) {
     this.nodes = states.map((state, index) => ({
@@ -90,7 +90,7 @@ export class ScriptedCluster {
     return this.seen.filter(({ path }) => path.includes(part));
   }
 
-  async #answer(request: TransportRequest): Promise<TransportResponse> {
+  async #respond(request: TransportRequest): Promise<TransportResponse> {
     const { origin, method } = request;
     const path = request.path.replace('/v1/', '');
     this.seen.push({ origin, method, path });
@@ -106,11 +106,11 @@ export class ScriptedCluster {
     if (path === 'sys/internal/ui/mounts') return this.#redirect(request);
     if (path.startsWith('cubbyhole/')) return this.#cubby(method, path);
     if (path.startsWith('kv/data/')) return this.#secret(method, path, request);
-    const answer = this.answers.get(path.replace(/\/?\?.*|\/$/, ''));
-    return answer === undefined ? json(404, { errors: [] }) : json(200, answer);
+    const responseBody = this.responses.get(path.replace(/\/?\?.*|\/$/, ''));
+    return responseBody === undefined ? json(404, { errors: [] }) : json(200, responseBody);
   }
 
-  /** The standbys leave reads to the leader, as with `disable_standby_reads`. */
+  /** The standbys redirect reads to the leader, as with `disable_standby_reads`. */
   #redirect({ path }: TransportRequest): TransportResponse {
     const leader = this.nodes.find(one => one.state === 'leader');
     return { ...json(307), header: name => (name === 'location' ? `${leader?.address}${path}` : undefined) };
@@ -135,8 +135,8 @@ export class ScriptedCluster {
     const force = path.endsWith('-force');
     const bytes = new Uint8Array(Buffer.concat(parts));
     this.uploads.push({ origin: node.address, bytes, force });
-    const { status, body: answer } = node.restore(bytes, force);
-    return json(status, answer);
+    const { status, body: responseBody } = node.restore(bytes, force);
+    return json(status, responseBody);
   }
 
   #cubby(method: string, path: string): TransportResponse {
@@ -223,7 +223,7 @@ function streaming(node: ScriptedNode, signal: AbortSignal | undefined): Transpo
   };
 }
 
-/** A connection that breaks. */
+/** Returns the error of a reset connection. */
 export function broken(): Error {
   return Object.assign(new Error('read ECONNRESET'), { code: 'ECONNRESET' });
 }

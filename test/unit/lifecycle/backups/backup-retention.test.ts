@@ -25,10 +25,10 @@ function manifestAt(ms: number, clusterId = 'one', place = 0): BackupManifest {
 const days = (manifests: readonly BackupManifest[]): string[] =>
   manifests.map(({ takenAt }) => takenAt.slice(0, 10));
 
-describe('retention', () => {
+describe('chooseBackups', () => {
   const daily = Array.from({ length: 100 }, (_, day) => manifestAt(start + day * dayMs + 2 * hourMs));
 
-  it('keeps the newest so many', () => {
+  it('keeps the newest N backups with "last"', () => {
     expect(days(chooseBackups(daily, { last: 3 }).keep)).toEqual(['2026-04-10', '2026-04-09', '2026-04-08']);
     expect(chooseBackups(daily, { last: 3 }).remove).toHaveLength(97);
   });
@@ -51,12 +51,12 @@ describe('retention', () => {
     expect(chooseBackups(thirds, { hourly: 2, daily: undefined }).keep).toEqual([thirds[8], thirds[5]]);
   });
 
-  it('counts only days on which there is one: after a long downtime the old ones are still there', () => {
+  it('counts only days that have a backup, so old backups survive a long downtime', () => {
     const some = [manifestAt(start), manifestAt(start + 40 * dayMs), manifestAt(start + 90 * dayMs)];
     expect(chooseBackups(some, { daily: 3 }).remove).toEqual([]);
   });
 
-  it('takes the later holder of the lease for the newer of two of the same second', () => {
+  it('orders two backups of the same second by their lease fence', () => {
     const [early, late] = [
       { ...manifestAt(start), fence: 3 },
       { ...manifestAt(start, 'one', 1), fence: 4 },
@@ -70,7 +70,7 @@ describe('retention', () => {
     [{ daily: -1 }, 'keep.daily: must be a whole number, 0 or more'],
     [{ last: 1.5 }, 'keep.last: must be a whole number, 0 or more'],
     [{ dayly: 3 }, 'keep.dayly: is not a retention rule; the rules are last, hourly, daily, weekly, monthly'],
-  ])('refuses the rules %j', (rules, message) => {
+  ])('rejects the rules %j', (rules, message) => {
     expect(() => chooseBackups(daily, rules as BackupRetention)).toThrow(message);
   });
 });
@@ -100,14 +100,14 @@ describe('invariants of retention', () => {
       { numRuns: 300 },
     );
 
-  it('every backup is either kept or removed, and none is made up', () => {
+  it('every backup is either kept or removed, and none is added', () => {
     invariant((manifests, rules) => {
       const { keep, remove } = chooseBackups(manifests, rules);
       expect(newestFirst([...keep, ...remove])).toEqual(newestFirst(manifests));
     });
   });
 
-  it('the newest of each cluster is never removed', () => {
+  it('the newest backup of each cluster is never removed', () => {
     invariant((manifests, rules) => {
       const { keep } = chooseBackups(manifests, rules);
       for (const cluster of ['one', 'two']) {
@@ -117,21 +117,21 @@ describe('invariants of retention', () => {
     });
   });
 
-  it('choosing again among the kept removes nothing', () => {
+  it('applying the rules again to the kept backups removes nothing', () => {
     invariant((manifests, rules) => {
       const { keep } = chooseBackups(manifests, rules);
       expect(chooseBackups(keep, rules).remove).toEqual([]);
     });
   });
 
-  it('the order in which they are listed does not matter', () => {
+  it('the order of the backups does not affect the result', () => {
     invariant((manifests, rules) => {
       const { keep } = chooseBackups(manifests, rules);
       expect(chooseBackups([...manifests].reverse(), rules).keep).toEqual(keep);
     });
   });
 
-  it('no more are kept of a cluster than the rules add up to', () => {
+  it('a cluster keeps no more backups than the sum of the rule counts', () => {
     invariant((manifests, rules) => {
       const most = Math.max(
         Object.values(rules).reduce((sum, value) => sum + (value ?? 0), 0),
@@ -144,7 +144,7 @@ describe('invariants of retention', () => {
     });
   });
 
-  it('a larger count keeps all that a smaller one keeps', () => {
+  it('a larger count keeps every backup that a smaller count keeps', () => {
     invariant((manifests, rules) => {
       const more = Object.fromEntries(Object.entries(rules).map(([rule, value]) => [rule, (value ?? 0) + 1]));
       const { keep } = chooseBackups(manifests, more);
@@ -152,7 +152,7 @@ describe('invariants of retention', () => {
     });
   });
 
-  it('what happens to one cluster does not depend on the other', () => {
+  it('the backups of one cluster do not affect the retention of another', () => {
     invariant((manifests, rules) => {
       const own = manifests.filter(({ clusterId }) => clusterId === 'one');
       const { keep } = chooseBackups(manifests, rules);
@@ -160,12 +160,12 @@ describe('invariants of retention', () => {
     });
   });
 
-  it('pruned after each backup, the store ends as if it had been pruned once', () => {
+  it('pruning after each backup gives the same result as pruning once', () => {
     invariant((manifests, rules) => {
       const own = newestFirst(manifests.filter(({ clusterId }) => clusterId === 'one')).reverse();
       let kept: readonly BackupManifest[] = [];
       for (const manifest of own) kept = chooseBackups([...kept, manifest], rules).keep;
-      // Counts by period look at the newest of each, so nothing that is kept at the end was removed on the way.
+      // Each period keeps its newest backup, so an earlier run never removes one that the last run keeps.
       expect(kept).toEqual(chooseBackups(own, rules).keep);
     });
   });

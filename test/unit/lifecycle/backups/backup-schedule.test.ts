@@ -39,10 +39,10 @@ function run(cluster: ScriptedCluster, clock: VirtualClock, plan: BackupPlan, ra
   return { schedule, events, types: () => events.map(({ type }) => type) };
 }
 
-/** Lets what needs no time, but many turns, come to its end. */
+/** Runs pending asynchronous work until `done`, without advancing the clock. */
 async function settled(clock: VirtualClock, done: () => boolean): Promise<void> {
   for (let turn = 0; !done(); turn++) {
-    if (turn > 500) throw new Error('it never came');
+    if (turn > 500) throw new Error('the condition was never met');
     await clock.settle();
   }
 }
@@ -51,15 +51,15 @@ const saves = (run: Run) => run.events.filter(event => event.type === 'saved').l
 const snapshots = (store: MemoryStore) =>
   [...store.files.keys()].filter(name => name.endsWith('.snap')).sort();
 
-describe('a schedule', () => {
-  it('takes one at once when there is none, then one every so often', async () => {
+describe('backupSchedule', () => {
+  it('takes a backup immediately if the store is empty, and then at each everyMs', async () => {
     const clock = new VirtualClock(Date.UTC(2026, 2, 1, 12));
     const store = new MemoryStore();
-    const one = run(new ScriptedCluster('leader'), clock, { store, everyMs: 6 * hourMs });
-    await settled(clock, () => one.types().includes('planned'));
-    expect(one.types()).toEqual(['started', 'saved', 'planned']);
-    expect(one.schedule.ageMs()).toBe(0);
-    await clock.advanceUntil(() => saves(one) === 5, 25 * hourMs, 60_000);
+    const runner = run(new ScriptedCluster('leader'), clock, { store, everyMs: 6 * hourMs });
+    await settled(clock, () => runner.types().includes('planned'));
+    expect(runner.types()).toEqual(['started', 'saved', 'planned']);
+    expect(runner.schedule.ageMs()).toBe(0);
+    await clock.advanceUntil(() => saves(runner) === 5, 25 * hourMs, 60_000);
     expect(snapshots(store)).toEqual([
       'vault-20260301T120000Z.snap',
       'vault-20260301T180000Z.snap',
@@ -69,12 +69,12 @@ describe('a schedule', () => {
     ]);
   });
 
-  it('keeps to times of the day, put off by chance', async () => {
+  it('takes backups at the times in "at", delayed by jitter', async () => {
     const clock = new VirtualClock(Date.UTC(2026, 2, 1, 12));
     const store = new MemoryStore();
     const plan = { store, at: ['02:00', '14:00'], jitterMs: 600_000, prefix: 'prod' };
-    const one = run(new ScriptedCluster('leader'), clock, plan);
-    await clock.advanceUntil(() => saves(one) === 3, 48 * hourMs, 60_000);
+    const runner = run(new ScriptedCluster('leader'), clock, plan);
+    await clock.advanceUntil(() => saves(runner) === 3, 48 * hourMs, 60_000);
     expect(snapshots(store)).toEqual([
       'prod-20260301T120000Z.snap',
       'prod-20260301T140500Z.snap',
@@ -82,7 +82,7 @@ describe('a schedule', () => {
     ]);
   });
 
-  it('catches up once after a downtime of the process, by what the store says', async () => {
+  it('takes one catch-up backup after process downtime, based on the store', async () => {
     const clock = new VirtualClock(Date.UTC(2026, 2, 1, 12));
     const store = new MemoryStore();
     const cluster = new ScriptedCluster('leader');
@@ -100,27 +100,30 @@ describe('a schedule', () => {
     expect(saves(second)).toBe(1);
   });
 
-  it('catches up after the machine slept, when steady time stood still', async () => {
+  it('catches up after a system suspend, during which the monotonic clock stops', async () => {
     const clock = new VirtualClock(Date.UTC(2026, 2, 1, 12));
-    const one = run(new ScriptedCluster('leader'), clock, { store: new MemoryStore(), everyMs: 8 * hourMs });
-    await settled(clock, () => one.types().includes('planned'));
+    const runner = run(new ScriptedCluster('leader'), clock, {
+      store: new MemoryStore(),
+      everyMs: 8 * hourMs,
+    });
+    await settled(clock, () => runner.types().includes('planned'));
     clock.sleepMachine(20 * hourMs);
-    await clock.advanceUntil(() => saves(one) === 2, 120_000, 1000);
-    expect(one.events.filter(event => event.type === 'started').at(-1)).toMatchObject({
+    await clock.advanceUntil(() => saves(runner) === 2, 120_000, 1000);
+    expect(runner.events.filter(event => event.type === 'started').at(-1)).toMatchObject({
       overdueMs: 12 * hourMs + 60_000,
     });
   });
 
-  it('tries a failed one again soon, ever less often, tells the age, and recovers', async () => {
+  it('retries a failed backup with exponential backoff, reports the backup age, and recovers', async () => {
     const clock = new VirtualClock(Date.UTC(2026, 2, 1, 12));
     const cluster = new ScriptedCluster('leader');
     const store = new MemoryStore();
-    const one = run(cluster, clock, { store, everyMs: 6 * hourMs });
-    await settled(clock, () => saves(one) === 1);
+    const runner = run(cluster, clock, { store, everyMs: 6 * hourMs });
+    await settled(clock, () => saves(runner) === 1);
     store.onCommit = () => {
       throw new Error('the bucket is read-only');
     };
-    const failed = () => one.events.filter(event => event.type === 'failed');
+    const failed = () => runner.events.filter(event => event.type === 'failed');
     await clock.advanceUntil(() => failed().length === 4, 7 * hourMs, 1000);
     expect(failed().map(event => event.retryInMs)).toEqual([5000, 10_000, 20_000, 40_000]);
     expect(failed()[0]).toMatchObject({
@@ -131,62 +134,62 @@ describe('a schedule', () => {
     expect(snapshots(store)).toHaveLength(1);
     expect(store.open).toBe(0);
     store.onCommit = () => {};
-    await clock.advanceUntil(() => saves(one) === 2, 60_000, 1000);
-    expect(one.schedule.ageMs()).toBeLessThan(60_000);
+    await clock.advanceUntil(() => saves(runner) === 2, 60_000, 1000);
+    expect(runner.schedule.ageMs()).toBeLessThan(60_000);
   });
 
-  it('that is put off by chance is not put off once more when it failed', async () => {
+  it('does not apply jitterMs again to the retry of a failed backup', async () => {
     const clock = new VirtualClock(Date.UTC(2026, 2, 1, 12));
     const store = new MemoryStore();
     const chances = [0.5, 0.5, 0.1];
     const random = () => chances.shift() ?? 0.9;
     const plan = { store, everyMs: 6 * hourMs, jitterMs: hourMs };
-    const one = run(new ScriptedCluster('leader'), clock, plan, random);
-    await settled(clock, () => one.types().includes('planned'));
+    const runner = run(new ScriptedCluster('leader'), clock, plan, random);
+    await settled(clock, () => runner.types().includes('planned'));
     store.onCommit = () => {
       throw new Error('the bucket is read-only');
     };
-    const failed = () => one.events.filter(event => event.type === 'failed');
+    const failed = () => runner.events.filter(event => event.type === 'failed');
     await clock.advanceUntil(() => failed().length === 1, 8 * hourMs, 1000);
     store.onCommit = () => {};
-    await clock.advanceUntil(() => saves(one) === 2, 10_000, 1000);
+    await clock.advanceUntil(() => saves(runner) === 2, 10_000, 1000);
   });
 
-  it('that began while its cluster was sealed does not go by the backups of another one', async () => {
+  it('ignores the backups of another cluster if its own cluster was sealed at the start', async () => {
     const clock = new VirtualClock(Date.UTC(2026, 2, 1, 12));
     const store = new MemoryStore();
     const other = new ScriptedCluster('leader');
     other.node(0).clusterId = '22222222-2222-2222-2222-222222222222';
     await takeBackup(other.client({ clock }), store, { prefix: 'other' });
     const cluster = new ScriptedCluster('sealed');
-    const one = run(cluster, clock, { store, everyMs: 24 * hourMs });
+    const runner = run(cluster, clock, { store, everyMs: 24 * hourMs });
     await clock.advance(10 * 60_000);
     cluster.node(0).state = 'leader';
-    await clock.advanceUntil(() => saves(one) === 1, 120_000, 1000);
-    expect(one.schedule.newest?.clusterId).toBe('11111111-1111-1111-1111-111111111111');
+    await clock.advanceUntil(() => saves(runner) === 1, 120_000, 1000);
+    expect(runner.schedule.newest?.clusterId).toBe('11111111-1111-1111-1111-111111111111');
   });
 
-  it('does not go by one that a wrong clock has dated years ahead, and does not keep it in place of others', async () => {
+  it('does not count a backup dated in the future for scheduling or retention', async () => {
     const store = new MemoryStore();
     const cluster = new ScriptedCluster('leader');
     const wrong = new VirtualClock(Date.UTC(2136, 0, 1));
     const ahead = await takeBackup(cluster.client({ clock: wrong }), store);
     const clock = new VirtualClock(Date.UTC(2026, 2, 1));
-    const one = run(cluster, clock, { store, everyMs: hourMs, keep: { last: 1 } });
+    const runner = run(cluster, clock, { store, everyMs: hourMs, keep: { last: 1 } });
     await clock.advance(90 * 60_000);
-    expect(saves(one)).toBe(2);
-    expect(one.schedule.ageMs()).toBe(30 * 60_000);
+    expect(saves(runner)).toBe(2);
+    expect(runner.schedule.ageMs()).toBe(30 * 60_000);
     expect(snapshots(store)).toEqual(['vault-20260301T010000Z.snap', ahead.snapshot]);
     expect((await findGoodBackup(store)).manifest.snapshot).toBe('vault-20260301T010000Z.snap');
   });
 
-  it('prunes after each success by its rules, and never after a failure', async () => {
+  it('prunes after each successful backup, and never after a failure', async () => {
     const clock = new VirtualClock(Date.UTC(2026, 2, 1));
     const store = new MemoryStore();
     const cluster = new ScriptedCluster('leader');
-    const one = run(cluster, clock, { store, everyMs: hourMs, keep: { last: 2, daily: 3 } });
-    await clock.advanceUntil(() => saves(one) === 60, 61 * hourMs, hourMs);
-    await settled(clock, () => one.types().at(-1) === 'planned');
+    const runner = run(cluster, clock, { store, everyMs: hourMs, keep: { last: 2, daily: 3 } });
+    await clock.advanceUntil(() => saves(runner) === 60, 61 * hourMs, hourMs);
+    await settled(clock, () => runner.types().at(-1) === 'planned');
     expect(snapshots(store)).toEqual([
       'vault-20260301T230000Z.snap',
       'vault-20260302T230000Z.snap',
@@ -195,25 +198,25 @@ describe('a schedule', () => {
     ]);
     cluster.node(0).state = 'dead';
     await clock.advance(12 * hourMs);
-    expect(one.types().filter(type => type === 'failed').length).toBeGreaterThan(10);
+    expect(runner.types().filter(type => type === 'failed').length).toBeGreaterThan(10);
     expect(snapshots(store)).toHaveLength(4);
-    expect(one.schedule.ageMs()).toBeGreaterThanOrEqual(12 * hourMs);
+    expect(runner.schedule.ageMs()).toBeGreaterThanOrEqual(12 * hourMs);
   });
 
-  it('leaves the snapshots of another tool alone, and reports each once', async () => {
+  it('keeps the files of another tool, and reports each once', async () => {
     const clock = new VirtualClock(Date.UTC(2026, 2, 1));
     const store = new MemoryStore();
-    const theirs = ['raft-20250101T000000Z.snap', 'vault-20250101T000000Z.snap'];
-    for (const name of theirs) store.files.set(name, archive);
-    const one = run(new ScriptedCluster('leader'), clock, { store, everyMs: hourMs, keep: { last: 1 } });
-    await clock.advanceUntil(() => saves(one) === 2, 2 * hourMs, hourMs);
+    const foreign = ['raft-20250101T000000Z.snap', 'vault-20250101T000000Z.snap'];
+    for (const name of foreign) store.files.set(name, archive);
+    const runner = run(new ScriptedCluster('leader'), clock, { store, everyMs: hourMs, keep: { last: 1 } });
+    await clock.advanceUntil(() => saves(runner) === 2, 2 * hourMs, hourMs);
     store.files.set('notes.txt', archive);
-    await clock.advanceUntil(() => saves(one) === 4, 3 * hourMs, hourMs);
-    const reports = one.events.flatMap(event =>
+    await clock.advanceUntil(() => saves(runner) === 4, 3 * hourMs, hourMs);
+    const reports = runner.events.flatMap(event =>
       event.type === 'removed' && event.leftAlone ? [event.leftAlone] : [],
     );
-    expect(reports).toEqual([theirs, ['notes.txt']]);
-    expect(snapshots(store)).toEqual(expect.arrayContaining(theirs));
+    expect(reports).toEqual([foreign, ['notes.txt']]);
+    expect(snapshots(store)).toEqual(expect.arrayContaining(foreign));
   });
 
   it('neither counts nor prunes the backups with another prefix', async () => {
@@ -221,27 +224,27 @@ describe('a schedule', () => {
     const store = new MemoryStore();
     const cluster = new ScriptedCluster('leader');
     for (const _ of [1, 2]) await takeBackup(cluster.client({ clock }), store, { prefix: 'staging' });
-    const one = run(cluster, clock, { store, everyMs: hourMs, keep: { last: 1 } });
-    await settled(clock, () => one.types().includes('planned'));
-    expect(one.types()).toEqual(['started', 'saved', 'planned']);
+    const runner = run(cluster, clock, { store, everyMs: hourMs, keep: { last: 1 } });
+    await settled(clock, () => runner.types().includes('planned'));
+    expect(runner.types()).toEqual(['started', 'saved', 'planned']);
   });
 
-  it('does not postpone its next backup for that of a restored copy', async () => {
+  it('does not postpone its next backup because a restored copy took one', async () => {
     const clock = new VirtualClock(Date.UTC(2026, 2, 1));
     const store = new MemoryStore();
     const cluster = new ScriptedCluster('leader');
-    const one = run(cluster, clock, { store, everyMs: hourMs });
-    await settled(clock, () => one.types().includes('planned'));
+    const runner = run(cluster, clock, { store, everyMs: hourMs });
+    await settled(clock, () => runner.types().includes('planned'));
     await clock.advance(hourMs / 2);
     const ofCopy = {
       ...(await takeBackup(cluster.client({ clock }), store)),
       members: ['copy@sandbox:8201'],
     };
     store.files.set(`${ofCopy.snapshot}.json`, formatManifest(ofCopy));
-    await clock.advanceUntil(() => saves(one) === 2, hourMs / 2 + 60_000, 60_000);
+    await clock.advanceUntil(() => saves(runner) === 2, hourMs / 2 + 60_000, 60_000);
   });
 
-  it('tells a monitor how old the newest backup is', async () => {
+  it('provides the age of the newest backup to watchCluster', async () => {
     const clock = new VirtualClock(Date.UTC(2026, 2, 1));
     const cluster = new ScriptedCluster('leader');
     const { schedule, types } = run(cluster, clock, { store: new MemoryStore(), everyMs: hourMs });
@@ -254,37 +257,37 @@ describe('a schedule', () => {
       snapshotAgeMs: () => schedule.ageMs(),
       limits: { snapshotAgeMs: 2 * hourMs },
     });
-    const told: unknown[] = [];
+    const events: unknown[] = [];
     for (let event = await watch.next(); event.done !== true; event = await watch.next()) {
-      told.push(event.value);
+      events.push(event.value);
       if (event.value.type === 'snapshot-too-old') break;
     }
     control.abort();
-    expect(told).toContainEqual({ type: 'snapshot-too-old', ageMs: 3 * hourMs });
+    expect(events).toContainEqual({ type: 'snapshot-too-old', ageMs: 3 * hourMs });
   });
 
-  it('takes one now when asked, also when none is due', async () => {
+  it('takes a backup on runNow() even if none is due, and rejects if it fails', async () => {
     const clock = new VirtualClock(Date.UTC(2026, 2, 1));
     const store = new MemoryStore();
-    const one = run(new ScriptedCluster('leader'), clock, { store, everyMs: 24 * hourMs });
-    await settled(clock, () => one.types().includes('planned'));
+    const runner = run(new ScriptedCluster('leader'), clock, { store, everyMs: 24 * hourMs });
+    await settled(clock, () => runner.types().includes('planned'));
     await clock.advance(90_000);
-    const manifest = await one.schedule.runNow();
+    const manifest = await runner.schedule.runNow();
     expect(manifest.snapshot).toBe('vault-20260301T000130Z.snap');
-    expect(one.schedule.newest).toEqual(manifest);
+    expect(runner.schedule.newest).toEqual(manifest);
     const error = await failure(
       (async () => {
         store.onCommit = () => {
           throw new Error('full');
         };
         await clock.advance(1000);
-        await one.schedule.runNow();
+        await runner.schedule.runNow();
       })(),
     );
     expect(error.code).toBe('SNAPSHOT_NOT_TAKEN');
   });
 
-  it('gives its events to a loop, which ends with it', async () => {
+  it('yields its events to a for-await loop, which finishes on stop()', async () => {
     const clock = new VirtualClock(Date.UTC(2026, 2, 1));
     const { schedule } = run(new ScriptedCluster('leader'), clock, {
       store: new MemoryStore(),
@@ -301,7 +304,7 @@ describe('a schedule', () => {
     expect(clock.timers).toBe(0);
   });
 
-  it('that is stopped in the middle leaves nothing half-done, and gives the lease back', async () => {
+  it('leaves no partial files and releases the lease when it is stopped during a backup', async () => {
     const clock = new VirtualClock(Date.UTC(2026, 2, 1));
     const cluster = new ScriptedCluster('leader');
     const store = new MemoryStore();
@@ -309,11 +312,11 @@ describe('a schedule', () => {
     let stopping: Promise<void> | undefined;
     cluster.node(0).snapshot = function* stopped() {
       for (const piece of pieces(archive)) {
-        stopping ??= one.schedule.stop();
+        stopping ??= runner.schedule.stop();
         yield piece;
       }
     };
-    const one = run(cluster, clock, { store, everyMs: hourMs, lease });
+    const runner = run(cluster, clock, { store, everyMs: hourMs, lease });
     await settled(clock, () => stopping !== undefined);
     await stopping;
     expect(store.files.size + store.open).toBe(0);
@@ -328,24 +331,24 @@ describe('a schedule', () => {
       { store: new MemoryStore(), everyMs: hourMs, lease: { mount: 'kv', path: 'l', ttlMs: 5 } },
       'lease.ttlMs: must be a number of milliseconds, 1000 or more',
     ],
-  ])('is refused at once for a plan that cannot be', (plan, message) => {
+  ])('throws immediately for an invalid plan: %#', (plan, message) => {
     const vault = new ScriptedCluster('leader').client();
     expect(() => backupSchedule(vault, plan as BackupPlan)).toThrow(message);
   });
 
-  it('says that the nodes are of two clusters, and takes nothing', async () => {
+  it('reports CLUSTER_MISMATCH and takes no backup if the nodes belong to two clusters', async () => {
     const clock = new VirtualClock(0);
     const cluster = new ScriptedCluster('leader', 'leader');
     cluster.node(1).clusterId = '22222222-2222-2222-2222-222222222222';
     const store = new MemoryStore();
-    const one = run(cluster, clock, { store, everyMs: hourMs });
-    await settled(clock, () => one.events.length > 0);
-    expect(one.events[0]).toMatchObject({ type: 'failed', code: 'CLUSTER_MISMATCH' });
+    const runner = run(cluster, clock, { store, everyMs: hourMs });
+    await settled(clock, () => runner.events.length > 0);
+    expect(runner.events[0]).toMatchObject({ type: 'failed', code: 'CLUSTER_MISMATCH' });
     expect(store.files.size).toBe(0);
   });
 });
 
-describe('a lease', () => {
+describe('backupSchedule with a lease', () => {
   const lease = { mount: 'kv', path: 'lease', ttlMs: 60_000 };
 
   it('lets only one of several runners take each backup', async () => {
@@ -358,7 +361,7 @@ describe('a lease', () => {
       const own = seed;
       return run(cluster, clock, { store, everyMs: hourMs, lease }, () => own);
     });
-    const all = () => runs.reduce((sum, one) => sum + saves(one), 0);
+    const all = () => runs.reduce((sum, runner) => sum + saves(runner), 0);
     await clock.advanceUntil(() => all() >= 12, 13 * hourMs, 5000);
     await clock.advance(120_000);
     expect(all()).toBe(12);
@@ -368,25 +371,25 @@ describe('a lease', () => {
     expect(fences).toEqual([...new Set(fences)].sort((a, b) => b - a));
   });
 
-  it('of a runner that died is taken over when it has stood still for its time, and not before', async () => {
+  it('takes over the lease of a dead runner only after ttlMs without a renewal', async () => {
     const clock = new VirtualClock(Date.UTC(2026, 2, 1));
     const cluster = new ScriptedCluster('leader');
-    const gone = {
+    const abandoned = {
       owner: 'gone',
       fence: 41,
       state: 'held',
       ttlMs: 60_000,
       expiresAt: '2000-01-01T00:00:00Z',
     };
-    cluster.secrets.set('kv/data/lease', { data: gone, version: 9 });
-    const one = run(cluster, clock, { store: new MemoryStore(), everyMs: hourMs, lease });
+    cluster.secrets.set('kv/data/lease', { data: abandoned, version: 9 });
+    const runner = run(cluster, clock, { store: new MemoryStore(), everyMs: hourMs, lease });
     await clock.advance(55_000);
-    expect(saves(one)).toBe(0);
-    await clock.advanceUntil(() => saves(one) === 1, 30_000, 1000);
-    expect(one.schedule.newest?.fence).toBe(42);
+    expect(saves(runner)).toBe(0);
+    await clock.advanceUntil(() => saves(runner) === 1, 30_000, 1000);
+    expect(runner.schedule.newest?.fence).toBe(42);
   });
 
-  it('is renewed while a long backup goes on, so nobody takes it over', async () => {
+  it('renews the lease during a long backup, so that no other runner takes it over', async () => {
     const clock = new VirtualClock(Date.UTC(2026, 2, 1));
     const cluster = new ScriptedCluster('leader');
     cluster.node(0).snapshot = async function* slow() {
@@ -396,15 +399,15 @@ describe('a lease', () => {
       }
     };
     const store = new MemoryStore();
-    const one = run(cluster, clock, { store, everyMs: hourMs, lease }, () => 0.2);
-    const two = run(cluster, clock, { store, everyMs: hourMs, lease }, () => 0.7);
-    await clock.advanceUntil(() => saves(one) + saves(two) === 1, 500_000, 1000);
+    const runner = run(cluster, clock, { store, everyMs: hourMs, lease }, () => 0.2);
+    const otherRunner = run(cluster, clock, { store, everyMs: hourMs, lease }, () => 0.7);
+    await clock.advanceUntil(() => saves(runner) + saves(otherRunner) === 1, 500_000, 1000);
     await clock.advance(120_000);
-    expect(saves(one) + saves(two)).toBe(1);
-    expect([...one.types(), ...two.types()]).not.toContain('failed');
+    expect(saves(runner) + saves(otherRunner)).toBe(1);
+    expect([...runner.types(), ...otherRunner.types()]).not.toContain('failed');
   });
 
-  it('that was lost in the middle breaks the backup off before it counts', async () => {
+  it('aborts a backup and stores nothing if the lease is lost during it', async () => {
     const clock = new VirtualClock(Date.UTC(2026, 2, 1));
     const cluster = new ScriptedCluster('leader');
     const store = new MemoryStore();
@@ -414,9 +417,9 @@ describe('a lease', () => {
       const data = { owner: 'thief', fence: 8, state: 'held', ttlMs: 60_000, expiresAt: '' };
       cluster.secrets.set('kv/data/lease', { data, version: version + 1 });
     };
-    const one = run(cluster, clock, { store, everyMs: hourMs, lease });
-    await settled(clock, () => one.types().includes('failed'));
-    expect(one.events.at(-1)).toMatchObject({
+    const runner = run(cluster, clock, { store, everyMs: hourMs, lease });
+    await settled(clock, () => runner.types().includes('failed'));
+    expect(runner.events.at(-1)).toMatchObject({
       code: 'CHECK_AND_SET_FAILED',
       message: 'backup: the lease was lost to another runner',
     });
@@ -424,7 +427,7 @@ describe('a lease', () => {
     expect(cluster.secrets.get('kv/data/lease')?.data).toMatchObject({ owner: 'thief' });
   });
 
-  it('whose renewal was made and its answer lost is still ours', async () => {
+  it('keeps the lease if a renewal was applied but its response was lost', async () => {
     const clock = new VirtualClock(Date.UTC(2026, 2, 1));
     const cluster = new ScriptedCluster('leader');
     const inner = cluster.transport;
@@ -432,11 +435,11 @@ describe('a lease', () => {
     const vault = cluster.client({
       clock,
       async transport(request) {
-        const answer = await inner(request);
+        const response = await inner(request);
         if (request.method === 'POST' && request.path.includes('kv/data') && ++writes === 2) {
           throw Object.assign(new Error('reset'), { code: 'ECONNRESET' });
         }
-        return answer;
+        return response;
       },
     });
     cluster.node(0).snapshot = async function* slow() {
@@ -456,13 +459,13 @@ describe('a lease', () => {
     expect(writes).toBeGreaterThan(2);
   });
 
-  it('held by another makes "now" fail in words', async () => {
+  it('rejects runNow() with a retryable error while another runner holds the lease', async () => {
     const clock = new VirtualClock(Date.UTC(2026, 2, 1));
     const cluster = new ScriptedCluster('leader');
     const data = { owner: 'other', fence: 1, state: 'held', ttlMs: 60_000, expiresAt: '' };
     cluster.secrets.set('kv/data/lease', { data, version: 1 });
-    const one = run(cluster, clock, { store: new MemoryStore(), everyMs: hourMs, lease });
-    const error = await failure(one.schedule.runNow());
+    const runner = run(cluster, clock, { store: new MemoryStore(), everyMs: hourMs, lease });
+    const error = await failure(runner.schedule.runNow());
     expect(error.message).toBe('backup: another runner holds the lease');
     expect(error.retryable).toBe(true);
   });
@@ -472,7 +475,7 @@ describe('a backup', () => {
   const taken = async (store: MemoryStore, options = {}) =>
     await takeBackup(new ScriptedCluster('leader').client({ clock: new VirtualClock() }), store, options);
 
-  it('has a manifest beside it that tells all about it', async () => {
+  it('is stored with a manifest that describes it', async () => {
     const store = new MemoryStore();
     const manifest = await taken(store, { prefix: 'eu-1' });
     expect([...store.files.keys()]).toEqual([
@@ -491,7 +494,7 @@ describe('a backup', () => {
     expect((await verifyBackup(store, manifest)).ok).toBe(true);
   });
 
-  it('has a name of its own also when several are taken in one second', async () => {
+  it('gets a unique name even if several are taken in one second', async () => {
     const store = new MemoryStore();
     await taken(store);
     await Promise.all([taken(store), taken(store)]);
@@ -506,7 +509,7 @@ describe('a backup', () => {
     expect(snapshots(store)).toHaveLength(1);
   });
 
-  it('that a store gives back otherwise than it got it is thrown away', async () => {
+  it('is discarded if the store returns different bytes when it is read back', async () => {
     const store = new MemoryStore();
     store.read = async function* rotten() {
       const bytes = archive.slice();
@@ -519,7 +522,7 @@ describe('a backup', () => {
     expect(store.files.size + store.open).toBe(0);
   });
 
-  it('whose manifest cannot be written is thrown away', async () => {
+  it('is discarded if its manifest cannot be written', async () => {
     const store = new MemoryStore();
     store.onCommit = name => {
       if (name.endsWith('.json')) throw new Error('the disk is full');
@@ -528,7 +531,7 @@ describe('a backup', () => {
     expect(store.files.size + store.open).toBe(0);
   });
 
-  it('is not taken under a prefix that could be a path', async () => {
+  it('is rejected if its prefix is invalid or could be a path', async () => {
     for (const prefix of ['../x', 'A', '', 'a b']) {
       expect((await failure(taken(new MemoryStore(), { prefix }))).message).toContain(
         'prefix: must consist of at most 64 lowercase letters',
@@ -536,7 +539,7 @@ describe('a backup', () => {
     }
   });
 
-  it('that is damaged by now is passed over, and said so', async () => {
+  it('is skipped and reported by findGoodBackup if it is damaged', async () => {
     const store = new MemoryStore();
     const clock = new VirtualClock();
     const vault = new ScriptedCluster('leader').client({ clock });
@@ -558,7 +561,7 @@ describe('a backup', () => {
     );
   });
 
-  it('that the disk does not give back any more is passed over too', async () => {
+  it('is skipped and reported by findGoodBackup if it cannot be read', async () => {
     const store = new MemoryStore();
     const clock = new VirtualClock();
     const vault = new ScriptedCluster('leader').client({ clock });
@@ -580,7 +583,7 @@ describe('a backup', () => {
   });
 });
 
-describe('a manifest that the store does not return', () => {
+describe('an unreadable manifest', () => {
   async function threeBackups() {
     const [store, clock, cluster] = [new MemoryStore(), new VirtualClock(), new ScriptedCluster('leader')];
     const take = async () => {
@@ -589,18 +592,18 @@ describe('a manifest that the store does not return', () => {
     };
     const [oldest, middle, newest] = [await take(), await take(), await take()];
     const { read } = store;
-    const refuse = (isRefused: (name: string) => boolean, error = new Error('its KMS key is gone')) => {
+    const failReads = (isFailing: (name: string) => boolean, error = new Error('its KMS key is gone')) => {
       store.read = name => {
-        if (isRefused(name)) throw error;
+        if (isFailing(name)) throw error;
         return read.call(store, name);
       };
     };
-    return { store, clock, cluster, oldest, middle, newest, refuse };
+    return { store, clock, cluster, oldest, middle, newest, failReads };
   }
 
   it('does not hide a good backup, and is reported', async () => {
-    const { store, oldest, middle, newest, refuse } = await threeBackups();
-    refuse(name => !name.startsWith(middle.snapshot));
+    const { store, oldest, middle, newest, failReads } = await threeBackups();
+    failReads(name => !name.startsWith(middle.snapshot));
     const found = {
       manifest: middle,
       passedOver: [
@@ -618,28 +621,33 @@ describe('a manifest that the store does not return', () => {
     });
   });
 
-  it('is the error if no backup is left, or if it may pass', async () => {
-    const { store, newest, refuse } = await threeBackups();
-    refuse(() => true);
+  it('makes findGoodBackup throw if no backup is left, or if the read error is retryable', async () => {
+    const { store, newest, failReads } = await threeBackups();
+    failReads(() => true);
     await expect(findGoodBackup(store)).rejects.toThrow(/^its KMS key is gone$/);
-    refuse(name => name.startsWith(newest.snapshot), new VaultError('NETWORK', 'down', { retryable: true }));
+    failReads(
+      name => name.startsWith(newest.snapshot),
+      new VaultError('NETWORK', 'down', { retryable: true }),
+    );
     expect((await failure(findGoodBackup(store))).code).toBe('NETWORK');
   });
 
-  it('neither stops nor hurries a schedule, which reports it and deletes nothing', async () => {
-    const { store, clock, cluster, refuse } = await threeBackups();
-    refuse(name => name.endsWith('.json'));
-    const one = run(cluster, clock, { store, everyMs: hourMs, keep: { last: 1 } });
-    await settled(clock, () => one.types().includes('planned'));
-    expect(one.types()).toEqual(['started', 'saved', 'failed', 'planned']);
-    expect(one.events[2]).toMatchObject({ message: 'old backups could not be removed: its KMS key is gone' });
-    expect(one.events[3]).toMatchObject({ atMs: clock.nowMs() + hourMs });
+  it('does not change the timing of a schedule, which reports it and deletes nothing', async () => {
+    const { store, clock, cluster, failReads } = await threeBackups();
+    failReads(name => name.endsWith('.json'));
+    const runner = run(cluster, clock, { store, everyMs: hourMs, keep: { last: 1 } });
+    await settled(clock, () => runner.types().includes('planned'));
+    expect(runner.types()).toEqual(['started', 'saved', 'failed', 'planned']);
+    expect(runner.events[2]).toMatchObject({
+      message: 'old backups could not be removed: its KMS key is gone',
+    });
+    expect(runner.events[3]).toMatchObject({ atMs: clock.nowMs() + hourMs });
     expect(snapshots(store)).toHaveLength(4);
   });
 });
 
-describe('the list of backups', () => {
-  it('that was removed while the list was made is left out of it', async () => {
+describe('the backups in a store', () => {
+  it('listBackups omits a backup that is deleted during the listing, but throws other read errors', async () => {
     const store = new MemoryStore();
     const clock = new VirtualClock();
     const vault = new ScriptedCluster('leader').client({ clock });
@@ -659,7 +667,7 @@ describe('the list of backups', () => {
     await expect(listBackups(store)).rejects.toThrow('not allowed to be read');
   });
 
-  it('counts only what has a manifest that fits, and leaves strangers alone', async () => {
+  it('only snapshots with a matching manifest are listed as backups, and unknown files are kept', async () => {
     const store = new MemoryStore();
     const manifest = await takeBackup(
       new ScriptedCluster('leader').client({ clock: new VirtualClock() }),
@@ -683,7 +691,7 @@ describe('the list of backups', () => {
     expect(store.files.has('notes.txt') && store.files.has('holiday.json')).toBe(true);
   });
 
-  it('does not prune what has a manifest that it cannot read, such as that of a later version', async () => {
+  it('pruneBackups keeps a backup whose manifest has a later format', async () => {
     const store = new MemoryStore();
     const clock = new VirtualClock();
     const vault = new ScriptedCluster('leader').client({ clock });
@@ -696,14 +704,14 @@ describe('the list of backups', () => {
     expect(store.files.has(snapshot)).toBe(true);
   });
 
-  it('without a single verified one nothing is pruned: what there is may be all there is', async () => {
+  it('pruneBackups deletes nothing if the store has no verified backup', async () => {
     const store = new MemoryStore();
     store.files.set('vault-20230101T000000Z.snap', archive);
     expect(await pruneBackups(store, { last: 1 }, { nowMs: Date.UTC(2026, 0, 2) })).toEqual([]);
     expect(store.files.size).toBe(1);
   });
 
-  it('removes the manifest after its snapshot, so that the next run can finish one that was cut off', async () => {
+  it('pruneBackups deletes a manifest after its snapshot, so an interrupted run can be completed', async () => {
     const store = new MemoryStore();
     const clock = new VirtualClock();
     const vault = new ScriptedCluster('leader').client({ clock });
@@ -726,11 +734,11 @@ describe('the list of backups', () => {
   });
 
   it.each([
-    ['no JSON', 'x'],
+    ['invalid JSON', 'x'],
     ['null', 'null'],
     ['a list', '[]'],
     ['another format', '{"format":2}'],
-  ])('takes %s for no manifest', (_, text) => {
+  ])('parseManifest returns undefined for %s', (_, text) => {
     expect(parseManifest(new TextEncoder().encode(text))).toBeUndefined();
   });
 });

@@ -77,10 +77,10 @@ it.each<[string, Facts, Facts]>([
 });
 
 it.each<[string, Facts, boolean]>([
-  ['among its members', { members: ['a@10.0.0.1:8201', 'b@10.0.0.2:8201'] }, false],
-  ['without members', legacy, false],
-  ['with a longer address', { members: ['a@110.0.0.1:8201'] }, true],
-])('only a manifest that lists other members rules a node out: %s', (_, facts, expected) => {
+  ['the node is listed', { members: ['a@10.0.0.1:8201', 'b@10.0.0.2:8201'] }, false],
+  ['no members are listed', legacy, false],
+  ['a longer address is listed', { members: ['a@110.0.0.1:8201'] }, true],
+])('lacksMember is true only for a manifest that lists other members: %s', (_, facts, expected) => {
   expect(backups(facts).map(one => lacksMember(one, 'https://10.0.0.1:8201'))).toEqual([expected]);
 });
 
@@ -111,7 +111,7 @@ it.each<Facts>([{ clusterId: 'two' }, { prefix: 'staging' }])(
   },
 );
 
-it('the backups of a predecessor fill the places that its successor leaves in the policy', () => {
+it('the backups of a predecessor fill the retention slots that its successor leaves free', () => {
   const all = backups({}, {}, {}, { members: ['x'], minute: 2 * eightDays });
   expect(chooseBackups(all, { daily: 3 }).remove).toEqual([all[0]]);
 });

@@ -7,27 +7,27 @@ const due = (times: BackupTimes, last: string): string =>
   new Date(nextDueMs(times, at(last))).toISOString().slice(0, 16);
 
 describe('a backup is due', () => {
-  it('at once when there is none', () => {
+  it('immediately if there is no previous backup', () => {
     expect(nextDueMs({ everyMs: 3_600_000 }, undefined)).toBe(Number.NEGATIVE_INFINITY);
     expect(nextDueMs({ at: ['02:00'] }, undefined)).toBe(Number.NEGATIVE_INFINITY);
   });
 
-  it('so long after the last one', () => {
+  it('everyMs after the last backup', () => {
     expect(due({ everyMs: 6 * 3_600_000 }, '2026-03-01T20:30')).toBe('2026-03-02T02:30');
   });
 
-  it('at the next of the times of the day', () => {
+  it('at the next time of day in "at"', () => {
     const times: BackupTimes = { at: ['14:30', '02:00'] };
     expect(due(times, '2026-03-01T01:59')).toBe('2026-03-01T02:00');
     expect(due(times, '2026-03-01T02:00')).toBe('2026-03-01T14:30');
     expect(due(times, '2026-12-31T14:30')).toBe('2027-01-01T02:00');
   });
 
-  it('once for all that were missed: the next due time is the first after the last backup, however long ago', () => {
+  it('at the first scheduled time after the last backup, however many were missed', () => {
     expect(due({ at: ['02:00'] }, '2026-03-01T02:01')).toBe('2026-03-02T02:00');
   });
 
-  it('always after the last one, and never later than a day after it', () => {
+  it('always after the last backup, and at most a day after it', () => {
     const time = fc.nat(24 * 60 - 1).map(minute => {
       const pad = (value: number): string => String(value).padStart(2, '0');
       return `${pad(Math.floor(minute / 60))}:${pad(minute % 60)}`;
@@ -51,6 +51,6 @@ it.each([
   [{ at: [] }, 'at: must name at least one time of the day'],
   [{ at: ['02:00', '24:00'] }, 'at[1]: must be a time of the day in UTC, such as "02:30"'],
   [{ at: ['2:00'] }, 'at[0]: must be a time of the day in UTC, such as "02:30"'],
-])('%j are no times', (times, message) => {
+])('checkTimes rejects %j', (times, message) => {
   expect(() => checkTimes(times as BackupTimes)).toThrow(message);
 });

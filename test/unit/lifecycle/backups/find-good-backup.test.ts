@@ -34,20 +34,23 @@ it.each<[string, (store: MemoryStore, name: string) => unknown]>([
     (store, name) =>
       failReads(store, one => one === `${name}.json` && store.files.delete(one), new Error('ENOENT')),
   ],
-])('a newer backup is a next step when %s, and an older one is not', async (problem, damage) => {
-  const { store, older, newer } = await twoBackups();
-  damage(store, newer.snapshot);
-  expect(await findGoodBackup(store, { clusterId: older.clusterId })).toEqual({
-    manifest: older,
-    passedOver: [{ snapshot: newer.snapshot, problem: expect.stringContaining(problem) }],
-    nextSteps: [expect.stringContaining(`${newer.snapshot}: ${problem}`)],
-  });
-  const other = await twoBackups();
-  damage(other.store, older.snapshot);
-  expect(await findGoodBackup(other.store)).toEqual({ manifest: newer, passedOver: [] });
-});
+])(
+  'findGoodBackup reports a newer backup in nextSteps, but not an older one, if %s',
+  async (problem, damage) => {
+    const { store, older, newer } = await twoBackups();
+    damage(store, newer.snapshot);
+    expect(await findGoodBackup(store, { clusterId: older.clusterId })).toEqual({
+      manifest: older,
+      passedOver: [{ snapshot: newer.snapshot, problem: expect.stringContaining(problem) }],
+      nextSteps: [expect.stringContaining(`${newer.snapshot}: ${problem}`)],
+    });
+    const other = await twoBackups();
+    damage(other.store, older.snapshot);
+    expect(await findGoodBackup(other.store)).toEqual({ manifest: newer, passedOver: [] });
+  },
+);
 
-it('a backup that is dated into the future is a next step', async () => {
+it('findGoodBackup skips a backup dated in the future, and reports it in nextSteps', async () => {
   const { store, older, newer } = await twoBackups('vault', 100 * 365 * 86_400_000);
   expect(await findGoodBackup(store)).toMatchObject({
     manifest: older,
@@ -55,7 +58,7 @@ it('a backup that is dated into the future is a next step', async () => {
   });
 });
 
-it('the newer backup of an upgrade is a next step', async () => {
+it('findGoodBackup lists a newer pre-upgrade backup in passedOver', async () => {
   const { store } = await twoBackups();
   for (const year of [2025, 2027]) store.files.set(`before-2.7.2.vault-${year}0101T000000Z.snap`, archive);
   expect((await findGoodBackup(store)).passedOver).toEqual([
@@ -63,7 +66,7 @@ it('the newer backup of an upgrade is a next step', async () => {
   ]);
 });
 
-it('the error names a snapshot whose damaged manifest is the only one', async () => {
+it('findGoodBackup names the snapshot in its error if every manifest is damaged', async () => {
   const { store, older, newer } = await twoBackups();
   for (const { snapshot } of [older, newer]) store.files.set(`${snapshot}.json`, new Uint8Array());
   expect(await failure(findGoodBackup(store))).toMatchObject({
@@ -78,22 +81,25 @@ it.each([
   ['a stale network folder', Object.assign(new Error('stale'), { code: 'ESTALE' })],
   ['a failed fetch', new TypeError('fetch failed', { cause: { code: 'ECONNREFUSED' } })],
   ['invalid input', new InvalidInputError('name', 'is wrong')],
-])('%s is thrown, and is no reason to choose an older backup', async (_, error) => {
-  for (const ending of ['', '.json']) {
-    const { store, newer } = await twoBackups();
-    failReads(store, name => name === newer.snapshot + ending, error);
-    await expect(findGoodBackup(store)).rejects.toBe(error);
-  }
-});
+])(
+  'findGoodBackup rethrows the error for %s, and does not fall back to an older backup',
+  async (_, error) => {
+    for (const ending of ['', '.json']) {
+      const { store, newer } = await twoBackups();
+      failReads(store, name => name === newer.snapshot + ending, error);
+      await expect(findGoodBackup(store)).rejects.toBe(error);
+    }
+  },
+);
 
-it('backups that cannot be read are not called bad', async () => {
+it('findGoodBackup rethrows the read error if no snapshot can be read', async () => {
   const { store } = await twoBackups();
   const error = new Error('the store is down');
   failReads(store, name => name.endsWith('.snap'), error);
   await expect(findGoodBackup(store)).rejects.toBe(error);
 });
 
-it('the same cluster id under two prefixes is a next step, until a prefix is given', async () => {
+it('findGoodBackup advises passing a prefix if one cluster ID has backups under two', async () => {
   const { store, older, newer } = await twoBackups('staging');
   const find = (prefix?: string): Promise<{ manifest: BackupManifest }> =>
     findGoodBackup(store, { clusterId: older.clusterId, prefix });

@@ -21,7 +21,7 @@ it.each([
   ['the manifest', '.json', diskError('raft.snap.json', withCode('ENOSPC'))],
   ['the snapshot within a quota', '.snap', diskError('raft.snap', withCode('EDQUOT'))],
   ['the snapshot in a custom store', '.snap', withCode('ENOSPC')],
-])('takeBackup says how to prune if there is no space for %s', async (_, ending, error) => {
+])('takeBackup suggests pruneBackups if there is no space for %s', async (_, ending, error) => {
   expect(await failure(backUpFailing(ending, error))).toMatchObject({
     code: 'SNAPSHOT_NOT_TAKEN',
     message: expect.stringMatching(/(ENOSPC|EDQUOT).*run pruneBackups/),
@@ -29,7 +29,7 @@ it.each([
   });
 });
 
-it('takeBackup says how to prune if the file cannot be created, and keeps the class of the error', async () => {
+it('takeBackup suggests pruneBackups if the file cannot be created, and keeps the error class', async () => {
   const error = new InvalidInputError('path', 'cannot be written: ENOSPC', { cause: withCode('ENOSPC') });
   const thrown = await failure(backUpFailing('.snap', error));
   expect(thrown).toBeInstanceOf(InvalidInputError);
@@ -39,7 +39,7 @@ it('takeBackup says how to prune if the file cannot be created, and keeps the cl
   });
 });
 
-it('takeBackup passes other disk errors on unchanged', async () => {
+it('takeBackup rethrows other disk errors unchanged', async () => {
   const error = diskError('raft.snap', withCode('EIO'));
   await expect(backUpFailing('.snap', error)).rejects.toBe(error);
 });

@@ -98,7 +98,7 @@ it('an old backup expires although the backup that linked it to the newest is de
   expect(snapshotsIn(store)).toEqual([names.at(-1)]);
 });
 
-it('a damaged old snapshot has the members of another from the same leader', async () => {
+it('a damaged old snapshot inherits the members of another backup from the same leader', async () => {
   const [store, , last = '', newest] = await storeOf(old, old, failedOver);
   store.files.set(last, new Uint8Array(2000));
   expect((await findGoodBackup(store)).nextSteps).toBeUndefined();
@@ -106,32 +106,32 @@ it('a damaged old snapshot has the members of another from the same leader', asy
   expect(snapshotsIn(store)).toEqual([newest]);
 });
 
-it('a mistyped prefix is named, with those that the store has', async () => {
+it('findGoodBackup names a mistyped prefix, and lists the prefixes in the store', async () => {
   const [store] = await storeOf(old);
   await expect(findGoodBackup(store, { prefix: 'valut' })).rejects.toThrow(
     'with the prefix "valut"; it has "vault"',
   );
 });
 
-it('the old manifest that a killed pruning left is deleted by the next one', async () => {
-  const [store, gone = ''] = await storeOf(old, failedOver);
-  store.files.delete(gone);
-  expect(await pruneBackups(store, { last: 1 }, { nowMs })).toEqual([`${gone}.json`]);
+it('an old manifest orphaned by an interrupted prune is deleted by the next prune', async () => {
+  const [store, deleted = ''] = await storeOf(old, failedOver);
+  store.files.delete(deleted);
+  expect(await pruneBackups(store, { last: 1 }, { nowMs })).toEqual([`${deleted}.json`]);
 });
 
-it('an old backup with a higher term than its successor is of another source, and stays', async () => {
+it('an old backup with a higher term than its successor counts as another source, and is kept', async () => {
   const [store, ofCopy, , newest] = await storeOf({ ...old, term: 9 }, old, failedOver);
   await pruneBackups(store, { last: 1 }, { nowMs });
   expect(snapshotsIn(store)).toEqual([ofCopy, newest]);
 });
 
-it('the manifest that a killed pruning left is deleted although the store has a second source', async () => {
-  const [store, gone = ''] = await storeOf(failedOver, failedOver, copy);
-  store.files.delete(gone);
-  expect(await pruneBackups(store, { last: 1 }, { nowMs })).toEqual([`${gone}.json`]);
+it('a manifest orphaned by an interrupted prune is deleted although the store has a second source', async () => {
+  const [store, deleted = ''] = await storeOf(failedOver, failedOver, copy);
+  store.files.delete(deleted);
+  expect(await pruneBackups(store, { last: 1 }, { nowMs })).toEqual([`${deleted}.json`]);
 });
 
-it('an old snapshot is read up to its members, in however small pieces it comes', async () => {
+it('an old snapshot is read only up to its member list, even in one-byte chunks', async () => {
   const [store, last = ''] = await storeOf(old, failedOver);
   const bytes = store.files.get(last) as Uint8Array;
   const read = store.read.bind(store);
@@ -156,21 +156,24 @@ it('an old manifest is returned as stored', async () => {
 it.each<[string, (store: MemoryStore, name: string, other: string) => unknown]>([
   ['cannot be read', (store, name) => failReading(store, name, new Error('archived'))],
   ['is damaged', (store, name) => store.files.set(name, new Uint8Array(2000))],
-  ['is another one', (store, name, other) => store.files.set(name, store.files.get(other) as Uint8Array)],
-])('an old snapshot that %s is no evidence, and stays', async (_, spoil) => {
+  [
+    'has the content of another backup',
+    (store, name, other) => store.files.set(name, store.files.get(other) as Uint8Array),
+  ],
+])('an old snapshot that %s is not used to identify its source, and is kept', async (_, damage) => {
   const [store, last = '', newest = ''] = await storeOf(old, failedOver);
-  spoil(store, last, newest);
+  damage(store, last, newest);
   expect(await pruneBackups(store, { last: 1 }, { nowMs })).toEqual([]);
 });
 
-it('an old snapshot with the same index and another term is no evidence, and stays', async () => {
+it('an old snapshot whose term differs from its manifest is not used to identify its source, and is kept', async () => {
   const [store, last = ''] = await storeOf(old, failedOver);
   const [other] = await storeOf({ ...old, term: 4 });
   store.files.set(last, other.files.get(last) as Uint8Array);
   expect(await pruneBackups(store, { last: 1 }, { nowMs })).toEqual([]);
 });
 
-it('an outage while an old snapshot is read is an error', async () => {
+it('pruneBackups and findGoodBackup throw if the store is unreachable while an old snapshot is read', async () => {
   const [store, last] = await storeOf(old, { ...copy, leader: old.leader });
   const outage = new VaultError('NETWORK', 'the store is unreachable');
   failReading(store, last, outage);

@@ -18,7 +18,7 @@ async function threeBackups(): Promise<[MemoryStore, string, string, string]> {
   return [store, await take(), await take(), await take()];
 }
 
-it('the newest good backup stays when a newer one is damaged', async () => {
+it('the newest good backup is kept when a newer one is damaged', async () => {
   const [store, oldest, , newest] = await threeBackups();
   store.files.set(newest, archive.subarray(0, 500));
   expect(await pruneBackups(store, { last: 1 }, { nowMs })).toEqual([`${oldest}.json`, oldest]);
@@ -54,11 +54,14 @@ it('a dry run returns what a run deletes, and both report unknown files', async 
   expect(onLeftAlone.mock.calls).toEqual([[unknown], [unknown]]);
 });
 
-it.each([{ dryRun: true }, { planOnly: 'false' }, { prefix: 'Vault' }])('%j is refused', async bad => {
-  const [store] = await threeBackups();
-  const error = await failure(pruneBackups(store, { last: 1 }, { nowMs, ...(bad as object) }));
-  expect([error.code, store.files.size]).toEqual(['INVALID_INPUT', 6]);
-});
+it.each([{ dryRun: true }, { planOnly: 'false' }, { prefix: 'Vault' }])(
+  'pruneBackups rejects the options %j',
+  async bad => {
+    const [store] = await threeBackups();
+    const error = await failure(pruneBackups(store, { last: 1 }, { nowMs, ...(bad as object) }));
+    expect([error.code, store.files.size]).toEqual(['INVALID_INPUT', 6]);
+  },
+);
 
 it.each([{ last: 1, planOnly: true }, { last: 0 }])(
   'the rules %j are rejected before the store is used',
@@ -79,7 +82,7 @@ it.each([{ prefix: 'other' }, { clusterId: 'other' }])(
   },
 );
 
-it.each(['', '.json'])('both files of a backup stay while its .snap%s is locked', async suffix => {
+it.each(['', '.json'])('both files of a backup are kept while its .snap%s is locked', async suffix => {
   const [store, oldest, middle] = await threeBackups();
   Object.assign(store, { isRetained: async (name: string) => name === oldest + suffix });
   expect(await pruneBackups(store, { last: 1 }, { nowMs })).toEqual([`${middle}.json`, middle]);
@@ -101,7 +104,7 @@ it('unfinished writes are swept only after a day, and nothing is reported withou
   expect([sweep.mock.calls, onLeftAlone.mock.calls]).toEqual([[[86_400_000]], []]);
 });
 
-it('the backup with the newest data stays when a fast clock has dated an older one after it', async () => {
+it('the backup with the newest data is kept when a fast clock has dated an older one after it', async () => {
   const [store, , middle, last] = await threeBackups();
   const manifestOf = (name: string) => JSON.parse(new TextDecoder().decode(store.files.get(`${name}.json`)));
   const { takenAt, index } = manifestOf(last);

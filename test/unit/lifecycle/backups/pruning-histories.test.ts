@@ -142,7 +142,7 @@ it('pruning keeps the newest good backup of each running cluster, and the store 
   await fc.assert(property, { numRuns: Number(process.env['VAULT_LIFECYCLE_TRIALS'] ?? 30) });
 }, 120_000);
 
-it('the backups of predecessors stay while a source has no recent backup that is intact', async () => {
+it('the backups of predecessors are kept while a source has no recent intact backup', async () => {
   const store = new MemoryStore();
   const successor: Cluster = { members: ['new'], term: 5, index: 100 };
   const intact = backUp(store, successor, startMs);
@@ -154,7 +154,7 @@ it('the backups of predecessors stay while a source has no recent backup that is
   expect(snapshotsIn(store)).toEqual([intact, ...ofOthers, damaged].map(({ snapshot }) => snapshot));
 });
 
-it('the backups of a predecessor stay while its successor has no intact one', async () => {
+it('the backups of a predecessor are kept while its successor has no intact backup', async () => {
   const store = new MemoryStore();
   backUp(store, { members: ['old'], term: 5, index: 100 }, startMs);
   backUp(store, { members: ['new'], term: 5, index: 200 }, startMs + 20 * dayMs, false);
@@ -203,7 +203,11 @@ it('a copy does not displace the manifest that shows that the original lost its 
 });
 
 it.each([
-  ['names a silent original that wrote beside its copy', ['original', 'copy', 'original', 'copy'], true],
+  [
+    'names an original that stopped writing while its copy continues',
+    ['original', 'copy', 'original', 'copy'],
+    true,
+  ],
   ['does not name a copy that has stopped', ['original', 'copy', 'copy', 'original'], false],
   ['does not name machines that were replaced', ['old', 'old', 'new', 'new'], false],
 ])('findGoodBackup %s', async (_, writers, isNamed) => {

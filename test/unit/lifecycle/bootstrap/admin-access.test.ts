@@ -45,7 +45,7 @@ function administrator(): (policy: string) => Partial<BootstrapPlan> {
   });
 }
 
-it('says how to start over with auto-unseal, only if no keys were stored', async () => {
+it('with auto-unseal, the bootstrap error explains how to start over only if no keys were stored', async () => {
   const fake = createFakeCluster({ seal: { type: 'transit' } });
   const vault = new VaultClient({
     address: fake.nodes[0]?.url ?? '',
@@ -54,24 +54,24 @@ it('says how to start over with auto-unseal, only if no keys were stored', async
   });
   const recovery = { recovery_shares: 3, recovery_threshold: 2 };
   const keys = await vault.sys.init(recovery);
-  const told = async (plan: Partial<BootstrapPlan>) =>
+  const messageFor = async (plan: Partial<BootstrapPlan>) =>
     (
       await failure(
         bootstrapCluster([{ id: 'node1', vault }], { init: recovery, keyStore: envelopes, ...plan }),
       )
     ).message;
   for (const plan of [{}, administrator()(everything)]) {
-    expect(await told(plan)).toMatch(/Only if the first run was killed.*never used.*data directory/);
+    expect(await messageFor(plan)).toMatch(/Only if the first run was killed.*never used.*data directory/);
     const keyStore = { ...envelopes, load: async () => ({ ...keys, root_token: '' }) };
-    expect(await told({ ...plan, keyStore })).toMatch(/make-a-root-token$/);
+    expect(await messageFor({ ...plan, keyStore })).toMatch(/make-a-root-token$/);
   }
 });
 
 describe('a root token that no store keeps', () => {
   it.each([
-    ['an administrator who lacks rights', 'path "secret/*" { capabilities = ["read"] }'],
+    ['an administrator who lacks permissions', 'path "secret/*" { capabilities = ["read"] }'],
     ['a mistyped policy', 'path "*" {'],
-  ])('is in the error after %s, and lets the fixed plan finish', async (_, policy) => {
+  ])('is in the error of a run with %s, and lets the fixed plan finish', async (_, policy) => {
     const { run } = server();
     const plan = administrator();
     const error = await failure(run(plan(policy)));
@@ -84,7 +84,7 @@ describe('a root token that no store keeps', () => {
     expect(await run(plan(everything), { token })).toMatchObject({ rootTokenRevoked: true, nextSteps: [] });
   });
 
-  it('is in the error although an onKeys was called', async () => {
+  it('is in the error even if onKeys was called', async () => {
     const { run } = server();
     const plan = administrator();
     const error = await failure(run({ ...plan('path "*" {'), onKeys() {} }));
@@ -103,7 +103,7 @@ describe('a root token that no store keeps', () => {
     ]);
   });
 
-  it('is left to an onKeys that is a key store', async () => {
+  it('is not added to the error if onKeys is a key store', async () => {
     const { prepare, save, load } = envelopes;
     const onKeys = Object.assign(() => {}, { prepare, save, load });
     const error = await failure(server().run({ ...administrator()('path "*" {'), onKeys }));
@@ -121,13 +121,13 @@ describe('a root token that no store keeps', () => {
   );
 });
 
-describe('rootTokenRevoked after a first run that was killed, and whose root token nobody has,', () => {
+describe('rootTokenRevoked after a killed first run whose root token was lost', () => {
   async function killedRun() {
     const { vault, run } = server();
     const plan = administrator()(everything);
     let keys: ClusterKeys = {};
-    const onKeys = (made: ClusterKeys): void => {
-      keys = made;
+    const onKeys = (created: ClusterKeys): void => {
+      keys = created;
     };
     await run({ ...plan, revokeRootToken: false, onKeys });
     const initial = vault.withToken(keys.root_token);
@@ -137,7 +137,7 @@ describe('rootTokenRevoked after a first run that was killed, and whose root tok
   }
 
   it.each(['a root token from the key shares', 'an invalid token'])(
-    'is false with %s, and nextSteps names the initial one',
+    'is false with %s, and nextSteps names the initial root token',
     async given => {
       const { run, plan, initial, accessor, generate } = await killedRun();
       const token = given === 'an invalid token' ? 'expired' : await generate();
@@ -160,30 +160,30 @@ describe('rootTokenRevoked after a first run that was killed, and whose root tok
 
   it('is false with the key store of another cluster', async () => {
     const { run, plan } = await killedRun();
-    const mark = { clusterId: 'another', seal: 'shamir', shares: 3, threshold: 2 };
+    const generation = { clusterId: 'another', seal: 'shamir', shares: 3, threshold: 2 };
     const keyStore = {
       ...envelopes,
       load: async () => ({ root_token: 'other' }),
-      loadMark: async () => mark,
+      loadMark: async () => generation,
     };
     expect((await run({ ...plan, keyStore })).rootTokenRevoked).toBe(false);
   });
 });
 
-it('an administrator who has only a token is told when it expires', async () => {
+it('nextSteps reports when the token expires if the administrator has only a token', async () => {
   const { fake, run } = server();
   const { nextSteps } = await run({
     policies: { admin: everything },
     admin: async root => {
-      const made = await root.auth.token.create({ policies: ['admin'], no_parent: true, ttl: '1h' });
-      return root.withToken(made.client_token);
+      const created = await root.auth.token.create({ policies: ['admin'], no_parent: true, ttl: '1h' });
+      return root.withToken(created.client_token);
     },
   });
   const expiresAt = /token expires at (\S+Z)/.exec(nextSteps.join())?.[1] ?? '';
   expect((Date.parse(expiresAt) - fake.clock.now()) / 3_600_000).toBeCloseTo(1, 1);
 });
 
-it('a file that has all shares of the holders in clear is named', async () => {
+it('nextSteps warns about a file that has all key shares in plaintext', async () => {
   let stored: ClusterKeys | undefined;
   const clearFile = async (keys: ClusterKeys): Promise<void> => {
     stored = keys;
@@ -199,7 +199,7 @@ it('a file that has all shares of the holders in clear is named', async () => {
   ]);
 });
 
-it('a store that cannot save the mark is named, and the bootstrap finishes', async () => {
+it('a store that cannot save the key generation is reported, and the bootstrap finishes', async () => {
   const keyStore = { ...envelopes, saveMark: () => Promise.reject(new Error('the disk is full')) };
   const done: number[] = [];
   const report = await server().run(
@@ -217,7 +217,7 @@ it.each<[string, object, object]>([
   ['revokeRootToken', { revokeRootToken: 'false' }, {}],
   ['options.revokeRootToken', {}, { revokeRootToken: false }],
   ['plan.token', { token: 'old' }, {}],
-])('%s that cannot be obeyed is refused before init', async (where, plan, options) => {
+])('an invalid or misplaced %s is rejected before init (%#)', async (where, plan, options) => {
   const { vault, run } = server();
   expect(await failure(run(plan, options))).toMatchObject({ code: 'INVALID_INPUT', where });
   expect(await vault.sys.initialized()).toBe(false);
@@ -226,7 +226,7 @@ it.each<[string, object, object]>([
 it.each([
   ['inmem', 'UNSUPPORTED_BY_SERVER'],
   ['raft', 'CLUSTER_MISMATCH'],
-] as const)('a server with inmem storage and one with %s are refused before init', async (storage, code) => {
+] as const)('a server with inmem storage and one with %s are rejected before init', async (storage, code) => {
   const { vault } = server('inmem');
   const { fake } = server(storage);
   const other = new VaultClient({
@@ -241,15 +241,15 @@ it.each([
   expect(await vault.sys.initialized()).toBe(false);
 });
 
-it('envelopes whose mark has no generation may be outdated, and those of another scheme are', async () => {
+it('a key store may be outdated if it has no key generation, and is outdated if its scheme differs', async () => {
   const { run } = server();
   const plan = administrator()(everything);
   await run(plan);
-  for (const [shares, says] of [
+  for (const [shares, expected] of [
     [3, 'envelopes may be outdated'],
     [5, 'envelopes is outdated'],
   ] as const) {
     const keyStore = { ...envelopes, loadMark: async () => ({ seal: 'shamir', shares, threshold: 2 }) };
-    expect((await run({ ...plan, keyStore })).nextSteps).toEqual([expect.stringContaining(says)]);
+    expect((await run({ ...plan, keyStore })).nextSteps).toEqual([expect.stringContaining(expected)]);
   }
 });

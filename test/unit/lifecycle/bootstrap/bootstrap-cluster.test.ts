@@ -16,23 +16,23 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-/** A node that takes every request whose path has this in it, and never answers, until the request is broken off. */
-function standingStillAt(part: string): { readonly node: ClusterNode; readonly open: () => number } {
+/** A node that accepts every request whose path contains `part`, and hangs until the request is aborted. */
+function hangingAt(part: string): { readonly node: ClusterNode; readonly pending: () => number } {
   const fake = createFakeVault({ state: 'uninitialized', storage: 'raft' });
-  let open = 0;
+  let pending = 0;
   const transport: Transport = request => {
     if (!request.path.includes(part)) return fake.transport(request);
-    open++;
+    pending++;
     return new Promise((_, reject) => {
       request.signal?.addEventListener('abort', () => {
-        open--;
+        pending--;
         reject(request.signal?.reason);
       });
     });
   };
   return {
     node: { id: 'node1', vault: new VaultClient({ address: fake.url, transport }) },
-    open: () => open,
+    pending: () => pending,
   };
 }
 
@@ -46,57 +46,57 @@ const plan = {
 describe.each([
   ['sys/seal-status', 'reaches its nodes'],
   ['autopilot/configuration', 'sets up autopilot'],
-])('a bootstrap whose node stands still at %s while it %s', path => {
-  it('leaves no request behind when it is called off', async () => {
-    const { node, open } = standingStillAt(path);
+])('a bootstrap whose node hangs on %s while the bootstrap %s', path => {
+  it('leaves no request pending when it is aborted', async () => {
+    const { node, pending } = hangingAt(path);
     const stop = new AbortController();
     const failing = bootstrapCluster([node], plan, { signal: stop.signal }).catch((error: unknown) => error);
     await vi.advanceTimersByTimeAsync(2000);
-    expect(open()).toBe(1);
+    expect(pending()).toBe(1);
     stop.abort();
-    expect(open()).toBe(0);
+    expect(pending()).toBe(0);
     expect(await failing).toMatchObject({ code: 'ABORTED' });
     expect(vi.getTimerCount()).toBe(0);
   });
 
-  it('leaves no request behind when its time is over', async () => {
-    const { node, open } = standingStillAt(path);
+  it('leaves no request pending when it times out', async () => {
+    const { node, pending } = hangingAt(path);
     const failing = bootstrapCluster([node], plan, { timeoutMs: 20_000 }).catch((error: unknown) => error);
     await vi.advanceTimersByTimeAsync(2000);
-    expect(open()).toBe(1);
+    expect(pending()).toBe(1);
     await vi.advanceTimersByTimeAsync(30_000);
     expect(await failing).toMatchObject({ code: 'NOT_CONVERGED' });
-    expect(open()).toBe(0);
+    expect(pending()).toBe(0);
     expect(vi.getTimerCount()).toBe(0);
   });
 });
 
-it('a node that stood still for a moment is asked anew, and not given up for the first request', async () => {
+it('bootstrapCluster retries a node whose first request hangs', async () => {
   const fake = createFakeVault({ state: 'uninitialized', storage: 'raft' });
-  let still = true;
-  const transport: Transport = request => (still ? new Promise(() => {}) : fake.transport(request));
+  let isHanging = true;
+  const transport: Transport = request => (isHanging ? new Promise(() => {}) : fake.transport(request));
   const node = { id: 'node1', vault: new VaultClient({ address: fake.url, transport }) };
   let reached = false;
   const onEvent = ({ step, status }: { step: string; status: string }): void => {
     if (step === 'reach' && status === 'done') reached = true;
   };
   const stop = new AbortController();
-  const ending = bootstrapCluster([node], plan, { onEvent, signal: stop.signal }).catch(() => {});
+  const running = bootstrapCluster([node], plan, { onEvent, signal: stop.signal }).catch(() => {});
   await vi.advanceTimersByTimeAsync(2000);
-  still = false;
+  isHanging = false;
   await vi.advanceTimersByTimeAsync(4000);
   expect(reached).toBe(true);
   stop.abort();
-  await ending;
+  await running;
 });
 
-it('of servers that unseal themselves says that recovery keys were handed over', async () => {
+it('bootstrapCluster reports that recovery keys were handed over for auto-unseal servers', async () => {
   const fake = createFakeVault({ state: 'uninitialized', storage: 'raft' });
   const recovery = { keys: [], keys_base64: [], recovery_keys: ['a', 'b', 'c'], root_token: 'root' };
   const transport: Transport = async request => {
-    const answer = await fake.transport(request);
-    const made = request.method === 'PUT' && request.path.endsWith('/sys/init');
-    return made ? { ...answer, status: 200, text: async () => JSON.stringify(recovery) } : answer;
+    const response = await fake.transport(request);
+    const isInit = request.method === 'PUT' && request.path.endsWith('/sys/init');
+    return isInit ? { ...response, status: 200, text: async () => JSON.stringify(recovery) } : response;
   };
   const node = { id: 'node1', vault: new VaultClient({ address: fake.url, transport }) };
   const details: (string | undefined)[] = [];
@@ -106,7 +106,7 @@ it('of servers that unseal themselves says that recovery keys were handed over',
   expect(details).toEqual(['3 recovery keys and the root token were handed over']);
 });
 
-describe('a bootstrap of a cluster that works', () => {
+describe('bootstrapCluster on a running cluster', () => {
   const finished = (): { fake: FakeCluster; nodes: ClusterNode[]; posts: Set<string>; token: string } => {
     const fake = createFakeCluster({ nodes: 3 });
     const posts = new Set<string>();
@@ -123,7 +123,7 @@ describe('a bootstrap of a cluster that works', () => {
     return { fake, nodes, posts, token };
   };
 
-  it('speaks to the node that leads by now: standbys redirect for a moment, to where this client does not go', async () => {
+  it('sends its writes directly to the current leader, without relying on standby redirects', async () => {
     const { fake, nodes, posts, token } = finished();
     fake.stepDown();
     fake.clock.advance(20_000);
@@ -135,7 +135,7 @@ describe('a bootstrap of a cluster that works', () => {
     expect([...posts]).toEqual([leader]);
   });
 
-  it('leaves a root token alive that did not come from the init', async () => {
+  it('does not revoke a root token other than the initial one', async () => {
     const { nodes, token } = finished();
     const [{ vault }] = nodes as [ClusterNode];
     const own = await vault.withToken(token).auth.token.create({ policies: ['root'] });
@@ -148,7 +148,7 @@ describe('a bootstrap of a cluster that works', () => {
     });
   });
 
-  it('says that it can be run again when the leader dies over a request', async () => {
+  it('advises running it again if the leader dies during a request', async () => {
     const { fake, nodes, token } = finished();
     const leader = fake.leader()?.id as string;
     const options = {
@@ -168,7 +168,7 @@ describe('a bootstrap of a cluster that works', () => {
     });
   });
 
-  it('says that the root token was revoked when a node cannot be asked about it any more', async () => {
+  it('reports that the root token was revoked if a node becomes unreachable during verification', async () => {
     const { fake, nodes, token } = finished();
     const options = {
       token,

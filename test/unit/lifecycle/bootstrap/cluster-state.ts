@@ -3,7 +3,7 @@ import { durationMs } from '../../../../src/core/duration.ts';
 
 export type State = Record<string, Record<string, unknown>>;
 
-/** All that a plan can change, by `kind name`. It shares no code with the bootstrap, whose word it checks. */
+/** Everything that a plan can change, by `kind name`. It shares no code with the bootstrap, whose report it checks. */
 export async function stateOf(root: VaultClient): Promise<State> {
   const state: State = {};
   const put = (key: string, found: object = {}): void => {

@@ -12,7 +12,7 @@ import pgpKeys from '../../seal/fixtures/pgp-keys.json' with { type: 'json' };
 
 const scheme = { secret_shares: 3, secret_threshold: 2 };
 
-function answer(status: number, body: string, type: string): TransportResponse {
+function respond(status: number, body: string, type: string): TransportResponse {
   return {
     status,
     header: name => (name === 'content-type' ? type : undefined),
@@ -21,8 +21,8 @@ function answer(status: number, body: string, type: string): TransportResponse {
   };
 }
 
-/** A node whose init is done, and whose answer to it is replaced on the way. */
-function behind(replace: () => TransportResponse) {
+/** A node that processes the init, but whose response is replaced in transit. */
+function behindProxy(replace: () => TransportResponse) {
   const fake = createFakeVault({ state: 'uninitialized' });
   let inits = 0;
   const transport: Transport = async request => {
@@ -36,13 +36,13 @@ function behind(replace: () => TransportResponse) {
   return { node, inits: () => inits };
 }
 
-describe('an init whose answer was replaced by a proxy', () => {
+describe('initCluster, when a proxy replaces the init response', () => {
   it.each([
-    ['a 503 page', () => answer(503, '<html>Service Unavailable</html>', 'text/html')],
-    ['an empty 503', () => answer(503, '', '')],
-    ['a 504 page', () => answer(504, '<html>Gateway Timeout</html>', 'text/html')],
-  ])('by %s is found out to be lost, and is not sent again', async (_what, replace) => {
-    const { node, inits } = behind(replace);
+    ['a 503 page', () => respond(503, '<html>Service Unavailable</html>', 'text/html')],
+    ['an empty 503', () => respond(503, '', '')],
+    ['a 504 page', () => respond(504, '<html>Gateway Timeout</html>', 'text/html')],
+  ])('with %s, throws InitResultLostError and does not retry', async (_what, replace) => {
+    const { node, inits } = behindProxy(replace);
     const error = await failureOf(initCluster(node, scheme, { onKeys: () => {} }));
     expect(error).toBeInstanceOf(InitResultLostError);
     expect((error as InitResultLostError).sealed).toBe(true);
@@ -52,7 +52,7 @@ describe('an init whose answer was replaced by a proxy', () => {
 });
 
 describe('InitResultLostError', () => {
-  it('does not call a node empty that is open already', () => {
+  it('warns that an already unsealed node may have data', () => {
     const { message } = new InitResultLostError('https://node1', { sealed: false });
     expect(message).toContain(
       'It is unsealed already: it unseals itself, or someone else has keys to it and may have written data',
@@ -74,8 +74,8 @@ describe('an init with a PGP key that cannot encrypt', () => {
   });
 });
 
-describe('an init that is called off on its way', () => {
-  it('goes on, and its keys are handed over: the server makes them all the same', async () => {
+describe('an init that is aborted in flight', () => {
+  it('completes and passes the keys to onKeys, because the server creates them anyway', async () => {
     const fake = createFakeVault({ state: 'uninitialized' });
     const stop = new AbortController();
     const transport: Transport = async request => {
@@ -83,28 +83,28 @@ describe('an init that is called off on its way', () => {
       return await fake.transport(request);
     };
     const node = { id: 'node1', vault: new VaultClient({ address: fake.url, transport }) };
-    const handed: InitResult[] = [];
-    const onKeys = (keys: InitResult): void => void handed.push(keys);
+    const received: InitResult[] = [];
+    const onKeys = (keys: InitResult): void => void received.push(keys);
     expect((await initCluster(node, scheme, { onKeys, signal: stop.signal })).keys).toHaveLength(3);
-    expect(handed).toHaveLength(1);
+    expect(received).toHaveLength(1);
   });
 });
 
 describe('keys that could not be stored', () => {
   it.each([
-    ['at once', (fail: () => never) => fail()],
-    ['later', async (fail: () => never) => await Promise.resolve().then(fail)],
+    ['synchronously', (fail: () => never) => fail()],
+    ['asynchronously', async (fail: () => never) => await Promise.resolve().then(fail)],
   ])(
-    'are in the error and nowhere that can be seen, even when the sink throws them about %s',
-    async (_, end) => {
+    'are available only through takeKeys(), even if onKeys throws them in an error %s',
+    async (_, invoke) => {
       const fake = createFakeVault({ state: 'uninitialized' });
       const node = { id: 'node1', vault: new VaultClient({ address: fake.url, transport: fake.transport }) };
-      let made: InitResult | undefined;
+      let created: InitResult | undefined;
       const error = await failureOf(
         initCluster(node, scheme, {
           onKeys: keys => {
-            made = keys;
-            return end(() => {
+            created = keys;
+            return invoke(() => {
               throw Object.assign(new Error(`cannot post ${JSON.stringify(keys)}`), {
                 request: { body: keys },
                 code: 'ENOSPC',
@@ -114,7 +114,7 @@ describe('keys that could not be stored', () => {
         }),
       );
       expect(error).toBeInstanceOf(KeysNotHandedOverError);
-      const keys = made as InitResult;
+      const keys = created as InitResult;
       expect((error as KeysNotHandedOverError).takeKeys()).toEqual(keys);
       const shown =
         inspect(error, { depth: Number.POSITIVE_INFINITY, showHidden: true }) + JSON.stringify(error);
@@ -126,7 +126,7 @@ describe('keys that could not be stored', () => {
 });
 
 describe('an observer of bootstrapCluster that throws', () => {
-  it('keeps no key from its sink', async () => {
+  it('does not prevent onKeys from receiving the keys', async () => {
     const fake = createFakeVault({ state: 'uninitialized', storage: 'raft' });
     const node = { id: 'node1', vault: new VaultClient({ address: fake.url, transport: fake.transport }) };
     const order: string[] = [];

@@ -63,21 +63,21 @@ async function run(
 }
 
 describe('a bootstrap with a key store', () => {
-  it('proves that keys can be stored before they exist, and finds them in later runs', async () => {
+  it('prepares the store before init, and loads the keys in later runs', async () => {
     const cluster = servers();
     const keyStore = new MemoryStore();
-    const handed: InitResult[] = [];
-    const onKeys = (keys: InitResult): void => void handed.push(keys);
+    const received: InitResult[] = [];
+    const onKeys = (keys: InitResult): void => void received.push(keys);
     expect((await run(cluster, { keyStore, onKeys })).initialized).toBe(true);
     expect(keyStore.log).toEqual(['load', 'prepare', 'save']);
-    expect(handed).toEqual([keyStore.keys]);
+    expect(received).toEqual([keyStore.keys]);
 
     for (const { id } of cluster.fake.nodes) cluster.fake.restart(id);
     expect((await run(cluster, { keyStore })).initialized).toBe(false);
     expect(keyStore.log).toEqual(['load', 'prepare', 'save', 'load']);
   });
 
-  it('takes what "onKeys" is given for one when it is one', async () => {
+  it('uses onKeys as the key store if it implements KeyStore', async () => {
     const store = new MemoryStore();
     const onKeys = Object.assign((keys: InitResult) => store.save(keys), {
       prepare: () => store.prepare(),
@@ -96,44 +96,49 @@ describe('a bootstrap with a key store', () => {
     expect(await cluster.nodes[0]?.vault.sys.initialized()).toBe(false);
   });
 
-  it('hands the keys to "onKeys" also when the store fails, and keeps them in the error', async () => {
+  it('passes the keys to onKeys even if the store fails, and keeps them in the error', async () => {
     const keyStore = new MemoryStore();
     keyStore.save = () => Promise.reject(new Error('the disk is full'));
-    const handed: InitResult[] = [];
-    const running = run(servers(1), { keyStore, onKeys: keys => void handed.push(keys) });
+    const received: InitResult[] = [];
+    const running = run(servers(1), { keyStore, onKeys: keys => void received.push(keys) });
     const error = await failure(running);
     expect(error).toBeInstanceOf(KeysNotHandedOverError);
-    expect(handed).toEqual([(error as KeysNotHandedOverError).takeKeys()]);
+    expect(received).toEqual([(error as KeysNotHandedOverError).takeKeys()]);
   });
 });
 
-describe('a bootstrap that knows of a cluster', () => {
+describe('a bootstrap that expects an existing cluster', () => {
   const stored = new MemoryStore();
   stored.keys = { keys: ['00'.repeat(33)], root_token: 's.old' };
   it.each<[string, Partial<BootstrapPlan>, BootstrapOptions, string]>([
     ['shares', {}, { shares: ['00'.repeat(33)] }, '"shares" were given. Nothing was changed'],
     ['a token', {}, { token: 's.old' }, '"token" was given. Nothing was changed'],
-    ['both', {}, { shares: ['00'], token: 's.old' }, '"shares" were given and "token" was given'],
+    [
+      'shares and a token',
+      {},
+      { shares: ['00'], token: 's.old' },
+      '"shares" were given and "token" was given',
+    ],
     ['stored keys', { keyStore: stored }, {}, 'the memory holds the keys of a cluster. Nothing was changed'],
-  ])('by %s makes no new one where there is none', async (_what, plan, options, says) => {
+  ])('does not initialize empty servers when given %s', async (_what, plan, options, expected) => {
     for (const count of [1, 3]) {
       const cluster = servers(count);
-      let made = 0;
-      const error = await failure(run(cluster, { onKeys: () => void made++, ...plan }, options));
+      let created = 0;
+      const error = await failure(run(cluster, { onKeys: () => void created++, ...plan }, options));
       expect(error.code).toBe('NOT_INITIALIZED');
-      expect(error.message).toContain(says);
+      expect(error.message).toContain(expected);
       expect(error.message).toContain('the servers lost their disks');
-      expect(made).toBe(0);
+      expect(created).toBe(0);
       for (const { vault } of cluster.nodes) expect(await vault.sys.initialized()).toBe(false);
     }
   });
 
-  it('takes an empty list and an empty text for nothing: scripts pass what they have', async () => {
+  it('treats empty shares and an empty token as absent, because scripts may pass them', async () => {
     const report = await run(servers(1), { onKeys: () => {} }, { shares: [], token: '' });
     expect(report.initialized).toBe(true);
   });
 
-  it('takes a member in again that lost its disk', async () => {
+  it('rejoins a member that lost its disk', async () => {
     const cluster = servers();
     const keyStore = new MemoryStore();
     const { clusterId } = await run(cluster, { keyStore });
@@ -143,7 +148,7 @@ describe('a bootstrap that knows of a cluster', () => {
     expect(again.nodes.map(node => node.voter)).toEqual([true, true, true]);
   });
 
-  it('does not make a new one when most members lost their disks, and says how the rest leads again', async () => {
+  it('creates no new cluster when most members lost their disks, and points to planRecovery', async () => {
     const cluster = servers();
     const keyStore = new MemoryStore();
     await run(cluster, { keyStore });
@@ -155,7 +160,7 @@ describe('a bootstrap that knows of a cluster', () => {
 });
 
 describe('the credentials of a role', () => {
-  it('are delivered before the server knows them, and again after a run that was cut off', async () => {
+  it('are delivered before the server registers them, and again after an interrupted run', async () => {
     const cluster = servers(1);
     const keyStore = new MemoryStore();
     const secretIds: string[] = [];
@@ -179,7 +184,7 @@ describe('the credentials of a role', () => {
 });
 
 describe('a plan that is applied again', () => {
-  it('finds what it made: kv-v2, and roles with local secret_ids', async () => {
+  it('accepts the KV mounts and local_secret_ids that it created, and reports changes to them', async () => {
     const cluster = servers(1);
     const plan: Partial<BootstrapPlan> = {
       keyStore: new MemoryStore(),
@@ -203,7 +208,7 @@ describe('a plan that is applied again', () => {
 });
 
 describe('an administrator who cannot log in', () => {
-  it('is reported with the reason, and without what the error repeats', async () => {
+  it('is reported with the error code, but without the error message, which may hold a secret', async () => {
     const cluster = servers(1);
     const keyStore = new MemoryStore();
     await run(cluster, { keyStore });
@@ -223,7 +228,7 @@ describe('an administrator who cannot log in', () => {
   });
 });
 
-it('an administrator whose secret_id is spent by the proof leaves the root token alive', async () => {
+it("the root token is kept if the login check uses up the administrator's secret_id", async () => {
   const cluster = servers(1);
   const keyStore = new MemoryStore();
   let credentials = { role_id: '', secret_id: '' };
@@ -258,7 +263,7 @@ it.each([
   ['secret_shares', { ...init, secret_shares: 2 }],
   ['secret_threshold', { ...init, secret_threshold: 3 }],
   ['pgp_keys', { ...init, pgp_keys: ['a', 'b', 'c'] }],
-])('makes no cluster when the store needs other %s', async (field, needed) => {
+])('no cluster is initialized if the key store requires a different %s', async (field, needed) => {
   const cluster = servers(1);
   const keyStore = Object.assign(new MemoryStore(), { init: needed });
   expect((await failure(run(cluster, { keyStore }))).message).toContain(`init.${field}: `);

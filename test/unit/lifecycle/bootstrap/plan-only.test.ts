@@ -5,7 +5,7 @@ import { startFakes } from '../../../contract/fake-target.ts';
 import { planEachStep } from './planned-life.ts';
 
 it.each(['openbao-2.7', 'vault-1.21'] as const)(
-  'a dry run foretells each step of a cluster on %s',
+  'a dry run predicts the changes of each bootstrap step on %s',
   async line => {
     await planEachStep(startFakes(line, { nodes: 3 }), line.startsWith('vault'));
   },
@@ -18,7 +18,7 @@ it.each([
   [{}, { dryRun: true }, 'is called "planOnly"'],
   [{}, { planOnly: 'true' }, 'must be true or false'],
 ])(
-  'a plan with %j and the options %j are refused before anything is sent',
+  'a plan with %j and the options %j are rejected before anything is sent',
   async (more, options, message) => {
     const vault = new VaultClient({
       address: 'https://vault.example',

@@ -28,8 +28,8 @@ export async function planEachStep(subject: Subject, isVault: boolean): Promise<
     mounts: { secret: { type: 'kv-v2' } },
     policies: { admin: policyOf('* create read update delete list sudo') },
     appRoles: { approle: { admin: { token_policies: ['admin'] } } },
-    onKeys: made => {
-      keys = made;
+    onKeys: created => {
+      keys = created;
     },
     deliver: ({ role_id, secret_id }) => {
       credentials = { role_id, secret_id };

@@ -43,7 +43,7 @@ const mount = fc.record({
   }),
 });
 
-/** Plans with few names, so that they meet, and with several spellings of each value. */
+/** Plans with few names, so that they collide, and with several spellings of each value. */
 export const randomSettings: fc.Arbitrary<Settings> = some({
   autopilot: some({
     last_contact_threshold: one(10, '10s', '1m'),

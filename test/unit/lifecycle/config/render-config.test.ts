@@ -25,7 +25,7 @@ const local = { type: 'static', current_key_id: 'k1', current_key: 'file:///key'
 const render = (changes: object): string => renderServerConfig({ ...facts, ...changes }).replace(/ +/g, ' ');
 const at = (apiAddress: string): object => ({ nodes: [{ id: 'a', apiAddress }] });
 
-it('escapes what HCL would read as the start of a template', () => {
+it('renderServerConfig escapes HCL template sequences', () => {
   expect(render({ clusterName: `%{a} \${b} 5%` })).toContain('"\\u0025{a} \\u0024{b} 5%"');
 });
 
@@ -33,7 +33,7 @@ describe('renderServerConfig', () => {
   it.each([
     [{}, 'disable_unauthed_generate_root_endpoints = false'],
     [{ product: 'vault', auditFiles: undefined }, 'enable_unauthenticated_access = ["generate-root"]'],
-  ])('lets shares alone make a root token only when asked: %j', (product, line) => {
+  ])('allows root generation without a token only with generateRootWithoutToken: %j', (product, line) => {
     expect(render(product)).not.toContain(line);
     expect(render({ ...product, generateRootWithoutToken: true })).toContain(line);
     expect(() => render({ ...product, generateRootWithoutToken: 'false' })).toThrow(
@@ -41,13 +41,13 @@ describe('renderServerConfig', () => {
     );
   });
 
-  it('gives a slow restore more time only when asked', () => {
+  it('sets http_read_timeout only if httpReadTimeout is given, and rejects zero', () => {
     expect(render({})).not.toContain('http_read_timeout');
     expect(render({ httpReadTimeout: '10m' })).toMatch(/listener "tcp" {[^}]*http_read_timeout = "600s"/);
     expect(() => render({ httpReadTimeout: '0s' })).toThrow('httpReadTimeout');
   });
 
-  it('lets a node join all others, and not itself', () => {
+  it('writes retry_join for every other node, unless retryJoin is false', () => {
     expect(render({}).match(/(?<=leader_api_addr = ).*/g)).toEqual([
       '"https://b.example:8200"',
       '"https://c.example:8200"',
@@ -59,7 +59,7 @@ describe('renderServerConfig', () => {
     ['https://a.example:8200/', 'https://a.example:8201', '0.0.0.0:8200'],
     ['https://a.example', 'https://a.example:444', '0.0.0.0:443'],
     ['https://[2001:db8::1]:8200', 'https://[2001:db8::1]:8201', '[::]:8200'],
-  ])('derives the other addresses from %s', (address, cluster, listener) => {
+  ])('derives the cluster and listener addresses from %s', (address, cluster, listener) => {
     expect(render(at(address))).toContain(`cluster_addr = "${cluster}"`);
     expect(render(at(address))).toContain(` address = "${listener}"`);
   });
@@ -95,7 +95,7 @@ describe('renderServerConfig', () => {
     ['auditFiles[1]: is listed twice', { auditFiles: ['/a', '/a'] }],
     ['auditFiles: Vault enables audit devices only through its API', { product: 'vault' }],
     ['seal.type: Vault has no static seal', { product: 'vault', seal: local }],
-  ])('says %s', (message, changes) => {
+  ])('throws "%s"', (message, changes) => {
     expect(() => render(changes)).toThrow(message);
   });
 });
@@ -115,7 +115,7 @@ describe('renderSealConfig', () => {
     ['seal.key_name', { ...transit, key_name: undefined }],
     ['seal', { ...local, previous_key_id: 'k0' }],
     ['seal.type', undefined],
-  ])('refuses a bad %s, and repeats no secret', (where, seal) => {
+  ])('rejects an invalid %s without leaking a secret', (where, seal) => {
     expect(() => renderSealConfig(seal as SealConfig)).toThrow(
       expect.objectContaining({
         code: 'INVALID_INPUT',

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { writePeersJson } from '../../../../src/lifecycle/disaster-recovery/peers-json.ts';
 
 describe('writePeersJson', () => {
-  it('writes what a server reads at its start', () => {
+  it('writes the peers in the format that a server reads at startup', () => {
     const text = writePeersJson([
       { id: 'node1', address: '10.0.0.1:8201' },
       { id: 'node2', address: '[fd00::2]:8201', nonVoter: true },
@@ -16,24 +16,32 @@ describe('writePeersJson', () => {
 
   it.each([
     [
-      'a scheme',
+      'an address with a scheme',
       [{ id: 'a', address: 'https://node1:8201' }],
       /^peers\[0\]\.address: is "https:\/\/node1:8201"; write host:port without a scheme/,
     ],
-    ['a path', [{ id: 'a', address: 'node1:8201/v1' }], /^peers\[0\]\.address: must be host:port/],
-    ['no port', [{ id: 'a', address: 'node1' }], /^peers\[0\]\.address: must be host:port/],
-    ['no name', [{ id: '', address: 'node1:8201' }], /^peers\[0\]\.id: must be the node_id/],
     [
-      'a name twice',
+      'an address with a path',
+      [{ id: 'a', address: 'node1:8201/v1' }],
+      /^peers\[0\]\.address: must be host:port/,
+    ],
+    ['an address without a port', [{ id: 'a', address: 'node1' }], /^peers\[0\]\.address: must be host:port/],
+    ['an empty ID', [{ id: '', address: 'node1:8201' }], /^peers\[0\]\.id: must be the node_id/],
+    [
+      'a duplicate ID',
       [
         { id: 'a', address: 'x:1' },
         { id: 'a', address: 'y:1' },
       ],
       /^peers\[1\]\.id: a is listed twice/,
     ],
-    ['no voter', [{ id: 'a', address: 'x:1', nonVoter: true }], /^peers: must have at least one voter/],
-    ['nobody', [], /^peers: must have at least one voter/],
-  ])('refuses %s', (_what, peers, message) => {
+    [
+      'a list without a voter',
+      [{ id: 'a', address: 'x:1', nonVoter: true }],
+      /^peers: must have at least one voter/,
+    ],
+    ['an empty list', [], /^peers: must have at least one voter/],
+  ])('rejects %s', (_what, peers, message) => {
     expect(() => writePeersJson(peers)).toThrow(message);
   });
 });

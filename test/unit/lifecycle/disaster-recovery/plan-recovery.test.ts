@@ -13,14 +13,19 @@ function node(number: number, state: TroubledNode['state'], more: Partial<Troubl
 }
 const snapshot = { place: 's3://backups/1.snap', index: 900, takenAt: '2026-11-24T03:00:00Z' };
 
-/** Each situation was met by someone; the branch is what a careful operator did. */
+/** Each situation is listed with the action that a careful operator would take. */
 const situations: readonly [
   what: string,
   situation: RecoverySituation,
   action: RecoveryAction,
   on: readonly string[],
 ][] = [
-  ['all is well', { nodes: [node(1, 'active'), node(2, 'standby'), node(3, 'standby')] }, 'nothing', []],
+  [
+    'all nodes are healthy',
+    { nodes: [node(1, 'active'), node(2, 'standby'), node(3, 'standby')] },
+    'nothing',
+    [],
+  ],
   [
     'an election is under way',
     { nodes: [node(1, 'standby'), node(2, 'standby'), node(3, 'unreachable')] },
@@ -28,7 +33,7 @@ const situations: readonly [
     ['node1', 'node2'],
   ],
   [
-    'the power came back and everything is sealed',
+    'all nodes are sealed after a power outage',
     { nodes: [node(1, 'sealed'), node(2, 'sealed'), node(3, 'sealed')] },
     'unseal',
     ['node1', 'node2', 'node3'],
@@ -52,19 +57,19 @@ const situations: readonly [
     ['node3'],
   ],
   [
-    'one machine burnt down',
+    'one machine is lost',
     { nodes: [node(1, 'active'), node(2, 'standby'), node(3, 'lost')] },
     'replace',
     ['node3'],
   ],
   [
-    'two of three machines burnt down',
+    'two of three machines are lost',
     { nodes: [node(1, 'sealed', { appliedIndex: 900 }), node(2, 'lost'), node(3, 'lost')], snapshot },
     'peers-json',
     ['node1'],
   ],
   [
-    'three of five machines burnt down and one survivor knows more',
+    'three of five machines are lost and one survivor has a higher index',
     {
       nodes: [
         node(1, 'standby', { appliedIndex: 10 }),
@@ -78,7 +83,7 @@ const situations: readonly [
     ['node2'],
   ],
   [
-    'every voter burnt down and a member without a vote still has all data',
+    'every voter is lost and a non-voter still has all data',
     {
       nodes: [node(1, 'lost'), node(2, 'lost'), node(3, 'lost'), node(4, 'standby', { voter: false })],
       snapshot,
@@ -87,7 +92,7 @@ const situations: readonly [
     ['node4'],
   ],
   [
-    'the quorum burnt down and a member without a vote knows more than the voter that is left',
+    'quorum is lost and a non-voter is ahead of the last voter',
     {
       nodes: [
         node(1, 'sealed', { appliedIndex: 10 }),
@@ -100,25 +105,25 @@ const situations: readonly [
     ['node4'],
   ],
   [
-    'a removed node came back',
+    'a removed node is running again',
     { nodes: [node(1, 'active'), node(2, 'standby'), node(3, 'removed')] },
     'wipe-and-rejoin',
     ['node3'],
   ],
   [
-    'a bootstrap was cut off when the first node led',
+    'a bootstrap was interrupted after the first node became the leader',
     { nodes: [node(1, 'active'), node(2, 'uninitialized'), node(3, 'uninitialized')] },
     'wipe-and-rejoin',
     ['node2', 'node3'],
   ],
   [
-    'a bootstrap was cut off before the first node was unsealed',
+    'a bootstrap was interrupted before the first node was unsealed',
     { nodes: [node(1, 'sealed'), node(2, 'uninitialized'), node(3, 'uninitialized')] },
     'unseal',
     ['node1'],
   ],
   [
-    'every node was removed, as after a forced restore beside the old cluster, and nobody has a snapshot',
+    'every node was removed, as after a forced restore, and there is no snapshot',
     { nodes: [node(1, 'removed'), node(2, 'removed'), node(3, 'removed')] },
     'peers-json',
     ['node1'],
@@ -130,13 +135,13 @@ const situations: readonly [
     ['node1'],
   ],
   [
-    'all disks are gone and there is a snapshot',
+    'all disks are lost and there is a snapshot',
     { nodes: [node(1, 'uninitialized'), node(2, 'uninitialized'), node(3, 'lost')], snapshot },
     'restore',
     ['node1'],
   ],
   [
-    'all disks are gone and there is none',
+    'all disks are lost and there is no snapshot',
     { nodes: [node(1, 'uninitialized'), node(2, 'lost'), node(3, 'lost')] },
     'give-up',
     [],
@@ -162,11 +167,11 @@ const situations: readonly [
 ];
 
 describe('planRecovery', () => {
-  it.each(situations)('when %s', (_what, situation, action, on) => {
+  it.each(situations)('chooses the action and its nodes when %s', (_what, situation, action, on) => {
     expect(planRecovery(situation)).toMatchObject({ action, on });
   });
 
-  it('gives the survivor of a lost quorum a peers.json of its own, and says what is lost', () => {
+  it('generates a peers.json for the survivor of a lost quorum, and reports the data loss', () => {
     const plan = planRecovery({
       nodes: [node(1, 'sealed', { storagePath: '/data/raft' }), node(2, 'lost'), node(3, 'lost')],
     });
@@ -177,7 +182,7 @@ describe('planRecovery', () => {
     expect(plan.steps.join('\n')).toContain('/data/raft/raft/peers.json');
   });
 
-  it('has the data of the survivor copied while nothing writes to it, wherever that is', () => {
+  it('stops the survivor before its data is copied, with a placeholder for an unknown storage path', () => {
     const { steps } = planRecovery({ nodes: [node(1, 'standby'), node(2, 'lost'), node(3, 'lost')] });
     expect(steps.slice(0, 4)).toEqual([
       'make sure that no node but node1 comes back: one that does, with old data, must be wiped first',
@@ -187,7 +192,7 @@ describe('planRecovery', () => {
     ]);
   });
 
-  it('leaves nobody waiting for a leader who cannot come: two disks of three may have been members', () => {
+  it('advises planning again with "lost" nodes if two of three emptied nodes may have been members', () => {
     const swapped = [node(2, 'uninitialized'), node(3, 'removed')];
     const { action, steps } = planRecovery({ nodes: [node(1, 'standby'), ...swapped] });
     expect(action).toBe('wait');
@@ -208,7 +213,7 @@ describe('planRecovery', () => {
       true,
     ],
   ])(
-    'points to the log, and names the causes of no leader that fit %s',
+    'points to the log, and lists the possible causes of a missing leader for %s',
     (_, nodes, network, unknownVoters) => {
       const advice = planRecovery({ nodes }).steps.join('\n');
       expect(advice).toMatch(/server log of node1.*audit device.*node_id/s);
@@ -229,13 +234,13 @@ describe('planRecovery', () => {
     }
   });
 
-  it('names nobody and refuses when there are no nodes', () => {
+  it('rejects an empty node list', () => {
     expect(() => planRecovery({ nodes: [] })).toThrow('nodes: must name at least one node');
   });
 });
 
 describe('renderRunbook', () => {
-  it('is a page with the reason, the loss and the steps in order', () => {
+  it('renders the reason, the data loss and the numbered steps', () => {
     const page = renderRunbook(
       planRecovery({ nodes: [node(1, 'uninitialized'), node(2, 'lost')], snapshot }),
     );

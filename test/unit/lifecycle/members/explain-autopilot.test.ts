@@ -25,13 +25,13 @@ const state = (servers: readonly AutopilotServer[], failure_tolerance: number): 
   servers: Object.fromEntries(servers.map(one => [one.id, one])),
 });
 
-it('says that one voter may fail, and nothing more, of three healthy voters', () => {
+it('explainAutopilot reports only the failure tolerance for three healthy voters', () => {
   const healthy = [server('node1', { status: 'leader' }), server('node2'), server('node3')];
   expect(explainAutopilot(state(healthy, 1))).toEqual(['One voter may fail without an outage.']);
 });
 
-it('says of each server that is not well why', () => {
-  // node3 is as a server answered it, 12 s after the node was killed.
+it('explainAutopilot gives the reason for each unhealthy server', () => {
+  // These are the values that a real server returned 12 s after the node was killed.
   const dead = server('node3', {
     healthy: false,
     last_contact: '12.000893334s',
@@ -49,7 +49,7 @@ it('says of each server that is not well why', () => {
   ]);
 });
 
-it('says who waits for a vote, and that versions differ', () => {
+it('explainAutopilot reports a server that awaits promotion, and mixed versions', () => {
   const waiting = server('node2', { status: 'non-voter', version: '2.6.2' });
   expect(explainAutopilot(state([server('node1', { status: 'leader' }), waiting], 0))).toEqual([
     'No voter may fail: 1 voter, 1 of them healthy.',

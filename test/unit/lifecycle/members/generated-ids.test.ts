@@ -74,7 +74,7 @@ describe('bootstrapCluster with generated node IDs', () => {
     expect(report).toMatchObject({ changes: [], conflicts: [], unplanned: [] });
   });
 
-  it('joins no node if the first one matches no member, and says what to pass', async () => {
+  it('joins no node if the first one matches no member, and explains which ID to pass', async () => {
     const { pod } = pods(2);
     const second = pod(1, 'second');
     const error = await failure(bootstrapCluster([pod(0, 'first'), second], plan));
@@ -83,7 +83,7 @@ describe('bootstrapCluster with generated node IDs', () => {
     expect((await second.vault.sys.sealStatus()).initialized).toBe(false);
   });
 
-  it('does not say to wipe a healthy member that was given a wrong id', async () => {
+  it('does not advise wiping a healthy member that was given a wrong ID', async () => {
     const { pod, initialize } = pods(2);
     const { token } = initialize();
     const nodes = [pod(0), pod(1, 'wrong')];
@@ -149,7 +149,7 @@ describe('a membership change with generated node IDs', () => {
     expect(await ids()).toContain(uuid(2));
   });
 
-  it('does not take an empty pod for the member that it replaces', async () => {
+  it('does not mistake an empty pod for the member that it replaces', async () => {
     const { fake, pod, initialize } = pods(3);
     const { vault, shares } = initialize();
     fake.wipe('node3');
@@ -174,11 +174,11 @@ describe('a membership change with generated node IDs', () => {
     expect(error.message).toContain(`the raft address of the member ${uuid(1)} changed`);
   });
 
-  it('lets a Vault pod repeat an interrupted join under its own generated ID', async () => {
+  it('lets a Vault pod retry an interrupted join under its own generated ID', async () => {
     const { fake, pod, initialize } = pods(
       3,
       next => async request => {
-        // Vault's leader keeps a challenge for each ID that asks to join, which the fake's join skips.
+        // Vault's leader keeps a challenge for each ID that requests a join, which the fake's join skips.
         const challenge = { path: '/v1/sys/storage/raft/bootstrap/challenge', body: '{"server_id":"node3"}' };
         if (request.path.endsWith('raft/join'))
           await next({ ...request, ...challenge, origin: fake.node('node1').url });
@@ -200,7 +200,7 @@ describe('a membership change with generated node IDs', () => {
     expect(error.message).toMatch(/connect to http:\/\/localhost:9200.*forwarded port.*"leaderApiAddress"/);
   });
 
-  it('does not say to wipe a node of another cluster, which a wrong forwarded port can lead to', async () => {
+  it('does not advise wiping a node of another cluster, which a wrong forwarded port can lead to', async () => {
     const { fake, pod, initialize } = pods(1);
     const { vault, shares } = initialize();
     fake.add();

@@ -14,7 +14,7 @@ afterEach(() => {
 
 const sealed = { type: 'shamir', initialized: true, sealed: true, t: 1, n: 1, progress: 0, version: '2.7.2' };
 
-/** A node that takes its time over a join; `PUT /sys/unseal` is what a test must not see. */
+/** A node whose join takes `joinMs`. It records requests, so that a test can check that no unseal follows. */
 function slowToJoin(joinMs: number): { readonly transport: Transport; readonly sent: string[] } {
   const sent: string[] = [];
   const transport: Transport = async ({ method, path, signal }) => {
@@ -84,7 +84,7 @@ describe('joinNode with nonVoter', () => {
     expect(joinedAt).toEqual(['http://10.0.0.1:8200']);
   });
 
-  it('starts another one for a new leader', async () => {
+  it('starts another background join when the leader changes', async () => {
     const { script, joinedAt, join } = scriptedJoin();
     const failed = join({ nonVoter: true });
     await vi.advanceTimersByTimeAsync(2000);
@@ -94,7 +94,7 @@ describe('joinNode with nonVoter', () => {
     expect(joinedAt).toEqual(['http://10.0.0.1:8200', 'http://10.0.0.2:8200']);
   });
 
-  it('starts another one on a node that has lost its challenge in a restart', async () => {
+  it('starts another background join if the node lost its challenge in a restart', async () => {
     const { script, joinedAt, join } = scriptedJoin();
     const failed = join({ nonVoter: true });
     for (const initialized of [false, true, false]) {
@@ -123,7 +123,7 @@ describe('joinNode', () => {
     });
   });
 
-  it('does nothing more with the node once it has said that the time is over', async () => {
+  it('sends no more writes to the node after it has timed out', async () => {
     const { transport, sent } = slowToJoin(10_000);
     const vault = new VaultClient({ address: 'http://10.0.0.2:8200', transport, token: 's.test' });
     const member = new VaultClient({ address: 'http://10.0.0.1:8200', transport, token: 's.test' });

@@ -50,7 +50,7 @@ const overHttp = { leaderApiAddress: 'http://127.0.0.1:8200' };
 
 describe('joinNode, when its join request fails,', () => {
   it.each(['openbao-2.7', 'vault-2.0'] as const)(
-    'gives the shares to a node of %s that has fetched its own challenge',
+    'submits the shares to a node of %s that has fetched its own challenge',
     async flavor => {
       const { join, retryJoin } = withFailingJoin(Number.POSITIVE_INFINITY, flavor);
       await retryJoin();
@@ -92,7 +92,7 @@ describe('joinNode, when its join request fails,', () => {
     ['3 s without a CA', 3000, overTls],
     ['a minute with a CA', 60_000, { ...overTls, tls: { leader_ca_cert: '-----BEGIN CERTIFICATE-----' } }],
     ['a minute without TLS', 60_000, overHttp],
-  ])('outlasts a network outage of %s', async (_, failingMs, plan) => {
+  ])('survives a network outage of %s', async (_, failingMs, plan) => {
     expect(await withFailingJoin(failingMs).join(plan)).toMatchObject({ node_id: 'node2' });
   });
 });

@@ -10,8 +10,8 @@ import { createFakeCluster, createFakeVault, type FakeCluster } from '../../../.
 import { failure } from '../../../support/failure.ts';
 import { movingClock } from '../../../support/moving-clock.ts';
 
-/** As a node that was paused: it takes the request and never answers. */
-function standsStill({ timeoutMs, signal }: TransportRequest): Promise<never> {
+/** Behaves like a frozen node: it accepts the request and never responds. */
+function hang({ timeoutMs, signal }: TransportRequest): Promise<never> {
   return new Promise((_, reject) => {
     const onAbort = (): void => reject(signal?.reason);
     setTimeout(() => reject(new TransportTimeout(Number(timeoutMs))), timeoutMs);
@@ -37,8 +37,8 @@ function fourNodes(): {
   return { fake, root, rootToken, keys };
 }
 
-describe('a leader that is new', () => {
-  it('is given time to hear from the others before a change is refused', async () => {
+describe('removeNode with a newly elected leader', () => {
+  it('waits for the leader to hear from the other voters, and then removes the dead node', async () => {
     const { fake, root } = fourNodes();
     const dead = fake.leader()?.id as string;
     fake.kill(dead);
@@ -48,20 +48,20 @@ describe('a leader that is new', () => {
     expect((await root.raft.configuration()).servers).toHaveLength(3);
   });
 
-  it('does not keep a change from being refused when who is silent is dead', async () => {
+  it('rejects removing a healthy voter while the old leader is dead', async () => {
     const { fake, root } = fourNodes();
     const dead = fake.leader()?.id as string;
     fake.kill(dead);
     fake.clock.advanceUntil(() => fake.leader() !== undefined);
-    const living = fake.nodes.find(({ id }) => id !== dead && id !== fake.leader()?.id)?.id as string;
-    const error = await failure(removeNode(root, living));
+    const healthy = fake.nodes.find(({ id }) => id !== dead && id !== fake.leader()?.id)?.id as string;
+    const error = await failure(removeNode(root, healthy));
     expect(error).toMatchObject({ code: 'QUORUM_AT_RISK' });
     expect(error.message).toContain(dead);
     expect((await root.raft.configuration()).servers).toHaveLength(4);
   });
 });
 
-it('a voter that stands still, and that autopilot calls healthy yet, does not let the cluster lose its quorum', async () => {
+it('removeNode protects the quorum if a voter is down but autopilot still reports it as healthy', async () => {
   const { fake, root } = fourNodes();
   const leader = fake.leader()?.id;
   const [first, second, third] = fake.nodes.filter(({ id }) => id !== leader).map(({ id }) => id) as string[];
@@ -73,11 +73,11 @@ it('a voter that stands still, and that autopilot calls healthy yet, does not le
   expect((await root.raft.configuration()).servers).toHaveLength(3);
 });
 
-describe('a node that was removed', () => {
+describe('removeNode during a leader change', () => {
   it.each([
-    [503, 'nobody leads for a moment'],
-    [500, 'the node that led is a standby without a leader'],
-  ])('counts as removed when %i says that %s right after it', async status => {
+    [503, 'there is briefly no leader'],
+    [500, 'the old leader is a leaderless standby'],
+  ])('succeeds despite %i responses after the removal, when %s', async status => {
     const { fake, root, rootToken } = fourNodes();
     const watched = { method: 'GET', path: '/v1/sys/storage/raft/configuration' };
     let fault: { readonly struck: number } | undefined;
@@ -87,13 +87,13 @@ describe('a node that was removed', () => {
       clock: root.clock,
       token: rootToken,
       transport: async request => {
-        const answer = await fake.transport(request);
+        const response = await fake.transport(request);
         if (request.path.endsWith('/remove-peer'))
           fault = fake.faults
             .on(watched)
             .respond(status, { errors: ['no leader'] })
             .times(12);
-        return answer;
+        return response;
       },
     });
     const { changed } = await removeNode(failing, 'node4');
@@ -106,7 +106,7 @@ describe('a node that was removed', () => {
     ]);
   });
 
-  it('counts as removed when the leader steps down right after it', async () => {
+  it('succeeds if the leader steps down right after the removal', async () => {
     const { fake, root, rootToken } = fourNodes();
     const seen: string[] = [];
     const transport = fake.transport;
@@ -116,31 +116,31 @@ describe('a node that was removed', () => {
       clock: root.clock,
       token: rootToken,
       transport: async request => {
-        const answer = await transport(request);
+        const response = await transport(request);
         if (request.path.endsWith('/remove-peer')) {
           seen.push(request.origin);
           fake.stepDown();
         }
-        return answer;
+        return response;
       },
     });
     expect((await removeNode(moving, 'node4')).changed).toBe(true);
     expect(seen).toHaveLength(1);
   });
 
-  it('counts as removed when the leader stands still right after it and another one takes over', async () => {
+  it('succeeds if the leader freezes right after the removal and another node takes over', async () => {
     const { fake, root, rootToken } = fourNodes();
     const transport = fake.transport;
     let paused = '';
     const hanging: Transport = async request => {
       fake.clock.advance(1000);
-      if (request.origin === paused) return await standsStill(request);
-      const answer = await transport(request);
+      if (request.origin === paused) return await hang(request);
+      const response = await transport(request);
       if (request.path.endsWith('/remove-peer')) {
         paused = request.origin;
         fake.stepDown();
       }
-      return answer;
+      return response;
     };
     const vault = new VaultClient({
       address: fake.node('node1').url,
@@ -160,9 +160,9 @@ describe('a node that was removed', () => {
     }
   });
 
-  it('may be removed by the same call when the leader dies over the removal', async () => {
+  it('can be run again if the leader dies during the removal', async () => {
     const { fake, root, rootToken } = fourNodes();
-    const { leader } = await leading(root);
+    const { leader } = await currentLeader(root);
     const old = leader === 'node4' ? 'node3' : 'node4';
     const dies: Transport = async request => {
       if (request.path.endsWith('/remove-peer') && fake.leader()?.id === leader) fake.kill(leader);
@@ -175,24 +175,24 @@ describe('a node that was removed', () => {
     expect(error.message).toMatch(
       new RegExp(`^remove ${old}: interrupted, .*; run this again when a node leads`),
     );
-    // What is safe has changed by then, and is worked out anew.
+    // The set of safe changes is different by now, so the plan is computed again.
     expect((await failure(removeNode(vault, old))).message).toContain(`not healthy (${leader}) would stay`);
     expect((await removeNode(vault, leader)).changed).toBe(true);
-    expect((await removeNode(vault, old, { stepDown: true })).changed).toBe(true); // it may lead by now
+    expect((await removeNode(vault, old, { stepDown: true })).changed).toBe(true); // It may be the leader by now.
   });
 
-  it('is a failure when the change itself is refused', async () => {
+  it('fails if the remove-peer request itself is rejected', async () => {
     const { fake, root } = fourNodes();
     fake.faults.on({ path: '/v1/sys/storage/raft/remove-peer' }).respond(503, { errors: ['no leader'] });
     await expect(removeNode(root, 'node4')).rejects.toMatchObject({ code: 'SERVER_ERROR' });
   });
 });
 
-describe('a replacement that was interrupted', () => {
-  it('goes on when the new node is a member and the old one was not removed yet', async () => {
+describe('an interrupted replaceNode', () => {
+  it('resumes when the new node is a member and the old node was not removed yet', async () => {
     const { fake, root, keys } = fourNodes();
     const fresh = fake.add();
-    const old = (await leading(root)).leader === 'node4' ? 'node3' : 'node4';
+    const old = (await currentLeader(root)).leader === 'node4' ? 'node3' : 'node4';
     const change = {
       oldId: old,
       node: { id: fresh.id, vault: root.withNodes([fresh.url]) },
@@ -212,23 +212,23 @@ describe('a replacement that was interrupted', () => {
     expect(await ids()).not.toContain(old);
   });
 
-  it('says that the new node has joined when the old one has come to lead meanwhile', async () => {
+  it('reports that the new node has joined if the old node has become the leader meanwhile', async () => {
     const { fake, root, rootToken, keys } = fourNodes();
     const fresh = fake.add();
-    const old = (await leading(root)).leader === 'node4' ? 'node3' : 'node4';
+    const old = (await currentLeader(root)).leader === 'node4' ? 'node3' : 'node4';
     const vault = new VaultClient({
       address: root.nodes[0] as string,
       nodes: root.nodes.slice(1),
       clock: root.clock,
       token: rootToken,
       transport: async request => {
-        const answer = await fake.transport(request);
-        if (!request.path.endsWith('/raft/configuration') || fake.node(fresh.id).sealed) return answer;
+        const response = await fake.transport(request);
+        if (!request.path.endsWith('/raft/configuration') || fake.node(fresh.id).sealed) return response;
         while (fake.leader()?.id !== old) {
           fake.stepDown();
           fake.clock.advance(20_000);
         }
-        return answer;
+        return response;
       },
     });
     const node = { id: fresh.id, vault: root.withNodes([fresh.url]) };
@@ -239,11 +239,11 @@ describe('a replacement that was interrupted', () => {
     );
   });
 
-  it('says that the old one is gone, and takes that for no success: its name may be mistyped', async () => {
+  it('rejects an oldId that is not a member, even after a replacement, because it may be mistyped', async () => {
     const { fake, root, keys } = fourNodes();
     const fresh = fake.add();
     const node = { id: fresh.id, vault: root.withNodes([fresh.url]) };
-    const old = (await leading(root)).leader === 'node4' ? 'node3' : 'node4';
+    const old = (await currentLeader(root)).leader === 'node4' ? 'node3' : 'node4';
     const replace = (oldId: string) => replaceNode(root, { oldId, node, join: { shares: keys } });
     const mistyped = await failure(replace('nod4'));
     expect(mistyped.message).toBe('oldId: there is no member nod4; there are node1, node2, node3, node4');
@@ -257,10 +257,10 @@ describe('a replacement that was interrupted', () => {
     expect(again.message).not.toContain('wipe');
   });
 
-  it('goes on by itself when the leader dies while the new node joins', async () => {
+  it('continues automatically if the leader dies while the new node joins', async () => {
     const { fake, root, rootToken, keys } = fourNodes();
     const fresh = fake.add();
-    const { leader } = await leading(root);
+    const { leader } = await currentLeader(root);
     const dies: Transport = async request => {
       if (request.path.endsWith('/raft/join') && fake.leader()?.id === leader) fake.kill(leader);
       return await fake.transport(request);
@@ -280,18 +280,18 @@ describe('a replacement that was interrupted', () => {
     expect(left.map(server => server.node_id)).not.toContain(leader);
   });
 
-  it('finds the new node when that has come to lead, though the client was not given it', async () => {
+  it("finds the new node if it has become the leader, although it is not among the client's nodes", async () => {
     const { fake, root, rootToken, keys } = fourNodes();
     const fresh = fake.add();
-    const old = (await leading(root)).leader === 'node4' ? 'node3' : 'node4';
+    const old = (await currentLeader(root)).leader === 'node4' ? 'node3' : 'node4';
     const leads: Transport = async request => {
-      const answer = await fake.transport(request);
-      if (!request.path.endsWith('/raft/configuration') || fake.node(fresh.id).sealed) return answer;
+      const response = await fake.transport(request);
+      if (!request.path.endsWith('/raft/configuration') || fake.node(fresh.id).sealed) return response;
       while (fake.leader()?.id !== fresh.id) {
         fake.stepDown();
         fake.clock.advance(20_000);
       }
-      return answer;
+      return response;
     };
     const [address = '', ...nodes] = root.nodes;
     const vault = new VaultClient({ address, nodes, clock: root.clock, token: rootToken, transport: leads });
@@ -300,7 +300,7 @@ describe('a replacement that was interrupted', () => {
     expect(fake.leader()?.id).toBe(fresh.id);
   });
 
-  it('never removes the new node for the old one when both were given one name', async () => {
+  it('rejects a new node that has the same ID as the old node', async () => {
     const { root } = fourNodes();
     const node = { id: 'node4', vault: root.withNode(root.nodes[3] as string) };
     const error = await failure(replaceNode(root, { oldId: 'node4', node, join: {} }));
@@ -309,42 +309,42 @@ describe('a replacement that was interrupted', () => {
   });
 });
 
-describe('with autopilot switched off', () => {
-  it('a dead voter is still found, and no living one is given up beside it', async () => {
+describe('removeNode with autopilot disabled', () => {
+  it('still detects a dead voter, and removes no healthy voter before it', async () => {
     const { fake, root } = fourNodes();
     await removeNode(root, 'node4');
     const path = '/v1/sys/storage/raft/autopilot/state';
     fake.faults.on({ method: 'GET', path }).respond(404, { errors: [] });
-    const { leader } = await leading(root);
-    const [dead = '', living = ''] = ['node1', 'node2', 'node3'].filter(id => id !== leader);
+    const { leader } = await currentLeader(root);
+    const [dead = '', healthy = ''] = ['node1', 'node2', 'node3'].filter(id => id !== leader);
     fake.kill(dead);
     fake.clock.advance(60_000);
-    const error = await failure(removeNode(root, living));
+    const error = await failure(removeNode(root, healthy));
     expect(error.code).toBe('QUORUM_AT_RISK');
     expect(error.message).toContain(
       '1 of 2 voters would be healthy and 2 are needed: the cluster would stop',
     );
     expect((await removeNode(root, dead)).changed).toBe(true);
-    expect((await removeNode(root, living)).changed).toBe(true);
+    expect((await removeNode(root, healthy)).changed).toBe(true);
   });
 });
 
-describe('a leader that is to step down', () => {
-  it('keeps its role when the client could not see who follows', async () => {
+describe('removeNode with stepDown', () => {
+  it('does not step the leader down if the client knows no other node', async () => {
     const { fake, root } = fourNodes();
-    const { address, leader } = await leading(root);
+    const { address, leader } = await currentLeader(root);
     const alone = root.withNode(address);
     const error = await failure(removeNode(alone, leader, { stepDown: true }));
     expect(error.code).toBe('INVALID_INPUT');
     expect(error.message).toMatch(/^vault: must know all nodes of the cluster/);
-    expect((await leading(root)).leader).toBe(leader);
+    expect((await currentLeader(root)).leader).toBe(leader);
     expect((await removeNode(alone, leader, { stepDown: true, planOnly: true })).plan.leader).toBe(true);
     expect((await removeNode(root, leader, { stepDown: true })).changed).toBe(true);
     expect(fake.nodes).toHaveLength(4);
   });
 });
 
-async function leading(root: VaultClient): Promise<{ address: string; leader: string }> {
+async function currentLeader(root: VaultClient): Promise<{ address: string; leader: string }> {
   const [address = ''] = (await findLeader(root, { timeoutMs: 30_000 })).nodes;
   const { servers } = await root.raft.configuration();
   return { address, leader: servers.find(server => server.leader)?.node_id ?? '' };
@@ -352,7 +352,7 @@ async function leading(root: VaultClient): Promise<{ address: string; leader: st
 
 it('removeNode checks the quorum again after a step-down, and keeps the old leader if a voter died meanwhile', async () => {
   const { fake, root } = fourNodes();
-  const { leader } = await leading(root);
+  const { leader } = await currentLeader(root);
   const [spare = '', dying = ''] = fake.nodes.map(({ id }) => id).filter(id => id !== leader);
   await removeNode(root, spare);
   const removal = removeNode(root, leader, {
@@ -364,7 +364,7 @@ it('removeNode checks the quorum again after a step-down, and keeps the old lead
   expect((await root.raft.configuration()).servers.map(({ node_id }) => node_id)).toContain(leader);
 });
 
-describe('a change of members', () => {
+describe('a membership change', () => {
   function withSpare() {
     const { fake, root, keys } = fourNodes();
     const { id, url } = fake.add();
@@ -383,7 +383,7 @@ describe('a change of members', () => {
     expect(new Set(fake.requests.match({}).map(({ method }) => method))).toEqual(new Set(['GET']));
   });
 
-  it('refuses nonVoter among the options', async () => {
+  it('rejects nonVoter if it is passed in the options', async () => {
     const { root, node, join } = withSpare();
     await expect(addNode(root, node, join, { nonVoter: true } as never)).rejects.toThrow('options.nonVoter');
   });
@@ -410,7 +410,7 @@ describe('a change of members', () => {
     ]);
   });
 
-  it('says that it needs raft before it changes anything', async () => {
+  it('fails on storage other than raft before it changes anything', async () => {
     const fake = createFakeVault({ storage: 'inmem' });
     const vault = new VaultClient({ address: fake.url, transport: fake.transport, token: fake.keys.root });
     const { root, node, join } = withSpare();

@@ -19,11 +19,11 @@ function withNewcomer(flavor: FakeFlavor, intercept = (next: Transport): Transpo
   return { fake, vault, newcomer, shares };
 }
 
-const askForChallenge = (vault: VaultClient, server_id: string): Promise<unknown> =>
+const requestChallenge = (vault: VaultClient, server_id: string): Promise<unknown> =>
   vault.send({ route: 'POST /sys/storage/raft/bootstrap/challenge', body: { server_id } });
 
 describe.each(['openbao-2.7', 'vault-2.0'] as const)('the node_id of a joining node on %s', flavor => {
-  it('is named within seconds when it is not the id that was passed', async () => {
+  it('is reported within seconds if it differs from the ID that was passed', async () => {
     const { fake, vault, newcomer, shares } = withNewcomer(flavor);
     const startedMs = fake.clock.now();
     const error = await failure(addNode(vault, { id: 'node5', vault: newcomer }, { shares }));
@@ -32,16 +32,16 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('the node_id of a joining n
     expect(fake.clock.now() - startedMs).toBeLessThan(15_000);
   });
 
-  it.each(['node1', 'node2'])('is rejected when it is that of the running member %s', async id => {
+  it.each(['node1', 'node2'])('is rejected if it belongs to the running member %s', async id => {
     const { vault, newcomer, shares } = withNewcomer(flavor);
     const error = await failure(joinNode({ id, vault: newcomer }, { member: vault, shares }));
     expect(error.message).toContain(`${id} is a running member`);
     expect((await newcomer.sys.sealStatus()).initialized).toBe(false);
   });
 
-  it("is not taken for a member's because another server has asked to join under that id", async () => {
+  it("is not mistaken for a member's ID when another server has requested a join under that ID", async () => {
     const { vault, newcomer, shares } = withNewcomer(flavor);
-    await askForChallenge(vault, 'node2');
+    await requestChallenge(vault, 'node2');
     const joined = await joinNode({ id: 'node4', vault: newcomer }, { member: vault, shares });
     expect(joined.node_id).toBe('node4');
   });
@@ -63,12 +63,12 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('the node_id of a joining n
   });
 });
 
-it("sends no key share to a Vault server that asks to join under a member's id", async () => {
+it("addNode sends no key share to a Vault server that requests a join under a member's ID", async () => {
   const paths: string[] = [];
   const { vault, newcomer, shares } = withNewcomer('vault-2.0', next => async request => {
     paths.push(request.path);
-    // The fake's nodes cannot share an id, so this asks for the challenge as such a node would.
-    if (request.path.endsWith('raft/join')) await askForChallenge(vault, 'node2');
+    // The fake's nodes cannot share an ID, so this requests the challenge as such a node would.
+    if (request.path.endsWith('raft/join')) await requestChallenge(vault, 'node2');
     return await next(request);
   });
   const error = await failure(addNode(vault, { id: 'node4', vault: newcomer }, { shares }));
@@ -77,7 +77,7 @@ it("sends no key share to a Vault server that asks to join under a member's id",
   expect(paths).not.toContain('/v1/sys/unseal');
 });
 
-it('ends a bootstrap whose first node has another id than the one passed', async () => {
+it("bootstrapCluster fails if the first node's ID differs from the ID that was passed", async () => {
   const fake = createFakeCluster({ nodes: 2 });
   const [first, second] = fake.nodes.map(({ url }, index) => ({
     id: index === 0 ? 'first' : 'node2',

@@ -71,15 +71,18 @@ describe.each(Object.entries(calls))('%s', (_, call) => {
     expect((await setup.vault.raft.configuration()).servers).toHaveLength(3);
   });
 
-  it('joins Vault 1.21 under a leader of 2.0, and says once to upgrade it', async () => {
+  it('joins Vault 1.21 under a leader of 2.0, and advises once to upgrade it', async () => {
     expect(await upgradeSteps(() => call(withNewNode('vault-2.0', 'vault-1.21')))).toEqual([
       expect.stringMatching(/upgrade node4 .*1\.21\.\d.*2\.0\.\d/),
     ]);
   });
 
-  it.each(['openbao-2.6', 'openbao-2.7'] as const)('says nothing about %s under 2.6', async flavor => {
-    expect(await upgradeSteps(() => call(withNewNode('openbao-2.6', flavor)))).toEqual([]);
-  });
+  it.each(['openbao-2.6', 'openbao-2.7'] as const)(
+    'gives no upgrade advice for %s under a leader of 2.6',
+    async flavor => {
+      expect(await upgradeSteps(() => call(withNewNode('openbao-2.6', flavor)))).toEqual([]);
+    },
+  );
 });
 
 describe('OpenBao 2.6 under a leader of 2.7', () => {
@@ -102,7 +105,7 @@ describe('OpenBao 2.6 under a leader of 2.7', () => {
     expect(await upgradeSteps(() => calls.joinNode(setup))).toHaveLength(1);
   });
 
-  it('joins as a permanent non-voter with a warning, which promoteNode repeats', async () => {
+  it('joins as a permanent non-voter with a warning, and promoteNode warns again', async () => {
     const { vault, node, join } = withNewNode('openbao-2.7', 'openbao-2.6');
     const add = () => addNode(vault, node, { ...join, nonVoter: true }).then(() => []);
     expect(await upgradeSteps(add)).toHaveLength(1);

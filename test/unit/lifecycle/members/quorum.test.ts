@@ -25,12 +25,15 @@ describe('quorumOf', () => {
     [4, 3, 1],
     [5, 3, 2],
     [7, 4, 3],
-  ])('of %i healthy voters is %i and bears %i failures', (count, quorum, failuresTolerated) => {
-    const members = Array.from({ length: count }, (_, index) => node(`n${index}`));
-    expect(quorumOf(members)).toMatchObject({ quorum, failuresTolerated });
-  });
+  ])(
+    'for %i healthy voters returns a quorum of %i and tolerates %i failures',
+    (count, quorum, failuresTolerated) => {
+      const members = Array.from({ length: count }, (_, index) => node(`n${index}`));
+      expect(quorumOf(members)).toMatchObject({ quorum, failuresTolerated });
+    },
+  );
 
-  it('counts dead voters as voters and non-voters not at all', () => {
+  it('counts dead voters, and ignores non-voters', () => {
     const members = [...three, node('d', { healthy: false }), node('e', { voter: false })];
     expect(quorumOf(members)).toEqual({
       voters: ['a', 'b', 'c', 'd'],
@@ -42,18 +45,18 @@ describe('quorumOf', () => {
 });
 
 describe('planMembership', () => {
-  it('lets one of three healthy voters go', () => {
+  it('allows removing one of three healthy voters', () => {
     const plan = planMembership(three, { kind: 'remove', id: 'c' });
     expect(plan.refusals).toEqual([]);
     expect(plan.after).toMatchObject({ voters: ['a', 'b'], quorum: 2, failuresTolerated: 0 });
   });
 
-  it('lets a dead voter go, which is what heals a cluster', () => {
+  it('allows removing a dead voter', () => {
     const members = [three[0], three[1], node('c', { healthy: false })] as Member[];
     expect(planMembership(members, { kind: 'remove', id: 'c' }).refusals).toEqual([]);
   });
 
-  it('refuses to give up a healthy voter while a dead one counts', () => {
+  it('rejects removing a healthy voter while a dead voter remains', () => {
     const members = [three[0], three[1], node('c', { healthy: false })] as Member[];
     const { refusals } = planMembership(members, { kind: 'remove', id: 'b' });
     expect(refusals).toEqual([
@@ -62,13 +65,13 @@ describe('planMembership', () => {
     ]);
   });
 
-  it('refuses the last voter', () => {
+  it('rejects removing the last voter', () => {
     expect(planMembership([node('a', { leader: true })], { kind: 'remove', id: 'a' }).refusals).toEqual([
       'a is the last voter',
     ]);
   });
 
-  it('refuses a new voter that would raise the quorum above those who are healthy', () => {
+  it('rejects a new voter that would raise the quorum above the number of healthy voters', () => {
     const members = [
       node('a', { leader: true }),
       node('b', { healthy: false }),
@@ -83,7 +86,7 @@ describe('planMembership', () => {
     ]);
   });
 
-  it('lets a non-voter go whatever the state of the others', () => {
+  it('allows removing a non-voter regardless of the health of the voters', () => {
     const members = [node('a', { leader: true }), node('b', { healthy: false }), node('x', { voter: false })];
     expect(planMembership(members, { kind: 'remove', id: 'x' }).refusals).toEqual([]);
   });
@@ -92,27 +95,28 @@ describe('planMembership', () => {
     ['remove', 'z', 'id: there is no member z; there are a, b, c'],
     ['add', 'a', 'id: a is a member already (a, b, c)'],
     ['promote', 'a', 'id: a is a voter already'],
-  ] as const)('refuses to %s %s', (kind, id, message) => {
+  ] as const)('throws for the impossible change "%s %s"', (kind, id, message) => {
     expect(() => planMembership(three, { kind, id })).toThrow(message);
   });
 
-  it('never lets a change through after which the healthy voters are no quorum, for any cluster', () => {
+  it('never allows a change that leaves fewer healthy voters than the quorum, for any cluster', () => {
     const member = fc.record({ voter: fc.boolean(), healthy: fc.boolean() });
     const kinds = fc.constantFrom('remove', 'promote', 'demote', 'add');
-    const met = { impossible: 0, refused: 0, allowed: 0 };
+    const outcomes = { impossible: 0, rejected: 0, allowed: 0 };
     fc.assert(
       fc.property(fc.array(member, { minLength: 1, maxLength: 9 }), kinds, fc.nat(8), (list, kind, pick) => {
         const members = list.map((traits, index) => node(`n${index}`, { ...traits, leader: index === 0 }));
         const id = kind === 'add' ? 'new' : `n${pick % list.length}`;
         const subject = members.find(candidate => candidate.id === id);
         if (kind === (subject?.voter ? 'promote' : 'demote')) {
-          met.impossible++;
+          outcomes.impossible++;
           expect(() => planMembership(members, { kind, id })).toThrow(/voter already/);
           return;
         }
         const { refusals } = planMembership(members, { kind, id });
-        met[refusals.length > 0 ? 'refused' : 'allowed']++;
-        // Counted here: the figures of a wrong plan would agree with its verdict.
+        outcomes[refusals.length > 0 ? 'rejected' : 'allowed']++;
+        // The test counts the voters itself, because the figures of a wrong plan would agree with its
+        // verdict.
         const voters = members.filter(one => one.voter && one !== subject);
         if (kind === 'add' || kind === 'promote') voters.push(subject ?? node(id));
         const healthy = voters.filter(one => one.healthy).length;
@@ -122,7 +126,7 @@ describe('planMembership', () => {
       }),
       { numRuns: 5000 },
     );
-    expect(Math.min(...Object.values(met))).toBeGreaterThan(250);
+    expect(Math.min(...Object.values(outcomes))).toBeGreaterThan(250);
   });
 });
 

@@ -65,7 +65,7 @@ describe('removing a node that autopilot may still promote', () => {
     ['between the reads of the configuration and the state', { staleReads: 0, promotedAtRead: 1 }],
     ['behind a gateway that changes headers', { staleReads: 5, promotedAtRead: 3, gateway: true }],
     ['for the second time', { staleReads: 5, promotedAtRead: 3, voter: true }],
-  ])('removes it again when autopilot promotes it %s', async (_, scenario) => {
+  ])('retries the removal if autopilot promotes the node %s', async (_, scenario) => {
     const { vault, node4, count } = withStaleAutopilot(scenario);
     await removeNode(vault, 'node4');
     expect(count('remove-peer')).toBe(2);

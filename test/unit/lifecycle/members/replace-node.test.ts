@@ -7,7 +7,7 @@ import { createFakeCluster } from '../../../../src/testing/index.ts';
 import { movingClock } from '../../../support/moving-clock.ts';
 
 describe('replaceNode', () => {
-  it('does not say to wipe the old server if the new node has its raft address', async () => {
+  it('does not advise wiping the old server if the new node has its raft address', async () => {
     const fake = createFakeCluster({ flavor: 'openbao-2.7', nodes: 3 });
     const { rootToken: token, keys: shares } = fake.initAndUnseal();
     const { id, url } = fake.add();

@@ -41,14 +41,17 @@ const denied = (): Response => Response.json({ errors: ['permission denied'] }, 
 const restart = expect.stringContaining('restart and unseal node4');
 
 describe('the mounts of a new node', () => {
-  it.each(['mounts', 'auth'])('lead to a step if sys/%s differs and the other list is denied', async list => {
-    const { vault, node, join } = withNewcomer(({ pathname }, isNewcomer) => {
-      if (!pathname.endsWith(list)) return denied();
-      return isNewcomer ? old() : undefined;
-    });
-    expect(await addNode(vault, node, join)).toEqual({ nextSteps: [restart] });
-    expect((await node.vault.sys.sealStatus()).sealed).toBe(false);
-  });
+  it.each(['mounts', 'auth'])(
+    'cause a restart warning if sys/%s differs and the other list is denied',
+    async list => {
+      const { vault, node, join } = withNewcomer(({ pathname }, isNewcomer) => {
+        if (!pathname.endsWith(list)) return denied();
+        return isNewcomer ? old() : undefined;
+      });
+      expect(await addNode(vault, node, join)).toEqual({ nextSteps: [restart] });
+      expect((await node.vault.sys.sealStatus()).sealed).toBe(false);
+    },
+  );
 
   it('are compared by accessor, since a path can be mounted again', async () => {
     const { vault, node, join } = withNewcomer((_, isNewcomer) =>
@@ -63,7 +66,7 @@ describe('the mounts of a new node', () => {
     expect(nextSteps).toEqual([restart, expect.stringContaining('stop the server node3')]);
   });
 
-  it('may lag for a moment', async () => {
+  it('cause no warning if they lag only briefly', async () => {
     let lagging = 4;
     const { vault, node, join } = withNewcomer((_, isNewcomer) =>
       isNewcomer && lagging-- > 0 ? old() : undefined,
@@ -81,7 +84,7 @@ describe('the mounts of a new node', () => {
         throw new Error('unexpected request');
       },
     ],
-  ])('lead to no step if %s blocks the reads on either node', async (_, block) => {
+  ])('cause no warning if %s blocks the reads on either node', async (_, block) => {
     for (const onNewcomer of [true, false]) {
       const { vault, node, join } = withNewcomer((_, isNewcomer) =>
         isNewcomer === onNewcomer ? block() : old(),

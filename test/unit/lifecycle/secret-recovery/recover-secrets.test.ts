@@ -28,28 +28,31 @@ async function backedUp(before?: (vault: VaultClient) => Promise<unknown>) {
   };
 }
 
-it.each([1, 2, 3, 4])('a second run completes one that lost the answer to write %i', async last => {
-  const settings = { delete_version_after: '1h0m0s', custom_metadata: { a: 'b' } };
-  const { fake, vault, kv, through, backup } = await backedUp(vault =>
-    vault.kv('secret').writeMetadata('app/db', settings),
-  );
-  await vault.sys.mounts.disable('secret');
-  let writes = 0;
-  const breaking = through(async request => {
-    const answer = await fake.transport(request);
-    if (request.method !== 'GET' && ++writes === last) throw new Error('cut');
-    return answer;
-  });
-  await failure(recoverSecrets(breaking, backup, db));
-  expect((await recoverSecrets(vault, backup, db)).nextSteps).toEqual([]);
-  expect(await kv.readMetadata('app/db')).toMatchObject({
-    ...settings,
-    current_version: 1,
-    versions: { 1: { deletion_time: '' } },
-  });
-});
+it.each([1, 2, 3, 4])(
+  'recoverSecrets completes an earlier run that lost the response to write %i',
+  async last => {
+    const settings = { delete_version_after: '1h0m0s', custom_metadata: { a: 'b' } };
+    const { fake, vault, kv, through, backup } = await backedUp(vault =>
+      vault.kv('secret').writeMetadata('app/db', settings),
+    );
+    await vault.sys.mounts.disable('secret');
+    let writes = 0;
+    const breaking = through(async request => {
+      const response = await fake.transport(request);
+      if (request.method !== 'GET' && ++writes === last) throw new Error('cut');
+      return response;
+    });
+    await failure(recoverSecrets(breaking, backup, db));
+    expect((await recoverSecrets(vault, backup, db)).nextSteps).toEqual([]);
+    expect(await kv.readMetadata('app/db')).toMatchObject({
+      ...settings,
+      current_version: 1,
+      versions: { 1: { deletion_time: '' } },
+    });
+  },
+);
 
-it('a write of someone else between comparison and write stays', async () => {
+it('recoverSecrets preserves a concurrent write between its comparison and its own write', async () => {
   const { fake, kv, through, backup } = await backedUp();
   await kv.deleteMetadata('app/db');
   const racing = through(async request => {
@@ -60,7 +63,7 @@ it('a write of someone else between comparison and write stays', async () => {
   expect((await kv.get('app/db')).data).toEqual({ word: 'theirs' });
 });
 
-it('a deleted version is not pushed out without "overwrite"', async () => {
+it('recoverSecrets does not evict a deleted version without "overwrite"', async () => {
   const { vault, kv, backup } = await backedUp(vault => vault.kv('secret').writeConfig({ max_versions: 1 }));
   await kv.write('app/db', { word: 'newer' });
   await kv.delete('app/db');
@@ -71,7 +74,7 @@ it('a deleted version is not pushed out without "overwrite"', async () => {
   expect((await kv.get('app/db')).data).toEqual({ word: 'newer' });
 });
 
-it('an older version that was deleted comes back on request, under another name or into a folder', async () => {
+it('"includeDeleted" recovers an older deleted version, under another name or into a folder', async () => {
   const { vault, kv, backup } = await backedUp(async vault => {
     await vault.kv('secret').delete('app/db');
     await vault.kv('secret').write('app/db', { word: 'second' });
@@ -88,7 +91,7 @@ it('an older version that was deleted comes back on request, under another name 
     expect((await kv.get(path)).data).toEqual({ word: 'hunter2' });
 });
 
-it('a secret that has expired since the snapshot comes back, and the report names its new end', async () => {
+it('a secret that expired after the snapshot is recovered, and the report names its new expiry', async () => {
   const { fake, vault, backup } = await backedUp(async vault => {
     await vault.kv('secret').writeMetadata('app/db', { delete_version_after: '1h' });
     await vault.kv('secret').write('app/db', { word: 'short' });
@@ -100,7 +103,7 @@ it('a secret that has expired since the snapshot comes back, and the report name
   });
 });
 
-it('another cluster and a moved engine need "to"', async () => {
+it('recoverSecrets requires "to" for another cluster or a moved engine', async () => {
   const { vault, backup } = await backedUp();
   const other = (await fakeWithSecrets(2)).vault;
   await other.kv('secret').deleteMetadata('app/db');
@@ -112,7 +115,7 @@ it('another cluster and a moved engine need "to"', async () => {
   expect((await failure(recoverSecrets(vault, backup, db))).message).toContain('was moved to moved/');
 });
 
-it('between the versions of KV, what would be rounded is left, and lost metadata is reported', async () => {
+it('recovery across KV versions skips values that would be rounded, and reports lost metadata', async () => {
   const { vault, backup } = await backedUp(async vault => {
     await vault.kv1('one').write('app/db', { id: 2n ** 53n + 1n });
     await vault.kv('secret').writeMetadata('app/db', { custom_metadata: { a: 'b' } });
@@ -131,7 +134,7 @@ it('between the versions of KV, what would be rounded is left, and lost metadata
   ]);
 });
 
-it('a name that the client does not send is named by the plan, and comes back under another', async () => {
+it('a name that the client cannot send fails the dry run, and can be recovered under another name', async () => {
   const { fake, vault, shares } = await fakeWithSecrets();
   const [path, headers] = ['app/a\u3164b', { 'X-Vault-Token': fake.keys.root }];
   await fake.fetch(`${fake.url}/v1/one/${encodeURI(path)}`, { method: 'POST', headers, body: '{"a":1}' });
@@ -146,7 +149,7 @@ it('a name that the client does not send is named by the plan, and comes back un
   expect(await vault.kv1('one').read('app/ab')).toEqual({ a: 1 });
 });
 
-it('a secret that was stored with an empty segment comes back under the name that lists show', async () => {
+it('a secret stored with an empty path segment is recovered under its listed name', async () => {
   const { vault, file, shares } = await fakeWithSecrets();
   const editor = await editSnapshot(file, unsealKeyOf(shares));
   const [base, salt] = [
@@ -174,7 +177,7 @@ it('"includeDeleted" is advised only to a caller who has not passed it', async (
   expect(await stepsWith(true)).toEqual(['1 skipped, without data in the snapshot: use an earlier backup']);
 });
 
-it('a signal stops it between two secrets', async () => {
+it('an abort stops recoverSecrets between two secrets', async () => {
   const { vault, backup } = await backedUp();
   const stop = new AbortController();
   const options = { signal: stop.signal, concurrency: 1, onProgress: () => stop.abort() };
@@ -184,7 +187,7 @@ it('a signal stops it between two secrets', async () => {
   expect(error).toMatchObject({ code: 'ABORTED', done: ['app/db'], left: [{ path: 'app/mail' }] });
 });
 
-it('a wrong plan is refused before any request', async () => {
+it('recoverSecrets rejects an invalid plan before any request', async () => {
   const { vault, through, backup } = await backedUp();
   const offline = through(() => Promise.reject(new Error('sent')));
   const plans: [object, RegExp][] = [
@@ -204,7 +207,7 @@ it('a wrong plan is refused before any request', async () => {
     await expect(recoverSecrets(offline, backup, { ...db, ...change })).rejects.toThrow(message);
 });
 
-it('a write that reads never show is no conflict, and the error points to the standby', async () => {
+it('a write that is never readable fails with a hint about a lagging standby, not as a conflict', async () => {
   const cluster = createFakeCluster({ flavor: 'openbao-2.6' });
   const { keys: shares, rootToken: token } = cluster.initAndUnseal();
   cluster.elect('node1');

@@ -5,12 +5,12 @@ import { openBytes, sealRecord } from '../../../../src/testing/storage/seal-byte
 
 /** The records of a snapshot with a Shamir seal, to be changed with the key of its first term. */
 export interface SnapshotEditor {
-  /** As they are stored. */
+  /** The records as they are stored. */
   readonly records: Map<string, Uint8Array>;
   nameLike(pattern: RegExp): string;
   read(name: string): Buffer;
   write(name: string, plain: Uint8Array | string): void;
-  /** Returns a snapshot whose sums are right. */
+  /** Returns a snapshot with correct checksums. */
   pack(sealedWith?: Uint8Array): Promise<Uint8Array>;
 }
 

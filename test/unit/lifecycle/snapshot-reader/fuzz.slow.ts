@@ -27,7 +27,7 @@ const editor = await editSnapshot(await snapshotOf(vault), unsealKeyOf(shares));
 const plainOf = (pattern: RegExp): Buffer => editor.read(editor.nameLike(pattern));
 const packed = (bytes: Uint8Array | string): Uint8Array => new Uint8Array([0x47, ...gzipSync(bytes)]);
 
-/** Bytes near valid ones: some are replaced, they are cut off, or a JSON value becomes any other. */
+/** Mutations of valid bytes: some are replaced, they are truncated, or a JSON value is swapped for another. */
 function near(valid: Uint8Array): fc.Arbitrary<Uint8Array> {
   const text = Buffer.from(valid).toString('latin1');
   const values = [...text.matchAll(/(?<=":)(?:"[^"]*"|\w+|\[[^\]]*\]|\{[^{}]*\})/g)];
@@ -46,7 +46,7 @@ function near(valid: Uint8Array): fc.Arbitrary<Uint8Array> {
 }
 
 /** Returns `read`, or the code of an error of this package that quotes no value. */
-async function endingOf(work: () => unknown): Promise<string> {
+async function outcomeOf(work: () => unknown): Promise<string> {
   try {
     await work();
     return 'read';
@@ -75,30 +75,30 @@ it.each<[string, Uint8Array, (record: string, bytes: Uint8Array) => unknown]>([
     Buffer.from(`{"Keys":[{"Term":1,"Value":"${'A'.repeat(43)}="}]}`),
     (record, bytes) => decryptKeyring(key(), record, sealRecord(key(), 1, record, bytes)),
   ],
-])('the parser of %s reads changed bytes, or calls them an unknown layout', async (_, valid, parse) => {
-  const endings = new Set<string>();
+])('the parser of %s either reads mutated bytes or throws UNSUPPORTED_BY_SERVER', async (_, valid, parse) => {
+  const outcomes = new Set<string>();
   const property = fc.asyncProperty(
     near(valid),
-    async bytes => void endings.add(await endingOf(() => parse('record', bytes))),
+    async bytes => void outcomes.add(await outcomeOf(() => parse('record', bytes))),
   );
   await fc.assert(property, { numRuns: 500 * factor });
-  expect([...endings].sort()).toEqual(['UNSUPPORTED_BY_SERVER', 'read']);
+  expect([...outcomes].sort()).toEqual(['UNSUPPORTED_BY_SERVER', 'read']);
 });
 
-it('a snapshot with any one record changed is read, or refused with an error of this package', async () => {
+it('a snapshot with any one record mutated is either read or rejected with a VaultError', async () => {
   const names = [...editor.records.keys()].filter(name => /^(?:core|logical|sys\/policy)\//.test(name));
-  const changes = fc.tuple(fc.constantFrom(...names), fc.boolean()).chain(([name, wish]) => {
-    const inClear = wish && !/seal-config|keyring|hsm/.test(name);
+  const changes = fc.tuple(fc.constantFrom(...names), fc.boolean()).chain(([name, preferClear]) => {
+    const inClear = preferClear && !/seal-config|keyring|hsm/.test(name);
     const stored = editor.records.get(name) as Uint8Array;
     return near(inClear ? editor.read(name) : stored).map(bytes => ({ name, stored, inClear, bytes }));
   });
-  const endings = new Set<string>();
+  const outcomes = new Set<string>();
   const property = fc.asyncProperty(changes, async ({ name, stored, inClear, bytes }) => {
     if (inClear) editor.write(name, bytes);
     else editor.records.set(name, bytes);
     const file = await editor.pack();
     editor.records.set(name, stored);
-    await endingOf(async () => {
+    await outcomeOf(async () => {
       const backup = await openSnapshot(file, { shares });
       const reads = ['secret', 'one'].map(backup.secrets).flatMap(kv => [
         () => kv.list('app'),
@@ -114,11 +114,13 @@ it('a snapshot with any one record changed is read, or refused with an error of 
         backup.namespaces,
         () => backup.policies.read('default'),
       ])
-        endings.add(await endingOf(work));
+        outcomes.add(await outcomeOf(work));
     });
   });
   await fc.assert(property, { numRuns: 80 * factor });
-  expect([...endings]).toEqual(expect.arrayContaining(['read', 'SNAPSHOT_INVALID', 'UNSUPPORTED_BY_SERVER']));
+  expect([...outcomes]).toEqual(
+    expect.arrayContaining(['read', 'SNAPSHOT_INVALID', 'UNSUPPORTED_BY_SERVER']),
+  );
 });
 
 it('a mount table is not unpacked beyond 64 MiB', () => {

@@ -35,13 +35,13 @@ const replace = (pattern: RegExp, plain: string) => (editor: SnapshotEditor) =>
 const remove = (pattern: RegExp) => (editor: SnapshotEditor) =>
   editor.records.delete(editor.nameLike(pattern));
 
-async function refusal(work: Promise<unknown>): Promise<string> {
+async function errorOf(work: Promise<unknown>): Promise<string> {
   const error = await failure(work);
   for (const secret of ['hunter', ...shares]) expect(inspect(error, { depth: 9 })).not.toContain(secret);
   return `${error.code} ${error.message}`;
 }
 
-it.each(fixtures)('every record of a recorded snapshot of $flavor opens', async one => {
+it.each(fixtures)('every record of a recorded snapshot of $flavor decrypts', async one => {
   const shares = split(one.unsealKey, one).map(share => Buffer.from(share).toString('hex'));
   const backup = await openSnapshot(one.bytes, { shares });
   expect(await backup.prove()).toMatchObject({ ok: true, shut: [] });
@@ -49,17 +49,17 @@ it.each(fixtures)('every record of a recorded snapshot of $flavor opens', async 
   expect(backup.takenAt).toEqual(new Date(one.takenAt));
 });
 
-describe('shares', () => {
-  it('that are too few, and those of another generation, get different errors', async () => {
-    expect(await refusal(openSnapshot(file, { shares: shares.slice(2) }))).toMatch(
+describe('the key shares of openSnapshot', () => {
+  it('cause different errors if they are too few or of another key generation', async () => {
+    expect(await errorOf(openSnapshot(file, { shares: shares.slice(2) }))).toMatch(
       /^INVALID_INPUT shares: too few: 1 given.*2 of 3/,
     );
-    expect(await refusal(openSnapshot(file, { shares: otherShares }))).toMatch(
+    expect(await errorOf(openSnapshot(file, { shares: otherShares }))).toMatch(
       /^SHARES_REJECTED .*another generation or cluster; /,
     );
   });
 
-  it('from a store count as another generation if it has a single one for several, or the reverse', async () => {
+  it('are rejected as another generation if a store has one share and several are needed, or the reverse', async () => {
     const single = createFakeCluster({ nodes: 1, seed: 4 });
     const { keys, rootToken: token } = single.initAndUnseal({ shares: 1, threshold: 1 });
     const address = single.nodes[0]?.url ?? '';
@@ -67,28 +67,29 @@ describe('shares', () => {
     async function* stored(all: readonly string[]) {
       yield* all;
     }
-    expect(await refusal(openSnapshot(file, { shares: stored(keys) }))).toMatch(/^SHARES_REJECTED .*2 of 3/);
-    expect(await refusal(openSnapshot(ofSingle, { shares: stored(shares) }))).toMatch(
+    expect(await errorOf(openSnapshot(file, { shares: stored(keys) }))).toMatch(/^SHARES_REJECTED .*2 of 3/);
+    expect(await errorOf(openSnapshot(ofSingle, { shares: stored(shares) }))).toMatch(
       /^SHARES_REJECTED .*1 of 1/,
     );
-    expect(await refusal(openSnapshot(file, { shares: stored([]) }))).toMatch(/too few: 0 given/);
+    expect(await errorOf(openSnapshot(file, { shares: stored([]) }))).toMatch(/too few: 0 given/);
   });
 
-  it('are asked for only after the file is checked and while needed, and a wrong one is named', async () => {
-    let asked = 0;
+  it('are requested only after the file is verified and only as needed, and a wrong share is named', async () => {
+    let requested = 0;
     async function* holders() {
-      for (const share of [...otherShares.slice(2), ...shares]) yield { holder: `holder ${++asked}`, share };
+      for (const share of [...otherShares.slice(2), ...shares])
+        yield { holder: `holder ${++requested}`, share };
     }
-    expect(await refusal(openSnapshot(file.subarray(0, -1), { shares: holders() }))).toMatch(
+    expect(await errorOf(openSnapshot(file.subarray(0, -1), { shares: holders() }))).toMatch(
       /^SNAPSHOT_INVALID/,
     );
-    expect(asked).toBe(0);
+    expect(requested).toBe(0);
     const backup = await openSnapshot(file, { shares: holders() });
-    expect(asked).toBe(3);
+    expect(requested).toBe(3);
     expect((await backup.prove()).nextSteps).toEqual([expect.stringMatching(/^holder 1 is not a share/)]);
   });
 
-  it('cannot replace an auto-unseal, whose key or function opens the snapshot', async () => {
+  it('cannot replace an auto-unseal key or function, which decrypts the snapshot', async () => {
     const cluster = createFakeCluster({ nodes: 1, seal: { type: 'awskms' }, seed: 3 });
     const { keys, rootToken: token } = cluster.initAndUnseal();
     const sealed = await snapshotOf(
@@ -107,32 +108,32 @@ describe('shares', () => {
       seal: ({ ciphertext }) => openBytes(key, ciphertext) as Uint8Array,
     });
     expect((await backup.prove()).ok).toBe(true);
-    expect(await refusal(openSnapshot(sealed, { shares: keys }))).toMatch(
+    expect(await errorOf(openSnapshot(sealed, { shares: keys }))).toMatch(
       /seal: is missing.*"awskms" \(key v1\)/,
     );
-    expect(await refusal(withKey(new Uint8Array(32)))).toMatch(/seal: has another key/);
-    expect(await refusal(openSnapshot(sealed, { seal: () => key }))).toMatch(
+    expect(await errorOf(withKey(new Uint8Array(32)))).toMatch(/seal: has another key/);
+    expect(await errorOf(openSnapshot(sealed, { seal: () => key }))).toMatch(
       /^INVALID_INPUT seal: did not return the plaintext/,
     );
-    expect(await refusal(withKey('file://hunter'))).toMatch(/seal.key: must be the key itself/);
-    expect(await refusal(withKey(key, shares))).toMatch(/^SHARES_REJECTED .*recovery shares/);
+    expect(await errorOf(withKey('file://hunter'))).toMatch(/seal.key: must be the key itself/);
+    expect(await errorOf(withKey(key, shares))).toMatch(/^SHARES_REJECTED .*recovery shares/);
   });
 });
 
-describe('nothing is handed out', () => {
-  it('if someone without the key has removed a record and corrected the sums', async () => {
+describe('openSnapshot', () => {
+  it('rejects a snapshot whose records and checksums were changed without the key', async () => {
     const forged = await edited(remove(/app\/db$/), new Uint8Array(32));
-    expect(await refusal(openSnapshot(forged, { shares }))).toMatch(
+    expect(await errorOf(openSnapshot(forged, { shares }))).toMatch(
       /^SNAPSHOT_INVALID .*does not decrypt it/,
     );
     const withOldSeal = archiveOf([...filesOf(forged).slice(0, 3), ...filesOf(file).slice(3)]);
-    expect(await refusal(openSnapshot(withOldSeal, { shares }))).toMatch(
+    expect(await errorOf(openSnapshot(withOldSeal, { shares }))).toMatch(
       /^SNAPSHOT_INVALID .*contains different checksums/,
     );
   });
 
-  it('if the file is not the expected one, or changes after its check', async () => {
-    expect(await refusal(openSnapshot(file, { shares, expectedSha256: '0'.repeat(64) }))).toMatch(
+  it('rejects a file that has an unexpected SHA-256, or changes after verification', async () => {
+    expect(await errorOf(openSnapshot(file, { shares, expectedSha256: '0'.repeat(64) }))).toMatch(
       /another SHA-256/,
     );
     for (const later of [
@@ -147,21 +148,21 @@ describe('nothing is handed out', () => {
         },
         { shares },
       );
-      expect(await refusal(backup.secrets('one').get('app/db'))).toMatch(/^SNAPSHOT_INVALID .*has changed/);
+      expect(await errorOf(backup.secrets('one').get('app/db'))).toMatch(/^SNAPSHOT_INVALID .*has changed/);
     }
   });
 
-  it('but KV and policies, and the handle shows no key', async () => {
+  it('exposes only KV secrets and policies, and its handle shows no key', async () => {
     const backup = await openSnapshot(file, { shares });
     for (const mount of ['sys', 'cubbyhole', 'identity', 'auth/token', ''])
-      expect(await refusal(backup.secrets(mount).list())).toMatch(/not KV|no secrets engine/);
+      expect(await errorOf(backup.secrets(mount).list())).toMatch(/not KV|no secrets engine/);
     for (const work of [backup.secrets('one').list, backup.policies.read])
-      expect(await refusal(work('../token'))).toMatch(/^INVALID_INPUT/);
+      expect(await errorOf(work('../token'))).toMatch(/^INVALID_INPUT/);
     expect(inspect(backup, { depth: 9, showHidden: true })).not.toMatch(/CryptoKey|Uint8Array/);
     expect(JSON.stringify([await backup.prove(), await backup.mounts()])).not.toContain(fake.keys.root);
   });
 
-  it('by a buffer that held a key: each is overwritten, and no key can be exported', async () => {
+  it('zeroes every buffer that held a key, and imports keys as non-extractable', async () => {
     const [imports, decrypts] = [vi.spyOn(crypto.subtle, 'importKey'), vi.spyOn(crypto.subtle, 'decrypt')];
     onTestFinished(() => void vi.restoreAllMocks());
     await (await openSnapshot(file, { shares })).secrets('secret').get('app/db');
@@ -173,7 +174,7 @@ describe('nothing is handed out', () => {
     expect(plain).not.toMatch(/"[A-Za-z0-9+/]{43}="/);
   });
 
-  it('after close() or the signal', async () => {
+  it('rejects reads after close() or an abort', async () => {
     const stop = new AbortController();
     const [one, other] = [
       await openSnapshot(file, { shares }),
@@ -182,9 +183,9 @@ describe('nothing is handed out', () => {
     const running = one.secrets('secret').get('app/db');
     one.close();
     stop.abort();
-    expect(await refusal(running)).toMatch(/^ABORTED/);
-    expect(await refusal(one.mounts())).toMatch(/is closed/);
-    expect(await refusal(other.mounts())).toMatch(/^ABORTED/);
+    expect(await errorOf(running)).toMatch(/^ABORTED/);
+    expect(await errorOf(one.mounts())).toMatch(/is closed/);
+    expect(await errorOf(other.mounts())).toMatch(/^ABORTED/);
   });
 });
 
@@ -198,10 +199,10 @@ describe('a bad record', () => {
     ['damaged data', damage(/^logical.*versions/), damaged],
     ['missing data', remove(/^logical.*versions/), damaged],
     ['a missing seal', remove(/seal-config/), unknown],
-    ['other metadata', replace(/metadata\//, 'hunter2'), unknown],
-    ['data that is no JSON', replace(/^logical.*versions/, '\n\x07hunter2'), unknown],
+    ['malformed metadata', replace(/metadata\//, 'hunter2'), unknown],
+    ['data that is not JSON', replace(/^logical.*versions/, '\n\x07hunter2'), unknown],
     [
-      'names by another rule',
+      'an unknown naming scheme',
       replace(/policy\/metadata/, `{"keys":{"1":{"key":"${'A'.repeat(43)}="}}}`),
       unknown,
     ],
@@ -213,15 +214,15 @@ describe('a bad record', () => {
       },
       unknown,
     ],
-  ])('is never taken for a missing secret: %s', async (_, change, expected) => {
+  ])('is never mistaken for a missing secret: %s', async (_, change, expected) => {
     const readAll = async () => {
       const backup = await openSnapshot(await edited(change), { shares });
       for (const path of ['app/db', 'app/mail']) await backup.secrets('secret').get(path);
     };
-    expect(await refusal(readAll())).toMatch(expected);
+    expect(await errorOf(readAll())).toMatch(expected);
   });
 
-  it('is named by the proof', async () => {
+  it('is named by prove()', async () => {
     const changed = await edited(editor => {
       damage(/sys\/policy\/default/)(editor);
       editor.records.set('core/new', Buffer.from('{}'));
@@ -235,14 +236,14 @@ describe('a bad record', () => {
     });
   });
 
-  it('of another mount does not stop the recovery of an engine that is gone', async () => {
+  it('of another mount does not stop the recovery of a disabled engine', async () => {
     const backup = await openSnapshot(await edited(damage(/^core\/auth\//)), { shares });
     const { vault } = await fakeWithSecrets();
     await vault.sys.mounts.disable('one');
     expect((await recoverSecrets(vault, backup, { mount: 'one', path: '' })).secrets).toHaveLength(2);
   });
 
-  it.each(['versions', 'metadata'])('below %s/ costs a recovery only that secret', async folder => {
+  it.each(['versions', 'metadata'])('below %s/ fails the recovery of only that secret', async folder => {
     const backup = await openSnapshot(await edited(damage(new RegExp(`^logical.*/${folder}/`))), { shares });
     const error = await failure(
       recoverSecrets(vault, backup, { mount: 'secret', path: 'app/', to: { path: folder }, concurrency: 1 }),
@@ -252,11 +253,11 @@ describe('a bad record', () => {
   });
 });
 
-it('a snapshot of an earlier release of the fake has an unknown layout, and the next one after its restore opens', async () => {
+it('a snapshot of an earlier fake has an unknown layout, but one taken after restoring it opens', async () => {
   const earlier = readFileSync(new URL('../../testing/cluster/earlier-fake.snap', import.meta.url));
   const cluster = createFakeCluster({ seed: 1 });
   const { keys: shares, rootToken: token } = cluster.initAndUnseal({ shares: 1, threshold: 1 });
-  expect(await refusal(openSnapshot(earlier, { shares }))).toMatch(/unknown layout/);
+  expect(await errorOf(openSnapshot(earlier, { shares }))).toMatch(/unknown layout/);
   const vault = new VaultClient({
     address: cluster.nodes[0]?.url ?? '',
     transport: cluster.transport,
@@ -268,7 +269,7 @@ it('a snapshot of an earlier release of the fake has an unknown layout, and the 
   expect((await backup.secrets('kv').get('a')).data).toEqual({ word: 'earlier' });
 });
 
-it('sums that were sealed with the stored copy of an earlier unseal key count', async () => {
+it('openSnapshot accepts checksums that were sealed with the stored copy of an earlier unseal key', async () => {
   for (const { bytes, unsealKey } of fixtures)
     expect((await editSnapshot(bytes, unsealKey)).read('core/shamir-kek')).toEqual(Buffer.from(unsealKey));
   const earlier = new Uint8Array(32).fill(7);
@@ -279,7 +280,7 @@ it('sums that were sealed with the stored copy of an earlier unseal key count', 
   expect(await backup.secrets('one').list('app', { after: 'db', limit: 1 })).toEqual(['mail']);
 });
 
-it('a copy that a replaced key of the keyring has written counts only for a file whose sum is known', async () => {
+it('an unseal key copy encrypted with a rotated-out key is trusted only with expectedSha256', async () => {
   const { vault, shares } = await fakeWithSecrets();
   await vault.write('sys/rotate', {});
   const editor = await editSnapshot(await snapshotOf(vault), unsealKeyOf(shares));
@@ -287,12 +288,12 @@ it('a copy that a replaced key of the keyring has written counts only for a file
   editor.write('core/shamir-kek', own);
   replace(/app\/db$/, '{"word":"forged"}')(editor);
   const forged = await editor.pack(own);
-  expect(await refusal(openSnapshot(forged, { shares }))).toMatch(/^SNAPSHOT_INVALID .*could have forged/);
+  expect(await errorOf(openSnapshot(forged, { shares }))).toMatch(/^SNAPSHOT_INVALID .*could have forged/);
   const expectedSha256 = createHash('sha256').update(forged).digest('hex');
   expect((await openSnapshot(forged, { shares, expectedSha256 })).sha256).toBe(expectedSha256);
 });
 
-it('a snapshot of many blocks is read once more for a secret, and its source is closed each time', async () => {
+it('reading a secret reopens a large snapshot once, and the source is closed each time', async () => {
   const { vault, shares } = await fakeWithSecrets();
   const dataOf = (at: number) => ({ text: `${at}`.repeat(90_000) });
   for (let at = 0; at < 9; at++) await vault.kv('secret').write(`large/${at}`, dataOf(at));

@@ -8,7 +8,7 @@ import { fakeWithSecrets } from './fake-with-secrets.ts';
 
 const page = readFileSync(new URL('../../../../docs/recover-secrets.md', import.meta.url), 'utf8');
 
-it('the programs of docs/recover-secrets.md print what their comments say', async () => {
+it('the programs of docs/recover-secrets.md print the output shown in their comments', async () => {
   const { vault, shares, file } = await fakeWithSecrets();
   await vault.kv('secret').deleteMetadata('app/db');
   await vault.kv('secret').write('app/mail', { word: 'newer' });

@@ -78,7 +78,7 @@ export async function growTree(
     await pick(version === 2 ? [...ofBoth, ...ofVersion2] : ofBoth)(pick(paths));
 }
 
-/** Compares every list, secret, version and metadata with the server's answer. Counts the reads by their result. */
+/** Compares every list, secret, version and metadata with the server's response. Counts the reads by their result. */
 export async function compareTree(
   vault: VaultClient,
   backup: SnapshotView,

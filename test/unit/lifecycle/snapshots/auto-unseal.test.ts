@@ -30,7 +30,7 @@ async function backedUp(seed: number) {
   return { root, token, shares, source: () => store.read('a') };
 }
 
-it('a new cluster with the same KMS key takes a snapshot without force, and the report names the shares', async () => {
+it('a new cluster with the same KMS key restores without force, and the report names the valid shares', async () => {
   const { source, token, shares } = await backedUp(1);
   const { root } = await backedUp(2);
   const report = await restoreSnapshot(root, source);
@@ -43,7 +43,7 @@ it('a new cluster with the same KMS key takes a snapshot without force, and the 
   expect((await rehearseShares(root.withToken(token), shares ?? [])).proven).toHaveLength(3);
 });
 
-it('a token that may not read a snapshot restores one, and is told that the shares are unknown', async () => {
+it('a token that may not read snapshots can restore one, and the valid shares are reported as unknown', async () => {
   const { root, source } = await backedUp(1);
   await root.sys.policies.write('restore', 'path "sys/storage/raft/snapshot" { capabilities = ["update"] }');
   const { client_token } = await root.auth.token.create({ policies: ['restore'] });
@@ -76,7 +76,7 @@ it("a drill restarts the server, and passes only with the snapshot's recovery sh
   await expect(drill((await backedUp(2)).shares)).rejects.toMatchObject({ step: 'unseal' });
 });
 
-it('a drill says what "start" must return', async () => {
+it('restoreDrill explains what "start" must return if it returns nothing', async () => {
   const { source } = await backedUp(1);
   await expect(restoreDrill({ source, start: async () => {} } as never)).rejects.toThrow('{ nodes, stop }');
 });

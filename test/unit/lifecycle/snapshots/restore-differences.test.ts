@@ -13,7 +13,7 @@ import { archive, broken, ScriptedCluster } from '../scripted-cluster.ts';
 describe('a snapshot of OpenBao 2.7.2', () => {
   function running(version: string): ScriptedCluster {
     const cluster = new ScriptedCluster('leader');
-    cluster.answers.set('sys/health', { initialized: true, sealed: false, standby: false, version });
+    cluster.responses.set('sys/health', { initialized: true, sealed: false, standby: false, version });
     return cluster;
   }
 
@@ -21,7 +21,7 @@ describe('a snapshot of OpenBao 2.7.2', () => {
     ['OpenBao', '2.6.2', 'version'],
     ['Vault', '1.21.4', 'product'],
   ])(
-    'is not sent to %s %s, even by force, unless the caller insists',
+    'is not sent to %s %s, even with force, unless allowVersionMismatch is set',
     async (product, version, difference) => {
       const cluster = running(version);
       const error = await failure(restoreSnapshot(cluster.client(), archive, { force: true }));
@@ -46,7 +46,7 @@ describe('a snapshot of OpenBao 2.7.2', () => {
 
   it('is restored on an older version that already runs on data of 2.7.2', async () => {
     const cluster = running('2.6.2');
-    cluster.answers.set('sys/version-history', { request_id: 'a', data: { keys: ['2.6.2', '2.7.2'] } });
+    cluster.responses.set('sys/version-history', { request_id: 'a', data: { keys: ['2.6.2', '2.7.2'] } });
     const { signal } = new AbortController();
     expect((await restoreSnapshot(cluster.client(), archive, { signal })).state).toBe('applied');
   });
@@ -54,7 +54,7 @@ describe('a snapshot of OpenBao 2.7.2', () => {
 
 it('a snapshot of Vault 1.x restores into OpenBao with force, and the report warns of it', async () => {
   const cluster = new ScriptedCluster('leader');
-  cluster.answers.set('sys/health', { initialized: true, sealed: false, standby: false, version: '2.7.2' });
+  cluster.responses.set('sys/health', { initialized: true, sealed: false, standby: false, version: '2.7.2' });
   const { bytes } = fixture('vault-1.21');
   const error = await failure(restoreSnapshot(cluster.client(), bytes));
   expect(error.message).toMatch(/written by Vault 1\.21.* set "force"$/);
@@ -63,18 +63,20 @@ it('a snapshot of Vault 1.x restores into OpenBao with force, and the report war
   expect(nextSteps.at(-1)).toContain('written by the other product');
 });
 
-it("a refusal counts as unknown, and this package's own INVALID_INPUT does not", async () => {
-  const mistake = new InvalidInputError('query', 'is wrong');
+it("optional requests treat a server's denial as unknown, but rethrow InvalidInputError", async () => {
+  const invalidInput = new InvalidInputError('query', 'is wrong');
   expect(undefinedIfRejected(new VaultError('PERMISSION_DENIED', 'denied'))).toBeUndefined();
-  expect(() => undefinedIfRejected(mistake)).toThrow(mistake);
+  expect(() => undefinedIfRejected(invalidInput)).toThrow(invalidInput);
   const node = new ScriptedCluster('leader').client();
-  await expect(optionalRequest(node, () => Promise.reject(mistake), undefined)).rejects.toBe(mistake);
+  await expect(optionalRequest(node, () => Promise.reject(invalidInput), undefined)).rejects.toBe(
+    invalidInput,
+  );
 });
 
-describe('a snapshot of other shares', () => {
+describe('restoring a snapshot with other key shares', () => {
   const other = fixture('openbao-2.6').bytes;
 
-  it('tells which shares may count when the answer to the upload is lost', async () => {
+  it('explains which shares may be valid if the response to the upload is lost', async () => {
     const cluster = new ScriptedCluster('leader');
     cluster.node(0).restore = () => {
       throw broken();
@@ -85,7 +87,7 @@ describe('a snapshot of other shares', () => {
     );
   });
 
-  it('needs a restart when the leader seals itself and too few are left to elect another', async () => {
+  it('needs a restart if the leader seals itself and too few nodes remain for an election', async () => {
     const clock = new VirtualClock(0);
     const cluster = new ScriptedCluster('leader', 'standby', 'dead');
     cluster.node(0).restore = () => {

@@ -7,7 +7,7 @@ import { createFakeCluster } from '../../../../src/testing/index.ts';
 import { movingClock } from '../../../support/moving-clock.ts';
 import { MemoryStore } from '../memory-store.ts';
 
-it('waits for a server that is not back yet when its restart was only ordered', async () => {
+it('restoreDrill waits for a server that is still down when restart() returns', async () => {
   const origin = createFakeCluster({ flavor: 'openbao-2.7', nodes: 1 });
   const { rootToken, keys } = origin.initAndUnseal();
   const { url: address } = origin.node('node1');

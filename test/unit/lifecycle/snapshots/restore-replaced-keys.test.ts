@@ -47,7 +47,7 @@ async function restoreSlowly(cluster: ScriptedCluster, snapshot: Uint8Array, opt
 
 describe('restoreSnapshot with a snapshot that has another raft TLS key', () => {
   it.each([[['leader']], [['leader', 'standby', 'standby']]] as const)(
-    'says to restart every node of %j',
+    'advises restarting every node of %j',
     async states => {
       const report = await restoreSnapshot(new ScriptedCluster(...states).client(), otherTlsKey);
       expect(report).toMatchObject({ state: 'restart-needed', nextSteps: [restartsAll, checksAll] });
@@ -55,7 +55,7 @@ describe('restoreSnapshot with a snapshot that has another raft TLS key', () => 
   );
 
   it.each(['dead', 'sealed'] as const)(
-    'says to replace a node that was %s, after the restart',
+    'advises replacing a node that was %s, after the restart',
     async state => {
       const cluster = new ScriptedCluster('leader', 'standby', state);
       const { nextSteps } = await restoreSnapshot(cluster.client(), otherTlsKey);
@@ -64,14 +64,14 @@ describe('restoreSnapshot with a snapshot that has another raft TLS key', () => 
     },
   );
 
-  it('does not say to replace nodes that the quorum needs, which only the client cannot reach', async () => {
+  it('does not advise replacing nodes that the quorum needs and only the client cannot reach', async () => {
     const cluster = new ScriptedCluster('leader', 'dead', 'dead');
     const { nextSteps } = await restoreSnapshot(cluster.client(), otherTlsKey);
     expect(nextSteps.join()).not.toMatch(/Leave out|Do not unseal/);
     expect(nextSteps.slice(-2)).toEqual([restartsAll, checksAll]);
   });
 
-  it('does not say that a node will catch up which failed during the restore', async () => {
+  it('does not promise that a node that failed during the restore will catch up', async () => {
     const cluster = new ScriptedCluster('leader', 'standby', 'standby');
     const { restore } = cluster.node(0);
     cluster.node(0).restore = (...upload) => {
@@ -90,7 +90,7 @@ describe('restoreSnapshot with a snapshot that has another raft TLS key', () => 
     ['the same shares', {}, /^unseal http:..10.0.0.1:8200, http:..10.0.0.2:8200 with/],
     ['other shares', { 'core/shamir-kek': 'other' }, /^restart every node \(http:..10.0.0.1:8200, [^,]*\)/],
   ])(
-    'says to replace a node that was down, if the others seal themselves under %s',
+    'advises replacing a node that was down, if the other nodes seal themselves under %s',
     async (_, more, step) => {
       const cluster = new ScriptedCluster('leader', 'standby', 'dead');
       cluster.node(0).restore = () => {
@@ -104,7 +104,7 @@ describe('restoreSnapshot with a snapshot that has another raft TLS key', () => 
     },
   );
 
-  it('says to restart every node if one stays unsealed while the others seal themselves', async () => {
+  it('advises restarting every node if one stays unsealed while the other nodes seal themselves', async () => {
     const cluster = new ScriptedCluster('leader', 'standby', 'standby');
     cluster.node(0).restore = () => {
       cluster.node(0).state = cluster.node(1).state = 'sealed';
@@ -132,7 +132,7 @@ describe('restoreSnapshot with a snapshot that has another raft TLS key', () => 
   });
 });
 
-it("restoreSnapshot says to restart every node if it cannot read the cluster's keys", async () => {
+it("restoreSnapshot advises restarting every node if it cannot read the cluster's keys", async () => {
   const cluster = new ScriptedCluster('leader', 'standby', 'dead');
   cluster.node(0).snapshot = () => pieces(archive.subarray(0, 100));
   const { state, nextSteps } = await restoreSnapshot(cluster.client(), await snapshotWith(twoOfThree));
@@ -142,7 +142,7 @@ it("restoreSnapshot says to restart every node if it cannot read the cluster's k
 it.each([
   ['stays, as after an earlier restore', Number.POSITIVE_INFINITY, [restartsAll, checksAll]],
   ['is deleted in a moment, as after an election', 1, []],
-])('restoreSnapshot says to restart only if a second leader record %s', async (_, reads, nextSteps) => {
+])('restoreSnapshot decides on a restart when a second leader record %s', async (_, reads, nextSteps) => {
   const cluster = new ScriptedCluster('leader');
   const withTwo = await snapshotWith({ 'core/leader/earlier': 'another leader' });
   cluster.node(0).snapshot = () => pieces(reads-- > 0 ? withTwo : archive);
@@ -153,12 +153,12 @@ it.each([
   expect((await restoreSnapshot(cluster.client({ clock }), archive)).nextSteps).toEqual(nextSteps);
 });
 
-it('restoreSnapshot needs no restart for a snapshot without a raft TLS key, as the fake of 0.4.0 wrote them', async () => {
+it('restoreSnapshot needs no restart for a snapshot without a raft TLS key, as from the 0.4.0 fake', async () => {
   const snapshot = await snapshotWith({ 'core/raft/tls': undefined });
   expect((await restoreSnapshot(new ScriptedCluster('leader').client(), snapshot)).state).toBe('applied');
 });
 
-it('restoreSnapshot says to restart before a backup if the nodes cannot load the restored unseal key', async () => {
+it('restoreSnapshot advises a restart before any backup if nodes cannot load the restored unseal key', async () => {
   const snapshot = await snapshotWith({
     'core/shamir-kek': undefined,
     'core/recovery-key': 'before the migration',
@@ -170,7 +170,7 @@ it('restoreSnapshot says to restart before a backup if the nodes cannot load the
   expect(nextSteps.at(-1)).toMatch(/^restart every node.*before any backup/);
 });
 
-it('restoreSnapshot names the shares of a node that missed a restore across a rekey, if it can catch up', async () => {
+it('restoreSnapshot names the shares for a node that missed a restore across a rekey', async () => {
   const cluster = new ScriptedCluster('leader', 'standby', 'dead');
   const snapshot = await snapshotWith({ 'core/shamir-kek': 'before the rekey' });
   const { nextSteps } = await restoreSnapshot(cluster.client(), snapshot, { force: true });
@@ -188,8 +188,8 @@ describe('restoreSnapshot with a namespace that has its own seal', () => {
       ...Object.fromEntries(Array.from({ length: 200 }, (_, at) => [`logical/${at}`, 'x'.repeat(1000)])),
       'namespaces/4f2a/core/keyring': keyring,
     });
-  const sealsIt = expect.stringMatching(/^seal every namespace/);
-  const unsealsIt = expect.stringMatching(/^unseal every namespace/);
+  const sealsNamespace = expect.stringMatching(/^seal every namespace/);
+  const unsealsNamespace = expect.stringMatching(/^unseal every namespace/);
   function clusterWith(data: Uint8Array): ScriptedCluster {
     const cluster = new ScriptedCluster('leader');
     cluster.node(0).snapshot = () => pieces(data);
@@ -198,12 +198,12 @@ describe('restoreSnapshot with a namespace that has its own seal', () => {
 
   async function rotated(sealed: boolean | undefined) {
     const cluster = clusterWith(await withNamespace('rotated'));
-    cluster.answers.set('sys/namespaces', {
+    cluster.responses.set('sys/namespaces', {
       request_id: '1',
       data: { key_info: { 'a/b/': { uuid: '4f2a', path: 'a/b/' } } },
     });
     if (sealed !== undefined)
-      cluster.answers.set('a/sys/namespaces/b/seal-status', { request_id: '2', data: { sealed } });
+      cluster.responses.set('a/sys/namespaces/b/seal-status', { request_id: '2', data: { sealed } });
     const snapshot = await withNamespace('first');
     return { cluster, restore: (force: boolean) => restoreSnapshot(cluster.client(), snapshot, { force }) };
   }
@@ -222,9 +222,9 @@ describe('restoreSnapshot with a namespace that has its own seal', () => {
   it.each([
     ['if the namespace is sealed', true, false],
     ['with force if its seal status cannot be read', undefined, true],
-  ])('accepts another keyring %s, and says to restart', async (_, sealed, force) => {
+  ])('accepts another keyring %s, and advises a restart', async (_, sealed, force) => {
     const { state, nextSteps } = await (await rotated(sealed)).restore(force);
-    expect([state, ...nextSteps]).toEqual(['restart-needed', sealsIt, restartsAll, unsealsIt]);
+    expect([state, ...nextSteps]).toEqual(['restart-needed', sealsNamespace, restartsAll, unsealsNamespace]);
   });
 
   it('does not use the shares for a reload if every node needs a restart anyway', async () => {
@@ -234,17 +234,17 @@ describe('restoreSnapshot with a namespace that has its own seal', () => {
     const report = await restoreSnapshot(cluster.client(), await withNamespace('first'), {
       shares: ['unused'],
     });
-    expect(report.nextSteps).toEqual([sealsIt, restartsAll, unsealsIt]);
+    expect(report.nextSteps).toEqual([sealsNamespace, restartsAll, unsealsNamespace]);
   });
 
-  it('says to unseal it after the nodes have sealed themselves', async () => {
+  it('advises unsealing the namespace after the nodes have sealed themselves', async () => {
     const snapshot = await withNamespace('first');
     const cluster = clusterWith(snapshot);
     cluster.node(0).restore = () => {
       cluster.node(0).state = 'sealed';
       return { status: 204 };
     };
-    expect((await restoreSlowly(cluster, snapshot)).nextSteps.at(-1)).toEqual(unsealsIt);
+    expect((await restoreSlowly(cluster, snapshot)).nextSteps.at(-1)).toEqual(unsealsNamespace);
   });
 
   it('names its steps and the seal to configure in the error if the outcome is unknown', async () => {
@@ -264,18 +264,23 @@ describe('restoreSnapshot with a namespace that has its own seal', () => {
     );
   });
 
-  it("says to seal it first if the cluster's keys cannot be read", async () => {
+  it("advises sealing the namespace first if the cluster's keys cannot be read", async () => {
     const { nextSteps } = await restoreSnapshot(
       clusterWith(new Uint8Array()).client(),
       await withNamespace('first'),
     );
-    expect(nextSteps).toEqual([sealsIt, restartsAll, checksAll, unsealsIt]);
+    expect(nextSteps).toEqual([sealsNamespace, restartsAll, checksAll, unsealsNamespace]);
   });
 
   it.each([
-    ['has the same keyring', true, true, ['applied', unsealsIt]],
+    ['has the same keyring', true, true, ['applied', unsealsNamespace]],
     ['is only in the cluster', true, false, ['applied']],
-    ['is only in the snapshot', false, true, ['restart-needed', sealsIt, restartsAll, unsealsIt]],
+    [
+      'is only in the snapshot',
+      false,
+      true,
+      ['restart-needed', sealsNamespace, restartsAll, unsealsNamespace],
+    ],
   ])('needs no force if the namespace %s', async (_, inCluster, inSnapshot, expected) => {
     const [data, plain] = await Promise.all([withNamespace('first'), snapshotWith(twoOfThree)]);
     const report = await restoreSnapshot(

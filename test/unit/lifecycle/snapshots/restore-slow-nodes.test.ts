@@ -7,7 +7,7 @@ import { archive, ScriptedCluster } from '../scripted-cluster.ts';
 
 const three = () => new ScriptedCluster('leader', 'standby', 'standby');
 
-/** The limits for one node run on real time. */
+/** The per-node timeouts run on real time. */
 function delayed(cluster: ScriptedCluster, delayMs: (request: TransportRequest) => number) {
   const transport: Transport = async request => {
     await sleep(delayMs(request), undefined, { signal: request.signal });
@@ -16,8 +16,8 @@ function delayed(cluster: ScriptedCluster, delayMs: (request: TransportRequest) 
   return cluster.client({ transport });
 }
 
-describe.concurrent('a restore', () => {
-  it('finds a leader that is slower than its standbys, as one look does', async ({ expect }) => {
+describe.concurrent('restoreSnapshot with slow nodes', () => {
+  it('finds a leader that responds more slowly than its standbys, as findLeader does', async ({ expect }) => {
     const cluster = three();
     const { address } = cluster.node(0);
     const vault = delayed(cluster, ({ origin, path }) =>
@@ -27,7 +27,7 @@ describe.concurrent('a restore', () => {
     expect((await restoreSnapshot(vault, archive)).state).toBe('applied');
   });
 
-  it('is seen to succeed when a slow follower begins to hang', async ({ expect }) => {
+  it('succeeds when a slow follower starts to hang', async ({ expect }) => {
     const cluster = three();
     const vault = delayed(cluster, ({ origin }) =>
       origin !== cluster.node(2).address ? 0 : cluster.uploads.length === 0 ? 1400 : 60_000,
@@ -36,7 +36,7 @@ describe.concurrent('a restore', () => {
     expect(nodes.map(({ state }) => state)).toEqual(['applied', 'applied', 'away']);
   });
 
-  it("does not measure followers by the leader's index from before", async ({ expect }) => {
+  it("does not compare followers with the leader's index from before the restore", async ({ expect }) => {
     const cluster = three();
     cluster.node(0).restore = () => ({ status: 204 });
     const vault = delayed(cluster, ({ method, path }) => {
@@ -50,12 +50,14 @@ describe.concurrent('a restore', () => {
     expect(nodes.map(({ state }) => state)).toEqual(['applied', 'away', 'away']);
   });
 
-  it('without a mark and without silence is left to the probe', async ({ expect }) => {
+  it('needs a probe if it cannot write its marker and the leader never stops responding', async ({
+    expect,
+  }) => {
     const cluster = three();
     const transport: Transport = async request => {
-      const answer = await cluster.transport(request);
-      if (!request.path.includes('cubbyhole')) return answer;
-      return { ...answer, status: 403, text: async () => '{"errors":["permission denied"]}' };
+      const response = await cluster.transport(request);
+      if (!request.path.includes('cubbyhole')) return response;
+      return { ...response, status: 403, text: async () => '{"errors":["permission denied"]}' };
     };
     const vault = cluster.client({ transport });
     await expect(restoreSnapshot(vault, archive, { timeoutMs: 1000 })).rejects.toThrow(

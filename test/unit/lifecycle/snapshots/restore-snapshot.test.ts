@@ -12,7 +12,7 @@ import { VirtualClock } from '../../../support/virtual-clock.ts';
 import { fixture } from '../../raft/archive/archives.ts';
 import { archive, broken, pieces, reusing, ScriptedCluster } from '../scripted-cluster.ts';
 
-/** Opens the archive anew each time, asynchronously, and counts how often. */
+/** Reopens the archive each time, asynchronously, and counts the calls. */
 function source(bytes: Uint8Array = archive): { open: () => AsyncIterable<Uint8Array>; opened: number } {
   const counted = {
     opened: 0,
@@ -24,8 +24,8 @@ function source(bytes: Uint8Array = archive): { open: () => AsyncIterable<Uint8A
   return counted;
 }
 
-describe('restoring a snapshot', () => {
-  it('hands it to the leader and to nobody else, and ends when every node has it', async () => {
+describe('restoreSnapshot', () => {
+  it('uploads only to the leader, and resolves when every node has applied the snapshot', async () => {
     const cluster = new ScriptedCluster('standby', 'leader', 'standby');
     const from = source();
     const seen: RestoreProgress[] = [];
@@ -46,19 +46,19 @@ describe('restoring a snapshot', () => {
     expect(last('upload')).toMatchObject({ transferredBytes: archive.length, totalBytes: archive.length });
   });
 
-  it('takes bytes as they are', async () => {
+  it('accepts a Uint8Array as the source', async () => {
     const cluster = new ScriptedCluster('leader');
     expect((await restoreSnapshot(cluster.client(), archive)).state).toBe('applied');
     expect(Buffer.from(cluster.uploads[0]?.bytes ?? []).equals(archive)).toBe(true);
   });
 
-  it('sends what was verified also when the source fills one buffer again and again', async () => {
+  it('uploads the verified bytes even if the source reuses one buffer', async () => {
     const cluster = new ScriptedCluster('leader');
     expect((await restoreSnapshot(cluster.client(), () => reusing(archive))).state).toBe('applied');
     expect(Buffer.from(cluster.uploads[0]?.bytes ?? []).equals(archive)).toBe(true);
   });
 
-  it('waits while the active node is mute and while followers lag', async () => {
+  it('waits while the active node is unresponsive and while followers lag', async () => {
     const clock = new VirtualClock(0);
     const cluster = new ScriptedCluster('leader', 'standby', 'standby');
     const [leader, follower] = [cluster.node(0), cluster.node(1)];
@@ -89,7 +89,7 @@ describe('restoring a snapshot', () => {
     expect((await restoring).state).toBe('applied');
   });
 
-  it('does not wait for a node that was sealed or away before, and says what to see to', async () => {
+  it('does not wait for nodes that were already sealed or unreachable, and lists them in nextSteps', async () => {
     const cluster = new ScriptedCluster('leader', 'sealed', 'dead');
     const report = await restoreSnapshot(cluster.client(), archive);
     expect(report.nodes.map(({ state }) => state)).toEqual(['applied', 'away', 'away']);
@@ -99,17 +99,17 @@ describe('restoring a snapshot', () => {
     ]);
   });
 
-  it('asks the probe on every node, and takes a failed request for not yet', async () => {
+  it('runs the probe on every node, and retries it after a failed request', async () => {
     const cluster = new ScriptedCluster('leader', 'standby');
-    const asked: string[] = [];
+    const probed: string[] = [];
     await restoreSnapshot(cluster.client(), archive, {
       async probe(node) {
-        asked.push(node.nodes.join());
-        if (asked.length === 1) await node.kv('kv').read('missing');
-        return asked.length > 2;
+        probed.push(node.nodes.join());
+        if (probed.length === 1) await node.kv('kv').read('missing');
+        return probed.length > 2;
       },
     });
-    expect(asked).toEqual([
+    expect(probed).toEqual([
       'http://10.0.0.1:8200',
       'http://10.0.0.1:8200',
       'http://10.0.0.1:8200',
@@ -117,7 +117,7 @@ describe('restoring a snapshot', () => {
     ]);
   });
 
-  it('says on which node the probe finds nothing', async () => {
+  it('names the node on which the probe does not succeed', async () => {
     const clock = new VirtualClock(0);
     const cluster = new ScriptedCluster('leader', 'standby');
     const probe = async (node: { nodes: readonly string[] }) => node.nodes[0] === 'http://10.0.0.1:8200';
@@ -132,15 +132,15 @@ describe('restoring a snapshot', () => {
     );
   });
 
-  it('goes by the silence of the active node when the token may not leave a mark', async () => {
+  it("detects the restore by the leader's downtime if the token may not write a marker", async () => {
     const clock = new VirtualClock(0);
     const cluster = new ScriptedCluster('leader');
     const inner = cluster.transport;
     const transport: typeof inner = async request => {
-      const answer = await inner(request);
+      const response = await inner(request);
       return request.path.includes('cubbyhole')
-        ? { ...answer, status: 403, text: async () => '{"errors":["permission denied"]}' }
-        : answer;
+        ? { ...response, status: 403, text: async () => '{"errors":["permission denied"]}' }
+        : response;
     };
     const leader = cluster.node(0);
     leader.restore = () => {
@@ -163,8 +163,8 @@ describe('restoring a snapshot', () => {
   });
 });
 
-describe('nothing is sent', () => {
-  const refused = async (bytes: Uint8Array | (() => AsyncIterable<Uint8Array>), options = {}) => {
+describe('restoreSnapshot uploads nothing', () => {
+  const rejected = async (bytes: Uint8Array | (() => AsyncIterable<Uint8Array>), options = {}) => {
     const cluster = new ScriptedCluster('leader', 'standby');
     const error = await failure(restoreSnapshot(cluster.client(), bytes, options));
     expect(cluster.uploads).toEqual([]);
@@ -172,11 +172,11 @@ describe('nothing is sent', () => {
     return error;
   };
 
-  it('of a damaged snapshot, wherever it is damaged', async () => {
+  it('for a damaged snapshot, wherever the damage is', async () => {
     for (let at = 0; at < archive.length; at += 499) {
       const damaged = archive.slice();
       damaged[at] = (damaged[at] as number) ^ 0x41;
-      const error = await refused(source(damaged).open);
+      const error = await rejected(source(damaged).open);
       expect(error.code).toBe('SNAPSHOT_INVALID');
     }
   });
@@ -185,26 +185,26 @@ describe('nothing is sent', () => {
     ['half a snapshot', archive.subarray(0, archive.length >> 1), 'the archive ends too early'],
     ['an empty file', new Uint8Array(0), 'empty'],
     ['a web page', new TextEncoder().encode('<html>no</html>'), 'it looks like a web page'],
-  ])('of %s', async (_, bytes, words) => {
-    const error = await refused(bytes);
+  ])('for %s', async (_, bytes, words) => {
+    const error = await rejected(bytes);
     expect(error.code).toBe('SNAPSHOT_INVALID');
     expect(error.message).toContain(words);
   });
 
-  it('of a snapshot that the given key does not open, even by force', async () => {
-    const error = await refused(archive, { unsealKey: new Uint8Array(32), force: true });
+  it('for a snapshot that unsealKey does not decrypt, even with force', async () => {
+    const error = await rejected(archive, { unsealKey: new Uint8Array(32), force: true });
     expect(error.message).toContain('the unseal key does not decrypt SHA256SUMS.sealed');
   });
 
-  it('of a stream, which could be read only once', async () => {
+  it('for a stream, which can be read only once', async () => {
     const stream = new ReadableStream() as unknown as Uint8Array;
-    const error = await refused(stream);
+    const error = await rejected(stream);
     expect(error.code).toBe('INVALID_INPUT');
     expect(error.message).toContain('for a stream, use spool()');
   });
 
-  it('when it was called off before', async () => {
-    const error = await refused(archive, { signal: AbortSignal.abort() });
+  it('if the signal is already aborted', async () => {
+    const error = await rejected(archive, { signal: AbortSignal.abort() });
     expect(error.code).toBe('ABORTED');
   });
 
@@ -216,7 +216,7 @@ describe('nothing is sent', () => {
     expect(cluster.uploads).toEqual([]);
   });
 
-  it('to a standby alone, which would seal itself', async () => {
+  it('if the client knows only a standby, which would seal itself', async () => {
     const cluster = new ScriptedCluster('standby', 'leader');
     const alone = cluster.client().withNode('http://10.0.0.1:8200');
     const error = await failure(restoreSnapshot(alone, archive));
@@ -226,8 +226,8 @@ describe('nothing is sent', () => {
   });
 });
 
-describe('an upload', () => {
-  it('is aborted before its end when the source returns other bytes the second time', async () => {
+describe('a snapshot upload', () => {
+  it('is aborted before completion if the source returns different bytes the second time', async () => {
     const cluster = new ScriptedCluster('leader');
     let opened = 0;
     const changing = async function* () {
@@ -242,7 +242,7 @@ describe('an upload', () => {
     expect(cluster.cubbyhole.size).toBe(0);
   });
 
-  it('of another cluster is refused, the way out is named, and the mark is taken away', async () => {
+  it('from another cluster is rejected with a hint about "force", and the marker is deleted', async () => {
     const cluster = new ScriptedCluster('leader');
     const words =
       'could not verify hash file, possibly the snapshot is using a different set of unseal keys; use the snapshot-force API to bypass this check';
@@ -255,7 +255,7 @@ describe('an upload', () => {
     expect(cluster.cubbyhole.size).toBe(0);
   });
 
-  it('whose response was lost is said to be of unknown outcome', async () => {
+  it('whose response was lost is reported with an unknown outcome', async () => {
     const cluster = new ScriptedCluster('leader');
     cluster.node(0).restore = () => {
       throw broken();
@@ -266,7 +266,7 @@ describe('an upload', () => {
     expect(cluster.uploads).toHaveLength(1);
   });
 
-  it('that breaks before its end has changed nothing, and names the limit of the listener', async () => {
+  it('that is interrupted changes nothing, and the error names http_read_timeout', async () => {
     const cluster = new ScriptedCluster('leader');
     const transport: Transport = async request => {
       if (typeof request.body !== 'object' || request.body instanceof Uint8Array)
@@ -279,7 +279,7 @@ describe('an upload', () => {
     expect(error.message).toMatch(/nothing was changed.*http_read_timeout/);
   });
 
-  it('that a proxy gave up waiting for is of unknown outcome too', async () => {
+  it('that gets a 502 or 504 from a proxy is reported with an unknown outcome', async () => {
     for (const status of [502, 504]) {
       const cluster = new ScriptedCluster('leader');
       cluster.node(0).restore = () => ({ status });
@@ -290,29 +290,29 @@ describe('an upload', () => {
     }
   });
 
-  it('is given more time for its answer than a client has for small requests', async () => {
+  it("has a longer response timeout than the client's timeoutMs", async () => {
     const cluster = new ScriptedCluster('leader');
-    const patience: (number | undefined)[] = [];
+    const timeouts: (number | undefined)[] = [];
     const vault = cluster.client({
       timeoutMs: 2000,
       transport: request => {
         if (request.method === 'POST' && request.path.endsWith('raft/snapshot'))
-          patience.push(request.timeoutMs);
+          timeouts.push(request.timeoutMs);
         return cluster.transport(request);
       },
     });
     await restoreSnapshot(vault, archive);
-    expect(patience).toEqual([300_000]);
+    expect(timeouts).toEqual([300_000]);
   });
 
-  it('that is not allowed says so', async () => {
+  it('that gets a 403 fails with PERMISSION_DENIED', async () => {
     const cluster = new ScriptedCluster('leader');
     cluster.node(0).restore = () => ({ status: 403, body: { errors: ['permission denied'] } });
     const error = await failure(restoreSnapshot(cluster.client(), archive));
     expect(error.code).toBe('PERMISSION_DENIED');
   });
 
-  it('can be called off, and then the mark is taken away', async () => {
+  it('can be aborted, which deletes the marker', async () => {
     const cluster = new ScriptedCluster('leader');
     const control = new AbortController();
     cluster.node(0).restore = () => {
@@ -325,8 +325,8 @@ describe('an upload', () => {
   });
 });
 
-describe('by force', () => {
-  it('a foreign snapshot ends with all nodes sealed, and with what to do in order', async () => {
+describe('a restore that seals nodes', () => {
+  it('reports all nodes as sealed after a forced foreign snapshot, with the next steps in order', async () => {
     const clock = new VirtualClock(0);
     const cluster = new ScriptedCluster('leader', 'standby', 'standby');
     cluster.node(0).restore = () => {
@@ -344,7 +344,7 @@ describe('by force', () => {
         done = true;
       },
     );
-    // The key is tried in another thread, which takes its own time: nothing is sent before.
+    // The key is checked in another thread, on real time, and nothing is uploaded before that.
     while (cluster.uploads.length === 0) await clock.settle();
     await clock.advanceUntil(() => done, 8000);
     const report = await restoring;
@@ -354,7 +354,7 @@ describe('by force', () => {
     expect(report.nextSteps[1]).toBe(
       'restart every node (http://10.0.0.1:8200, http://10.0.0.2:8200, http://10.0.0.3:8200): until then each rejects every key share, even the right ones',
     );
-    // It may be one of this very cluster, from before a rekey.
+    // The snapshot may be from this same cluster, from before a rekey.
     expect(report.nextSteps[2]).toBe(
       "unseal each with the key shares that the snapshot's cluster had when it was taken",
     );
@@ -362,7 +362,7 @@ describe('by force', () => {
     expect(report.nextSteps).toHaveLength(9);
   });
 
-  it('a foreign snapshot is restored also when the leader dies over it', async () => {
+  it('reports restart-needed even if the leader dies during a forced restore', async () => {
     const clock = new VirtualClock(0);
     const cluster = new ScriptedCluster('leader', 'standby', 'standby');
     cluster.node(0).restore = () => {
@@ -380,7 +380,7 @@ describe('by force', () => {
     expect(report.nodes.map(({ state }) => state)).toEqual(['away', 'sealed', 'sealed']);
   });
 
-  it('without force a node that seals itself is reported, and needs only the same shares', async () => {
+  it('without force, reports the sealed node, which needs only the same shares', async () => {
     const cluster = new ScriptedCluster('leader');
     cluster.node(0).restore = () => {
       cluster.node(0).state = 'sealed';
@@ -392,7 +392,7 @@ describe('by force', () => {
   });
 });
 
-describe('a restore whose leader goes away right after it', () => {
+describe('a restore whose leader fails right after the upload', () => {
   async function restored(
     to: 'dead' | 'sealed',
     reached: 'the others' | 'nobody else',
@@ -420,14 +420,17 @@ describe('a restore whose leader goes away right after it', () => {
   it.each([
     ['dead', 'away', 'was sealed or unreachable: when it is up and unsealed, check that it catches up'],
     ['sealed', 'sealed', 'was sealed or restarted meanwhile: unseal it, and check that it catches up'],
-  ] as const)('is applied when the others have it: the old leader is %s', async (to, state, next) => {
-    const report = await restored(to, 'the others');
-    expect(report).toMatchObject({ state: 'applied', leader: 'http://10.0.0.1:8200' });
-    expect(report.nodes.map(node => node.state)).toEqual([state, 'applied', 'applied']);
-    expect(report.nextSteps).toEqual([expect.stringContaining(`http://10.0.0.1:8200 ${next}`)]);
-  });
+  ] as const)(
+    'is applied if the other nodes have the snapshot and the old leader is %s',
+    async (to, state, next) => {
+      const report = await restored(to, 'the others');
+      expect(report).toMatchObject({ state: 'applied', leader: 'http://10.0.0.1:8200' });
+      expect(report.nodes.map(node => node.state)).toEqual([state, 'applied', 'applied']);
+      expect(report.nextSteps).toEqual([expect.stringContaining(`http://10.0.0.1:8200 ${next}`)]);
+    },
+  );
 
-  it('is not applied when another leads with the data from before', async () => {
+  it('fails with RESTORE_NOT_APPLIED if the new leader has the old data', async () => {
     const error = await failure(restored('dead', 'nobody else'));
     expect(error.code).toBe('RESTORE_NOT_APPLIED');
     expect(error.message).toContain(
@@ -435,25 +438,27 @@ describe('a restore whose leader goes away right after it', () => {
     );
   });
 
-  it('cannot be told without a mark, but by a probe', async () => {
-    const markless =
+  it('can be confirmed only by a probe if the marker cannot be written', async () => {
+    const denyingMarker =
       (cluster: ScriptedCluster): Transport =>
       async request => {
-        const answer = await cluster.transport(request);
-        if (!request.path.includes('cubbyhole') || request.method !== 'POST') return answer;
-        return { ...answer, status: 403, text: async () => '{"errors":["permission denied"]}' };
+        const response = await cluster.transport(request);
+        if (!request.path.includes('cubbyhole') || request.method !== 'POST') return response;
+        return { ...response, status: 403, text: async () => '{"errors":["permission denied"]}' };
       };
-    const error = await failure(restored('dead', 'the others', {}, markless));
+    const error = await failure(restored('dead', 'the others', {}, denyingMarker));
     expect(error.code).toBe('NOT_CONVERGED');
     expect(error.message).toContain('check the data, or pass a "probe"');
     const probed: string[] = [];
     const probe = async (node: VaultClient) => probed.push(node.nodes[0] as string) > 0;
-    expect(await restored('dead', 'the others', { probe }, markless)).toMatchObject({ state: 'applied' });
+    expect(await restored('dead', 'the others', { probe }, denyingMarker)).toMatchObject({
+      state: 'applied',
+    });
     expect(probed).toEqual(['http://10.0.0.2:8200', 'http://10.0.0.3:8200']);
   });
 });
 
-it('a restore that never shows is given up with what was seen last', async () => {
+it('a restore that is never applied times out with the last observed state', async () => {
   const clock = new VirtualClock(0);
   const cluster = new ScriptedCluster('leader', 'standby');
   cluster.node(0).restore = () => ({ status: 204 });

@@ -55,7 +55,7 @@ function response(status: number, location?: string): TransportResponse {
 const states = ({ nodes }: RestoreReport): string[] =>
   nodes.map(({ state, stale }) => (stale ? 'stale' : state));
 
-describe('a restore does not call standbys of OpenBao done', () => {
+describe('restoreSnapshot does not report OpenBao standbys as applied', () => {
   it.each([
     ['denies', response(403)],
     ['redirects', response(302, 'https://login.example/v1/sso')],
@@ -67,7 +67,7 @@ describe('a restore does not call standbys of OpenBao done', () => {
     expect(states(await restoreSnapshot(vault, snapshot))).toEqual(['applied', 'stale', 'stale']);
   });
 
-  it('in the state that released programs read', async () => {
+  it('in the "state" field, which existing programs read', async () => {
     const { vault, snapshot } = await backedUp();
     const { nodes } = await restoreSnapshot(vault, snapshot);
     expect(nodes.map(({ state }) => state)).toEqual(['applied', 'away', 'away']);
@@ -90,8 +90,8 @@ describe('a restore does not call standbys of OpenBao done', () => {
   });
 });
 
-describe('with key shares, no standby is sealed', () => {
-  it('if they are wrong, and then nothing is restored either', async () => {
+describe('restoreSnapshot with key shares seals no standby', () => {
+  it('if the shares are wrong, in which case it restores nothing either', async () => {
     const { vault, snapshot, count } = await backedUp();
     const { shares } = await backedUp({ seed: 4 });
     expect((await failure(restoreSnapshot(vault, snapshot, { shares }))).code).toBe('SHARES_REJECTED');
@@ -113,7 +113,7 @@ describe('with key shares, no standby is sealed', () => {
     expect(nextSteps.at(-1)).toContain('restart and unseal');
   });
 
-  it('if it expects the threshold from before a rekey', async () => {
+  it('if the standby expects the threshold from before a rekey', async () => {
     const { vault, save, shares: old, count } = await backedUp({ seal: { type: 'transit' } });
     const shares: string[] = [];
     await rekeyCluster(vault, {
@@ -182,7 +182,7 @@ describe('with key shares, no standby is sealed', () => {
 });
 
 describe('reloading the standbys', () => {
-  it('names them when the token may not seal', async () => {
+  it('reports them as stale if the token may not seal', async () => {
     const { connect, snapshot, shares } = await backedUp();
     const vault = connect(({ path }) => (path === '/v1/sys/seal' ? response(403) : undefined));
     const report = await restoreSnapshot(vault, snapshot, { shares });
@@ -190,7 +190,7 @@ describe('reloading the standbys', () => {
     expect(report.nextSteps[0]).toContain('403');
   });
 
-  it('does not call a standby applied that fails to rejoin, and says to restart every node', async () => {
+  it('reports a standby that fails to rejoin as stale, and advises restarting every node', async () => {
     const { cluster, connect, snapshot, shares, count } = await backedUp();
     const vault = connect(({ path }) => {
       if (path === '/v1/sys/unseal') cluster.partition(['node1', 'node3'], ['node2']);
@@ -301,15 +301,15 @@ describe('reloading the standbys', () => {
 
 describe('the undo of a restore across a keyring rotation', () => {
   async function rolledBack(options: FakeClusterOptions, afterRotation: string) {
-    const made = await backedUp(options);
-    await made.vault.request('POST /sys/rotate');
-    made.cluster.clock.advance(afterRotation);
-    const newer = await made.save();
-    await restoreSnapshot(made.vault, made.snapshot);
-    return { ...made, newer };
+    const setup = await backedUp(options);
+    await setup.vault.request('POST /sys/rotate');
+    setup.cluster.clock.advance(afterRotation);
+    const newer = await setup.save();
+    await restoreSnapshot(setup.vault, setup.snapshot);
+    return { ...setup, newer };
   }
 
-  it('is refused before the upload, also if the token may only read snapshots', async () => {
+  it('is rejected before the upload, even if the token may not read the key status', async () => {
     const { connect, newer, count } = await rolledBack({}, '3m');
     const vault = connect(({ path }) => (path.endsWith('key-status') ? response(403) : undefined));
     expect((await failure(restoreSnapshot(vault, newer))).message).toContain('would seal every node');
@@ -321,7 +321,7 @@ describe('the undo of a restore across a keyring rotation', () => {
     ]);
   });
 
-  it('may seal if the cluster has a newer key that is older than the snapshot', async () => {
+  it('requires force if the cluster has a key of a later term that is older than the snapshot', async () => {
     const { cluster, vault, snapshot, shares, save, count } = await backedUp({ nodes: 1 });
     const rotateAndSave = async (rotations: number): Promise<Uint8Array> => {
       for (let done = 0; done < rotations; done++) await vault.request('POST /sys/rotate');
@@ -381,8 +381,8 @@ it("the fake's stale standby reloads a policy that is written again, and everyth
   expect(await node2.sys.mounts.list()).not.toHaveProperty(['later/']);
 });
 
-describe('the caller learns of every node that needs attention', () => {
-  it('after a snapshot of Vault, when the server does not tell its product', async () => {
+describe('restoreSnapshot names every node that needs attention', () => {
+  it('after a snapshot of Vault, when the server does not report its product', async () => {
     const { snapshot } = await backedUp({ flavor: 'vault-1.21' });
     const vault = (await backedUp()).connect(({ path }) =>
       path.includes('health') ? response(403) : undefined,
@@ -423,12 +423,12 @@ it('no standby is sealed if another voter is lost during the checks', async () =
 });
 
 describe.each(['openbao-2.7', 'vault-1.21'] as const)(
-  'a node of %s that was down during a restore is told to restart',
+  'restoreSnapshot advises restarting a node of %s that was down',
   flavor => {
     it.each([
       ['lacks the key', false, /no decryption key/],
       ['has another key for the term', true, /message authentication failed/],
-    ])('and cannot read the data until then if it %s', async (_, rotatesAgain, problem) => {
+    ])('and until then the node cannot read the data if it %s', async (_, rotatesAgain, problem) => {
       const { cluster, shares, urls, vault, save, snapshot } = await backedUp({ flavor });
       await rotateKeyring(vault);
       cluster.clock.advance('3m');
@@ -456,7 +456,7 @@ describe.each(['openbao-2.7', 'vault-1.21'] as const)(
   },
 );
 
-it('a standby that a sealing restore did not reach is to be restarted', async () => {
+it('restoreSnapshot advises restarting a standby that missed a restore that sealed the cluster', async () => {
   const { cluster, vault, connect, urls, snapshot: first, save } = await backedUp();
   await vault.request('POST /sys/rotate');
   cluster.clock.advance('3m');

@@ -17,8 +17,8 @@ function* cutAt(bytes: number, end: 'reset' | 'clean'): Generator<Uint8Array, vo
 const name = 'raft.snap';
 const sha256 = createHash('sha256').update(archive).digest('hex');
 
-describe('saving a snapshot', () => {
-  it('stores what the leader gives, and tells what it is', async () => {
+describe('saveSnapshot', () => {
+  it("stores the leader's snapshot, and returns its metadata", async () => {
     const cluster = new ScriptedCluster('standby', 'leader', 'standby');
     const store = new MemoryStore();
     const saved = await saveSnapshot(cluster.client(), store.put(name));
@@ -45,7 +45,7 @@ describe('saving a snapshot', () => {
     expect(cluster.requests('raft/snapshot').map(({ origin }) => origin)).toEqual(['http://10.0.0.2:8200']);
   });
 
-  it('tells how far it is and how fast, and that nobody knows the total', async () => {
+  it('reports the transferred bytes and the rate, with an unknown total', async () => {
     const clock = new VirtualClock(0);
     const cluster = new ScriptedCluster('leader');
     cluster.node(0).snapshot = async function* slow() {
@@ -72,7 +72,7 @@ describe('saving a snapshot', () => {
   });
 
   it.each(['reset', 'clean'] as const)(
-    'begins again with the new leader when the old one is cut off (%s end)',
+    'retries on the new leader if the download from the old leader is cut off (%s end)',
     async end => {
       for (const bytes of [0, 1, 9, 511, 4096, archive.length >> 1, archive.length - 1]) {
         const cluster = new ScriptedCluster('leader', 'standby', 'standby');
@@ -91,42 +91,42 @@ describe('saving a snapshot', () => {
     },
   );
 
-  it('gives up after so many tries, says what each met, and leaves nothing', async () => {
+  it('fails after the last attempt, reports the error of each, and stores nothing', async () => {
     const cluster = new ScriptedCluster('leader', 'standby');
     const store = new MemoryStore();
-    let tries = 0;
+    let attempts = 0;
     cluster.node(0).snapshot = () => {
-      tries++;
-      return cutAt(5000, tries === 1 ? 'reset' : 'clean');
+      attempts++;
+      return cutAt(5000, attempts === 1 ? 'reset' : 'clean');
     };
     const error = await failure(saveSnapshot(cluster.client(), store.put(name), { attempts: 3 }));
     expect(error).toMatchObject({ code: 'SNAPSHOT_NOT_TAKEN', retryable: true });
     expect(error.message).toMatch(
       /^saveSnapshot: nothing was stored; attempt 1 at http:\/\/10.0.0.1:8200: .*attempt 2 .*ends too early, at byte 5000.*attempt 3 .*ends too early/,
     );
-    expect(tries).toBe(3);
+    expect(attempts).toBe(3);
     expect(store.files.size + store.open).toBe(0);
   });
 
-  it('throws a damaged snapshot away as soon as the damage is seen', async () => {
+  it('discards a damaged snapshot as soon as the damage is detected', async () => {
     const cluster = new ScriptedCluster('leader');
     const store = new MemoryStore();
-    let given = 0;
+    let served = 0;
     cluster.node(0).snapshot = function* damaged() {
       const bytes = archive.slice();
       bytes[0] = 0;
       for (const piece of pieces(bytes, 512)) {
-        given++;
+        served++;
         yield piece;
       }
     };
     const error = await failure(saveSnapshot(cluster.client(), store.put(name), { attempts: 1 }));
     expect(error.message).toContain('not a snapshot: it does not begin like gzip');
-    expect(given).toBeLessThanOrEqual(3);
+    expect(served).toBeLessThanOrEqual(3);
     expect(store.files.size + store.open).toBe(0);
   });
 
-  it('takes it anew when the node was deposed meanwhile, since its data may be old', async () => {
+  it('retries if the node lost leadership during the download, since its data may be stale', async () => {
     const cluster = new ScriptedCluster('leader', 'standby');
     const store = new MemoryStore();
     cluster.node(0).snapshot = function* deposed() {
@@ -139,7 +139,7 @@ describe('saving a snapshot', () => {
     expect(store.open).toBe(0);
   });
 
-  it('keeps a whole snapshot whose leader died after the last byte', async () => {
+  it('keeps a complete snapshot whose leader died after the last byte', async () => {
     const cluster = new ScriptedCluster('leader', 'standby');
     cluster.node(0).snapshot = function* dying() {
       yield* pieces(archive);
@@ -149,7 +149,7 @@ describe('saving a snapshot', () => {
     expect(saved).toMatchObject({ attempts: 1, sha256 });
   });
 
-  it('proves with the unseal key that the shares open it, and does not try again with a wrong one', async () => {
+  it('verifies the snapshot with unsealKey, and does not retry with a wrong key', async () => {
     const cluster = new ScriptedCluster('leader');
     const store = new MemoryStore();
     const { unsealKey } = fixture('openbao-2.7');
@@ -163,8 +163,8 @@ describe('saving a snapshot', () => {
   });
 });
 
-describe('before anything is done', () => {
-  it('two clusters in one list of nodes are told apart', async () => {
+describe('saveSnapshot, before the download,', () => {
+  it('rejects nodes of two clusters with CLUSTER_MISMATCH', async () => {
     const cluster = new ScriptedCluster('leader', 'standby', 'leader');
     cluster.node(2).clusterId = '22222222-2222-2222-2222-222222222222';
     const error = await failure(saveSnapshot(cluster.client(), new MemoryStore().put(name)));
@@ -177,7 +177,7 @@ describe('before anything is done', () => {
     expect(cluster.seen.every(({ path }) => path === 'sys/seal-status')).toBe(true);
   });
 
-  it('a standby alone is refused, and the leader named', async () => {
+  it('rejects a client that knows only a standby, and names the leader', async () => {
     const cluster = new ScriptedCluster('standby', 'leader');
     const alone = cluster.client().withNode('http://10.0.0.1:8200');
     const error = await failure(saveSnapshot(alone, new MemoryStore().put(name)));
@@ -188,7 +188,7 @@ describe('before anything is done', () => {
     expect(cluster.requests('raft/snapshot')).toEqual([]);
   });
 
-  it('a place that cannot be written is found before the server has to work', async () => {
+  it('fails if the sink cannot be opened', async () => {
     const cluster = new ScriptedCluster('leader');
     const sink: SnapshotSink = { open: () => Promise.reject(new Error('no such bucket')) };
     const error = await failure(saveSnapshot(cluster.client(), sink));
@@ -196,14 +196,14 @@ describe('before anything is done', () => {
     expect(cluster.requests('raft/snapshot')).toEqual([]);
   });
 
-  it('no sink at all is refused', async () => {
+  it('rejects an empty list of sinks', async () => {
     const error = await failure(saveSnapshot(new ScriptedCluster('leader').client(), []));
     expect(error.message).toBe('sink: must have at least one sink');
   });
 });
 
-describe('sinks', () => {
-  it('take it several at once, each every byte', async () => {
+describe('saveSnapshot sinks', () => {
+  it('each of several sinks receives every byte', async () => {
     const store = new MemoryStore();
     const received: Uint8Array[] = [];
     const stream = streamSink(() => new WritableStream({ write: piece => void received.push(piece) }));
@@ -212,9 +212,9 @@ describe('sinks', () => {
     expect(Buffer.from(store.files.get('b') as Uint8Array).equals(archive)).toBe(true);
   });
 
-  it('may hand the memory of a piece on, which is theirs', async () => {
+  it('a sink owns its chunks, and may transfer their buffers', async () => {
     const received: Uint8Array[] = [];
-    const handing: SnapshotSink = {
+    const transferring: SnapshotSink = {
       open: async () => ({
         write: async piece => void received.push(structuredClone(piece, { transfer: [piece.buffer] })),
         commit: async () => undefined,
@@ -225,13 +225,13 @@ describe('sinks', () => {
     cluster.node(0).snapshot = function* owned() {
       for (const piece of pieces(archive)) yield piece.slice();
     };
-    await saveSnapshot(cluster.client(), handing, { attempts: 1 });
+    await saveSnapshot(cluster.client(), transferring, { attempts: 1 });
     expect(Buffer.concat(received).equals(archive)).toBe(true);
   });
 
-  it('that hand it on take nothing from the others beside them', async () => {
+  it('a sink that transfers its chunks does not corrupt the other sinks', async () => {
     const store = new MemoryStore();
-    const handing = streamSink(
+    const transferring = streamSink(
       () =>
         new WritableStream<Uint8Array>({
           write: piece => void structuredClone(piece, { transfer: [piece.buffer] }),
@@ -241,12 +241,12 @@ describe('sinks', () => {
     cluster.node(0).snapshot = function* owned() {
       for (const piece of pieces(archive)) yield Uint8Array.from(piece);
     };
-    await saveSnapshot(cluster.client(), [handing, store.put('a'), store.put('b')]);
+    await saveSnapshot(cluster.client(), [transferring, store.put('a'), store.put('b')]);
     expect(Buffer.from(store.files.get('a') as Uint8Array).equals(archive)).toBe(true);
     expect(Buffer.from(store.files.get('b') as Uint8Array).equals(archive)).toBe(true);
   });
 
-  it('keep nothing when one of several fails in the middle', async () => {
+  it('no sink keeps anything if one fails during the download', async () => {
     const store = new MemoryStore();
     let aborted: unknown;
     let left = 3;
@@ -275,7 +275,7 @@ describe('sinks', () => {
     expect(aborted).toBe(error);
   });
 
-  it('that fail at the very end leave the good copies of the others, and the error names them', async () => {
+  it('a sink that fails on commit leaves the other copies intact, and the error names them', async () => {
     const store = new MemoryStore();
     const late = streamSink(
       () =>
@@ -294,33 +294,33 @@ describe('sinks', () => {
     expect([...store.files.keys()]).toEqual([name]);
   });
 
-  it('that stall are given up after a while, and the server is let go', async () => {
+  it('a stalled sink times out after sinkTimeoutMs, and the download is cancelled', async () => {
     const clock = new VirtualClock(0);
     const cluster = new ScriptedCluster('leader');
-    let letGo = false;
+    let released = false;
     cluster.node(0).snapshot = function* watched() {
       try {
         yield* pieces(archive);
       } finally {
-        letGo = true;
+        released = true;
       }
     };
     const never = new Promise<void>(() => {});
     const stalled = streamSink(() => new WritableStream({ write: () => never }));
     const saving = failure(saveSnapshot(cluster.client({ clock }), stalled, { sinkTimeoutMs: 30_000 }));
     await clock.advance(29_000);
-    expect(letGo).toBe(false);
+    expect(released).toBe(false);
     await clock.advance(7000);
     const error = await saving;
     expect(error.code).toBe('SNAPSHOT_NOT_TAKEN');
     expect(error.message).toBe(
       'saveSnapshot: the sink did not accept a chunk within 30 s; nothing was stored',
     );
-    expect(letGo).toBe(true);
+    expect(released).toBe(true);
     expect(clock.timers).toBe(0);
   });
 
-  it('that stall at the very end are not said to have nothing', async () => {
+  it('a sink that stalls on commit is reported with an unknown outcome', async () => {
     const clock = new VirtualClock(0);
     const store = new MemoryStore();
     const stalled = streamSink(() => new WritableStream({ close: () => new Promise<void>(() => {}) }));
@@ -335,7 +335,7 @@ describe('sinks', () => {
     );
   });
 
-  it('that are a single stream serve for one try, and a second one is refused in words', async () => {
+  it('a single stream serves one attempt, and a retry fails with an explanation', async () => {
     const cluster = new ScriptedCluster('leader');
     cluster.node(0).snapshot = () => cutAt(100, 'clean');
     const error = await failure(saveSnapshot(cluster.client(), streamSink(new WritableStream())));
@@ -362,18 +362,18 @@ it('saveSnapshot fails without a commit if the sink cannot write the last chunk'
   expect(calls).toEqual(['discard']);
 });
 
-describe('calling it off', () => {
-  it('leaves nothing, at whatever byte', async () => {
+describe('aborting saveSnapshot', () => {
+  it('stores nothing, at any byte offset', async () => {
     const step = Math.ceil(archive.length / 60);
     for (let at = 0; at <= archive.length; at += step) {
       const cluster = new ScriptedCluster('leader', 'standby');
       const store = new MemoryStore();
       const control = new AbortController();
       cluster.node(0).snapshot = function* watched() {
-        let given = 0;
+        let served = 0;
         for (const piece of pieces(archive, 97)) {
-          if (given >= at) control.abort(new Error('enough'));
-          given += piece.length;
+          if (served >= at) control.abort(new Error('enough'));
+          served += piece.length;
           yield piece;
         }
         control.abort(new Error('enough'));
@@ -386,7 +386,7 @@ describe('calling it off', () => {
     }
   });
 
-  it('while a sink opens lets go of what it opens', async () => {
+  it('while a sink is opening discards that sink', async () => {
     const control = new AbortController();
     let discarded = false;
     const slow: SnapshotSink = {

@@ -32,7 +32,7 @@ it('the manual has a section for every finding and no other, with its title and 
   expect(sections).toEqual(allChecks().map(({ id, title, severity }) => [id, title, severity]));
 });
 
-it('failures come first, the worst at the top, each with evidence and a fix', () => {
+it('auditCluster lists failures first, by severity, each with evidence and a fix', () => {
   const findings = auditCluster(survey);
   const failed = findings.filter(({ result }) => result === 'fail');
   expect(findings.slice(0, failed.length)).toEqual(failed);
@@ -40,7 +40,7 @@ it('failures come first, the worst at the top, each with evidence and a fix', ()
   expect(failed.filter(({ evidence, fix }) => evidence.length === 0 || !fix)).toEqual([]);
 });
 
-it('a cluster that does not answer passes nothing that a server would have to tell', async () => {
+it('an unreachable cluster passes no check that needs a server response', async () => {
   const { cluster, vault } = onFake();
   for (const { id } of cluster.nodes) cluster.kill(id);
   const findings = auditCluster(await surveyCluster(vault));
@@ -48,7 +48,7 @@ it('a cluster that does not answer passes nothing that a server would have to te
   expect(findings.filter(({ id, result }) => result === 'pass' && id !== 'VER-2')).toEqual([]);
 });
 
-it('a finding is ignored to the end of its last day, and stays a failure', () => {
+it('an ignore rule applies through its last day, and the finding stays a failure', () => {
   const until = (day: string) =>
     finding(auditCluster(survey, { ignore: [{ id: 'AUD-1', reason: 'a lab', until: day }] }), 'AUD-1');
   expect(until('2027-03-31')).toMatchObject({ result: 'fail', ignored: { reason: 'a lab' } });
@@ -67,11 +67,11 @@ it.each([
   [{ limits: { leases: -1 } }, 'limits.leases'],
   [{ limits: { loginHours: 0 } }, 'limits.loginHours'],
   [{ backups: [] }, 'listBackups'],
-])('%j is refused', (options, message) => {
+])('auditCluster rejects the options %j', (options, message) => {
   expect(() => auditCluster(survey, options as unknown as AuditOptions)).toThrow(message);
 });
 
-it('a name cannot steer the terminal or add a command', () => {
+it('a name in a finding cannot inject terminal escapes or shell commands', () => {
   const device = {
     path: "a\n\x1b[2J'b",
     type: 'file',
@@ -97,13 +97,13 @@ it.each([
   expect(finding(auditCluster(withNodes({ product, version })), 'VER-1').result).toBe(result);
 });
 
-it('years later the key is too old, and so is the list of defects', () => {
+it('years later, KEY-4 advises a rotation and VER-2 is unknown', () => {
   const findings = auditCluster({ ...survey, at: '2099-01-01T00:00:00.000Z' });
   expect(finding(findings, 'KEY-4').fix).toBe('bao operator rotate');
   expect(finding(findings, 'VER-2').result).toBe('unknown');
 });
 
-it('swap is a finding, and a disk that is nearly full a high one', () => {
+it('HST-2 reports swap, and HST-1 reports a nearly full disk as high', () => {
   const host = { value: { swapBytes: 2e9, disks: [{ path: '/', usedBytes: 97e9, freeBytes: 3e9 }] } };
   const settings = survey.nodes[0]?.settings.value;
   const findings = auditCluster(withNodes(settings ? { settings: { value: { ...settings, host } } } : {}));
@@ -145,7 +145,7 @@ it.each([
   expect(lintPolicy(value).some(({ rule }) => rule === 'escalation')).toBe(dangerous);
 });
 
-it('without raft, it does not say that a node may fail, and asks for no snapshots', () => {
+it('without raft, RFT-3, BKP-1 and BKP-2 are manual checks', () => {
   const none = { value: null };
   const findings = auditCluster({ ...survey, storage: 'file', members: none, autopilot: none });
   for (const id of ['RFT-3', 'BKP-1', 'BKP-2'])

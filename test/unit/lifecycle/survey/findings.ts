@@ -17,7 +17,7 @@ export function serious(findings: readonly Finding[]): string[] {
     .sort();
 }
 
-/** The ids of the checks that find more wrong than before. */
+/** The IDs of the checks that report more problems than before. */
 export function worsened(before: readonly Finding[], after: readonly Finding[]): string[] {
   // Test servers advertise loopback addresses, and how many depends on their storage.
   const isLoopback = ({ id, severity }: Finding): boolean => id === 'TLS-4' && severity === 'low';

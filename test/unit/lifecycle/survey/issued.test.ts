@@ -29,33 +29,35 @@ function results(survey: ClusterSurvey, ids: readonly string[], options?: AuditO
   return ids.map(id => finding(findings, id).result);
 }
 
-it('without lookUpTokens, and in a survey of an older version, what was issued is unknown', async () => {
+it('checks of issued credentials are unknown without lookUpTokens, and in a survey of an older version', async () => {
   const { cluster, vault } = await withRole();
   await vault.write('auth/jwt/config', jwtMethod.config);
   await vault.write('auth/jwt/role/ci', { ...jwtMethod.role('ci'), token_max_ttl: '1h' });
   await vault.write('auth/jwt/login', jwtMethod.login('ci'));
   await vault.write(`${role}-2`, { ...appRoleMethod.role('web-2'), token_max_ttl: '1h' });
   await vault.write('auth/approle/login', appRoleMethod.login('web-2'));
-  const whole = await surveyCluster(vault, thorough);
+  const complete = await surveyCluster(vault, thorough);
   const backup = {
-    clusterId: whole.clusterId,
-    takenAt: whole.at,
-    mark: whole.settings.value?.keyMark?.value,
+    clusterId: complete.clusterId,
+    takenAt: complete.at,
+    mark: complete.settings.value?.keyMark?.value,
   };
   const options = { backups: { backups: [backup] } } as unknown as AuditOptions;
-  expect(results(whole, aboutIssued, options)).toEqual(aboutIssued.map(() => 'pass'));
+  expect(results(complete, aboutIssued, options)).toEqual(aboutIssued.map(() => 'pass'));
 
   cluster.requests.clear();
   const plain = await surveyCluster(vault, { timeoutMs: 60_000 });
   expect(cluster.requests.match({ path: /secret-id|snapshot|accessor/ })).toEqual([]);
-  const older = JSON.parse(JSON.stringify(whole), (key, value) =>
+  const older = JSON.parse(JSON.stringify(complete), (key, value) =>
     ['secretIds', 'issuedTokens', 'keyMark'].includes(key) ? undefined : value,
   );
   for (const survey of [plain, older])
     expect(results(survey, aboutIssued, options)).toEqual(aboutIssued.map(() => 'unknown'));
 
-  const unmarked = { backups: { backups: [{ ...backup, mark: undefined }] } } as unknown as AuditOptions;
-  expect(results(whole, ['BKP-1'], unmarked)).toEqual(['unknown']);
+  const withoutGeneration = {
+    backups: { backups: [{ ...backup, mark: undefined }] },
+  } as unknown as AuditOptions;
+  expect(results(complete, ['BKP-1'], withoutGeneration)).toEqual(['unknown']);
 });
 
 it('an empty list of leases proves nothing about the token store', async () => {
@@ -109,7 +111,7 @@ it.each([
   ['also read a secret', `${emergencyPolicy}path "kv/data/a" { capabilities = ["read"] }`, 'fail'],
   ['use a wildcard', 'path "sys/generate-root*" { capabilities = ["update"] }', 'fail'],
   ['not generate a root token', 'path "auth/token/lookup-self" { capabilities = ["read"] }', 'fail'],
-])('an unlimited role that may %s is judged by that, whatever its name', async (_, policy, result) => {
+])('an unlimited role that may %s is judged by its policy, not by its name', async (_, policy, result) => {
   for (const [name, policyName] of [
     ['emergency', 'emergency-generate-root'],
     ['other', 'other'],

@@ -6,7 +6,7 @@ import { operatorIn } from '../../../package/examples/run-operator.ts';
 import { createDoomedFolder, removeDoomedFolder } from '../../../servers/reaper.ts';
 import { operate } from './operator-example.ts';
 
-it('07-operator does every job on the fake and prints no secret', { timeout: 240_000 }, async () => {
+it('07-operator runs every command on the fake and prints no secret', { timeout: 240_000 }, async () => {
   await using cluster = createFakeCluster({ timing: { heartbeatMs: 100, electionMs: 100 } });
   await cluster.listen();
   const { rootToken: token, keys } = cluster.initAndUnseal();
@@ -21,7 +21,7 @@ it('07-operator does every job on the fake and prints no secret', { timeout: 240
   });
 });
 
-it('07-operator names a node that missed a rekey, and unseals the others in spite of it', {
+it('07-operator names a node that missed a rekey, and still unseals the other nodes', {
   timeout: 240_000,
 }, async () => {
   await using cluster = createFakeCluster({ timing: { heartbeatMs: 100, electionMs: 100 } });
@@ -40,9 +40,9 @@ it('07-operator names a node that missed a rekey, and unseals the others in spit
   });
 
   for (const { id } of cluster.nodes) cluster.restart(id);
-  const made: string[] = JSON.parse(readFileSync(join(folder, 'keys.json'), 'utf8')).keys;
+  const newShares: string[] = JSON.parse(readFileSync(join(folder, 'keys.json'), 'utf8')).keys;
   const { code, out } = await run('unseal', {
-    input: `${made.slice(0, 3).join('\n')}\n`,
+    input: `${newShares.slice(0, 3).join('\n')}\n`,
     keepsInputOpen: true,
   });
   expect([code, out.match(/(?<= )(un)?sealed$/gm)]).toEqual([1, ['sealed', 'unsealed', 'unsealed']]);

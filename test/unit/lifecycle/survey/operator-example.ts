@@ -63,8 +63,8 @@ export async function operate({ folder, addresses, token, keys, sealAll }: Opera
     code: 0,
     out: expect.stringMatching(/Hand them out.+Next steps:\n {2}Take a backup now/s),
   });
-  const made: string[] = JSON.parse(readFileSync(join(folder, 'keys.json'), 'utf8')).keys;
-  expect(made).toHaveLength(4);
+  const newShares: string[] = JSON.parse(readFileSync(join(folder, 'keys.json'), 'utf8')).keys;
+  expect(newShares).toHaveLength(4);
   const again = await run('rekey keys.json --shares 4 --threshold 2', { input: keys.join('\n') });
   expect(again.out).toContain('This run made no new shares');
   expect(again.out).not.toContain('Hand them out');
@@ -73,8 +73,8 @@ export async function operate({ folder, addresses, token, keys, sealAll }: Opera
     code: 2,
     out: expect.stringMatching(/is sealed.+Next steps:\n +unseal http\S+ with/s),
   });
-  const mistyped = made[0]?.replace(/^./, digit => (digit === '0' ? '1' : '0'));
-  const unsealed = await run('unseal --json', { input: [mistyped, ...made.slice(2)].join('\r\n') });
+  const mistyped = newShares[0]?.replace(/^./, digit => (digit === '0' ? '1' : '0'));
+  const unsealed = await run('unseal --json', { input: [mistyped, ...newShares.slice(2)].join('\r\n') });
   expect(unsealed.err).toContain('The share of holder 1 is wrong');
   expect(JSON.parse(unsealed.out)).toEqual(addresses.map(address => ({ address, state: 'unsealed' })));
 
@@ -83,5 +83,5 @@ export async function operate({ folder, addresses, token, keys, sealAll }: Opera
     out: '',
     err: 'Error: backup takes one path; see --help\n',
   });
-  expect([token, ...keys, ...made].some(secret => printed().includes(secret))).toBe(false);
+  expect([token, ...keys, ...newShares].some(secret => printed().includes(secret))).toBe(false);
 }

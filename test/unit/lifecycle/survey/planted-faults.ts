@@ -1,6 +1,6 @@
 import type { ClusterSurvey, Seen, SeenList } from '../../../../src/lifecycle/survey/index.ts';
 
-/** Changes a part of a survey if it was seen, as another answer of the server would have. */
+/** Changes a part of a survey if it was read, as a different server response would have. */
 function put<Value>(seen: Seen<Value> | undefined, change: NoInfer<Partial<Value>>): void {
   if (seen?.value === undefined) return;
   const isRecord = typeof change === 'object' && !Array.isArray(change);
@@ -28,7 +28,7 @@ const listener = {
 const device = { path: 'a/', type: 'file', target: 'a', logRaw: false, hmacAccessor: true, hasPrefix: false };
 const longAgo = '2001-01-01T00:00:00Z';
 
-/** Takes away what a fake cluster has wrong from the start, so that a planted fault is the only one of its check. */
+/** Clears the problems that a fake cluster starts with, so that a planted fault is the only one of its check. */
 export function makeSound(survey: ClusterSurvey): ClusterSurvey {
   const settings = survey.settings.value;
   for (const node of survey.nodes) {

@@ -72,7 +72,7 @@ const tokenRoles = fc.record({
   token_type: fc.constantFrom('service', 'default-service'),
 });
 
-/** `ops` is powerful, and `fence` takes that away again. */
+/** `ops` is privileged, and `fence` denies those privileges. */
 export async function writePolicies(root: VaultClient): Promise<void> {
   for (const [name, path, capability] of [
     ['app', 'secret/data/app', 'read'],
@@ -96,7 +96,7 @@ export async function compareLoginRoles(root: VaultClient, method: Method, mount
     for (const [index, fields] of draw(loginRoles, 10, 100 * type.length + number).entries()) {
       const [name, path] = [`r${index}`, `${mount}/${type === 'cert' ? 'certs' : 'role'}/r${index}`];
       const logIn = () => tokenFrom(root.withToken(undefined), `${mount}/login`, method.login(name));
-      // Some methods refuse a period above the maximum.
+      // Some methods reject a period above the maximum.
       const token_period = Math.min(fields.token_period, 768 * hour);
       // A certificate login cannot be renewed if its role spells a policy with capitals.
       const token_policies = fields.token_policies.map(one => (type === 'cert' ? one.toLowerCase() : one));
@@ -119,7 +119,7 @@ export async function compareLoginRoles(root: VaultClient, method: Method, mount
     const renewed = total > first ? `, and ${inWords(total)} if it is renewed` : '';
     const wanted = [
       ...(total > 24 ? [`a token of ${role.path} lasts ${first}h${renewed}`] : []),
-      ...((await isPowerful(root, token)) ? [expect.stringContaining(' grants ')] : []),
+      ...((await isPrivileged(root, token)) ? [expect.stringContaining(' grants ')] : []),
     ];
     expect.soft(about(before, role.path), role.about).toEqual(wanted);
     measured.push({ ...role, first, total, faults: wanted.length });
@@ -140,7 +140,7 @@ export async function compareLoginRoles(root: VaultClient, method: Method, mount
   }
 }
 
-/** The same for token roles, with a caller that has none of the policies that it asks for. */
+/** The same for token roles, with a caller that has none of the policies that it requests. */
 export async function compareTokenRoles(root: VaultClient, count: number): Promise<void> {
   const caller = root.withToken(
     (await tokenFrom(root, 'auth/token/create', { policies: ['caller'] })).client_token,
@@ -165,10 +165,14 @@ export async function compareTokenRoles(root: VaultClient, count: number): Promi
   const measured = [];
   for (const [index, role] of roles.entries()) {
     const { policies, hours } = await grantedBy(index);
-    const said = about(before, `auth/token/roles/r${index}`).join('\n');
+    const evidence = about(before, `auth/token/roles/r${index}`).join('\n');
     expect
       .soft(
-        [/privileges: "ops"/.test(said), /every policy/.test(said), hours && /can last (.+)/.exec(said)?.[1]],
+        [
+          /privileges: "ops"/.test(evidence),
+          /every policy/.test(evidence),
+          hours && /can last (.+)/.exec(evidence)?.[1],
+        ],
         JSON.stringify({ seed, role }),
       )
       .toEqual([
@@ -210,7 +214,7 @@ async function hoursOf(
   if (!renewable) return [first, first];
   const renew = async (increment: string): Promise<number> =>
     Math.round((await tokenFrom(root, 'auth/token/renew', { token, increment })).lease_duration / hour);
-  // Only a periodic token gets more than it asks for.
+  // Only a periodic token gets more than it requests.
   if ((await renew('10m')) === 0) return [first, await renew('9000h')];
   const { data } = await root.write<{ explicit_max_ttl: number; role?: string }>('auth/token/lookup', {
     token,
@@ -224,7 +228,7 @@ async function hoursOf(
   ];
 }
 
-async function isPowerful(root: VaultClient, { client_token }: Token): Promise<boolean> {
+async function isPrivileged(root: VaultClient, { client_token }: Token): Promise<boolean> {
   const writing = root.withToken(client_token).sys.policies.write('spare', '# nothing');
   return (
     (await unless(

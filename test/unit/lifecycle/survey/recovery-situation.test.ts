@@ -8,21 +8,22 @@ async function after(
   trouble: (cluster: FakeCluster) => void,
 ): Promise<Record<'earlier' | 'survey', ClusterSurvey>> {
   const { cluster, vault } = onFake();
-  const look = (): Promise<ClusterSurvey> => surveyCluster(vault, { depth: 'status', timeoutMs: 60_000 });
-  const earlier = await look();
+  const takeSurvey = (): Promise<ClusterSurvey> =>
+    surveyCluster(vault, { depth: 'status', timeoutMs: 60_000 });
+  const earlier = await takeSurvey();
   trouble(cluster);
   cluster.clock.advance('5m');
-  return { earlier, survey: await look() };
+  return { earlier, survey: await takeSurvey() };
 }
 
-it('a dead node is restarted, and replaced only when it is called lost', async () => {
+it('planRecovery advises restarting a dead node, and replacing it only if it is declared lost', async () => {
   const { survey } = await after(cluster => cluster.kill('node3'));
   expect(planRecovery(survey)).toMatchObject({ action: 'restart', on: ['node3'] });
   expect(planRecovery(survey, { lost: ['node3'] })).toMatchObject({ action: 'replace', on: ['node3'] });
   expect(planRecovery(survey, { lost: [survey.nodes[2]?.address ?? ''] }).action).toBe('replace');
 });
 
-it('a sealed cluster is unsealed, although nobody can tell its members', async () => {
+it('planRecovery advises unsealing a sealed cluster, although its members cannot be listed', async () => {
   const { survey } = await after(cluster => {
     for (const { id } of cluster.nodes) cluster.seal(id);
   });
@@ -33,7 +34,7 @@ it('a sealed cluster is unsealed, although nobody can tell its members', async (
   expect(planRecovery(survey, { sharesAtHand: false }).action).toBe('find-shares');
 });
 
-it('peers.json comes from an earlier survey, and is never guessed', async () => {
+it('planRecovery builds peers.json from an earlier survey, and never guesses it', async () => {
   const { survey, earlier } = await after(cluster => {
     cluster.kill('node1');
     cluster.kill('node2');
@@ -46,7 +47,7 @@ it('peers.json comes from an earlier survey, and is never guessed', async () => 
   ]);
 });
 
-it('an unknown or a running node as lost is refused, and so is the survey of another cluster', async () => {
+it('planRecovery rejects an unknown or running node in "lost", and a survey of another cluster', async () => {
   const { survey } = await after(() => {});
   expect(() => planRecovery(survey, { lost: ['node9'] })).toThrow('there are node1, node2, node3');
   expect(() => planRecovery(survey, { lost: ['node2'] })).toThrow('node2 is running and unsealed');

@@ -14,17 +14,17 @@ import { Verdict } from '../../../../src/lifecycle/survey/verdict.ts';
 import { onFake } from './on-fake.ts';
 import { faultsIn, makeSound } from './planted-faults.ts';
 
-/** A node that the client lacks, or requests that are refused: all to a node, or those for a path. */
+/** A node that the client lacks, or requests that are denied: all to a node, or those for a path. */
 type Loss = { readonly leftOut?: string; readonly node?: string; readonly path?: string };
 
-it('taking nodes, namespaces or rights from a survey never turns a fail into a pass', async () => {
+it('removing nodes, namespaces or permissions from a survey never turns a fail into a pass', async () => {
   const { cluster, vault, token } = onFake();
   await fill(vault);
   const surveyWith = async (losses: readonly Loss[]): Promise<ClusterSurvey> => {
     const nodes = vault.nodes.filter(address => losses.every(({ leftOut }) => leftOut !== address));
     fc.pre(nodes.length > 0);
     cluster.faults.clear();
-    // 403 is the sound answer to a request without a token, so these must fail in another way.
+    // 403 is the correct response to a request without a token, so these must fail in another way.
     for (const { leftOut, ...match } of losses)
       if (!leftOut)
         cluster.faults
@@ -43,7 +43,7 @@ it('taking nodes, namespaces or rights from a survey never turns a fail into a p
     return makeSound(await surveyCluster(client, { timeoutMs: 60_000, lookUpTokens: true }));
   };
   cluster.requests.clear();
-  const whole = await surveyWith([]);
+  const complete = await surveyWith([]);
   const paths = new Set([...cluster.requests.match({}).map(({ path }) => path), 'shop/*', 'shop/eu/*']);
   const losses: Loss[] = [
     ...cluster.nodes.flatMap(({ id, url }) => [{ leftOut: url }, { node: id }]),
@@ -54,10 +54,14 @@ it('taking nodes, namespaces or rights from a survey never turns a fail into a p
     expectedMembers: cluster.nodes.map(({ id }) => id),
     backups: {
       backups: [
-        { clusterId: whole.clusterId, takenAt: whole.at, mark: whole.settings.value?.keyMark?.value },
+        {
+          clusterId: complete.clusterId,
+          takenAt: complete.at,
+          mark: complete.settings.value?.keyMark?.value,
+        },
       ],
     },
-    lastDrillAt: whole.at,
+    lastDrillAt: complete.at,
   } as unknown as AuditOptions;
   const limits = checkAuditOptions(options, []);
   const checks = allChecks().filter(({ id }) => !/^(?:OUT-.|VER-2)$/.test(id)); // these never fail
@@ -65,13 +69,13 @@ it('taking nodes, namespaces or rights from a survey never turns a fail into a p
     const text = JSON.stringify(of);
     return checks.flatMap(check => {
       const [survey, verdict] = [JSON.parse(text), new Verdict()];
-      if (planted) faultsIn(survey, whole.nodes[2]?.address as string)[check.id]?.();
+      if (planted) faultsIn(survey, complete.nodes[2]?.address as string)[check.id]?.();
       runCheck(check, { survey, options, limits, verdict });
       return verdict.toFinding(check, 'bao').result === result ? check.id : [];
     });
   };
-  expect(idsThat('pass', whole, { planted: false })).toEqual(checks.map(({ id }) => id));
-  expect(idsThat('fail', whole)).toEqual(checks.map(({ id }) => id));
+  expect(idsThat('pass', complete, { planted: false })).toEqual(checks.map(({ id }) => id));
+  expect(idsThat('fail', complete)).toEqual(checks.map(({ id }) => id));
 
   await fc.assert(
     fc.asyncProperty(fc.subarray(losses, { minLength: 1, maxLength: 6 }), async lost => {

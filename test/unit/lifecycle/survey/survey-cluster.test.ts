@@ -7,21 +7,21 @@ import { onFake } from './on-fake.ts';
 
 afterEach(() => void vi.useRealTimers());
 
-it('a dead, a hanging and a sealed node are states, and the leader is still asked in time', async () => {
+it('surveyCluster reports dead, hanging and sealed nodes, and still queries the leader in time', async () => {
   vi.useFakeTimers();
   const { cluster, vault } = onFake(7);
   await surveyCluster(vault, { depth: 'status' }); // the fake loads its endpoints in real time
   cluster.kill('node2');
   cluster.pause('node3');
   cluster.seal('node4');
-  const told: string[] = [];
+  const states: string[] = [];
   const surveying = surveyCluster(vault, {
     depth: 'status',
     timeoutMs: 4000,
-    onProgress: ({ state }) => told.push(state),
+    onProgress: ({ state }) => states.push(state),
   });
   await vi.advanceTimersByTimeAsync(1999);
-  expect(told).toHaveLength(6);
+  expect(states).toHaveLength(6);
   await vi.advanceTimersByTimeAsync(1);
   const { nodes, members } = await surveying;
   expect(nodes.slice(0, 5).map(({ state }) => state)).toEqual([
@@ -35,7 +35,7 @@ it('a dead, a hanging and a sealed node are states, and the leader is still aske
   expect(members.value).toHaveLength(7);
 });
 
-it('a login that hangs costs what needs a token, and is not blamed on the leader', async () => {
+it('a hanging login times out only the authenticated reads, and is not blamed on the leader', async () => {
   vi.useFakeTimers();
   const { vault } = onFake();
   await surveyCluster(vault);
@@ -49,24 +49,27 @@ it('a login that hangs costs what needs a token, and is not blamed on the leader
 it.each([
   [60_000, [], 'pass'],
   [1000, ['RATE_LIMITED'], 'unknown'],
-])('under a rate limit it reads on for %d ms, and lacks %j', async (timeoutMs, codes, result) => {
-  vi.useFakeTimers();
-  const { cluster, vault } = onFake(1);
-  await surveyCluster(vault);
-  await vault.write('sys/quotas/rate-limit/all', { rate: 4 });
-  setInterval(() => cluster.clock.advance('1s'), 1000);
-  const surveying = surveyCluster(vault, { timeoutMs });
-  await vi.advanceTimersByTimeAsync(timeoutMs);
-  const survey = await surveying;
-  expect([...new Set(survey.unseen.map(({ code }) => code))].slice(0, 1)).toEqual(codes);
-  expect(finding(auditCluster(survey), 'POL-1').result).toBe(result);
-  expect(finding(auditCluster(survey), 'AUD-8').result).not.toBe('fail');
-});
+])(
+  'under a rate limit, surveyCluster with timeoutMs %d reports the gaps %j',
+  async (timeoutMs, codes, result) => {
+    vi.useFakeTimers();
+    const { cluster, vault } = onFake(1);
+    await surveyCluster(vault);
+    await vault.write('sys/quotas/rate-limit/all', { rate: 4 });
+    setInterval(() => cluster.clock.advance('1s'), 1000);
+    const surveying = surveyCluster(vault, { timeoutMs });
+    await vi.advanceTimersByTimeAsync(timeoutMs);
+    const survey = await surveying;
+    expect([...new Set(survey.unseen.map(({ code }) => code))].slice(0, 1)).toEqual(codes);
+    expect(finding(auditCluster(survey), 'POL-1').result).toBe(result);
+    expect(finding(auditCluster(survey), 'AUD-8').result).not.toBe('fail');
+  },
+);
 
 it.each([
   [404, 'route entry found, but backend is nil.'],
   [500, 'plugin is shut down'],
-])('a mount that answers %d %s is a finding, and its roles are unknown', async (status, error) => {
+])('a mount that responds with %d %s is a finding, and its roles are unknown', async (status, error) => {
   const { cluster, vault } = onFake(1);
   await vault.write('sys/auth/ci', { type: 'approle' });
   cluster.faults.on({ path: 'auth/ci/*' }).respond(status, { errors: [error] });
@@ -78,14 +81,14 @@ it.each([
   expect(finding(findings, 'APR-3').result).toBe('unknown');
 });
 
-it('the signal ends it, also with a transport that ignores signals', async () => {
+it('surveyCluster can be aborted, even with a transport that ignores signals', async () => {
   const vault = new VaultClient({ address: 'http://127.0.0.1:8200', transport: () => new Promise(() => {}) });
   await expect(surveyCluster(vault, { signal: AbortSignal.timeout(5) })).rejects.toMatchObject({
     code: 'ABORTED',
   });
 });
 
-it('an answer of another shape is a gap and not a crash', async () => {
+it('surveyCluster records a malformed response as unseen, and does not throw', async () => {
   const { cluster, vault } = onFake();
   cluster.faults.on({ path: 'sys/storage/*' }).respond(200, { data: {} });
   const survey = await surveyCluster(vault, { timeoutMs: 60_000 });
@@ -96,21 +99,21 @@ it('an answer of another shape is a gap and not a crash', async () => {
 
 it('a node gets at most seven requests at a time', async () => {
   const { cluster, vault, token } = onFake(1);
-  let open = 0;
-  let most = 0;
+  let inFlight = 0;
+  let maxInFlight = 0;
   const counted = new VaultClient({
     address: vault.nodes[0] as string,
     token,
     transport(request) {
-      most = Math.max(most, ++open);
-      return cluster.transport(request).finally(() => open--);
+      maxInFlight = Math.max(maxInFlight, ++inFlight);
+      return cluster.transport(request).finally(() => inFlight--);
     },
   });
   await surveyCluster(counted, { timeoutMs: 60_000, lookUpTokens: true });
-  expect(most).toBe(7);
+  expect(maxInFlight).toBe(7);
 });
 
-it('a standby that lags is found', async () => {
+it('RFT-6 reports a lagging standby', async () => {
   const { cluster, vault } = onFake();
   await vault.raft.autopilot.configure({ max_trailing_logs: 2 });
   cluster.lag('node3', 5);
@@ -119,7 +122,9 @@ it('a standby that lags is found', async () => {
   expect(finding(findings, 'RFT-6').evidence).toEqual(['node3 is 5 entries behind the leader']);
 });
 
-it('300 nodes take three requests each, and five for the cluster', { timeout: 120_000 }, async () => {
+it('a status survey of 300 nodes sends three requests per node, and five for the cluster', {
+  timeout: 120_000,
+}, async () => {
   const { cluster, vault } = onFake(300);
   const survey = await surveyCluster(vault, { depth: 'status', timeoutMs: 100_000 });
   expect(survey.nodes.map(({ id }) => id)).toEqual(cluster.nodes.map(({ id }) => id));
@@ -130,7 +135,7 @@ it.each([
   [{ timeoutMs: 0 }, 'timeoutMs'],
   [{ timeoutMs: Number.NaN }, 'timeoutMs'],
   [{ depth: 'deep' as 'full' }, 'must be "status" or "full"'],
-])('%o is refused before anything is sent', async (options, message) => {
+])('surveyCluster rejects %o before anything is sent', async (options, message) => {
   const { cluster, vault } = onFake(1);
   await expect(surveyCluster(vault, options)).rejects.toThrow(message);
   expect(cluster.requests.match({})).toEqual([]);
@@ -139,7 +144,7 @@ it.each([
 it.each([
   [true, 'fail'],
   [false, 'pass'],
-])('sees whether a server with storage in memory has sys/raw: %s', async (rawStorage, result) => {
+])('surveyCluster detects whether an inmem server has sys/raw: %s', async (rawStorage, result) => {
   await using fake = createFakeVault({ rootToken: 'root', storage: 'inmem', diagnostics: { rawStorage } });
   const survey = await surveyCluster(
     new VaultClient({ address: fake.url, token: 'root', transport: fake.transport }),

@@ -12,7 +12,7 @@ import { lintPolicy } from '../../../../src/policy/index.ts';
 import { finding } from './findings.ts';
 import { onFake } from './on-fake.ts';
 
-/** The first release with `surveyCluster` made it, of three OpenBao 2.7.2 nodes. */
+/** A survey of three OpenBao 2.7.2 nodes, from the first release with `surveyCluster`. */
 const stored: ClusterSurvey = JSON.parse(
   readFileSync(new URL('fixtures/released-survey.json', import.meta.url), 'utf8'),
 );
@@ -33,7 +33,7 @@ async function auditAfter(writes: Readonly<Record<string, object>>, options?: Au
   return (id: string) => finding(findings, id);
 }
 
-it('a survey of an older version is judged, and what it did not read is unknown', () => {
+it('auditCluster accepts a survey of an older version, and reports missing data as unknown', () => {
   expect(Object.fromEntries(auditCluster(stored).map(({ id, result }) => [id, result]))).toMatchObject({
     'SEAL-4': 'pass',
     'APR-1': 'fail',
@@ -45,7 +45,7 @@ it('a survey of an older version is judged, and what it did not read is unknown'
 });
 
 it.each(['https://0.0.0.0:8200', 'https://[::]:8200', 'https://[0:0:0:0:0:0:0:0]', 'https://:8200'])(
-  'TLS-4 finds %s, also if no configuration shows it',
+  'TLS-4 reports %s, even if no configuration shows it',
   api_address => {
     const value = stored.haNodes.value?.map(node => ({ ...node, api_address })) ?? [];
     expect(finding(auditCluster({ ...stored, haNodes: { value } }), 'TLS-4').evidence[0]).toContain(
@@ -54,14 +54,14 @@ it.each(['https://0.0.0.0:8200', 'https://[::]:8200', 'https://[0:0:0:0:0:0:0:0]
   },
 );
 
-it('without raft, the nodes that the leader has heard from must be asked', () => {
+it('without raft, SEAL-4 is unknown unless every HA node was surveyed', () => {
   const consul = { ...stored, storage: 'consul', members: { value: null } };
   expect(finding(auditCluster(consul), 'SEAL-4').result).toBe('pass');
   expect(finding(auditCluster({ ...consul, nodes: stored.nodes.slice(1) }), 'SEAL-4').result).toBe('unknown');
 });
 
 it.each([[['Admin']], [[]]])(
-  'no fix limits the way in of an administrator, with adminPolicies %j',
+  "no fix restricts an administrator's access, with adminPolicies %j",
   async adminPolicies => {
     const of = await auditAfter(
       {
@@ -87,7 +87,7 @@ it.each([[['Admin']], [[]]])(
   },
 );
 
-it('no fix limits the secret IDs of an emergency login that also has the default policy', async () => {
+it('no fix limits the secret IDs of a break-glass login that also has the default policy', async () => {
   const [name, policy] = Object.entries(emergencyPlan.policies ?? {})[0] ?? [];
   const of = await auditAfter({
     [`sys/policies/acl/${name}`]: { policy },
@@ -111,22 +111,25 @@ it.each([
   ['admin/custom-secret-id', [], 'fail'],
   ['web/secret-id', [], 'pass'],
   ['web/secret-id', ['app'], 'fail'],
-])('a secret ID gives the power of its role: %s, with the adminPolicies %j', async (path, more, result) => {
-  const of = await auditAfter(
-    {
-      'sys/policies/acl/admin': allow('*'),
-      'sys/policies/acl/ci': allow(`auth/approle/role/${path}`),
-      'auth/approle/role/admin': { token_policies: 'Admin', token_max_ttl: '1h' },
-      'auth/approle/role/web': { token_policies: 'app', token_max_ttl: '1h' },
-      'auth/approle/role/ci': { token_policies: 'ci', token_max_ttl: '1h' },
-      'auth/token/roles/ci': { allowed_policies: 'ci' },
-    },
-    { adminPolicies: ['admin', ...more] },
-  );
-  expect(['POL-1', 'APR-4', 'TOK-4'].map(id => of(id).result)).toEqual([result, result, result]);
-});
+])(
+  'creating a secret ID grants the privileges of its role: %s, with the adminPolicies %j',
+  async (path, more, result) => {
+    const of = await auditAfter(
+      {
+        'sys/policies/acl/admin': allow('*'),
+        'sys/policies/acl/ci': allow(`auth/approle/role/${path}`),
+        'auth/approle/role/admin': { token_policies: 'Admin', token_max_ttl: '1h' },
+        'auth/approle/role/web': { token_policies: 'app', token_max_ttl: '1h' },
+        'auth/approle/role/ci': { token_policies: 'ci', token_max_ttl: '1h' },
+        'auth/token/roles/ci': { allowed_policies: 'ci' },
+      },
+      { adminPolicies: ['admin', ...more] },
+    );
+    expect(['POL-1', 'APR-4', 'TOK-4'].map(id => of(id).result)).toEqual([result, result, result]);
+  },
+);
 
-it('a secret ID of a role in a namespace below gives its power too', async () => {
+it('creating a secret ID for a role in a child namespace grants its privileges too', async () => {
   const of = await auditAfter(
     {
       'sys/namespaces/shop': {},
@@ -143,14 +146,16 @@ it.each([
   [{ state: 'sealed' }, 'unknown'],
   [{ state: 'unreachable', id: undefined }, 'unknown'],
   [{}, 'pass'],
-] as const)('while autopilot calls all healthy, RFT-3 with a node %j is %s', (change, result) => {
+] as const)('while autopilot reports all nodes as healthy, RFT-3 with a node %j is %s', (change, result) => {
   const nodes = stored.nodes.map(node => (node === stored.nodes[2] ? { ...node, ...change } : node));
   expect(finding(auditCluster({ ...stored, nodes }), 'RFT-3').result).toBe(result);
 });
 
-it('RFT-3 ignores a node of the client that is down and no member', () => {
-  const gone = stored.nodes.slice(2).map(node => ({ ...node, id: undefined, state: 'unreachable' as const }));
-  expect(finding(auditCluster({ ...stored, nodes: [...stored.nodes, ...gone] }), 'RFT-3').result).toBe(
+it('RFT-3 ignores a node of the client that is down and is not a member', () => {
+  const unreachable = stored.nodes
+    .slice(2)
+    .map(node => ({ ...node, id: undefined, state: 'unreachable' as const }));
+  expect(finding(auditCluster({ ...stored, nodes: [...stored.nodes, ...unreachable] }), 'RFT-3').result).toBe(
     'pass',
   );
 });
@@ -167,24 +172,27 @@ it.each([
   expect(['BKP-1', 'BKP-2'].map(id => finding(findings, id).result)).toEqual([result, result]);
 });
 
-it.each(['vault', 'openbao'] as const)('the fixes of AUD-1 and AUD-2 on %s are only about it', product => {
-  const device = {
-    path: 'a/',
-    type: 'file',
-    target: 'discard',
-    logRaw: false,
-    hmacAccessor: true,
-    hasPrefix: false,
-  };
-  const findings = auditCluster({ ...stored, product, auditDevices: { value: [device] } });
-  for (const id of ['AUD-1', 'AUD-2']) {
-    const { fix = '' } = finding(findings, id);
-    expect([fix.includes('OpenBao'), fix.includes('audit enable')]).toEqual([
-      product === 'openbao',
-      product === 'vault',
-    ]);
-  }
-});
+it.each(['vault', 'openbao'] as const)(
+  'the fixes of AUD-1 and AUD-2 on %s apply only to that product',
+  product => {
+    const device = {
+      path: 'a/',
+      type: 'file',
+      target: 'discard',
+      logRaw: false,
+      hmacAccessor: true,
+      hasPrefix: false,
+    };
+    const findings = auditCluster({ ...stored, product, auditDevices: { value: [device] } });
+    for (const id of ['AUD-1', 'AUD-2']) {
+      const { fix = '' } = finding(findings, id);
+      expect([fix.includes('OpenBao'), fix.includes('audit enable')]).toEqual([
+        product === 'openbao',
+        product === 'vault',
+      ]);
+    }
+  },
+);
 
 it('the fix of AUD-3 does not remove the last audit device', () => {
   const raw = { path: 'raw/', type: 'file', target: 'a', logRaw: true, hmacAccessor: true, hasPrefix: false };
@@ -201,7 +209,7 @@ it('the fix of RFT-5 keeps a higher quorum and a longer wait', async () => {
   expect(of('RFT-5').fix).toContain('-min-quorum=5 -dead-server-last-contact-threshold=72h');
 });
 
-it('two harmless policies can make a role powerful', async () => {
+it('two harmless policies can combine to make a role privileged', async () => {
   const of = await auditAfter({
     'sys/policies/acl/a': allow('auth/token/create'),
     'sys/policies/acl/b': allow('auth/token/create', 'sudo'),
@@ -223,7 +231,7 @@ it('loginHours is the limit for a token with its renewals', async () => {
   expect((await auditAfter(writes, { limits: { loginHours: 72 } }))('APR-4').result).toBe('pass');
 });
 
-it('surveyPolicy has no dangerous right', () => {
+it('surveyPolicy grants no capability that allows privilege escalation', () => {
   expect(
     lintPolicy(surveyPolicy({ lookUpTokens: true })).filter(({ rule }) => rule === 'escalation'),
   ).toEqual([]);
@@ -235,6 +243,6 @@ it.each([
   [{ authMethods: { ci: null } }, 'needs a type'],
   [{ mounts: { '+': 'pki' } }, 'cannot name exactly'],
   [{ namespaces: { '*': {} } }, 'cannot name exactly'],
-])('surveyPolicy refuses %o', (options, message) => {
+])('surveyPolicy rejects %o', (options, message) => {
   expect(() => surveyPolicy(options as object)).toThrow(message);
 });

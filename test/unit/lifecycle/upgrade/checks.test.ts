@@ -7,11 +7,16 @@ import { createFakeCluster } from '../../../../src/testing/index.ts';
 import { failure } from '../../../support/failure.ts';
 import { type OldFake, oldFake, rewriting, type Shape } from './old-fake.ts';
 
-const answering = (old: OldFake, from: string, to: string) =>
+const replacing = (old: OldFake, from: string, to: string) =>
   old.connect(rewriting(old.fake.transport, text => text.replaceAll(from, to)));
 
 describe('upgradeCluster restarts no node', () => {
-  const refuses = (name: string, expected: RegExp, run: (old: OldFake) => Promise<unknown>, shape?: Shape) =>
+  const itRejects = (
+    name: string,
+    expected: RegExp,
+    run: (old: OldFake) => Promise<unknown>,
+    shape?: Shape,
+  ) =>
     it(name, async () => {
       const old = await oldFake(shape);
       const { code, message } = await failure(run(old));
@@ -19,15 +24,15 @@ describe('upgradeCluster restarts no node', () => {
       expect(old.restarted).toEqual([]);
     });
 
-  refuses('while a voter is down', /^NOT_CONVERGED .*8210 does not respond/, old => {
+  itRejects('while a voter is down', /^NOT_CONVERGED .*8210 does not respond/, old => {
     old.fake.kill('node2');
     return old.upgrade();
   });
-  refuses('while a voter is sealed', /^NOT_CONVERGED .*8210 is sealed/, old => {
+  itRejects('while a voter is sealed', /^NOT_CONVERGED .*8210 is sealed/, old => {
     old.fake.seal('node2');
     return old.upgrade();
   });
-  refuses(
+  itRejects(
     'in a rolling restart while a voter is sealed',
     /^NOT_CONVERGED .*8210 is sealed.*takeOver/,
     old => {
@@ -35,8 +40,8 @@ describe('upgradeCluster restarts no node', () => {
       return old.upgrade({ to: undefined });
     },
   );
-  refuses(
-    'while two are down, also with takeOver',
+  itRejects(
+    'while two voters are down, even with takeOver',
     /^NOT_CONVERGED .*8210.*8220/,
     old => {
       for (const id of ['node2', 'node3']) old.fake.kill(id);
@@ -44,26 +49,30 @@ describe('upgradeCluster restarts no node', () => {
     },
     { nodes: 5 },
   );
-  refuses('while a voter answers but is cut off', /^NOT_CONVERGED .*must reach raft index/, old => {
-    old.fake.partition(['node3']);
-    return old.upgrade({ admin: undefined }, {}, old.root);
-  });
-  refuses('if the client lacks a member', /^CLUSTER_MISMATCH .*node1, node2, node3/, old =>
+  itRejects(
+    'while a voter responds but is partitioned from the leader',
+    /^NOT_CONVERGED .*must reach raft index/,
+    old => {
+      old.fake.partition(['node3']);
+      return old.upgrade({ admin: undefined }, {}, old.root);
+    },
+  );
+  itRejects('if the client lacks a member', /^CLUSTER_MISMATCH .*node1, node2, node3/, old =>
     old.upgrade({}, {}, old.root.withNodes(old.root.nodes.slice(0, 2))),
   );
-  refuses('if the client lacks the leader', /^CLUSTER_MISMATCH .*the leader \S+8200 is not among/, old =>
+  itRejects('if the client lacks the leader', /^CLUSTER_MISMATCH .*the leader \S+8200 is not among/, old =>
     old.upgrade({}, {}, old.root.withNodes(old.root.nodes.slice(1))),
   );
-  refuses(
+  itRejects(
     'for a downgrade',
     /^INVALID_INPUT .*downgrade from 2.6.2.*2.6.2 has led already, so never start 2.6.1/,
     old => old.upgrade({ to: '2.6.1' }),
   );
-  refuses('without shares', /^INVALID_INPUT shares/, old => old.upgrade({ shares: undefined }));
-  refuses('with the shares of another cluster', /^SHARES_REJECTED/, old =>
+  itRejects('without shares', /^INVALID_INPUT shares/, old => old.upgrade({ shares: undefined }));
+  itRejects('with the shares of another cluster', /^SHARES_REJECTED/, old =>
     old.upgrade({ shares: createFakeCluster({ seed: 2 }).initAndUnseal({ shares: 3, threshold: 2 }).keys }),
   );
-  refuses(
+  itRejects(
     'with an LDAP mount in a namespace',
     /^UNSUPPORTED_BY_SERVER .*team\/auth\/staff\/ \(ldap\)/,
     async old => {
@@ -72,43 +81,50 @@ describe('upgradeCluster restarts no node', () => {
       return old.upgrade({ to: '2.9.0' });
     },
   );
-  refuses('with a seal that is gone', /^UNSUPPORTED_BY_SERVER .*"awskms"/, old => old.upgrade(), {
-    seal: 'awskms',
-  });
-  refuses('with a storage that is gone', /^UNSUPPORTED_BY_SERVER .*does not start with "file"/, old =>
-    old.upgrade({}, {}, answering(old, '"raft"', '"file"')),
+  itRejects(
+    'with a seal that the new version has removed',
+    /^UNSUPPORTED_BY_SERVER .*"awskms"/,
+    old => old.upgrade(),
+    {
+      seal: 'awskms',
+    },
   );
-  refuses('if versions are hidden', /^UNSUPPORTED_BY_SERVER .*hides its version/, old =>
-    old.upgrade({}, {}, answering(old, '2.6.2', '')),
+  itRejects(
+    'with a storage backend that the new version has removed',
+    /^UNSUPPORTED_BY_SERVER .*does not start with "file"/,
+    old => old.upgrade({}, {}, replacing(old, '"raft"', '"file"')),
   );
-  refuses('if the login fails', /^LOGIN_FAILED/, old =>
+  itRejects('if versions are hidden', /^UNSUPPORTED_BY_SERVER .*hides its version/, old =>
+    old.upgrade({}, {}, replacing(old, '2.6.2', '')),
+  );
+  itRejects('if the login fails', /^LOGIN_FAILED/, old =>
     old.upgrade({ admin: appRole({ mount: 'people', roleId: 'a', secretId: 'b' }) }),
   );
-  refuses('if the session cannot log in again', /^LOGIN_FAILED/, async old => {
+  itRejects('if the session cannot log in again', /^LOGIN_FAILED/, async old => {
     await using session = await openSession(old.root, old.plan.admin);
     await old.root.delete('auth/people/role/admin');
     return await upgradeCluster(session, { ...old.plan, admin: undefined });
   });
-  refuses('without an administrator', /^INVALID_INPUT admin.*may not write policies/, old =>
+  itRejects('without an administrator', /^INVALID_INPUT admin.*may not write policies/, old =>
     old.upgrade({ admin: undefined }),
   );
-  refuses(
+  itRejects(
     'for Vault 2 with only a root token',
     /^INVALID_INPUT admin.*no longer generate a root token/,
     old => old.upgrade({ admin: undefined }, {}, old.root),
     { product: 'vault' },
   );
-  refuses('if the backup cannot be stored', /^SNAPSHOT_NOT_TAKEN/, old => {
+  itRejects('if the backup cannot be stored', /^SNAPSHOT_NOT_TAKEN/, old => {
     old.store.onCommit = () => Promise.reject(new Error('disk full'));
     return old.upgrade();
   });
-  refuses(
-    'of two, unless the outage is accepted',
+  itRejects(
+    'in a cluster of two, unless the outage is accepted',
     /^QUORUM_AT_RISK upgradeCluster.*outage/,
     old => old.upgrade(),
     { nodes: 2 },
   );
-  refuses(
+  itRejects(
     'and unseals no new version without a backup',
     /^INVALID_INPUT backup.*stays sealed/,
     old => {
@@ -117,13 +133,13 @@ describe('upgradeCluster restarts no node', () => {
     },
     { nodes: 1 },
   );
-  refuses('in a rolling restart of mixed versions', /^INVALID_INPUT to.*2.6.2 and 2.7.2/, old => {
+  itRejects('in a rolling restart of mixed versions', /^INVALID_INPUT to.*2.6.2 and 2.7.2/, old => {
     old.fake.restart('node2', { flavor: 'openbao-2.7' });
     return old.upgrade({ to: undefined });
   });
 });
 
-it('a bad plan is refused before any request', async () => {
+it('upgradeCluster rejects an invalid plan before any request', async () => {
   const old = await oldFake({ nodes: 1 });
   const silent = old.connect(() => expect.unreachable());
   const plans: object[] = [
@@ -149,7 +165,7 @@ it('a bad plan is refused before any request', async () => {
     );
 });
 
-describe('planOnly', () => {
+describe('upgradeCluster with planOnly', () => {
   const planOnly = true;
 
   it('returns the order, and a verified backup that is not pruned', async () => {
@@ -166,7 +182,7 @@ describe('planOnly', () => {
     expect(backup && (await verifyBackup(store, backup)).ok).toBe(true);
   });
 
-  it('tells of a node that is out of service during a rollback', async () => {
+  it('reports a node that is out of service during a rollback', async () => {
     const { fake, root, keys, upgrade } = await oldFake();
     fake.restart('node2', { flavor: 'openbao-2.7' });
     await unsealNode(root.withNode(root.nodes[1] as string), keys);
@@ -176,7 +192,7 @@ describe('planOnly', () => {
     expect(nextSteps[0]).toMatch(/^stop no other node: \S+8220 is sealed/);
   });
 
-  it('tells of an outage, and of what it could not check', async () => {
+  it('reports the expected downtime, and lists what it could not check', async () => {
     const { root, upgrade } = await oldFake({ nodes: 1, seal: 'awskms' });
     await root.write('sys/namespaces/safe', { seal: 'seal "shamir" {\n shares = 1\n threshold = 1\n}' });
     const report = await upgrade({ to: '2.8.0', sealPlugin: true, admin: undefined }, { planOnly }, root);
@@ -189,7 +205,7 @@ describe('planOnly', () => {
     expect(report.nextSteps.join()).toMatch(/not checked.*announce an outage/);
   });
 
-  it('accepts a root token for Vault 2 that is said to be kept', async () => {
+  it('accepts a root token as "admin" for Vault 2, and advises keeping it', async () => {
     const { rootToken, upgrade } = await oldFake({ product: 'vault' });
     const { unchecked } = await upgrade({ admin: tokenMethod(rootToken) }, { planOnly });
     expect(unchecked).toEqual([expect.stringContaining('Keep it')]);
@@ -197,14 +213,14 @@ describe('planOnly', () => {
 
   it('needs "addresses" if the cluster knows its nodes by other names', async () => {
     const old = await oldFake();
-    const forwarded = answering(old, '"api_address":"http://127.0.0.1', '"api_address":"http://inside');
+    const forwarded = replacing(old, '"api_address":"http://127.0.0.1', '"api_address":"http://inside');
     await expect(old.upgrade({}, { planOnly }, forwarded)).rejects.toThrow('pass "addresses"');
     const addresses = Object.fromEntries(old.fake.nodes.map(({ id, url }) => [id, url]));
     expect((await old.upgrade({ addresses }, { planOnly }, forwarded)).nodes).toHaveLength(3);
   });
 });
 
-it('versions are ordered by their numbers, and a build is no other version', () => {
+it('versions are ordered numerically, and build metadata is ignored', () => {
   const ordered = ['2.7.0-beta2', '2.7.0-beta10', '2.7.0-rc1', '2.7.0', '2.7.2+hsm', '2.10.0'];
   for (const [at, one] of ordered.entries())
     expect(ordered.filter(other => isNewer(one, other))).toEqual(ordered.slice(0, at));

@@ -105,12 +105,12 @@ export async function oldFake({
   };
 }
 
-/** Changes the text of the answers, for servers that the fake cannot be. */
+/** Rewrites response bodies, to simulate servers that the fake does not model. */
 export function rewriting(transport: Transport, change: (text: string, origin: string) => string): Transport {
   return async request => {
-    const answer = await transport(request);
-    const text = async () => change(await answer.text(), request.origin);
-    return new Proxy(answer, {
+    const response = await transport(request);
+    const text = async () => change(await response.text(), request.origin);
+    return new Proxy(response, {
       get(target, name) {
         const value = Reflect.get(target, name);
         return name === 'text' ? text : typeof value === 'function' ? value.bind(target) : value;

@@ -33,7 +33,7 @@ it.each(['openbao', 'vault'] as const)(
   },
 );
 
-it('a node that is elected meanwhile goes last', async () => {
+it('a node that is elected during the upgrade is restarted last', async () => {
   const { fake, upgrade, restarted } = await oldFake();
   await upgrade(
     {},
@@ -42,7 +42,7 @@ it('a node that is elected meanwhile goes last', async () => {
   expect(restarted).toEqual(['node2', 'node1', 'node3']);
 });
 
-describe('it stops at the first node and names the rollback', () => {
+describe('upgradeCluster stops at the first node and explains the rollback', () => {
   it.each<[string, string, string, (old: OldFake, id: string) => unknown]>([
     ['does not start', 'did not come back', 'down', ({ fake }, id) => fake.kill(id)],
     ['has the old version', '2.6.2 instead of 2.7.2', 'sealed', ({ fake }, id) => fake.restart(id)],
@@ -66,7 +66,7 @@ describe('it stops at the first node and names the rollback', () => {
       '2.7.2',
       ({ fake }, id) => [fake.restart(id, { flavor }), fake.partition([id])],
     ],
-  ])('if it %s', async (_, words, state, restart) => {
+  ])('if the node %s', async (_, words, state, restart) => {
     const old = await oldFake();
     const { code, message } = await failure(old.upgrade({ restart: ({ id }) => restart(old, id) }));
     expect(`${code} ${message}`).toMatch(
@@ -104,7 +104,7 @@ it('no node stops while another is one raft entry behind', async () => {
 it.each([
   [undefined, 5000],
   [3000, 3000],
-])('with a pauseMs of %s, it waits %i ms between two nodes', async (pauseMs, expectedMs) => {
+])('with a pauseMs of %s, upgradeCluster waits %i ms between two nodes', async (pauseMs, expectedMs) => {
   const { fake, upgrade } = await oldFake();
   const pauses: number[] = [];
   let backMs: number | undefined;
@@ -137,7 +137,7 @@ it('takeOver continues with the node that was left stopped', async () => {
   expect(restarted).toEqual(['node3', 'node2', 'node1']);
 });
 
-it('the run after an interruption at the last node still says what the new version changes', async () => {
+it('a run resumed at the last node still reports the changes of the new version', async () => {
   const { fake, upgrade, plan } = await oldFake({ product: 'vault' });
   const restart: typeof plan.restart = (node, options) =>
     node.id === 'node1' ? fake.kill(node.id) : plan.restart(node, options);
@@ -147,7 +147,7 @@ it('the run after an interruption at the last node still says what the new versi
   );
 });
 
-it('no node stops without a backup, also if the new version leads and the first backup is lost', async () => {
+it('no node stops without a backup, even if the new version leads and the first backup is lost', async () => {
   const { fake, store, upgrade, plan } = await oldFake();
   const restart: typeof plan.restart = (node, options) =>
     node.id === 'node1' ? Promise.reject(new Error('no route')) : plan.restart(node, options);
@@ -160,7 +160,7 @@ it('no node stops without a backup, also if the new version leads and the first 
   expect(unchecked).toEqual([expect.stringContaining(`${snapshot} has the data of 2.7.2`)]);
 });
 
-it('the signal ends a "restart" that hangs, and reaches it', async () => {
+it('an abort interrupts a hanging "restart", and is passed to its signal', async () => {
   const { upgrade } = await oldFake();
   const stop = new AbortController();
   let given: AbortSignal | undefined;
@@ -180,7 +180,7 @@ it('the signal ends a "restart" that hangs, and reaches it', async () => {
   expect(given?.aborted).toBe(true);
 });
 
-it('a mount that an unknown version has lost is an error at the end', async () => {
+it('a mount whose plugin no longer runs after the upgrade is an error at the end', async () => {
   const { fake, root, connect, upgrade } = await oldFake();
   await root.sys.auth.enable('staff', { type: 'ldap' });
   const unknown = connect(rewriting(fake.transport, text => text.replaceAll('"ldap"', '"other"')));
@@ -271,7 +271,7 @@ describe('a rolling restart', () => {
     expect(await states()).toEqual(['2.6.2', 'sealed', '2.6.2']);
   });
 
-  it('does not take one failed poll for a restart', async () => {
+  it('does not mistake one failed poll for a restart', async () => {
     const { fake, connect, upgrade } = await oldFake();
     let failPoll: (() => void) | undefined;
     const vault = connect(async request => {
@@ -305,7 +305,7 @@ describe('a rolling restart', () => {
           text => text.replaceAll(/("api_address":"http:..)127.0.0.1/g, '$1internal'),
         ),
     ],
-  ])('relies on "restart", and says so, if %s', async (_, transport) => {
+  ])('relies on "restart", and reports the restart as unchecked, if %s', async (_, transport) => {
     const old = await oldFake();
     const addresses = Object.fromEntries(old.fake.nodes.map(({ id, url }) => [id, url]));
     const plan: Partial<UpgradePlan> = { ...rolling, addresses, restart: ({ id }) => old.fake.restart(id) };
@@ -320,7 +320,7 @@ describe('a rolling restart', () => {
     expect(await states()).toEqual(['2.6.2', 'sealed', '2.6.2']);
   });
 
-  it('says so if it never saw a node with auto-unseal stop', async () => {
+  it('reports a restart as unchecked if it never saw a node with auto-unseal stop', async () => {
     const { upgrade } = await oldFake({ seal: 'transit' });
     expect((await upgrade({ ...rolling, restart() {} })).unchecked[0]).toContain('whether node2 restarted');
   });

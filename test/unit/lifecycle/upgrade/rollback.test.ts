@@ -26,7 +26,7 @@ function failingAt(
 const rollbackOfPlan = async ({ upgrade }: OldFake): Promise<string | undefined> =>
   (await upgrade({}, { planOnly: true })).nextSteps.find(step => step.startsWith('rollback'));
 
-it('the old version may start again while the new one has not led', async () => {
+it('an in-place rollback is advised while the new version has not led', async () => {
   const old = await oldFake();
   expect(await rollbackOfPlan(old)).toBeUndefined();
   const inPlace = /ollback: 2.7.2 has not led.*start 2.6.2 again.*while \S+8200 stays the active node/;
@@ -37,7 +37,7 @@ it('the old version may start again while the new one has not led', async () => 
   expect(await rollbackOfPlan(old)).toMatch(hasLed);
 });
 
-it('a leader of the new version is proof, whatever the history lists', async () => {
+it('a leader of the new version rules out an in-place rollback, whatever the version history lists', async () => {
   const old = await oldFake();
   const stale = old.connect(
     rewriting(old.fake.transport, text => text.replace('"2.6.2","2.7.2"', '"2.6.2"')),
@@ -46,7 +46,7 @@ it('a leader of the new version is proof, whatever the history lists', async () 
   await expect(old.upgrade(plan, {}, stale)).rejects.toThrow(hasLed);
 });
 
-it('the history shows a version that led between two polls, and the first backup stays the one to restore', async () => {
+it('the version history reveals a leader between two polls, and the first backup stays the one to restore', async () => {
   const old = await oldFake({ product: 'vault' });
   const plan = failingAt(old, 'node3', () => ['node2', 'node1'].map(id => old.fake.elect(id)));
   await expect(old.upgrade(plan)).rejects.toThrow(hasLed);
@@ -56,7 +56,7 @@ it('the history shows a version that led between two polls, and the first backup
   expect([...old.store.files.keys()]).toEqual(files);
 });
 
-it('a leader of a version between the old and the new one counts too', async () => {
+it('a leader of an intermediate version also rules out an in-place rollback', async () => {
   const old = await oldFake();
   const plan = failingAt(old, 'node2', async () => {
     old.fake.restart('node2', { flavor: 'openbao-2.7' });
@@ -66,28 +66,31 @@ it('a leader of a version between the old and the new one counts too', async () 
   await expect(old.upgrade({ ...plan, to: '2.8.0' })).rejects.toThrow('Rollback: 2.7.2 has led already');
 });
 
-it('it is unknown once the restart of the leader has begun', async () => {
+it('rollback safety is unknown once the restart of the leader has begun', async () => {
   const old = await oldFake();
   await expect(old.upgrade(failingAt(old, 'node1'))).rejects.toThrow(isUnknown);
 });
 
-it('it is unknown without an active node', async () => {
+it('rollback safety is unknown without an active node', async () => {
   const old = await oldFake();
   const plan = failingAt(old, 'node3', () => ['node3', 'node1'].map(id => old.fake.kill(id)));
   await expect(old.upgrade(plan)).rejects.toThrow(isUnknown);
 });
 
-it.each([403, 404, 500])('it is unknown if the history responds with %i', async status => {
-  const old = await oldFake();
-  const vault = old.connect(async request =>
-    request.path.includes('version-history')
-      ? responseOf(status, '{"errors":[]}')
-      : await old.fake.transport(request),
-  );
-  await expect(old.upgrade(failingAt(old, 'node3'), {}, vault)).rejects.toThrow(isUnknown);
-});
+it.each([403, 404, 500])(
+  'rollback safety is unknown if the version history responds with %i',
+  async status => {
+    const old = await oldFake();
+    const vault = old.connect(async request =>
+      request.path.includes('version-history')
+        ? responseOf(status, '{"errors":[]}')
+        : await old.fake.transport(request),
+    );
+    await expect(old.upgrade(failingAt(old, 'node3'), {}, vault)).rejects.toThrow(isUnknown);
+  },
+);
 
-it('it is unknown if the leader steps down while its history is read', async () => {
+it('rollback safety is unknown if the leader steps down while its version history is read', async () => {
   const old = await oldFake();
   const vault = old.connect(async request => {
     const response = await old.fake.transport(request);
@@ -97,7 +100,7 @@ it('it is unknown if the leader steps down while its history is read', async () 
   await expect(old.upgrade(failingAt(old, 'node3'), {}, vault)).rejects.toThrow(isUnknown);
 });
 
-it('it is unknown while two nodes say that they lead', async () => {
+it('rollback safety is unknown while two nodes claim leadership', async () => {
   const old = await oldFake();
   let isSplit = false;
   const split = rewriting(old.fake.transport, (text, origin) =>
@@ -111,18 +114,18 @@ it('it is unknown while two nodes say that they lead', async () => {
   await expect(old.upgrade(plan, {}, old.connect(split))).rejects.toThrow(isUnknown);
 });
 
-it('it is unknown between two builds of one release, which the history does not tell apart', async () => {
+it('rollback safety is unknown between two builds of one release, which the history cannot distinguish', async () => {
   const old = await oldFake();
   await expect(old.upgrade({ ...failingAt(old, 'node2'), to: '2.6.2+hsm' })).rejects.toThrow(isUnknown);
 });
 
-it('the backup names the old version when no node has it any more', async () => {
+it('the rollback advice takes the old version from the backup when no node runs it any more', async () => {
   const old = await oldFake();
   await old.upgrade();
   expect(await rollbackOfPlan(old)).toContain('never start 2.6.2 on this data');
 });
 
-it('the first backup stays the one to restore while it is unknown', async () => {
+it('the first backup stays the one to restore while rollback safety is unknown', async () => {
   const old = await oldFake();
   const vault = old.connect(async request =>
     request.path.includes('version-history')

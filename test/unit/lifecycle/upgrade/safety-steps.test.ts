@@ -35,7 +35,7 @@ async function errorOf(run: Promise<unknown>): Promise<string> {
   return `${code} ${message}`;
 }
 
-describe('no node is restarted', () => {
+describe('upgradeCluster restarts no node', () => {
   it.each<[string, string | RegExp, string, string | undefined, RegExp]>([
     [
       'during a seal migration',
@@ -46,7 +46,7 @@ describe('no node is restarted', () => {
     ],
     ['while a node reports no raft index', '"raft_applied_index"', '"other"', 'node3', /at raft index 0/],
     [
-      'with a secrets engine that is gone',
+      'with a secrets engine that the new version has removed',
       /"type":"cubbyhole"/g,
       '"type":"openldap"',
       undefined,
@@ -65,7 +65,7 @@ describe('no node is restarted', () => {
     expect(old.restarted).toEqual([]);
   });
 
-  it('while a second node says that it leads', async () => {
+  it('while a second node claims leadership', async () => {
     const { fake, connect, upgrade, restarted } = await oldFake();
     let isProbed = false;
     const split = rewriting(fake.transport, (text, origin) => {
@@ -83,7 +83,7 @@ describe('no node is restarted', () => {
     expect(await errorOf(upgrade({}, { takeOver }))).toMatch(/^NOT_CONVERGED .*does not respond/);
   });
 
-  it('while a member has lost its data, also with takeOver', async () => {
+  it('while a member has lost its data, even with takeOver', async () => {
     const { fake, upgrade, restarted } = await oldFake();
     fake.wipe('node3');
     expect(await errorOf(upgrade({}, { takeOver }))).toMatch(
@@ -117,7 +117,7 @@ describe('no node is restarted', () => {
     expect([...store.files.keys()]).toEqual([]);
   });
 
-  it('with only a root token, if one of several versions on the way removes the last resort', async () => {
+  it('with only a root token, if an intermediate version removes root generation without a token', async () => {
     const { fake, connect, rootToken, upgrade } = await oldFake();
     const older = connect(rewriting(fake.transport, text => text.replace('"2.6.2"', '"2.5.0"')));
     await expect(upgrade({ admin: undefined }, {}, older.withToken(rootToken))).rejects.toThrow(
@@ -149,7 +149,7 @@ describe('no node is restarted', () => {
   });
 });
 
-describe('the run stops before the second node', () => {
+describe('upgradeCluster stops before the second node', () => {
   it.each<[string, (servers: { node_id: string; voter: boolean }[]) => unknown]>([
     ['was added', servers => servers.push({ node_id: 'node4', voter: true })],
     ['was replaced', servers => Object.assign(servers.at(-1) ?? {}, { node_id: 'node4' })],
@@ -181,21 +181,21 @@ describe('the run stops before the second node', () => {
     expect(restarted).toEqual(['node3']);
   });
 
-  it('if the first comes back as another product, which gets no share', async () => {
+  it('if the first node restarts as another product, and sends it no share', async () => {
     const old = await oldFake();
     const vault = replacing(old, /^\{(?=.*"server_time_utc")(?=.*"version":"2.7.2")/, '{"enterprise":false,');
     await expect(old.upgrade({}, {}, vault)).rejects.toThrow('node2 came back as another product');
     expect(await old.states()).toEqual(['2.6.2', 'sealed', '2.6.2']);
   });
 
-  it('if the first comes back in a seal migration', async () => {
+  it('if the first node restarts in a seal migration', async () => {
     const old = await oldFake();
     const migrating = replacing(old, /(?<="version":"2.7.2".*)"migration":false/, '"migration":true');
     await expect(old.upgrade({}, {}, migrating)).rejects.toThrow('node2 came back with another seal');
     expect(await old.states()).toEqual(['2.6.2', 'sealed', '2.6.2']);
   });
 
-  it('if the first comes back with another auto-unseal', async () => {
+  it('if the first node restarts with another auto-unseal', async () => {
     const old = await oldFake({ seal: 'transit' });
     const other = replacing(old, /"type":"transit"(?=.*"version":"2.7.2")/, '"type":"static"');
     await expect(old.upgrade({}, {}, other)).rejects.toThrow(
@@ -203,7 +203,7 @@ describe('the run stops before the second node', () => {
     );
   });
 
-  it('if the auto-unseal of the first does not work', async () => {
+  it('if the auto-unseal of the first node does not work', async () => {
     const old = await oldFake({ seal: 'transit' });
     const sealed = replacing(old, /"sealed":false(?=.*"version":"2.7.2")/, '"sealed":true');
     await expect(old.upgrade({}, {}, sealed)).rejects.toThrow('node2 did not unseal with its "transit" seal');
@@ -234,7 +234,7 @@ describe('the run stops before the second node', () => {
   });
 });
 
-it('the run does not succeed while the last node is cut off', async () => {
+it('upgradeCluster fails while the last node is partitioned', async () => {
   const { fake, upgrade } = await oldFake();
   const upgrading = upgrade(
     {},
@@ -243,7 +243,7 @@ it('the run does not succeed while the last node is cut off', async () => {
   await expect(upgrading).rejects.toThrow(/must reach raft index.*finished nodes: node2, node3\./);
 });
 
-describe('the run waits, and does not give up', () => {
+describe('upgradeCluster keeps waiting', () => {
   it.each([
     ['starts late', 30_000, undefined],
     [
@@ -281,15 +281,15 @@ describe('the run waits, and does not give up', () => {
   });
 });
 
-describe('a single node that is sealed', () => {
-  it('gets no share from a dry run', async () => {
+describe('upgrading a single sealed node', () => {
+  it('sends no share in a dry run', async () => {
     const { fake, upgrade, states } = await oldFake({ nodes: 1 });
     fake.restart('node1');
     await expect(upgrade({ to: undefined }, { takeOver, planOnly })).rejects.toThrow('8200 is sealed');
     expect(await states()).toEqual(['sealed']);
   });
 
-  it('gets no share while it has the old version, because somebody may have sealed it', async () => {
+  it('sends no share while it has the old version, because it may have been sealed deliberately', async () => {
     const { fake, upgrade, states } = await oldFake({ nodes: 1 });
     await upgrade({}, { planOnly });
     fake.seal('node1');
@@ -297,14 +297,14 @@ describe('a single node that is sealed', () => {
     expect(await states()).toEqual(['sealed']);
   });
 
-  it('gets no share if the only backup is from before another version', async () => {
+  it('sends no share if the only backup was taken for another target version', async () => {
     const { fake, upgrade } = await oldFake({ nodes: 1 });
     await upgrade({ to: '2.7.1' }, { planOnly });
     fake.restart('node1', { flavor });
     await expect(upgrade({ allowDowntime })).rejects.toThrow('has no backup from before 2.7.2');
   });
 
-  it('is unsealed with the new version, once its backup could be verified', async () => {
+  it('unseals it on the new version once its backup has been verified', async () => {
     const { fake, store, upgrade, states } = await oldFake({ nodes: 1 });
     const { backup } = await upgrade({}, { planOnly });
     fake.restart('node1', { flavor });
@@ -317,7 +317,7 @@ describe('a single node that is sealed', () => {
   });
 });
 
-describe('after an interrupted run', () => {
+describe('after an interrupted upgrade', () => {
   it('a sealed node of the new version is unsealed without another restart', async () => {
     const { fake, upgrade, restarted } = await oldFake();
     fake.restart('node3', { flavor });
@@ -346,7 +346,7 @@ describe('after an interrupted run', () => {
     expect(await states()).toEqual(['2.7.2', '2.7.2']);
   });
 
-  it('the checks go by the oldest version', async () => {
+  it('the preflight checks use the oldest running version', async () => {
     const { fake, root, keys, upgrade } = await oldFake();
     await root.sys.auth.enable('staff', { type: 'ldap' });
     fake.elect('node2');
@@ -355,7 +355,7 @@ describe('after an interrupted run', () => {
     await expect(upgrade({}, { planOnly })).rejects.toThrow('no built-in plugin for auth/staff/');
   });
 
-  it('the backup of another cluster is not taken for the rollback', async () => {
+  it('the backup of another cluster is not used for the rollback', async () => {
     const { fake, connect, upgrade } = await oldFake();
     await upgrade();
     const other = rewriting(fake.transport, text => text.replace(/(?<="cluster_id":")[^"]+/, 'other'));
@@ -365,8 +365,8 @@ describe('after an interrupted run', () => {
   });
 });
 
-describe('a dry run reports', () => {
-  it('that no login was tried, if the client has only the token of one', async () => {
+describe('a dry run of upgradeCluster reports', () => {
+  it('that no login was tested, if the client has only a token', async () => {
     const { root, plan, upgrade } = await oldFake();
     await using session = await openSession(root, plan.admin);
     const { id } = await session.vault.auth.token.lookupSelf();
@@ -386,7 +386,7 @@ describe('a dry run reports', () => {
 
   it.each([
     [
-      'an external plugin, also of a type that is gone',
+      'an external plugin, even of a removed built-in type',
       { running_sha256: 'ab', type: 'ldap' },
       'external plugin',
     ],

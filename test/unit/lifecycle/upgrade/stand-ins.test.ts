@@ -1,4 +1,4 @@
-/** Vault Enterprise and OpenBao 2.3 are played by the fake, with rewritten responses. */
+/** The fake stands in for Vault Enterprise and OpenBao 2.3, with rewritten responses. */
 import { describe, expect, it } from 'vitest';
 import type { Transport } from '../../../../src/http/transport.ts';
 import { VaultClient } from '../../../../src/index.ts';
@@ -11,7 +11,7 @@ import { type OldFake, oldFake, rewriting } from './old-fake.ts';
 
 const planOnly = true;
 
-describe('Vault Enterprise', () => {
+describe('upgradeCluster on Vault Enterprise', () => {
   const both = ['1.21.0', '2.0.1'];
 
   /** Returns a client to which these versions are Enterprise. */
@@ -40,14 +40,14 @@ describe('Vault Enterprise', () => {
     expect(old.restarted).toEqual([]);
   });
 
-  it('is upgraded when they are off, and names the order of replicated clusters', async () => {
+  it('upgrades when automated upgrades are off, and notes the order for replicated clusters', async () => {
     const old = await oldFake({ product: 'vault' });
     const { unchecked } = await old.upgrade({}, {}, enterprise(old, both));
     expect(unchecked).toEqual([expect.stringContaining('replication secondaries')]);
     expect(old.restarted).toHaveLength(3);
   });
 
-  it('restarts no node if the setting cannot be read for another reason than a policy', async () => {
+  it('restarts no node if reading the autopilot configuration fails with an error other than a denial', async () => {
     const old = await oldFake({ product: 'vault' });
     const broken: Transport = async request =>
       request.path.includes('autopilot/configuration')
@@ -58,7 +58,7 @@ describe('Vault Enterprise', () => {
     expect(old.restarted).toEqual([]);
   });
 
-  it('has its namespaces checked for mounts', async () => {
+  it('checks the mounts of its namespaces', async () => {
     const { fake, connect, upgrade } = await oldFake({ product: 'vault' });
     const paths: string[] = [];
     const licensed = rewriting(fake.transport, text =>
@@ -74,7 +74,7 @@ describe('Vault Enterprise', () => {
     expect(paths.join()).toContain('sys/namespaces');
   });
 
-  it('reports a setting that the token may not read', async () => {
+  it('reports automated upgrades as unchecked if the token may not read the setting', async () => {
     const old = await oldFake({ product: 'vault' });
     await old.root.sys.policies.write(
       'upgrade',
@@ -84,7 +84,7 @@ describe('Vault Enterprise', () => {
     expect(unchecked.join()).toContain('whether automated upgrades are off');
   });
 
-  it.each(both)('gives no share to a node of another edition, if only %s is Enterprise', async version => {
+  it.each(both)('sends no share to a node of another edition, if only %s is Enterprise', async version => {
     const old = await oldFake({ product: 'vault' });
     const vault = enterprise(old, [version]);
     await expect(old.upgrade({}, {}, vault)).rejects.toThrow(/node2 came back with.*another edition/);
@@ -117,14 +117,14 @@ describe('OpenBao 2.3 with auto-unseal', () => {
       ),
     );
 
-  it('is upgraded in one run, which says that it could not check the seal', async () => {
+  it('is upgraded in one run, which reports the seal as unchecked', async () => {
     const old = await oldFake({ seal: 'transit' });
     const { unchecked } = await old.upgrade({}, {}, asOld(old));
     expect(unchecked.join()).toMatch(/2.3.2 does not report its type.*awskms/);
     expect(await old.states()).toEqual(['2.7.2', '2.7.2', '2.7.2']);
   });
 
-  it('stops at a node that comes back with a Shamir seal', async () => {
+  it('is not upgraded past a node that restarts with a Shamir seal', async () => {
     const old = await oldFake({ seal: 'transit' });
     const vault = asOld(old, text =>
       text.replace('"transit"', '"shamir"').replace('"recovery_seal":true', '"recovery_seal":false'),

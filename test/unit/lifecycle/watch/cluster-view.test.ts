@@ -60,34 +60,34 @@ function autopilot(
   };
 }
 
-/** What a row of looks tells, look by look. */
-function told(...looks: readonly ClusterView[]): ClusterEvent[][] {
+/** Returns the events of each poll in a sequence. */
+function eventsOf(...polls: readonly ClusterView[]): ClusterEvent[][] {
   let before: { view: ClusterView | undefined; findings: Findings } = {
     view: undefined,
     findings: new Map(),
   };
-  return looks.map(look => {
-    const { events, findings } = compareViews(before, look, limits);
-    before = { view: look, findings };
+  return polls.map(poll => {
+    const { events, findings } = compareViews(before, poll, limits);
+    before = { view: poll, findings };
     return [...events];
   });
 }
 
 describe('compareViews', () => {
-  it('tells who leads first, and is silent while nothing changes', () => {
-    expect(told(view(), view(), view())).toEqual([
+  it('reports the initial leader, and nothing while nothing changes', () => {
+    expect(eventsOf(view(), view(), view())).toEqual([
       [{ type: 'leader-changed', from: undefined, to: 'a' }],
       [],
       [],
     ]);
   });
 
-  it('tells a change of the leader, and the time without one', () => {
+  it('reports a leader change, and the period without a leader', () => {
     const without = view({ nodes: [node('a', { state: 'unreachable' }), node('b'), node('c')] });
     const after = view({
       nodes: [node('a', { state: 'unreachable' }), node('b', { state: 'active' }), node('c')],
     });
-    expect(told(view(), without, without, after).slice(1)).toEqual([
+    expect(eventsOf(view(), without, without, after).slice(1)).toEqual([
       [{ type: 'node-state', node: 'a', from: 'active', to: 'unreachable' }, { type: 'no-leader' }],
       [],
       [
@@ -97,23 +97,23 @@ describe('compareViews', () => {
     ]);
   });
 
-  it('tells a sealed node, and an open one again', () => {
+  it('reports a node that is sealed, and again when it is unsealed', () => {
     const sealed = view({ nodes: [node('a'), node('b', { state: 'sealed' }), node('c')] });
-    expect(told(view(), sealed, view()).slice(1)).toEqual([
+    expect(eventsOf(view(), sealed, view()).slice(1)).toEqual([
       [{ type: 'node-state', node: 'b', from: 'standby', to: 'sealed' }],
       [{ type: 'node-state', node: 'b', from: 'sealed', to: 'standby' }],
     ]);
   });
 
-  it('tells a lost voter and the quorum at risk once, also over looks that did not ask autopilot', () => {
-    const looks = [
+  it('reports voter-lost and quorum-at-risk once, even across polls that skip autopilot', () => {
+    const polls = [
       view(),
       view({ autopilot: autopilot(['n3']) }),
       view(),
       view({ autopilot: autopilot(['n3']) }),
       view({ autopilot: autopilot([]) }),
     ];
-    expect(told(...looks).slice(1)).toEqual([
+    expect(eventsOf(...polls).slice(1)).toEqual([
       [
         { type: 'voter-lost', id: 'n3' },
         { type: 'quorum-at-risk', failuresTolerated: 0 },
@@ -127,14 +127,14 @@ describe('compareViews', () => {
     ]);
   });
 
-  it('tells a member that lags, with 64-bit indexes, and not one that has not reported yet', () => {
+  it('reports a lagging member with 64-bit indexes, but not one that has not reported yet', () => {
     const lag = autopilot([], { n1: 9007199254740993n, n2: 9007199254740000n, n3: 0 });
-    expect(told(view(), view({ autopilot: lag }))[1]).toEqual([
+    expect(eventsOf(view(), view({ autopilot: lag }))[1]).toEqual([
       { type: 'lag', id: 'n2', entries: expect.any(Number) },
     ]);
   });
 
-  it('tells versions, clocks and clusters that differ', () => {
+  it('reports version skew, clock skew and mixed clusters', () => {
     const odd = view({
       nodes: [
         node('a'),
@@ -142,15 +142,15 @@ describe('compareViews', () => {
         node('c', { clockSkewSeconds: -60, clusterId: 'two' }),
       ],
     });
-    expect(told(view(), odd)[1]).toEqual([
+    expect(eventsOf(view(), odd)[1]).toEqual([
       { type: 'version-skew', versions: ['2.6.2', '2.7.2'] },
       { type: 'two-clusters', clusterIds: ['one', 'two'] },
       { type: 'clock-skew', node: 'c', seconds: -60 },
     ]);
   });
 
-  it('tells an audit device that hangs and a snapshot that is too old', () => {
-    expect(told(view(), view({ auditStalled: true, snapshotAgeMs: 2000 }))[1]).toEqual([
+  it('reports a stalled audit device and a snapshot that is too old', () => {
+    expect(eventsOf(view(), view({ auditStalled: true, snapshotAgeMs: 2000 }))[1]).toEqual([
       { type: 'audit-stalled', node: 'a' },
       { type: 'snapshot-too-old', ageMs: 2000 },
     ]);

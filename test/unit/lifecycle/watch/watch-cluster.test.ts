@@ -10,8 +10,8 @@ import { watchCluster } from '../../../../src/lifecycle/watch/watch-cluster.ts';
 setFlagsFromString('--expose-gc');
 const collectGarbage = runInNewContext('gc') as () => void;
 
-/** Time that has passed as soon as someone waits for it. */
-const hasty = (): Clock => {
+/** A clock that advances immediately by the delay of each scheduled timer. */
+const instantClock = (): Clock => {
   let nowMs = Date.parse('2026-11-25T00:00:00Z');
   return {
     monotonicMs: () => nowMs,
@@ -26,7 +26,7 @@ const hasty = (): Clock => {
   };
 };
 
-function answer(status: number, body: unknown): TransportResponse {
+function respond(status: number, body: unknown): TransportResponse {
   return {
     status,
     header: name => (name === 'content-type' ? 'application/json' : undefined),
@@ -44,11 +44,11 @@ function cluster(
   const transport: Transport = async ({ origin, path }) => {
     seen.requests += 1;
     if (path.startsWith('/v1/sys/storage/raft/autopilot/state')) {
-      return answer(200, {
+      return respond(200, {
         data: { healthy: true, failure_tolerance: 1, leader: 'node0', voters: [], servers: {} },
       });
     }
-    if (path.startsWith('/v1/sys/ha-status')) return answer(200, { data: { nodes: [] } });
+    if (path.startsWith('/v1/sys/ha-status')) return respond(200, { data: { nodes: [] } });
     const active = origin === addresses[0];
     const body = {
       initialized: true,
@@ -58,16 +58,16 @@ function cluster(
       version: '2.7.2',
       cluster_id: 'one',
     };
-    return answer(active ? 200 : 429, body);
+    return respond(active ? 200 : 429, body);
   };
   return { transport, addresses };
 }
 
 describe('watchCluster', () => {
-  it('costs one request a node and look, one more on every other, and stays flat, on a thousand nodes', {
+  it('sends one request per node and poll, plus one every second poll, in flat memory on 1000 nodes', {
     timeout: 240_000,
   }, async () => {
-    const clock = hasty();
+    const clock = instantClock();
     const seen = { requests: 0 };
     const { transport, addresses } = cluster(1000, clock, seen);
     const vault = new VaultClient({
@@ -80,46 +80,46 @@ describe('watchCluster', () => {
     const stop = new AbortController();
     const heaps: number[] = [];
     const requests: number[] = [];
-    let looks = 0;
+    let polls = 0;
     const sizes = new Set<number>();
     const onView = (view: ClusterView): void => {
       sizes.add(view.nodes.length);
       requests.push(seen.requests);
-      looks += 1;
-      if (looks % 10 === 0) {
+      polls += 1;
+      if (polls % 10 === 0) {
         collectGarbage();
         heaps.push(process.memoryUsage().heapUsed);
       }
-      if (looks === 40) stop.abort();
+      if (polls === 40) stop.abort();
     };
     const events: ClusterEvent[] = [];
     const options = { signal: stop.signal, onView, nodeTimeoutMs: 60_000 };
     for await (const event of watchCluster(vault, options)) events.push(event);
     expect([...sizes]).toEqual([1000]);
     const each = requests.map((total, index) => total - (requests[index - 1] ?? 0));
-    expect(each).toEqual(Array.from({ length: 40 }, (_, look) => 1000 + (look % 2)));
+    expect(each).toEqual(Array.from({ length: 40 }, (_, poll) => 1000 + (poll % 2)));
     expect(events).toEqual([{ type: 'leader-changed', from: undefined, to: addresses[0] }]);
     expect((heaps.at(-1) as number) - (heaps[0] as number)).toBeLessThan(4 << 20);
   });
 
   it.each([
-    ['lost its power', false, ['leader-changed', 'node-state', 'no-leader']],
-    ['hangs only on what it has to audit', true, ['leader-changed', 'audit-stalled']],
-  ])('tells a leader that %s for what it is', async (_, answersHealth, expected) => {
-    const clock = hasty();
+    ['lost power', false, ['leader-changed', 'node-state', 'no-leader']],
+    ['hangs only on audited requests', true, ['leader-changed', 'audit-stalled']],
+  ])('reports the matching events for a leader that %s', async (_, servesHealth, expected) => {
+    const clock = instantClock();
     const { transport, addresses } = cluster(3, clock, { requests: 0 });
     const [address = '', ...nodes] = addresses;
-    let looks = 0;
+    let polls = 0;
     const silent: Transport = async request => {
       const health = request.path.startsWith('/v1/sys/health');
-      if (request.origin === address && looks > 0 && !(health && answersHealth))
+      if (request.origin === address && polls > 0 && !(health && servesHealth))
         throw new TransportTimeout(3000);
       return await transport(request);
     };
     const vault = new VaultClient({ address, nodes, transport: silent, clock, token: 'any' });
     const stop = new AbortController();
     const onView = (): void => {
-      if (++looks === 8) stop.abort();
+      if (++polls === 8) stop.abort();
     };
     const types: string[] = [];
     for await (const event of watchCluster(vault, { signal: stop.signal, onView })) types.push(event.type);
@@ -128,24 +128,24 @@ describe('watchCluster', () => {
 
   it.each([
     ['hangs', false],
-    ['sends its answer byte by byte', true],
-  ])('is not held up by a node that %s', async (_, drips) => {
-    const clock = hasty();
+    ['never finishes its response body', true],
+  ])('is not blocked by a node that %s', async (_, drips) => {
+    const clock = instantClock();
     const { transport, addresses } = cluster(3, clock, { requests: 0 });
     const [address = '', slow = '', third = ''] = addresses;
-    let looks = 0;
+    let polls = 0;
     const slowly: Transport = async request => {
-      if (request.origin === third && looks > 3)
-        throw Object.assign(new Error('away'), { code: 'ECONNREFUSED' });
-      if (request.origin !== slow || looks === 0) return await transport(request);
+      if (request.origin === third && polls > 3)
+        throw Object.assign(new Error('unreachable'), { code: 'ECONNREFUSED' });
+      if (request.origin !== slow || polls === 0) return await transport(request);
       const never = new Promise<never>(() => {});
-      return drips ? { ...answer(200, {}), text: () => never } : await never;
+      return drips ? { ...respond(200, {}), text: () => never } : await never;
     };
     const vault = new VaultClient({ address, nodes: [slow, third], transport: slowly, clock });
     const stop = new AbortController();
     const begunMs = performance.now();
     const events: ClusterEvent[] = [];
-    const options = { signal: stop.signal, nodeTimeoutMs: 1500, onView: () => void looks++ };
+    const options = { signal: stop.signal, nodeTimeoutMs: 1500, onView: () => void polls++ };
     for await (const event of watchCluster(vault, options)) {
       events.push(event);
       if (event.type === 'node-state' && event.node === third) stop.abort();
@@ -158,21 +158,21 @@ describe('watchCluster', () => {
     expect(performance.now() - begunMs).toBeLessThan(10_000);
   });
 
-  it('goes on when its observer fails', async () => {
-    const { transport, addresses } = cluster(1, hasty(), { requests: 0 });
-    const vault = new VaultClient({ address: addresses[0] ?? '', transport, clock: hasty() });
+  it('continues when onView throws', async () => {
+    const { transport, addresses } = cluster(1, instantClock(), { requests: 0 });
+    const vault = new VaultClient({ address: addresses[0] ?? '', transport, clock: instantClock() });
     const stop = new AbortController();
-    let looks = 0;
+    let polls = 0;
     const onView = (): void => {
-      if (++looks === 3) stop.abort();
+      if (++polls === 3) stop.abort();
       throw new Error('observer');
     };
     for await (const _ of watchCluster(vault, { onView, signal: stop.signal }));
-    expect(looks).toBe(3);
+    expect(polls).toBe(3);
   });
 
-  it('goes by the usual limit where none is given, also when it is named', async () => {
-    const clock = hasty();
+  it('uses the default for a limit that is explicitly undefined', async () => {
+    const clock = instantClock();
     const ahead = { ...clock, nowMs: () => clock.nowMs() + 60_000 };
     const { transport, addresses } = cluster(1, ahead, { requests: 0 });
     const vault = new VaultClient({ address: addresses[0] ?? '', transport, clock });
@@ -188,15 +188,15 @@ describe('watchCluster', () => {
     expect(types).toContain('clock-skew');
   });
 
-  it('ends when it is called off, in the middle of a look too', async () => {
-    const clock = hasty();
+  it('stops when it is aborted, even during a poll', async () => {
+    const clock = instantClock();
     const stop = new AbortController();
     const never: Transport = ({ signal }) =>
-      new Promise((_, reject) => signal?.addEventListener('abort', () => reject(new Error('called off'))));
+      new Promise((_, reject) => signal?.addEventListener('abort', () => reject(new Error('aborted'))));
     const vault = new VaultClient({ address: 'https://node1:8200', transport: never, clock });
     setTimeout(() => stop.abort(), 20);
     for await (const event of watchCluster(vault, { signal: stop.signal }))
-      throw new Error(`nothing was seen, and yet ${event.type}`);
+      throw new Error(`expected no event, but got ${event.type}`);
     expect(stop.signal.aborted).toBe(true);
   });
 });

@@ -14,7 +14,7 @@ const autopilot = (healthy: boolean, last_index = 5000): object => ({
   voters: ['a', 'c'],
   servers: { a: { healthy: true, last_index: 5000 }, c: { healthy, last_index } },
 });
-const well: Script = {
+const healthyScript: Script = {
   a: { standby: false },
   b: {},
   c: {},
@@ -22,9 +22,12 @@ const well: Script = {
   'ha-status': { nodes: [] },
 };
 
-/** Watches three nodes that answer by a script: the health of `a`, `b` and `c`, and autopilot's `state`. A number is a status. */
+/**
+ * Watches three nodes with scripted responses: the health of `a`, `b` and `c`, and autopilot's `state`. A
+ * number is an HTTP status.
+ */
 function watch(first: Script = {}, options: Partial<WatchEventOptions> = {}) {
-  let script = { ...well, ...first };
+  let script = { ...healthyScript, ...first };
   const vault = new VaultClient({
     address: 'https://a',
     nodes: ['https://b', 'https://c'],
@@ -69,11 +72,11 @@ function watch(first: Script = {}, options: Partial<WatchEventOptions> = {}) {
   return {
     events,
     statuses,
-    /** Changes the script, lets several looks pass, and returns their events. */
+    /** Changes the script, waits for several polls, and returns their events. */
     async play(changes: Script): Promise<readonly string[]> {
-      script = { ...well, ...changes };
-      const [from, looks] = [events.length, statuses.length];
-      await vi.waitUntil(() => statuses.length > looks + 12, { timeout: 60_000, interval: 5 });
+      script = { ...healthyScript, ...changes };
+      const [from, polls] = [events.length, statuses.length];
+      await vi.waitUntil(() => statuses.length > polls + 12, { timeout: 60_000, interval: 5 });
       return events.slice(from).map(({ phase, key }) => `${phase} ${key}`);
     },
   };
@@ -91,14 +94,14 @@ describe('watchCluster with format 1', () => {
     [['lag c'], { state: autopilot(true, 1) }],
     [['members-unknown'], { state: 403 }],
     [['leader-failing https://a'], { state: 500 }],
-  ])('reports one beginning and one end of %s', async (keys, fault) => {
+  ])('emits one begin and one end event for %s', async (keys, fault) => {
     const { play } = watch();
     expect(await play({})).toEqual(['notice leader-changed']);
     expect(await play(fault)).toEqual(keys.map(key => `begin ${key}`));
     expect(await play({})).toEqual(keys.map(key => `end ${key}`));
   });
 
-  it('keeps the fields of its schema, and the id of a cluster that is sealed', async () => {
+  it('keeps its event schema, and the cluster ID while every node is sealed', async () => {
     const { play, events } = watch();
     const sealed = { sealed: true, cluster_id: undefined };
     await play({});
@@ -119,27 +122,27 @@ describe('watchCluster with format 1', () => {
     expect(end).toStrictEqual({ ...common, phase: 'end', since: begin?.at, durationMs: expect.any(Number) });
   });
 
-  it('reports other nodes while one, and the backup store, have never answered', async () => {
+  it('reports on the other nodes while one node and the backup store never respond', async () => {
     const { play } = watch({ b: never }, { snapshotAgeMs: () => never });
     expect(await play({ b: never })).toEqual(['notice leader-changed']);
     expect(await play({ c: { sealed: true } })).toEqual(['begin node-down https://c sealed']);
   });
 
-  it('does not take a slow new leader for no leader', async () => {
+  it('does not mistake a slow new leader for no leader', async () => {
     const { play, events, statuses } = watch();
-    let answer = (_: object): void => {};
+    let respond = (_: object): void => {};
     const late = new Promise<object>(resolve => {
-      answer = resolve;
+      respond = resolve;
     });
     await play({});
     expect(await play({ a: {}, b: late })).toEqual([]);
-    answer({ standby: false });
+    respond({ standby: false });
     expect(await play({ a: {}, b: late })).toEqual(['notice leader-changed']);
     expect(events.at(-1)).toMatchObject({ from: 'https://a', to: 'https://b' });
     expect(statuses.at(-1)?.leaderChanges).toBe(1);
   });
 
-  it('does not end a problem that it can no longer see', async () => {
+  it('does not resolve a problem that it can no longer observe', async () => {
     const { play, statuses } = watch();
     await play({ b: { version: '2.6.2' }, state: autopilot(false) });
     expect(await play({ b: 502, state: 403 })).toEqual([
@@ -153,7 +156,7 @@ describe('watchCluster with format 1', () => {
     const snapshotAgeMs = vi.fn<() => Promise<number>>().mockResolvedValue(2000);
     const { play } = watch({}, { snapshotAgeMs, limits: { snapshotAgeMs: 1000 } });
     expect(await play({})).toContain('begin snapshot-too-old');
-    snapshotAgeMs.mockRejectedValue(new Error('away'));
+    snapshotAgeMs.mockRejectedValue(new Error('unreachable'));
     expect(await play({})).toEqual(['begin snapshot-unknown']);
     snapshotAgeMs.mockResolvedValue(0);
     expect(await play({})).toEqual(['end snapshot-too-old', 'end snapshot-unknown']);
@@ -164,7 +167,7 @@ describe('watchCluster with format 1', () => {
     ['intervalMs', { intervalMs: 0 }],
     ['limits.lagEntries', { limits: { lagEntries: '5' } }],
     ['snapshotAgeMs', { limits: { snapshotAgeMs: 1000 } }],
-  ])('refuses a bad %s before it sends anything', async (where, options) => {
+  ])('rejects an invalid %s before it sends anything', async (where, options) => {
     const fetch = vi.fn();
     const events = watchCluster(new VaultClient({ address: 'https://a', fetch }), {
       format: 1,
@@ -175,7 +178,7 @@ describe('watchCluster with format 1', () => {
   });
 });
 
-it('passes events to onEvent, and close() ends a loop that waits for the next poll', async () => {
+it('watchCluster passes events to onEvent, and close() stops a loop that waits for the next poll', async () => {
   const fetch = async () =>
     Response.json({ initialized: true, sealed: true, standby: true }, { status: 503 });
   const reported: WatchEvent[] = [];

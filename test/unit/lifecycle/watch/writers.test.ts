@@ -57,7 +57,7 @@ const full: WatchStatus = {
   leaderChanges: 2,
 };
 
-/** Runs a tool and returns its output. Where it is missing the test is skipped, and says so. */
+/** Runs a tool and returns its output. If the tool is missing, the test is reported as skipped. */
 function run(context: TestContext, [tool = '', ...words]: readonly string[], input = ''): string {
   needsProgram(context, tool);
   const { status, stdout, stderr } = spawnSync(tool, words, { input, encoding: 'utf8' });
@@ -66,7 +66,7 @@ function run(context: TestContext, [tool = '', ...words]: readonly string[], inp
 }
 
 describe('formatPrometheus', () => {
-  it('writes what promtool accepts without a remark, whatever the servers are called', context => {
+  it('writes output that promtool accepts without warnings, whatever the server names contain', context => {
     for (const status of [full, blind])
       expect(
         run(
@@ -86,11 +86,11 @@ describe('formatPrometheus', () => {
     expect(text).toContain('_lag_entries{id="a\\"} 1\\nup{b=\\"\\\\n\ufffd\ufffd\ufffd\u2028é🔑"} 40\n');
   });
 
-  it('leaves out what is unknown', () => {
+  it('omits metrics whose values are unknown', () => {
     expect(formatPrometheus(blind)).not.toMatch(/failure_tolerance|skew_seconds|snapshot_age|_info/);
   });
 
-  it.each(['node', 'my-label', '__name__'])('refuses the label %s', name => {
+  it.each(['node', 'my-label', '__name__'])('rejects the label %s', name => {
     expect(() => formatPrometheus(full, { labels: { [name]: 'x' } })).toThrow(`labels["${name}"]: the name`);
   });
 
