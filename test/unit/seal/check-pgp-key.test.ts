@@ -19,19 +19,19 @@ function problemOf(key: unknown): string | undefined {
 }
 
 describe('checkPgpKey', () => {
-  it.each(keys)('knows %s', (_name, { ok, key, says }) => {
+  it.each(keys)('accepts or rejects the fixture "%s" as recorded', (_name, { ok, key, says }) => {
     if (ok) expect(problemOf(key)).toBeUndefined();
     else expect(problemOf(key)).toContain(`pgp_keys[0]: ${says}`);
   });
 
-  it('judges an export of several keys by the first, as the server does', () => {
+  it('checks only the first key of an export with several, as the server does', () => {
     const signer = fixtures.keys['rsa that only signs'].key;
     const join = (...texts: string[]): string => toBase64(concatBytes(texts.map(fromBase64)));
     expect(problemOf(join(signer, good))).toContain('pgp_keys[0]: cannot encrypt');
     expect(problemOf(join(good, signer))).toBeUndefined();
   });
 
-  it('goes by the newest signature of a key, wherever that stands', () => {
+  it('uses the newest signature of a key, regardless of its position', () => {
     const packet = (tag: number, ...body: number[]): number[] => [0x80 | (tag << 2), body.length, ...body];
     const signed = (second: number, flags: number): number[] =>
       packet(2, 4, 0x13, 1, 8, 0, 9, 5, 2, 0, 0, 0, second, 2, 27, flags);
@@ -43,7 +43,7 @@ describe('checkPgpKey', () => {
     expect(problemOf(keyWith(signed(2, signs), signed(1, encrypts)))).toContain('cannot encrypt');
   });
 
-  it('reads a length of five bytes, and no packet of an open length', () => {
+  it('accepts a five-byte packet length, and rejects partial and indeterminate lengths', () => {
     const withPacket = (...bytes: number[]): string =>
       toBase64(Uint8Array.from([...fromBase64(good), ...bytes]));
     expect(problemOf(withPacket(0xcd, 255, 0, 0, 0, 1, 65))).toBeUndefined();
@@ -51,7 +51,7 @@ describe('checkPgpKey', () => {
     expect(problemOf(withPacket(0xb7, 65))).toContain('is not');
   });
 
-  it('refuses a key before its time and after its end', () => {
+  it('rejects a key that has expired or is dated in the future', () => {
     const { key } = fixtures.keys['rsa that has expired'];
     expect(() => checkPgpKey(key, 'k', Date.parse('2020-07-01T00:00:00Z'))).not.toThrow();
     expect(() => checkPgpKey(key, 'k', Date.parse('2022-07-01T00:00:00Z'))).toThrow('k: has expired');
@@ -61,7 +61,7 @@ describe('checkPgpKey', () => {
   });
 
   it.each([
-    ['nothing', '', 'must be the base64 text of a binary PGP public key'],
+    ['an empty string', '', 'must be the base64 text of a binary PGP public key'],
     ['bytes', fromBase64(good), 'must be the base64 text of a binary PGP public key'],
     ['text that is not base64', '%%%', 'is not base64'],
     ['a Keybase name', 'keybase:someone', 'is a Keybase name'],
@@ -77,11 +77,11 @@ describe('checkPgpKey', () => {
       'does not begin with a public key',
     ],
     ['a secret key', toBase64(Uint8Array.of(0x94, 3, 4, 0, 0)), 'is a secret key'],
-  ])('refuses %s', (_name, key, problem) => {
+  ])('rejects %s', (_name, key, problem) => {
     expect(problemOf(key)).toContain(problem);
   });
 
-  it('refuses a key that is cut off anywhere, and never throws anything untyped', () => {
+  it('rejects a key that is truncated at any byte with InvalidInputError', () => {
     const bytes = fromBase64(good);
     for (let length = 1; length < bytes.length; length++) {
       const problem = problemOf(toBase64(bytes.subarray(0, length)));
@@ -89,13 +89,13 @@ describe('checkPgpKey', () => {
     }
   });
 
-  it('never throws anything untyped for any single changed byte', () => {
+  it('throws nothing but InvalidInputError for any single changed byte', () => {
     const bytes = fromBase64(good);
-    const refused = [...bytes.keys()].filter(at => {
+    const rejected = [...bytes.keys()].filter(at => {
       const changed = bytes.slice();
       changed[at] = (changed[at] as number) ^ 0xff;
       return problemOf(toBase64(changed)) !== undefined;
     });
-    expect(refused.length).toBeGreaterThan(0);
+    expect(rejected.length).toBeGreaterThan(0);
   });
 });

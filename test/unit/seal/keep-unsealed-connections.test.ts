@@ -84,7 +84,7 @@ describe.each([false, true])('keepUnsealed with tls: %s', tls => {
     },
   );
 
-  it('holds a sealed node, although other requests have made the pool replace its connections', async () => {
+  it('holds a sealed node, even if other requests caused the pool to replace its connections', async () => {
     const { fake, vault, pollAfter, nextEvent } = await watchedNode({ tls });
     await pollAfter(20_000);
     fake.seal('node1');
@@ -93,7 +93,7 @@ describe.each([false, true])('keepUnsealed with tls: %s', tls => {
     expect(await nextEvent()).toMatch(/^held: the connection to the node stayed open/);
   });
 
-  it('does not take the expiry of its own connection for a restart', async () => {
+  it('does not mistake the expiry of its own connection for a restart', async () => {
     const { fake, pollAfter, nextEvent } = await watchedNode({ tls });
     await pollAfter(maxAgeMs - 15_000);
     fake.seal('node1');
@@ -101,7 +101,7 @@ describe.each([false, true])('keepUnsealed with tls: %s', tls => {
     expect(await nextEvent()).toMatch(replaced);
   });
 
-  it('does not take an idle timeout for a restart', async () => {
+  it('does not mistake an idle timeout for a restart', async () => {
     const { fake, pollAfter, nextEvent } = await watchedNode({ tls, idleMs: 500 });
     await pollAfter(0);
     fake.seal('node1');
@@ -120,7 +120,7 @@ it.each([
   [15_000, /^opened/],
   [25_000, /^held: the cause is unknown/],
 ])(
-  'if an idle time of 20 s was survived, and a poll after %i ms is dropped 8 s later, keepUnsealed reports %s',
+  'after surviving 20 s idle, a poll after %i ms that is dropped 8 s later makes keepUnsealed report %s',
   async (idleMs, expected) => {
     const { fake, pollAfter, skip, nextEvent } = await watchedNode();
     await pollAfter(20_000);
@@ -147,7 +147,7 @@ it.each([
   [0, replaced],
   [3_600_000, /^opened/],
 ])(
-  '%i ms after a proxy has cut the connection to a running node, another cut gives %s',
+  '%i ms after a proxy cut the connection to a running node, keepUnsealed reports another cut as %s',
   async (ms, expected) => {
     const { fake, proxy, pollAfter, untilPolled, nextEvent } = await watchedNode();
     await pollAfter(20_000);

@@ -56,7 +56,7 @@ async function eventsOf(
 
 const times = (count: number, word: string): string => Array(count).fill(word).join(' ');
 
-describe('a node whose polls find', () => {
+describe('keepUnsealed', () => {
   it.each([
     ['a restart', 'unsealed ECONNREFUSED sealed -', '2:share 2:opened'],
     ['a restart between two polls', 'unsealed restart -', '1:share 1:opened'],
@@ -107,15 +107,15 @@ describe('a node whose polls find', () => {
     ],
     ['only errors', 'ETIMEDOUT 429 ECONNREFUSED 429', ''],
     ['a seal while the watcher is stopped', 'unsealed ctrl-c', ''],
-  ])('%s', async (_, script, expected) => {
+  ])('emits the expected events when its polls find %s', async (_, script, expected) => {
     expect(await eventsOf(script)).toBe(expected);
   });
 
-  it.each([true, undefined, null, 0])('it sealed, is held if "hold" returns %s', async value => {
+  it.each([true, undefined, null, 0])('holds a sealed node if "hold" returns %s', async value => {
     expect(await eventsOf('sealed - -', () => ({ hold: () => value as boolean }))).toBe('0:hold');
   });
 
-  it('it sealed, gets no share if the watcher is stopped while it reads them', async () => {
+  it('sends no share if it is stopped while it reads the shares', async () => {
     const stop = new AbortController();
     const stopping = (keys: readonly string[]) => ({
       signal: stop.signal,
@@ -127,7 +127,7 @@ describe('a node whose polls find', () => {
     expect(await eventsOf('sealed', stopping)).toBe('');
   });
 
-  it('it sealed, is unsealed at the next poll if the shares could not be read', async () => {
+  it('unseals at the next poll if the shares could not be read', async () => {
     let reads = 0;
     const flaky = (keys: readonly string[]) => ({
       shares: () => (++reads === 1 ? Promise.reject(new Error('the store is down')) : keys),
@@ -141,7 +141,7 @@ describe('a node whose polls find', () => {
     [`unsealed ${times(11, '502')} sealed`, '14'],
     ['restart', '2'],
     ['ETIMEDOUT -', undefined],
-  ])('rejected shares and then "%s", gets them again at poll %s', async (script, poll) => {
+  ])('after rejected shares and the polls "%s", resends the shares at poll %s', async (script, poll) => {
     const wrong = (keys: readonly string[]) => ({
       shares: [...keys.slice(0, 2), wrongShare(...keys.slice(0, 2))],
     });
@@ -150,7 +150,7 @@ describe('a node whose polls find', () => {
   });
 });
 
-it('keepUnsealed keeps a seal that follows a short outage of the proxy within one interval', async () => {
+it('keepUnsealed holds a node that is sealed within one interval after a short proxy outage', async () => {
   let elapsedMs = (): number => 0;
   const stop = new AbortController();
   const events: string[] = [];
@@ -173,7 +173,7 @@ it('keepUnsealed keeps a seal that follows a short outage of the proxy within on
   expect(events).toEqual(['held']);
 });
 
-it('keepUnsealed polls right after an unseal, so that its connection is not idle for longer than an interval', async () => {
+it('keepUnsealed polls right after an unseal, so its connection is never idle longer than an interval', async () => {
   const stop = new AbortController();
   const pollsMs: number[] = [];
   const { fake, vault, keys } = openCluster(send => async request => {

@@ -17,31 +17,34 @@ it.each([
   ['ECONNRESET', 0.4, 'opened'],
   ['ETIMEDOUT', 2, 'held'],
   [429, 30, 'held'],
-])('a node that is sealed after %s for %d s is %s', async (fault, seconds, expected) => {
-  let polls = 0;
-  let backMs = 0;
-  const { fake, vault, keys } = openCluster(send => async request => {
-    // The outage begins at the second poll, and the transport shows nothing of its connections.
-    if (++polls === 2) {
-      fake.restart('node2');
-      backMs = fake.clock.now() + seconds * 1000;
-    }
-    if (fake.clock.now() < backMs) {
-      if (typeof fault === 'number') return responseOf(fault, '');
-      throw Object.assign(new Error(fault), { code: fault });
-    }
-    return await send({ ...request, connectionWatch: undefined });
-  });
-  fake.clock.freeze();
-  const stop = new AbortController();
-  await keepUnsealed(vault.withNode(fake.node('node2').url), {
-    shares: keys,
-    hold: () => false,
-    signal: stop.signal,
-    onEvent: ({ type }) => stop.abort(type),
-  });
-  expect(stop.signal.reason).toBe(expected);
-});
+])(
+  'for a node that is sealed after %s for %d s, keepUnsealed emits "%s"',
+  async (fault, seconds, expected) => {
+    let polls = 0;
+    let backMs = 0;
+    const { fake, vault, keys } = openCluster(send => async request => {
+      // The outage begins at the second poll, and the transport shows nothing of its connections.
+      if (++polls === 2) {
+        fake.restart('node2');
+        backMs = fake.clock.now() + seconds * 1000;
+      }
+      if (fake.clock.now() < backMs) {
+        if (typeof fault === 'number') return responseOf(fault, '');
+        throw Object.assign(new Error(fault), { code: fault });
+      }
+      return await send({ ...request, connectionWatch: undefined });
+    });
+    fake.clock.freeze();
+    const stop = new AbortController();
+    await keepUnsealed(vault.withNode(fake.node('node2').url), {
+      shares: keys,
+      hold: () => false,
+      signal: stop.signal,
+      onEvent: ({ type }) => stop.abort(type),
+    });
+    expect(stop.signal.reason).toBe(expected);
+  },
+);
 
 describe('a node that reports "sealed" and then restarts', () => {
   /** Returns the events until the second poll after the restart. New connections fail with `code` for three polls. */
@@ -93,7 +96,7 @@ describe('a node that reports "sealed" and then restarts', () => {
   );
 });
 
-describe('the "held" event', () => {
+describe('the "held" event of keepUnsealed', () => {
   /** Seals the node before the second poll, and returns the event. */
   async function heldEvent(wrap: (send: Transport, polls: number) => Transport): Promise<unknown> {
     let polls = 0;
@@ -124,7 +127,7 @@ describe('the "held" event', () => {
       /^the connection to the node stayed open/,
       send => request => (request.onCertificate ? reset : send)(request),
     ],
-  ])('says why if %s', async (_, detail, wrap) => {
+  ])('explains the cause if %s', async (_, detail, wrap) => {
     expect(await heldEvent(wrap)).toMatchObject({
       reason: 'sealed-while-running',
       detail: expect.stringMatching(detail),
@@ -132,16 +135,16 @@ describe('the "held" event', () => {
   });
 });
 
-it('refuses shares that would last for one restart only', async () => {
+it('keepUnsealed rejects a share source that can be read only once', async () => {
   const options = { shares: storedShares(memoryStore()), hold: () => false };
   const error = await failure(keepUnsealed(openCluster().vault, options));
   expect(error.message).toMatch(/^shares: can be read only once.*pass a function/);
 });
 
 it.each([
-  ['again after five minutes', 0, 6],
-  ['never again while somebody is unsealing', 1, 3],
-])('sends refused shares %s', async (_, entered, expected) => {
+  ['after five minutes', 0, 6],
+  ['only if no operator is unsealing', 1, 3],
+])('keepUnsealed resends rejected shares %s', async (_, entered, expected) => {
   let sent = 0;
   const { fake, vault, keys } = openCluster(send => request => {
     if (request.path.endsWith('/unseal')) sent++;

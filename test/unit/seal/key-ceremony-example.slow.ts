@@ -8,7 +8,9 @@ import { expect, it, onTestFinished } from 'vitest';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 
-it('05-key-ceremony does the whole job on the fake and prints no secret', { timeout: 240_000 }, async () => {
+it('05-key-ceremony runs the complete ceremony on the fake and prints no secret', {
+  timeout: 240_000,
+}, async () => {
   const folder = mkdtempSync(join(tmpdir(), 'ceremony-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const args = ['--import', 'tsx', 'examples/05-key-ceremony.ts', '--paper', '--folder', folder];

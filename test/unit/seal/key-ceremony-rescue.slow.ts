@@ -20,14 +20,14 @@ const holders = [
 it('05-key-ceremony keeps the keys until its disk works again', { timeout: 240_000 }, async () => {
   const base = mkdtempSync(join(tmpdir(), 'ceremony-'));
   onTestFinished(() => rmSync(base, { recursive: true }));
-  const [folder, away, people] = [join(base, 'disk'), join(base, 'away'), join(base, 'people.json')];
+  const [folder, moved, people] = [join(base, 'disk'), join(base, 'moved'), join(base, 'people.json')];
   writeFileSync(people, JSON.stringify(holders));
   await using fake = createFakeVault({ state: 'uninitialized' });
   const { url } = await fake.listen();
   const { origin } = await loopback(async (request, response) => {
     const { method = 'GET' } = request;
     if (method !== 'GET' && request.url === '/v1/sys/init') {
-      renameSync(folder, away);
+      renameSync(folder, moved);
       writeFileSync(folder, '');
     }
     const real = await fetch(url + request.url, { method, body: (await text(request)) || null });
@@ -38,9 +38,9 @@ it('05-key-ceremony keeps the keys until its disk works again', { timeout: 240_0
   const child = spawn(process.execPath, args, { cwd: root, stdio: ['ignore', 'pipe', 'ignore'] });
   onTestFinished(() => void child.kill());
   child.stdout.on('data', chunk => {
-    if (!String(chunk).includes('Do not stop') || !existsSync(away)) return;
+    if (!String(chunk).includes('Do not stop') || !existsSync(moved)) return;
     rmSync(folder);
-    renameSync(away, folder);
+    renameSync(moved, folder);
   });
   await once(child, 'close');
   const saved = JSON.parse(readFileSync(join(folder, 'unfinished.json'), 'utf8'));

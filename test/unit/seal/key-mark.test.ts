@@ -20,7 +20,7 @@ it.each([
   ['no generation', { generation: undefined }, 'unknown'],
   ['another threshold', { generation: undefined, threshold: 2 }, 'different'],
   ['another cluster', { generation: undefined, clusterId: 'b' }, 'different'],
-])('compares shares across %s', (_, change, expected) => {
+])('compareKeyGenerations compares shares across %s', (_, change, expected) => {
   const other = { ...mark, ...change };
   expect([compareKeyGenerations(mark, other), compareKeyGenerations(other, mark)]).toEqual([
     expected,
@@ -28,13 +28,13 @@ it.each([
   ]);
 });
 
-it('takes a damaged mark for an unknown one', () => {
+it('a damaged or missing key generation is treated as unknown', () => {
   for (const value of [null, 'x', { ...mark, shares: '5' }])
     expect(compareKeyGenerations(parseMark(value), mark)).toBe('unknown');
   expect(keyGenerationOfRecords(new Map())).toBeUndefined();
 });
 
-it('keeps the stored form of a generation', () => {
+it('keyGenerationOfRecords keeps the stored format of a key generation', () => {
   const records = new Map([
     ['core/seal-config', Buffer.from('{"type":"transit","secret_shares":1,"secret_threshold":1}')],
     ['core/recovery-config', Buffer.from('{"secret_shares":5,"secret_threshold":3}')],

@@ -5,7 +5,7 @@ import { parseShare } from '../../../src/shamir/share-text.ts';
 /** A key store in memory, which may fail as a disk does. */
 export interface MemoryStore extends KeyStore {
   keys: ClusterKeys | undefined;
-  /** `before`: nothing was written. `after`: it was, and the answer is lost. */
+  /** `before`: the save fails before the write. `after`: the keys are written, and the save still fails. */
   fails: 'before' | 'after' | undefined;
   /** Only the holders can read it. */
   sealed: boolean;

@@ -89,7 +89,7 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('migrateSeal on %s', flavor
     await expectSeal('shamir');
   });
 
-  it('does not roll back a pending migration while no node shows the stored seal', async () => {
+  it('does not roll back a pending migration while no node reports the stored seal', async () => {
     const { fake, migrate } = site(flavor, 'shamir');
     for (const { id } of fake.nodes) fake.restart(id, { seal: { type: 'transit' } });
     await expect(migrate('transit', 'shamir')).rejects.toThrow('no active node shows how far that got');
@@ -116,7 +116,7 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('migrateSeal on %s', flavor
     await expectSeal('shamir');
   });
 
-  it('resumes with the previous seal if "restart" throws because such a node does not start', async () => {
+  it('resumes with the previous seal if "restart" throws for the node that missed the migration', async () => {
     const { migrate, expectSeal } = await migratedWithoutNode1();
     let calls = 0;
     await migrate('transit', 'shamir', id => {
@@ -125,7 +125,7 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('migrateSeal on %s', flavor
     await expectSeal('shamir');
   });
 
-  it('reports both errors if such a node starts with neither configuration', async () => {
+  it('reports both errors if the node that missed the migration starts with neither configuration', async () => {
     const { migrate } = await migratedWithoutNode1();
     const resumed = migrate('transit', 'shamir', (_, hasTransit) => {
       if (hasTransit) throw new Error('ssh: no route to host');

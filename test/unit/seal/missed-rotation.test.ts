@@ -30,10 +30,10 @@ function withNodeDown() {
   fake.kill('node3');
   const connect = (transport = fake.transport) =>
     new VaultClient({ address, nodes, token, transport, clock: movingClock(fake) });
-  return { fake, shares, connect, away: nodes[1] as string };
+  return { fake, shares, connect, downAddress: nodes[1] as string };
 }
 
-it('an abort after the rotation ends the wait for the members, and hides no new key', async () => {
+it('rotateKeyring stops waiting for the members on an abort, and still reports the new term', async () => {
   const { fake, connect } = withNodeDown();
   const stop = new AbortController();
   let rotated = false;
@@ -48,24 +48,26 @@ it('an abort after the rotation ends the wait for the members, and hides no new 
   });
 });
 
-it('a compromised rekey names a member that missed its rotation and was back before its end', async () => {
-  const { fake, shares, connect, away } = withNodeDown();
+it('a rekey with "compromised" names a member that missed the rotation and returned during the rekey', async () => {
+  const { fake, shares, connect, downAddress } = withNodeDown();
   const vault = connect();
   const keyStore = memoryStore();
   const { save } = keyStore;
   keyStore.save = async keys => {
     fake.restart('node3');
-    await unsealNode(vault.withNode(away), shares);
+    await unsealNode(vault.withNode(downAddress), shares);
     await save.call(keyStore, keys);
   };
   const plan = { secret_shares: 3, secret_threshold: 2, shares, keyStore, compromised: true };
   const { missedNodes, nextSteps } = await rekeyCluster(vault, plan);
   expect(missedNodes).toEqual([]);
-  expect(nextSteps).toContainEqual(expect.stringContaining(`${away} may have missed the new encryption key`));
+  expect(nextSteps).toContainEqual(
+    expect.stringContaining(`${downAddress} may have missed the new encryption key`),
+  );
 });
 
-it('a read leaves a standby that cannot decrypt it', async () => {
-  // As OpenBao 2.7.2 and 2.6.2 answered.
+it('a read fails over from a standby that cannot decrypt the data', async () => {
+  // This is the response of OpenBao 2.7.2 and 2.6.2.
   const errors = ['1 error occurred:\n\t* read failed: no decryption key available for term 2\n\n'];
   const transport = scriptedTransport(
     { status: 500, body: { errors } },

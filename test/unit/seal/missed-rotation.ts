@@ -21,21 +21,21 @@ export async function missRotation({ vault, shares, stop, start }: Cluster): Pro
     where: 'test',
     timeoutMs: 90_000,
     intervalMs: 250,
-    missing: () => 'another answer',
+    missing: () => 'the expected response',
   };
-  const away = vault.withNode(vault.nodes[2] as string);
+  const absentNode = vault.withNode(vault.nodes[2] as string);
   const restart = async (index: number): Promise<void> => {
     await stop(index);
     await start(index);
     await unsealNode(vault.withNode(vault.nodes[index] as string), shares);
   };
   const knowsLeader = () =>
-    away.sys.leader().then(
+    absentNode.sys.leader().then(
       ({ leader_address }) => Boolean(leader_address),
       () => false,
     );
   expect((await rotateKeyring(vault)).nextSteps).toEqual([]);
-  // Standbys look for a new key every ten seconds.
+  // Standbys check for a new key every ten seconds.
   await sleep(clock, 12_000, waiting);
 
   await stop(2);
@@ -50,7 +50,7 @@ export async function missRotation({ vault, shares, stop, start }: Cluster): Pro
 
   await restart(2);
   const { message } = (await pollUntil(
-    () => failure(away.sys.leader()).catch(() => undefined),
+    () => failure(absentNode.sys.leader()).catch(() => undefined),
     Boolean,
     waiting,
   )) as Error;

@@ -18,7 +18,7 @@ function setUp(hasKeys: boolean) {
   return { vault, keyStore };
 }
 
-it('unsealNode says that storedShares() is used up if it gets the same source twice', async () => {
+it('unsealNode reports that storedShares() is exhausted if it gets the same source twice', async () => {
   const { vault, keyStore } = setUp(true);
   const shares = storedShares(keyStore);
   await vault.withToken('root').sys.seal();

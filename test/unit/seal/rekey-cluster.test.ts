@@ -14,10 +14,10 @@ import { openCluster } from './open-cluster.ts';
 
 const scheme = { secret_shares: 5, secret_threshold: 3 };
 
-const work = async (vault: VaultClient, shares: readonly string[] = []): Promise<boolean> =>
+const areValid = async (vault: VaultClient, shares: readonly string[] = []): Promise<boolean> =>
   (await rehearseShares(vault, shares, { takeOver: true })).proven.length === 5;
 
-/** What a run leaves that is killed when it has stored the new shares. */
+/** Leaves the state of a run that was killed after it stored the new shares. */
 async function leaveWaiting(vault: VaultClient, shares: readonly string[], store: KeyStore): Promise<void> {
   const sys = sysKeys(vault);
   const { nonce = '' } = await sys.rotate.root.start({ ...scheme, require_verification: true });
@@ -27,7 +27,7 @@ async function leaveWaiting(vault: VaultClient, shares: readonly string[], store
   }
 }
 
-it('says to keep a place that it cannot read, which may hold the current shares', async () => {
+it('rekeyCluster advises keeping an unreadable store, which may hold the current shares', async () => {
   const { vault, keys } = openCluster();
   const keyStore = Object.assign(memoryStore(), { sealed: true, keys: { keys } });
   await expect(rekeyCluster(vault, { ...scheme, shares: keys, keyStore })).rejects.toMatchObject({
@@ -36,7 +36,7 @@ it('says to keep a place that it cannot read, which may hold the current shares'
   });
 });
 
-it('says that stored shares are of another cluster, also when the source of the old ones is used up', async () => {
+it('rekeyCluster reports stored shares of another cluster, even if the old share source is exhausted', async () => {
   const { vault } = openCluster();
   const other = createFakeCluster({ flavor: 'openbao-2.7', seed: 2 }).initAndUnseal();
   const keyStore = Object.assign(memoryStore(), { keys: { keys: other.keys } });
@@ -47,38 +47,38 @@ it('says that stored shares are of another cluster, also when the source of the 
   });
 });
 
-it('ends an aborted rekey when no node is left to cancel it at', async () => {
+it('an aborted rekey throws ABORTED even if every node is sealed and cannot cancel it', async () => {
   const stop = new AbortController();
   const { fake, vault, keys }: ReturnType<typeof openCluster> = openCluster(send => async request => {
-    const answer = await send(request);
+    const response = await send(request);
     if (request.path.endsWith('/update')) {
       for (const { id } of fake.nodes) fake.restart(id);
       stop.abort();
     }
-    return answer;
+    return response;
   });
   const plan = { ...scheme, shares: keys, keyStore: memoryStore() };
   expect((await failure(rekeyCluster(vault, plan, { signal: stop.signal }))).code).toBe('ABORTED');
 });
 
-describe.each(['first', 'resumed'])('an abort of a %s run', run => {
-  it('keeps the old shares when it comes while the new ones are stored', async () => {
+describe.each(['first', 'resumed'])('an abort of a %s rekey', run => {
+  it('keeps the old shares valid if it happens while the new shares are being stored', async () => {
     const { vault, keys } = openCluster();
     const stop = new AbortController();
     const store = memoryStore();
     if (run === 'resumed') await leaveWaiting(vault, keys, store);
-    const keyStore: KeyStore = { ...store, save: made => store.save(made).then(() => stop.abort()) };
+    const keyStore: KeyStore = { ...store, save: newKeys => store.save(newKeys).then(() => stop.abort()) };
     const rekey = rekeyCluster(vault, { ...scheme, shares: keys, keyStore }, { signal: stop.signal });
     expect((await failure(rekey)).code).toBe('ABORTED');
-    expect(await work(vault, keys)).toBe(true);
+    expect(await areValid(vault, keys)).toBe(true);
   });
 
-  it('does not hide that the new shares are valid when the last answer is lost', async () => {
+  it('still reports the new shares as valid if the last response is lost', async () => {
     const stop = new AbortController();
     let verified = 0;
     const { vault, keys } = openCluster(send => async request => {
-      const answer = await send(request);
-      if (request.method !== 'POST' || !request.path.endsWith('/verify') || ++verified !== 3) return answer;
+      const response = await send(request);
+      if (request.method !== 'POST' || !request.path.endsWith('/verify') || ++verified !== 3) return response;
       stop.abort();
       throw Object.assign(new Error('socket hang up'), { code: 'ECONNRESET' });
     });
@@ -90,11 +90,11 @@ describe.each(['first', 'resumed'])('an abort of a %s run', run => {
       { signal: stop.signal },
     );
     expect([valid, stop.signal.aborted]).toEqual(['new', true]);
-    expect(await work(vault, keyStore.keys?.keys)).toBe(true);
+    expect(await areValid(vault, keyStore.keys?.keys)).toBe(true);
   });
 });
 
-it('finishes an earlier run only when enough stores have the new shares', async () => {
+it('rekeyCluster finishes an earlier run only when enough stores have the new shares', async () => {
   const { vault, keys } = openCluster();
   const [first, second] = [memoryStore(), Object.assign(memoryStore(), { name: 'second' })];
   await leaveWaiting(vault, keys, first);
@@ -103,13 +103,13 @@ it('finishes an earlier run only when enough stores have the new shares', async 
   expect((await failure(rekeyCluster(vault, plan))).code).toBe('KEYS_NOT_HANDED_OVER');
   second.fails = undefined;
   expect((await rekeyCluster(vault, plan)).detail).toMatch(/^finished the rekey/);
-  expect(await work(vault, second.keys?.keys)).toBe(true);
+  expect(await areValid(vault, second.keys?.keys)).toBe(true);
 });
 
-describe('a store that is made for one scheme', () => {
+describe('a key store that requires one share scheme', () => {
   const store = { ...memoryStore(), name: 'envelopes', init: { ...scheme, secret_threshold: 2 } };
 
-  it('refuses a rekey to another one before anything is sent, also among other stores', async () => {
+  it('rejects a rekey to another scheme before anything is sent, even inside keyStores', async () => {
     const { vault, keys } = openCluster(() => () => expect.unreachable());
     for (const keyStore of [keyStores([Promise.resolve(store)]), keyStores([memoryStore(), store]), store]) {
       const error = await failure(rekeyCluster(vault, { ...scheme, shares: keys, keyStore }));
@@ -117,7 +117,7 @@ describe('a store that is made for one scheme', () => {
     }
   });
 
-  it('cannot be combined with a store for another one', () => {
+  it('cannot be combined with a store that requires another scheme', () => {
     const other = { ...memoryStore(), init: scheme };
     expect(() => keyStores([store, other])).toThrow('stores[1].init.secret_threshold: is 3');
   });
@@ -161,7 +161,7 @@ describe('compromised shares', () => {
     expect((await vault.sys.keyStatus()).term).toBe(1);
   });
 
-  it('are not overlooked among the options', async () => {
+  it('are rejected if "compromised" is passed in the options instead of the plan', async () => {
     const { vault, keys } = openCluster();
     const rekey = rekeyCluster(vault, { ...scheme, shares: keys, keyStore: memoryStore() }, {
       compromised: true,
@@ -170,11 +170,11 @@ describe('compromised shares', () => {
   });
 });
 
-it('says to keep both sets when the last answer is lost and the token has ended', async () => {
+it('rekeyCluster advises keeping both share sets if the last response is lost and the token has expired', async () => {
   let verified = 0;
   const { vault, keys } = openCluster(send => async request => {
-    const answer = await send(request);
-    if (request.method !== 'POST' || !request.path.endsWith('/verify') || ++verified !== 3) return answer;
+    const response = await send(request);
+    if (request.method !== 'POST' || !request.path.endsWith('/verify') || ++verified !== 3) return response;
     await vault.auth.token.revokeSelf();
     throw Object.assign(new Error('socket hang up'), { code: 'ECONNRESET' });
   });
@@ -182,7 +182,7 @@ it('says to keep both sets when the last answer is lost and the token has ended'
   expect(error.message).toMatch(/the token expired.*keep both/);
 });
 
-it('reports a mark that cannot be saved, and still says that the new shares are valid', async () => {
+it('rekeyCluster reports a key generation that cannot be saved, and that the new shares are valid', async () => {
   const { vault, keys } = openCluster();
   const keyStore = { ...memoryStore(), saveMark: () => Promise.reject(new Error('disk full')) };
   const { valid, nextSteps } = await rekeyCluster(vault, { ...scheme, shares: keys, keyStore });
@@ -192,7 +192,7 @@ it('reports a mark that cannot be saved, and still says that the new shares are 
   ]);
 });
 
-it('tries once when nothing is left of a deadline', async () => {
+it('rehearseShares makes one attempt even if timeoutMs has already elapsed', async () => {
   const { vault, keys } = openCluster();
   expect((await rehearseShares(vault, keys, { timeoutMs: -1 })).proven).toHaveLength(5);
 });

@@ -21,7 +21,7 @@ async function expectValid(vault: VaultClient, shares: readonly string[] = []): 
   expect((await rehearseShares(vault, shares, { takeOver: true })).proven).toHaveLength(5);
 }
 
-it('stores nothing when the old shares are too few or wrong', async () => {
+it('rekeyCluster stores nothing if the old shares are too few or wrong', async () => {
   const { vault, keys } = openCluster();
   const two = keys.slice(0, 2);
   const plan = { ...scheme, keyStore: memoryStore() };
@@ -31,7 +31,7 @@ it('stores nothing when the old shares are too few or wrong', async () => {
   expect(plan.keyStore.keys).toBeUndefined();
 });
 
-it('keeps the old shares when the store loses one of the new ones', async () => {
+it('rekeyCluster keeps the old shares valid if the store loses a new share', async () => {
   const { vault, keys } = openCluster();
   const store = memoryStore();
   const keyStore = { ...store, load: async () => store.keys?.keys && { keys: store.keys.keys.slice(1) } };
@@ -41,7 +41,7 @@ it('keeps the old shares when the store loses one of the new ones', async () => 
   await expectValid(vault, keys);
 });
 
-it('keeps the old shares and names the holder who brings back a wrong new one', async () => {
+it('rekeyCluster keeps the old shares valid, and names the holder who enters a wrong new share', async () => {
   const { vault, keys } = openCluster();
   const keyStore = memoryStore();
   async function* newShares() {
@@ -55,7 +55,7 @@ it('keeps the old shares and names the holder who brings back a wrong new one', 
   await expectValid(vault, keys);
 });
 
-it('keeps the old shares when the server refuses the new ones', async () => {
+it('rekeyCluster keeps the old shares valid if the server rejects the new shares', async () => {
   let sent = 0;
   const { vault, keys } = openCluster(
     send => async request =>
@@ -68,13 +68,13 @@ it('keeps the old shares when the server refuses the new ones', async () => {
   await expectValid(vault, keys);
 });
 
-it('starts the verification again when the answer to its first share is lost', async () => {
+it('rekeyCluster restarts the verification if the response to its first share is lost', async () => {
   let sent = 0;
   const { vault, keys } = openCluster(send => async request => {
-    const answer = await send(request);
+    const response = await send(request);
     if (request.method === 'POST' && request.path.endsWith('/verify') && ++sent === 1)
       throw networkError('ECONNRESET');
-    return answer;
+    return response;
   });
   const keyStore = memoryStore();
   expect((await rekeyCluster(vault, { ...scheme, shares: keys, keyStore })).valid).toBe('new');
@@ -82,7 +82,7 @@ it('starts the verification again when the answer to its first share is lost', a
   await expectValid(vault, keyStore.keys?.keys);
 });
 
-it('reports the new shares as valid when their mark cannot be read', async () => {
+it('rekeyCluster reports the new shares as valid if their key generation cannot be read', async () => {
   let sent = 0;
   const { vault, keys } = openCluster(send => async request => {
     if (request.method === 'POST' && request.path.endsWith('/verify')) sent++;
@@ -93,14 +93,14 @@ it('reports the new shares as valid when their mark cannot be read', async () =>
   expect(report).toMatchObject({ valid: 'new', mark: undefined });
 });
 
-it('does not replace compromised shares while the leader keeps changing', async () => {
+it('rekeyCluster does not replace compromised shares while the leader keeps changing', async () => {
   let term = 0;
   const { vault, keys } = openCluster(send => async request => {
-    const answer = await send(request);
-    if (!request.path.endsWith('/sys/leader')) return answer;
+    const response = await send(request);
+    if (!request.path.endsWith('/sys/leader')) return response;
     return responseOf(
       200,
-      JSON.stringify({ ...JSON.parse(await answer.text()), active_time: new Date(term++) }),
+      JSON.stringify({ ...JSON.parse(await response.text()), active_time: new Date(term++) }),
     );
   });
   const plan = { ...scheme, shares: keys, keyStore: memoryStore(), compromised: true };
@@ -110,7 +110,7 @@ it('does not replace compromised shares while the leader keeps changing', async 
   await expectValid(vault, keys);
 });
 
-it('does not report a rotation of the encryption key that had no effect', async () => {
+it('rotateKeyring fails if the rotation does not change the key term', async () => {
   const { vault } = openCluster(
     send => async request =>
       request.path.includes('/sys/rotate') ? responseOf(204, '') : await send(request),
@@ -118,14 +118,14 @@ it('does not report a rotation of the encryption key that had no effect', async 
   await expect(rotateKeyring(vault, { timeoutMs: 5000 })).rejects.toThrow('still has term 1');
 });
 
-it('refuses a function as "newShares" before it makes any', async () => {
+it('rekeyCluster rejects a function as "newShares" before it creates any shares', async () => {
   const { vault, keys } = openCluster();
   const plan = { ...scheme, shares: keys, keyStore: memoryStore(), newShares: (() => []) as never };
   await expect(rekeyCluster(vault, plan)).rejects.toThrow('newShares: must be an array');
   expect(plan.keyStore.keys).toBeUndefined();
 });
 
-it('refuses PGP keys without "newShares"', async () => {
+it('rekeyCluster rejects PGP keys without "newShares"', async () => {
   const { vault, keys } = openCluster();
   const pgp_keys = keys.map(() => pgp.keys['ed25519 with a cv25519 subkey'].key);
   await expect(rekeyCluster(vault, { ...scheme, shares: keys, pgp_keys, onKeys() {} })).rejects.toThrow(
@@ -133,7 +133,7 @@ it('refuses PGP keys without "newShares"', async () => {
   );
 });
 
-it('finishes an interrupted rekey whose store only the holders can read', async () => {
+it('rekeyCluster finishes an interrupted rekey whose store only the holders can read', async () => {
   const { vault, keys } = openCluster();
   const api = await rekeyRoutes(vault, 'test', {});
   const { nonce = '' } = await api.start({ ...scheme, require_verification: true });
@@ -147,7 +147,7 @@ it('finishes an interrupted rekey whose store only the holders can read', async 
   await expectValid(vault, newShares);
 });
 
-it("says to run a store's pending rekey again if the old shares were entered as its new ones", async () => {
+it('rekeyCluster advises rerunning a pending rekey if the old shares were entered as "newShares"', async () => {
   const { vault, keys } = openCluster();
   const api = await rekeyRoutes(vault, 'test', {});
   const { nonce = '' } = await api.start({ ...scheme, require_verification: true });
@@ -165,7 +165,7 @@ it("says to run a store's pending rekey again if the old shares were entered as 
   expect((await rekeyCluster(vault, { ...plan, newShares })).valid).toBe('new');
 });
 
-it('knows stored shares of another threshold for void', async () => {
+it('rekeyCluster recognizes stored shares of another threshold as invalid', async () => {
   const { vault, keys } = openCluster();
   const others = split(new Uint8Array(32), { shares: 5, threshold: 2 }).map(share =>
     formatShare(share, 'hex'),

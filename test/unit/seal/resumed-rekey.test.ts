@@ -28,7 +28,7 @@ function withMark(store: MemoryStore, keep = (saved: KeyMark): unknown => saved)
 const pgpStore = (): MemoryStore => withMark(memoryStore());
 const ageStore = (): MemoryStore => withMark(envelopeStore());
 const bareStore = (): MemoryStore => Object.assign(memoryStore(), { sealed: true });
-/** Its mark has only the fields that 0.4.0 wrote before a rekey completed. */
+/** Its key generation record has only the fields that 0.4.0 wrote before a rekey completed. */
 const legacyStore = (): MemoryStore =>
   withMark(memoryStore(), ({ clusterId, seal, shares, threshold, generation }) => ({
     clusterId,
@@ -69,7 +69,7 @@ describe.each([
   ['without check codes', pgpStore],
   ['with check codes', ageStore],
 ])('a resumed rekey whose store only holders can read, %s,', (_, newStore) => {
-  it('does not report "new" when the two sets are entered the other way round', async () => {
+  it('does not report "new" if the old and new shares are swapped', async () => {
     const { keys, rekey, cancel } = site();
     const store = newStore();
     await cancel(store);
@@ -77,12 +77,12 @@ describe.each([
     expect(error.message).toMatch(/Keep both/);
   });
 
-  it('does not claim that the store has the current shares when those are entered twice', async () => {
+  it('does not claim that the store has the current shares if they are also entered as "newShares"', async () => {
     const { keys, rekey, cancel } = site();
     const store = newStore();
     await cancel(store);
-    const told = await rekey(store, { newShares: keys }).then(({ valid }) => valid, String);
-    expect(told).toMatch(/^old$|are not the shares in/);
+    const outcome = await rekey(store, { newShares: keys }).then(({ valid }) => valid, String);
+    expect(outcome).toMatch(/^old$|are not the shares in/);
   });
 
   it('does not report "old" when the shares of the finished rekey are entered as the current ones', async () => {
@@ -119,17 +119,17 @@ it.each([
   const { keys, rekey, cancel } = site();
   const store = newStore();
   await cancel(store);
-  const asked: unknown[] = [];
+  const prompted: unknown[] = [];
   const ask = async ({ set, answered }: ShareQuestion) => {
-    asked.push(set);
+    prompted.push(set);
     return (set === 'new' ? sharesIn(store) : keys)[answered.length];
   };
   const prompt = () => askShares({ threshold: 3, ask });
   expect((await rekey(store, { shares: prompt(), newShares: prompt() })).valid).toBe('old');
-  expect(asked).toEqual(sets.flatMap(set => [set, set, set]));
+  expect(prompted).toEqual(sets.flatMap(set => [set, set, set]));
 });
 
-it('a rekey whose verification got no response does not take the old shares for the new ones', async () => {
+it('a rekey whose verification got no response does not mistake the old shares for the new shares', async () => {
   const { keys, rekey } = site(
     send => async request =>
       request.path.endsWith('/verify') ? responseOf(502, 'Bad Gateway') : await send(request),
@@ -138,7 +138,7 @@ it('a rekey whose verification got no response does not take the old shares for 
 });
 
 describe('a resumed rekey without check codes', () => {
-  it('does not report "old" when holders retype the shares of a finished rekey whose mark has no generation', async () => {
+  it('does not report "old" if holders retype the shares of a finished rekey with no recorded generation', async () => {
     const { keys, rekey } = site();
     const store = withMark(memoryStore(), mark => mark.generation === undefined && mark);
     await rekey(store, {});
@@ -171,14 +171,14 @@ describe('a resumed rekey without check codes', () => {
     expect((await failure(rekey(store, { shares: shares() }))).code).toBe('NOT_CONVERGED');
   });
 
-  it('reports "old" after a cancelled run, also if the key generation is unknown', async () => {
+  it('reports "old" after a cancelled run, even if the key generation is unknown', async () => {
     const { rekey, cancel } = site(withoutSnapshots);
     const store = pgpStore();
     await cancel(store);
     expect((await rekey(store, { newShares: sharesIn(store) })).valid).toBe('old');
   });
 
-  it('reports "old" after "takeOver" has cancelled it, also if the key generation is unknown', async () => {
+  it('reports "old" after "takeOver" has cancelled it, even if the key generation is unknown', async () => {
     const { rekey, abandon } = site(withoutSnapshots);
     const store = pgpStore();
     await abandon(store);
@@ -198,7 +198,7 @@ describe('a resumed rekey without check codes', () => {
     ['names the rekey', pgpStore, 'its shares are in memory'],
     ['does not name the rekey', legacyStore, 'Nothing shows'],
   ])(
-    'reports "new" if the last verification response is lost, and the mark %s',
+    'reports "new" if the last verification response is lost, and the key generation record %s',
     async (_, newStore, text) => {
       let sent = 0;
       const { rekey, abandon } = site(send => async request => {
@@ -228,8 +228,8 @@ describe('a resumed rekey without check codes', () => {
   });
 
   it.each([
-    ['a mark of 0.4.0', legacyStore],
-    ['no mark', bareStore],
+    ['a key generation record of 0.4.0', legacyStore],
+    ['no key generation record', bareStore],
   ])(
     'finishes a pending rekey for a store with %s, and claims nothing about the store',
     async (_, newStore) => {
@@ -247,8 +247,8 @@ describe('a resumed rekey without check codes', () => {
 
 it.each([
   ['check codes', ageStore],
-  ['mark', pgpStore],
-])('a resumed rekey names and marks only the stores whose %s match', async (_, newStore) => {
+  ['key generation records', pgpStore],
+])('a resumed rekey names and updates only the stores whose %s match', async (_, newStore) => {
   for (const isPending of [true, false]) {
     const { rekey, abandon } = site();
     const named = (name: string): MemoryStore => Object.assign(newStore(), { name });

@@ -5,13 +5,13 @@ import { withReusableShares } from '../../../src/seal/shares/reusable-shares.ts'
 import type { KeyShare, ShareSource } from '../../../src/seal/shares/share-source.ts';
 import { createFakeCluster } from '../../../src/testing/index.ts';
 
-/** Counts how often someone is asked for a share, and whether they are told that it is over. */
+/** Counts the shares that are read from the source, and records whether it was closed. */
 function holders(shares: readonly KeyShare[]) {
-  const seen = { asked: 0, closed: false };
+  const seen = { reads: 0, closed: false };
   async function* source(): AsyncGenerator<KeyShare> {
     try {
       for (const share of shares) {
-        seen.asked++;
+        seen.reads++;
         yield share;
       }
     } finally {
@@ -30,7 +30,7 @@ async function take(shares: ShareSource | undefined, count: number): Promise<Key
   return taken;
 }
 
-it('a source of shares is asked once for each, however many nodes take them, and closed at the end', async () => {
+it('withReusableShares reads each share once, however many nodes use it, and then closes the source', async () => {
   const { seen, source } = holders(['a', 'b', 'c', 'd']);
   await withReusableShares(source, async shares => {
     expect(await Promise.all([take(shares, 2), take(shares, 3)])).toEqual([
@@ -38,12 +38,12 @@ it('a source of shares is asked once for each, however many nodes take them, and
       ['a', 'b', 'c'],
     ]);
     expect(await withReusableShares(shares, again => take(again, 1))).toEqual(['a']);
-    expect(seen).toEqual({ asked: 3, closed: false });
+    expect(seen).toEqual({ reads: 3, closed: false });
   });
-  expect(seen).toEqual({ asked: 3, closed: true });
+  expect(seen).toEqual({ reads: 3, closed: true });
 });
 
-it('a bootstrap after a power cut asks each holder once', async () => {
+it('a bootstrap after a power outage prompts each holder once', async () => {
   const cluster = createFakeCluster({ nodes: 3 });
   const { keys, rootToken } = cluster.initAndUnseal();
   for (const { id } of cluster.nodes) cluster.restart(id);
@@ -58,14 +58,14 @@ it('a bootstrap after a power cut asks each holder once', async () => {
   clearInterval(hurry);
   expect(report.nodes).toHaveLength(3);
   const { t } = (await nodes[0]?.vault.sys.sealStatus()) ?? {};
-  expect(seen).toEqual({ asked: t, closed: true });
+  expect(seen).toEqual({ reads: t, closed: true });
 });
 
-it('repeats all shares of a source that has run out', async () => {
+it('withReusableShares replays all shares of an exhausted source', async () => {
   const { seen, source } = holders(['a', 'b']);
   const taken = await withReusableShares(source, async shares => [
     ...(await take(shares, 3)),
     ...(await take(shares, 3)),
   ]);
-  expect([taken.join(''), seen.asked]).toEqual(['abab', 2]);
+  expect([taken.join(''), seen.reads]).toEqual(['abab', 2]);
 });

@@ -20,14 +20,14 @@ function failing(end: string, status: number, message: string, times = Number.PO
 }
 
 describe('generateRootToken', () => {
-  it('warns of a token that nobody has when the last answer is lost, and makes no second one', async () => {
+  it('warns of an orphaned root token if the last response is lost, and creates no second token', async () => {
     let updates = 0;
     let cutOff = true;
     const { vault, keys } = openCluster(send => async request => {
-      const answer = await send(request);
+      const response = await send(request);
       if (request.path.endsWith('/update')) updates++;
       if (cutOff && updates === 3) throw networkError('ECONNRESET');
-      return answer;
+      return response;
     });
     expect((await failure(generateRootToken(vault, keys))).message).toContain(
       'a root token now that nobody has',
@@ -39,18 +39,18 @@ describe('generateRootToken', () => {
   it.each([
     [403, 'permission denied', 'PERMISSION_DENIED'],
     [500, 'internal error', 'SERVER_ERROR'],
-  ])('leaves no generation open when every share gets %i', async (status, message, code) => {
+  ])('leaves no root generation in progress if every share gets a %i', async (status, message, code) => {
     const { vault, keys } = openCluster(failing('/update', status, message));
     expect((await failure(generateRootToken(vault, keys))).code).toBe(code);
     expect((await sysKeys(vault).generateRootToken.status()).started).toBe(false);
   });
 
-  it('refuses too few shares', async () => {
+  it('rejects too few shares', async () => {
     const { vault, keys } = openCluster();
     await expect(generateRootToken(vault, keys.slice(0, 2))).rejects.toThrow('2 given and 3 needed');
   });
 
-  it('hands the token over even if the nodes do not confirm it', async () => {
+  it('returns the token even if the nodes do not confirm it', async () => {
     const { vault, keys } = openCluster(failing('/lookup-self', 403, 'permission denied'));
     const root = vault.withToken(await generateRootToken(vault, keys));
     expect(await root.auth.token.accessors()).toHaveLength(2);
@@ -58,19 +58,19 @@ describe('generateRootToken', () => {
 });
 
 describe('withRootToken', () => {
-  it('repeats a revocation that fails', async () => {
+  it('retries a failed revocation', async () => {
     const { vault, keys } = openCluster(failing('/revoke-self', 400, 'not now', 2));
     expect(await withRootToken(vault, keys, async () => 'done')).toBe('done');
     expect(await findRootTokens(vault)).toEqual([]);
   });
 
-  it('accepts that the work has revoked the token', async () => {
+  it('succeeds if the callback has revoked the token itself', async () => {
     const { vault, keys } = openCluster();
     await withRootToken(vault, keys, root => root.auth.token.revokeSelf());
     expect(await findRootTokens(vault)).toEqual([]);
   });
 
-  it('names the token that stays valid, and keeps the error of the work', async () => {
+  it("names the token that could not be revoked, and keeps the callback's error as the cause", async () => {
     const { vault, keys } = openCluster(failing('/revoke-self', 400, 'not now'));
     const cause = new Error('the work failed');
     const error = await failure(withRootToken(vault, keys, () => Promise.reject(cause)));
@@ -81,23 +81,23 @@ describe('withRootToken', () => {
 });
 
 describe('findRootTokens', () => {
-  it('lists the oldest first', async () => {
+  it('lists the oldest token first', async () => {
     const { vault, fake } = openCluster();
-    const made: string[] = [];
-    while (made.length < 5) {
-      made.push((await vault.auth.token.create({ policies: ['root'] })).accessor);
+    const created: string[] = [];
+    while (created.length < 5) {
+      created.push((await vault.auth.token.create({ policies: ['root'] })).accessor);
       fake.clock.advance(2000);
     }
-    expect((await findRootTokens(vault)).map(token => token.accessor)).toEqual(made);
+    expect((await findRootTokens(vault)).map(token => token.accessor)).toEqual(created);
   });
 
-  it('skips a token that ended after it was listed', async () => {
+  it('skips a token that expired after it was listed', async () => {
     const { vault } = openCluster(failing('/lookup-accessor', 403, 'invalid accessor'));
     await vault.auth.token.create({ policies: ['root'] });
     expect(await findRootTokens(vault)).toEqual([]);
   });
 
-  it('fails if it may not look at a token', async () => {
+  it('fails if the lookup of a token is denied', async () => {
     const { vault } = openCluster(failing('/lookup-accessor', 403, 'permission denied'));
     await vault.auth.token.create({ policies: ['root'] });
     expect((await failure(findRootTokens(vault))).code).toBe('PERMISSION_DENIED');
@@ -111,7 +111,7 @@ describe('revokeRootToken', () => {
     return { vault, successor: vault.withToken(client_token) };
   }
 
-  it('revokes nothing if the successor has no rights, is invalid, or is passed as root', async () => {
+  it('revokes nothing if the successor has no permissions, is invalid, or is swapped with the root client', async () => {
     const { vault, successor } = await withSuccessor('default');
     await expect(revokeRootToken(vault, { successor })).rejects.toThrow('has no policy but "default"');
     await expect(revokeRootToken(vault, { successor: vault.withToken('unknown') })).rejects.toThrow(
@@ -137,7 +137,7 @@ describe('revokeRootToken', () => {
   });
 });
 
-it('makes a root token from the right shares though more shares of another key agree', async () => {
+it('generateRootToken finds the right shares even if more shares of another key are consistent', async () => {
   const { vault, keys } = openCluster();
   const right = keys.slice(0, 3);
   const places = ['01', '02', '03', '04', '05', '06', '07', '08', '09'];
@@ -147,7 +147,7 @@ it('makes a root token from the right shares though more shares of another key a
   expect((await root.auth.token.lookupSelf()).policies).toEqual(['root']);
 });
 
-it('does not cancel a generation that somebody else started at the same moment', async () => {
+it('generateRootToken does not cancel a generation that another client started at the same moment', async () => {
   const { vault, keys } = openCluster(send => async request => {
     if (request.method === 'POST' && request.path.endsWith('/attempt')) await send(request);
     return await send(request);

@@ -12,17 +12,17 @@ const shares = split(new Uint8Array(32).fill(9), { shares: 5, threshold: 3 }).ma
 const [one = '', two = ''] = shares;
 
 it.each<[what: string, share: string, threshold: number, problem: RegExp]>([
-  ['a file that was cut off', two.slice(0, 40), 3, /^Ben: has 20 bytes where Anna has 33/],
+  ['a truncated file', two.slice(0, 40), 3, /^Ben: has 20 bytes where Anna has 33/],
   ['a line with a missing digit', two.slice(1), 3, /^Ben: has 65 hex digits, an odd number/],
-  ['the share of somebody else', one, 3, /^Ben: is the same share as Anna; each counts once$/],
+  ['the share of another holder', one, 3, /^Ben: is the same share as Anna; each counts once$/],
   [
-    'an older share in the place of another',
+    'a share with the x coordinate of another',
     `${two.slice(0, 64)}${one.slice(64)}`,
     3,
     /^Ben: has the x coordinate of Anna/,
   ],
-  ['no share at all', 'correct horse battery staple', 3, /^Ben: /],
-])('ShareIntake refuses %s and names its holder', (_what, share, threshold, problem) => {
+  ['text that is not a share', 'correct horse battery staple', 3, /^Ben: /],
+])('ShareIntake rejects %s and names its holder', (_what, share, threshold, problem) => {
   const given: KeyShare[] = [
     { holder: 'Anna', share: one },
     { holder: 'Ben', share },
@@ -37,7 +37,7 @@ it.each<[what: string, share: string, threshold: number, problem: RegExp]>([
   expect(message).not.toContain(share.slice(0, 16));
 });
 
-it('ShareIntake keeps the key of a single-share cluster and the shares of others apart', () => {
+it('ShareIntake distinguishes the key of a single-share cluster from a share of a split key', () => {
   const take = (share: string, threshold: number) => () =>
     new ShareIntake([{ holder: 'Anna', share }], { threshold, where: 'test' });
   expect(take('5a'.repeat(32), 3)).toThrow(
@@ -56,7 +56,7 @@ it('ShareIntake overwrites the shares when it is closed', async () => {
   expect(bytes.every(share => share.every(byte => byte === 0))).toBe(true);
 });
 
-it('a bug in a source is thrown, not taken for a mistyped share', async () => {
+it('ShareIntake rethrows a bug in a source instead of reporting a mistyped share', async () => {
   async function* source() {
     yield {
       holder: 'Anna',
@@ -68,7 +68,7 @@ it('a bug in a source is thrown, not taken for a mistyped share', async () => {
   await expect(new ShareIntake(source(), { threshold: 3, where: 'test' }).next()).rejects.toThrow(RangeError);
 });
 
-it('the search for working shares ends after 300 sets', async () => {
+it('findWorkingShares stops after 300 combinations', async () => {
   const unrelated = Array.from(
     { length: 14 },
     (_, at) => `${createHash('sha256').update(`${at}`).digest('hex')}${at + 10}`,

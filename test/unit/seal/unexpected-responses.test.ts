@@ -19,7 +19,7 @@ import { openCluster } from './open-cluster.ts';
 
 type Change = (request: TransportRequest) => object | number | undefined;
 
-/** A cluster whose answers to some requests get other fields. A number refuses the request with that status. */
+/** A cluster whose responses to some requests get other fields. A number rejects the request with that status. */
 function clusterWith(route: RegExp, change: Change) {
   return openCluster(
     (send): Transport =>
@@ -37,7 +37,7 @@ function clusterWith(route: RegExp, change: Change) {
 it.each([
   ['has no recovery keys', /seal-status$|attempt$/, { n: 0, required: 0 }],
   ['accepted 3 shares and needs more', /update$/, { complete: false }],
-])('a rehearsal and a root token end when the server %s', async (message, route, fields) => {
+])('rehearseShares and generateRootToken fail if the server %s', async (message, route, fields) => {
   for (const procedure of [rehearseShares, generateRootToken]) {
     const { vault, keys } = clusterWith(route, () => fields);
     await expect(procedure(vault, keys)).rejects.toThrow(message);
@@ -48,13 +48,13 @@ describe('a rekey', () => {
   const rekey = ({ vault, keys }: ReturnType<typeof openCluster>) =>
     rekeyCluster(vault, { secret_shares: 3, secret_threshold: 2, shares: keys, keyStore: memoryStore() });
 
-  it('gives up when it is interrupted again and again', async () => {
+  it('fails after too many interruptions, and reports that the old shares stay valid', async () => {
     await expect(rekey(clusterWith(/update$/, () => 500))).rejects.toThrow(
       /interrupted \d+ times.*shares stay valid/,
     );
   });
 
-  it('does not blame the old shares for a refusal that it cannot confirm', async () => {
+  it('does not blame the old shares for a rejection that it cannot confirm', async () => {
     let sent = 0;
     const cluster = clusterWith(/update$|^GET .*init$/, ({ method }) => {
       if (method === 'GET' && sent !== 3) return undefined;
@@ -64,19 +64,19 @@ describe('a rekey', () => {
     expect(sent).toBe(7);
   });
 
-  it('does not blame the new shares for a refusal that it cannot confirm', async () => {
+  it('does not blame the new shares for a rejection that it cannot confirm', async () => {
     let sent = 0;
     const cluster = clusterWith(/verify$/, () => ([3, 4].includes(++sent) ? 400 : undefined));
     expect((await rekey(cluster)).valid).toBe('new');
   });
 
-  it('finds that the old shares are valid when its verification has gone', async () => {
+  it('reports the old shares as valid if the server has lost the verification', async () => {
     const cluster = clusterWith(/^GET .*verify$/, () => ({ started: false }));
     expect((await rekey(cluster)).valid).toBe('old');
     expect((await rehearseShares(cluster.vault, cluster.keys)).proven).toHaveLength(5);
   });
 
-  it('is refused when the server wants more new shares than their threshold', async () => {
+  it('fails with SHARES_REJECTED if the server requires more new shares than their threshold', async () => {
     const cluster = openCluster(
       send => async request =>
         request.method === 'POST' && request.path.endsWith('/verify')
@@ -87,19 +87,19 @@ describe('a rekey', () => {
   });
 });
 
-it('a date policy that may not be read is an error, not an unknown date', async () => {
+it('readKeyAges throws if reading the date policy is denied, instead of reporting an unknown date', async () => {
   const { vault } = clusterWith(/key-shares$/, () => 403);
   expect((await failure(readKeyAges(vault, { datePolicy: 'key-shares' }))).code).toBe('PERMISSION_DENIED');
 });
 
-it('an aborted snapshot is an error, not an unknown generation', async () => {
+it('readKeyGeneration throws if its snapshot is aborted, instead of reporting an unknown generation', async () => {
   const stop = new AbortController();
   const { vault } = clusterWith(/snapshot$/, () => void stop.abort());
   expect((await failure(readKeyGeneration(vault, stop.signal))).code).toBe('ABORTED');
 });
 
 it.each([{ initialized: false }, { removed_from_cluster: true }])(
-  'keepUnsealed leaves a node with %j alone',
+  'keepUnsealed ignores a node with %j',
   async fields => {
     const stop = new AbortController();
     let polls = 0;
@@ -148,7 +148,7 @@ describe('a seal migration', () => {
     await expect(migrate(clusterWith(route, change))).rejects.toThrow(message);
   });
 
-  it('takes three nodes to the new seal, and says what to keep', async () => {
+  it('migrates three nodes to the new seal, and advises keeping the KMS key', async () => {
     const cluster = openCluster();
     expect(await migrate(cluster)).toMatchObject({
       shares: 'recovery',
@@ -166,7 +166,7 @@ describe('a seal migration', () => {
     expect((await migrate(cluster)).shares).toBe('recovery');
   });
 
-  it('describes each node when it has waited in vain', async () => {
+  it('describes each node in its timeout error', async () => {
     const cluster: ReturnType<typeof openCluster> = clusterWith(/seal-status$|leader$/, ({ origin }) =>
       origin === cluster.fake.nodes[0]?.url ? 403 : undefined,
     );
@@ -175,18 +175,18 @@ describe('a seal migration', () => {
     );
   });
 
-  it('asks a leader that stays to step down only every 15 seconds', async () => {
-    let asked = 0;
+  it('retries the step-down of a leader that stays active only every 15 seconds', async () => {
+    let calls = 0;
     const cluster = openCluster(send => async request => {
       if (!request.path.endsWith('/step-down')) return await send(request);
-      asked++;
+      calls++;
       return responseOf(204, '');
     });
     await expect(migrate(cluster, 3, 20_000)).rejects.toThrow('another node to take over from node1');
-    expect(asked).toBe(2);
+    expect(calls).toBe(2);
   });
 
-  it('restarts no node while there is no active one', async () => {
+  it('restarts no node while there is no active node', async () => {
     let isLost = false;
     const { fake, vault, keys: shares } = clusterWith(/leader$/, () => (isLost ? 403 : undefined));
     const nodes = fake.nodes.map(({ id, url }) => ({ id, vault: vault.withNode(url) }));
@@ -214,18 +214,18 @@ describe('a seal migration', () => {
     expect(restart).not.toHaveBeenCalled();
   });
 
-  it('leaves no member behind', async () => {
+  it('rejects a node list that omits a member', async () => {
     await expect(migrate(openCluster(), 2)).rejects.toThrow('the members are node1, node2, node3');
   });
 });
 
-it.each(['asks', 'waits'])('keepUnsealed does not swallow a bug while it %s', async when => {
+it.each(['polls', 'waits'])('keepUnsealed does not swallow a bug while it %s', async when => {
   const { vault, keys, options } = openCluster();
   const bug = (): never => {
     throw new RangeError('a bug');
   };
   const node = vault.withNode(vault.nodes[0] ?? '');
-  if (when === 'asks') vi.spyOn(node, 'request').mockImplementation(bug);
+  if (when === 'polls') vi.spyOn(node, 'request').mockImplementation(bug);
   else vi.spyOn(options.clock, 'schedule').mockImplementation(bug);
   await expect(keepUnsealed([node], { shares: keys, hold: () => false })).rejects.toThrow(RangeError);
 });
@@ -235,9 +235,9 @@ it('keepUnsealed leaves a node sealed when "hold" throws', async () => {
   fake.restart('node2');
   const node = vault.withNode(fake.nodes[1]?.url ?? '');
   const stop = new AbortController();
-  let asked = 0;
+  let calls = 0;
   const hold = (): never => {
-    if (++asked === 3) stop.abort();
+    if (++calls === 3) stop.abort();
     throw new Error('the flag cannot be read');
   };
   await keepUnsealed([node], { shares: keys, hold, signal: stop.signal });

@@ -30,13 +30,13 @@ describe('unsealNode', () => {
     ['must be an array or an async iterable', {}, share('01')],
     ['has 34 bytes', {}, [share('0101')]],
     ['x coordinate of 0', {}, [share('00')]],
-  ])('sends no share and says "%s"', async (message, status, given) => {
+  ])('sends no share and throws "%s"', async (message, status, given) => {
     const { vault, sent } = node(sealed(status));
     await expect(unsealNode(vault, given as string[])).rejects.toThrow(message);
     expect(sent.map(request => request.method)).toEqual(['GET']);
   });
 
-  it('says that the node counted fewer shares than were sent', async () => {
+  it('reports that the node counted fewer shares than were sent', async () => {
     const { vault } = node(sealed(), sealed({ progress: 1 }));
     await expect(unsealNode(vault, shares)).rejects.toThrow('counts 1 of 2 shares');
   });
@@ -54,7 +54,7 @@ describe('unsealNode', () => {
   });
 
   it.each([false, true])(
-    'closes the source once, and succeeds though that fails (reusable: %s)',
+    'closes the source once, and succeeds even if closing fails (reusable: %s)',
     async reusable => {
       const { vault } = node(request => sealed({ sealed: request.method === 'GET' }));
       const typed = shares.values();
@@ -86,7 +86,7 @@ it.each([
   ['to', 'shamir'],
   ['restart', undefined],
   ['shares', 'one text'],
-])('a seal migration refuses a wrong "%s"', (name, value) => {
+])('checkMigrationPlan rejects an invalid "%s"', (name, value) => {
   const plan = { from: 'shamir', to: 'transit', shares, restart() {}, [name]: value };
   expect(() => checkMigrationPlan(plan)).toThrow(`${name}: must`);
 });

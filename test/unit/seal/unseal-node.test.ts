@@ -4,7 +4,7 @@ import { TransportTimeout } from '../../../src/http/transport.ts';
 import { unsealNode } from '../../../src/seal/unseal-node.ts';
 import { createFakeVault } from '../../../src/testing/index.ts';
 
-it('unsealNode overwrites the bytes of the shares, when it ends well and when it refuses them', async () => {
+it('unsealNode zeroes the bytes of the shares, both on success and when it rejects them', async () => {
   const fake = createFakeVault({ state: 'sealed' });
   const vault = new VaultClient({ address: fake.url, transport: fake.transport });
   const { unseal } = fake.keys;
@@ -29,18 +29,18 @@ it('unsealNode overwrites the bytes of the shares, when it ends well and when it
   }
 });
 
-it('unsealNode says which share is none, and with how many more a wrong one is found', async () => {
+it('unsealNode names an invalid share, and how many more shares would identify a mistyped one', async () => {
   const fake = createFakeVault({ state: 'sealed' });
   const vault = new VaultClient({ address: fake.url, transport: fake.transport });
   const [one = '', two = '', three = ''] = fake.keys.unseal;
   const missing = [one, two, undefined] as unknown as string[];
   await expect(unsealNode(vault, missing)).rejects.toThrow('shares[2]: must be a string');
   const mistyped = `${one.startsWith('a') ? 'b' : 'a'}${one.slice(1)}`;
-  const refused = unsealNode(vault, [mistyped, two, three]);
-  await expect(refused).rejects.toThrow(/at least one of the 3 is mistyped, .*; pass \d or more shares/);
+  const rejected = unsealNode(vault, [mistyped, two, three]);
+  await expect(rejected).rejects.toThrow(/at least one of the 3 is mistyped, .*; pass \d or more shares/);
 });
 
-it('unsealNode hands nothing in at a node that is open, and needs no shares for it', async () => {
+it('unsealNode sends no share to an unsealed node, and requires none', async () => {
   const fake = createFakeVault();
   const vault = new VaultClient({ address: fake.url, transport: fake.transport });
   expect((await unsealNode(vault, [])).sealed).toBe(false);
@@ -48,31 +48,38 @@ it('unsealNode hands nothing in at a node that is open, and needs no shares for 
   expect(fake.requests.match({ path: 'sys/unseal' })).toEqual([]);
 });
 
-it('unsealNode waits for a new member that took its shares before and has no data of the cluster yet', async () => {
+it('unsealNode waits for a new member that has accepted its shares but has no cluster data yet', async () => {
   const words = 'failed to create cipher: crypto/aes: invalid key size 0';
-  const handedIn: string[] = [];
-  let looksUntilOpen = 3;
+  const submitted: string[] = [];
+  let pollsUntilUnsealed = 3;
   const vault = new VaultClient({
     address: 'http://10.0.0.2:8200',
     transport: async ({ method }) => {
-      const refused = method === 'PUT' && handedIn.push(method) === 2;
-      if (handedIn.length === 2 && method === 'GET') looksUntilOpen--;
-      const progress = handedIn.length % 2;
-      const status = { type: 'shamir', initialized: true, sealed: looksUntilOpen > 0, t: 2, n: 3, progress };
+      const rejected = method === 'PUT' && submitted.push(method) === 2;
+      if (submitted.length === 2 && method === 'GET') pollsUntilUnsealed--;
+      const progress = submitted.length % 2;
+      const status = {
+        type: 'shamir',
+        initialized: true,
+        sealed: pollsUntilUnsealed > 0,
+        t: 2,
+        n: 3,
+        progress,
+      };
       return {
-        status: refused ? 500 : 200,
+        status: rejected ? 500 : 200,
         header: () => 'application/json',
-        text: async () => JSON.stringify(refused ? { errors: [words] } : status),
+        text: async () => JSON.stringify(rejected ? { errors: [words] } : status),
         stream: () => new ReadableStream<Uint8Array>(),
       };
     },
   });
   const shares = ['01', '02'].map(x => `${'ab'.repeat(32)}${x}`);
   expect(await unsealNode(vault, shares)).toMatchObject({ sealed: false });
-  expect(handedIn).toHaveLength(2);
+  expect(submitted).toHaveLength(2);
 });
 
-it('unsealNode gives a node that stands still up within half a minute', async () => {
+it('unsealNode times out on a frozen node within 30 s', async () => {
   vi.useFakeTimers();
   try {
     const vault = new VaultClient({

@@ -6,10 +6,10 @@ import { failure } from '../../support/failure.ts';
 import { responseOf } from '../../support/response-of.ts';
 import { openCluster } from './open-cluster.ts';
 
-it('revokes a root token that a standby has not heard of yet', async () => {
+it('revokeWithRetries revokes a root token that has not yet replicated to a standby', async () => {
   const { vault, options } = openCluster();
   const [leader = '', standby = ''] = vault.nodes;
-  // The standbys of the fake know every token at once. This one refuses it, unless it is told to be up to date.
+  // The fake's standbys know every token at once. This one denies it, unless the request requires an index.
   const transport: Transport = async request => {
     const mayBeStale = !Object.keys(request.headers).some(name => /^x-vault-index$/i.test(name));
     return request.origin === standby && request.path.endsWith('/lookup-self') && mayBeStale

@@ -7,12 +7,12 @@ import { parseShare } from '../../../../src/shamir/share-text.ts';
 
 const share = (x: number): string => `${'5a'.repeat(32)}0${x}`;
 
-it('asks each holder, again after a mistake, and others first when one is away', async () => {
+it('askShares prompts each holder, again after a mistake, and returns to an absent holder last', async () => {
   const questions: ShareQuestion[] = [];
-  const answers = [share(1), '', 'no share', share(3), share(2)];
+  const inputs = [share(1), '', 'no share', share(3), share(2)];
   const ask = async (question: ShareQuestion): Promise<string | undefined> => {
     questions.push(question);
-    return answers.shift();
+    return inputs.shift();
   };
   const taken: string[] = [];
   for await (const held of askShares({ threshold: 2, holders: ['a', 'b', 'c'], ask })) {
@@ -27,17 +27,17 @@ it('asks each holder, again after a mistake, and others first when one is away',
   expect(JSON.stringify(questions)).not.toMatch(/5a5a|no share/);
 });
 
-it('finds the share of another holder, and one of another cluster, before anything is sent', async () => {
+it('askShares uses check codes to detect the share of another holder or cluster', async () => {
   const other = `${'77'.repeat(32)}01`;
   const checks = {
     a: await shareCheck(parseShare(share(1))),
     b: await shareCheck(parseShare(share(2))),
   };
-  const answers = [share(2), other, share(1).slice(2), share(1), share(2)];
+  const inputs = [share(2), other, share(1).slice(2), share(1), share(2)];
   const problems: (string | undefined)[] = [];
   const ask = async ({ problem }: ShareQuestion): Promise<string | undefined> => {
     problems.push(problem);
-    return answers.shift();
+    return inputs.shift();
   };
   const taken: string[] = [];
   for await (const { holder } of askShares({ threshold: 2, holders: ['a', 'b'], checks, ask }))
@@ -54,13 +54,13 @@ it('finds the share of another holder, and one of another cluster, before anythi
   ]);
 });
 
-it('ends when there is no answer any more', async () => {
+it('askShares finishes when the prompt returns undefined', async () => {
   const taken = [];
   for await (const held of askShares({ threshold: 2, ask: async () => undefined })) taken.push(held);
   expect(taken).toEqual([]);
 });
 
-it('reads the shares of a store only when one is needed', async () => {
+it('storedShares loads the store only when a share is needed, and throws if it is empty', async () => {
   let loads = 0;
   const load = async () => {
     loads++;
@@ -77,7 +77,7 @@ it('reads the shares of a store only when one is needed', async () => {
   );
 });
 
-it('asks again when a holder with a check code types something that is no share', async () => {
+it('askShares prompts again if a holder with a check code enters text that is not a share', async () => {
   const checks = { a: await shareCheck(parseShare(share(1))) };
   const ask = async ({ problem }: ShareQuestion) => (problem === undefined ? '???' : share(1));
   expect((await askShares({ threshold: 2, holders: ['a'], checks, ask }).next()).value).toMatchObject({

@@ -131,7 +131,7 @@ const rejected: Record<string, Record<string, Edit>> = {
   },
 };
 
-describe.each(Object.entries(outputs))('%s', (name, output) => {
+describe.each(Object.entries(outputs))('the init output %s', (name, output) => {
   const format = name.split('.').at(-1) as string;
   const listed = /_b64"?: ?\[?\n((?:(?: +"|- ).*\n)+)/.exec(output)?.[1]?.match(/[\w+/=]{44,}/g);
   const shares = [...(listed ?? output.match(/(?<=Key \d: )\S+/g) ?? [])];
@@ -169,7 +169,7 @@ describe.each(Object.entries(outputs))('%s', (name, output) => {
     );
   });
 
-  it('never returns a part of a key, wherever the copy ends', { timeout: 60_000 }, () => {
+  it('never yields a partial key, wherever it is truncated', { timeout: 60_000 }, () => {
     for (let end = 0; end < output.length; end++) {
       let keys: ReturnType<typeof read>;
       try {
@@ -184,7 +184,7 @@ describe.each(Object.entries(outputs))('%s', (name, output) => {
   });
 
   if (format === 'table') {
-    it('is read with a warning if a whole share was taken out', () => {
+    it('is read with a warning if an entire share was removed', () => {
       expect(read(withoutLine(output, shares[1]))).toEqual({ shares: shares.toSpliced(1, 1), token });
       expect(warnings).toEqual([expect.stringMatching(/^keys: has only \d of \d key shares \(line \d+\)/)]);
     });

@@ -26,11 +26,11 @@ it.each(
     capitals: 'hvs.EXAMPLE',
     'one letter': 's.xxxxxxxx',
   }),
-)('reads a token with %s as it is', (_, value) => {
+)('parseClusterKeys reads a token with %s unchanged', (_, value) => {
   expect(read(withToken(value)).root_token).toBe(value);
 });
 
-it('joins a long token wherever it is wrapped, and leaves out the note below it', () => {
+it('parseClusterKeys joins a long token wherever it is wrapped, and omits the note below it', () => {
   for (let at = 'hvs.C'.length; at <= long.length; at++) {
     const wrapped = `${long.slice(0, at)}\n${long.slice(at)}`.trim();
     expect(read(withToken(`${wrapped}\nwJones`)).root_token).toBe(long);
@@ -43,11 +43,11 @@ it.each(
     'is wrapped and lost its end': `${long.slice(0, 32)}\n${long.slice(32, 50)}`,
     'has a foreign character': `${long.slice(0, 40)}…${long.slice(41)}`,
   }),
-)('rejects a long token that %s', (_, value) => {
+)('parseClusterKeys rejects a long token that %s', (_, value) => {
   expect(() => read(withToken(value))).toThrow(/complete token.*\(line \d+\)$/);
 });
 
-it('reads the token, and not the note beside its label', () => {
+it('parseClusterKeys reads the token, and not the note beside its label', () => {
   expect(read(intact.replace('Token:', `Token (cluster ${uuid}):`))).toEqual(read(intact));
 });
 
@@ -62,24 +62,30 @@ const notes = Object.entries({
   'another token': `admin token: hvs.${'Ab'.repeat(12)}`,
 });
 
-it.each(notes)('ignores a note with %s, whatever was removed', (_, note) => {
+it.each(notes)('parseClusterKeys ignores a note with %s, even if a key line was removed', (_, note) => {
   for (const removed of [/^$/g, /Initial Root.*\n/g, /Unseal Key 2.*\n/g]) {
     const text = intact.replaceAll(removed, '');
     for (const noted of [`${text}\n${note}\n`, `${note}\n${text}`]) expect(read(noted)).toEqual(read(text));
   }
 });
 
-it.each(['old key before rekey', 'Unseal Key 1 (old)'])('ignores "%s" if no share is missing', label => {
-  const withoutCount = intact.slice(0, intact.indexOf(token) + token.length);
-  for (const text of [intact, withoutCount])
-    expect(read(`${text}\n${label}: ${other}\n`)).toEqual(read(text));
-});
+it.each(['old key before rekey', 'Unseal Key 1 (old)'])(
+  'parseClusterKeys ignores "%s" if no share is missing',
+  label => {
+    const withoutCount = intact.slice(0, intact.indexOf(token) + token.length);
+    for (const text of [intact, withoutCount])
+      expect(read(`${text}\n${label}: ${other}\n`)).toEqual(read(text));
+  },
+);
 
-it.each(['AAAA', btoa('share-one'), 'a'.repeat(44)])('reads the placeholder %s as a share', share => {
-  expect(read(`Unseal Key 1: ${share}\nInitial Root Token: root`).keys_base64).toEqual([share]);
-});
+it.each(['AAAA', btoa('share-one'), 'a'.repeat(44)])(
+  'parseClusterKeys reads the placeholder %s as a share',
+  share => {
+    expect(read(`Unseal Key 1: ${share}\nInitial Root Token: root`).keys_base64).toEqual([share]);
+  },
+);
 
-it('reads a single key without its padding', () => {
+it('parseClusterKeys reads a single key without its padding', () => {
   const key = Buffer.from(other, 'base64').toString('base64', 0, 32);
   const text = `Unseal Key 1: ${key.slice(0, -1)}\n\nVault initialized with 1 key shares`;
   expect(read(text).keys_base64).toEqual([key]);
@@ -88,13 +94,13 @@ it('reads a single key without its padding', () => {
 it.each([
   ['my:token', 'my:token'],
   ['revoked on Monday', undefined],
-])('reads "%s" in YAML whole or not at all', (value, expected) => {
+])('parseClusterKeys reads the YAML root token "%s" completely or not at all', (value, expected) => {
   const text = outputs['openbao-2.7.2.plain.yaml'].replace(/(?<=root_token: ).*/, value);
   expect(read(text).root_token).toBe(expected);
 });
 
-it('stops joining lines when they are longer than any key', () => {
-  const isWhole = vi.fn(() => false);
-  joinPieces(Array(5000).fill('A'.repeat(64)), isWhole);
-  expect(isWhole.mock.calls.length).toBeLessThan(200);
+it('joinPieces stops joining lines when they are longer than any key', () => {
+  const isComplete = vi.fn(() => false);
+  joinPieces(Array(5000).fill('A'.repeat(64)), isComplete);
+  expect(isComplete.mock.calls.length).toBeLessThan(200);
 });

@@ -6,7 +6,7 @@ import { failure } from '../../../support/failure.ts';
 const keys = { keys: ['aa', 'bb'], keys_base64: ['qg==', 'uw=='], root_token: 'canary-root' };
 const never = (): Promise<never> => new Promise(() => {});
 
-/** A store in memory; what `broken` names does not work. */
+/** An in-memory store. `broken` overrides its methods. */
 function memory(
   name: string,
   broken: Partial<Pick<KeyStore, 'prepare' | 'save' | 'load'>> = {},
@@ -26,11 +26,11 @@ function memory(
   };
 }
 
-const refusesWith = (message: string) => async () => {
+const failsWith = (message: string) => async () => {
   throw new Error(message);
 };
 
-it('stores the keys everywhere, and returns them', async () => {
+it('keyStores saves the keys in every store, and loads them', async () => {
   const [a, b, c] = [memory('a'), memory('b'), memory('c')];
   const store = keyStores([a, b, c]);
   expect(store.name).toBe('a, b, c');
@@ -41,9 +41,9 @@ it('stores the keys everywhere, and returns them', async () => {
   expect(await store.load()).toEqual(keys);
 });
 
-it('succeeds when enough stores have the keys, and reports the others without showing a key', async () => {
+it('keyStores saves if enough stores succeed, and reports the failed stores without leaking a key', async () => {
   const problems: KeyStoreProblem[] = [];
-  const broken = memory('c', { save: refusesWith(`could not send {"root_token":"canary-root"}`) });
+  const broken = memory('c', { save: failsWith(`could not send {"root_token":"canary-root"}`) });
   const store = keyStores([memory('a'), memory('b'), broken], {
     atLeast: 2,
     onProblem: problem => problems.push(problem),
@@ -52,9 +52,9 @@ it('succeeds when enough stores have the keys, and reports the others without sh
   expect(problems).toEqual([{ store: 'c', problem: 'could not send {"root_token":"[not shown]"}' }]);
 });
 
-it('says exactly who has the keys when too few have them, and goes on when called again', async () => {
+it('keyStores names the stores that have the keys if too few do, and resumes on the next save', async () => {
   const a = memory('a');
-  const b = memory('b', { save: refusesWith('the disk is full') });
+  const b = memory('b', { save: failsWith('the disk is full') });
   const c = memory('c', { save: never });
   const store = keyStores([a, b, c], { atLeast: 2, timeoutMs: 20 });
   const error = await failure(store.save(keys));
@@ -70,7 +70,7 @@ it('says exactly who has the keys when too few have them, and goes on when calle
   expect(b.content).toEqual(keys);
 });
 
-it('does not wait for a store that hangs longer than it may take', async () => {
+it('keyStores does not wait longer than timeoutMs for a hanging store', async () => {
   const hangs = memory('hangs', { prepare: never, save: never, load: never });
   const store = keyStores([hangs, memory('a'), memory('b')], { atLeast: 2, timeoutMs: 20 });
   expect(await store.load()).toBeUndefined();
@@ -79,15 +79,15 @@ it('does not wait for a store that hangs longer than it may take', async () => {
   expect(await store.load()).toEqual(keys);
 });
 
-it('is not ready when too few stores can take keys', async () => {
-  const full = memory('b', { prepare: refusesWith('the disk is full') });
+it('keyStores fails prepare() if too few stores can accept keys', async () => {
+  const full = memory('b', { prepare: failsWith('the disk is full') });
   await keyStores([memory('a'), full], { atLeast: 1 }).prepare();
   await expect(keyStores([memory('a'), full]).prepare()).rejects.toThrow(
     'keyStores: 1 of 2 stores can take keys and 2 are needed: b: the disk is full',
   );
 });
 
-it('is never ready beside keys, even when enough other stores are empty', async () => {
+it('keyStores fails prepare() if any store has keys, even if enough other stores are empty', async () => {
   const old = Object.assign(memory('old'), { content: keys });
   const error = await failure(keyStores([memory('a'), memory('b'), old], { atLeast: 2 }).prepare());
   expect(error).toMatchObject({
@@ -96,7 +96,7 @@ it('is never ready beside keys, even when enough other stores are empty', async 
   });
 });
 
-it('returns what enough stores agree on, and reports the one that differs, has less or has none', async () => {
+it('keyStores loads the keys that enough stores agree on, and reports a store that differs', async () => {
   const cases = [
     [{ ...keys, keys: ['aa', 'cc'] }, 'has other key shares'],
     [{ ...keys, keys: ['bb'] }, 'has only 1 of 2 key shares'],
@@ -114,7 +114,7 @@ it('returns what enough stores agree on, and reports the one that differs, has l
   }
 });
 
-it('returns keys that one store alone has, and a root token that was taken out elsewhere', async () => {
+it('keyStores loads keys that only one store has, and a root token that another store lacks', async () => {
   const { root_token, ...shares } = keys;
   const [a, b, c] = [memory('a'), memory('b'), memory('c')];
   a.content = shares;
@@ -123,7 +123,7 @@ it('returns keys that one store alone has, and a root token that was taken out e
   expect((await keyStores([a, b, c], { atLeast: 2 }).load())?.root_token).toBe(root_token);
 });
 
-it('does not choose between stores that hold different keys', async () => {
+it('keyStores does not choose between stores that hold different keys', async () => {
   const [a, b] = [memory('a'), memory('b')];
   Object.assign(a, { content: keys });
   Object.assign(b, { content: { ...keys, keys: ['cc', 'dd'] } });
@@ -134,8 +134,8 @@ it('does not choose between stores that hold different keys', async () => {
   }
 });
 
-it('does not say that there are no keys when too few stores answered', async () => {
-  const down = (name: string): KeyStore => memory(name, { load: refusesWith('is not mounted') });
+it('keyStores throws instead of reporting no keys if too few stores respond', async () => {
+  const down = (name: string): KeyStore => memory(name, { load: failsWith('is not mounted') });
   await expect(keyStores([memory('a'), down('b'), down('c')], { atLeast: 2 }).load()).rejects.toMatchObject({
     code: 'NOT_CONVERGED',
     message: expect.stringContaining('b: is not mounted; c: is not mounted'),
@@ -143,7 +143,7 @@ it('does not say that there are no keys when too few stores answered', async () 
   expect(await keyStores([memory('a'), memory('b'), down('c')], { atLeast: 2 }).load()).toBeUndefined();
 });
 
-it('goes on without a store that cannot even be opened, and names those that could', async () => {
+it('keyStores continues without a store that cannot be opened, and names the stores that could', async () => {
   const problems: KeyStoreProblem[] = [];
   const stores = [
     Promise.reject(new Error('/media/stick/keys.json cannot be written: ENOENT')),
@@ -161,7 +161,7 @@ it('goes on without a store that cannot even be opened, and names those that cou
   await expect(same.prepare()).rejects.toThrow('stores[1]: is the same place as stores[0]: a');
 });
 
-it('refuses the same place twice, and a number of stores that cannot be', () => {
+it('keyStores rejects a duplicate store, an empty list and an invalid atLeast', () => {
   expect(() => keyStores([memory('a'), memory('a')])).toThrow('stores[1]: is the same place as stores[0]: a');
   expect(() => keyStores([])).toThrow('stores: must have at least one store');
   for (const atLeast of [0, 2, 1.5])

@@ -28,7 +28,7 @@ it('a rehearsal names only the store that was read, and the missing copy causes 
   expect(warnings()).toEqual([`keyStores: a copy of the keys is missing: ${missing}`]);
 });
 
-it('keyStores leaves a missing copy to onProblem, and does not count envelopes as one', async () => {
+it('keyStores does not warn of a missing copy if onProblem is set, or if the store is for envelopes', async () => {
   const { office, safe, warnings } = site();
   await keyStores([office, safe], { onProblem() {} }).load();
   await keyStores([office, { ...safe, init: scheme }]).load();
@@ -72,7 +72,7 @@ it("a store's error, which may quote its keys, reaches no warning or next step",
   expect(problems).toEqual(['bad record [not shown]']);
 });
 
-it('a write-only store that has just saved the keys is no missing copy', async () => {
+it('a write-only store that has just saved the keys is not reported as a missing copy', async () => {
   const { vault, keys: shares, office, safe, warnings } = site();
   office.keys = undefined;
   safe.sealed = true;

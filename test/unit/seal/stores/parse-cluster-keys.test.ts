@@ -7,13 +7,13 @@ const base64 = [1, 2, 3].map(fill => share(fill).toString('base64'));
 const keys = { keys: hex, keys_base64: base64, root_token: 'canary-root' };
 const text = JSON.stringify(keys, undefined, 2);
 
-it('reads what init returned', () => {
+it('parseClusterKeys reads the response of sys/init', () => {
   expect(parseClusterKeys(text, 'keys.json')).toEqual(keys);
   const recovery = { keys: [], keys_base64: [], recovery_keys: hex, recovery_keys_base64: base64 };
   expect(parseClusterKeys(JSON.stringify(recovery), 'keys.json')).toEqual(recovery);
 });
 
-it('reads what the command line tools print', () => {
+it('parseClusterKeys reads the JSON output of "operator init"', () => {
   const printed = {
     unseal_keys_b64: base64,
     unseal_keys_hex: hex,
@@ -26,7 +26,7 @@ it('reads what the command line tools print', () => {
   expect(parseClusterKeys(JSON.stringify(printed), 'init.json')).toMatchObject(keys);
 });
 
-it('completes a file that has the shares in one form only', () => {
+it('parseClusterKeys derives hex shares from base64, and the reverse', () => {
   expect(parseClusterKeys(JSON.stringify({ keys_base64: base64 }), 'keys.json').keys).toEqual(hex);
   expect(parseClusterKeys(JSON.stringify({ keys: hex }), 'keys.json').keys_base64).toEqual(base64);
 });
@@ -50,16 +50,19 @@ it.each([
   [JSON.stringify({ keys: [hex[0], hex[1]?.slice(2)] }), 'keys[1] has 32 bytes and keys[0] has 33'],
   [JSON.stringify({ keys: [hex[0], hex[1], hex[0]] }), 'keys[2] repeats keys[0]'],
   [JSON.stringify({ ...keys, root_token: '' }), 'root_token is not a token'],
-])('refuses a damaged file with its name and what is wrong, never with its text (%#)', (content, problem) => {
-  let error: unknown;
-  try {
-    parseClusterKeys(content, 'keys.json');
-  } catch (thrown) {
-    error = thrown;
-  }
-  expect(error).toMatchObject({
-    code: 'INVALID_INPUT',
-    message: expect.stringContaining(`keys.json: ${problem}`),
-  });
-  expect(`${error} ${JSON.stringify(error)} ${(error as Error).cause}`).not.toMatch(/canary|0101|AQEB/);
-});
+])(
+  'parseClusterKeys rejects a damaged file with its name and problem, never its content (%#)',
+  (content, problem) => {
+    let error: unknown;
+    try {
+      parseClusterKeys(content, 'keys.json');
+    } catch (thrown) {
+      error = thrown;
+    }
+    expect(error).toMatchObject({
+      code: 'INVALID_INPUT',
+      message: expect.stringContaining(`keys.json: ${problem}`),
+    });
+    expect(`${error} ${JSON.stringify(error)} ${(error as Error).cause}`).not.toMatch(/canary|0101|AQEB/);
+  },
+);

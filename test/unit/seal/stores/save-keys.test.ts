@@ -60,8 +60,8 @@ describe.each([false, true])('after a transient error (applied: %s)', applies =>
 
   it('initCluster stores the keys', async () => {
     const store = flaky([reset], { applies });
-    const made = await initCluster(emptyNode(), init, { onKeys: asFunction(store) });
-    expect(await store.load()).toEqual(made);
+    const created = await initCluster(emptyNode(), init, { onKeys: asFunction(store) });
+    expect(await store.load()).toEqual(created);
   });
 
   it('keyStores retries only the store that failed', async () => {
@@ -80,27 +80,27 @@ it.each([
   [{ code: 'ENOSPC' }, 1],
   [{ retryable: false, cause: reset }, 1],
   [new Error('wrong'), 1],
-])('gives up on %o after %i attempts', async (error, attempts) => {
+])('saveKeys fails on %o after %i attempts', async (error, attempts) => {
   const store = flaky(Array(9).fill(error));
   await expect(saveKeys(store, keys, { clock })).rejects.toBe(error);
   expect(store.save).toHaveBeenCalledTimes(attempts);
 });
 
 it.each([undefined, { ...keys, keys: ['aa'] }, { keys: keys.keys }])(
-  'does not take a rejected retry for success if the store returns %j',
+  'saveKeys does not treat a rejected retry as success if the store returns %j',
   async stored => {
     const store = { ...flaky([reset], { applies: true }), load: async () => stored };
     expect((await failure(saveKeys(store, keys, { clock }))).name).toBe('KeysExistError');
   },
 );
 
-it('makes one last attempt when it is aborted', async () => {
+it('saveKeys makes one last attempt when it is aborted', async () => {
   const store = flaky([reset, reset, reset]);
   await expect(saveKeys(store, keys, { clock, signal: AbortSignal.abort() })).rejects.toBe(reset);
   expect(store.save).toHaveBeenCalledTimes(2);
 });
 
-it('calls an onKeys that is not a key store once', async () => {
+it('bootstrapCluster does not retry an onKeys that is not a key store', async () => {
   const onKeys = vi.fn(() => Promise.reject(reset));
   expect((await failure(bootstrapCluster([emptyNode()], { init, onKeys }))).code).toBe(
     'KEYS_NOT_HANDED_OVER',
@@ -108,7 +108,7 @@ it('calls an onKeys that is not a key store once', async () => {
   expect(onKeys).toHaveBeenCalledTimes(1);
 });
 
-it('keyStores does not claim the root token if only a store that drops it took the keys', async () => {
+it('keyStores clears keepsRootToken if only a store that drops the root token saved the keys', async () => {
   const envelopes = { ...flaky([], { name: 'envelopes' }), keepsRootToken: false };
   const both = keyStores([envelopes, flaky([new Error('full')])], { atLeast: 1, clock });
   expect(both.keepsRootToken).toBe(true);
@@ -116,7 +116,7 @@ it('keyStores does not claim the root token if only a store that drops it took t
   expect(both.keepsRootToken).toBe(false);
 });
 
-it('makes one last attempt when the clock stands still', async () => {
+it('saveKeys makes one last attempt when the clock is frozen', async () => {
   const fake = createFakeVault();
   fake.clock.freeze();
   const store = flaky(Array(9).fill(reset));

@@ -9,7 +9,7 @@ import { memoryStore } from '../memory-store.ts';
 import { openCluster } from '../open-cluster.ts';
 
 describe('vaultKeyStore', () => {
-  async function answering(route: string, status: number, body: object = { errors: ['refused'] }) {
+  async function responding(route: string, status: number, body: object = { errors: ['refused'] }) {
     const { vault, keys, options } = openCluster();
     await vault.sys.mounts.enable('safe', { type: 'kv', options: { version: '2' } });
     const client = new VaultClient({
@@ -25,18 +25,18 @@ describe('vaultKeyStore', () => {
     return { store, keys };
   }
 
-  it('does not take a denied read for an empty store', async () => {
-    const { store } = await answering('GET /v1/safe/data/keys', 403);
+  it('does not mistake a denied read for an empty store', async () => {
+    const { store } = await responding('GET /v1/safe/data/keys', 403);
     expect((await failure(store.load())).code).toBe('PERMISSION_DENIED');
   });
 
   it('fails when the write is denied', async () => {
-    const { store, keys } = await answering('POST /v1/safe/data/keys', 403);
+    const { store, keys } = await responding('POST /v1/safe/data/keys', 403);
     expect((await failure(store.save({ keys }))).code).toBe('PERMISSION_DENIED');
   });
 
   it('fails when a confirmed write cannot be read back', async () => {
-    const { store, keys } = await answering('POST /v1/safe/data/keys', 200, {
+    const { store, keys } = await responding('POST /v1/safe/data/keys', 200, {
       data: { version: 1, deletion_time: '' },
     });
     await expect(store.save({ keys })).rejects.toThrow('does not return what was written');
@@ -48,13 +48,13 @@ describe('vaultKeyStore', () => {
     [403, {}],
     [404, { message: 'no route' }],
   ])('saves behind a gateway that responds %i %j for the seal status', async (status, body) => {
-    const { store, keys } = await answering('GET /v1/sys/seal-status', status, body);
+    const { store, keys } = await responding('GET /v1/sys/seal-status', status, body);
     await store.save({ keys });
     expect(await store.load()).toMatchObject({ keys });
   });
 
-  it('saves nothing when the server fails to say which cluster it is', async () => {
-    const { store, keys } = await answering('GET /v1/sys/seal-status', 500);
+  it('saves nothing if the seal status, which identifies the cluster, fails with a 500', async () => {
+    const { store, keys } = await responding('GET /v1/sys/seal-status', 500);
     expect((await failure(store.save({ keys }))).code).toBe('SERVER_ERROR');
     expect(await store.load()).toBeUndefined();
   });
@@ -63,7 +63,7 @@ describe('vaultKeyStore', () => {
 describe('keyStores', () => {
   const mark = { seal: 'shamir', shares: 5, threshold: 3 };
 
-  it('loses no ability of a store that is given as a promise', async () => {
+  it('keeps the optional methods and properties of a store that is passed as a promise', async () => {
     const saveMark = vi.fn(async () => {});
     const store = keyStores([
       Promise.resolve({
@@ -81,7 +81,7 @@ describe('keyStores', () => {
     expect(store.keepsRootToken).toBe(false);
   });
 
-  it('returns no mark when the stores disagree', async () => {
+  it('returns no key generation if the stores disagree', async () => {
     const stores = [2, 3].map(threshold => ({
       ...memoryStore(),
       name: `store ${threshold}`,
@@ -91,7 +91,7 @@ describe('keyStores', () => {
   });
 });
 
-it('refuses PGP keys in another order than the holders of the store', () => {
+it("checkStoreScheme rejects PGP keys in a different order than the store's holders", () => {
   const init = { secret_shares: 2, secret_threshold: 2, pgp_keys: ['alice', 'bob'] };
   const store = { ...memoryStore(), init };
   expect(() => checkStoreScheme(store, init)).not.toThrow();
