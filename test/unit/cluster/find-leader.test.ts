@@ -7,12 +7,12 @@ import { TransportTimeout } from '../../../src/http/transport.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { ScriptedCluster } from '../lifecycle/scripted-cluster.ts';
 
-it('the one node counts that says of itself that it leads', async () => {
+it('findLeader returns the node that reports itself as the leader', async () => {
   const cluster = new ScriptedCluster('standby', 'dead', 'leader');
   expect((await findLeader(cluster.client())).nodes).toEqual(['http://10.0.0.3:8200']);
 });
 
-it('what a standby says of a dead leader is told, and not believed', async () => {
+it('findLeader reports, but does not return, an unreachable leader that a standby names', async () => {
   const cluster = new ScriptedCluster('standby', 'leader', 'sealed');
   const inner = cluster.transport;
   const vault = cluster.client({
@@ -31,7 +31,7 @@ it('what a standby says of a dead leader is told, and not believed', async () =>
   );
 });
 
-it('a leader that joined later, and is not among the nodes of the client, is told', async () => {
+it("findLeader names a leader that is not among the client's nodes in its error", async () => {
   const cluster = new ScriptedCluster('standby', 'standby', 'leader');
   const [first = '', second = ''] = cluster.nodes.map(node => node.address);
   const error = await findLeader(cluster.client().withNodes([first, second])).catch(
@@ -42,7 +42,7 @@ it('a leader that joined later, and is not among the nodes of the client, is tol
   );
 });
 
-it('an election is waited for, for as long as it was told', async () => {
+it('findLeader waits for an election within timeoutMs', async () => {
   const clock = new VirtualClock(0);
   const cluster = new ScriptedCluster('standby', 'standby');
   let found: readonly string[] | undefined;
@@ -56,8 +56,8 @@ it('an election is waited for, for as long as it was told', async () => {
   expect(found).toEqual(['http://10.0.0.2:8200']);
 });
 
-describe('nodes that are all sealed', () => {
-  it('are waited for when a KMS unseals them, as after a restart', async () => {
+describe('findLeader with sealed nodes', () => {
+  it('waits for a KMS to unseal them, as after a restart', async () => {
     const clock = new VirtualClock(0);
     const cluster = new ScriptedCluster('sealed', 'sealed');
     for (const node of cluster.nodes) node.sealType = 'awskms';
@@ -72,7 +72,7 @@ describe('nodes that are all sealed', () => {
     expect(found).toEqual(['http://10.0.0.1:8200']);
   });
 
-  it('are called sealed when a KMS does not unseal them within 15 s', async () => {
+  it('throws SEALED if a KMS does not unseal them within 15 s', async () => {
     const clock = new VirtualClock(0);
     const cluster = new ScriptedCluster('sealed', 'sealed');
     for (const node of cluster.nodes) node.sealType = 'awskms';
@@ -87,7 +87,7 @@ describe('nodes that are all sealed', () => {
     expect(error?.message).toContain('check the KMS and the logs');
   });
 
-  it('are called empty when none was ever initialized', async () => {
+  it('throws NOT_INITIALIZED if no node was ever initialized', async () => {
     const cluster = new ScriptedCluster('sealed', 'sealed');
     for (const node of cluster.nodes) node.initialized = false;
     const error = await findLeader(cluster.client(), { timeoutMs: 120_000 }).catch(
@@ -96,7 +96,7 @@ describe('nodes that are all sealed', () => {
     expect(error).toMatchObject({ code: 'NOT_INITIALIZED' });
   });
 
-  it('are not all when one is away: it may come back and lead', async () => {
+  it('keeps waiting while another node is unreachable, because it may become the leader', async () => {
     const clock = new VirtualClock(0);
     const cluster = new ScriptedCluster('sealed', 'sealed', 'dead');
     let found: readonly string[] | undefined;
@@ -110,7 +110,7 @@ describe('nodes that are all sealed', () => {
   });
 });
 
-it('of two that say they lead, one was deposed: neither counts until one of them knows', async () => {
+it('findLeader waits while two nodes claim leadership, until one steps down', async () => {
   const clock = new VirtualClock(0);
   const cluster = new ScriptedCluster('leader', 'leader');
   let found: readonly string[] | undefined;
@@ -124,16 +124,16 @@ it('of two that say they lead, one was deposed: neither counts until one of them
   expect(found).toEqual(['http://10.0.0.2:8200']);
 });
 
-it('nodes that come and go are asked for anew at each look', async () => {
+it('findLeader calls discover again for each poll', async () => {
   const clock = new VirtualClock(0);
   const cluster = new ScriptedCluster('standby', 'standby', 'leader');
   const [first, second, third] = cluster.nodes.map(node => node.address) as [string, string, string];
   const known = [[first], [first, second], [second, third]];
-  const looks: (readonly string[])[] = [];
+  const polls: (readonly string[])[] = [];
   let found: readonly string[] | undefined;
   const discover = async (): Promise<readonly string[]> => {
-    const now = known[Math.min(looks.length, 2)] as string[];
-    looks.push(now);
+    const now = known[Math.min(polls.length, 2)] as string[];
+    polls.push(now);
     return now;
   };
   const vault = cluster.client({ clock }).withNode(first);
@@ -141,11 +141,11 @@ it('nodes that come and go are asked for anew at each look', async () => {
     found = leader.nodes;
   });
   await clock.advance(1000);
-  expect(looks).toEqual(known);
+  expect(polls).toEqual(known);
   expect(found).toEqual([third]);
 });
 
-it('nobody is told to give all nodes who has given more than one by a discovery', async () => {
+it('findLeader omits the advice to pass all nodes if discover returns several', async () => {
   const cluster = new ScriptedCluster('standby', 'standby');
   const [first, second] = cluster.nodes.map(node => node.address) as [string, string];
   const vault = cluster.client().withNode(first);
@@ -158,14 +158,14 @@ it('nobody is told to give all nodes who has given more than one by a discovery'
   expect((known as Error).message).not.toContain('give the client all nodes');
 });
 
-it('a discovery that finds nobody or fails is told as it is', async () => {
+it('findLeader rejects an empty discover result, and rethrows an error from discover', async () => {
   const vault = new ScriptedCluster('leader').client();
   await expect(findLeader(vault, { discover: () => [] })).rejects.toMatchObject({ code: 'INVALID_INPUT' });
-  const broken = new Error('the inventory is away');
+  const broken = new Error('the inventory is down');
   await expect(findLeader(vault, { discover: () => Promise.reject(broken) })).rejects.toBe(broken);
 });
 
-/** The first node stands still: it takes the question, and never answers. */
+/** The first node is frozen: it accepts requests and never responds. */
 function withPausedNode(...states: ConstructorParameters<typeof ScriptedCluster>): VaultClient {
   const cluster = new ScriptedCluster('standby', ...states);
   return cluster.client({
@@ -194,31 +194,28 @@ it.each([
   [1, 2000],
   [1000, 2000],
   [5000, 5000],
-])(
-  'a node that stands still does not keep what the others said from being heard within %i ms',
-  async (timeoutMs, atMostMs) => {
-    vi.useFakeTimers();
-    let found: readonly string[] | undefined;
-    const finding = findLeader(withPausedNode('leader', 'standby'), { timeoutMs, nodeTimeoutMs: 20_000 });
-    void finding.then(leader => {
-      found = leader.nodes;
-    });
-    await vi.advanceTimersByTimeAsync(atMostMs);
-    expect(found).toEqual(['http://10.0.0.2:8200']);
-    expect(vi.getTimerCount()).toBe(0);
-  },
-);
+])('findLeader finds the leader despite a frozen node, with timeoutMs %i', async (timeoutMs, atMostMs) => {
+  vi.useFakeTimers();
+  let found: readonly string[] | undefined;
+  const finding = findLeader(withPausedNode('leader', 'standby'), { timeoutMs, nodeTimeoutMs: 20_000 });
+  void finding.then(leader => {
+    found = leader.nodes;
+  });
+  await vi.advanceTimersByTimeAsync(atMostMs);
+  expect(found).toEqual(['http://10.0.0.2:8200']);
+  expect(vi.getTimerCount()).toBe(0);
+});
 
-it('a node that stands still is named when there is no leader', async () => {
+it('findLeader and leaderFor name a frozen node when there is no leader', async () => {
   vi.useFakeTimers();
   const options = { timeoutMs: 1000, nodeTimeoutMs: 20_000 };
   const failures = [
     findLeader(withPausedNode('standby'), options),
     leaderFor(withPausedNode(), 'here', options),
   ];
-  const told = Promise.all(failures.map(failing => failing.catch((error: Error) => error.message)));
+  const messages = Promise.all(failures.map(failing => failing.catch((error: Error) => error.message)));
   await vi.advanceTimersByTimeAsync(5000);
-  expect(await told).toEqual([
+  expect(await messages).toEqual([
     expect.stringContaining(
       'no node is active: http://10.0.0.1:8200 did not respond (TIMEOUT); http://10.0.0.2:8200 is a standby',
     ),
@@ -226,7 +223,7 @@ it('a node that stands still is named when there is no leader', async () => {
   ]);
 });
 
-it('a discovery that takes long leaves the nodes the rest of the look', async () => {
+it('findLeader queries the nodes in the time that a slow discover leaves', async () => {
   vi.useFakeTimers();
   const vault = withPausedNode('leader');
   const { nodes } = vault;

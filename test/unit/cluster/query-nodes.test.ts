@@ -2,18 +2,18 @@ import { expect, it } from 'vitest';
 import { queryNodes } from '../../../src/cluster/query-nodes.ts';
 import { ScriptedCluster } from '../lifecycle/scripted-cluster.ts';
 
-it('every node gives one answer, and the error of one that is sealed or away is its answer', async () => {
+it('queryNodes returns one result per node, with an error for a sealed or unreachable node', async () => {
   const cluster = new ScriptedCluster('leader', 'sealed', 'dead');
-  const answers = await queryNodes(cluster.client(), (node, call) => node.request('GET /sys/leader', call));
-  expect(answers.map(({ address }) => address)).toEqual(cluster.nodes.map(node => node.address));
-  expect(answers.map(({ response: answer, error }) => answer?.is_self ?? error?.code)).toEqual([
+  const results = await queryNodes(cluster.client(), (node, call) => node.request('GET /sys/leader', call));
+  expect(results.map(({ address }) => address)).toEqual(cluster.nodes.map(node => node.address));
+  expect(results.map(({ response, error }) => response?.is_self ?? error?.code)).toEqual([
     true,
     'SEALED',
     'NETWORK',
   ]);
 });
 
-it('a node that hangs is given up after its time, and its requests with it', async () => {
+it('queryNodes times out a hanging node after nodeTimeoutMs, and aborts its requests', async () => {
   let hanging: AbortSignal | undefined;
   const cluster = new ScriptedCluster('leader', 'standby');
   const [first, second] = await queryNodes(
@@ -33,7 +33,7 @@ it('a node that hangs is given up after its time, and its requests with it', asy
   expect(hanging?.aborted).toBe(true);
 });
 
-it('it rejects when it is aborted, and for a mistake in the question', async () => {
+it('queryNodes rejects when it is aborted, and when the callback throws a TypeError', async () => {
   const vault = new ScriptedCluster('leader', 'standby').client();
   await expect(queryNodes(vault, async () => 'here', { signal: AbortSignal.abort() })).rejects.toMatchObject({
     code: 'ABORTED',

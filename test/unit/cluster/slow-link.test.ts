@@ -5,7 +5,7 @@ import { activeNode } from '../../../src/cluster/active-node.ts';
 import { findLeader } from '../../../src/cluster/find-leader.ts';
 
 describe('a cluster behind a link with a round trip of 2 s', () => {
-  it('has a leader for those who wait for one, and for those who look once', async () => {
+  it('has its leader found by findLeader, with or without timeoutMs, and by activeNode', async () => {
     const vault = new VaultClient({
       address: 'https://a',
       nodes: ['https://b'],

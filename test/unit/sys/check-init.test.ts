@@ -16,7 +16,7 @@ test.each([
   { recovery_shares: 3, recovery_threshold: 2, recovery_pgp_keys: ['a', 'b', 'c'] },
   { recovery_shares: 0, recovery_threshold: 0 },
   { recovery_shares: 0 },
-])('%j can work', request => {
+])('checkInit accepts %j', request => {
   expect(check(request)).not.toThrow();
 });
 
@@ -39,13 +39,13 @@ test.each([
     { recovery_shares: 2, recovery_threshold: 2, recovery_pgp_keys: ['a'] },
     'recovery_pgp_keys: has 1 keys for 2',
   ],
-])('%j cannot', (request, message) => {
+])('checkInit rejects %j', (request, message) => {
   expect(check(request)).toThrow(InvalidInputError);
   expect(check(request)).toThrow(message);
   expect(check(request)).not.toThrow(/CANARY/);
 });
 
-test('a scheme passes exactly when any server could take it', () => {
+test('checkInit accepts exactly the share schemes that a server could accept', () => {
   const count = fc.integer({ min: -3, max: 260 });
   fc.assert(
     fc.property(count, count, (secret_shares, secret_threshold) => {

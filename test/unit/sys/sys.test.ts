@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { VaultClient } from '../../../src/index.ts';
 import { type Step, scriptedTransport } from '../http/scripted-transport.ts';
 
-function open(...steps: readonly Step[]) {
+function connect(...steps: readonly Step[]) {
   const transport = scriptedTransport(...steps);
   const retry = { attempts: 1 };
   return {
@@ -13,7 +13,7 @@ function open(...steps: readonly Step[]) {
 
 const state = { initialized: true, sealed: false, standby: false, version: '2.7.2' };
 
-describe('health', () => {
+describe('sys.health', () => {
   test.each([
     [200, 'active'],
     [429, 'standby'],
@@ -25,8 +25,8 @@ describe('health', () => {
     [530, 'removed'],
     [299, 'unknown'],
     [404, 'unknown'],
-  ] as const)('of status %i is an answer: %s', async (status, name) => {
-    const { vault } = open({ status, body: state });
+  ] as const)('maps status %i to the state %s', async (status, name) => {
+    const { vault } = connect({ status, body: state });
     expect(await vault.sys.health()).toMatchObject({ status, state: name, version: '2.7.2' });
   });
 
@@ -40,8 +40,8 @@ describe('health', () => {
     [{ ...state, standby: true, performance_standby: true }, 'performance-standby'],
     [{ ...state, replication_dr_mode: 'secondary' }, 'dr-secondary'],
     [{ ...state, standby: undefined }, 'unknown'],
-  ])('with codes of its own is read from the body: %j', async (body, name) => {
-    const { vault, transport } = open({ status: 200, body });
+  ])('reads the state from the body if the status codes are customized: %j', async (body, name) => {
+    const { vault, transport } = connect({ status: 200, body });
     expect((await vault.sys.health({ query: { standbyok: true } })).state).toBe(name);
     expect(transport.sent[0]?.path).toBe('/v1/sys/health?standbyok=true');
   });
@@ -54,40 +54,42 @@ describe('health', () => {
       'responded with status 429; is there another service',
     ],
     [{ status: 200, body: '<html>' }, "which is not Vault's JSON"],
-  ] as const)('is not taken from what is not Vault: %j', async (answer, message) => {
-    await expect(open(answer).vault.sys.health()).rejects.toMatchObject({ code: 'PROTOCOL' });
-    await expect(open(answer).vault.sys.health()).rejects.toThrow(message);
+  ] as const)('throws PROTOCOL for a response that is not from Vault: %j', async (response, message) => {
+    await expect(connect(response).vault.sys.health()).rejects.toMatchObject({ code: 'PROTOCOL' });
+    await expect(connect(response).vault.sys.health()).rejects.toThrow(message);
   });
 
-  test('refuses a code that no client takes for an answer', async () => {
-    const { vault, transport } = open({ status: 200, body: state });
+  test('rejects a redirect status as activecode, and sends nothing', async () => {
+    const { vault, transport } = connect({ status: 200, body: state });
     await expect(vault.sys.health({ query: { activecode: 301 } })).rejects.toThrow(
       'query.activecode: must be a status from 200 to 299 or from 400 to 599',
     );
     expect(transport.sent).toHaveLength(0);
   });
 
-  test.each([502, 504, 400])('is not taken from a %i', async status => {
-    await expect(open({ status, body: { errors: [] } }).vault.sys.health()).rejects.toMatchObject({ status });
+  test.each([502, 504, 400])('throws for status %i', async status => {
+    await expect(connect({ status, body: { errors: [] } }).vault.sys.health()).rejects.toMatchObject({
+      status,
+    });
   });
 });
 
-describe('init', () => {
+describe('sys.init', () => {
   const scheme = { secret_shares: 1, secret_threshold: 1 };
 
-  test('gives everything that came, whatever is missing', async () => {
+  test('returns the response as it is, even if fields are missing', async () => {
     for (const body of [{ keys: ['a'] }, { root_token: 't' }, { recovery_keys: ['a'], keys: [] }]) {
-      expect(await open({ body }).vault.sys.init(scheme)).toEqual(body);
+      expect(await connect({ body }).vault.sys.init(scheme)).toEqual(body);
     }
   });
 
-  test('that is answered without any key is PROTOCOL', async () => {
-    for (const answer of [{ status: 204 }, { body: {} }, { body: { ok: true } }]) {
-      await expect(open(answer).vault.sys.init(scheme)).rejects.toMatchObject({ code: 'PROTOCOL' });
+  test('throws PROTOCOL if the response has no keys', async () => {
+    for (const response of [{ status: 204 }, { body: {} }, { body: { ok: true } }]) {
+      await expect(connect(response).vault.sys.init(scheme)).rejects.toMatchObject({ code: 'PROTOCOL' });
     }
   });
 
-  test('is sent once, whatever happens', async () => {
+  test('is never retried or failed over', async () => {
     for (const failure of [
       Object.assign(new Error('x'), { code: 'ECONNREFUSED' }),
       { status: 500, body: {} },
@@ -99,15 +101,15 @@ describe('init', () => {
     }
   });
 
-  test('is waited for five minutes, also by a caller that hands on a time it was not given', async () => {
-    const { vault, transport } = open({ body: { keys: ['a'] } }, { body: { keys: ['a'] } });
+  test('has a default timeout of five minutes, even if timeoutMs is passed as undefined', async () => {
+    const { vault, transport } = connect({ body: { keys: ['a'] } }, { body: { keys: ['a'] } });
     await vault.sys.init(scheme, { timeoutMs: undefined });
     await vault.sys.init(scheme, { timeoutMs: 5 });
     expect(transport.sent.map(({ timeoutMs }) => timeoutMs)).toEqual([300_000, 5]);
   });
 
-  test('that cannot work is not sent', async () => {
-    const { vault, transport } = open({ body: {} });
+  test('rejects an invalid scheme without sending it', async () => {
+    const { vault, transport } = connect({ body: {} });
     await expect(vault.sys.init({ secret_shares: 1, secret_threshold: 2 })).rejects.toThrow(
       'secret_threshold',
     );
@@ -115,16 +117,19 @@ describe('init', () => {
   });
 });
 
-test.each(['', '  ', undefined, 5, null])('unseal refuses %j as a key share and sends nothing', async key => {
-  const { vault, transport } = open({ body: state });
-  await expect(vault.sys.unseal({ key } as never)).rejects.toThrow('key: must be a key share');
-  expect(transport.sent).toEqual([]);
-});
+test.each(['', '  ', undefined, 5, null])(
+  'sys.unseal rejects %j as a key share and sends nothing',
+  async key => {
+    const { vault, transport } = connect({ body: state });
+    await expect(vault.sys.unseal({ key } as never)).rejects.toThrow('key: must be a key share');
+    expect(transport.sent).toEqual([]);
+  },
+);
 
-test('a 200 of another shape is PROTOCOL, in every method that reads an answer', async () => {
+test('every method that parses a response throws PROTOCOL for a 200 with an unexpected body', async () => {
   const shapes = [{}, { data: null }, { data: 'x' }, { sealed: null }];
   for (const body of shapes) {
-    const { vault } = open({ body });
+    const { vault } = connect({ body });
     const { sys } = vault;
     const calls: Readonly<Record<string, () => Promise<unknown>>> = {
       initialized: () => sys.initialized(),
