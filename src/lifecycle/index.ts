@@ -121,6 +121,7 @@ export type {
   RecoverySituation,
   TroubledNode,
 } from './disaster-recovery/recovery-plan.ts';
+export type { RecoveryOptions } from './disaster-recovery/recovery-situation.ts';
 export { renderRunbook } from './disaster-recovery/render-runbook.ts';
 export { addNode } from './members/add-node.ts';
 export { demoteNode, promoteNode, removeNode } from './members/change-member.ts';
@@ -172,7 +173,6 @@ export {
   type LeaderSurvey,
   type NodeCertificate,
   type NodeSettings,
-  type RecoveryOptions,
   type Seen,
   type SeenList,
   type SurveyedAppRole,

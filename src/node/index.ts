@@ -14,15 +14,6 @@ export {
 } from './certificates/index.ts';
 export { fromEnv } from './environment/from-env.ts';
 export { backupFolder } from './files/backup-folder.ts';
-export {
-  type CredentialFileOptions,
-  jwtFile,
-  passwordFile,
-  roleIdFile,
-  secretIdFile,
-  serviceAccountToken,
-  tokenFile,
-} from './files/credential-file.ts';
 export { fallbackFile } from './files/fallback-file.ts';
 export { fileSink, fileSource } from './files/snapshot-file.ts';
 export { type Spooled, type SpoolOptions, spool } from './files/spool.ts';
@@ -44,6 +35,15 @@ export {
   readHolderList,
   shareFiles,
 } from './keys/index.ts';
+export {
+  type CredentialFileOptions,
+  jwtFile,
+  passwordFile,
+  roleIdFile,
+  secretIdFile,
+  serviceAccountToken,
+  tokenFile,
+} from './logins/credential-file.ts';
 export {
   type AwsCredentials,
   type AwsMethodOptions,

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { appRole, openSession } from '../../src/index.ts';
-import { secretIdFile } from '../../src/node/files/credential-file.ts';
+import { secretIdFile } from '../../src/node/logins/credential-file.ts';
 import { wrappedSecretId } from '../../src/session/methods/index.ts';
 import { sharedNode, unique } from './shared.ts';
 

@@ -85,7 +85,10 @@ const allowedTypeImports: Readonly<Record<string, readonly string[]>> = {
   'client.ts': ['routes.ts'],
 };
 
-/** What must not be in the program that a subpath becomes, bundled for no platform in particular. */
+/** Their folders group the parts of one mechanism, and import each other. */
+const modulesWithoutLayers = ['http', 'seal', 'testing'];
+
+/** What the bundle of a subpath must not contain when it is built for no particular platform. */
 const forbiddenWords: Readonly<Record<string, readonly RegExp[]>> = {
   'src/index.ts': [/["'`]node:/, /\brequire\(/, /\bprocess\./, /\bBuffer\b/],
   'src/audit/index.ts': [/node:/, /\bprocess\b/, /\bBuffer\b/],
@@ -101,11 +104,11 @@ function moduleOf(place: string): string {
 }
 
 describe('imports', () => {
-  test('are listed for every module', () => {
+  test('are restricted by a rule for every module', () => {
     expect([...new Set(files.map(moduleOf))].sort()).toEqual(Object.keys(allowedImports).sort());
   });
 
-  test('point down, at run time', () => {
+  test('at run time go only to lower modules', () => {
     const wrong = imports.filter(({ from, to, typeOnly }) => {
       const [module, target] = [moduleOf(from), moduleOf(to)];
       return !typeOnly && module !== target && !allowedImports[module]?.includes(target);
@@ -113,7 +116,7 @@ describe('imports', () => {
     expect(wrong.map(describeImport)).toEqual([]);
   });
 
-  test('of types point down too, or to the contract and the client', () => {
+  test('of types go only to lower modules, the route table or the client', () => {
     const wrong = imports.filter(({ from, to, typeOnly }) => {
       const [module, target] = [moduleOf(from), moduleOf(to)];
       const allowed = [...(allowedImports[module] ?? []), ...(allowedTypeImports[module] ?? [])];
@@ -122,7 +125,7 @@ describe('imports', () => {
     expect(wrong.map(describeImport)).toEqual([]);
   });
 
-  test('lead to files of this package, with their ending, and to no dependency', () => {
+  test('name a file of this package with its extension, never a dependency', () => {
     const wrong = imports.filter(({ specifier, to }) =>
       specifier.startsWith('.') ? !sources.has(to) : !/^node:|^#platform$/.test(specifier),
     );
@@ -138,11 +141,28 @@ describe('imports', () => {
     }
     expect(cyclesIn(next)).toEqual([]);
   });
+
+  test('form no cycle between sibling folders, types included', () => {
+    const next = new Map<string, string[]>();
+    for (const { from, to } of imports) {
+      if (moduleOf(from) !== moduleOf(to) || modulesWithoutLayers.includes(moduleOf(from))) continue;
+      const [source, target] = [from.split('/').slice(0, -1), to.split('/').slice(0, -1)];
+      const depth = source.findIndex((folder, at) => folder !== target[at]);
+      if (depth < 0 || depth >= target.length) continue;
+      const [one, other] = [source, target].map(path => path.slice(0, depth + 1).join('/')) as [
+        string,
+        string,
+      ];
+      next.set(one, [...new Set(next.get(one)).add(other)]);
+    }
+    expect(next.get('lifecycle/backups')).toContain('lifecycle/snapshots');
+    expect(cyclesIn(next)).toEqual([]);
+  });
 });
 
-describe('the program of a subpath', () => {
+describe('the bundle of a subpath', () => {
   test.each(Object.entries(forbiddenWords))(
-    '%s holds none of the words it must not hold',
+    '%s uses no API that its platforms lack',
     async (entry, words) => {
       const { outputFiles } = await build({
         absWorkingDir: root,
@@ -168,7 +188,7 @@ describe('the program of a subpath', () => {
 });
 
 describe('files', () => {
-  test('are named in kebab-case, and none is a drawer for everything', () => {
+  test('are named in kebab-case, and never util, helper or the like', () => {
     const odd = files.filter(
       file => !/^(?:[a-z0-9]+(?:-[a-z0-9]+)*\/)*[a-z0-9]+(?:-[a-z0-9]+)*\.ts$/.test(file),
     );
@@ -178,7 +198,7 @@ describe('files', () => {
     expect({ odd, drawers }).toEqual({ odd: [], drawers: [] });
   });
 
-  test('named index.ts open with a sentence and hold re-exports only', () => {
+  test('named index.ts have a summary comment and only re-exports', () => {
     const wrong = [...sources].flatMap(([file, source]) => {
       if (!/(?:^|\/)index\.ts$/.test(file)) return [];
       const opening = /^(?:\/\/|\/\*\*) [A-Z].*\.(?: \*\/)?$/.test(source.text.split('\n', 1)[0] ?? '');
@@ -193,7 +213,7 @@ describe('files', () => {
     expect(wrong).toEqual([]);
   });
 
-  test('export nothing by default', () => {
+  test('have no default export', () => {
     const wrong = [...sources].filter(([, source]) =>
       source.statements.some(
         statement =>
@@ -205,7 +225,7 @@ describe('files', () => {
     expect(wrong.map(([file]) => file)).toEqual([]);
   });
 
-  test('name no registry and no folder of a machine', () => {
+  test('contain no registry host and no local path', () => {
     const registry = /registry\.|npmjs|pypi\.org|proxy\.golang/i;
     // Kubernetes has its token at the same place in every pod.
     const folder =

@@ -1,5 +1,4 @@
 import { InvalidInputError } from '../../core/errors.ts';
-import { type RecoveryOptions, situationOf } from '../survey/recovery-situation.ts';
 import type { ClusterSurvey } from '../survey/types/survey.ts';
 import { planFindShares, planFromSurvivors, planWithoutSurvivors } from './recover-without-quorum.ts';
 import {
@@ -10,6 +9,7 @@ import {
   storageOf,
   type TroubledNode,
 } from './recovery-plan.ts';
+import { type RecoveryOptions, situationOf } from './recovery-situation.ts';
 
 /**
  * Plans the disaster recovery of a cluster from a survey, and chooses the least invasive action that can

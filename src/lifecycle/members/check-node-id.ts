@@ -4,12 +4,12 @@
  */
 import type { VaultClient } from '../../client.ts';
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
+import { hostAndPort } from '../../cluster/host-and-port.ts';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
 import { sleep } from '../../core/wait.ts';
 import { unlessBlocked } from '../../http/errors/intermediary.ts';
 import type { RaftServer } from '../../raft/routes.ts';
 import type { HaNode } from '../../sys/routes.ts';
-import { hostAndPort } from '../survey/match-members.ts';
 
 /** A standby sends the leader a heartbeat at least every five seconds. */
 const heartbeatMs = 6000;

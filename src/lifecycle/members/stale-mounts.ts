@@ -1,8 +1,8 @@
 import type { VaultClient } from '../../client.ts';
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
+import { optionalRequest } from '../../cluster/optional-request.ts';
 import { sleep } from '../../core/wait.ts';
 import type { Leader } from '../../sys/routes.ts';
-import { optionalRequest } from '../snapshots/optional-request.ts';
 
 type List = 'mounts' | 'auth';
 

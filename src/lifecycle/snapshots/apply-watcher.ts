@@ -3,10 +3,10 @@ import { appliedIndexOf } from '../../cluster/applied-index.ts';
 import { isLeaderUnavailable } from '../../cluster/find-leader.ts';
 import { queryLeaderViews } from '../../cluster/leader-search.ts';
 import type { LeaderView } from '../../cluster/no-leader.ts';
+import { optionalRequest, undefinedIfRejected } from '../../cluster/optional-request.ts';
 import { eachNode, queryNodes } from '../../cluster/query-nodes.ts';
 import { systemClock } from '../../core/clock.ts';
 import { isVaultError } from '../../core/errors.ts';
-import { optionalRequest, undefinedIfRejected } from './optional-request.ts';
 
 /** The state of the nodes in one poll. */
 export interface ApplyStatus {

@@ -1,8 +1,8 @@
 import type { VaultClient } from '../../client.ts';
+import { optionalRequest } from '../../cluster/optional-request.ts';
 import { toHex } from '../../core/bytes.ts';
 import { VaultError } from '../../core/errors.ts';
 import { leaderPrefix, rootKeyCopies } from '../../seal/key-generation/key-records.ts';
-import { optionalRequest } from './optional-request.ts';
 
 type Records = ReadonlyMap<string, Uint8Array>;
 

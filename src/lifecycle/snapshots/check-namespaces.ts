@@ -1,6 +1,6 @@
 import type { VaultClient } from '../../client.ts';
+import { optionalRequest } from '../../cluster/optional-request.ts';
 import { VaultError } from '../../core/errors.ts';
-import { optionalRequest } from './optional-request.ts';
 
 /**
  * Checks that the namespaces whose keyrings the restore replaces are sealed. The leader would go on encrypting

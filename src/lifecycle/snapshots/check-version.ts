@@ -1,9 +1,9 @@
 import type { VaultClient } from '../../client.ts';
+import { optionalRequest, undefinedIfRejected } from '../../cluster/optional-request.ts';
 import { compareVersions } from '../../core/compare-versions.ts';
 import { VaultError } from '../../core/errors.ts';
 import { productOf } from '../../core/product.ts';
 import type { SnapshotOrigin } from '../../raft/archive/snapshot-origin.ts';
-import { optionalRequest, undefinedIfRejected } from './optional-request.ts';
 import type { RestoreSnapshotOptions } from './restore-options.ts';
 
 const names = { openbao: 'OpenBao', vault: 'Vault' } as const;

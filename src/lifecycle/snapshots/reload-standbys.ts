@@ -1,5 +1,6 @@
 import type { VaultClient } from '../../client.ts';
 import { findLeader } from '../../cluster/find-leader.ts';
+import { hostAndPort } from '../../cluster/host-and-port.ts';
 import { queryNodes, slowNodeTimeoutMs } from '../../cluster/query-nodes.ts';
 import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
 import { type PollOptions, pollUntil } from '../../core/poll.ts';
@@ -8,7 +9,6 @@ import { SharesRejectedError } from '../../seal/errors.ts';
 import { rehearseShares } from '../../seal/shares/rehearse-shares.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
 import { unsealNode } from '../../seal/unseal-node.ts';
-import { hostAndPort } from '../survey/match-members.ts';
 
 const where = 'restoreSnapshot';
 

@@ -3,6 +3,7 @@ import { checkDurations } from '../../cluster/check-durations.ts';
 import { expectOneCluster } from '../../cluster/expect-one-cluster.ts';
 import { expectRaftStorage } from '../../cluster/expect-raft.ts';
 import { leaderFor } from '../../cluster/find-leader.ts';
+import { undefinedIfRejected } from '../../cluster/optional-request.ts';
 import { slowNodeTimeoutMs } from '../../cluster/query-nodes.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { systemClock } from '../../core/clock.ts';
@@ -18,7 +19,6 @@ import { checkKeyring } from './check-keyring.ts';
 import { expectSealedNamespaces } from './check-namespaces.ts';
 import { checkVersion, otherProductWarning } from './check-version.ts';
 import { changesSeal, checkKeyChange } from './key-change.ts';
-import { undefinedIfRejected } from './optional-request.ts';
 import { verifyShares } from './reload-standbys.ts';
 import {
   findReplacedKeys,

@@ -1,7 +1,7 @@
 import type { VaultClient } from '../../client.ts';
+import { optionalRequest } from '../../cluster/optional-request.ts';
 import { isVaultError } from '../../core/errors.ts';
 import type { SnapshotMeta } from '../../raft/archive/snapshot-meta.ts';
-import { optionalRequest } from './optional-request.ts';
 
 export const staleReason =
   'OpenBao standbys keep the policies, mounts and identities from before a restore in memory, so until then they can grant permissions that the snapshot does not';

@@ -1,4 +1,4 @@
-import { hostOf } from './match-members.ts';
+import { hostOf } from '../../cluster/host-and-port.ts';
 
 export function isLoopback(address: string): boolean {
   return /^(?:localhost|127(?:\.\d+){3}|\[[0:]+:0*1\])$/.test(hostOf(address));

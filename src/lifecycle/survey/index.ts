@@ -2,7 +2,6 @@
 
 export { auditCluster } from './audit-cluster.ts';
 export type { AuditLimits, AuditOptions, Finding, FindingSeverity, IgnoredFinding } from './finding.ts';
-export type { RecoveryOptions } from './recovery-situation.ts';
 export type { Seen, SeenList, Unseen } from './seen.ts';
 export { type SurveyOptions, surveyCluster } from './survey-cluster.ts';
 export { surveyPolicy } from './survey-policy.ts';

@@ -1,3 +1,4 @@
+import { hostAndPort, hostOf } from '../../cluster/host-and-port.ts';
 import { isUnsealed } from './survey-node.ts';
 import type { LeaderSurvey, SurveyedNode } from './types/survey.ts';
 
@@ -54,13 +55,4 @@ function uniqueByHost<Item extends { readonly address: string }>(
     hosts.set(host, hosts.has(host) ? undefined : item);
   }
   return hosts;
-}
-
-/** Returns the `host:port` of an address, which may or may not have a scheme. */
-export function hostAndPort(address: string): string {
-  return address.replace(/^https?:\/\/|\/.*$/g, '');
-}
-
-export function hostOf(address: string): string {
-  return hostAndPort(address).replace(/:\d+$/, '').toLowerCase();
 }

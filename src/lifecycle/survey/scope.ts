@@ -1,4 +1,4 @@
-import { hostAndPort } from './match-members.ts';
+import { hostAndPort } from '../../cluster/host-and-port.ts';
 import { notAsked, olderSurvey, type Seen, type SeenList } from './seen.ts';
 import type { NamespaceSettings } from './types/settings.ts';
 import type { ClusterSurvey, Gap, SurveyedNode } from './types/survey.ts';

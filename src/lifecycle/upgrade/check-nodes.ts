@@ -1,6 +1,7 @@
 import { expectOneCluster } from '../../cluster/expect-one-cluster.ts';
 import { expectRaftStorage } from '../../cluster/expect-raft.ts';
 import { sealTypeOf } from '../../cluster/seal-type.ts';
+import { changesBetween, unknownBetween, type VersionChange } from '../../cluster/version-changes.ts';
 import { compareVersions } from '../../core/compare-versions.ts';
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
 import { productOf } from '../../core/product.ts';
@@ -17,7 +18,6 @@ import {
 import type { CheckedNodes } from './preflight-types.ts';
 import { rollbackAdvice } from './rollback.ts';
 import { type UpgradeRun, where } from './upgrade-run.ts';
-import { changesBetween, unknownBetween, type VersionChange } from './version-changes.ts';
 import { isEnterprise, isNewer, matchesVersion } from './versions.ts';
 
 /** Runs the checks that need neither a token nor a leader. */

@@ -1,8 +1,8 @@
 import { onActiveNode } from '../../cluster/active-node.ts';
+import { hostAndPort, hostOf } from '../../cluster/host-and-port.ts';
 import { VaultError } from '../../core/errors.ts';
 import type { RaftServer } from '../../raft/routes.ts';
 import type { HaNode } from '../../sys/routes.ts';
-import { hostAndPort, hostOf } from '../survey/match-members.ts';
 import { graceMs, isUnsealed, type NodeState, pollNodes, readNodes } from './node-states.ts';
 import { type UpgradeRun, where } from './upgrade-run.ts';
 

@@ -1,8 +1,8 @@
+import { changesBetween, type VersionChange } from '../../cluster/version-changes.ts';
 import { describeNode, isUnsealed } from './node-states.ts';
 import type { PreparedUpgrade } from './preflight-types.ts';
 import { isPluginMissing } from './read-mounts.ts';
 import type { UpgradeRun } from './upgrade-run.ts';
-import { changesBetween, type VersionChange } from './version-changes.ts';
 
 export function nextSteps(run: UpgradeRun, prepared: PreparedUpgrade): string[] {
   const { wrongShares, mounts, product, backup, oldest } = prepared;

@@ -1,10 +1,10 @@
+import type { Product, VersionChange } from '../../cluster/version-changes.ts';
 import type { Health } from '../../sys/health.ts';
 import type { SealStatus } from '../../sys/routes.ts';
 import type { BackupManifest } from '../backups/backup-manifest.ts';
 import type { MemberState } from './identify-members.ts';
 import type { NodeState } from './node-states.ts';
 import type { Mount } from './read-mounts.ts';
-import type { Product, VersionChange } from './version-changes.ts';
 
 /** The result of `checkNodes`. */
 export interface CheckedNodes {

@@ -4,7 +4,7 @@ import { appRole } from '../../session/methods/approle-method.ts';
 import type { AuthMethod } from '../../session/methods/auth-method.ts';
 import type { CredentialSource } from '../../session/methods/credential-source.ts';
 import { type Environment, readSetting } from '../environment/environment.ts';
-import { roleIdFile, secretIdFile } from '../files/credential-file.ts';
+import { roleIdFile, secretIdFile } from './credential-file.ts';
 import { envCredential } from './env-credential.ts';
 
 /**

@@ -1,5 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
+import { changesBetween } from '../../../src/cluster/version-changes.ts';
 import { openSession, VaultClient } from '../../../src/index.ts';
 import {
   addNode,
@@ -11,7 +12,6 @@ import {
 } from '../../../src/lifecycle/index.ts';
 import { upgradeCluster } from '../../../src/lifecycle/upgrade/upgrade-cluster.ts';
 import type { UpgradePlan } from '../../../src/lifecycle/upgrade/upgrade-plan.ts';
-import { changesBetween } from '../../../src/lifecycle/upgrade/version-changes.ts';
 import { startHaproxy } from '../../interop/libraries/start-proxies.ts';
 import {
   clientOfAll,

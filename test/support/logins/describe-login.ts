@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { inspect } from 'node:util';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { MfaRequiredError, openSession, type VaultClient } from '../../../src/index.ts';
-import { passwordFile } from '../../../src/node/files/credential-file.ts';
+import { passwordFile } from '../../../src/node/logins/credential-file.ts';
 import type { AuthMethod, LoginContext } from '../../../src/session/methods/auth-method.ts';
 import type { Fake } from '../../../src/testing/index.ts';
 import { unique } from '../../contract/shared.ts';

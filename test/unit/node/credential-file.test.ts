@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { reveal, type Secret } from '../../../src/core/secret.ts';
-import { secretIdFile, tokenFile } from '../../../src/node/files/credential-file.ts';
+import { secretIdFile, tokenFile } from '../../../src/node/logins/credential-file.ts';
 import { failure } from '../../support/failure.ts';
 import { putSettled } from './put-settled.ts';
 import { shown } from './shown.ts';

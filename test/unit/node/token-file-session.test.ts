@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { VaultClient } from '../../../src/client.ts';
-import { tokenFile } from '../../../src/node/files/credential-file.ts';
+import { tokenFile } from '../../../src/node/logins/credential-file.ts';
 import { tokenMethod } from '../../../src/session/methods/token-method.ts';
 import { openSession } from '../../../src/session/open-session.ts';
 import type { Session } from '../../../src/session/session.ts';

@@ -1,7 +1,7 @@
+import { hostAndPort } from '../../../cluster/host-and-port.ts';
 import { coversAllAddresses, isLoopback, isUnspecified } from '../addresses.ts';
 import type { Check } from '../check.ts';
 import { type NodesInspection, nameOf } from '../inspection.ts';
-import { hostAndPort } from '../match-members.ts';
 import type { SurveyedListener } from '../types/node.ts';
 import { isCeremony } from './keys.ts';
 

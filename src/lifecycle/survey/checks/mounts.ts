@@ -1,5 +1,5 @@
+import { versionChanges } from '../../../cluster/version-changes.ts';
 import { compareVersions } from '../../../core/compare-versions.ts';
-import { versionChanges } from '../../upgrade/version-changes.ts';
 import type { Check } from '../check.ts';
 import { olderSurvey } from '../seen.ts';
 import { isKv } from '../survey-mounts.ts';

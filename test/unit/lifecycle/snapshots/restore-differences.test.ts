@@ -1,9 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { optionalRequest, undefinedIfRejected } from '../../../../src/cluster/optional-request.ts';
 import { InvalidInputError, VaultError } from '../../../../src/core/errors.ts';
-import {
-  optionalRequest,
-  undefinedIfRejected,
-} from '../../../../src/lifecycle/snapshots/optional-request.ts';
 import { restoreSnapshot } from '../../../../src/lifecycle/snapshots/restore-snapshot.ts';
 import { failure } from '../../../support/failure.ts';
 import { VirtualClock } from '../../../support/virtual-clock.ts';

@@ -1,10 +1,10 @@
 /** Each of these fails if one step that protects the cluster, its data or its shares is removed. */
 import { describe, expect, it, vi } from 'vitest';
+import { changesBetween } from '../../../../src/cluster/version-changes.ts';
 import { VaultError } from '../../../../src/core/errors.ts';
 import { openSession, tokenMethod, type VaultClient } from '../../../../src/index.ts';
 import { unsealNode } from '../../../../src/lifecycle/index.ts';
 import type { UpgradeProgress } from '../../../../src/lifecycle/upgrade/upgrade-plan.ts';
-import { changesBetween } from '../../../../src/lifecycle/upgrade/version-changes.ts';
 import { failure } from '../../../support/failure.ts';
 import { responseOf } from '../../../support/response-of.ts';
 import { wrongShare } from '../../../support/wrong-share.ts';

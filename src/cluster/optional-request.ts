@@ -1,6 +1,6 @@
-import type { VaultClient } from '../../client.ts';
-import { type NodeCall, queryNode, slowNodeTimeoutMs } from '../../cluster/query-nodes.ts';
-import { isVaultError, type VaultErrorCode } from '../../core/errors.ts';
+import type { VaultClient } from '../client.ts';
+import { isVaultError, type VaultErrorCode } from '../core/errors.ts';
+import { type NodeCall, queryNode, slowNodeTimeoutMs } from './query-nodes.ts';
 
 /** How a server, a gateway or a mock rejects a request. */
 const rejectionCodes: readonly VaultErrorCode[] = [
@@ -20,8 +20,8 @@ const rejectionCodes: readonly VaultErrorCode[] = [
 ];
 
 /**
- * Turns a rejected request into `undefined`. It is for requests that a restore can do without, since a
- * cluster that responds with errors may be the reason for the restore.
+ * Turns a rejected request into `undefined`. It is for requests that a procedure can do without: a
+ * cluster that responds with errors may be the very reason for a restore.
  */
 export function undefinedIfRejected(error: unknown): undefined {
   if (!isVaultError(error) || !rejectionCodes.includes(error.code)) throw error;

@@ -2,7 +2,7 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import type { CredentialSource } from '../../session/methods/credential-source.ts';
 import { readSetting } from '../environment/environment.ts';
-import { type CredentialFileOptions, watchedCredential } from './watched-credential.ts';
+import { type CredentialFileOptions, watchedCredential } from '../files/watched-credential.ts';
 
 export type { CredentialFileOptions };
 

@@ -1,4 +1,4 @@
-import { compareVersions } from '../../core/compare-versions.ts';
+import { compareVersions } from '../core/compare-versions.ts';
 
 export type Product = 'openbao' | 'vault';
 

@@ -1,8 +1,8 @@
 import { InvalidInputError } from '../../core/errors.ts';
 import type { RaftServer } from '../../raft/routes.ts';
-import type { RecoverySituation, TroubledNode } from '../disaster-recovery/recovery-plan.ts';
-import { checkNames, checkSurvey } from './audit-options.ts';
-import type { ClusterSurvey, SurveyedNode } from './types/survey.ts';
+import { checkNames, checkSurvey } from '../survey/audit-options.ts';
+import type { ClusterSurvey, SurveyedNode } from '../survey/types/survey.ts';
+import type { RecoverySituation, TroubledNode } from './recovery-plan.ts';
 
 /** The facts that `planRecovery` cannot derive from a survey. */
 export interface RecoveryOptions extends Omit<RecoverySituation, 'nodes'> {
