@@ -1,9 +1,11 @@
 import type { VaultClient } from '../../client.ts';
 import { findLeader } from '../../cluster/find-leader.ts';
 import { hostAndPort } from '../../cluster/host-and-port.ts';
-import { queryNodes, slowNodeTimeoutMs } from '../../cluster/query-nodes.ts';
+import { readNode } from '../../cluster/node-state.ts';
+import { eachNode, slowNodeTimeoutMs } from '../../cluster/query-nodes.ts';
+import { verifyReplication, writeProbe } from '../../cluster/verify-replication.ts';
 import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
-import { type PollOptions, pollUntil } from '../../core/poll.ts';
+import { pollUntil } from '../../core/poll.ts';
 import { sleep } from '../../core/wait.ts';
 import { SharesRejectedError } from '../../seal/errors.ts';
 import { rehearseShares } from '../../seal/shares/rehearse-shares.ts';
@@ -69,12 +71,12 @@ export async function reloadStandbys(
   let sealed: string | undefined;
   let rejoined: boolean | undefined;
   try {
-    let leader = await untilReplicated(vault, signal);
+    let leader = await verifiedLeader(vault, signal);
     for (const address of standbys) {
       const node = vault.withNode(address);
       await expectSafeToSeal(vault, leader, node, signal);
       // Those checks can take a while, and a voter may have failed meanwhile.
-      leader = await untilReplicated(vault, signal);
+      leader = await verifiedLeader(vault, signal);
       // A standby that has won an election has reloaded by itself.
       if (leader.nodes[0] !== address) {
         // The seal and the first attempt to unseal ignore the signal, since an abort alone must not leave the node sealed.
@@ -89,7 +91,7 @@ export async function reloadStandbys(
         }
         // The node has loaded the restored raft TLS key. If the others still use another, it is locked out now.
         rejoined = false;
-        leader = await untilReplicated(vault, signal);
+        leader = await verifiedLeader(vault, signal);
         rejoined = true;
       }
       done.push(address);
@@ -138,27 +140,17 @@ async function unsealWithRetries(
   }
 }
 
-/**
- * Waits until every node has applied a new write, and returns the leader. The write is needed because
- * autopilot reports a stopped node as healthy for ten seconds, and in an idle cluster even a partitioned node
- * has the leader's index.
- */
-async function untilReplicated(vault: VaultClient, signal: AbortSignal | undefined): Promise<VaultClient> {
-  const leader = await findLeader(vault, { signal, timeoutMs: settleMs });
-  await leader.sys.wrapping.wrap({ probe: where }, { ttl: '1s', signal });
-  const goal = BigInt((await leader.sys.leader({ signal })).raft_committed_index ?? 0);
-  const laggingNodes = async (): Promise<readonly string[]> => {
-    const limits = { signal, nodeTimeoutMs: slowNodeTimeoutMs };
-    const views = await queryNodes(vault, (node, call) => node.sys.leader(call), limits);
-    return views
-      .filter(({ response }) => BigInt(response?.raft_applied_index ?? -1) < goal)
-      .map(({ address }) => address);
-  };
-  await pollUntil(laggingNodes, nodes => nodes.length === 0, {
-    ...polling(vault, signal),
-    missing: nodes => `${nodes?.join(', ') ?? 'a node'} is down or does not follow the leader`,
+/** Returns the leader, once every node has applied a new write. */
+async function verifiedLeader(vault: VaultClient, signal: AbortSignal | undefined): Promise<VaultClient> {
+  const call = { where, signal, timeoutMs: settleMs };
+  const index = await writeProbe(await findLeader(vault, { signal, timeoutMs: settleMs }), call);
+  const address = await verifyReplication(index, {
+    ...call,
+    clock: vault.clock,
+    addresses: vault.nodes,
+    readNodes: () => Promise.all(eachNode(vault).map(node => readNode(node, signal, slowNodeTimeoutMs))),
   });
-  return leader;
+  return vault.withNode(address);
 }
 
 async function expectSafeToSeal(
@@ -178,7 +170,11 @@ async function expectSafeToSeal(
     return own.length === servers.length && own.every(address => members.delete(address));
   };
   await pollUntil(hasEveryMember, Boolean, {
-    ...polling(vault, signal),
+    clock: vault.clock,
+    where,
+    signal,
+    timeoutMs: settleMs,
+    intervalMs: 250,
     missing: () => 'the client must have the api_addr of every member, and no other address',
   });
 
@@ -192,11 +188,4 @@ async function expectSafeToSeal(
       'NOT_CONVERGED',
       `${node.nodes[0]} still expects ${found} key shares from before a rekey, not ${expected}`,
     );
-}
-
-function polling(
-  { clock }: VaultClient,
-  signal: AbortSignal | undefined,
-): Omit<PollOptions<unknown>, 'missing'> {
-  return { clock, where, signal, timeoutMs: settleMs, intervalMs: 250 };
 }

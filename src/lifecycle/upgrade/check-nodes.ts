@@ -1,20 +1,13 @@
 import { expectOneCluster } from '../../cluster/expect-one-cluster.ts';
 import { expectRaftStorage } from '../../cluster/expect-raft.ts';
+import { describeNode, type NodeState } from '../../cluster/node-state.ts';
 import { sealTypeOf } from '../../cluster/seal-type.ts';
 import { changesBetween, unknownBetween, type VersionChange } from '../../cluster/version-changes.ts';
 import { compareVersions } from '../../core/compare-versions.ts';
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
 import { productOf } from '../../core/product.ts';
 import type { SealStatus } from '../../sys/routes.ts';
-import {
-  describeNode,
-  graceMs,
-  isUnsealed,
-  type NodeState,
-  needsShares,
-  pollNodes,
-  readNodes,
-} from './node-states.ts';
+import { graceMs, isUnsealed, needsShares, pollNodes, readNodes } from './node-states.ts';
 import type { CheckedNodes } from './preflight-types.ts';
 import { rollbackAdvice } from './rollback.ts';
 import { type UpgradeRun, where } from './upgrade-run.ts';

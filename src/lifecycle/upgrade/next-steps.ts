@@ -1,5 +1,6 @@
+import { describeNode } from '../../cluster/node-state.ts';
 import { changesBetween, type VersionChange } from '../../cluster/version-changes.ts';
-import { describeNode, isUnsealed } from './node-states.ts';
+import { isUnsealed } from './node-states.ts';
 import type { PreparedUpgrade } from './preflight-types.ts';
 import { isPluginMissing } from './read-mounts.ts';
 import type { UpgradeRun } from './upgrade-run.ts';

@@ -1,3 +1,4 @@
+import type { NodeState } from '../../cluster/node-state.ts';
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
 import { SharesRejectedError } from '../../seal/errors.ts';
 import { rehearseShares } from '../../seal/shares/rehearse-shares.ts';
@@ -9,13 +10,13 @@ import { checkAdmin } from './check-admin.ts';
 import { checkEnterprise } from './check-enterprise.ts';
 import { awaitsUnseal, checkNodes, isUpgraded, nodesDownError } from './check-nodes.ts';
 import { identifyMembers, type MemberState } from './identify-members.ts';
-import { isUnsealed, type NodeState } from './node-states.ts';
+import { isUnsealed } from './node-states.ts';
 import type { CheckedNodes, PreparedUpgrade } from './preflight-types.ts';
 import { isPluginMissing, type Mount, readMounts } from './read-mounts.ts';
 import { findLeadership } from './rollback.ts';
 import { findRollbackBackup, takeRollbackBackup } from './rollback-backup.ts';
 import { type UpgradeRun, where } from './upgrade-run.ts';
-import { verifyReplication } from './verify-replication.ts';
+import { verifyMembers } from './verify-members.ts';
 import { changesEdition } from './versions.ts';
 
 /**
@@ -44,7 +45,7 @@ export async function prepareUpgrade(run: UpgradeRun): Promise<PreparedUpgrade> 
     run,
     changes.some(change => change.rootNeedsToken),
   );
-  const leader = await verifyReplication(run, members.filter(isUnsealed));
+  const leader = await verifyMembers(run, members.filter(isUnsealed));
   const wrongShares = pending.length > 0 ? await verifyShares(run) : [];
   const backup = await ensureBackup(run, checked, leader, pending);
   return { ...checked, members, pending, leader, mounts, downtime, wrongShares, backup };

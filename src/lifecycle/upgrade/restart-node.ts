@@ -1,4 +1,5 @@
 import type { VaultClient } from '../../client.ts';
+import { describeNode, type NodeState, readNode } from '../../cluster/node-state.ts';
 import { isSameSeal, sealTypeOf } from '../../cluster/seal-type.ts';
 import { VaultError } from '../../core/errors.ts';
 import { messageOf } from '../../core/is-error.ts';
@@ -8,15 +9,7 @@ import { unsealNode } from '../../seal/unseal-node.ts';
 import { isShuttingDown } from '../../seal/watch/is-shutting-down.ts';
 import { NodeWatcher, type Observation } from '../../seal/watch/node-watcher.ts';
 import type { MemberState } from './identify-members.ts';
-import {
-  describeNode,
-  graceMs,
-  isUnsealed,
-  type NodeState,
-  needsShares,
-  pollNodes,
-  readNode,
-} from './node-states.ts';
+import { graceMs, isUnsealed, needsShares, pollNodes } from './node-states.ts';
 import type { CheckedNodes } from './preflight-types.ts';
 import { type UpgradeRun, where } from './upgrade-run.ts';
 import { changesEdition, matchesVersion } from './versions.ts';

@@ -22,7 +22,7 @@ import {
   type UpgradeReport,
 } from './upgrade-plan.ts';
 import { type UpgradeRun, where } from './upgrade-run.ts';
-import { verifyReplication } from './verify-replication.ts';
+import { verifyMembers } from './verify-members.ts';
 
 /**
  * Upgrades a running cluster one node at a time, with the leader last. Without `to`, it performs a rolling
@@ -127,7 +127,7 @@ async function restartMembers(
     while (done.length < pending.length) {
       if (done.length > 0) await sleep(run.vault.clock, pauseMs, run.call);
       // A node may have died, or the leader changed, during the pause or the backup.
-      const leader = await verifyReplication(
+      const leader = await verifyMembers(
         run,
         members.filter(member => isUnsealed(member) || done.includes(member)),
       );
@@ -137,7 +137,7 @@ async function restartMembers(
       if (run.plan.to === undefined || !awaitsUnseal(run, next)) await restartNode(run, next);
       await verifyAndUnseal(run, next, prepared);
       run.progress('catch-up', next.id);
-      await verifyReplication(run, members);
+      await verifyMembers(run, members);
       run.finished.add(next.address);
       done.push(next);
     }

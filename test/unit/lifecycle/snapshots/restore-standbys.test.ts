@@ -136,7 +136,9 @@ describe('restoreSnapshot with key shares seals no standby', () => {
     const report = await restoreSnapshot(vault, snapshot, { shares });
     expect(count('sys/seal')).toBe(0);
     expect(states(report)).toEqual(['applied', 'stale', 'stale']);
-    expect(report.nextSteps[0]).toContain(`${urls[2]} is down or does not follow the leader`);
+    expect(report.nextSteps[0]).toMatch(
+      new RegExp(`must reach raft index (\\d+) .*${urls[2]} is a standby at raft index (?!\\1\\b)`),
+    );
   });
 
   it('if another node was down, which the report names without waiting for it', async () => {

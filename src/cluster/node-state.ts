@@ -1,0 +1,49 @@
+import type { VaultClient } from '../client.ts';
+import type { SealStatus } from '../sys/routes.ts';
+import { isActive } from './leader-search.ts';
+import { queryNode } from './query-nodes.ts';
+
+/** The state that a node reports about itself. */
+export interface NodeState {
+  readonly address: string;
+  /** `undefined` if the node gave no usable response, in which case `problem` says why. */
+  readonly status: SealStatus | undefined;
+  readonly problem: string | undefined;
+  readonly active: boolean;
+  /** The address of the leader, according to this node. */
+  readonly leaderAddress: string | undefined;
+  /** `undefined` unless it is unsealed. */
+  readonly appliedIndex: bigint | undefined;
+}
+
+export async function readNode(
+  node: VaultClient,
+  signal: AbortSignal | undefined,
+  nodeTimeoutMs: number = 5000,
+): Promise<NodeState> {
+  const limits = { signal, nodeTimeoutMs };
+  const {
+    address,
+    response: status,
+    error,
+  } = await queryNode(node, (_, call) => node.sys.sealStatus(call), limits);
+  const leader =
+    status?.sealed === false
+      ? (await queryNode(node, (_, call) => node.sys.leader(call), limits)).response
+      : undefined;
+  return {
+    address,
+    status,
+    problem: error?.message,
+    active: leader !== undefined && isActive(leader),
+    leaderAddress: leader?.leader_address || undefined,
+    appliedIndex: leader && BigInt(leader.raft_applied_index ?? 0),
+  };
+}
+
+export function describeNode({ address, status, problem, active, appliedIndex }: NodeState): string {
+  if (status === undefined) return `${address} does not respond (${problem})`;
+  if (!status.initialized) return `${address} is not initialized`;
+  if (status.sealed) return `${address} is sealed`;
+  return `${address} is ${active ? 'active' : 'a standby'} at raft index ${appliedIndex ?? 'unknown'}`;
+}
