@@ -5,7 +5,6 @@ import { type Context, emit } from './context.ts';
 import { describeRequest } from './errors/describe-request.ts';
 import type { ResponseError } from './errors/error-from-response.ts';
 import type { Call, Reply } from './request/call.ts';
-import { overwritesNothing } from './request/overwrites-nothing.ts';
 import { type PreparedRequest, prepare, type Sender } from './request/prepare.ts';
 import type { Attempt } from './retry/attempt.ts';
 import {
@@ -18,6 +17,10 @@ import {
 import { findLostResponse, reportedError } from './retry/outcome.ts';
 import type { Target } from './routing/target.ts';
 import { sendAttempt } from './send-attempt.ts';
+
+const lookupsAndRenewals =
+  /^\/v1\/(?:(?:auth\/token|sys\/(?:leases|wrapping))\/(?:lookup|renew)|sys\/capabilities)/;
+const transitOperations = /^POST \/\{\+transit\}\/(?:encrypt|decrypt|rewrap|sign|verify|hmac)\//;
 
 /**
  * Makes attempts until one succeeds or `nextStep` gives up. `nextStep` makes every decision, and this
@@ -114,4 +117,12 @@ function retryPolicy({ options, router }: Context, request: PreparedRequest): Re
 
 function recoveredReply({ origins }: PreparedRequest, body: unknown): Reply {
   return { status: 200, body, stream: undefined, node: origins[0] as string, header: () => undefined };
+}
+
+/**
+ * Returns whether a request is harmless if it is processed late, as by a node that resumes after a freeze. Being
+ * idempotent is not enough, because a late write would undo a newer one.
+ */
+function overwritesNothing({ writes, path, route }: PreparedRequest): boolean {
+  return !writes || lookupsAndRenewals.test(path) || transitOperations.test(route);
 }

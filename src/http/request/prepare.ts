@@ -9,8 +9,14 @@ import type { Call, RawBody, Reads, TokenAuthority } from './call.ts';
 import { checkOptions, type OptionRules } from './check-options.ts';
 import { checkCallHeaders, checkNamespace, checkToken, mergeHeaders, requestsWrapping } from './headers.ts';
 import { isNodeRoute, isRootRoute, isStatusRoute } from './node-routes.ts';
-import { readCreates } from './read-creates.ts';
 import { isWriteMethod, parseRoute, type Repeat } from './route.ts';
+
+/** Paths of secrets engines, at any mount, where a read creates a user or a key, or changes a password. */
+const creatingReads = /\/(?:creds|sts|key)\/.|\/(?:roleset|static-account)\/[^/]+\/key$|\/rotate-root$/;
+/** Reads that return a one-time response. */
+const oneTimeReads = /^\/v1\/(?:auth\/.+\/oidc\/callback|sys\/mfa\/method\/totp\/[^/]+\/generate)$/;
+/** Paths where users choose the names, and where a read has no side effects. */
+const plainReads = /^\/v1\/(?:sys|auth|identity|cubbyhole|[^/]+\/(?:data|metadata|subkeys))\//;
 
 /** The settings of the client that sends a request. */
 export interface Sender {
@@ -225,4 +231,17 @@ function encodeBody(body: unknown): string {
   } catch (cause) {
     throw new InvalidInputError('body', 'cannot be written as JSON', { cause });
   }
+}
+
+/**
+ * Returns whether a `GET` may create something, in which case it must not be retried after a lost response. A
+ * path does not reveal its engine, so a read that looks like one of these is not retried either.
+ *
+ * @param target - The path and query of the request, from `/v1` on.
+ */
+function readCreates(route: string, target: string): boolean {
+  if (!route.startsWith('GET ') || route.startsWith('GET /{+kv')) return false;
+  if (route.startsWith('GET /{+') && creatingReads.test(route)) return true;
+  const [path = ''] = target.split('?');
+  return oneTimeReads.test(path) || (creatingReads.test(path) && !plainReads.test(path));
 }

@@ -5,16 +5,16 @@ import { parseJson } from '../../core/json.ts';
 import { ApprovalPendingError, pendingApprovalWrapInfo } from '../errors/approval-pending.ts';
 import { credentialParameters, describeRequest, type Exchange } from '../errors/describe-request.ts';
 import { errorFromResponse } from '../errors/error-from-response.ts';
-import { protocolError } from '../errors/failures.ts';
+import { failureFromTransport, protocolError } from '../errors/failures.ts';
 import { checkRejectionIsFromVault, isGatewayFailure } from '../errors/intermediary.ts';
 import { redact } from '../errors/redact.ts';
 import { suspectInput } from '../errors/suspect-input.ts';
+import { pulledStream } from '../pulled-stream.ts';
 import type { Reply } from '../request/call.ts';
 import { hasHeader } from '../request/headers.ts';
 import type { PreparedRequest } from '../request/prepare.ts';
 import { parseRetryAfter } from '../retry/backoff.ts';
 import type { TransportResponse } from '../transport.ts';
-import { typedStream } from './typed-stream.ts';
 
 /** A response that was received. `text` is missing when the caller asked for a stream. */
 interface Received {
@@ -156,4 +156,20 @@ function stringOf(body: unknown, key: string): string | undefined {
 
 function fieldOf(body: unknown, key: string): unknown {
   return typeof body === 'object' && body !== null ? (body as Record<string, unknown>)[key] : undefined;
+}
+
+/** Wraps a stream, so that it fails with the errors of this package. */
+function typedStream(
+  stream: ReadableStream<Uint8Array>,
+  exchange: Exchange,
+  signal: AbortSignal | undefined,
+): ReadableStream<Uint8Array> {
+  const reader = stream.getReader();
+  return pulledStream(
+    () =>
+      reader.read().catch((error: unknown) => {
+        throw failureFromTransport(error, exchange, signal);
+      }),
+    reason => reader.cancel(reason),
+  );
 }

@@ -8,13 +8,12 @@ import { notify } from '../../core/notify.ts';
 import { pollUntil } from '../../core/poll.ts';
 import type { Secret } from '../../core/secret.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
-import type { KeyMark } from '../../seal/key-generation/key-mark.ts';
+import { describeKeyGeneration, type KeyMark } from '../../seal/key-generation/key-mark.ts';
 import { rehearseShares } from '../../seal/shares/rehearse-shares.ts';
 import { unsealNode } from '../../seal/unseal-node.ts';
 import { joinNode } from '../members/join-node.ts';
 import { otherProductWarning } from './check-version.ts';
 import { DrillFailedError } from './drill-failed-error.ts';
-import { stepsAfterDrill } from './drill-next-steps.ts';
 import { initializeDrillNode } from './initialize-drill-node.ts';
 import { describeSeal } from './key-change.ts';
 import type {
@@ -229,4 +228,23 @@ class Drill {
       this.#steps.push({ step, ms: Math.round(clock.monotonicMs() - startedMs) });
     }
   }
+}
+
+/** Returns the next steps after a drill that succeeded with the given number of key shares. */
+function stepsAfterDrill(mark: KeyMark | undefined, sharesGiven: number): string[] {
+  const untried = (mark?.shares ?? 0) - sharesGiven;
+  return [
+    `as long as you keep this backup, keep ${neededBy(mark)} and a login that was valid when it was taken`,
+    ...(untried > 0
+      ? [
+          `the drill did not get ${untried} of the ${mark?.shares} shares; if they are still the cluster's, prove them with rehearseShares`,
+        ]
+      : []),
+    'pass the time of this drill to auditCluster as "lastDrillAt", and repeat the drill after a rekey, a seal migration or an upgrade',
+  ];
+}
+
+function neededBy(mark: KeyMark | undefined): string {
+  if (mark === undefined) return 'its key shares';
+  return mark.seal === 'shamir' ? `its key shares (${describeKeyGeneration(mark)})` : describeSeal(mark);
 }

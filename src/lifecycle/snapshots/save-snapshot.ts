@@ -1,14 +1,15 @@
 import { nativeChecksums } from '#platform';
 import type { VaultClient } from '../../client.ts';
 import { checkDurations } from '../../cluster/check-durations.ts';
-import { expectOneCluster } from '../../cluster/expect-one-cluster.ts';
+import { expectOneCluster, type NodeStatus } from '../../cluster/expect-one-cluster.ts';
 import { expectRaftStorage } from '../../cluster/expect-raft.ts';
 import { isLeaderUnavailable, leaderFor } from '../../cluster/find-leader.ts';
 import { queryLeaderViews } from '../../cluster/leader-search.ts';
 import { slowNodeTimeoutMs } from '../../cluster/query-nodes.ts';
+import { isShamir, sealTypeOf } from '../../cluster/seal-type.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import type { Clock } from '../../core/clock.ts';
-import { VaultError } from '../../core/errors.ts';
+import { isVaultError, VaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
 import { sleep, waitAtMost } from '../../core/wait.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
@@ -21,7 +22,6 @@ import {
   type SnapshotSink,
   type SnapshotWriting,
 } from './snapshot-sink.ts';
-import { suspectSeal } from './suspect-seal.ts';
 import { commitTimeoutMessage, waitForSink } from './wait-for-sink.ts';
 
 /** The progress of a snapshot download. The server does not send the length, so there is no total. */
@@ -244,4 +244,24 @@ function isRetryable(error: unknown): boolean {
     return error.verdict.problems.every(({ code }) => code !== 'sealed-sums-refused');
   }
   return isLeaderUnavailable(error);
+}
+
+/**
+ * Returns advice if every attempt at a snapshot was cut off on a cluster with auto-unseal. The server encrypts
+ * the checksums with its seal after the response has begun, so it cannot report that failure to the client.
+ */
+function suspectSeal(nodes: readonly NodeStatus[], errors: readonly unknown[]): string | undefined {
+  const status = nodes.find(node => node.status !== undefined && !isShamir(node.status))?.status;
+  if (status === undefined || errors.length === 0 || !errors.every(isCutOff)) return undefined;
+  const type = sealTypeOf(status);
+  const seal = type === undefined ? 'auto-unseal' : `"${type}" seal`;
+  return `every download was cut off, which happens when the cluster's ${seal} cannot use its KMS key. Check the leader's log and the seal's key and credentials, and restart no node until then, because it may not unseal`;
+}
+
+function isCutOff(error: unknown): boolean {
+  // A proxy may turn the early end of a response into a broken connection.
+  if (!(error instanceof SnapshotInvalidError)) return isVaultError(error, 'NETWORK');
+  return error.verdict.problems.some(({ code }) =>
+    ['empty', 'truncated', 'sealed-sums-empty'].includes(code),
+  );
 }

@@ -1,10 +1,11 @@
 import type { VaultClient } from '../../client.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
+import type { Clock } from '../../core/clock.ts';
 import { type ClosableLoop, closableLoop } from '../../core/closable-loop.ts';
 import { notify } from '../../core/notify.ts';
 import { onAbort } from '../../core/on-abort.ts';
-import type { ClusterEvent } from './cluster-view.ts';
-import { watchChanges } from './watch-changes.ts';
+import { type ClusterEvent, type ClusterView, compareViews, type Findings } from './cluster-view.ts';
+import { pollCluster } from './poll-cluster.ts';
 import type { WatchEvent } from './watch-event.ts';
 import {
   checkWatchOptions,
@@ -102,5 +103,25 @@ async function* watchUntil(
     }
   } finally {
     abortAll();
+  }
+}
+
+/** Yields the events of a watch without `format`. Every view has all nodes, so the first one waits for them. */
+async function* watchChanges(
+  nodes: readonly WatchedNode[],
+  clock: Clock,
+  options: WatchClusterOptions,
+): AsyncGenerator<ClusterEvent, void, undefined> {
+  const { signal, onView } = options;
+  const settings = watchSettings(options);
+  let before: ClusterView | undefined;
+  let findings: Findings = new Map();
+  for await (const { view } of pollCluster(nodes, clock, { ...settings, signal, inRounds: true })) {
+    const now = { ...view, snapshotAgeMs: await options.snapshotAgeMs?.() };
+    notify(onView, now);
+    const compared = compareViews({ view: before, findings }, now, settings.limits);
+    ({ findings } = compared);
+    before = now;
+    yield* compared.events;
   }
 }

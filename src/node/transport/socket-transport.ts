@@ -1,14 +1,14 @@
+import { strayProblem } from '../../core/stray-characters.ts';
 import type { ConnectionWatch } from '../../http/connection-watch.ts';
-import type { TlsOptions, Transport } from '../../http/transport.ts';
+import { type TlsOptions, type Transport, transportErrorCode } from '../../http/transport.ts';
 import { ConnectionExpiry } from './connection-expiry.ts';
 import { ConnectionObserver } from './connection-observer.ts';
-import { explainTlsSettings } from './explain-tls-settings.ts';
 import { http1Transport } from './http1/http1-transport.ts';
 import { Interceptors } from './interceptors.ts';
 import { parseNodeAddress } from './node-address.ts';
 import { nodeHttpTransport } from './node-http-transport.ts';
 import type { HttpProxy } from './proxy.ts';
-import { tlsSettings } from './tls-settings.ts';
+import { describeDamage, tlsSettings } from './tls-settings.ts';
 
 interface SocketOptions {
   readonly tls?: TlsOptions | undefined;
@@ -66,4 +66,26 @@ export function socketTransport({ tls, maxSockets = 256, useNodeHttp, proxyOf }:
     }
     return transport(request);
   });
+}
+
+/**
+ * Reports TLS settings that look wrong and may still work, so that they cannot be rejected: a CA bundle with a
+ * damaged certificate, and a server name with stray characters. Returns a transport whose handshake errors name
+ * them.
+ */
+function explainTlsSettings(tls: TlsOptions | undefined, transport: Transport): Transport {
+  const damage = describeDamage(tls?.ca);
+  const stray = strayProblem(tls?.servername);
+  if (damage === undefined && stray === undefined) return transport;
+  // The damaged CA may be one that the servers only use after their next rotation.
+  if (damage !== undefined) process.emitWarning(damage);
+  return request =>
+    transport(request).catch((error: unknown) => {
+      const code = transportErrorCode(error) ?? '';
+      if (damage !== undefined && /UNABLE_TO_(?:VERIFY|GET_ISSUER)|SELF_SIGNED/.test(code))
+        Object.assign(error as Error, { advice: `the server's certificate is not trusted; ${damage}` });
+      if (stray !== undefined && code.includes('ALTNAME'))
+        Object.assign(error as Error, { advice: `"tls.servername" (VAULT_TLS_SERVER_NAME) ${stray}` });
+      throw error;
+    });
 }

@@ -1,8 +1,9 @@
 import type { VaultClient } from '../../client.ts';
 import { activeNode, onActiveNode } from '../../cluster/active-node.ts';
+import { fromBase64 } from '../../core/bytes.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
-import type { Secret } from '../../core/secret.ts';
+import { Secret } from '../../core/secret.ts';
 import { formatShare } from '../../shamir/share-text.ts';
 import type { GenerateRootApi } from '../../sys/generate-root.ts';
 import type { GenerateRootStatus } from '../../sys/key-routes.ts';
@@ -12,7 +13,8 @@ import type { CeremonyListener } from '../ceremony-event.ts';
 import { offeredRoutes } from '../offered-routes.ts';
 import { isServerVerdict } from '../rejection.ts';
 import type { TakenShare } from '../shares/share-intake.ts';
-import { decode, oneTimePassword } from './one-time-password.ts';
+
+const letters = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789';
 
 const where = 'generateRootToken';
 
@@ -132,7 +134,7 @@ export class RootAttempt {
           const status = await api.update({ key: formatShare(bytes, 'hex'), nonce });
           if (!status.complete) continue;
           this.#pending = undefined;
-          this.token = decode(status.encoded_token ?? '', otp);
+          this.token = decodeToken(status.encoded_token ?? '', otp);
           return 'accepted';
         }
         throw new VaultError('NOT_CONVERGED', `${where}: the server accepted ${sent} shares and needs more`, {
@@ -208,4 +210,27 @@ function inProgress(progress: number, required: number): VaultError {
     'INVALID_REQUEST',
     `${where}: another generation of a root token is in progress, with ${progress} of ${required} shares. If nobody is working on it, set "takeOver" to cancel it`,
   );
+}
+
+/**
+ * Generates the one-time password on the client, so that no response contains both it and the encoded token.
+ */
+function oneTimePassword(length: number): string {
+  let text = '';
+  while (text.length < length) {
+    for (const byte of crypto.getRandomValues(new Uint8Array(64))) {
+      // Bytes of 248 (4 * 62) and above are discarded, because they would bias the result to the first
+      // letters.
+      if (byte < 248 && text.length < length) text += letters[byte % 62];
+    }
+  }
+  return text;
+}
+
+/** Decodes the root token, which the server has XORed with the one-time password. */
+function decodeToken(encoded: string, otp: string): Secret {
+  const bytes = fromBase64(encoded);
+  const text = Array.from(bytes, (byte, at) => String.fromCharCode(byte ^ otp.charCodeAt(at))).join('');
+  bytes.fill(0);
+  return new Secret(text);
 }

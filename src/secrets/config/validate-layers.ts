@@ -1,8 +1,24 @@
 import { isRecord } from '../../core/json.ts';
 import { ConfigError, type WrongField } from './config-error.ts';
 import { type Layer, layersOf, mergeLayers } from './merge-layers.ts';
-import { problemOf } from './problem-of.ts';
 import type { SchemaIssue, SchemaResult, StandardSchema } from './standard-schema.ts';
+
+/** Our description of each problem, with the names that zod and valibot use for the rule. */
+const problems: Readonly<Record<string, readonly unknown[]>> = {
+  'must be a string': ['string'],
+  'must be a number': ['number'],
+  'must be a whole number': ['int', 'integer'],
+  'must be true or false': ['boolean', 'stringbool'],
+  'must be a list': ['array', 'tuple', 'Array'],
+  'must be an object': ['object', 'record', 'Object'],
+  'must be a URL': ['url'],
+  'must be an email address': ['email'],
+  'is too small or too short': ['too_small', 'min_value', 'min_length', 'non_empty'],
+  'is too large or too long': ['too_big', 'max_value', 'max_length'],
+  'is not one of the allowed values': ['invalid_value', 'picklist', 'enum', 'literal'],
+  'has the wrong format': ['invalid_format', 'regex', 'starts_with', 'ends_with', 'uuid'],
+  'is not in the schema': ['unrecognized_keys', 'never'],
+};
 
 /** Returns the schema's output for the merged secrets, or throws a {@link ConfigError}. */
 export async function validateLayers<Output>(
@@ -69,4 +85,14 @@ function wordsOf(text: string): string {
 
 function secretsOf(layers: readonly Layer[]): string[] {
   return layers.map(({ secret }) => secret);
+}
+
+/**
+ * Describes an issue without using the validator's message. Those messages quote secret values, sometimes
+ * trimmed, parsed or in part, so they cannot be redacted reliably.
+ */
+function problemOf(issue: SchemaIssue): string {
+  const rules = ['expected', 'format', 'code', 'type'].map((name): unknown => Reflect.get(issue, name));
+  const known = Object.entries(problems).find(([, names]) => rules.some(rule => names.includes(rule)));
+  return known?.[0] ?? 'fails a check of the schema';
 }

@@ -1,12 +1,12 @@
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, isVaultError, type VaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
+import { unlessBlocked } from '../../http/errors/intermediary.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import { withOptions } from '../../http/request/with-options.ts';
 import { asFolder, concurrencyOf, isPathSpecificError } from '../kv/walk-folders.ts';
 import type { LeaderReader } from '../leader-reader.ts';
 import { mapInOrder } from '../map-in-order.ts';
-import { explainEmptySource } from './empty-source.ts';
 import { FolderIncompleteError, type FolderReport, type LeftSecret } from './folder-report.ts';
 import { openFolder, pathsIn, readLive } from './open-folder.ts';
 import type { ReadFolderOptions } from './read-folder.ts';
@@ -198,4 +198,25 @@ async function prepare(
       'is the same folder as "from", or one contains the other; go through a third folder',
     );
   return { from, to, overwrite: options.overwrite === true, source, call };
+}
+
+/**
+ * Throws if an empty source shows that the path is wrong. Otherwise returns a hint for `nextSteps`, because
+ * the source is also empty after a finished move.
+ */
+async function explainEmptySource({ from, to, source, call }: Transfer): Promise<string> {
+  // A transfer does not need permission for these two requests.
+  if (from.path !== '') {
+    if (await readLive(from.kv, from.path.slice(0, -1), call).catch(unlessBlocked))
+      throw new InvalidInputError(
+        'from.path',
+        'is one secret, not a folder; use get, write and delete for it',
+      );
+    if (source !== 'keep' && (await to.kv.list(to.path, call).catch(unlessBlocked))?.length === 0)
+      throw new InvalidInputError(
+        'from.path',
+        'holds no secret, and neither does the target; check the path',
+      );
+  }
+  return `${from.path || '/'}: holds no secret, so nothing was done; check the path, unless an earlier run moved it`;
 }

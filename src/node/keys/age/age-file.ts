@@ -1,9 +1,14 @@
-import { randomBytes } from 'node:crypto';
+import { randomBytes, scrypt } from 'node:crypto';
 import { writeArmor } from './armor.ts';
-import { type Stanza, writeHeader } from './header.ts';
+import { encrypt, zeroNonce } from './cipher.ts';
+import { base64Text, type Stanza, writeHeader } from './header.ts';
 import { sealPayload } from './payload.ts';
-import { wrapWithPassphrase } from './scrypt.ts';
 import { wrapFileKey } from './x25519.ts';
+
+const scryptLabel = 'age-encryption.org/v1/scrypt';
+
+/** The work factor of `age -p`. Each guess of a passphrase costs 256 MiB and about a second. */
+const workFactor = 18;
 
 /** The key of one file, both in plaintext and wrapped for its recipient. */
 export interface FileKey {
@@ -36,4 +41,20 @@ export async function passphraseFileKey(passphrase: string): Promise<FileKey> {
 
 export function sealWithFileKey(content: Uint8Array, { key, stanza }: FileKey): string {
   return writeArmor(Buffer.concat([writeHeader([stanza], key), sealPayload(content, key)]));
+}
+
+/**
+ * Wraps the file key with a passphrase. Like age, it uses the passphrase as UTF-8 and does not normalize it.
+ */
+async function wrapWithPassphrase(fileKey: Uint8Array, passphrase: string): Promise<Stanza> {
+  const salt = randomBytes(16);
+  const cost = { N: 2 ** workFactor, r: 8, p: 1, maxmem: 257 << 20 };
+  const wrapKey = await new Promise<Buffer>((resolve, reject) => {
+    scrypt(passphrase, Buffer.concat([Buffer.from(scryptLabel), salt]), 32, cost, (error, key) =>
+      error === null ? resolve(key) : reject(error),
+    );
+  });
+  const body = encrypt(wrapKey, zeroNonce, fileKey);
+  wrapKey.fill(0);
+  return { args: ['scrypt', base64Text(salt), String(workFactor)], body };
 }
