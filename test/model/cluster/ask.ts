@@ -1,8 +1,8 @@
-/** Looks at the servers without the client under test. */
+/** Queries the servers directly, without the client under test. */
 import { type Beginning, running } from './model.ts';
 
 interface Answer {
-  /** 0 if there was none. */
+  /** 0 if there was no response. */
   readonly status: number;
   readonly errors?: readonly string[];
   readonly sealed?: boolean;
@@ -60,7 +60,7 @@ export async function until<Found>(
   throw new Error(`waited in vain for ${typeof what === 'string' ? what : what()}`);
 }
 
-/** Asked first, since it usually still leads. */
+/** The last known leader is queried first, since it usually still leads. */
 const lastLeader = new WeakMap<Beginning, string>();
 
 export async function leader(model: Beginning): Promise<string> {
@@ -74,15 +74,15 @@ export async function leader(model: Beginning): Promise<string> {
   return found;
 }
 
-/** The leader's answer, whatever elections come between. */
+/** Returns the leader's response, and retries across elections. */
 export function askLeader(model: Beginning, path: string, body?: object): Promise<Answer> {
-  return until(model, `an answer to ${path}`, async () => {
+  return until(model, `a response to ${path}`, async () => {
     const answer = await ask(model, await leader(model), path, body);
     return [200, 204, 400, 403, 404].includes(answer.status) && answer;
   });
 }
 
-/** Waits until these nodes have what the leader has, or have sealed themselves over it, or cannot read it. */
+/** Waits until each of these nodes has applied the leader's log, has sealed itself, or cannot decrypt the data. */
 export async function caughtUp(model: Beginning, ids: readonly string[]): Promise<void> {
   const { raft_applied_index: goal = 0 } = await askLeader(model, 'sys/leader');
   for (const id of ids) {
@@ -119,7 +119,8 @@ export async function typeShares(
 ): Promise<boolean> {
   for (const key of shares) {
     const { status, sealed, errors } = await ask(model, id, 'sys/unseal', { key });
-    if (status !== 200 && status !== 400) throw new Error(`${id} takes no shares: ${errors ?? 'no answer'}`);
+    if (status !== 200 && status !== 400)
+      throw new Error(`${id} does not accept shares: ${errors ?? 'no response'}`);
     if (sealed !== true) return sealed === false;
     await pause?.();
   }

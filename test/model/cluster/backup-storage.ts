@@ -13,7 +13,7 @@ export const lockMs: number = 40 * 86_400_000;
 
 /** Where the backups of a history are kept. */
 export interface BackupStorage {
-  /** The store as a new process has it. Its requests go `through` that process, which may be killed. */
+  /** Opens the store for a new process. Its requests go `through` that process, which may be killed. */
   open(through?: (transport: Transport) => Transport): BackupStore;
   /** Deletes a name as another program would. */
   deleteByHand(name: string): Promise<unknown>;

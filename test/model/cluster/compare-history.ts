@@ -25,8 +25,8 @@ export async function compareHistory(first: Flavor, history: History): Promise<r
   const fake = await playOnFake(first, history);
   const expected = real.map((outcome, at) => {
     const { met, told, upgradeKeys } = fake[at] ?? outcome;
-    // After an election that nobody asked for, a script runs again and reports more. And whether a restore seals the nodes
-    // depends on how many seconds lay between a rotation and the backup. The cluster must end up the same in both cases.
+    // After an unplanned election, a script runs again and reports more. And whether a restore seals the nodes depends
+    // on the seconds between a rotation and the backup. The cluster must end up the same in both cases.
     const timingDiffers =
       outcome.met.includes('unsteady cluster') || outcome.upgradeKeys.join() !== upgradeKeys.join();
     return timingDiffers ? { ...outcome, met, told, upgradeKeys } : outcome;

@@ -59,7 +59,7 @@ function inEnvelopes(path: string): string[] {
 
 export const firstScheme: Scheme = { shares: 3, threshold: 2 };
 
-/** Another set counts now. The old one is destroyed unless its keepers were told otherwise: holders have only their letter. */
+/** Makes another set the valid one. The old one is destroyed unless a report, or a holder's letter, says to keep it. */
 export function replaceValid(model: Model, next: ShareSet): void {
   const { valid: old, stopped, site, heard } = model;
   if (next === old) return;
@@ -79,7 +79,7 @@ export function noteGeneration(
   if (mark?.generation) set.generations.add(mark.generation);
 }
 
-/** Destroys the void sets that no manifest names. A generation that no report has named may be of any set. */
+/** Destroys the obsolete sets that no manifest names. A key generation that no report has named may belong to any set. */
 export function destroyUnneeded(model: Model): void {
   const needed = model.backups.map(({ generation = '' }) =>
     model.sets.find(set => set.generations.has(generation)),

@@ -9,7 +9,10 @@ import { type FakeFlavor, factsOf } from '../../../src/testing/wire/flavor.ts';
 import { machineOf, machines, type Site } from './site.ts';
 
 const flavors = ['openbao-2.7', 'vault-1.21', 'openbao-2.6', 'vault-2.0', 'openbao-2.7'] as const;
-/** Short waits mean few polls. A node that is mute during a restore, or holds a write without a quorum, would cost real time. */
+/**
+ * Short waits mean few polls. A node that does not respond during a restore, or holds a write without a quorum, would
+ * cost real time.
+ */
 const timing = {
   heartbeatMs: 100,
   electionMs: 100,
@@ -105,7 +108,7 @@ export async function fakeSite(
         closedPort = undefined;
       }
       fake.kill(id);
-      // No real process is back at once, so whoever polls the node sees it down.
+      // No real process restarts instantly, so a client that polls the node sees it down.
       await pass(500);
     },
     pause: id => fake.pause(id),

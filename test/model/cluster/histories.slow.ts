@@ -33,10 +33,10 @@ const situations = [
   'SIGTERM to a leader',
   'SIGTERM to a standby',
 ];
-/** Sixty histories may miss these. The histories on real servers meet them. */
+/** Sixty histories may miss these situations. The histories on real servers cover them. */
 const rare = ['restore rejects a newer version', 'restore seals the nodes'];
 
-it(`${numRuns} histories of 30 steps keep the six invariants, and meet every situation`, {
+it(`${numRuns} histories of 30 steps keep the six invariants, and cover every situation`, {
   timeout: numRuns * 60_000,
 }, async () => {
   const { 'complete history': whole, ...met } = await playHistories({ site: fakeSite, numRuns });
@@ -49,7 +49,7 @@ it(`${numRuns} histories of 30 steps keep the six invariants, and meet every sit
 it.each([
   ['openbao-2.6', 'openbao-2.7', ['restore a namespace with its own seal', 'older node rejected']],
   ['vault-1.21', 'vault-2.0', ['older node upgraded']],
-] as const)('the nightly histories on %s and %s meet every slow step', async (previous, newest, own) => {
+] as const)('the nightly histories on %s and %s cover every slow step', async (previous, newest, own) => {
   const met: string[] = [];
   for (const [flavor, seeds] of [
     [previous, nightlySeeds.previous],
@@ -80,21 +80,18 @@ it.each([
   ['rotateKeyring', ['stop a node', 'rotate', 'months pass'], /invariant 4: a node cannot read the data/],
   ['bootstrapCluster', ['months pass'], /invariant 3: the administrator cannot log in/],
   ['bootstrapCluster', ['rekey', 'bootstrap again'], /invariant 4: a bootstrap passes/],
-] as const)(
-  'a %s that gives no advice breaks an invariant in histories of %j',
-  async (name, only, broken) => {
-    const silent = async (...given: unknown[]) => {
-      const forced = name === 'restoreSnapshot' ? [...given.slice(0, 2), { force: true }] : given;
-      return { ...(await Reflect.apply(today[name], undefined, forced)), nextSteps: [] };
-    };
-    const product = { ...today, [name]: silent };
-    await expect(
-      playHistories({ site: fakeSite, product, only, length: 4, seed: 1, endOnFailure: true }),
-    ).rejects.toThrow(broken);
-  },
-);
+] as const)('a %s without nextSteps breaks an invariant in histories of %j', async (name, only, broken) => {
+  const silent = async (...given: unknown[]) => {
+    const forced = name === 'restoreSnapshot' ? [...given.slice(0, 2), { force: true }] : given;
+    return { ...(await Reflect.apply(today[name], undefined, forced)), nextSteps: [] };
+  };
+  const product = { ...today, [name]: silent };
+  await expect(
+    playHistories({ site: fakeSite, product, only, length: 4, seed: 1, endOnFailure: true }),
+  ).rejects.toThrow(broken);
+});
 
-it('a restore that does not name the stale standbys breaks the fifth invariant', async () => {
+it('a restore that does not report its stale standbys breaks the fifth invariant', async () => {
   const product: Product = {
     ...today,
     restoreSnapshot: async (...given) => ({ ...(await today.restoreSnapshot(...given)), nodes: [] }),

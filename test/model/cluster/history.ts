@@ -41,16 +41,16 @@ const slowWeights: Weights = {
   'a node of the previous version joins': 2,
 };
 
-/** What a step came to, without what differs between any two runs. */
+/** The result of a step, without the details that differ between runs. */
 export interface Outcome {
   readonly step: string;
-  /** The name of the step, and the situations that it met. */
+  /** The name of the step, and the situations that it covered. */
   readonly met: readonly string[];
   /** The next steps and error messages of its procedures. */
   readonly told: readonly string[];
   /** The `core/upgrade/` records of the snapshot that the step restored. Servers keep each for two minutes after a rotation. */
   readonly upgradeKeys: readonly string[];
-  /** What the invariants found to be true after it. */
+  /** The state of the cluster after the step, as confirmed by the invariants. */
   readonly cluster: Pick<Model, 'release' | 'seal' | 'members' | 'stopped' | 'team'> & {
     readonly term: number;
   };
@@ -67,8 +67,8 @@ export interface History {
 export const everyKind: History = { seed: 24, length: 15, isQuick: true };
 
 /**
- * The seeds of the nightly histories on real servers, by the version that they begin with. histories.slow.ts checks that
- * they still meet every slow step.
+ * The seeds of the nightly histories on real servers, by the version that they begin with. histories.slow.ts checks
+ * that they still cover every slow step.
  */
 export const nightlySeeds: Readonly<Record<'previous' | 'newest', readonly number[]>> = {
   previous: [4, 6, 24, 45],
@@ -122,7 +122,7 @@ export async function playHistory(
   return outcomes;
 }
 
-/** Returns what the operator was told, without what depends on a race among the servers. */
+/** Returns the advice and error messages, without those that depend on a race among the servers. */
 function withoutRaces({ heard, stopped }: Model, met: readonly string[]): readonly string[] {
   // Vault's leader may seal itself before the standbys do, and a race decides whether they follow.
   if (met.includes('restore seals the nodes'))

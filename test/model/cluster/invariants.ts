@@ -1,9 +1,9 @@
 /**
  * What must hold after every step:
  *
- * 1. The shares that the operator believes valid open every node after a restart of all. Shares called void open none.
- * 2. Each kept backup opens with shares that the operator was told to keep.
- * 3. Somebody can administer the cluster, or the operator was told beforehand when that ends.
+ * 1. The shares that the operator believes valid unseal every node after a restart of all. Obsolete shares unseal none.
+ * 2. Each kept backup can be decrypted with shares that the operator was advised to keep.
+ * 3. Somebody can administer the cluster, or a report announced when that access expires.
  * 4. Reported success is true. No advice destroys what could have been saved. Steps check their own reports too.
  * 5. Through every node, an ordinary token reads the expected secrets, and is denied what its policy denies.
  * 6. Every node can restart in turn, and every voter can lead. Each time, every node applies a new write, and serves the
@@ -28,7 +28,7 @@ export async function checkInvariants(model: Model, isAfterProcedure: boolean): 
     await checkShares(model);
     await checkBeliefs(model);
   };
-  // A restart hides what a process holds in memory. Where it cannot be undone, it follows only some steps.
+  // A restart hides the state that a process holds in memory. If the site cannot undo it, it follows only some steps.
   if (site.aside) {
     await site.aside(() => checkNextDay(model));
     await site.aside(afterRestart);
@@ -74,7 +74,7 @@ function sealLeader(model: Model): Promise<string> {
 
 async function tryAllSets(model: Model, id: string): Promise<void> {
   for (const { shares } of voidSets(model))
-    invariant(1, !(await typeShares(model, id, shares)), 'void shares open a node');
+    invariant(1, !(await typeShares(model, id, shares)), 'obsolete shares unseal a node');
   invariant(1, await typeShares(model, id, model.valid.shares), `the valid shares do not open ${id}`);
 }
 
@@ -108,11 +108,11 @@ async function checkBackups({ backups, store }: Model): Promise<void> {
   const names = await store.list();
   for (const backup of backups) {
     const { name, set, seal } = backup;
-    invariant(4, names.includes(name), 'a backup is gone, and nobody said so');
+    invariant(4, names.includes(name), 'a backup was deleted, and no report mentioned it');
     invariant(2, !set.destroyed, 'the shares of a kept backup were destroyed');
     if (seal !== 'shamir' || opened.has(backup)) continue;
     const { ok } = await verifySnapshot(store.read(name), { unsealKey: combine(set.shares.map(parseShare)) });
-    invariant(2, ok, 'a backup does not open with the shares of its time');
+    invariant(2, ok, 'a backup cannot be decrypted with the shares of its time');
     opened.add(backup);
   }
 }

@@ -49,7 +49,7 @@ async function leads(model: Model, id: string): Promise<boolean> {
   return (await ask(model, id, 'sys/leader')).is_self === true;
 }
 
-/** It gives up silently, because the caller checks who leads and makes another attempt. */
+/** Times out silently, because the caller checks which node leads and retries. */
 async function waitForAny(model: Model, ids: readonly string[], timeoutMs: number): Promise<void> {
   const { clock, pass } = model.site;
   for (const endMs = clock.nowMs() + timeoutMs; clock.nowMs() < endMs; await pass(100))

@@ -9,11 +9,11 @@ export interface Scheme {
 
 /** The key shares of one init or rekey. */
 export interface ShareSet {
-  /** Of its key file, or its folder of envelopes. */
+  /** The path of its key file, or of its folder of envelopes. */
   readonly path: string;
   readonly scheme: Scheme;
   readonly shares: readonly string[];
-  /** What reports have called it. */
+  /** The key generations that reports have named for it. */
   readonly generations: Set<string>;
   destroyed: boolean;
 }
@@ -21,11 +21,11 @@ export interface ShareSet {
 interface Login {
   readonly role_id: string;
   readonly secret_id: string;
-  /** When it ends, if the operator was told. */
+  /** When it expires, if a report announced that. */
   endsMs?: number;
 }
 
-/** The operator's diary: what counted when a backup was taken. */
+/** The operator's record of the keys and data at the time of a backup. */
 export interface Backup {
   readonly name: string;
   readonly takenMs: number;
@@ -39,11 +39,11 @@ export interface Backup {
   readonly version: string | undefined;
   /** The term of the keyring. */
   readonly term: number;
-  /** `Life.lineage` with this backup at its end. */
+  /** `Model.lineage` with this backup at its end. */
   readonly lineage: readonly string[];
 }
 
-/** What is decided once in a history. */
+/** The settings that are fixed for an entire history. */
 export interface Birth {
   readonly seed: number;
   readonly seal: SealType;
@@ -63,9 +63,9 @@ export interface Beginning {
   readonly birth: Birth;
   readonly folder: string;
   readonly shelf: BackupStorage;
-  /** Everything that reports and errors have said during this step. */
+  /** The advice of all reports and the messages of all errors during this step. */
   heard: string[];
-  /** Counts a situation, so that a test can tell that its histories have met it. */
+  /** Counts a situation, so that a test can check that its histories cover it. */
   met(situation: string): void;
   members: readonly string[];
   /** The member that the operator has stopped. */
@@ -75,21 +75,24 @@ export interface Beginning {
   token: string | undefined;
 }
 
-/** The model: what the operator believes. It changes by their own deeds and by what they are told, never by a look inside. */
+/**
+ * The operator's view of the cluster. Only their own actions, reports and errors change it, never the servers'
+ * internal state.
+ */
 export interface Model extends Beginning {
   valid: ShareSet;
-  /** All but `valid` were called void. */
+  /** All but `valid` were reported as obsolete. */
   readonly sets: ShareSet[];
-  /** Sets that the stopped member was said to need once more. */
+  /** Sets that the stopped member needs once more, according to a report. */
   neededByStopped: readonly ShareSet[];
-  /** Whether the stopped member was said to need a second restart. */
+  /** Whether the stopped member needs a second restart, according to a report. */
   stoppedNeedsRestart: boolean;
   readonly store: Parameters<Product['takeBackup']>[1];
   backups: readonly Backup[];
   /** The backups that the present data descends from. Restoring one of them goes backwards, and any other forwards. */
   lineage: readonly string[];
   wasRestored: boolean;
-  /** What the members run. */
+  /** The release that the members run. */
   release: Release;
   /** The value of `secret/app`. */
   secret: string;

@@ -1,4 +1,4 @@
-/** What the operator does between procedures. */
+/** The operator's actions between procedures. */
 import type { VaultClient } from '../../../src/client.ts';
 import { ask, askLeader, caughtUp, lacksKey, until } from './ask.ts';
 import { invariant, type Model, running, type ShareSet } from './model.ts';
@@ -30,14 +30,14 @@ export async function restartAndUnseal(model: Model, ids: readonly string[]): Pr
     invariant(1, await unseal(model, id, model.valid), 'the valid shares do not open a node');
 }
 
-/** The stopped member runs again, or is no member any more. */
+/** Call this when the stopped member runs again, or is no longer a member. */
 export function forgetStopped(model: Model): void {
   model.stopped = undefined;
   model.neededByStopped = [];
   model.stoppedNeedsRestart = false;
 }
 
-/** Starts a member that was away, with the earlier shares if it was said to need them. */
+/** Starts a stopped member, with the earlier shares if a report said that it needs them. */
 export async function bringBack(model: Model, id: string): Promise<void> {
   await restart(model, [id]);
   for (const set of [model.valid, ...model.neededByStopped]) {
@@ -48,11 +48,11 @@ export async function bringBack(model: Model, id: string): Promise<void> {
     invariant(
       4,
       !lacksKey(await ask(model, id, 'sys/leader')),
-      'a node cannot read the data, and nobody said so',
+      'a node cannot read the data, and no report warned of it',
     );
     return;
   }
-  invariant(1, false, 'no shares that the operator was told of open the node that was away');
+  invariant(1, false, 'none of the reported shares unseal the node that was down');
 }
 
 export async function startStopped(model: Model): Promise<void> {
@@ -62,12 +62,19 @@ export async function startStopped(model: Model): Promise<void> {
   await caughtUp(model, running(model));
 }
 
-/** Logs in as the administrator. After the announced end of that login, it takes the emergency login and the shares. */
+/**
+ * Logs in as the administrator. After the announced expiry of that login, it uses the break-glass login and the
+ * shares.
+ */
 export async function logIn(model: Model): Promise<void> {
   if (await logInAs(model, 'admin', 'approle')) return;
   const endsMs = model.logins['admin']?.endsMs ?? Number.POSITIVE_INFINITY;
-  invariant(3, endsMs <= model.site.clock.nowMs(), 'the administrator cannot log in, and nobody had said so');
-  invariant(3, await logInAs(model, 'emergency', 'emergency'), 'the emergency login does not work');
+  invariant(
+    3,
+    endsMs <= model.site.clock.nowMs(),
+    'the administrator cannot log in, and no report warned of it',
+  );
+  invariant(3, await logInAs(model, 'emergency', 'emergency'), 'the break-glass login does not work');
   model.met('emergency login');
   reportOf(
     await runScript(model, ({ vault }) =>

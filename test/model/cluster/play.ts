@@ -1,7 +1,7 @@
 /**
- * Plays histories of a cluster: procedures in any order, by an operator who knows only what reports, letters and errors
- * have said. invariants.ts has what must hold. A new procedure joins as one `step` in steps/: it runs its script with `runToEnd`,
- * and changes the beliefs in `Life` by what it `wasTold`.
+ * Plays histories of a cluster: procedures in any order, by an operator who knows only the reports, letters and
+ * errors. invariants.ts lists what must hold. To add a procedure, write one `step` in steps/: it runs its script with
+ * `runToEnd`, and updates the `Model` according to `wasTold`.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -41,7 +41,7 @@ export const allSteps: readonly Step[] = [
 
 export interface PlayOptions extends Pick<fc.Parameters, 'seed' | 'numRuns' | 'endOnFailure'> {
   readonly site: (seed: number) => Promise<Site>;
-  /** Of each history. Default 30. */
+  /** The number of steps in each history. Default 30. */
   readonly length?: number;
   /** The names of the steps to draw from. Default: all. */
   readonly only?: readonly string[];
@@ -51,7 +51,7 @@ export interface PlayOptions extends Pick<fc.Parameters, 'seed' | 'numRuns' | 'e
 const births: fc.Arbitrary<Birth> = fc.record({
   seed: fc.noShrink(fc.nat()),
   seal: fc.constantFrom('shamir', 'transit'),
-  // encrypting and opening envelopes costs as much as the rest of a history
+  // Encrypting and decrypting envelopes costs as much as the rest of a history.
   custody: fc.nat(7).map(eighth => (eighth === 7 ? 'envelopes' : 'key file')),
   adminExpires: seldom,
   shelf: fc.nat(5).map(sixth => (sixth < 4 ? 'memory' : sixth < 5 ? 'bucket' : 'locked bucket')),
@@ -59,7 +59,7 @@ const births: fc.Arbitrary<Birth> = fc.record({
   nextDay: fc.constant('after each procedure'),
 });
 
-/** Returns how often each step and situation was met. Throws with the shortest history that breaks an invariant. */
+/** Returns how often each step and situation occurred. Throws with the shortest history that breaks an invariant. */
 export async function playHistories(options: PlayOptions): Promise<Record<string, number>> {
   const { site, length = 30, only, product = today, ...parameters } = options;
   const counts: Record<string, number> = {};
@@ -81,7 +81,7 @@ export async function playHistories(options: PlayOptions): Promise<Record<string
 }
 
 interface Setting extends Pick<Beginning, 'site' | 'product' | 'birth' | 'met'> {
-  /** Of the first bootstrap. */
+  /** Where the first bootstrap is killed. */
   readonly kill?: Kill | undefined;
   readonly length: number;
 }
@@ -143,7 +143,10 @@ async function begin(beginning: Beginning, kill: Kill | undefined, stepsLeft: nu
   return model;
 }
 
-/** `fc.commands` has no least length. This draws three times what a history needs, since not every step fits every moment. */
+/**
+ * `fc.commands` has no minimum length. This draws three times as many steps as a history needs, since not every step
+ * applies in every state.
+ */
 class EnoughCommands extends fc.Arbitrary<Iterable<Command>> {
   readonly #commands: fc.Arbitrary<Iterable<Command>>;
   readonly #least: number;

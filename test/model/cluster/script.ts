@@ -1,4 +1,4 @@
-/** The operator's scripts: each is a process of its own, which may be killed. */
+/** The operator's scripts. Each one simulates a separate process, which may be killed. */
 import fc from 'fast-check';
 import type { VaultClient } from '../../../src/client.ts';
 import type { ClusterNode } from '../../../src/cluster/cluster-node.ts';
@@ -26,13 +26,13 @@ export function kills(requests: number): fc.Arbitrary<Kill | undefined> {
 }
 
 export interface Script {
-  /** Knows all members. */
+  /** A client with the addresses of all members. */
   readonly vault: VaultClient;
   readonly store: BackupStore;
   node(id: string): ClusterNode;
 }
 
-/** What runs a script. All its requests go `through` it: to the cluster, and to a bucket. */
+/** The process that runs a script. All its requests, to the cluster and to a bucket, go `through` it. */
 interface Process {
   readonly clock: Clock;
   through(transport: Transport): Transport;
@@ -91,7 +91,7 @@ export async function runScript<Report>(
   }
 }
 
-/** What an election that nobody asked for can cause. Histories on the fake must never meet it. */
+/** The error codes that an unplanned election can cause. They must never occur in histories on the fake. */
 const unsteady = ['NOT_CONVERGED', 'NO_ACTIVE_NODE', 'TIMEOUT'];
 
 /** Runs a script again if it was killed or the cluster was unsteady, as the manual says. */
@@ -115,7 +115,7 @@ export async function runToEnd<Report>(
   }
 }
 
-/** The report of a script that had no reason to fail. */
+/** Returns the report of a script that is expected to succeed. */
 export function reportOf<Report>(ending: Ending<Report>): Report {
   if ('report' in ending) return ending.report;
   throw new Error(`a script failed: ${JSON.stringify(ending)}`);

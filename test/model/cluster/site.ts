@@ -23,7 +23,7 @@ export function otherId(id: string): string {
 /** The version before the newest may be installed on a new machine. */
 type Installable = Release | 'previous';
 
-/** What the fake does at once, and real servers only after a detour. */
+/** Operations that are instant on the fake, and need a workaround on real servers. */
 interface Shortcuts {
   /** Returns false if the node cannot win an election. */
   elect(id: string): boolean;
@@ -38,27 +38,27 @@ export interface Site {
   /** The key service, as `openSnapshot` takes it. */
   readonly keyService: AutoSeal;
   address(id: string): string;
-  /** Ends the process if it runs, and starts it with this node ID and these seals. */
+  /** Kills the process if it runs, and starts it with this node ID and these seals. */
   start(id: string, seal: SealType, previousSeal?: SealType): Promise<void>;
   /** The version that the machines begin with, and the one to upgrade to. They may be the same. */
   readonly versions: Readonly<Record<Installable, string>>;
   /** The machines of these nodes, by default all, run this version from their next start on. */
   install(release: Installable, ids?: readonly string[]): void;
-  /** Ends the process with SIGKILL. */
+  /** Stops the process with SIGKILL. */
   stop(id: string): Promise<void>;
-  /** Ends the process with SIGTERM. */
+  /** Stops the process with SIGTERM. */
   terminate(id: string): Promise<void>;
   /** Freezes the process. */
   pause(id: string): void;
   resume(id: string): void;
   /** Stops it, and empties its data directory. */
   wipe(id: string): Promise<void>;
-  /** Real servers get ten seconds at most. */
+  /** Lets time pass: at most ten seconds on real servers. */
   pass(ms: number): Promise<void>;
-  /** Runs a check, and undoes what it did. Only a fake can. */
+  /** Runs a check, and rolls back its effects. Only the fake supports this. */
   readonly aside?: ((check: () => Promise<void>) => Promise<void>) | undefined;
   readonly shortcuts?: Shortcuts;
-  /** The ends of the servers' logs. */
+  /** The last lines of the servers' logs. */
   logs?(lines?: number): string;
   close(): Promise<void>;
 }

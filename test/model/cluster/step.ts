@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { checkInvariants } from './invariants.ts';
 import type { Model } from './model.ts';
 
-/** The second argument of a command is not used: a history has both the beliefs and the site. */
+/** The second argument of a command is not used, because the model also holds the site. */
 export type Command = fc.AsyncCommand<Model, undefined>;
 
 export interface Step {

@@ -1,5 +1,5 @@
 /**
- * What becomes of a cluster whose operator gets no advice. The histories follow every report, so they never see these
+ * The failures of a cluster whose operator gets no advice. The histories follow every report, so they never see these
  * failures. The same cases run on the fake and, in test/e2e/long, on real servers.
  */
 import { expect } from 'vitest';
@@ -22,7 +22,7 @@ export interface Case {
   readonly run: (model: Model) => Promise<void>;
   /** The error of the invariant that breaks, if any does. */
   readonly breaks?: RegExp;
-  /** What real servers log then. It tells the cause from a lost election. */
+  /** The message that real servers log. It distinguishes the cause from a lost election. */
   readonly logs?: string;
 }
 

@@ -12,7 +12,7 @@ export interface Consumer {
   readonly user: User;
   /** When a query last succeeded. */
   workedMs: number;
-  /** Ends all connections, as a restart of the database does. */
+  /** Closes all connections, as a restart of the database does. */
   disconnect(): void;
   stop(): Promise<void>;
 }

@@ -26,8 +26,8 @@ async function replaceToken(): Promise<void> {
   await world.clock.advance(0);
 }
 
-it('ten services under random mishaps never hold a dead credential', async () => {
-  // In the last, the process is frozen while it waits for a certificate.
+it('ten services under random failures never hold an expired or revoked credential', async () => {
+  // With the last seed, the process is frozen while it waits for a certificate.
   for (const seed of [1, 2, 3, 4, 5, 6, 7, 8, 9, 2439]) {
     const run = new ServiceRun(server, seed);
     await run.play();
@@ -35,7 +35,7 @@ it('ten services under random mishaps never hold a dead credential', async () =>
   }
 });
 
-it('a listener that fails keeps its user, and makes the lease unusable when that user expires', async () => {
+it('a failed onChange listener keeps its database user, and the lease is unusable once that expires', async () => {
   const lease = await issue();
   const first = lease.data;
   let failure: Error | undefined = new Error('too many connections');
@@ -52,7 +52,7 @@ it('a listener that fails keeps its user, and makes the lease unusable when that
   expect([lease.usable, lease.problem]).toEqual([true, undefined]);
 });
 
-it('a listener that hangs makes the lease unusable when its user expires', async () => {
+it('a hanging onChange listener makes the lease unusable when its database user expires', async () => {
   const lease = await issue();
   const first = lease.data;
   lease.onChange(() => new Promise(() => {}));
@@ -61,7 +61,7 @@ it('a listener that hangs makes the lease unusable when its user expires', async
   expect([exists(first), exists(lease.data), lease.usable]).toEqual([false, true, false]);
 });
 
-it('a listener finds the lease usable when it is called after a freeze, and may be undefined', async () => {
+it('onChange ignores undefined, and a listener called after a freeze finds the lease usable', async () => {
   const lease = await issue();
   const seen: boolean[] = [];
   lease.onChange(undefined as never);
@@ -84,7 +84,7 @@ it('the warning about a failed listener does not quote its error', async () => {
   expect(String(warn.mock.calls)).not.toContain('hunter2');
 });
 
-it('a replaced user is revoked revokeAfterMs after its last hold', async () => {
+it('a replaced database user is revoked revokeAfterMs after its last hold is released', async () => {
   const lease = await issue(new LeaseSet(session, { revokeAfterMs: 5000 }));
   const first = lease.data;
   const [one, other] = [lease.hold(), lease.hold()];
@@ -99,7 +99,7 @@ it('a replaced user is revoked revokeAfterMs after its last hold', async () => {
   expect(exists(first)).toBe(false);
 });
 
-it('the signal of a set revokes its users, also replaced ones that are held', async () => {
+it('aborting the signal of a LeaseSet revokes its users, including replaced ones that are held', async () => {
   const ending = new AbortController();
   const lease = await issue(new LeaseSet(session, { signal: ending.signal }));
   const first = lease.data;
@@ -125,7 +125,7 @@ it.each(['freeze', 'suspend'] as const)(
   },
 );
 
-it('ready() ends by its time limit or its signal while the server is unreachable', async () => {
+it('ready() rejects on its timeout or its signal while the server is unreachable', async () => {
   const lease = await issue();
   world.unreachable = true;
   world.clock.freeze(50_000);
@@ -144,7 +144,7 @@ it('a lease follows the session behind a derived client, or behind its engine', 
   expect(leases.map(({ data }) => exists(data))).toEqual([true, true]);
 });
 
-it('an answer that repeats the lease in use does not revoke it', async () => {
+it('a response with the ID of the current lease is a PROTOCOL problem, and revokes nothing', async () => {
   const answer = await database(session).credentials('app');
   const lease = await new LeaseSet(session).issue({ name: 'app', issue: async () => answer });
   await replaceToken();
@@ -152,7 +152,7 @@ it('an answer that repeats the lease in use does not revoke it', async () => {
   expect(lease.problem).toMatchObject({ code: 'PROTOCOL' });
 });
 
-it('a mock may give one lease id to all its credentials', async () => {
+it('a mock may return the same lease ID with different credentials', async () => {
   const answer = await database(session).credentials('app');
   let made = 0;
   const lease = await new LeaseSet(session).issue({
@@ -171,7 +171,7 @@ it('two workers behind one cache have their own tokens and users', async () => {
   expect(exists(lease.data)).toBe(true);
 });
 
-it('a given token is not ready after a jump past its end, until the server confirms it', async () => {
+it('a supplied token is not ready after the clock jumps past its expiry, until the server confirms it', async () => {
   const { client_token } = await server.root.auth.token.create({ policies: ['app'], ttl: '1m' });
   const given = await openSession(world.vault, tokenMethod(client_token));
   world.clock.aheadMs = 120_000;
@@ -180,14 +180,14 @@ it('a given token is not ready after a jump past its end, until the server confi
   expect(given.health().ready).toBe(true);
 });
 
-it('pgPool refuses another class, and a lease that was not awaited', async () => {
+it('pgPool rejects a class other than Pool, and a lease that was not awaited', async () => {
   const lease = new LeaseSet(session).issue(database(session).leased('app'));
   expect(() => pgPool(class {}, lease as never)).toThrow('await leases.issue');
   const user = await lease;
   expect(() => pgPool(class {}, user)).toThrow('must be the class Pool');
 });
 
-it('a protective option that cannot be obeyed is refused', async () => {
+it('LeaseSet and openSession reject wrapTtl, and rotateSecretId rejects planOnly', async () => {
   const wrapped = { wrapTtl: '1m' } as never;
   expect(() => new LeaseSet(session, wrapped)).toThrow('wrapTtl');
   await expect(openSession(world.vault, tokenMethod('root'), wrapped)).rejects.toThrow('wrapTtl');

@@ -39,7 +39,7 @@ interface Plan {
   readonly nodes: number;
   readonly throughProxy: boolean;
   readonly changes: number;
-  /** Of users and tokens. Their maximum is half as much again. */
+  /** The TTL of users and tokens. Their maximum TTL is 1.5 times this. */
   readonly ttlSeconds: number;
 }
 
@@ -95,7 +95,7 @@ export async function checkOnePool({
     until('the maximum TTL', ({ logins }) => logins.includes('expiring')),
   );
   if (nodes > 1) {
-    await pause(ttlSeconds * 500); // renewals fall into the election
+    await pause(ttlSeconds * 500); // so that renewals coincide with the election
     await nextUser('after the death of the leader', async () => cluster.node(await leaderOf(server)).kill());
   }
 
@@ -112,7 +112,7 @@ export async function checkOnePool({
   expect(await service.ask('queryPg')).toMatchObject({ failures: [], queries: queries + 6 });
 
   const report = await service.ask('close');
-  // Sooner than the last one would expire.
+  // The timeout is shorter than the TTL of the last user, so expiry cannot satisfy this.
   await waitUntil('no user is left', noUsers, { everyMs: 200, timeoutMs: ttlSeconds * 500 });
   expect(report.users['static']).toEqual(['legacy']);
   expect(report.longestQueue).toBeGreaterThanOrEqual(16);
@@ -149,7 +149,7 @@ async function setUp(server: SessionServer, postgres: Postgres, ttl: number): Pr
 async function expectCache(address: string, role_id: string, secret_id: string): Promise<void> {
   const vault = new VaultClient({ address, reads: 'any' });
   await waitUntil(
-    'the proxy answers a login from its cache',
+    'the proxy serves a login from its cache',
     async () =>
       (await vault.send({ route: 'POST /auth/approle/login', body: { role_id, secret_id } })).header(
         'x-cache',
@@ -164,7 +164,7 @@ async function startService(settings: Settings) {
     env: { POOL_SETTINGS: JSON.stringify(settings) },
   });
   const ended = new AbortController();
-  child.once('exit', () => ended.abort(new Error('the service has ended')));
+  child.once('exit', () => ended.abort(new Error('the service has exited')));
   const answer = async (): Promise<Report> => (await once(child, 'message', { signal: ended.signal }))[0];
   await answer();
   return {

@@ -7,7 +7,7 @@ import { startServer } from './world.ts';
 const runs = Number(process.env['VAULT_LIFECYCLE_TRIALS'] ?? 1000);
 const first = Number(process.env['VAULT_LIFECYCLE_SEED'] ?? 1);
 
-it(`a service never holds a dead token, lease or certificate, in ${runs} runs`, async () => {
+it(`a service never holds an expired or revoked token, lease or certificate, in ${runs} runs`, async () => {
   const broken: Record<string, { runs: number; firstSeed: number }> = {};
   const met = new Set<string>();
   let server = await startServer();

@@ -2,7 +2,7 @@ import { setImmediate } from 'node:timers/promises';
 import type { Clock } from '../../../src/core/clock.ts';
 import type { FakeVault } from '../../../src/testing/index.ts';
 
-/** The clock of a process that can be frozen or suspended while the time of a fake goes on. */
+/** The clock of a process that can be frozen or suspended while the fake's time continues. */
 export class PausingClock implements Clock {
   /** How far somebody set the wall clock ahead. */
   aheadMs = 0;
@@ -33,13 +33,13 @@ export class PausingClock implements Clock {
     return new Promise(resolve => this.schedule(delayMs, resolve));
   }
 
-  /** Both clocks go on, and no timer runs. */
+  /** Advances both clocks without running any timer. */
   freeze(ms: number): void {
     this.#steadyMs += ms;
     this.#server.advance(ms);
   }
 
-  /** Only the wall clock goes on. */
+  /** Advances only the wall clock. */
   suspend(ms: number): void {
     this.#server.advance(ms);
   }

@@ -6,7 +6,7 @@ import { type Consumer, startOtherPool, startPgPool, type User } from './consume
 import { DeploymentTool } from './deployment-tool.ts';
 import { type Server, World } from './world.ts';
 
-/** A token, a lease or a certificate, as the rule sees it. Credentials go by their names in `World`. */
+/** A token, a lease or a certificate under test. Credentials are identified by their names in `World`. */
 interface Subject {
   readonly kind: 'token' | 'lease' | 'certificate';
   current(): string;
@@ -30,14 +30,14 @@ export const mishaps = {
   staleStandby: 1,
 };
 
-/** If working credentials can be had, the service uses them within this time. */
+/** If working credentials are available, the service uses them within this time. */
 const recoveryMs = 60_000;
 
-/** The life of one service under random mishaps. */
+/** One run of a service under random failures. */
 export class ServiceRun {
-  /** The parts of the rule that were broken. */
+  /** The invariants that were violated. */
   readonly broken: Set<string> = new Set();
-  /** What happened, to show that the runs reach it. */
+  /** The situations that occurred, to show that the runs cover them. */
   readonly met: Set<string> = new Set();
   readonly #chance: Chance;
   readonly #server: Server;
@@ -52,7 +52,7 @@ export class ServiceRun {
   #waiting = 0;
   #calm = false;
   #isDegraded = (): boolean => false;
-  /** Counts the mishaps that may end a credential while it is in use. */
+  /** Counts the failures that may invalidate a credential while it is in use. */
   #disruptions = 0;
 
   constructor(server: Server, seed: number) {
@@ -75,7 +75,7 @@ export class ServiceRun {
     world.onRevoked = names => this.#checkUnused(names);
     for (let count = 0; count < 8; count++) {
       await this.#mishap(session);
-      // Not always: looking makes the product catch up, which it also has to do by itself.
+      // Not always: a check makes the SDK catch up, which it also has to do by itself.
       if (this.#chance.odds(0.7)) this.#checkClaims();
       await world.clock.advance(this.#chance.pick([0, 100, 300]));
     }
@@ -111,7 +111,7 @@ export class ServiceRun {
       ready: async () => (await lease.ready()).username,
       onChange: listener => lease.onChange(({ username }) => listener(username), { onError }),
     });
-    if (this.#chance.odds(0.7)) return leases; // keys take most of the time
+    if (this.#chance.odds(0.7)) return leases; // Generating keys takes most of the time.
     const role = this.#chance.pick(['plain', 'leased']);
     this.met.add(`${role} certificate`);
     const tls = await certificate(session, { role, request: { common_name: 'localhost' } });
@@ -209,7 +209,7 @@ export class ServiceRun {
       case 'rotateSecretId':
         // A login that is in flight may still carry the old secret ID.
         await clock.advance(1000);
-        // A token that expires during an outage cannot be had.
+        // A wrapping token that expires during an outage could not be unwrapped.
         await this.#tool.deliver(world.unreachable ? '1h' : '10s');
         return await clock.advance(1000);
       case 'staleStandby':
@@ -233,12 +233,12 @@ export class ServiceRun {
 
   async #awaitReady(subject: Subject): Promise<void> {
     const { kind } = subject;
-    const rule = `${kind}: what is awaited works`;
+    const rule = `${kind}: an awaited credential works`;
     this.#waiting++;
     try {
       const name = await subject.ready();
       this.met.add(`${kind}: awaited`);
-      // For a token, the answer to its request is the proof.
+      // For a token, the response to its request is the proof.
       if (kind !== 'token') this.#expect(this.#mayWork(name), rule);
       if (kind === 'lease') void this.#useLater(name);
     } catch (error) {
@@ -256,7 +256,7 @@ export class ServiceRun {
     await this.#world.clock.sleep(1500);
     if (disruptions !== this.#disruptions) return;
     this.met.add('lease: used later');
-    this.#expect(this.#mayWork(name), 'lease: what is awaited works for the call that awaited it');
+    this.#expect(this.#mayWork(name), 'lease: an awaited credential still works when its caller uses it');
   }
 
   #mayWork(name: string): boolean {
@@ -270,7 +270,7 @@ export class ServiceRun {
       const name = subject.current();
       const works = alive.includes(name) || this.#world.unannounced(name);
       if (!works) this.met.add(`${subject.kind}: dead`);
-      this.#expect(works || !usable, `${subject.kind}: only what works is called usable`);
+      this.#expect(works || !usable, `${subject.kind}: only a working credential is reported as usable`);
     }
   }
 
@@ -303,7 +303,7 @@ export class ServiceRun {
     await world.clock.advance(5000);
     const alive = world.alive();
     for (const { subject, has } of this.#listeners) {
-      this.#expect(alive.includes(has), `${subject.kind}: a listener ends with what works`);
+      this.#expect(alive.includes(has), `${subject.kind}: every listener ends up with a working credential`);
     }
     for (const subject of this.#subjects) {
       this.#expect(
@@ -312,7 +312,7 @@ export class ServiceRun {
       );
     }
     this.#expect(this.#unreported === 0, 'each failure of a listener is reported');
-    this.#expect(this.#waiting === 0, 'nobody waits for ever');
+    this.#expect(this.#waiting === 0, 'no call waits forever');
   }
 
   #expect(holds: boolean, rule: string): void {

@@ -43,7 +43,7 @@ export async function startServer(): Promise<Server> {
   return { fake, root, users };
 }
 
-/** What lies between one process and the server, and the truth about each credential that passed. */
+/** The network between one process and the server, and the true state of each credential that passed through it. */
 export class World {
   readonly clock: PausingClock;
   readonly vault: VaultClient;
@@ -57,16 +57,16 @@ export class World {
   staleUntilMs = 0;
   unreachable = false;
   latencyMs = 0;
-  /** Repeats answers with a token or a lease, as an agent does. */
+  /** Caches responses with a token or a lease, as an agent does. */
   caches = false;
-  /** Called with the credentials that a revocation by the process has ended. */
+  /** Called with the credentials that the process has revoked. */
   onRevoked: (names: readonly string[]) => void = () => {};
   readonly #server: Server;
   readonly #cache = new Map<string, { readonly name: string; readonly answer: TransportResponse }>();
-  /** The token that each credential dies with. */
+  /** The token whose revocation or expiry also revokes each credential. */
   readonly #tokens = new Map<string, string>();
   readonly #certificateEnds = new Map<string, number>();
-  /** Revoked tokens, until an answer has told the process. */
+  /** Revoked tokens, until a response has informed the process. */
   readonly #unannounced = new Set<string | undefined>();
   readonly #forgotten = new Set<string>();
   readonly #firstResponses = new Map<string, TransportResponse>();
@@ -154,7 +154,7 @@ export class World {
     return answer;
   }
 
-  /** Returns the name of the credential in an answer. */
+  /** Returns the name of the credential in a response. */
   #note(text: string, token: string): string | undefined {
     const { auth, data, lease_id } = JSON.parse(text || '{}');
     const name: string | undefined = auth?.accessor ?? data?.username ?? data?.serial_number;

@@ -1,4 +1,4 @@
-/** Choices out of a seed: the same seed chooses the same. */
+/** Seeded random choices: the same seed yields the same sequence. */
 export class Chance {
   #state: number;
 
@@ -14,12 +14,12 @@ export class Chance {
     return ((mixed ^ (mixed >>> 14)) >>> 0) / 4294967296;
   }
 
-  /** A whole number from 0 to below. */
+  /** An integer in [0, limit). */
   below(limit: number): number {
     return Math.floor(this.next() * limit);
   }
 
-  /** True so often. */
+  /** True with this probability. */
   odds(chance: number): boolean {
     return this.next() < chance;
   }
@@ -29,7 +29,7 @@ export class Chance {
     return from[this.below(from.length)] as T;
   }
 
-  /** So many different ones, in any order. */
+  /** Picks `count` distinct items in random order. */
   some<T>(from: readonly T[], count: number): T[] {
     const left = [...from];
     return Array.from({ length: Math.min(count, left.length) }, () =>
@@ -37,7 +37,7 @@ export class Chance {
     ).flat();
   }
 
-  /** One of the names, as likely as its weight says. */
+  /** Picks a name with a probability that is proportional to its weight. */
   weighted<K extends string>(weights: Readonly<Record<K, number>>): K {
     const names = Object.keys(weights) as K[];
     let left = this.next() * names.reduce((sum, name) => sum + weights[name], 0);

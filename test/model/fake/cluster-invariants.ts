@@ -1,10 +1,10 @@
 import type { ClusterRig } from './cluster-rig.ts';
 import { invariant } from './invariant-error.ts';
 
-/** A leader whose quorum is gone serves for this long. */
+/** A leader that has lost its quorum keeps serving for this long. */
 const leaseMs = 2600;
 
-/** What holds at every moment. */
+/** Checks the invariants that hold at every moment. */
 export function checkNow(rig: ClusterRig): void {
   const { cluster } = rig;
   const active = cluster.nodes.filter(node => node.active);
@@ -41,7 +41,7 @@ function quorumBehind(rig: ClusterRig, id: string): boolean {
   return up.length >= Math.floor(voters.length / 2) + 1;
 }
 
-/** Someone could lead: a voter that runs, unsealed, with a quorum. */
+/** Whether any node could lead: a running, unsealed voter with a quorum. */
 export function couldLead(rig: ClusterRig): boolean {
   return rig.cluster.inspect
     .raft()
@@ -51,7 +51,7 @@ export function couldLead(rig: ClusterRig): boolean {
     );
 }
 
-/** What the leader says of voters and tolerance adds up. */
+/** Checks that the voters and the failure tolerance that the leader reports are consistent. */
 export async function checkArithmetic(rig: ClusterRig, leader: string): Promise<void> {
   const configured = await rig.ask(leader, 'GET', 'sys/storage/raft/configuration');
   const state = await rig.ask(leader, 'GET', 'sys/storage/raft/autopilot/state');
@@ -81,7 +81,7 @@ export async function checkArithmetic(rig: ClusterRig, leader: string): Promise<
   const quorum = Math.floor(voters.length / 2) + 1;
   invariant(
     autopilot.failure_tolerance === Math.max(0, healthy - quorum),
-    'the failure tolerance is what healthy voters exceed the quorum by',
+    'the failure tolerance is the number of healthy voters beyond the quorum',
     { healthy, quorum, says: autopilot.failure_tolerance },
   );
   invariant(
@@ -104,7 +104,7 @@ interface AutopilotState {
   readonly servers: Readonly<Record<string, { readonly healthy: boolean }>>;
 }
 
-/** A sealed node says so to whatever needs a barrier. */
+/** A sealed node responds with 503 to every request that needs the barrier. */
 export async function checkSealed(rig: ClusterRig, id: string): Promise<void> {
   const path = rig.chance.pick([
     'kv/data/k0',
@@ -117,7 +117,7 @@ export async function checkSealed(rig: ClusterRig, id: string): Promise<void> {
   if (status === undefined || !rig.cluster.node(id).sealed) return;
   invariant(
     status === 503 && body.errors?.[0] === 'Vault is sealed',
-    'a sealed node says that it is sealed',
+    'a sealed node reports that it is sealed',
     {
       path,
       status,
@@ -126,7 +126,7 @@ export async function checkSealed(rig: ClusterRig, id: string): Promise<void> {
   );
 }
 
-/** Every request that was answered stands in the audit log, with the answer, under this token's hash. */
+/** Every completed request is in the audit log, with its response, under the hash of the root token. */
 export async function checkAudit(rig: ClusterRig, leader: string): Promise<void> {
   const hashOf = async (input: string): Promise<unknown> => {
     const { body } = await rig.ask(leader, 'POST', 'sys/audit-hash/file', { input });
@@ -142,9 +142,9 @@ export async function checkAudit(rig: ClusterRig, leader: string): Promise<void>
     seen.set(id, count);
     if (entry.type === 'request') count.requests++;
     else count.responses++;
-    invariant(count.responses <= count.requests, 'an audited answer follows its audited request', { id });
+    invariant(count.responses <= count.requests, 'an audited response follows its audited request', { id });
     const sent = entry.request.client_token;
-    invariant(sent === undefined || sent === token, 'an audited token is its hash', {
+    invariant(sent === undefined || sent === token, 'the audit log has the hash of the token', {
       path: entry.request.path,
     });
   }
@@ -152,7 +152,7 @@ export async function checkAudit(rig: ClusterRig, leader: string): Promise<void>
     const count = seen.get(id);
     invariant(
       count?.requests === 1 && count.responses === 1,
-      'an answered request is audited once, and its answer',
+      'a completed request and its response are each audited once',
       {
         id,
         count,

@@ -4,7 +4,7 @@ import { invariant } from './invariant-error.ts';
 import type { Held, Written } from './secret-model.ts';
 import { cleanUp } from './trace-invariants.ts';
 
-/** One thing a run can do, with the node it is about to be done to. */
+/** One operation of a run, applied to the given node. */
 type Op = (rig: ClusterRig, id: string) => Promise<void> | void;
 
 const secretKeys = ['k0', 'k1', 'k2', 'k3'] as const;
@@ -135,7 +135,7 @@ export const ops: Readonly<Record<OpName, Op>> = {
   passTime: rig => rig.pass(rig.chance.below(rig.chance.odds(0.2) ? 60_000 : 6000)),
 };
 
-/** How often each is done, beside the others. */
+/** The relative frequency of each operation. */
 export const weights: Readonly<Record<OpName, number>> = {
   write: 30,
   read: 30,
@@ -163,7 +163,7 @@ export const weights: Readonly<Record<OpName, number>> = {
   passTime: 12,
 };
 
-/** A version that a KV 2 answer names. */
+/** Returns the version and value in a KV v2 response. */
 function heldIn(reply: Reply): Held | undefined {
   const data = reply.body.data as
     | { readonly data: { readonly word?: string } | null; readonly metadata: { readonly version: number } }
@@ -179,7 +179,7 @@ async function write(rig: ClusterRig, id: string): Promise<void> {
   const known = rig.chance.pick(rig.secrets.heldBy(key)).version;
   const cas = rig.chance.odds(0.5) ? known + (rig.chance.odds(0.15) ? 1 : 0) : undefined;
   const isCurrent = rig.cluster.flavor === 'openbao-2.7' && rig.chance.odds(0.7);
-  // The index of a write whose answer was lost is unknown, so no standby waits for it.
+  // The index of a write whose response was lost is unknown, so no standby waits for it.
   const hasIndex = isCurrent && rig.secrets.heldBy(key).length === 1;
   const mayBeBehind = rig.openbao && !hasIndex && rig.cluster.leader()?.id !== id;
   const body = { data: { word }, ...(cas !== undefined && { options: { cas } }) };
@@ -187,7 +187,7 @@ async function write(rig: ClusterRig, id: string): Promise<void> {
     ? await rig.askCurrent(id, 'POST', `kv/data/${key}`, body)
     : await rig.ask(id, 'POST', `kv/data/${key}`, body);
   const outcome = outcomeOf(reply);
-  // a standby judges by its own copy
+  // A standby checks `cas` against its own copy, which may be stale.
   const saysNothing = outcome.kind === 'refused-cas' && mayBeBehind;
   rig.secrets.wrote(key, word, cas, saysNothing ? { kind: 'not-done' } : outcome);
 }
@@ -201,7 +201,10 @@ function outcomeOf({ status, lost, body }: Reply): Written {
     return { kind: 'not-done' };
   if (status === 500 && text.startsWith('local node not active')) return { kind: 'not-done' };
   // A token is not known to a node that never had the storage of this cluster.
-  invariant(status === undefined || status === 500, 'a write is refused only for a reason', { status, text });
+  invariant(status === undefined || status === 500, 'a write fails only in an expected way', {
+    status,
+    text,
+  });
   return { kind: 'unknown' };
 }
 
@@ -210,9 +213,9 @@ async function read(rig: ClusterRig, id: string): Promise<void> {
   await readSecret(rig, id, key);
 }
 
-/** Reads a key; what it says must be possible. */
+/** Reads a key, and checks that the model allows the result. */
 export async function readSecret(rig: ClusterRig, id: string, key: string): Promise<Held | undefined> {
-  // A standby's answer may be on its way while that node is elected.
+  // A standby's response may be in flight while that node is elected.
   const led = rig.cluster.leader()?.id === id;
   const reply = await rig.ask(id, 'GET', `kv/data/${key}`);
   const found = heldIn(reply);
@@ -223,14 +226,14 @@ export async function readSecret(rig: ClusterRig, id: string, key: string): Prom
   return found;
 }
 
-/** The leader of this term leads no more. */
+/** Steps down, and checks that the leader or the term has changed. */
 function stepDown(rig: ClusterRig): void {
   const before = rig.cluster.inspect.raft();
   rig.disturb('step down', () => rig.cluster.stepDown());
   const after = rig.cluster.inspect.raft();
   invariant(
     before.leader === undefined || after.leader !== before.leader || after.term > before.term,
-    'a leader that stepped down leads no more',
+    'a leader that stepped down no longer leads in that term',
     { before, after },
   );
 }
@@ -248,15 +251,15 @@ export function restart(rig: ClusterRig, id: string): void {
   rig.paused.delete(id);
 }
 
-/** Enters shares, any of them, until the node is open or something is in the way. */
+/** Submits a threshold of randomly chosen shares. */
 export async function unseal(rig: ClusterRig, id: string): Promise<void> {
   await rig.ask(id, 'PUT', 'sys/unseal', { reset: true }, '');
   for (const key of rig.chance.some(rig.keys, rig.threshold)) {
     const once = await rig.ask(id, 'PUT', 'sys/unseal', { key }, '');
-    // with the last one a node that joins has none entered any more
+    // The last share resets the progress of a joining node to 0.
     if (!(Number(once.body['progress']) > 0) || !rig.chance.odds(0.2)) continue;
     const twice = await rig.ask(id, 'PUT', 'sys/unseal', { key }, '');
-    // 500: it was removed from the cluster meanwhile
+    // A 500 means that the node was removed from the cluster meanwhile.
     if (once.status !== 200 || ![200, 400].includes(twice.status ?? 0) || !rig.cluster.node(id).sealed)
       continue;
     invariant(twice.body['progress'] === once.body['progress'], 'a share that is entered twice counts once', {
@@ -322,7 +325,7 @@ async function restore(rig: ClusterRig): Promise<void> {
   const elected = since.findIndex(({ kind }) => kind === 'elected');
   invariant(
     applied === -1 || elected === -1 || applied < elected,
-    'a restore is lost with the leader that took it',
+    'a pending restore is lost with the leader that accepted it',
   );
   const surely = status === 204 && !disturbed && before.leader === after.leader && before.term === after.term;
   rig.secrets.restored(held, !surely);

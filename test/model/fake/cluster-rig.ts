@@ -12,7 +12,7 @@ import { SecretModel } from './secret-model.ts';
 import { TraceInvariants } from './trace-invariants.ts';
 
 export interface Reply {
-  /** Undefined: there was no answer, for the reason in `lost`. */
+  /** Undefined if there was no response; `lost` has the reason. */
   readonly status: number | undefined;
   readonly lost: string | undefined;
   readonly body: {
@@ -32,7 +32,7 @@ const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
 const startMs = Date.parse('2026-01-01T00:00:00Z');
 const longestWaitMs = 20_000;
 
-/** A cluster made from a seed, what is known about it from outside, and everything that was said. */
+/** A seeded cluster, its externally known state, and a transcript of the run. */
 export class ClusterRig {
   readonly chance: Chance;
   readonly cluster: FakeCluster<FakeFlavor>;
@@ -41,15 +41,15 @@ export class ClusterRig {
   readonly threshold: number;
   readonly secrets: SecretModel = new SecretModel();
   readonly snapshots: Saved[] = [];
-  /** Which side of a cut each node is on. */
+  /** The side of a partition that each node is on. */
   readonly sides: Map<string, number> = new Map();
   readonly paused: Set<string> = new Set();
   readonly clogged: Map<string, number> = new Map();
-  /** Who was seen to lead in each term. */
+  /** The leader that was observed in each term. */
   readonly leaders: Map<number, string> = new Map();
-  /** Request ids of answers that came whole. */
+  /** The request IDs of the responses that arrived complete. */
   readonly answered: string[] = [];
-  /** Servers that were removed because the run asked for it. */
+  /** Server removals that the run requested. */
   readonly removals: Set<WorldEvent> = new Set();
   readonly traceLaws: TraceInvariants;
   #changedMs: number;
@@ -108,7 +108,7 @@ export class ClusterRig {
     return this.#exchanges;
   }
 
-  /** For how long the cluster was left alone. */
+  /** The time since the last disturbance or event. */
   get calmMs(): number {
     const lastEventMs = this.cluster.trace().at(-1)?.atMs ?? 0;
     const unclogged = [...this.clogged.values()].filter(untilMs => untilMs <= this.now);
@@ -124,7 +124,7 @@ export class ClusterRig {
     if (this.#keep) this.lines.push(line);
   }
 
-  /** What was said so far, in one number. */
+  /** A hash of the transcript so far. */
   digest(): string {
     return this.#hash.copy().digest('hex');
   }
@@ -133,14 +133,14 @@ export class ClusterRig {
     this.cluster.clock.advance(ms);
   }
 
-  /** Something happens to the nodes or their lines. */
+  /** Applies a disturbance to the nodes or their links. */
   disturb(what: string, happens: () => void): void {
     this.say(`${this.now} ${what}`);
     happens();
     this.#changedMs = this.now;
   }
 
-  /** Whether the lines between two nodes are open, as the run has made them. */
+  /** Whether two nodes can reach each other, given the faults that the run has injected. */
   linked(one: string, other: string): boolean {
     const open = (id: string): boolean => !this.paused.has(id) && (this.clogged.get(id) ?? 0) <= this.now;
     if (one === other) return !this.paused.has(one);
@@ -151,7 +151,7 @@ export class ClusterRig {
     return this.cluster.inspect.raft().servers.map(server => server.id);
   }
 
-  /** Like `ask`, on OpenBao 2.7 under the condition that the node is as far as the newest answer said. */
+  /** Like `request`, but on OpenBao 2.7 requires the node to have reached the index of the newest response. */
   async askCurrent(node: string, method: string, path: string, body?: unknown): Promise<Reply> {
     const condition = this.#index !== '' && {
       'X-Vault-Index': this.#index,
@@ -160,7 +160,7 @@ export class ClusterRig {
     return await this.ask(node, method, path, body, this.rootToken, condition || {});
   }
 
-  /** Sends a request and lets time pass while the answer does not come. */
+  /** Sends a request, and advances the clock until the response arrives. */
   async ask(
     node: string,
     method: string,
@@ -224,7 +224,7 @@ export class ClusterRig {
       return { status: response.status, lost: undefined, body: parsed, bytes };
     } catch (error) {
       const code = (error as { readonly code?: unknown } | null)?.code;
-      invariant(typeof code === 'string', 'a request ends with an answer or a network error', String(error));
+      invariant(typeof code === 'string', 'a request ends with a response or a network error', String(error));
       return { status: undefined, lost: code, body: {}, bytes: Buffer.concat(parts) };
     }
   }

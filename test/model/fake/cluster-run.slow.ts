@@ -5,7 +5,7 @@ import { trials } from './trials.ts';
 const runs = trials(300);
 const inOne = 50;
 
-describe('a cluster with random events', () => {
+describe('a fake cluster under random events', () => {
   it.each(Array.from({ length: Math.ceil(runs / inOne) }, (_, part) => [part * inOne + 1]))(
     'keeps its invariants, from seed %i on',
     async first => {
@@ -15,7 +15,7 @@ describe('a cluster with random events', () => {
     120_000,
   );
 
-  it('gives the same output twice, byte for byte', async () => {
+  it('produces the same transcript for the same seed, byte for byte', async () => {
     for (const seed of [1, 2, 3, 4, 5]) {
       const first = await runCluster(seed, { keepLines: true });
       const again = await runCluster(seed, { keepLines: true });
@@ -24,7 +24,7 @@ describe('a cluster with random events', () => {
     }
   });
 
-  it('gives other output for another seed', async () => {
+  it('produces a different transcript for another seed', async () => {
     expect((await runCluster(1)).digest).not.toBe((await runCluster(2)).digest);
   });
 });

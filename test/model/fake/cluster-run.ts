@@ -10,15 +10,15 @@ export interface RunReport {
   readonly exchanges: number;
   readonly elections: number;
   readonly restores: number;
-  /** Of everything that was sent, answered, logged and happened. */
+  /** A hash of all requests, responses, audit lines and events. */
   readonly digest: string;
   /** The invariant that did not hold, and where. */
   readonly broken: string | undefined;
-  /** What was said, when it was to be kept. */
+  /** The transcript, if `keepLines` was set. */
   readonly lines: readonly string[];
 }
 
-/** Makes a cluster from a seed, does all kinds of things to it, and sees whether the invariants hold. */
+/** Creates a cluster from a seed, applies random operations, and checks the invariants. */
 export async function runCluster(
   seed: number,
   options: { readonly keepLines?: boolean } = {},
@@ -70,7 +70,10 @@ async function enableAudit(rig: ClusterRig): Promise<void> {
   rig.answered.length = 0;
 }
 
-/** All is well again: the lines, the processes, the seals. Then the cluster must be, and hold what was confirmed. */
+/**
+ * Heals the network, and restarts and unseals all nodes. The cluster must then be healthy and hold every confirmed
+ * write.
+ */
 async function recover(rig: ClusterRig): Promise<void> {
   const { cluster } = rig;
   cluster.faults.clear();
@@ -99,12 +102,12 @@ async function recover(rig: ClusterRig): Promise<void> {
   invariant(body.data?.['healthy'] === true, 'the cluster is healthy again', body.data);
   for (const key of ['k0', 'k1', 'k2', 'k3']) {
     const held = await readSecret(rig, leader.id, key);
-    invariant(held !== undefined, 'the leader answers a read again');
+    invariant(held !== undefined, 'the leader serves reads again');
     for (const id of rig.ids) {
       const there = await readSecret(rig, id, key);
       invariant(
         there?.version === held.version && there.word === held.word,
-        `${id} holds what the leader holds`,
+        `${id} has the same data as the leader`,
         {
           key,
           held,

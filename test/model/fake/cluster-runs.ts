@@ -3,8 +3,9 @@ import { noteFigure } from '../../fidelity/figures.ts';
 import { runCluster } from './cluster-run.ts';
 
 /**
- * `npx tsx test/model/fake/cluster-runs.ts --runs 10000 --seed 1`: so many clusters from seeds that follow each
- * other. `--show` prints what was said in the run of one seed, `--until-broken` ends with the first failure. Each twentieth is run again and must say the same.
+ * `npx tsx test/model/fake/cluster-runs.ts --runs 10000 --seed 1` runs that many clusters with consecutive seeds.
+ * `--show` prints the transcript of one seed, and `--until-broken` stops at the first failure. Every twentieth run is
+ * replayed and must produce the same transcript.
  */
 const { values } = parseArgs({
   options: {
@@ -33,7 +34,7 @@ for (let seed = first; seed < first + runs; seed++) {
   if (seed % 20 === 0 || report.broken !== undefined) {
     total.replayed++;
     const again = await runCluster(seed);
-    if (again.digest !== report.digest) failures.push(`seed ${seed} does not say the same twice`);
+    if (again.digest !== report.digest) failures.push(`seed ${seed} is not deterministic`);
   }
   if (values['until-broken'] && failures.length > 0) process.exit(1);
   if ((seed - first + 1) % 1000 === 0 && seed - first + 1 < runs)

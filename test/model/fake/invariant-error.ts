@@ -1,4 +1,4 @@
-/** A invariant of the fake does not hold. The message says which, and with what was seen. */
+/** An invariant of the fake does not hold. The message names it and has the observed values. */
 export class InvariantError extends Error {
   override readonly name = 'LawBroken';
 }

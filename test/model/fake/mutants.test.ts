@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { mutants } from './mutants.ts';
 
-test.each(mutants)('the mistake "$what" can still be made in $file', ({ file, from }) => {
+test.each(mutants)('the mutant "$what" still applies to $file', ({ file, from }) => {
   const source = readFileSync(new URL(`../../../src/testing/${file}`, import.meta.url), 'utf8');
   expect(source).toContain(from);
 });

@@ -1,4 +1,4 @@
-/** One mistake in the fake that an invariant of the clusters must notice. */
+/** A bug in the fake that a cluster invariant must detect. */
 export interface Mutant {
   /** Below `src/testing/`. */
   readonly file: string;
@@ -40,13 +40,13 @@ export const mutants: readonly Mutant[] = [
   },
   {
     file: 'cluster/election.ts',
-    what: 'who stepped down stands again at once',
+    what: 'a node that stepped down is a candidate again at once',
     from: 'active.state.sitsOutUntilMs = now + world.timing.sitOutMs;',
     to: '',
   },
   {
     file: 'cluster/status-changed.ts',
-    what: 'a leader without a quorum leads on',
+    what: 'a leader without a quorum keeps leading',
     from: 'state.leaseEndsMs ??= atMs + world.timing.leaseMs;',
     to: '',
   },
@@ -70,13 +70,13 @@ export const mutants: readonly Mutant[] = [
   },
   {
     file: 'dispatch/consistency-headers.ts',
-    what: 'a standby that is behind does not say so',
+    what: 'a lagging standby does not report its lag',
     from: 'BigInt(raftIndex(node))',
     to: 'BigInt(2 ** 50)',
   },
   {
     file: 'dispatch/serve-on-standby.ts',
-    what: 'a forwarded write is done twice',
+    what: 'a forwarded write is applied twice',
     from: 'const forward = (): WireResponse => serve(active, active.core, wire, path);',
     to: "if (wire.method === 'POST') serve(active, active.core, wire, path);\n  const forward = (): WireResponse => serve(active, active.core, wire, path);",
   },
@@ -88,7 +88,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     file: 'dispatch/sealed-reply.ts',
-    what: 'a sealed node says something else',
+    what: 'a sealed node responds with another error',
     from: "errorsReply(503, 'Vault is sealed')",
     to: "errorsReply(500, 'internal error')",
   },
@@ -100,13 +100,13 @@ export const mutants: readonly Mutant[] = [
   },
   {
     file: 'cluster/settle.ts',
-    what: 'a restore outlives the leader that took it',
+    what: 'a pending restore outlives the leader that accepted it',
     from: ' || restore.term !== group.state.term)',
     to: ')',
   },
   {
     file: 'cluster/settle.ts',
-    what: 'a restore leaves everything as it was',
+    what: 'a restore changes nothing',
     from: 'putRestored(group.store, restore.entries);',
     to: '',
   },
@@ -124,19 +124,19 @@ export const mutants: readonly Mutant[] = [
   },
   {
     file: 'cluster/autopilot.ts',
-    what: 'dead servers are removed below the least quorum',
+    what: 'dead servers are removed below min_quorum',
     from: 'if (group.voters().length - 1 < config.min_quorum) return undefined;',
     to: '',
   },
   {
     file: 'cluster/autopilot.ts',
-    what: 'dead servers are removed before their time',
+    what: 'dead servers are removed too early',
     from: 'peer.downSinceMs + config.dead_server_last_contact_threshold * 1000',
     to: 'peer.downSinceMs + config.dead_server_last_contact_threshold * 100',
   },
   {
     file: 'audit/write-request.ts',
-    what: 'the audit log holds tokens as they are',
+    what: 'the audit log has tokens in plain text',
     from: 'client_token: writeText(style.secret(token?.id ?? request.clientToken)),',
     to: 'client_token: writeText(token?.id ?? request.clientToken),',
   },

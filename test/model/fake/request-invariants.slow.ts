@@ -6,12 +6,12 @@ import { anyStep } from '../fuzz/operations.ts';
 import { flavors, ServerUnderTest } from './server-under-test.ts';
 import { trials } from './trials.ts';
 
-// the root token is needed to the end
+// The root token is needed until the end.
 const kept = anyStep.filter(step => step.as !== undefined || !step.do.endsWith('auth/token/revoke-self'));
 const steps = fc.array(kept, { minLength: 5, maxLength: 40, size: 'max' });
 
-describe.each(flavors)('any requests to %s', flavor => {
-  it('are in the audit log with their answers, and sys/audit-hash confirms the hashes', async () => {
+describe.each(flavors)('random requests to %s', flavor => {
+  it('are audited with their responses, and sys/audit-hash confirms the hashes', async () => {
     await fc.assert(
       fc.asyncProperty(steps, async drawn => {
         const server = new ServerUnderTest(flavor);
@@ -23,7 +23,7 @@ describe.each(flavors)('any requests to %s', flavor => {
     );
   });
 
-  it('get the same answers for the same seed, byte for byte', async () => {
+  it('get the same responses for the same seed, byte for byte', async () => {
     await fc.assert(
       fc.asyncProperty(steps, fc.nat(), async (drawn, seed) => {
         const [first, again] = [await transcript(flavor, seed, drawn), await transcript(flavor, seed, drawn)];
@@ -33,7 +33,7 @@ describe.each(flavors)('any requests to %s', flavor => {
     );
   });
 
-  it('list the same with LIST and with GET and list=true', async () => {
+  it('leave a state in which LIST and GET with list=true return the same keys', async () => {
     await fc.assert(
       fc.asyncProperty(steps, async drawn => {
         const server = new ServerUnderTest(flavor);
@@ -55,7 +55,7 @@ describe.each(flavors)('any requests to %s', flavor => {
         const server = new ServerUnderTest(flavor, { raft: true });
         await server.prepare();
         for (const step of before) await server.take(step);
-        // what lives for a second or two is gone before, not while the restore is under way
+        // Short-lived tokens and leases must expire before the snapshot, not during the restore.
         server.fake.clock.advance('10s');
         const archive = await snapshotOf(server);
         const state = server.fake.inspect.storage();
@@ -67,7 +67,7 @@ describe.each(flavors)('any requests to %s', flavor => {
     );
   });
 
-  it('only learn from a sealed server that it is sealed, or that the request is invalid', async () => {
+  it('get 503 from a sealed server, or the same 400 as from an unsealed one', async () => {
     const server = new ServerUnderTest(flavor);
     const open = new ServerUnderTest(flavor);
     for (const each of [server, open]) await each.prepare();
@@ -125,24 +125,24 @@ async function checkAudited(server: ServerUnderTest, step: Step): Promise<void> 
   const about = JSON.stringify(step);
   const types = entries.map(entry => entry.type).join();
   if (answer === undefined) {
-    // the fake gave up on it in words, perhaps after it was logged
+    // The fake threw on this request, perhaps after it was logged.
     expect([changed, ['', 'request'].includes(types)], about).toEqual([false, true]);
     return;
   }
   expect(['', 'request,response'], about).toContain(types);
   if (entries[0] === undefined) {
-    // what is refused before anybody looks at it is not logged, and does nothing
+    // A request that is rejected before it is routed is not logged, and changes nothing.
     expect([changed, answer.status >= 400], about).toEqual([false, true]);
     return;
   }
   const [request, response] = entries as [AuditEntry, AuditEntry];
   expect(response.request.id, about).toBe(request.request.id);
   const body = answer.text.startsWith('{') ? (JSON.parse(answer.text) as Body) : {};
-  // an unwrapped answer names the request that was wrapped
+  // An unwrapped response has the ID of the request that was wrapped.
   if (body.request_id && !step.do.endsWith('sys/wrapping/unwrap'))
     expect(request.request.id, about).toBe(body.request_id);
   const hash = await server.ask('POST', 'sys/audit-hash/file', { body: { input: token } });
-  // Vault's long tokens are logged under the hash of what is inside
+  // Vault's long tokens are logged under the hash of the inner token.
   if (token !== '' && token.length < 40)
     expect(request.request.client_token, about).toBe(hash.body.data?.['hash']);
   if (!body.auth || body.auth.client_token.length > 40) return;

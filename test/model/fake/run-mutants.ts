@@ -1,5 +1,5 @@
-// Makes one mistake at a time in a copy of the fake and runs clusters until an invariant breaks: each has to. On demand, some
-// minutes:
+// Injects one bug at a time into a copy of the fake, and runs clusters until an invariant breaks. Every bug must be
+// detected. It runs on demand and takes some minutes:
 //   npx tsx test/model/fake/run-mutants.ts [--runs 300] [part of a description]
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -39,12 +39,12 @@ try {
   rmSync(copy, { recursive: true });
 }
 
-/** Whether an invariant notices the change. */
+/** Returns whether an invariant detects the mutant. */
 function kill({ file, what, from, to }: Mutant): boolean {
   const path = join(copy, 'src/testing', file);
   const source = readFileSync(path, 'utf8');
   const at = source.indexOf(from);
-  if (at < 0) throw new Error(`${file}: no longer holds what '${what}' changes`);
+  if (at < 0) throw new Error(`${file}: no longer has the code that '${what}' changes`);
   writeFileSync(path, source.slice(0, at) + to + source.slice(at + from.length));
   const broken = firstBroken();
   writeFileSync(path, source);

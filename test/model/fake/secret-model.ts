@@ -1,12 +1,12 @@
 import { invariant } from './invariant-error.ts';
 
-/** What a key can hold: its version and the word in it; version 0 is none. */
+/** The state of a key: its version and its value. Version 0 means that it does not exist. */
 export interface Held {
   readonly version: number;
   readonly word: string;
 }
 
-/** What became of a write, as its sender sees it. */
+/** The outcome of a write, as its sender sees it. */
 export type Written =
   | { readonly kind: 'confirmed'; readonly version: number }
   | { readonly kind: 'refused-cas' }
@@ -15,12 +15,15 @@ export type Written =
 
 const nothing: Held = { version: 0, word: '' };
 
-/** Every state a set of KV 2 keys may be in, given the answers so far: one state each while every answer came. */
+/**
+ * The possible states of a set of KV v2 keys, given the responses so far. Each key has one state until a response is
+ * lost.
+ */
 export class SecretModel {
   readonly #held = new Map<string, readonly Held[]>();
   /** The newest version that was read on a node, by node and key. */
   readonly #seen = new Map<string, number>();
-  /** Places that have gone back to what the last restore brought, each once. */
+  /** The pairs of node and key that have gone back to the restored version. Each may do so once. */
   #restored: Set<string> | undefined;
 
   heldBy(key: string): readonly Held[] {
@@ -39,13 +42,13 @@ export class SecretModel {
         return;
       case 'refused-cas': {
         const others = before.filter(one => one.version !== cas);
-        invariant(others.length > 0, `a write with the right cas of ${key} is not refused`, { cas, before });
+        invariant(others.length > 0, `a write of ${key} with the right cas is not rejected`, { cas, before });
         this.#held.set(key, others);
         return;
       }
       case 'confirmed': {
         const made = after.filter(one => one.version === written.version);
-        invariant(made.length > 0, `a confirmed write of ${key} follows what was there`, {
+        invariant(made.length > 0, `a confirmed write of ${key} increments the previous version`, {
           written,
           cas,
           before,
@@ -55,17 +58,17 @@ export class SecretModel {
     }
   }
 
-  /** A read that the active node answered. */
+  /** Records a read that the active node served. */
   read(key: string, found: Held): void {
     const same = this.heldBy(key).filter(one => one.version === found.version && one.word === found.word);
-    invariant(same.length > 0, `what ${key} holds was written and confirmed last`, {
+    invariant(same.length > 0, `${key} holds the last confirmed write`, {
       found,
       possible: this.heldBy(key),
     });
     this.#held.set(key, same.slice(0, 1));
   }
 
-  /** A read that a node answered, whichever it is. */
+  /** Records a read that any node served. */
   readOn(node: string, key: string, { version }: Held): void {
     const place = `${node} ${key}`;
     const before = this.#seen.get(place) ?? 0;
@@ -89,7 +92,7 @@ export class SecretModel {
 
   /** A snapshot was restored, or `perhaps` was. */
   restored(snapshot: ReadonlyMap<string, readonly Held[]>, perhaps: boolean): void {
-    // A node that was cut off meanwhile still shows what was before, until it is back.
+    // A node that was partitioned meanwhile still serves the earlier data until it reconnects.
     this.#restored = new Set();
     for (const key of new Set([...this.#held.keys(), ...snapshot.keys()])) {
       const then = snapshot.get(key) ?? [nothing];

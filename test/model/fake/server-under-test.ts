@@ -8,7 +8,7 @@ import { preamble } from '../fuzz/operations.ts';
 export const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
 const startMs = Date.parse('2026-01-01T00:00:00.100Z');
 
-/** What a JSON answer says, as far as the invariants look at it. */
+/** The parts of a response that the invariants check. */
 export interface Answered {
   readonly status: number;
   readonly text: string;
@@ -25,7 +25,7 @@ export interface Answered {
   };
 }
 
-/** One fake server with an audit device, whose time stands until it is moved. */
+/** One fake server with an audit device and a frozen clock. */
 export class ServerUnderTest {
   readonly fake: Fake;
   readonly rootToken: string;
@@ -88,12 +88,12 @@ export class ServerUnderTest {
     this.fake.audit.clear();
   }
 
-  /** What the drawn steps stand on. */
+  /** Creates the state that the drawn steps depend on. */
   async prepare(): Promise<void> {
     for (const step of preamble) await this.take(step);
   }
 
-  /** Takes a drawn step; undefined when the fake does not do such a thing, or the connection broke. */
+  /** Runs a drawn step. Returns undefined if the fake does not support it, or if the connection was reset. */
   async take(step: Step): Promise<RawResponse | undefined> {
     try {
       return await take(step, this.#running, this.#saved);

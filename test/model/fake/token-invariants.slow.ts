@@ -15,7 +15,7 @@ const policy = fc.array(block, { minLength: 1, maxLength: 4 }).map(blocks => blo
 const paths = ['k/a', 'k/b', 'k/a/b', 'k/a/a', 'k/b/a'];
 
 describe.each(flavors)('tokens of %s', flavor => {
-  it('are refused exactly what capabilities-self does not allow', async () => {
+  it('are denied exactly the operations that capabilities-self does not list', async () => {
     await fc.assert(
       fc.asyncProperty(policy, policy, async (one, other) => {
         const server = await withPolicies(flavor, one, other);
@@ -26,7 +26,7 @@ describe.each(flavors)('tokens of %s', flavor => {
     );
   });
 
-  it('are denied what one policy denies, whatever the others allow', async () => {
+  it('are denied a path that one policy denies, whatever their other policies allow', async () => {
     await fc.assert(
       fc.asyncProperty(policy, fc.constantFrom(...paths), async (other, path) => {
         const denies = `path ${JSON.stringify(path)} { capabilities = ["deny"] }`;
@@ -43,7 +43,7 @@ describe.each(flavors)('tokens of %s', flavor => {
     );
   });
 
-  it('never outlive their maximum, however they are renewed', async () => {
+  it('never outlive their maximum TTL, however they are renewed', async () => {
     const seconds = fc.integer({ min: 1, max: 7200 });
     const lives = fc.record({
       ttl: seconds,
@@ -78,7 +78,7 @@ describe.each(flavors)('tokens of %s', flavor => {
     );
   });
 
-  it('end with their parents, and so do their leases; orphans stay', async () => {
+  it('are revoked with their parents, along with their leases, unless they are orphans', async () => {
     const births = fc.array(fc.record({ parent: fc.nat(20), orphan: fc.boolean() }), {
       minLength: 1,
       maxLength: 12,
@@ -113,7 +113,7 @@ describe.each(flavors)('tokens of %s', flavor => {
         );
         const left = leases.flatMap(({ body }) => (body.data?.['keys'] as string[] | undefined) ?? []);
         const alive = (await server.ask('LIST', 'auth/token/accessors')).body.data?.['keys'] as string[];
-        // every token that lives has its lease, the dev server's root token too
+        // Every live token has a lease, including the dev server's root token.
         expect(alive.length).toBe(gone.filter(one => !one).length + 1);
         expect(left.length).toBe(alive.length);
       }),
@@ -121,7 +121,7 @@ describe.each(flavors)('tokens of %s', flavor => {
     );
   });
 
-  it('return what they wrap once', async () => {
+  it('that wrap a secret can be unwrapped once, and are invalidated by a rewrap', async () => {
     const data = fc.dictionary(fc.constantFrom('a', 'b'), fc.string(), { minKeys: 1 });
     await fc.assert(
       fc.asyncProperty(data, fc.nat(2), fc.boolean(), async (secret, rewraps, self) => {
@@ -174,7 +174,7 @@ async function capabilities(
   return (body.data?.['capabilities'] as readonly string[] | undefined) ?? [];
 }
 
-/** Each operation on a path, allowed or not, beside what the server says of it. */
+/** Compares the result of each operation on a path with the capabilities that the server reports. */
 async function checkPath(server: ServerUnderTest, token: string, path: string): Promise<void> {
   const granted = await capabilities(server, token, path);
   const allows = async (method: string, body?: unknown): Promise<boolean> => {

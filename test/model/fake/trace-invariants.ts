@@ -2,15 +2,15 @@ import type { WorldEvent } from '../../../src/testing/cluster/world.ts';
 import type { ClusterRig } from './cluster-rig.ts';
 import { invariant } from './invariant-error.ts';
 
-/** How long who stepped down does not stand for election. */
+/** How long a node that stepped down is not a candidate. */
 const sitOutMs = 10_000;
 /** `server_stabilization_time`, which no run changes. */
 const stabilizationMs = 10_000;
-/** What `cleanUpDead` asks for. */
+/** The autopilot settings that `cleanUpDead` writes. */
 export const cleanUp = { min_quorum: 3, dead_server_last_contact_threshold: '1m' } as const;
 const deadMs = 60_000;
 
-/** What happened to a cluster, followed event by event. */
+/** Checks the invariants of a cluster's trace, event by event. */
 export class TraceInvariants {
   readonly #voters: Set<string>;
   readonly #joined: Map<string, number> = new Map();
@@ -24,7 +24,7 @@ export class TraceInvariants {
     this.#at = trace.length;
   }
 
-  /** Looks at what happened since it was last called. */
+  /** Checks the events since the last call. */
   check(rig: ClusterRig): void {
     const events = rig.cluster.trace();
     for (const event of events.slice(this.#at)) this.#happened(event, rig);
@@ -70,7 +70,7 @@ export class TraceInvariants {
         return;
       case 'elected': {
         const since = atMs - (this.#steppedDown.get(node) ?? Number.NEGATIVE_INFINITY);
-        invariant(since >= sitOutMs, 'who stepped down is not elected for a while', { node, since });
+        invariant(since >= sitOutMs, 'a node that stepped down is not re-elected at once', { node, since });
         return;
       }
       default:
@@ -81,10 +81,14 @@ export class TraceInvariants {
     const { node, atMs } = event;
     const wasVoter = this.#voters.delete(node);
     if (rig.removals.has(event)) return;
-    invariant(!wasVoter || this.#voters.size >= cleanUp.min_quorum, 'dead servers leave the least quorum', {
-      node,
-      voters: [...this.#voters],
-    });
+    invariant(
+      !wasVoter || this.#voters.size >= cleanUp.min_quorum,
+      'the cleanup of dead servers respects min_quorum',
+      {
+        node,
+        voters: [...this.#voters],
+      },
+    );
     const missed = atMs - (this.#inTouch.get(node) ?? 0);
     invariant(missed >= deadMs, 'a server is dead when it was out of touch for long enough', {
       node,

@@ -1,4 +1,4 @@
-/** How many trials an invariant gets: `VAULT_LIFECYCLE_TRIALS`, or as many as it needs in a run of the unit tests. */
+/** The number of trials of a property: `VAULT_LIFECYCLE_TRIALS`, or else the given default. */
 export function trials(usual: number): number {
   const text = process.env['VAULT_LIFECYCLE_TRIALS'] ?? '';
   const wanted = Number(text);

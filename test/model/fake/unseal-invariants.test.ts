@@ -26,8 +26,8 @@ const ceremonies = fc
     }),
   );
 
-describe.each(flavors)('the seal of %s', flavor => {
-  it('opens with any shares up to the threshold, with no fewer, and with no share of another seal', async () => {
+describe.each(flavors)('a fake %s', flavor => {
+  it('unseals with any threshold of shares, and not with fewer or with a share of another server', async () => {
     await fc.assert(
       fc.asyncProperty(ceremonies, async ({ shares, threshold, order, foreignAt, seed }) => {
         const vault = createFakeVault({ flavor, state: 'uninitialized', seed });
@@ -51,7 +51,7 @@ describe.each(flavors)('the seal of %s', flavor => {
         for (const [at, key] of chosen.slice(0, -1).entries()) {
           const status = (await send('unseal', { key })) as SealStatus;
           expect(status).toMatchObject({ sealed: true, progress: at + 1 });
-          // a share that was entered already counts once
+          // A share that was already submitted counts once.
           expect(await send('unseal', { key })).toMatchObject({ sealed: true, progress: at + 1 });
         }
         expect(await send('unseal', { key: chosen.at(-1) })).toMatchObject({ sealed: false, progress: 0 });

@@ -1,14 +1,14 @@
 /**
- * Asks the fake and a real server the same and compares their answers.
+ * Sends the same random requests to the fake and a real server, and compares their responses.
  *
  *   npx tsx test/model/fuzz/differential.ts --flavor openbao-2.7 --kind raft --runs 200 --seed 1
  *
- * Kinds: `dev` asks for everything a dev server has; `raft` for what makes, seals and re-keys one raft node that is
- * unsealed; `fresh` the same of one that is not initialized. `--flavor all` is all four, one after the other.
+ * Kinds: `dev` covers every route of a dev server; `raft` covers init, seal and rekey on one raft node that is
+ * unsealed; `fresh` does the same on one that is not initialized. `--flavor all` is all four, one after the other.
  *
- * Each run has servers of its own and up to 30 drawn steps. What differs is shrunk and saved as a scenario below
+ * Each run has servers of its own and up to 30 drawn steps. A difference is shrunk and saved as a scenario below
  * `failures/`, once for each kind of difference; play it with `npx tsx test/fidelity/run.ts` after moving it to
- * `test/fidelity/scenarios/found/`. Ends with 1 when there was a difference.
+ * `test/fidelity/scenarios/found/`. Exits with 1 when there was a difference.
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -66,7 +66,7 @@ const runs = Number(values.runs);
 const firstSeed = Number(values.seed);
 const folder = fileURLToPath(new URL('./failures/', import.meta.url));
 
-/** Differences that were found and shrunk already. */
+/** Differences that were already found and shrunk. */
 const known = new Set<string>();
 const unsupported = new Map<string, number>();
 let taken = 0;
@@ -93,16 +93,16 @@ function signatureOf(step: Step, [first]: readonly Difference[]): string {
   );
 }
 
-/** What stands beside `data` a second time comes in the order of a Go map, which is another each time. */
+/** The copies of `data` at the top level have the order of a Go map, which is random. */
 function isChance({ kind, path, fake, real }: Difference): boolean {
   if (kind === 'order' && path === 'body (keys)') return true;
   const field = /error converting input for field \\"(\w+)\\"/;
   const [one, other] = [field.exec(fake)?.[1], field.exec(real)?.[1]];
-  // of two fields that are both wrong, either is named
+  // If two fields are invalid, the error may name either.
   return one !== undefined && other !== undefined && one !== other;
 }
 
-/** The length of a body that differs says nothing more. */
+/** If the bodies differ, a different content length adds no information. */
 function meant(all: readonly Difference[]): readonly Difference[] {
   const isLength = ({ path }: Difference): boolean => path === 'header content-length';
   const told = all.filter(one => !isLength(one));
@@ -113,7 +113,7 @@ interface Symbols {
   readonly names: Set<string>;
 }
 
-/** A drawn step, which can be taken once the names in it were saved. */
+/** A drawn step, which can run once the names in it were saved. */
 class Take implements fc.AsyncCommand<Symbols, Pair> {
   readonly step: Step;
 
@@ -133,7 +133,7 @@ class Take implements fc.AsyncCommand<Symbols, Pair> {
     if (kind.server === 'raft') await this.#settle(pair);
   }
 
-  /** What changes a node's state has an end, which the next step waits for. */
+  /** A change of a node's state takes time, and the next step must wait for it. */
   async #settle(pair: Pair): Promise<void> {
     const { do: what } = this.step;
     if (!/^(POST|PUT) sys\/(init|unseal|seal|step-down)$/.test(what)) return;
@@ -184,7 +184,7 @@ async function tryCommands(commands: Iterable<fc.AsyncCommand<Symbols, Pair>>): 
   }
 }
 
-/** Leaves out what the failure does not need of the preamble is left to whoever keeps it. */
+/** Saves a failure as a scenario. Unneeded steps of the preamble have to be removed by hand. */
 function save(
   { steps, error }: { readonly steps: readonly Step[]; readonly error: Differs },
   seed: number,

@@ -17,7 +17,7 @@ export const unsealedPreamble: readonly Step[] = [
   { do: 'POST auth/token/create', body: { policies: ['default'] }, save: { t1: 'auth.client_token' } },
 ];
 
-/** What a step saved under this name. */
+/** Refers to the value that a step saved under this name. */
 function named(name: string): string {
   return `\${${name}}`;
 }
@@ -59,7 +59,7 @@ const asker: fc.Arbitrary<string | undefined> = fc.oneof(
 );
 const step = stepsBy(asker);
 
-/** What answers without a token, sealed or not. */
+/** For endpoints that need no token, whether the node is sealed or not. */
 const bare: Partial<Step> = { as: '' };
 
 const seals: readonly fc.Arbitrary<Step>[] = [
@@ -206,7 +206,7 @@ const data: readonly fc.Arbitrary<Step>[] = [
 
 const stepDown = step('PUT', 'sys/step-down');
 
-/** Whatever makes, opens, closes and re-keys one raft node. */
+/** Any step that initializes, unseals, seals or rekeys one raft node. */
 export function lifecycleStep(initialized: boolean): fc.Arbitrary<Step> {
   return fc
     .tuple(
@@ -226,7 +226,7 @@ export function lifecycleStep(initialized: boolean): fc.Arbitrary<Step> {
     .map(([made, odd, method]) => (odd === 0 ? byMethod(made, method) : made));
 }
 
-/** The same, by another method. */
+/** The same step with another HTTP method. */
 export function byMethod({ do: what, body: content, ...rest }: Step, method: string): Step {
   const path = what.slice(what.indexOf(' ') + 1);
   const bodiless = method === 'GET' || method === 'HEAD' || content === undefined;

@@ -15,7 +15,7 @@ import {
   tokenTypes,
 } from './values.ts';
 
-/** What is there before the first drawn step, and the names it saved. */
+/** The steps that run before the first drawn step, and the names that they save. */
 export const preamble: readonly Step[] = [
   {
     do: 'PUT sys/policies/acl/p1',
@@ -43,7 +43,7 @@ export const preamble: readonly Step[] = [
   { do: 'POST auth/userpass/users/u1', body: { password: 'pw', token_policies: 'p1' } },
 ];
 
-/** What a step saved under this name. */
+/** Refers to the value that a step saved under this name. */
 const named = (name: string): string => `\${${name}}`;
 
 const token = fc.constantFrom('t1', 't2', 't3', 'w1').map(named);
@@ -51,7 +51,7 @@ const accessor = fc.constantFrom('a1', 'a2', 'a3').map(named);
 const orJunk = (names: fc.Arbitrary<string>): fc.Arbitrary<string> =>
   fc.oneof({ arbitrary: names, weight: 9 }, { arbitrary: fc.constantFrom('', 'junk'), weight: 1 });
 
-/** Who asks: mostly root. */
+/** The token of a request: usually the root token. */
 const asker: fc.Arbitrary<string | undefined> = fc.oneof(
   { arbitrary: fc.constant(undefined), weight: 12 },
   { arbitrary: token, weight: 5 },
@@ -140,7 +140,7 @@ const role = fc.constantFrom('r1', 'r2');
 const user = fc.constantFrom('u1', 'u2');
 const versions = fc.constantFrom<unknown>([1], [2], [1, 2], '1', 1, [], ['x'], [0], [-1], null);
 
-/** Pieces one after the other, drawn or given. */
+/** Concatenates drawn and fixed pieces. */
 function join(...pieces: readonly (string | fc.Arbitrary<string>)[]): fc.Arbitrary<string> {
   return fc
     .tuple(...pieces.map(each => (typeof each === 'string' ? fc.constant(each) : each)))

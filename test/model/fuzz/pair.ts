@@ -9,12 +9,12 @@ import type { Running } from '../../fidelity/targets.ts';
 const standby = 429;
 const longestWaitMs = 30_000;
 
-/** The fake does not do what was asked: no comparison. */
+/** The fake does not support the request, so there is nothing to compare. */
 export class NotServed extends Error {
   override readonly name = 'NotServed';
 }
 
-/** The fake and a real server, side by side: asked the same, compared answer by answer. */
+/** Sends the same requests to the fake and a real server, and compares each pair of responses. */
 export class Pair {
   readonly flavor: FakeFlavor;
   readonly steps: Step[] = [];
@@ -29,7 +29,7 @@ export class Pair {
     this.#comparison = new Comparison(flavor);
   }
 
-  /** Takes a step on both sides and gives what is not the same. */
+  /** Runs a step on both sides and returns the differences. */
   async take(step: Step): Promise<readonly Difference[]> {
     this.steps.push(step);
     const number = this.steps.length;
@@ -44,12 +44,12 @@ export class Pair {
     return this.#comparison.exchange(this.#fake.last(this.flavor), this.#real.last(this.flavor));
   }
 
-  /** What the real server answered last. */
+  /** The status of the real server's last response. */
   get status(): number {
     return this.#real.status;
   }
 
-  /** Waits until the real server is on its way no more, and then for the fake to be where it is. */
+  /** Waits until the real server has settled, and then until the fake has the same status. */
   async settle(): Promise<readonly Difference[]> {
     const health = { method: 'GET', path: 'sys/health', headers: {}, body: undefined };
     const { running } = this.#real;
@@ -73,7 +73,7 @@ export class Pair {
   }
 }
 
-/** The connection was reset: the same on both sides is no difference. */
+/** Turns a connection reset into a response, so that a reset on both sides is no difference. */
 function cutOff(error: unknown): RawResponse {
   for (let cause = error; cause instanceof Error; cause = cause.cause) {
     if ((cause as NodeJS.ErrnoException).code === 'ECONNRESET') return { status: 0, headers: [], text: '' };
@@ -81,7 +81,7 @@ function cutOff(error: unknown): RawResponse {
   throw error;
 }
 
-/** One of the two, and all that it answered. */
+/** The fake or the real server, and all its responses. */
 class Side {
   readonly running: Running;
   readonly #saved: Map<string, string>;
@@ -105,7 +105,7 @@ class Side {
     return this.#exchanges.at(-1)?.answer.status ?? 0;
   }
 
-  /** Symbols depend on what came before: all of it is renamed again. */
+  /** Symbols depend on earlier exchanges, so all of them are renamed again. */
   last(flavor: FakeFlavor): RenamedExchange {
     const { exchanges } = rename(
       { exchanges: this.#exchanges, startedMs: this.#startedMs, saved: this.#saved },

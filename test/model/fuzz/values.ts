@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import type { Step } from '../../fidelity/scenario.ts';
 
-/** Values a field of a type is given: mostly good ones, and those that clients really get wrong. */
+/** The values of a field: mostly valid ones, and sometimes those that real clients get wrong. */
 const seldom = <T>(good: fc.Arbitrary<T>, bad: fc.Arbitrary<unknown>): fc.Arbitrary<unknown> =>
   fc.oneof({ arbitrary: good, weight: 7 }, { arbitrary: bad, weight: 2 });
 
@@ -45,7 +45,7 @@ export const tokenTypes: fc.Arbitrary<unknown> = seldom(
   fc.constantFrom<unknown>('', 'junk', 1, null),
 );
 
-/** What a secret holds. */
+/** The data of a secret. */
 export const secrets: fc.Arbitrary<unknown> = fc.oneof(
   fc.constantFrom<unknown>({ a: '1' }, { a: 1, b: [true, null] }, { deep: { er: { x: 1 } } }, {}),
   fc.dictionary(fc.constantFrom('a', 'b', 'c'), fc.jsonValue({ maxDepth: 1 }), { maxKeys: 3 }),
@@ -70,7 +70,7 @@ export function body(
     });
 }
 
-/** Makes steps with a path and a body that are given or drawn, asked by whom `asker` draws. */
+/** Creates steps with a fixed or drawn path and body, and a token drawn from `caller`. */
 export function stepsBy(
   asker: fc.Arbitrary<string | undefined>,
 ): (

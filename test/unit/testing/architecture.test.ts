@@ -148,17 +148,17 @@ describe('a folder of the fake', () => {
     .map(each => ({ ...each, folder: folderOf(each.from), target: folderOf(each.to) }))
     .filter(({ folder, target }) => folder !== target);
 
-  test('has a row', () => {
+  test('has a row in allowedImports', () => {
     const folders = new Set(files.filter(file => file.startsWith(below)).map(folderOf));
     expect([...folders].sort()).toEqual(Object.keys(allowedImports).sort());
   });
 
-  test('imports only from the folders of its row', () => {
+  test('imports only from the folders that allowedImports lists for it', () => {
     const wrong = found.filter(({ folder, target }) => !allowedImports[folder]?.includes(target));
     expect(wrong.map(describeImport)).toEqual([]);
   });
 
-  test('has a row that names only folders above it, and only those it needs', () => {
+  test('lists only earlier folders in allowedImports, and only those that it imports', () => {
     const rows = Object.keys(allowedImports);
     const wrong = Object.entries(allowedImports).flatMap(([folder, targets], index) =>
       targets

@@ -5,7 +5,7 @@ export interface Asked {
   readonly status: number;
   readonly headers: Headers;
   readonly text: string;
-  /** The body's members; none when it is no JSON. */
+  /** The parsed body, or an empty object if it is not JSON. */
   readonly body: {
     readonly data?: Readonly<Record<string, unknown>> | null;
     readonly auth?: { readonly client_token: string; readonly lease_duration: number } | null;
@@ -19,7 +19,7 @@ export interface Asked {
   };
 }
 
-/** One request to a fake as the root token, or as whom `options` names. */
+/** Sends one request to a fake with the root token, or with the token in `options`. */
 export async function ask(
   fake: Fake<FakeFlavor> & { readonly fetch: typeof globalThis.fetch },
   what: string,

@@ -15,7 +15,10 @@ interface Operation {
 
 const nameOf = ({ engine, method, path }: Operation) => `${method} ${engine}/${path}`;
 
-/** What the real servers describe. Only some engines were recorded from Vault 2, so it also gets those of Vault 1. */
+/**
+ * The operations that the real servers describe. Only some engines were recorded from Vault 2, so it also gets those
+ * of Vault 1.
+ */
 function recorded(flavor: FakeFlavor): Operation[] {
   const version = new RegExp(`^${flavor.replace('vault-2.0', 'vault-1.21')}\\.\\d+$`);
   const names = [
@@ -115,7 +118,7 @@ describe("the manual's table of engines, compared with each operation of the rea
     return has !== undefined && (has.length === 0 || has.some(route => covers(route, operation)));
   };
 
-  it('promises only routes that the fake serves', () => {
+  it('lists only routes that the fake serves', () => {
     const isExcepted = (one: Operation) => rowOf(one.engine)?.except.some(route => covers(route, one));
     expect(names(one => one.outcome !== 'served' && isListed(one) && !isExcepted(one))).toEqual([]);
   });
@@ -139,7 +142,7 @@ describe("the manual's table of engines, compared with each operation of the rea
     expect(stale).toEqual([]);
   });
 
-  it('leaves out only routes that fail as unsupported', () => {
+  it('omits only routes that fail as unsupported', () => {
     expect(names(one => one.outcome === 'said not to exist')).toEqual([]);
   });
 });

@@ -177,7 +177,7 @@ it.each(groups.flatMap(group => Object.keys(group.options).map(name => [name, gr
   },
 );
 
-it("the manual's table of unsupported options names exactly these", () => {
+it("the manual's table of unsupported options lists exactly the tested options", () => {
   const manual = readFileSync(new URL('../../../docs/testing.md', import.meta.url), 'utf8');
   const table = manual.split('### Unsupported options')[1]?.split('\n## ')[0] ?? '';
   const named = table

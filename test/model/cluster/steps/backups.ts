@@ -13,7 +13,7 @@ export async function backUp(model: Model, kill?: Kill): Promise<void> {
   await noteBackup(model, reportOf(ending));
 }
 
-/** Writes a backup into the diary. A killed script may have finished one too, which the operator finds in the list. */
+/** Records a backup in the model. A killed script may have finished one too, which the operator finds in the list. */
 export async function noteBackup(model: Model, reported: BackupManifest): Promise<void> {
   const { product, store, valid: set, seal, secret, team, namespaceShare, logins } = model;
   const term = await keyringTerm(model);

@@ -56,7 +56,7 @@ async function bootstrap(
   return ending;
 }
 
-/** Makes the cluster. If the keys were lost with a killed script, it starts over as the error advises. */
+/** Initializes the cluster. If the keys were lost with a killed script, it starts over as the error advises. */
 export async function firstBootstrap(model: Beginning, kill?: Kill): Promise<ShareSet> {
   const { site, members } = model;
   const place = { path: join(mkdtempSync(join(model.folder, 'init-')), 'keys'), scheme: firstScheme };
@@ -66,7 +66,7 @@ export async function firstBootstrap(model: Beginning, kill?: Kill): Promise<Sha
     invariant(
       4,
       (await (await keyStoreAt(model, place)).load()) === undefined,
-      'an error gives up a cluster whose keys are stored',
+      'an error advises wiping a cluster whose keys are stored',
     );
     await Promise.all(members.map(site.wipe));
     return await firstBootstrap(model);

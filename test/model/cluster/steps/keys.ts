@@ -64,7 +64,11 @@ async function rekey(model: Model, how: Rekey): Promise<void> {
   replaceValid(model, made);
   noteMissedKey(model);
   if (how.compromised)
-    invariant(4, (await keyringTerm(model)) > term, 'exposed shares still give the encryption key');
+    invariant(
+      4,
+      (await keyringTerm(model)) > term,
+      'compromised shares still yield the current encryption key',
+    );
   if (wasTold(model, /Take a backup now/)) await backUp(model);
 }
 
@@ -80,7 +84,7 @@ export const keySteps: readonly Step[] = [
     when: model => model.sets.length > 1,
     async run(model, { scheme, shares }) {
       const ending = await runRekey(model, pick(voidSets(model), shares), emptyPlace(model), { scheme });
-      invariant(4, 'code' in ending, 'a rekey accepts void shares');
+      invariant(4, 'code' in ending, 'a rekey accepts obsolete shares');
     },
   }),
 
@@ -89,7 +93,7 @@ export const keySteps: readonly Step[] = [
     async run(model, { scheme, shares, place }) {
       const used = pick(model.sets, place);
       const ending = await runRekey(model, pick(model.sets, shares), used.path, { scheme });
-      invariant(4, `${readSet(model, used).shares}` === `${used.shares}`, 'shares were written over');
+      invariant(4, `${readSet(model, used).shares}` === `${used.shares}`, 'shares were overwritten');
       if (!('report' in ending) || ending.report.valid === 'old') return;
       const isRepeat = used === model.valid && used.scheme === scheme && wasTold(model, /made no new shares/);
       invariant(4, isRepeat, 'a rekey that changed nothing reports new shares');

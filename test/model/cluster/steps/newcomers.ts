@@ -70,7 +70,11 @@ async function joinPreviousVersion(model: Model, leaves: string): Promise<void> 
     await restartAndUnseal(model, [joins]);
   }
   // On OpenBao, the sixth invariant finds that such a node cannot lead.
-  invariant(4, site.isOpenBao || wasTold(model, /^upgrade /), 'an older node joins, and nobody said so');
+  invariant(
+    4,
+    site.isOpenBao || wasTold(model, /^upgrade /),
+    'an older node joins, and no report warned of it',
+  );
   await restartJoined(model, joins);
 }
 

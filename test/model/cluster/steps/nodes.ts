@@ -14,8 +14,8 @@ export function spare({ members }: Model): string {
 
 export async function stopMember(model: Model, which: number): Promise<void> {
   const id = pick(model.members, which);
-  // What a later restore reports depends on whether an election lay between. A history that real servers play must not
-  // leave that to chance.
+  // The report of a later restore depends on whether there was an election in between. A history that real servers
+  // play must not leave that to chance.
   if (model.site.aside === undefined)
     await until(model, `${id} to become the leader`, () => makeLeader(model, id));
   model.stopped = id;
@@ -59,7 +59,10 @@ export async function changeMembers(
   if (model.stopped === leaves) forgetStopped(model);
 }
 
-/** "Standbys after a restore" of docs/recovery.md says so. `nextSteps` says so only if the mounts differ, not the policies. */
+/**
+ * Follows "Standbys after a restore" in docs/recovery.md. `nextSteps` advises this restart only if the mounts differ,
+ * not the policies.
+ */
 export async function restartJoined(model: Model, id: string): Promise<void> {
   if (!model.site.isOpenBao || !model.wasRestored) return;
   await restartAndUnseal(model, [id]);
@@ -82,7 +85,7 @@ async function restartGracefully(model: Model, id: string): Promise<void> {
         throw error;
       }
     };
-  // The second poll from now began after this moment, and the first has been judged by then.
+  // The second poll from now starts after this moment, and the first has been evaluated by then.
   const twoMore = async (kind: keyof typeof polls): Promise<void> => {
     const goal = polls[kind] + 2;
     await until(model, 'keepUnsealed to poll', async () => polls[kind] >= goal);
@@ -91,7 +94,7 @@ async function restartGracefully(model: Model, id: string): Promise<void> {
   await using _keeping = product.keepUnsealed(connect(model, { clock: site.clock, through }).node(id).vault, {
     shares: valid.shares,
     hold: () => false,
-    // It is short enough to meet the moment in which a leader that stops says that it is sealed.
+    // The interval is short enough to catch a stopping leader while it reports itself as sealed.
     intervalMs: 200,
     onEvent: ({ type }) => events.push(type),
   });

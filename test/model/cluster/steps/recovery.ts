@@ -6,7 +6,7 @@ import { writeSecret } from '../operator.ts';
 import { kills, reportOf, runScript, runToEnd, type Script } from '../script.ts';
 import { anyOne, pick, type Step, step } from '../step.ts';
 
-/** With auto-unseal the key service opens it, and the shares are only checked. */
+/** With auto-unseal the key service decrypts the backup, and the shares are only checked. */
 function open({ product, site }: Model, { store }: Script, backup: Backup, { shares }: ShareSet) {
   const seal = backup.seal === 'shamir' ? undefined : site.keyService;
   const namespaceShares =
@@ -40,7 +40,7 @@ export const recoverySteps: readonly Step[] = [
         return invariant(
           4,
           'code' in ending && /SHARES_REJECTED|INVALID_INPUT/.test(ending.code),
-          'a backup opens with shares of another time',
+          'a backup accepts shares of another key generation',
         );
       }
       const { ok, data } = reportOf(ending);
@@ -71,7 +71,7 @@ export const recoverySteps: readonly Step[] = [
       invariant(
         4,
         loss !== 'overwritten' || value === model.secret,
-        'a recovery overwrites without being told to',
+        'a recovery overwrites without the overwrite option',
       );
       if (wasTold(model, /pass "overwrite"/)) await recover({ overwrite: true });
       model.secret = backup.secret;

@@ -129,10 +129,14 @@ async function followReport(model: Model, report: RestoreReport): Promise<void> 
     await rebuild(model, model.stopped, true);
   }
   if (says(/unseal .*namespace/)) await unsealNamespace(model);
-  invariant(4, !(await isNamespaceSealed(model)), 'a restore leaves a namespace sealed, and nobody said so');
+  invariant(
+    4,
+    !(await isNamespaceSealed(model)),
+    'a restore leaves a namespace sealed, and no report mentions it',
+  );
 }
 
-/** Nothing was reported, so this is "A restore was interrupted" of docs/recovery.md. */
+/** There is no report, so this follows "A restore was interrupted" in docs/recovery.md. */
 async function afterInterruption(model: Model, backup: Backup, force: boolean): Promise<void> {
   await model.site.pass(10_000);
   const statuses = await Promise.all(running(model).map(id => ask(model, id, 'sys/seal-status')));

@@ -42,7 +42,7 @@ function ask(
 
 const token = { 'X-Vault-Token': 'root' };
 
-describe('the agent', () => {
+describe("the fake's agent", () => {
   test('is an http.Agent', () => {
     expect(createFakeVault().agent()).toBeInstanceOf(Agent);
   });
@@ -82,7 +82,7 @@ describe('the agent', () => {
     expect((await ask('http://127.0.0.1:8200/v1/sys/health', { agent })).status).toBe(200);
   });
 
-  test('reaches every node of a cluster, and refuses dead nodes and other hosts', async () => {
+  test('reaches every node of a cluster, and fails to connect to killed nodes and unknown ports', async () => {
     const cluster = createFakeCluster({ seed: 1 });
     cluster.initAndUnseal();
     const agent = cluster.agent({ keepAlive: true });
@@ -90,7 +90,7 @@ describe('the agent', () => {
     const statuses = await Promise.all(cluster.nodes.map(async ({ url }) => (await health(url)).status));
     expect(statuses).toEqual([200, 429, 429]);
     cluster.kill('node2');
-    // also over the connection it had open
+    // The request also fails over the connection that was already open.
     await expect(health('http://127.0.0.1:8210')).rejects.toMatchObject({
       code: expect.stringMatching(/^ECONN/),
     });
@@ -110,7 +110,7 @@ describe('the agent', () => {
     agent.destroy();
   });
 
-  test('fails like a socket', async () => {
+  test('surfaces injected resets and hangs as a socket would', async () => {
     const vault = createFakeVault();
     const agent = vault.agent();
     const { faults } = vault;
@@ -126,25 +126,25 @@ describe('the agent', () => {
     expect((await ask(url, { agent })).status).toBe(200);
   });
 
-  test('stops waiting for a delayed answer when the client gives up', async () => {
+  test('drops a delayed response when the client times out', async () => {
     const vault = createFakeVault();
     vault.faults.on({}).delay('1h');
     await expect(ask(`${vault.url}/v1/sys/health`, { agent: vault.agent(), timeout: 20 })).rejects.toThrow(
       'timed out',
     );
     await new Promise(resolve => setTimeout(resolve, 10));
-    // nothing waits on the clock any more: advancing it answers nobody
+    // Nothing waits on the clock any more, so advancing it sends no response.
     vault.clock.advance('2h');
     expect(vault.requests.all()).toMatchObject([{ status: undefined }]);
   });
 
-  test('reports what the fake does not support as the error of the request', async () => {
+  test('fails an unsupported request with UNSUPPORTED_BY_FAKE', async () => {
     const vault = createFakeVault({ rootToken: 'root' });
     const asked = ask(`${vault.url}/v1/sys/pprof/heap`, { agent: vault.agent(), headers: token });
     await expect(asked).rejects.toMatchObject({ code: 'UNSUPPORTED_BY_FAKE' });
   });
 
-  test('uploads and downloads whole snapshots', async () => {
+  test('uploads and downloads complete snapshots', async () => {
     const cluster = createFakeCluster({ nodes: 1 });
     const { rootToken } = cluster.initAndUnseal();
     const agent = cluster.agent();

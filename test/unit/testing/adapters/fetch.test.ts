@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { createFakeCluster, createFakeVault } from '../../../../src/testing/index.ts';
 
 describe("the fake's fetch", () => {
-  it('accepts what the platform accepts: strings, URLs, requests, bytes, streams', async () => {
+  it('accepts strings, URLs and Requests, with text, bytes, Blobs or streams as the body', async () => {
     const vault = createFakeVault();
     const headers = { 'X-Vault-Token': vault.keys.root };
     const url = `${vault.url}/v1/secret/data/a`;
@@ -23,7 +23,7 @@ describe("the fake's fetch", () => {
     expect([read.data.data, read.data.metadata.version]).toEqual([{ n: 4 }, 4]);
   });
 
-  it('sends LIST, which node:http servers refuse', async () => {
+  it('sends LIST, which node:http servers reject', async () => {
     const vault = createFakeVault();
     vault.seed({ kv: { 'secret/a': { n: 1 } } });
     const headers = { 'X-Vault-Token': vault.keys.root };
@@ -66,7 +66,7 @@ describe("the fake's fetch", () => {
     expect([answer.status, answer.header('location')]).toEqual([307, '/v1/sys/seal?x=1']);
   });
 
-  it('follows, returns or refuses a redirect, as requested', async () => {
+  it('follows, returns or rejects a redirect, depending on the redirect option', async () => {
     const cluster = createFakeCluster({ flavor: 'vault-1.21' });
     const { rootToken } = cluster.initAndUnseal();
     const standby = cluster.node('node2');
@@ -97,7 +97,7 @@ describe("the fake's fetch", () => {
 
   it('does not treat an object that is not a request as a path', async () => {
     const vault = createFakeVault();
-    // as one of another package is to the platform's fetch
+    // The platform's fetch sees the Request of another package as such a plain object.
     const foreign = { url: `${vault.url}/v1/sys/health`, method: 'GET' } as Request;
     await expect(vault.fetch(foreign)).rejects.toThrow(TypeError);
     expect(vault.requests.all()).toEqual([]);
@@ -124,7 +124,7 @@ describe("the fake's fetch", () => {
 });
 
 describe("the fake's transport", () => {
-  it('gives up after its time limit', async () => {
+  it('fails with TRANSPORT_TIMEOUT after timeoutMs', async () => {
     const vault = createFakeVault();
     vault.faults.on({}).hang();
     const asked = vault.transport({
@@ -140,7 +140,7 @@ describe("the fake's transport", () => {
     });
   });
 
-  it('breaks a stream where the fault says', async () => {
+  it('resets a response stream after the number of bytes in midBody', async () => {
     const vault = createFakeVault();
     vault.faults.on({}).reset({ midBody: 4 });
     const answer = await vault.transport({

@@ -24,7 +24,7 @@ beforeAll(() =>
 );
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** Runs a program in a process of its own, with the fake as `fake`, and gives what it prints. */
+/** Runs a program in its own process, and returns its output. */
 function run(program: string): string {
   const file = join(folder, 'program.mjs');
   writeFileSync(file, program);
@@ -32,7 +32,7 @@ function run(program: string): string {
 }
 
 describe('a process that uses the fake', () => {
-  test('has no open timer or handle, and ends by itself', () => {
+  test('has no open timer or handle, and exits by itself', () => {
     const printed = run(`
       import { createFakeVault, createFakeCluster } from './testing.mjs';
       import { request } from 'node:http';
@@ -50,7 +50,7 @@ describe('a process that uses the fake', () => {
     expect(printed).toBe('');
   });
 
-  test('does not end while a request waits that a signal will abort', () => {
+  test('does not exit while a hanging request waits for its abort signal', () => {
     const printed = run(`
       import { createFakeVault } from './testing.mjs';
       const vault = createFakeVault();
@@ -72,7 +72,7 @@ describe('a process that uses the fake', () => {
     expect(printed).toBe('0');
   });
 
-  test('ends while an agent keeps an idle connection', () => {
+  test("is not kept alive by an agent's idle connection", () => {
     const printed = run(`
       import { createFakeVault } from './testing.mjs';
       import { request } from 'node:http';
@@ -86,7 +86,7 @@ describe('a process that uses the fake', () => {
     expect(printed).toBe('0');
   });
 
-  test("keeps nothing of a test's own engine after its fake was dropped or reset", () => {
+  test('garbage-collects a stub engine after its fake was dropped or reset', () => {
     const printed = run(`
       import { createFakeVault } from './testing.mjs';
       import { setFlagsFromString } from 'node:v8';
@@ -109,7 +109,7 @@ describe('a process that uses the fake', () => {
     expect(printed).toBe('true,true false');
   });
 
-  test('has open ports after listen, and ends after close', () => {
+  test('has open ports after listen, and none after close', () => {
     const printed = run(`
       import { createFakeCluster } from './testing.mjs';
       const opened = await createFakeCluster().listen();

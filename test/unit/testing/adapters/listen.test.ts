@@ -45,7 +45,7 @@ function ask(
 const refused = { code: 'ECONNREFUSED' };
 
 describe('listen', () => {
-  test('answers on a free port of 127.0.0.1, with the same state as fetch', async () => {
+  test('serves on a free port of 127.0.0.1, with the same state as fetch', async () => {
     const vault = createFakeVault({ rootToken: 'root' });
     const { url, urls, caPem } = kept(await vault.listen());
     expect(url).toMatch(/^http:\/\/127\.0\.0\.1:\d+$/);
@@ -68,7 +68,7 @@ describe('listen', () => {
     await expect(ask(`${listening.url}/v1/sys/health`)).rejects.toMatchObject(refused);
   });
 
-  test('names an open port, in whatever order several are closed', async () => {
+  test('keeps url at an open port, in whatever order several listeners are closed', async () => {
     const vault = createFakeVault();
     const first = await vault.listen();
     const second = await vault.listen();
@@ -81,7 +81,7 @@ describe('listen', () => {
     expect(vault.url).toBe('http://127.0.0.1:8200');
   });
 
-  test('tells clients of a cluster about open ports', async () => {
+  test('makes a cluster advertise the open ports in leader_address and in redirects', async () => {
     const cluster = createFakeCluster({ seed: 1 });
     const { urls } = kept(await cluster.listen());
     cluster.initAndUnseal();
@@ -133,7 +133,7 @@ describe('listen', () => {
     await expect(createFakeVault().listen({ port })).rejects.toThrow(`${port} is in use`);
   });
 
-  test.each([-1, 70_000, 1.5])('refuses port %s', async port => {
+  test.each([-1, 70_000, 1.5])('rejects port %s', async port => {
     await expect(createFakeVault().listen({ port })).rejects.toThrow(
       'port: must be a whole number from 0 to 65535',
     );
@@ -155,7 +155,7 @@ describe('listen', () => {
 });
 
 describe('faults on a socket', () => {
-  test('work as they do without a port', async () => {
+  test('reset, respond, delay and hang as they do in process', async () => {
     const vault = createFakeVault();
     const { url } = kept(await vault.listen());
     const health = `${url}/v1/sys/health`;
@@ -186,7 +186,7 @@ describe('faults on a socket', () => {
     expect((await ask(health)).status).toBe(200);
   });
 
-  test('leave a chunked answer without its end when they cut its body', async () => {
+  test('omit the last chunk of a chunked response that is reset mid-body', async () => {
     const vault = createFakeVault({ rootToken: 'root' });
     const { url } = kept(await vault.listen());
     vault.faults.on({ path: 'sys/mounts' }).reset({ midBody: 500 });
@@ -199,7 +199,7 @@ describe('faults on a socket', () => {
     expect(end).toBe('reset');
   });
 
-  test('do not affect a request for something unsupported, which is answered with 501', async () => {
+  test('do not affect an unsupported request, which gets 501', async () => {
     const vault = createFakeVault({ rootToken: 'root', flavor: 'vault-1.21' });
     const { url } = kept(await vault.listen());
     const { status, body } = await ask(`${url}/v1/sys/replication/dr/status`, {
@@ -227,13 +227,13 @@ describe('slow clients', () => {
     return text;
   }
 
-  test('in the head are refused after 10 s', async () => {
+  test('get 400 if the request head is incomplete after 10 s', async () => {
     expect(await waitingAnswer('GET /v1/sys/leader HTTP/1.1\r\nHo', 11)).toBe(
       'HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain; charset=utf-8\r\nConnection: close\r\n\r\n400 Bad Request',
     );
   });
 
-  test('in the body are answered after 30 s', async () => {
+  test('get 500 if the request body is incomplete after 30 s', async () => {
     const text = await waitingAnswer(
       'PUT /v1/sys/unseal HTTP/1.1\r\nHost: x\r\nContent-Length: 5\r\n\r\n{}',
       31,
@@ -250,7 +250,7 @@ describe('slow clients', () => {
     );
   });
 
-  test('delay only themselves if they do not read', async () => {
+  test('do not block other clients if they never read their responses', async () => {
     const vault = createFakeVault({ rootToken: 'root' });
     const { url } = kept(await vault.listen());
     const socket = connect(Number(new URL(url).port), '127.0.0.1');
@@ -260,15 +260,15 @@ describe('slow clients', () => {
     socket.write(asked);
     expect((await ask(`${url}/v1/sys/health`)).status).toBe(200);
     await new Promise(resolve => setTimeout(resolve, 200));
-    // most of it is not even read
+    // Most of the requests are not even read.
     const served = vault.requests.match({ path: 'sys/mounts' }).length;
     expect(served).toBeLessThan(10_000);
     socket.destroy();
   });
 });
 
-describe('TLS', () => {
-  test('with a generated certificate is trusted by clients that trust caPem', async () => {
+describe('listen with TLS', () => {
+  test('generates a certificate that clients can verify with caPem', async () => {
     const vault = createFakeVault();
     const { url, caPem } = kept(await vault.listen({ tls: true }));
     expect(url).toMatch(/^https:/);
@@ -278,7 +278,7 @@ describe('TLS', () => {
     await expect(ask(`${url}/v1/sys/health`)).rejects.toMatchObject({ code: /VERIFY|SELF_SIGNED/ });
   });
 
-  test('works with your own files', async () => {
+  test('accepts a supplied certificate and key', async () => {
     const authority = createCertificateAuthority();
     const { certificatePem: cert, keyPem: key } = authority.issue();
     const { url } = kept(await createFakeVault().listen({ tls: { cert, key } }));
@@ -296,22 +296,22 @@ describe('TLS', () => {
 
   test.each([
     [
-      'another key',
+      'a key of another certificate',
       () => ({ cert: makeCertificate(['localhost']).certPem, key: makeCertificate(['localhost']).keyPem }),
       'tls: the key does not belong to the certificate',
     ],
     [
-      'no PEM',
+      'text that is not PEM',
       () => ({ cert: '-----BEGIN nothing', key: '-----BEGIN nothing' }),
       'tls: certificate or key is not readable PEM',
     ],
     [
-      'a file that is not there',
+      'a missing file',
       () => ({ cert: './no-such.pem', key: './no-such.pem' }),
       'tls.cert: the file cannot be read (ENOENT)',
     ],
     ['an empty path', () => ({ cert: '', key: '' }), 'tls.cert: must be a file path or a PEM string'],
-  ])('refuses %s', async (_name, tls, message) => {
+  ])('rejects %s', async (_name, tls, message) => {
     const error = await createFakeVault()
       .listen({ tls: tls() })
       .catch((problem: unknown) => problem);
@@ -319,7 +319,7 @@ describe('TLS', () => {
     expect((error as Error).message).toBe(message);
   });
 
-  test('answers a client that speaks plain HTTP', async () => {
+  test('responds with 400 to a client that sends plain HTTP', async () => {
     const { url } = kept(await createFakeVault().listen({ tls: true }));
     expect(await sendRaw(url, 'GET /v1/sys/health HTTP/1.1\r\nHost: x\r\n\r\n')).toEqual({
       text: 'HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n',

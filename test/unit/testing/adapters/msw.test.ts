@@ -15,7 +15,7 @@ function start(...handlers: ReturnType<typeof http.all>[]): void {
 const headers = { 'X-Vault-Token': 'root' };
 
 describe('MSW handlers', () => {
-  test('answer global fetch from the fake, including LIST', async () => {
+  test('serve global fetch from the fake, including LIST', async () => {
     const vault = createFakeVault({ rootToken: 'root' });
     start(...mswHandlers(vault, http));
     const put = await fetch(`${vault.url}/v1/secret/data/a`, {
@@ -35,7 +35,7 @@ describe('MSW handlers', () => {
     ]);
   });
 
-  test('answer for an origin that the user chooses', async () => {
+  test('serve an origin that the user chooses', async () => {
     const vault = createFakeVault();
     start(...mswHandlers(vault, http, 'https://vault.internal:8200'));
     const response = await fetch('https://vault.internal:8200/v1/sys/health?standbyok=true');
@@ -43,7 +43,7 @@ describe('MSW handlers', () => {
     expect(vault.requests.all()[0]?.query).toBe('standbyok=true');
   });
 
-  test('answer an address with an extra slash as the server does', async () => {
+  test('redirect a path with an extra slash, as the server does', async () => {
     const vault = createFakeVault();
     start(...mswHandlers(vault, http, 'https://vault.internal'));
     const response = await fetch('https://vault.internal//v1/sys/health');
@@ -53,7 +53,7 @@ describe('MSW handlers', () => {
     ]);
   });
 
-  test('answer for every node of a cluster, and redirects reach the right one', async () => {
+  test('serve every node of a cluster, and route redirects to the right node', async () => {
     const cluster = createFakeCluster({ seed: 1, disableStandbyReads: true });
     const { rootToken } = cluster.initAndUnseal();
     start(...mswHandlers(cluster, http));
@@ -67,7 +67,7 @@ describe('MSW handlers', () => {
     ]);
   });
 
-  test('break the connection when a fault does', async () => {
+  test('fail the request when a fault resets the connection', async () => {
     const vault = createFakeVault();
     start(...mswHandlers(vault, http));
     vault.faults.on({}).reset('before').times(1);

@@ -6,11 +6,11 @@ import { isVaultError } from '../../../../src/core/errors.ts';
 import { createFakeCluster, createFakeVault } from '../../../../src/testing/index.ts';
 import { mswHandlers } from '../../../../src/testing/msw/index.ts';
 
-/** What an adapter says, whether it throws or rejects; `went on` when it says nothing. */
+/** Returns the error message of a call that throws or rejects, or `no error`. */
 async function said(ask: () => unknown): Promise<string> {
   try {
     await ask();
-    return 'went on';
+    return 'no error';
   } catch (error) {
     return isVaultError(error, 'INVALID_INPUT') ? error.message : `untyped: ${String(error)}`;
   }
@@ -19,7 +19,7 @@ async function said(ask: () => unknown): Promise<string> {
 const gone = (where: string): string => `${where}: this fake was disposed; create a new one`;
 
 describe('a single fake that was disposed', () => {
-  it('refuses every call, and names it', async () => {
+  it('rejects every call with an error that names the method', async () => {
     const vault = createFakeVault();
     const fault = vault.faults.on({}).hang().times(0);
     const kinds = vault.faults.on({});
@@ -69,7 +69,7 @@ describe('a single fake that was disposed', () => {
 
   it.each([
     ['hangs', (vault: ReturnType<typeof createFakeVault>) => vault.faults.on({}).hang()],
-    ['is late', (vault: ReturnType<typeof createFakeVault>) => vault.faults.on({}).delay('1h')],
+    ['is delayed', (vault: ReturnType<typeof createFakeVault>) => vault.faults.on({}).delay('1h')],
     ['waits for the disk', (vault: ReturnType<typeof createFakeVault>) => vault.faults.storage('slow', '1h')],
   ])('rejects a request that %s', async (_name, goWrong) => {
     const vault = createFakeVault();
@@ -110,7 +110,7 @@ describe('a single fake that was disposed', () => {
     agent.destroy();
   });
 
-  it('closes a port that is just being opened', async () => {
+  it('rejects a listen call that is still in progress', async () => {
     const vault = createFakeVault();
     const opening = said(() => vault.listen());
     await vault[Symbol.asyncDispose]();
@@ -118,7 +118,7 @@ describe('a single fake that was disposed', () => {
     expect(vault.url).toBe('http://127.0.0.1:8200');
   });
 
-  it('reports it through MSW', async () => {
+  it('responds through MSW with 500 and the disposal error', async () => {
     const vault = createFakeVault({ url: 'https://vault.internal:8200' });
     const server = setupServer(...mswHandlers(vault, http));
     server.listen({ onUnhandledRequest: 'error' });
@@ -137,7 +137,7 @@ describe('a single fake that was disposed', () => {
 });
 
 describe('a fake cluster that was disposed', () => {
-  it('refuses every call, and names it', async () => {
+  it('rejects every call with an error that names the method', async () => {
     const cluster = createFakeCluster();
     cluster.initAndUnseal();
     const balanced = cluster.lb();

@@ -15,7 +15,7 @@ it.each([
   ['openbao-2.7', 'create the fake with audit: [{'],
   ['vault-2.0', 'to sys/audit/file'],
 ] as const)(
-  'audit.entries on %s warns once that no device is enabled, and says how to enable one',
+  'audit.entries on %s warns once that no device is enabled, and explains how to enable one',
   (flavor, advice) => {
     const warnings = watchWarnings();
     const fake = createFakeVault({ flavor });
@@ -42,7 +42,7 @@ it('audit.entries keeps the lines of a disabled device, without a warning', asyn
   expect(warnings).toEqual([]);
 });
 
-it('the option audit warns where a device is ignored: on Vault, and for a repeated path', () => {
+it('the audit option warns if a device is ignored: on Vault, and for a duplicate path', () => {
   const warnings = watchWarnings();
   createFakeVault({ flavor: 'vault-2.0', audit: [] });
   createFakeVault({ audit: [device, { ...device, path: 'other' }] });
@@ -55,7 +55,7 @@ it('the option audit warns where a device is ignored: on Vault, and for a repeat
   ]);
 });
 
-it('the option audit rejects a device without a type or a path', () => {
+it('the audit option rejects a device without a type or a path', () => {
   for (const incomplete of [{ type: 'file' }, { path: 'file' }])
     expect(() => createFakeVault({ audit: [incomplete as never] })).toThrow('"type" and "path"');
 });

@@ -52,7 +52,7 @@ class Rig {
 }
 
 describe.each(flavors)('a fake cluster of %s', flavor => {
-  it('starts in one step: one leader, all voters', async () => {
+  it('has one leader and only voters after initAndUnseal', async () => {
     const rig = new Rig(flavor);
     expect(rig.cluster.nodes.map(({ active, voter, sealed }) => [active, voter, sealed])).toEqual([
       [true, true, false],
@@ -63,7 +63,7 @@ describe.each(flavors)('a fake cluster of %s', flavor => {
     expect(body.data).toMatchObject({ healthy: true, failure_tolerance: 1, leader: 'node1' });
   });
 
-  it('can be started with requests alone', async () => {
+  it('can be initialized, unsealed and joined through the HTTP API alone', async () => {
     const cluster = createFakeCluster({ flavor, nodes: 2 });
     cluster.clock.freeze();
     const rig = Object.assign(Object.create(Rig.prototype) as Rig, { cluster, root: '' });
@@ -114,7 +114,7 @@ describe.each(flavors)('a fake cluster of %s', flavor => {
     ).toBe(204);
   });
 
-  it('has no leader without a quorum, and one again when the quorum is back', async () => {
+  it('has no leader without a quorum, and elects one when the quorum is restored', async () => {
     const rig = new Rig(flavor);
     rig.cluster.kill('node2');
     rig.cluster.kill('node3');
@@ -134,7 +134,7 @@ describe.each(flavors)('a fake cluster of %s', flavor => {
     expect(rig.leader).toBeDefined();
   });
 
-  it('holds up writes on a leader that lost its quorum, and then refuses them', async () => {
+  it('blocks writes on a leader that lost its quorum, and then fails them with 500', async () => {
     const rig = new Rig(flavor);
     rig.cluster.partition(['node1'], ['node2', 'node3']);
     let answered: Asked | undefined;
@@ -152,7 +152,7 @@ describe.each(flavors)('a fake cluster of %s', flavor => {
     expect((await rig.ask('node1', 'PUT', 'sys/rotate')).status).toBe(204);
   });
 
-  it('steps down at once, and the old leader does not stand for a while', async () => {
+  it('steps down at once, and elects another node', async () => {
     const rig = new Rig(flavor);
     expect((await rig.ask('node2', 'PUT', 'sys/step-down')).status).toBe(204);
     expect((await rig.ask('node1', 'GET', 'sys/health')).status).toBe(429);
@@ -198,7 +198,7 @@ describe.each(flavors)('a fake cluster of %s', flavor => {
     ]);
   });
 
-  it('does not answer while a node is paused, and continues afterwards', async () => {
+  it('does not respond while a node is paused, and responds after resume', async () => {
     const rig = new Rig(flavor);
     rig.cluster.pause('node1');
     let answered = false;
@@ -240,7 +240,7 @@ describe.each(flavors)('a fake cluster of %s', flavor => {
     expect((await rig.ask('node3', 'GET', 'kv/a')).body.data).toEqual({ n: 1 });
   });
 
-  it('returns to a mark with leader, seals and data', async () => {
+  it('restores leader, seal state and data on reset to a mark', async () => {
     const rig = new Rig(flavor);
     const mark = rig.cluster.mark();
     rig.cluster.seed({ mounts: { kv: 'kv' } });
@@ -254,7 +254,7 @@ describe.each(flavors)('a fake cluster of %s', flavor => {
     expect(rig.cluster.node('node2').sealed).toBe(false);
   });
 
-  it('never has two leaders, and never loses a confirmed write, whatever happens to the nodes', async () => {
+  it('never has two leaders, and never loses a confirmed write, under random node failures', async () => {
     for (let seed = 1; seed <= 15; seed++) {
       const rig = new Rig(flavor, 5);
       const chance = mulberry(seed);
@@ -293,8 +293,8 @@ describe.each(flavors)('a fake cluster of %s', flavor => {
   });
 });
 
-describe('what differs between the products', () => {
-  it('on a standby: OpenBao reads there, late if it lags; Vault asks the leader', async () => {
+describe('product differences in a fake cluster', () => {
+  it('a lagging OpenBao standby serves stale reads until it is healed', async () => {
     const rig = new Rig('openbao-2.7');
     rig.cluster.seed({ mounts: { kv: 'kv' }, kv: { 'kv/a': { n: 1 } } });
     rig.cluster.lag('node2', 3);
@@ -307,7 +307,7 @@ describe('what differs between the products', () => {
     expect((await rig.ask('node2', 'GET', 'kv/a')).body.data).toEqual({ n: 6 });
   });
 
-  it('on a standby that is cut off: OpenBao reads its old data, and new data once it is back', async () => {
+  it('a partitioned OpenBao standby serves stale reads until the partition heals', async () => {
     const rig = new Rig('openbao-2.7');
     rig.cluster.seed({ mounts: { kv: 'kv' }, kv: { 'kv/a': { n: 1 } } });
     rig.cluster.partition(['node3']);
@@ -319,7 +319,7 @@ describe('what differs between the products', () => {
     expect((await rig.ask('node3', 'GET', 'kv/a')).body.data).toEqual({ n: 2 });
   });
 
-  it('on a standby that becomes late: it never returns to older data', async () => {
+  it('an OpenBao standby that starts to lag never goes back to older data', async () => {
     const rig = new Rig('openbao-2.7');
     rig.cluster.seed({ mounts: { kv: 'kv' } });
     rig.cluster.lag('node3', 1);
@@ -330,7 +330,7 @@ describe('what differs between the products', () => {
     expect((await rig.ask('node2', 'GET', 'kv/a')).body.data).toEqual({ n: 3 });
   });
 
-  it('after its removal: a node of Vault seals itself, one of OpenBao notices nothing', async () => {
+  it('a removed node reports health 530 on Vault and 429 on OpenBao, and can rejoin', async () => {
     for (const [flavor, status] of [
       ['vault-1.21', 530],
       ['openbao-2.7', 429],
@@ -349,7 +349,7 @@ describe('what differs between the products', () => {
     }
   });
 
-  it('on a cut off standby of Vault: its health reports it after six seconds', async () => {
+  it('a partitioned Vault standby reports health 474 after six seconds', async () => {
     const rig = new Rig('vault-1.21');
     rig.cluster.partition(['node3']);
     expect((await rig.ask('node3', 'GET', 'sys/health')).status).toBe(429);
@@ -382,7 +382,7 @@ describe('buggify', () => {
   });
 
   it('names its seed in the errors it causes, and when the fake is printed', async () => {
-    // one that resets connections and cuts bodies, and is never late
+    // This seed resets connections and truncates bodies, and never delays a response.
     const cluster = createFakeCluster({ seed: 'k', buggify: true });
     expect(inspect({ cluster })).toContain('fake of openbao-2.7 (buggify is on, seed "k")');
     expect(String(createFakeCluster({ seed: 7 }))).toBe('fake of openbao-2.7 (seed 7)');
@@ -408,7 +408,7 @@ describe('buggify', () => {
     expect(asked).not.toContain('seed');
   });
 
-  it('ends when the faults are cleared', async () => {
+  it('stops after faults.clear', async () => {
     for (let seed = 1; seed <= 8; seed++) {
       const cluster = createFakeCluster({ seed, buggify: true });
       cluster.faults.clear();
@@ -419,7 +419,7 @@ describe('buggify', () => {
 });
 
 describe('a load balancer in front of the cluster', () => {
-  it('finds the active node by health, or takes turns', async () => {
+  it('routes to the active node with "health", and rotates with "round-robin"', async () => {
     const rig = new Rig('vault-1.21');
     rig.cluster.kill('node1');
     rig.cluster.clock.advance('11s');
@@ -431,7 +431,7 @@ describe('a load balancer in front of the cluster', () => {
     expect(statuses.sort()).toEqual([200, 429]);
   });
 
-  it('accepts any address except those of the nodes', async () => {
+  it("balances any address, but sends requests for a node's own address to that node", async () => {
     const { cluster } = new Rig('openbao-2.7');
     const balanced = cluster.lb('round-robin');
     const url = 'https://vault.internal/v1/sys/health';
@@ -445,7 +445,7 @@ describe('a load balancer in front of the cluster', () => {
   });
 });
 
-/** A small generator of numbers in [0, 1), for scripts that a seed repeats. */
+/** A small seeded generator of numbers in [0, 1), for reproducible scripts. */
 function mulberry(seed: number): () => number {
   let state = seed;
   return () => {

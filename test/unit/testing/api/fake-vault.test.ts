@@ -33,7 +33,7 @@ async function ask(
 }
 
 describe.each(flavors)('a fake of %s', flavor => {
-  it('is a dev server at once: unsealed, with KV 2 at secret/', async () => {
+  it('starts as a dev server: unsealed, with KV v2 at secret/', async () => {
     const vault = createFakeVault({ flavor, rootToken: 'root' });
     expect(vault.keys).toEqual({ unseal: [expect.stringMatching(/^[0-9a-f]{64}$/)], root: 'root' });
     expect((await ask(vault, 'GET', 'sys/health')).status).toBe(200);
@@ -48,7 +48,7 @@ describe.each(flavors)('a fake of %s', flavor => {
     });
   });
 
-  it('unseals with any shares up to the threshold, and with no fewer', async () => {
+  it('unseals with any threshold of shares, and not with fewer', async () => {
     const vault = createFakeVault({ flavor, state: 'sealed', shares: 4, threshold: 3 });
     const [a = '', b = '', c = '', d = ''] = vault.keys.unseal;
     for (const chosen of [
@@ -66,7 +66,7 @@ describe.each(flavors)('a fake of %s', flavor => {
     }
   });
 
-  it('notices wrong shares at the threshold, and starts over', async () => {
+  it('rejects wrong shares at the threshold, and resets the unseal progress', async () => {
     const vault = createFakeVault({ flavor, state: 'sealed', shares: 3, threshold: 2 });
     const [key = ''] = vault.keys.unseal;
     expect((await ask(vault, 'PUT', 'sys/unseal', { key })).status).toBe(200);
@@ -80,7 +80,7 @@ describe.each(flavors)('a fake of %s', flavor => {
     });
   });
 
-  it('answers only requests about its seal while it is sealed, with or without a token', async () => {
+  it('responds with 503 while it is sealed, except on status endpoints', async () => {
     const vault = createFakeVault({ flavor, state: 'sealed' });
     for (const path of ['secret/data/a', 'sys/mounts', 'no/such/path', 'auth/token/lookup-self']) {
       expect(await ask(vault, 'GET', path)).toEqual({ status: 503, body: { errors: ['Vault is sealed'] } });
@@ -89,7 +89,7 @@ describe.each(flavors)('a fake of %s', flavor => {
     expect((await ask(vault, 'GET', 'sys/init')).body).toEqual({ initialized: true });
   });
 
-  it('expires tokens with their children and cubbyholes on its own clock', async () => {
+  it('expires a token and its children on its own clock', async () => {
     const vault = createFakeVault({ flavor });
     const make = async (token: string, body: object): Promise<string> => {
       const { body: made } = await ask(vault, 'POST', 'auth/token/create', body, token);
@@ -105,7 +105,7 @@ describe.each(flavors)('a fake of %s', flavor => {
     expect(vault.inspect.tokens()).toHaveLength(1);
   });
 
-  it('gives the same answers for the same seed and time', async () => {
+  it('returns the same responses for the same seed and time', async () => {
     const run = async (): Promise<string> => {
       const vault = createFakeVault({
         flavor,
@@ -123,7 +123,7 @@ describe.each(flavors)('a fake of %s', flavor => {
     expect(await run()).toBe(await run());
   });
 
-  it('returns to its first state with reset, and later tokens are invalid then', async () => {
+  it('restores its initial state on reset, which invalidates later tokens', async () => {
     const vault = createFakeVault({ flavor });
     const { body } = await ask(vault, 'POST', 'auth/token/create', {});
     const { client_token } = body['auth'] as { client_token: string };
@@ -134,7 +134,7 @@ describe.each(flavors)('a fake of %s', flavor => {
     expect((await ask(vault, 'GET', 'auth/token/lookup-self')).status).toBe(200);
   });
 
-  it('gives consistent answers about what a token may do', async () => {
+  it('allows a token exactly the operations that capabilities-self lists', async () => {
     const vault = createFakeVault({ flavor });
     vault.seed({
       mounts: { kv: { type: 'kv', options: { version: '1' } } },
@@ -189,8 +189,8 @@ describe.each(flavors)('a fake of %s', flavor => {
   });
 });
 
-describe('what the fake does not support', () => {
-  it('throws, and never looks like something that does not exist', async () => {
+describe('a route that the fake does not support', () => {
+  it('throws UNSUPPORTED_BY_FAKE instead of returning 404', async () => {
     const vault = createFakeVault();
     vault.seed({ mounts: { totp: 'totp' } });
     await expect(ask(vault, 'GET', 'totp/code/app')).rejects.toSatisfy(error =>
@@ -201,17 +201,17 @@ describe('what the fake does not support', () => {
     );
   });
 
-  it('is answered with 501 if requested', async () => {
+  it('returns 501 with the option unsupported: "respond-501"', async () => {
     const vault = createFakeVault({ unsupported: 'respond-501' });
     expect((await ask(vault, 'GET', 'sys/pprof/heap')).status).toBe(501);
   });
 
-  it('still refuses callers without permission', async () => {
+  it('still denies callers without permission', async () => {
     const vault = createFakeVault();
     expect((await ask(vault, 'GET', 'sys/pprof/heap', undefined, '')).status).toBe(403);
   });
 
-  it('differs from what the real server does not have either', async () => {
+  it('differs from a path that the real server lacks too, which returns 404', async () => {
     const vault = createFakeVault();
     expect(await ask(vault, 'GET', 'sys/no-such-thing')).toEqual({
       status: 404,
@@ -223,7 +223,7 @@ describe('what the fake does not support', () => {
     ['openbao-2.7', 'cert', 'ldap'],
     ['openbao-2.6', 'ldap', 'github'],
     ['vault-1.21', 'github', 'nonsense'],
-  ] as const)('differs from mount types that %s does not have either', async (flavor, real, none) => {
+  ] as const)('can be mounted, unlike an auth type that %s lacks too', async (flavor, real, none) => {
     const vault = createFakeVault({ flavor });
     expect(await ask(vault, 'POST', `sys/auth/${real}`, { type: real })).toMatchObject({ status: 204 });
     expect(await ask(vault, 'POST', `sys/auth/${none}`, { type: none })).toMatchObject({
@@ -234,7 +234,7 @@ describe('what the fake does not support', () => {
 });
 
 describe('seed', () => {
-  it('creates a state that no log and no audit device shows', async () => {
+  it('creates state without entries in the request log or the audit log', async () => {
     const vault = createFakeVault({
       audit: [{ type: 'file', path: 'file', options: { file_path: 'a.log' } }],
     });
@@ -264,14 +264,14 @@ describe('seed', () => {
     expect(vault.inspect.tokens()).toHaveLength(2);
   });
 
-  it('reports what the server refused', () => {
+  it("throws with the server's error for an invalid policy", () => {
     const vault = createFakeVault();
     expect(() => vault.seed({ policies: { bad: 'path "x" {' } })).toThrow(
       'seed: sys/policies/acl/bad: the server responded with 400 failed to parse policy: At 1:12: object expected closing RBRACE got: EOF',
     );
   });
 
-  it('does not accept a URL path for the path of a secret', () => {
+  it('rejects a KV path that includes "data/"', () => {
     const vault = createFakeVault();
     expect(() => vault.seed({ kv: { 'secret/data/app': { data: { n: 1 } } } })).toThrow(
       'seed.kv["secret/data/app"]: leave out "data/"; use "secret/app"',
@@ -279,8 +279,8 @@ describe('seed', () => {
   });
 });
 
-describe('what is seeded', () => {
-  it('is created despite faults and limits, and does not use them up', async () => {
+describe('seeded state', () => {
+  it('is created despite faults and rate limits, and does not use them up', async () => {
     const vault = createFakeVault({ rootToken: 'root', storage: 'raft' });
     vault.clock.freeze();
     vault.faults.rateLimit(1);
@@ -292,7 +292,7 @@ describe('what is seeded', () => {
     expect((await ask(vault, 'GET', 'secret/data/b')).status).toBe(429);
   });
 
-  it('is created on the present leader', () => {
+  it('is created on the current leader', () => {
     const cluster = createFakeCluster({ seed: 1 });
     cluster.initAndUnseal();
     cluster.kill('node1');
@@ -301,7 +301,7 @@ describe('what is seeded', () => {
     expect(cluster.leader()).toBeDefined();
   });
 
-  it('is refused with a reason for a misspelt field and for an unknown engine', () => {
+  it('is rejected with a reason for a misspelt field and for an unknown engine', () => {
     const vault = createFakeVault();
     const misspelt = { approle: { app: { tokenTtl: '10m' } } };
     expect(() => vault.seed(misspelt)).toThrow('seed: auth/approle/role/app: unknown field "tokenTtl"');
@@ -326,7 +326,7 @@ describe('the request log', () => {
   });
 });
 
-it('the request log has a request from the moment it is sent, answered or not', async () => {
+it('the request log has a request as soon as it is sent, before its response', async () => {
   const vault = createFakeVault({ rootToken: 'root' });
   vault.faults.on({ path: 'cubbyhole/first' }).delay('1s');
   const first = ask(vault, 'PUT', 'cubbyhole/first', { key: 'a secret' });
@@ -343,7 +343,7 @@ it('the request log has a request from the moment it is sent, answered or not', 
   expect(log()[0]).toEqual(['/v1/cubbyhole/first', 204]);
 });
 
-it('the request log has entries with plain members, so that tests can copy and compare them', async () => {
+it('request log entries are plain objects, so that tests can copy and compare them', async () => {
   const vault = createFakeVault({ rootToken: 'root' });
   await ask(vault, 'PUT', 'cubbyhole/é?x=1', { key: 'value' });
   const [{ atMs: _atMs, headers: _headers, ...rest } = {}] = vault.requests.all();
@@ -357,7 +357,7 @@ it('the request log has entries with plain members, so that tests can copy and c
   });
 });
 
-it('refuses a declared audit device that the server would refuse', () => {
+it('createFakeVault rejects a declared audit device that the server would reject', () => {
   const audit = [{ type: 'file', path: 'file' }];
   expect(() => createFakeVault({ flavor: 'openbao-2.7', audit })).toThrow(
     'audit file/: the server rejects this device: file_path is required',

@@ -4,8 +4,8 @@ import { ask } from '../ask.ts';
 
 const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
 
-describe.each(flavors)('what a token may do on %s', flavor => {
-  it('matches the explanation, including sudo and paths without a token', async () => {
+describe.each(flavors)('inspect.explain on %s', flavor => {
+  it('agrees with the status of the request, including sudo and unauthenticated paths', async () => {
     const vault = createFakeVault({ flavor, rootToken: 'root', storage: 'raft' });
     const plain = 'capabilities = ["read", "update", "list"]';
     vault.seed({
@@ -40,7 +40,7 @@ describe.each(flavors)('what a token may do on %s', flavor => {
   });
 });
 
-it('is nothing while its entity is disabled, and explain says so', async () => {
+it('inspect.explain reports that a token is denied because its entity is disabled', async () => {
   const vault = createFakeVault({ rootToken: 'root' });
   vault.seed({ auth: { userpass: 'userpass' } });
   await ask(vault, 'POST auth/userpass/users/ann', { password: 'p', token_policies: 'default' });
@@ -58,8 +58,8 @@ it('is nothing while its entity is disabled, and explain says so', async () => {
   });
 });
 
-// Seen on OpenBao 2.7.2: 403 from the second on in which the policy ends.
-it('ends when a policy expires, even for a token that was just used', async () => {
+// Seen on OpenBao 2.7.2: 403 from the second in which the policy expires.
+it('an expired policy grants nothing, even to a token that was just used', async () => {
   const vault = createFakeVault({ rootToken: 'root' });
   const policy = 'path "secret/*" { capabilities = ["list"] }';
   await ask(vault, 'POST sys/policies/acl/soon', { policy, ttl: '1h' });

@@ -68,7 +68,7 @@ describe.each<Flavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('a stub engi
     ]);
   });
 
-  it('hands out leases that can be looked up, renewed up to their maximum, and revoked once', async () => {
+  it('issues leases that can be looked up, renewed up to their maximum, and revoked once', async () => {
     const { vault, ended } = withDatabase(flavor);
     const made = await ask(vault, 'GET database/creds/app');
     expect(made.body).toMatchObject({ renewable: true, lease_duration: 3600, data: { username: 'v-app' } });
@@ -98,7 +98,7 @@ describe.each<Flavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('a stub engi
     ]);
   });
 
-  it("returns the handler's errors, and refuses to renew what is not renewable", async () => {
+  it("returns the handler's errors, and rejects the renewal of a non-renewable lease", async () => {
     const { vault } = withDatabase(flavor);
     const unknown = await ask(vault, 'GET database/creds/zz');
     expect([unknown.status, unknown.body.errors]).toEqual([400, ['unknown role: zz']]);
@@ -109,7 +109,7 @@ describe.each<Flavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('a stub engi
 });
 
 describe('a stub engine', () => {
-  it('ends leases when they expire, and with their token and mount', async () => {
+  it('revokes leases when they expire, and with their token and mount', async () => {
     const { vault, ended } = withDatabase();
     const take = async (token: string) =>
       (await ask(vault, 'GET database/creds/app', undefined, { token })).body.lease_id;
@@ -132,7 +132,7 @@ describe('a stub engine', () => {
     expect(ended.map(({ path }) => path)).toEqual(['database/creds/app']);
   });
 
-  it('gives a batch token no lease that outlives it', async () => {
+  it('caps a lease at the remaining TTL of the batch token that requested it', async () => {
     const { vault } = withDatabase();
     const batch = await ask(vault, 'POST auth/token/create', {
       type: 'batch',
@@ -145,7 +145,7 @@ describe('a stub engine', () => {
     expect(made.body.lease_duration).toBe(540);
   });
 
-  it('checks token and policy first, except on the paths it opens', async () => {
+  it('checks token and policy before the handler, except on its unauthenticated paths', async () => {
     const { vault, requests } = withDatabase();
     const status = async (what: string, token: string) =>
       (await ask(vault, what, undefined, { token })).status;
@@ -162,7 +162,7 @@ describe('a stub engine', () => {
     expect(requests.map(({ path }) => path)).toEqual(['ca/pem', 'roles/new']);
   });
 
-  it('tells the handler who asks, without the token', async () => {
+  it("passes the caller's policies and headers to the handler, but not the token", async () => {
     const { vault, requests } = withDatabase();
     await ask(vault, 'GET database/creds/app', undefined, { token: 'app', headers: { 'X-Mine': 'y' } });
     expect(requests[0]?.token).toMatchObject({ policies: ['app', 'default'], displayName: 'token' });
@@ -187,7 +187,7 @@ describe('a stub engine', () => {
     expect(log).not.toContain('123456');
   });
 
-  it('answers with a copy of its data, made when it answered', async () => {
+  it("responds with a copy of the handler's data, so later changes do not affect it", async () => {
     const vault = createFakeVault({ rootToken: 'root' });
     const data = { expiration: new Date(0), serial: 2n ** 64n, chain: ['first'] };
     vault.stubEngine('pki', () => ({ data }));
@@ -220,7 +220,7 @@ describe('a stub engine', () => {
     expect(self.body.data?.['entity_id']).not.toBe('');
   });
 
-  it('can decide about renewals', async () => {
+  it('can set the TTL of a renewal or reject it', async () => {
     const vault = createFakeVault({ rootToken: 'root' });
     let gone = false;
     vault.stubEngine('aws', {
@@ -236,7 +236,7 @@ describe('a stub engine', () => {
     ]);
   });
 
-  it('disappears and returns with the state it belongs to', async () => {
+  it('is removed by reset, and restored by a reset to a mark', async () => {
     const { vault } = withDatabase();
     const mark = vault.mark();
     vault.reset();
@@ -257,14 +257,14 @@ describe('a stub engine', () => {
     expect(await response?.json()).toMatchObject({ data: { token: 'x' }, lease_duration: 2764800 });
   });
 
-  it('is refused where something is mounted, and without an active node', () => {
+  it('is rejected on a used or empty path, and without an active node', () => {
     const vault = createFakeVault();
     expect(() => vault.stubEngine('secret', () => undefined)).toThrow(/secret\/ is mounted there/);
     expect(() => vault.stubEngine('/', () => undefined)).toThrow(/must not be empty/);
     expect(() => createFakeCluster().stubEngine('x', () => undefined)).toThrow(/no node is active/);
   });
 
-  it("reports the handler's mistakes to the test, not to the client", async () => {
+  it("throws the handler's bugs to the test instead of sending an error response", async () => {
     const vault = createFakeVault({ rootToken: 'root' });
     vault.stubEngine('late', (async () => ({ data: {} })) as unknown as () => undefined);
     await expect(ask(vault, 'GET late/x')).rejects.toThrow(/must not be async/);

@@ -12,7 +12,7 @@ function setUp() {
 }
 
 describe('a stub for a path inside a mount', () => {
-  it('answers a route that the fake lacks, as the error advises, and leaves the other routes alone', async () => {
+  it('serves a route that the fake lacks, as the error advises, and does not affect other routes', async () => {
     const fake = setUp();
     await expect(ask(fake, 'GET identity/oidc/token/app')).rejects.toThrow('or its route with stubEngine');
     expect(() => fake.stubEngine('identity', () => undefined)).toThrow('such as "identity/ROUTE"');
@@ -30,7 +30,7 @@ describe('a stub for a path inside a mount', () => {
     ['identity/oidc', undefined],
     ['pki/issuer', 'pki'],
     ['totp/code', 'totp'],
-  ])('checks token and policy below %s, except on the paths that it opens', async (path, type) => {
+  ])('checks token and policy below %s, except on its unauthenticated paths', async (path, type) => {
     const fake = setUp();
     if (type) await ask(fake, `POST sys/mounts/${type}`, { type });
     fake.stubEngine(path, { unauthenticated: [`${path.split('/')[1]}/open`], handle: () => ({ data: {} }) });
@@ -42,7 +42,7 @@ describe('a stub for a path inside a mount', () => {
     expect(await status('open', '')).toBe(200);
   });
 
-  it('takes precedence over a stub for a shorter path, and ends with a reset', async () => {
+  it('takes precedence over a stub for a shorter path, and is removed by a reset', async () => {
     const fake = setUp();
     fake.stubEngine('sys/pprof', () => ({ data: { by: 'short' } }));
     const mark = fake.mark();
@@ -76,7 +76,7 @@ describe('a stub for a path inside a mount', () => {
     expect((await ask(fake, 'POST auth/token/renew-self', {}, { token })).status).toBe(200);
   });
 
-  it('answers on a standby', async () => {
+  it('is served through a standby', async () => {
     const cluster = createFakeCluster();
     const { rootToken } = cluster.initAndUnseal();
     cluster.stubEngine('identity/oidc', () => ({ data: { token: 'signed' } }));

@@ -7,7 +7,7 @@ import {
   type FakeVault,
 } from '../../../../src/testing/index.ts';
 
-/** The message of the typed error that a call ends with. */
+/** Returns the message of the INVALID_INPUT error that a call throws. */
 async function refusal(call: () => unknown): Promise<string> {
   try {
     await call();
@@ -18,12 +18,12 @@ async function refusal(call: () => unknown): Promise<string> {
   return 'taken';
 }
 
-/** As plain JavaScript calls it. */
+/** Bypasses the type check, as a caller in plain JavaScript does. */
 const wrong = (value: unknown): never => value as never;
 
 const steps = 'must be a number of milliseconds, 0 or more, or a string such as "30s" or "1h30m", not ';
 
-describe('a fault with wrong arguments', () => {
+describe('argument validation of faults', () => {
   const rows: readonly (readonly [string, (vault: FakeVault) => unknown])[] = [
     [
       'faults.respond status: must be a whole number from 200 to 599, not 99',
@@ -113,7 +113,7 @@ describe('a fault with wrong arguments', () => {
     ],
   ];
 
-  it.each(rows)('is refused: %s', async (message, set) => {
+  it.each(rows)('rejects the fault: %s', async (message, set) => {
     const vault = createFakeVault({ audit: [{ type: 'file', path: 'file', options: { file_path: '/a' } }] });
     expect(await refusal(() => set(vault))).toBe(message);
     expect((await vault.fetch('/v1/sys/health')).status).toBe(200);
@@ -128,7 +128,7 @@ describe('a fault with wrong arguments', () => {
     ['fault.probability: must be a number from 0 to 1, not NaN', 'probability', Number.NaN],
     [`fault.until: ${steps}-5`, 'until', -5],
     [`fault.until: ${steps}Infinity`, 'until', Number.POSITIVE_INFINITY],
-  ] as const)('keeps its earlier setting: %s', async (message, name, value) => {
+  ] as const)("keeps the fault's earlier setting: %s", async (message, name, value) => {
     const vault = createFakeVault();
     const fault = vault.faults.on({}).respond(503).times(1);
     expect(await refusal(() => fault[name](value))).toBe(message);
@@ -168,14 +168,14 @@ describe('a fault with wrong arguments', () => {
   });
 });
 
-describe('a clock', () => {
+describe('argument validation of the clock', () => {
   it.each([
     ['clock.advance', -5],
     ['clock.advance', Number.NaN],
     ['clock.advance', 'x'],
     ['clock.advance', '-5s'],
     ['clock.advanceUntil max', undefined],
-  ] as const)('does not move: %s by %s', async (where, step) => {
+  ] as const)('rejects %s by %s, and keeps the time', async (where, step) => {
     const vault = createFakeVault();
     vault.clock.freeze();
     const before = vault.clock.now();
@@ -186,7 +186,7 @@ describe('a clock', () => {
   });
 });
 
-describe('a single fake', () => {
+describe('argument validation of a single fake', () => {
   it.each([
     [
       'createFakeVault.storage: must be one of "inmem", "inmem_transactional", "file", "raft", not this string',
@@ -235,11 +235,11 @@ describe('a single fake', () => {
       { unsupported: 'ignore' },
     ],
     ['createFakeVault.buggify: must be true or false, not this string', { buggify: 'yes' }],
-  ])('is not created: %s', async (message, options) => {
+  ])('rejects the options: %s', async (message, options) => {
     expect(await refusal(() => createFakeVault(wrong(options)))).toBe(message);
   });
 
-  it('is not created with an unknown option', async () => {
+  it('rejects an unknown option, and options that are null', async () => {
     expect(await refusal(() => createFakeVault(wrong({ storge: 'raft' })))).toMatch(
       /^createFakeVault: unknown option "storge"; options are: flavor, seed, .*, storage, nodeId, url$/,
     );
@@ -248,11 +248,11 @@ describe('a single fake', () => {
     );
   });
 
-  it('treats an option that is undefined as left out', () => {
+  it('treats an undefined option as omitted', () => {
     expect(createFakeVault(wrong({ storage: undefined, seed: undefined })).flavor).toBe('openbao-2.7');
   });
 
-  it('refuses a misspelt match, which would match everything', async () => {
+  it('rejects a misspelt request filter, which would match everything', async () => {
     const vault = createFakeVault();
     await vault.fetch('/v1/sys/health', { headers: { 'X-Token': 'a secret' } });
     const misspelt = wrong({ pth: 'sys/unseal' });
@@ -263,7 +263,7 @@ describe('a single fake', () => {
     );
   });
 
-  it('returns only to its own marks', async () => {
+  it('rejects a reset to a mark of another fake, or to any other value', async () => {
     const vault = createFakeVault();
     const foreign = createFakeVault().mark();
     for (const mark of [foreign, {}, null, 5]) {
@@ -286,14 +286,14 @@ describe('a single fake', () => {
     expect(response.status).toBe(400);
   });
 
-  it('accepts a handler, or an object that has one, as an engine', async () => {
+  it('rejects a stub engine that is neither a function nor an object with handle', async () => {
     const vault = createFakeVault();
     expect(await refusal(() => vault.stubEngine('db', wrong({})))).toBe(
       'stubEngine engine: must be a function, or an object with a function "handle", not this object',
     );
   });
 
-  it('refuses to listen with wrong options', async () => {
+  it('rejects invalid options of listen', async () => {
     const vault = createFakeVault();
     expect(await refusal(() => vault.listen(wrong({ prot: 1 })))).toContain('listen: unknown option "prot"');
     expect(await refusal(() => vault.listen({ port: -1 }))).toContain(
@@ -309,7 +309,7 @@ describe('a single fake', () => {
   });
 });
 
-describe('a fake cluster', () => {
+describe('argument validation of a fake cluster', () => {
   it.each([
     ['createFakeCluster.nodes: must be a whole number from 1 to 99, not 0', { nodes: 0 }],
     ['createFakeCluster.nodes: must be a whole number from 1 to 99, not 2.5', { nodes: 2.5 }],
@@ -318,7 +318,7 @@ describe('a fake cluster', () => {
       { basePort: 65_520 },
     ],
     ['createFakeCluster: unknown option "storage"; options are: ', { storage: 'raft' }],
-  ])('is not created: %s', async (message, options) => {
+  ])('rejects the options: %s', async (message, options) => {
     expect(await refusal(() => createFakeCluster(wrong(options)))).toContain(message);
   });
 
@@ -354,7 +354,7 @@ describe('a fake cluster', () => {
     ],
   ];
 
-  it.each(rows)('is unchanged: %s', async (message, change) => {
+  it.each(rows)('leaves the cluster unchanged: %s', async (message, change) => {
     const cluster = createFakeCluster();
     cluster.clock.freeze();
     const { keys } = cluster.initAndUnseal();

@@ -153,7 +153,7 @@ function answerOf({ response, request }: Line): LogicalResponse | undefined {
   };
 }
 
-/** What the real server is allowed to differ in: nanoseconds, and what this fake does not know. */
+/** Removes the fields in which a real server may differ: nanoseconds, and those that the fake does not know. */
 function comparable(line: Line): unknown {
   const copy = structuredClone(line) as unknown as Record<string, Record<string, unknown>>;
   delete copy['time'];
@@ -164,12 +164,12 @@ function comparable(line: Line): unknown {
   return copy;
 }
 
-/** An unwrap that is refused is logged before its mount is looked up; the fake does not go that far. */
+/** A rejected unwrap is logged before its mount is looked up. The fake does not reproduce that. */
 function isInScope({ raw }: { raw: Line }): boolean {
   return raw.error !== 'wrapping token is not valid or does not exist';
 }
 
-/** The line with every hash replaced by one mark: which leaves are hashed. */
+/** The line with every hash replaced by a placeholder, which shows which values are hashed. */
 function shape(line: Line): string {
   return JSON.stringify(comparable(line)).replace(/hmac-sha256:[0-9a-f]{64}/g, 'HMAC');
 }
@@ -182,18 +182,18 @@ describe.each<Flavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('audit lines
     pair,
   }));
 
-  it.each(named)('writes line $name member for member with log_raw', ({ pair }) => {
+  it.each(named)('match the recorded line $name field for field with log_raw', ({ pair }) => {
     const line = formatAuditLine(eventOf(pair), device({ log_raw: 'true' }), config, facts);
     expect(JSON.stringify(comparable(JSON.parse(line) as Line))).toBe(JSON.stringify(comparable(pair.raw)));
   });
 
-  it.each(named)('hashes in line $name what the server hashes', ({ pair }) => {
+  it.each(named)('hash the same fields as the recorded line $name', ({ pair }) => {
     const line = formatAuditLine(eventOf(pair), device(), config, facts);
     expect(shape(JSON.parse(line) as Line)).toBe(shape(pair.hashed));
   });
 });
 
-describe('audit devices', () => {
+describe('an audit device', () => {
   const facts = factsOf('openbao-2.7');
   const first = vectors.lines['openbao-2.7'].find(
     ({ raw }) =>
@@ -221,7 +221,7 @@ describe('audit devices', () => {
     expect(line.response?.['data']).toEqual({ keys: 1 });
   });
 
-  it('leaves accessors readable with hmac_accessor=false', () => {
+  it('does not hash accessors with hmac_accessor=false', () => {
     const line = JSON.parse(formatAuditLine(list, device({ hmac_accessor: 'false' }), {}, facts)) as Line;
     expect(line.auth?.['accessor']).toBe(first?.raw.auth?.['accessor']);
     expect(line.auth?.['client_token']).toMatch(/^hmac-sha256:/);

@@ -8,7 +8,7 @@ import { memoryStore } from '../../seal/memory-store.ts';
 const transit = { type: 'transit' };
 
 describe.each(['openbao-2.7', 'vault-1.21'] as const)('auto-unseal in a fake of %s', flavor => {
-  it('needs the seal of the data to start, and its key to unseal', () => {
+  it('needs a configured seal to start a node, and the right key to unseal it', () => {
     const cluster = createFakeCluster({ flavor, seal: transit });
     cluster.initAndUnseal();
     cluster.restart('node1');
@@ -17,12 +17,12 @@ describe.each(['openbao-2.7', 'vault-1.21'] as const)('auto-unseal in a fake of 
     expect(cluster.nodes).toMatchObject([{ sealed: false }, { alive: true, sealed: true }, { alive: false }]);
   });
 
-  it('refuses a seal without a type', () => {
+  it('rejects a seal without a type', () => {
     expect(() => createFakeCluster({ flavor, seal: {} as never })).toThrow('seal');
     expect(() => createFakeCluster({ flavor }).restart('node1', transit as never)).toThrow('type');
   });
 
-  it('leaves the earlier Shamir key behind, so that a join refuses the valid shares until a rekey', async () => {
+  it('keeps a stale Shamir key after a migration, so that a join rejects valid shares until a rekey', async () => {
     const cluster = createFakeCluster({ flavor, nodes: 1 });
     const { keys, rootToken: token } = cluster.initAndUnseal();
     const connect = (address: string) =>

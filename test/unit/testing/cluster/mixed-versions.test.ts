@@ -18,11 +18,11 @@ function start(options: FakeClusterOptions) {
 it.for([
   ['openbao-2.6', fromOpenbao26],
   ['vault-1.21', fromVault121],
-] as const)('a cluster that is upgraded from %s does what real servers do', async ([flavor, steps]) => {
+] as const)('a fake cluster that is upgraded from %s behaves like real servers', async ([flavor, steps]) => {
   await steps(start({ flavor }).site);
 });
 
-it('a node keeps its seal with a new version, and the version until a reset', async () => {
+it('an upgraded node keeps its seal, and keeps its new version until a reset', async () => {
   const { cluster } = start({ flavor: 'openbao-2.6', seal: { type: 'transit' } });
   const mark = cluster.mark();
   cluster.restart('node2', { flavor: 'openbao-2.7' });
@@ -64,7 +64,7 @@ it('a snapshot of OpenBao 2.7 leaves 2.6 without an active node, until 2.7 runs 
   expect(run('openbao-2.7').active).toBe(true);
 });
 
-it('a node is not restarted as the other product', () => {
+it('restart rejects a flavor of the other product', () => {
   const { cluster } = start({ flavor: 'vault-1.21' });
   expect(() => cluster.restart('node1', { flavor: 'openbao-2.7' })).toThrow(
     'restart.flavor: must be one of "vault-2.0", "vault-1.21"',

@@ -1,4 +1,5 @@
-// What clusters of mixed versions do. The same steps run on the fake and, in test/e2e/long, on real servers.
+// The behaviour of clusters with mixed versions. The same steps run on the fake and, in test/e2e/long, on real
+// servers.
 import { expect } from 'vitest';
 import type { FakeFlavor } from '../../../../src/testing/index.ts';
 import { type Asked, ask } from '../sys/ask.ts';
@@ -73,7 +74,7 @@ export async function fromOpenbao26(site: Site): Promise<void> {
   expect.soft(await history()).toEqual(['2.6.2']);
   await opensAt('node2');
 
-  // a write to a mount that the new standbys cannot load ends them
+  // A write to a mount that the new standbys cannot load crashes them.
   await site.passTime(5000);
   expect.soft((await at('node1', 'POST auth/ldap/groups/ops', { policies: 'ops' })).status).toBe(204);
   for (const id of standbys) await until(async () => (await health(id)) === 'down');
@@ -95,13 +96,13 @@ export async function fromOpenbao26(site: Site): Promise<void> {
   });
   expect.soft((await at(active, 'POST auth/ldap/login/ada', {}, '')).status).toBe(403);
 
-  // the old standby passes the index of a write on, and ignores the headers that go with it
+  // The old standby returns the index of a write, but ignores the consistency headers.
   await until(async () => (await at('node1', 'POST auth/token/create', {})).headers.has('X-Vault-Index'));
   const withHeader = (id: string) =>
     ask(site.fetchOf(id), site.token, 'GET', 'sys/auth', undefined, { 'X-Vault-Inconsistent': 'x' });
   expect.soft([(await withHeader('node1')).status, (await withHeader(active)).status]).toEqual([200, 400]);
 
-  // there is no way back on the same disks
+  // There is no rollback on the same disks.
   await restartAll(all, 'openbao-2.6');
   await site.passTime(30_000);
   expect.soft(await Promise.all(all.map(health))).toEqual([429, 429, 429]);
@@ -129,7 +130,7 @@ export async function fromVault121(site: Site): Promise<void> {
   for (const id of all)
     expect.soft(await seenAt(id)).toEqual({ withoutToken: 403, policy: 200, plugin: 'v2.0.1+builtin.vault' });
 
-  // the way back works, and leaves a dead mount
+  // The rollback works, and leaves an unusable mount.
   await restartAll(all, 'vault-1.21');
   const old = await leader();
   expect.soft(await seenAt(old)).toEqual({ withoutToken: 200, policy: 200, plugin: 'v2.0.1+builtin.vault' });

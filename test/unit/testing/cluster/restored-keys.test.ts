@@ -40,7 +40,7 @@ function bringUp(options: FakeClusterOptions = {}) {
 }
 
 describe('the raft TLS key of a fake cluster', () => {
-  it('keeps its record through a keyring rotation and a restart, and changes after 24 hours', async () => {
+  it('is unchanged by a keyring rotation and a restart, and rotates after 24 hours', async () => {
     const { cluster, at, restart, tlsRecord } = bringUp();
     const first = await tlsRecord();
     await at('node1', 'POST', 'sys/rotate');
@@ -51,7 +51,7 @@ describe('the raft TLS key of a fake cluster', () => {
     expect(await tlsRecord()).not.toBe(first);
   });
 
-  it('gets back the same record from a restore', async () => {
+  it("has the snapshot's record after a restore", async () => {
     const { cluster, at, take, restore, tlsRecord } = bringUp();
     await at('node1', 'POST', 'sys/rotate');
     cluster.clock.advance('25h');
@@ -150,7 +150,7 @@ describe('a fake namespace with its own seal', () => {
     expect((await read('kv/db')).data).toEqual({ value: 'later' });
   });
 
-  it('is sealed by a restore that makes an auto-unseal reload the root keyring', async () => {
+  it('is sealed by a restore that reloads the root keyring under auto-unseal', async () => {
     const { post, snapshot, take, restore, read } = await withNamespace({ seal: { type: 'transit' } });
     await post('sys/rotate');
     const rotated = await take();

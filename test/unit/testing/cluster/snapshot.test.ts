@@ -73,7 +73,7 @@ function without(tar: Buffer, name: string): Buffer {
 }
 
 describe.each(flavors)('a snapshot of %s', flavor => {
-  it('passes the verifier for real snapshots, and opens with the unseal key', async () => {
+  it('passes the verifier for real snapshots, and decrypts with the unseal key', async () => {
     const rig = bringUp(flavor);
     const unsealKey = Buffer.from(rig.init.keys[0] as string, 'hex');
     const verdict = await verifySnapshot(await rig.take(), { unsealKey: new Uint8Array(unsealKey) });
@@ -138,40 +138,40 @@ describe.each(flavors)('a snapshot of %s', flavor => {
   });
 
   it.each([
-    ['nothing', () => Buffer.alloc(0), 500, 'failed to decompress snapshot: EOF'],
-    ['a few bytes', () => Buffer.from('abc'), 500, 'failed to decompress snapshot: unexpected EOF'],
+    ['empty', () => Buffer.alloc(0), 500, 'failed to decompress snapshot: EOF'],
+    ['only a few bytes', () => Buffer.from('abc'), 500, 'failed to decompress snapshot: unexpected EOF'],
     [
-      'no gzip',
+      'not gzip',
       () => Buffer.from('this is not gzip at all'),
       500,
       'failed to decompress snapshot: gzip: invalid header',
     ],
     [
-      'no tar',
+      'not a tar archive',
       () => gzipSync('hello'),
       500,
       'failed to read snapshot file: failed reading snapshot: unexpected EOF',
     ],
-    ['half of it', (archive: Uint8Array) => archive.subarray(0, archive.length >> 1), 500, 'unexpected EOF'],
+    ['truncated', (archive: Uint8Array) => archive.subarray(0, archive.length >> 1), 500, 'unexpected EOF'],
     [
-      'a changed state',
+      'corrupted in state.bin',
       (archive: Uint8Array) => changed(archive, flipped),
       500,
       'hash check failed for "state.bin"',
     ],
     [
-      'no sums',
+      'missing SHA256SUMS',
       (archive: Uint8Array) => changed(archive, tar => without(tar, 'SHA256SUMS')),
       400,
       'could not verify hash file',
     ],
     [
-      'no sealed sums',
+      'missing SHA256SUMS.sealed',
       (archive: Uint8Array) => changed(archive, tar => without(tar, 'SHA256SUMS.sealed')),
       400,
       'could not verify hash file',
     ],
-  ])('is refused when it is %s', async (_name, damage, status, text) => {
+  ])('is rejected when it is %s', async (_name, damage, status, text) => {
     const rig = bringUp(flavor);
     const [answered, errors] = await rig.restore(new Uint8Array(damage(await rig.take())));
     expect([answered, errors?.[0]]).toEqual([status, expect.stringContaining(text)]);
@@ -197,7 +197,7 @@ describe.each(flavors)('a snapshot of %s', flavor => {
     expect(sealed).toBe(false);
   });
 
-  it('keeps the leader from answering until it is applied', async () => {
+  it("blocks the leader's responses until it is applied", async () => {
     const rig = bringUp(flavor);
     const archive = await rig.take();
     const { cluster } = rig;
@@ -221,15 +221,15 @@ describe.each(flavors)('a snapshot of %s', flavor => {
   });
 });
 
-/** One bit of the state is another. */
+/** Flips one bit of the state. */
 function flipped(tar: Buffer): Buffer {
   const at = tar.indexOf('state.bin') + 512 + 300;
   tar[at] = (tar[at] as number) ^ 1;
   return tar;
 }
 
-// Written by the fake before it knew auto-unseal: seed 1, one share, and the secret kv/a.
-it('restores a snapshot of an earlier release of the fake, also over a restart', async () => {
+// Written by the fake before it supported auto-unseal: seed 1, one share, and the secret kv/a.
+it('a snapshot of an earlier release of the fake is restored, and survives a restart', async () => {
   const { cluster, init, restore, read } = bringUp('openbao-2.7');
   const earlier = readFileSync(new URL('earlier-fake.snap', import.meta.url));
   expect(await restore(new Uint8Array(earlier))).toEqual([204, undefined]);

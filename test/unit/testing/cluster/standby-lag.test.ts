@@ -7,7 +7,7 @@ interface Reply {
   readonly body: { readonly data?: Record<string, unknown>; readonly errors?: readonly string[] };
 }
 
-/** A cluster whose time stands still. `node1` is the active node. */
+/** A cluster with a frozen clock. `node1` is the active node. */
 function cluster(options: FakeClusterOptions = {}) {
   const fake = createFakeCluster({ seed: 5, ...options });
   const { rootToken } = fake.initAndUnseal();
@@ -39,7 +39,7 @@ function cluster(options: FakeClusterOptions = {}) {
 }
 
 describe('the newest write', () => {
-  it('stays with the node that made it when it steps down', async () => {
+  it('stays visible on the leader that applied it after a step-down', async () => {
     const { fake, readAt, write } = cluster();
     await write(1);
     fake.stepDown();
@@ -67,7 +67,7 @@ describe('the newest write', () => {
     }
   });
 
-  it('is known at once on Vault, with standby reads disabled, and with a lag of 0', async () => {
+  it('is visible at once on Vault, with standby reads disabled, and with a lag of 0', async () => {
     for (const options of [
       { flavor: 'vault-1.21' },
       { disableStandbyReads: true },
@@ -87,7 +87,7 @@ describe('the newest write', () => {
     expect([await readAt('node2'), await readAt('node3')]).toEqual([1, 1]);
   });
 
-  it('is gone from every node after a reset', async () => {
+  it('is undone on every node by a reset', async () => {
     const { fake, readAt, write } = cluster();
     const mark = fake.mark();
     await write(1);
@@ -98,8 +98,8 @@ describe('the newest write', () => {
   });
 });
 
-describe('a standby that is late', () => {
-  it('refuses check-and-set with the version that was just written', async () => {
+describe('a lagging standby', () => {
+  it('rejects check-and-set with the version that was just written', async () => {
     const { fake, ask } = cluster();
     const first = await ask('node1', 'POST kv2/data/a', { data: { n: 1 } });
     const second = { data: { n: 2 }, options: { cas: first.body.data?.['version'] } };
@@ -112,7 +112,7 @@ describe('a standby that is late', () => {
     expect((await ask('node2', 'POST kv2/data/a', second)).status).toBe(200);
   });
 
-  it('does not know a new role or a new mount, or what to delete', async () => {
+  it('does not see a new role or mount, and skips the delete of a new secret', async () => {
     const { ask } = cluster();
     await ask('node1', 'POST sys/auth/approle', { type: 'approle' });
     await ask('node1', 'POST auth/approle/role/app', { token_policies: 'default' });
@@ -128,7 +128,7 @@ describe('a standby that is late', () => {
     expect((await ask('node1', 'GET kv2/data/b')).status).toBe(200);
   });
 
-  it('knows a new token, and forwards what needs a write', async () => {
+  it('accepts a new token, and forwards writes', async () => {
     const { ask } = cluster();
     const made = (await ask('node1', 'POST auth/token/create', { ttl: '1h' })).body as {
       auth?: { client_token: string };
@@ -140,7 +140,7 @@ describe('a standby that is late', () => {
     expect((await ask('node1', 'GET auth/token/lookup-self', undefined, token)).status).toBe(403);
   });
 
-  it('counts failed logins by itself, and keeps the count after a successful login', async () => {
+  it('counts failed logins locally, and keeps the count after a successful login', async () => {
     const { fake, ask } = cluster();
     await ask('node1', 'POST sys/auth/approle', { type: 'approle' });
     await ask('node1', 'POST auth/approle/role/app', { token_policies: 'default' });
@@ -165,7 +165,7 @@ describe('X-Vault-Index', () => {
   };
   const forward = { 'X-Vault-Inconsistent': 'forward-active-node' };
 
-  it('on OpenBao 2.7 leads to 429 until the standby has the write, or to an answer from the active node', async () => {
+  it('gets 429 from a lagging OpenBao 2.7 standby, unless forwarding is requested', async () => {
     const { fake, ask, write } = cluster();
     const written = index(await write(1));
     const early = await ask('node2', 'GET kv/a', undefined, written);
@@ -177,7 +177,7 @@ describe('X-Vault-Index', () => {
     expect((await ask('node2', 'GET kv/a', undefined, written)).body.data).toEqual({ n: 1 });
   });
 
-  it('is refused if it cannot be read, and ignored if it is from another cluster', async () => {
+  it('is rejected if it is malformed, and ignored if it is from another cluster', async () => {
     const { ask } = cluster();
     const encoded = (value: unknown): Record<string, string> => {
       return { 'X-Vault-Index': Buffer.from(JSON.stringify(value)).toString('base64') };
@@ -201,8 +201,8 @@ describe('X-Vault-Index', () => {
   });
 });
 
-describe('lag', () => {
-  it('makes a standby late by a time', async () => {
+describe('cluster.lag', () => {
+  it('delays a standby by a duration', async () => {
     const { fake, readAt, write } = cluster();
     fake.lag('node2', '2s');
     for (const n of [1, 2, 3]) {
@@ -212,7 +212,7 @@ describe('lag', () => {
     expect([await readAt('node2'), await readAt('node3')]).toEqual([2, 3]);
   });
 
-  it('stops a standby until the test releases it', async () => {
+  it('with Infinity stalls a standby until heal or a lag of 0', async () => {
     for (const release of ['heal', 'lag'] as const) {
       const { fake, readAt, write } = cluster();
       fake.lag('node2', Number.POSITIVE_INFINITY);

@@ -49,7 +49,7 @@ describe.each(flavors)('a disk in a cluster (%s)', flavor => {
       return { status: response.status, ...(text !== '' && JSON.parse(text)) };
     };
     const write = (node: string): Promise<Asked> => ask(node, 'POST', 'kv/new', { n: 2 });
-    /** Until another serves; at most so many rounds of elections. */
+    /** Advances the clock until a leader is elected, for at most ten minutes. */
     const nextLeader = (): string => {
       cluster.clock.advanceUntil(() => cluster.leader() !== undefined, '10m');
       return cluster.leader()?.id ?? '';
@@ -57,7 +57,7 @@ describe.each(flavors)('a disk in a cluster (%s)', flavor => {
     return { cluster, ask, write, nextLeader };
   }
 
-  it('costs the active node the leadership if it is full, and a server with a working disk takes over', async () => {
+  it('causes a failover to a node with a working disk if it is full on the active node', async () => {
     const { cluster, ask, write, nextLeader } = setUp();
     const fault = cluster.faults.storage('full', { node: 'node1' });
     expect(await write('node1')).toEqual({
@@ -79,7 +79,7 @@ describe.each(flavors)('a disk in a cluster (%s)', flavor => {
     expect((await ask('node1', 'GET', 'kv/new')).status).toBe(200);
   });
 
-  it('ends the process of the active node at its next election if it is read-only', async () => {
+  it('crashes the active node at its next election if it is read-only', async () => {
     const { cluster, write, nextLeader } = setUp();
     cluster.faults.storage('read-only', { node: 'node1' });
     expect((await write('node1')).status).toBe(500);
@@ -90,7 +90,7 @@ describe.each(flavors)('a disk in a cluster (%s)', flavor => {
     expect((await write(leader)).status).toBe(204);
   });
 
-  it('goes unnoticed on a standby, except by its readers', async () => {
+  it('does not affect writes or autopilot if it is full on a standby, which may serve stale reads', async () => {
     const { cluster, ask, write } = setUp();
     const fault = cluster.faults.storage('full', { node: 'node2' });
     expect((await write('node1')).status).toBe(204);
@@ -122,7 +122,7 @@ describe.each(flavors)('a disk in a cluster (%s)', flavor => {
     await expect(write('node1')).rejects.toThrow('without a quorum of working disks');
   });
 
-  it('delays answers only on the active node if it is slow', async () => {
+  it('delays responses only if it is slow on the active node', async () => {
     const { cluster, write } = setUp();
     const standby = cluster.faults.storage('slow', { node: 'node2', by: '1h' });
     expect((await write('node1')).status).toBe(204);
@@ -136,7 +136,7 @@ describe.each(flavors)('a disk in a cluster (%s)', flavor => {
   });
 });
 
-describe('a disk with files', () => {
+describe('a disk fault with file storage', () => {
   function setUp() {
     const vault = createFakeVault({ flavor: 'openbao-2.6', storage: 'file', seed: 5, rootToken: 'root' });
     vault.seed({
@@ -147,7 +147,7 @@ describe('a disk with files', () => {
     return { vault, ask: asker(vault) };
   }
 
-  it('refuses each write if it is full, still deletes, and leaves the server active', async () => {
+  it('fails every write if the disk is full, but allows deletes and leaves the server active', async () => {
     const { vault, ask } = setUp();
     const fault = vault.faults.storage('full');
     const full = (before: string): RegExp =>
@@ -182,7 +182,7 @@ describe('a disk with files', () => {
     expect((await ask('POST', 'kv/b', { n: 1 })).status).toBe(204);
   });
 
-  it('also refuses deletes if it is read-only', async () => {
+  it('also fails deletes if the disk is read-only', async () => {
     const { vault, ask } = setUp();
     vault.faults.storage('read-only');
     expect((await ask('POST', 'kv/b', { n: 1 })).errors?.[0]).toMatch(
@@ -214,7 +214,7 @@ describe('a disk with files', () => {
     }
   });
 
-  it('is refused for OpenBao 2.7 and Vault', () => {
+  it('is rejected for OpenBao 2.7 and Vault', () => {
     for (const flavor of flavors) {
       const { faults } = createFakeVault({ flavor, storage: 'file' });
       expect(() => faults.storage('full')).toThrow('file storage of OpenBao 2.6');

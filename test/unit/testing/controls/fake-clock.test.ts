@@ -24,7 +24,7 @@ describe('the clock of a fake', () => {
     expect(Math.abs(clock.now() - Date.now())).toBeLessThan(10_000);
   });
 
-  it('runs what falls due in one step in the order of its times, and nothing that was cancelled', () => {
+  it('runs due timers in order within one advance, and skips cancelled ones', () => {
     const { clock } = createFakeVault();
     const { schedule } = clock.forClient;
     const ran: string[] = [];
@@ -39,7 +39,7 @@ describe('the clock of a fake', () => {
     expect(ran).toEqual(['first', 'second', 'third']);
   });
 
-  it('runs everything once if one step leads to another', () => {
+  it('runs each timer once if a timer advances the clock again', () => {
     const { clock } = createFakeVault();
     const { schedule } = clock.forClient;
     const ran: string[] = [];
@@ -54,7 +54,7 @@ describe('the clock of a fake', () => {
 });
 
 describe('a cluster whose test sets the time back', () => {
-  it('still elects leaders, hears from followers and promotes new ones', async () => {
+  it('still elects leaders, gets reports from followers and promotes new nodes', async () => {
     const cluster = createFakeCluster({ seed: 3 });
     const { keys, rootToken } = cluster.initAndUnseal({ shares: 1, threshold: 1 });
     const mark = cluster.mark();

@@ -8,7 +8,7 @@ function health(vault: FakeVault): Promise<Response> {
 }
 
 describe('a fault', () => {
-  it('answers in place of the server as many times as set', async () => {
+  it('responds in place of the server, according to skip and times', async () => {
     const vault = createFakeVault();
     const fault = vault.faults
       .on({ path: 'sys/health' })
@@ -21,7 +21,7 @@ describe('a fault', () => {
     expect(fault.struck).toBe(2);
   });
 
-  it('cuts the connection before the request is served', async () => {
+  it('resets the connection before the request is applied', async () => {
     const vault = createFakeVault({ state: 'uninitialized' });
     vault.faults.on({ path: 'sys/init', method: 'PUT' }).reset('before').times(1);
     await expect(vault.fetch('/v1/sys/init', { method: 'PUT', body: init })).rejects.toMatchObject({
@@ -31,7 +31,7 @@ describe('a fault', () => {
     expect(await (await vault.fetch('/v1/sys/init')).json()).toEqual({ initialized: false });
   });
 
-  it('cuts the connection after the request was served: the answer is lost', async () => {
+  it('resets the connection after the request was applied, so that the response is lost', async () => {
     const vault = createFakeVault({ state: 'uninitialized' });
     vault.faults.on({ path: 'sys/init', method: 'POST' }).reset('after-commit').times(1);
     await expect(vault.fetch('/v1/sys/init', { method: 'PUT', body: init })).rejects.toThrow('fetch failed');
@@ -39,7 +39,7 @@ describe('a fault', () => {
     expect(vault.requests.match({ path: 'sys/init', method: 'PUT' })[0]?.status).toBeUndefined();
   });
 
-  it('cuts an answer in the middle of its body', async () => {
+  it('resets the connection in the middle of the response body', async () => {
     const vault = createFakeVault();
     vault.faults.on({ path: 'sys/health' }).reset({ midBody: 10 });
     const response = await health(vault);
@@ -47,13 +47,13 @@ describe('a fault', () => {
     await expect(response.text()).rejects.toThrow('terminated');
   });
 
-  it('changes the bytes of an answer', async () => {
+  it('corrupts the bytes of a response', async () => {
     const vault = createFakeVault();
     vault.faults.on({ path: 'sys/health' }).corrupt(body => body.fill(0x20, 0, 1));
     expect((await (await health(vault)).text()).startsWith(' "initialized"')).toBe(true);
   });
 
-  it('delays an answer until the clock reaches its time', async () => {
+  it('delays a response until the clock has advanced by the delay', async () => {
     const vault = createFakeVault();
     vault.clock.freeze();
     vault.faults.on({ path: 'sys/health' }).delay('30s');
@@ -70,7 +70,7 @@ describe('a fault', () => {
     expect(answered).toBe(true);
   });
 
-  it('serves a delayed request at once, so that nothing of it happens after a reset', async () => {
+  it('applies a delayed request at once, so that it has no effect after a reset', async () => {
     const vault = createFakeVault({ rootToken: 'root' });
     const headers = { 'X-Vault-Token': 'root' };
     const mark = vault.mark();
@@ -83,7 +83,7 @@ describe('a fault', () => {
     expect((await vault.fetch('/v1/secret/data/a', { headers })).status).toBe(404);
   });
 
-  it('never answers, until the caller aborts', async () => {
+  it('hangs a request until the caller aborts', async () => {
     const vault = createFakeVault();
     vault.faults.on({ path: 'sys/health' }).hang();
     const controller = new AbortController();
@@ -92,7 +92,7 @@ describe('a fault', () => {
     await expect(pending).rejects.toThrow('enough');
   });
 
-  it('ends by itself, or when it is removed', async () => {
+  it('expires after the duration of until, and stops when it is removed', async () => {
     const vault = createFakeVault();
     const short = vault.faults.on({ path: 'sys/health' }).respond(500).until('1m');
     expect((await health(vault)).status).toBe(500);
@@ -104,7 +104,7 @@ describe('a fault', () => {
     expect((await health(vault)).status).toBe(200);
   });
 
-  it('strikes at random, as the seed decides', async () => {
+  it('triggers with a probability, reproducibly for a seed', async () => {
     const run = async (seed: number): Promise<string> => {
       const vault = createFakeVault({ seed });
       vault.faults.on({}).respond(500).probability(0.5);
@@ -117,7 +117,7 @@ describe('a fault', () => {
     expect(await run(7)).toMatch(/x.*\..*x/);
   });
 
-  it('on all audit devices refuses requests before they are served, or after', async () => {
+  it('on all audit devices fails a request before or after it is applied, depending on the phase', async () => {
     const vault = createFakeVault({
       audit: [{ type: 'file', path: 'file', options: { file_path: 'a.log' } }],
     });
@@ -162,7 +162,7 @@ const noLeader = {
 const noLog = (why: string): string =>
   `unable to store logs within log store, err: "write /vault/data/raft/raft.db: ${why}"`;
 
-describe.each(flavors)('a fault of the storage (%s)', flavor => {
+describe.each(flavors)('a storage fault (%s)', flavor => {
   function setUp() {
     const vault = createFakeVault({ flavor, storage: 'raft', seed: 5 });
     vault.clock.freeze();
@@ -170,7 +170,7 @@ describe.each(flavors)('a fault of the storage (%s)', flavor => {
     return { vault, ask: asker(vault) };
   }
 
-  it('refuses the first write on a full disk, which costs the leadership until there is space', async () => {
+  it('fails the first write on a full disk, and leaves no leader until there is space', async () => {
     const { vault, ask } = setUp();
     const fault = vault.faults.storage('full');
     expect((await ask('GET', 'secret/data/app')).status).toBe(200);
@@ -193,7 +193,7 @@ describe.each(flavors)('a fault of the storage (%s)', flavor => {
     expect((await ask('POST', 'secret/data/new', { data: { n: 2 } })).status).toBe(200);
   });
 
-  it('ends the process with the next election on a read-only disk', async () => {
+  it('crashes the process at the next election on a read-only disk', async () => {
     const { vault, ask } = setUp();
     vault.faults.storage('read-only');
     expect(await ask('POST', 'secret/data/new', { data: { n: 2 } })).toEqual({
@@ -207,7 +207,7 @@ describe.each(flavors)('a fault of the storage (%s)', flavor => {
     expect(vault.trace().map(event => event.kind)).toContain('killed');
   });
 
-  it('is reported in the words of the endpoint that wanted to write', async () => {
+  it('is reported with the error message of each endpoint that writes', async () => {
     const { vault, ask } = setUp();
     await ask('POST', 'sys/mounts/kv', { type: 'kv' });
     await ask('POST', 'sys/mounts/transit', { type: 'transit' });
@@ -254,7 +254,7 @@ describe.each(flavors)('a fault of the storage (%s)', flavor => {
     ]);
   });
 
-  it('refuses a login, and on OpenBao reports a first login in other words', async () => {
+  it('fails a login, with a different error for the first login on OpenBao', async () => {
     const { vault, ask } = setUp();
     await ask('POST', 'sys/auth/userpass', { type: 'userpass' });
     await ask('POST', 'auth/userpass/users/u', { password: 'p' });
@@ -272,7 +272,7 @@ describe.each(flavors)('a fault of the storage (%s)', flavor => {
     expect(await login()).toEqual({ status: 500, errors: ['internal error'] });
   });
 
-  it('is reported for a wrapped read, and for a token with a limited number of uses', async () => {
+  it('fails a wrapped read, and a read with a limited-use token', async () => {
     const { vault } = setUp();
     const made = await vault.fetch('/v1/auth/token/create', {
       method: 'POST',
@@ -297,7 +297,7 @@ describe.each(flavors)('a fault of the storage (%s)', flavor => {
     ]);
   });
 
-  it('throws where the answer of a real server is not known', async () => {
+  it('throws where the response of a real server is not known', async () => {
     const { vault, ask } = setUp();
     vault.faults.storage('full');
     await expect(ask('POST', 'identity/entity', { name: 'e' })).rejects.toThrow(
@@ -305,7 +305,7 @@ describe.each(flavors)('a fault of the storage (%s)', flavor => {
     );
   });
 
-  it('strikes as many times as set, and is removed with all faults', async () => {
+  it('obeys skip, times and until, and is removed by faults.clear', async () => {
     const { vault, ask } = setUp();
     const fault = vault.faults.storage('full').skip(1).times(1);
     const write = async (): Promise<number> => (await ask('POST', 'secret/data/a', { data: {} })).status;
@@ -323,7 +323,7 @@ describe.each(flavors)('a fault of the storage (%s)', flavor => {
 });
 
 describe('a full or read-only disk', () => {
-  it('is refused for a server that keeps its data in memory', () => {
+  it('is rejected for a server with in-memory storage', () => {
     const { faults } = createFakeVault();
     expect(() => faults.storage('full')).toThrow('mode: "full" needs raft storage');
     expect(() => faults.storage('read-only')).toThrow("storage: 'raft'");
@@ -331,7 +331,7 @@ describe('a full or read-only disk', () => {
 });
 
 describe('a slow disk', () => {
-  it('delays the answer to a write, and answers a read at once', async () => {
+  it('delays the response to a write, but not to a read', async () => {
     const vault = createFakeVault();
     vault.clock.freeze();
     const ask = asker(vault);
@@ -354,7 +354,7 @@ describe('a slow disk', () => {
 });
 
 describe('a rate limit', () => {
-  it('refuses requests over the limit as a quota does, and exempts the same paths', async () => {
+  it('rejects requests over the limit as a quota does, and exempts the same paths', async () => {
     const vault = createFakeVault();
     vault.clock.freeze();
     const ask = asker(vault);
@@ -377,7 +377,7 @@ describe('a rate limit', () => {
     expect(await statuses()).toEqual([200, 200, 200]);
   });
 
-  it('answers like a configured quota, byte for byte', async () => {
+  it('responds like a configured quota, byte for byte', async () => {
     const answer = async (limit: (vault: FakeVault) => Promise<unknown>): Promise<unknown[]> => {
       const vault = createFakeVault({ now: () => Date.UTC(2026, 0) });
       vault.clock.freeze();
@@ -393,7 +393,7 @@ describe('a rate limit', () => {
     expect(await answer(async vault => vault.faults.rateLimit(1))).toEqual(quota);
   });
 
-  it('strikes as many times as set, and must be greater than 0', async () => {
+  it('obeys skip and times, and must be greater than 0', async () => {
     const vault = createFakeVault();
     vault.clock.freeze();
     const ask = asker(vault);

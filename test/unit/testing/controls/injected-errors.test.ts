@@ -59,7 +59,7 @@ describe('faults.respond', () => {
   });
 
   it.each([502, 503, 504])(
-    'leaves %i an outage, which the client retries past its limit for errors',
+    'with %i counts as an outage, which the client retries beyond its limit for errors',
     async status => {
       const { fake } = setUp();
       const { url: address, transport } = fake;
@@ -87,7 +87,7 @@ describe('faults.respond', () => {
   });
 });
 
-describe('a fault on a secret as seed spells it', () => {
+describe('a fault on a KV v2 path without "data/"', () => {
   it.each([
     ['secret/app/db', 'GET secret/data/app/db', true],
     ['secret/app/db', 'POST secret/destroy/app/db', true],

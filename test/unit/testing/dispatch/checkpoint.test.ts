@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { createFakeCluster, createFakeVault } from '../../../../src/testing/index.ts';
 import { ask } from '../ask.ts';
 
-describe('a mark', () => {
-  it('can be restored from an earlier one, even from before the initialization', async () => {
+describe('reset to a mark', () => {
+  it('works from an earlier mark, even one from before the initialization', async () => {
     const cluster = createFakeCluster({ seed: 1 });
     const empty = cluster.mark();
     const { rootToken } = cluster.initAndUnseal();
@@ -16,7 +16,7 @@ describe('a mark', () => {
     expect((await cluster.lb()('/v1/auth/token/lookup-self', self)).status).toBe(200);
   });
 
-  it('restores its own cluster, not one that was initialized later', async () => {
+  it('restores the marked cluster, not one that was initialized later', async () => {
     const cluster = createFakeCluster({ seed: 1 });
     const first = cluster.initAndUnseal();
     const mark = cluster.mark();
@@ -31,7 +31,7 @@ describe('a mark', () => {
     expect(await statusFor(second.rootToken)).toBe(403);
   });
 
-  it('removes nodes that were added later, and restores its own', async () => {
+  it('removes nodes that were added later, and restores the marked ones', async () => {
     const cluster = createFakeCluster({ seed: 1 });
     cluster.initAndUnseal();
     const three = cluster.mark();
@@ -50,7 +50,7 @@ describe('a mark', () => {
     expect((await cluster.node('node1').fetch(health)).status).toBe(501);
   });
 
-  it('opens the port of a node that was killed later, and closes that of a dead one', async () => {
+  it('reopens the port of a node that was alive at the mark, and closes that of a killed one', async () => {
     await using cluster = createFakeCluster({ seed: 1 });
     cluster.initAndUnseal();
     const { urls } = await cluster.listen();

@@ -15,7 +15,7 @@ beforeAll(async () => {
 
 afterAll(() => rm(folder, { recursive: true }));
 
-/** Each in a process of its own: an engine is loaded once in a process. */
+/** Uses a new process each time, because a process loads an engine only once. */
 async function run(what: 'mount' | 'restore' | 'describe'): Promise<unknown> {
   const { stdout } = await promisify(execFile)(process.execPath, [
     '--import',
@@ -27,7 +27,7 @@ async function run(what: 'mount' | 'restore' | 'describe'): Promise<unknown> {
   return JSON.parse(stdout);
 }
 
-it('serves requests in their order while an engine is loading', async () => {
+it('the fake serves requests in order while an engine is loading', async () => {
   expect(await run('mount')).toEqual({
     paths: [
       '/v1/sys/mounts/transit',
@@ -40,10 +40,10 @@ it('serves requests in their order while an engine is loading', async () => {
   });
 });
 
-it('loads the engines of a restored snapshot', async () => {
+it('the fake loads the engines of a restored snapshot', async () => {
   expect(await run('restore')).toEqual({ statuses: [204, 200], type: 'aes256-gcm96' });
 });
 
-it("describes the routes of a restored snapshot's engines in one request", async () => {
+it("the first OpenAPI request after a restore describes the snapshot's engines", async () => {
   expect(await run('describe')).toEqual({ statuses: [204, 200], described: true, audited: 2 });
 });

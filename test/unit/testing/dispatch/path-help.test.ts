@@ -19,7 +19,7 @@ interface Help {
   };
 }
 
-describe.each(flavors)('help on %s', flavor => {
+describe.each(flavors)('path help on %s', flavor => {
   it('has the path, its pattern, its parameters with types, and a description', async () => {
     const fake = createFakeVault({ flavor, rootToken: 'root' });
     const { status, body } = await ask(fake, 'GET sys/mounts/secret/tune?help=1');
@@ -75,14 +75,14 @@ describe.each(flavors)('help on %s', flavor => {
     expect((await ask(fake, 'GET sys/init?help=1', undefined, { token: '' })).status).toBe(200);
   });
 
-  it('needs only the query parameter', async () => {
+  it('is triggered only by a query parameter named help', async () => {
     const fake = createFakeVault({ flavor, rootToken: 'root' });
     expect((await ask(fake, 'GET sys/mounts?%68elp=1')).body).toHaveProperty('help');
     expect((await ask(fake, 'GET cubbyhole/a&help=1')).status).toBe(404);
     expect((await ask(fake, 'GET sys/mounts?helping=1')).body).not.toHaveProperty('help');
   });
 
-  it('is refused by a sealed node, even for paths that work sealed', async () => {
+  it('is rejected by a sealed node, even for paths that work while sealed', async () => {
     const fake = createFakeVault({ flavor, state: 'uninitialized' });
     for (const path of ['sys/seal-status', 'sys/health', 'nosuch']) {
       const { status, body } = await ask(fake, `GET ${path}?help=1`, undefined, { token: '' });
@@ -90,7 +90,7 @@ describe.each(flavors)('help on %s', flavor => {
     }
   });
 
-  it('reports a path outside of /v1/', async () => {
+  it('returns 404 for a path outside of /v1/', async () => {
     const fake = createFakeVault({ flavor });
     const response = await fake.fetch('/?help=1');
     expect(response.status).toBe(404);

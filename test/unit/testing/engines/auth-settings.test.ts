@@ -213,7 +213,7 @@ describe('the settings of an auth method', () => {
     ['vault-2.0 aws/role/app', iam, { auth_type: 'ec2' }, 'changing auth_type'],
     ['openbao-2.7 kubernetes/role/app', pod, { alias_name_source: '' }, 'invalid alias_name_source'],
     ['vault-2.0 ldap/config', {}, { userdn: 'ou=other', tls_max_version: 'tls11' }, 'greater than or equal'],
-  ])('stay as they are after a rejected update: %s', async (where, valid, change, error) => {
+  ])('are unchanged after a rejected update: %s', async (where, valid, change, error) => {
     const { write, read } = await mounted(where);
     expect(await write(valid)).toBe('accepted');
     const before = await read();
@@ -225,7 +225,7 @@ describe('the settings of an auth method', () => {
     ['vault-2.0', 'RSA or ECDSA'],
     ['vault-1.21', 'RSA or ECDSA'],
     ['openbao-2.7', 'accepted'],
-  ])('have an Ed25519 key for Kubernetes only on OpenBao: %s', async (flavor, response) => {
+  ])('may have an Ed25519 key for Kubernetes only on OpenBao: %s', async (flavor, response) => {
     const { write } = await mounted(`${flavor} kubernetes/config`);
     const pem_keys = generateKeyPairSync('ed25519').publicKey.export({ type: 'spki', format: 'pem' });
     expect(await write({ kubernetes_host: 'https://k8s.example', pem_keys })).toContain(response);

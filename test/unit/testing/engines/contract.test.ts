@@ -8,7 +8,7 @@ function routesOf(module: string): string[] {
   return [...text.matchAll(/^ {2}'([A-Z]+ \/[^']+)':/gm)].map(match => match[1] ?? '');
 }
 
-describe('the engines and the contract', () => {
+describe("the fake's engines", () => {
   const served = new Set(engineCatalog.loaded.flatMap(engine => Object.keys(engine.routes)));
 
   it.each(['auth', 'secrets'])('serve every route of the %s module under its own name', module => {

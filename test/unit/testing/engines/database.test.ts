@@ -27,7 +27,7 @@ async function setUp(namespace?: string) {
   return { fake, root, db, changes, token: options.token };
 }
 
-it('users expire and passwords rotate with the clock', async () => {
+it("database users expire and static passwords rotate on the fake's clock", async () => {
   const { fake, db, changes } = await setUp();
   const { data } = await db.credentials('app');
   const expiresAt = new Date(fake.clock.now() + 3_605_000);
@@ -49,7 +49,7 @@ it('users expire and passwords rotate with the clock', async () => {
   ]);
 });
 
-it('passwords rotate in a namespace too', async () => {
+it('static database passwords rotate in a namespace too', async () => {
   const { fake, db, changes } = await setUp('team');
   fake.clock.advance('2h');
   const { password } = await db.staticCredentials('legacy');
@@ -82,7 +82,7 @@ it('a database that is down fails requests and delays rotations', async () => {
   expect((await db.staticCredentials('legacy')).password).not.toBe(password);
 });
 
-it('says what it does not support', async () => {
+it('the database engine rejects async listeners, template conditions and RSA credentials', async () => {
   const { fake, db } = await setUp();
   fake.onDatabaseUser(async () => {});
   await expect(db.credentials('app')).rejects.toThrow('must not be async');

@@ -6,7 +6,7 @@ import { play, readScenarios } from './scenario.ts';
 const scenarios = ['secrets', 'tokens', 'approle', 'userpass'].flatMap(file => readScenarios(file));
 
 describe.each<Flavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('engines as %s', flavor => {
-  it.each(scenarios)('answer every step of "$name" as the server did', scenario => {
+  it.each(scenarios)('return the recorded response for every step of "$name"', scenario => {
     const compared = play(scenario, flavor);
     expect(compared.length).toBeGreaterThan(0);
     expect(compared.map(({ what, got }) => ({ what, answer: got }))).toEqual(

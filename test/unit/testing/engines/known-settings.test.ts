@@ -31,7 +31,7 @@ describe.each(flavors)('the fake as %s', flavor => {
   const tables = [...engineSettings, ...sysSettings].filter(({ only }) => only?.includes(flavor) !== false);
 
   it.each(tables)(
-    'accepts and rejects what the server does at $path',
+    'accepts and rejects the same settings as the server at $path',
     async ({ setup, path, valid, rows }) => {
       const { send, setUp } = start(flavor);
       await setUp([...setup, [`POST ${path}`, valid]]);
@@ -45,7 +45,7 @@ describe.each(flavors)('the fake as %s', flavor => {
     },
   );
 
-  it('gives empty settings of a role their defaults', async () => {
+  it('uses the defaults for empty settings of a role', async () => {
     const { setUp, read } = start(flavor);
     await setUp([
       ...secretsMount('pki'),
@@ -71,7 +71,7 @@ describe.each(flavors)('the fake as %s', flavor => {
     expect(await read('ssh/roles/a@b')).toMatchObject({ algorithm_signer: 'default' });
   });
 
-  it('gives an empty token type of a mount its default', async () => {
+  it('uses the default for an empty token type of a mount', async () => {
     const { setUp, read } = start(flavor);
     await setUp([
       ['POST sys/auth/userpass', { type: 'userpass', config: { token_type: 'batch' } }],

@@ -14,7 +14,7 @@ import { lazyParts } from '../../../../src/testing/endpoint/lazy-module.ts';
 import { type Flavor, factsOf } from '../../../../src/testing/wire/flavor.ts';
 import type { WireResponse } from '../../../../src/testing/wire/message.ts';
 
-// It serves without waiting.
+// The engines are loaded up front, so that `TestServer` can serve synchronously.
 engineCatalog.loadAll();
 await lazyParts.loading;
 
@@ -26,7 +26,7 @@ interface Step {
     readonly headers?: Readonly<Record<string, string>>;
     readonly token?: string;
     readonly save?: Readonly<Record<string, string>>;
-    /** Let so much time pass before it. */
+    /** The time that passes before the request. */
     readonly afterSeconds?: number;
   };
   readonly answers: Partial<Record<Flavor, readonly [status: number, body: unknown]>>;
@@ -129,7 +129,10 @@ function pick(value: unknown, path: string): string {
   return String(found);
 }
 
-/** Plays a scenario and gives each step's answer beside the recorded one, what differs from run to run taken out. */
+/**
+ * Plays a scenario, and returns each step's response and the recorded one, without the values that differ between
+ * runs.
+ */
 export function play(
   scenario: Scenario,
   flavor: Flavor,
@@ -164,7 +167,7 @@ const token = /^(s\.|hvs\.)[0-9A-Za-z]{24}$/;
 const longToken = /^(hvs\.CAES[\w-]{60,}|b\.[\w-]{40,}|hvb\.[\w-]{40,})$/;
 const unixTimes = new Set(['creation_time', 'last_renewal_time']);
 
-/** Ids and times become marks of their kind; everything else stays. Map order does not count, list order does. */
+/** Replaces IDs and times with placeholders. The order of a map does not matter, but that of a list does. */
 function settled(value: unknown, name = ''): unknown {
   if (typeof value === 'string') {
     if (value.startsWith('0001-01-01')) return value;
@@ -177,7 +180,7 @@ function settled(value: unknown, name = ''): unknown {
     return value.replace(/[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}/g, '<uuid>');
   }
   if (typeof value === 'number' && unixTimes.has(name)) return '<unix time>';
-  // The real server was asked a moment later.
+  // The real server got the request a moment later.
   if (typeof value === 'number' && name === 'ttl') return Math.round(value / 10) * 10;
   if (Array.isArray(value)) return value.map(each => settled(each));
   if (typeof value !== 'object' || value === null) return value;

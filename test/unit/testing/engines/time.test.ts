@@ -16,7 +16,7 @@ function open(flavor: Flavor): {
   return { server, call };
 }
 
-describe.each<Flavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('time in the engines of %s', flavor => {
+describe.each<Flavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('a fake %s, as time passes,', flavor => {
   it('deletes a KV version after its delete_version_after', () => {
     const { server, call } = open(flavor);
     call('POST', 'sys/mounts/kv', { body: { type: 'kv-v2' } });
@@ -30,8 +30,9 @@ describe.each<Flavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('time in the
     expect(server.request('GET', 'kv/data/a', { token: 'root' })[0]).toBe(200);
   });
 
-  // Measured on real servers: 2.7.2 refuses at once, 2.6.2 and Vault until the round that comes every minute.
-  it('refuses an expired secret id when the real server does', () => {
+  // Measured on real servers: 2.7.2 rejects it at once, and 2.6.2 and Vault only after the cleanup that runs every
+  // minute.
+  it('rejects an expired secret ID at the same time as the real server', () => {
     const { server, call } = open(flavor);
     call('POST', 'sys/auth/approle', { body: { type: 'approle' } });
     call('POST', 'auth/approle/role/r', { body: { secret_id_ttl: '2s' } });
@@ -46,7 +47,7 @@ describe.each<Flavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('time in the
     expect(logIn()).toBe(400);
   });
 
-  it('deletes expired secret ids every minute, counted from when it became active', async () => {
+  it('deletes expired secret IDs every minute, counted from when the node became active', async () => {
     const endOfAMinute = Date.parse('2026-01-01T00:00:58Z');
     await using fake = createFakeVault({ flavor, now: () => endOfAMinute, rootToken: 'root' });
     await ask(fake, 'POST sys/auth/approle', { type: 'approle' });

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { createFakeVault } from '../../../../src/testing/index.ts';
 import { ask } from '../sys/ask.ts';
 
-/** Opens what a byok-export gave, with the private key of the destination. */
+/** Decrypts the result of a byok-export with the private key of the destination. */
 function unwrapped(text: string, privatePem: string, oaepHash: string): Buffer {
   const bytes = Buffer.from(text, 'base64');
   const padding = constants.RSA_PKCS1_OAEP_PADDING;
@@ -12,47 +12,44 @@ function unwrapped(text: string, privatePem: string, oaepHash: string): Buffer {
   return Buffer.concat([cipher.update(bytes.subarray(256)), cipher.final()]);
 }
 
-describe.each(['openbao-2.7', 'openbao-2.6', 'vault-1.21'] as const)(
-  'a key that %s exports under another',
-  flavor => {
-    const setUp = async () => {
-      const vault = createFakeVault({ flavor, seed: 3 });
-      const send = (method: string, path: string, body?: unknown) =>
-        ask(vault.fetch, vault.keys.root, method, path, body);
-      const exported = async (kind: string, name: string): Promise<string> => {
-        const { data } = await send('GET', `transit/export/${kind}/${name}/1`);
-        return (data['keys'] as Record<string, string>)['1'] as string;
-      };
-      const wrapped = async (name: string, query = ''): Promise<string> => {
-        const { data } = await send('GET', `transit/byok-export/to/${name}/1${query}`);
-        return (data['keys'] as Record<string, string>)['1'] as string;
-      };
-      await send('POST', 'sys/mounts/transit', { type: 'transit' });
-      await send('POST', 'transit/keys/to', { type: 'rsa-2048', exportable: true });
-      return { send, exported, wrapped, privatePem: await exported('encryption-key', 'to') };
+describe.each(['openbao-2.7', 'openbao-2.6', 'vault-1.21'] as const)('transit byok-export on %s', flavor => {
+  const setUp = async () => {
+    const vault = createFakeVault({ flavor, seed: 3 });
+    const send = (method: string, path: string, body?: unknown) =>
+      ask(vault.fetch, vault.keys.root, method, path, body);
+    const exported = async (kind: string, name: string): Promise<string> => {
+      const { data } = await send('GET', `transit/export/${kind}/${name}/1`);
+      return (data['keys'] as Record<string, string>)['1'] as string;
     };
+    const wrapped = async (name: string, query = ''): Promise<string> => {
+      const { data } = await send('GET', `transit/byok-export/to/${name}/1${query}`);
+      return (data['keys'] as Record<string, string>)['1'] as string;
+    };
+    await send('POST', 'sys/mounts/transit', { type: 'transit' });
+    await send('POST', 'transit/keys/to', { type: 'rsa-2048', exportable: true });
+    return { send, exported, wrapped, privatePem: await exported('encryption-key', 'to') };
+  };
 
-    it.each(['', 'sha1', 'SHA512'])('is the symmetric key, sealed with the hash function %j', async hash => {
-      const { send, exported, wrapped, privatePem } = await setUp();
-      await send('POST', 'transit/keys/a', { exportable: true });
-      const text = await wrapped('a', hash === '' ? '' : `?hash=${hash}`);
-      const key = unwrapped(text, privatePem, hash.toLowerCase() || 'sha256');
-      expect(key.toString('base64')).toBe(await exported('encryption-key', 'a'));
-    });
+  it.each(['', 'sha1', 'SHA512'])('wraps a symmetric key with the hash function %j', async hash => {
+    const { send, exported, wrapped, privatePem } = await setUp();
+    await send('POST', 'transit/keys/a', { exportable: true });
+    const text = await wrapped('a', hash === '' ? '' : `?hash=${hash}`);
+    const key = unwrapped(text, privatePem, hash.toLowerCase() || 'sha256');
+    expect(key.toString('base64')).toBe(await exported('encryption-key', 'a'));
+  });
 
-    it.each(['ed25519', 'ecdsa-p256', 'rsa-2048'])('is the %s key as PKCS #8', async type => {
-      const { send, wrapped, privatePem } = await setUp();
-      await send('POST', 'transit/keys/a', { type, exportable: true });
-      const der = unwrapped(await wrapped('a'), privatePem, 'sha256');
-      const key = createPublicKey(createPrivateKey({ key: der, format: 'der', type: 'pkcs8' }));
-      const shown = await send('GET', 'transit/keys/a');
-      const { public_key: publicKey } =
-        (shown.data['keys'] as Record<string, { public_key: string }>)['1'] ?? {};
-      const mine =
-        type === 'ed25519'
-          ? Buffer.from(String(key.export({ format: 'jwk' }).x), 'base64url').toString('base64')
-          : key.export({ type: 'spki', format: 'pem' });
-      expect(String(mine).trim()).toBe(publicKey?.trim());
-    });
-  },
-);
+  it.each(['ed25519', 'ecdsa-p256', 'rsa-2048'])('wraps a key of type %s as PKCS #8', async type => {
+    const { send, wrapped, privatePem } = await setUp();
+    await send('POST', 'transit/keys/a', { type, exportable: true });
+    const der = unwrapped(await wrapped('a'), privatePem, 'sha256');
+    const key = createPublicKey(createPrivateKey({ key: der, format: 'der', type: 'pkcs8' }));
+    const shown = await send('GET', 'transit/keys/a');
+    const { public_key: publicKey } =
+      (shown.data['keys'] as Record<string, { public_key: string }>)['1'] ?? {};
+    const mine =
+      type === 'ed25519'
+        ? Buffer.from(String(key.export({ format: 'jwk' }).x), 'base64url').toString('base64')
+        : key.export({ type: 'spki', format: 'pem' });
+    expect(String(mine).trim()).toBe(publicKey?.trim());
+  });
+});

@@ -81,7 +81,7 @@ describe.each<CurveName>(['P-256', 'P-384', 'P-521'])(`ECDSA on %s (seed ${seed}
     );
   });
 
-  it('refuses numbers outside of the order', () => {
+  it('rejects r and s outside of the group order', () => {
     const hashed = createHash('sha256').digest();
     for (const number of [0n, -1n, 2n ** 600n]) {
       expect(ecdsaVerify(curve, point, hashed, { r: number, s: 1n })).toBe(false);
@@ -91,7 +91,7 @@ describe.each<CurveName>(['P-256', 'P-384', 'P-521'])(`ECDSA on %s (seed ${seed}
 });
 
 describe(`a signature in DER (seed ${seed})`, () => {
-  it('reads back what was written', () => {
+  it('round-trips through toAsn1 and fromAsn1', () => {
     const numbers = fc.bigInt({ min: 0n, max: 2n ** 521n });
     fc.assert(
       fc.property(numbers, numbers, (r, s) => {
@@ -101,7 +101,7 @@ describe(`a signature in DER (seed ${seed})`, () => {
     );
   });
 
-  it('is refused with an error, and nothing else, when it is broken', () => {
+  it('throws only KeyFailure if it is malformed', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 20 }), bytes => {
         try {
@@ -115,7 +115,7 @@ describe(`a signature in DER (seed ${seed})`, () => {
   });
 });
 
-describe(`a key of RSA (seed ${seed})`, () => {
+describe(`an RSA key (seed ${seed})`, () => {
   const random = seededRandom(seed);
   const pem = newRsaKey(2048, random);
   const privateKey = createPrivateKey(pem);
@@ -165,7 +165,7 @@ describe(`a key of RSA (seed ${seed})`, () => {
     expect(signature).toBe(sign(hash.digest, message, privateKey).toString('hex'));
   });
 
-  it('encrypts with OAEP what node decrypts', () => {
+  it('encrypts with OAEP so that node can decrypt', () => {
     const sealed = publicOperation(publicKey, padOaep(256, message, random)) ?? new Uint8Array();
     const key = { key: privateKey, padding: constants.RSA_PKCS1_OAEP_PADDING, oaepHash: 'sha256' };
     expect(privateDecrypt(key, sealed).toString()).toBe('message');
@@ -173,7 +173,7 @@ describe(`a key of RSA (seed ${seed})`, () => {
 });
 
 describe(`base64 as Go reads it (seed ${seed})`, () => {
-  it('decodes what Buffer wrote, with or without line breaks', () => {
+  it('decodes the output of Buffer, with or without line breaks', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), fc.nat(80), (bytes, at) => {
         const text = Buffer.from(bytes).toString('base64');

@@ -11,7 +11,7 @@ import { describe, expect, it } from 'vitest';
 import type { Flavor } from '../../../../src/testing/wire/flavor.ts';
 import { TestServer } from './scenario.ts';
 
-/** A key as a client wraps it: AES-KWP under a key of its own, that under RSA-OAEP. */
+/** Wraps a key as a client does: with AES-KWP under an ephemeral key, which is encrypted with RSA-OAEP. */
 function wrap(wrappingKey: string, key: Uint8Array, oaepHash = 'sha256'): string {
   const own = randomBytes(32);
   const cipher = createCipheriv('id-aes256-wrap-pad', own, Buffer.from('a65959a6', 'hex'));
@@ -42,17 +42,20 @@ describe.each(flavors)('an import into transit as %s', flavor => {
   send('POST sys/mounts/transit', { type: 'transit' });
   const wrappingKey = String(data('GET transit/wrapping_key')['public_key']);
 
-  it.each(['sha1', 'sha224', 'sha256', 'sha384', 'sha512'])('unwraps what OAEP with %s wrapped', hash => {
-    const key = randomBytes(32);
-    const body = { ciphertext: wrap(wrappingKey, key, hash), hash_function: hash.toUpperCase() };
-    expect(send(`POST transit/keys/${hash}/import`, { ...body, exportable: true })).toEqual([204, '']);
-    const { keys } = data(`GET transit/export/encryption-key/${hash}`);
-    expect(keys).toEqual({ 1: key.toString('base64') });
-    expect(data(`GET transit/keys/${hash}`)).toMatchObject({
-      imported_key: true,
-      imported_key_allow_rotation: false,
-    });
-  });
+  it.each(['sha1', 'sha224', 'sha256', 'sha384', 'sha512'])(
+    'unwraps a key that was wrapped with OAEP and %s',
+    hash => {
+      const key = randomBytes(32);
+      const body = { ciphertext: wrap(wrappingKey, key, hash), hash_function: hash.toUpperCase() };
+      expect(send(`POST transit/keys/${hash}/import`, { ...body, exportable: true })).toEqual([204, '']);
+      const { keys } = data(`GET transit/export/encryption-key/${hash}`);
+      expect(keys).toEqual({ 1: key.toString('base64') });
+      expect(data(`GET transit/keys/${hash}`)).toMatchObject({
+        imported_key: true,
+        imported_key_allow_rotation: false,
+      });
+    },
+  );
 
   it('creates keys that work like the original', () => {
     const pair = generateKeyPairSync('ec', { namedCurve: 'P-256' });
@@ -74,7 +77,7 @@ describe.each(flavors)('an import into transit as %s', flavor => {
     expect(data(`POST transit/verify/${type}`, { input: hello, signature })).toEqual({ valid: true });
   });
 
-  it('refuses keys of another kind, size or curve', () => {
+  it('rejects keys of another type, size or curve', () => {
     const rsa = pkcs8(generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey);
     const ec = pkcs8(generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey);
     const cases: readonly (readonly [type: string, key: Uint8Array, text: string])[] = [
@@ -95,7 +98,7 @@ describe.each(flavors)('an import into transit as %s', flavor => {
     expect(send('GET transit/keys/never')).toEqual([404, { errors: [] }]);
   });
 
-  it('refuses what was wrapped with another hash, cut, or changed', () => {
+  it('rejects a ciphertext that uses another hash, is truncated, or was modified', () => {
     const good = Buffer.from(wrap(wrappingKey, randomBytes(32)), 'base64');
     const attempt = (bytes: Uint8Array, hashFunction = 'SHA256') => {
       const ciphertext = Buffer.from(bytes).toString('base64');
@@ -125,7 +128,7 @@ describe.each(flavors)('an import into transit as %s', flavor => {
     ]);
   });
 
-  it('is like a key of the server after a rotation', () => {
+  it('no longer counts as an imported key after a rotation', () => {
     const ciphertext = wrap(wrappingKey, randomBytes(16));
     send('POST transit/keys/w/import', { type: 'aes128-gcm96', ciphertext, allow_rotation: true });
     expect(data('POST transit/keys/w/rotate')).toMatchObject({ latest_version: 2, imported_key: false });

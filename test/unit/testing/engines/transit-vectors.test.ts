@@ -74,7 +74,7 @@ describe.each(flavors)('a key of a real %s, restored on the fake', flavor => {
   });
 
   const ciphers = keys.filter(key => key.cases.some(each => each.do === 'encrypt'));
-  it.each(ciphers)('$name decrypts what the server encrypted', key => {
+  it.each(ciphers)("$name decrypts the server's ciphertexts", key => {
     const ask = holding(flavor, key);
     for (const each of key.cases.filter(one => one.do === 'encrypt')) {
       const { plaintext, ...rest } = each.input;

@@ -45,7 +45,7 @@ describe('a transit key', () => {
     expect(await data(vault, 'GET transit/keys/k')).toMatchObject({ latest_version: 1, soft_deleted: true });
   });
 
-  it('returns to a mark with the rest of the state', async () => {
+  it('is restored by a reset to a mark', async () => {
     const vault = withTransit();
     const { ciphertext } = await data(vault, 'POST transit/encrypt/k', { plaintext: hello });
     const mark = vault.mark();
@@ -82,7 +82,7 @@ describe('a transit key', () => {
     expect(other.filter(text => first.includes(text))).toEqual([]);
   });
 
-  it('creates another signature each time where the server does', async () => {
+  it('of type ECDSA creates a different signature each time, as on the server', async () => {
     const vault = withTransit();
     await data(vault, 'POST transit/keys/k', { type: 'ecdsa-p256' });
     const one = await data(vault, 'POST transit/sign/k', { input: hello });
@@ -143,19 +143,22 @@ describe.each(flavors)('the transit engine as %s', flavor => {
     { method: 'POST', path: 'transit/restore', body: { backup: Buffer.from('{}').toString('base64') } },
   ];
 
-  it.each(unsupported)('throws for $method $path, whose answer is not known', ({ method, path, body }) => {
-    const server = new TestServer(flavor);
-    const token = server.rootToken;
-    server.request('POST', 'sys/mounts/transit', { token, body: { type: 'transit' } });
-    server.request('POST', 'transit/keys/k', { token });
-    let thrown: unknown;
-    try {
-      server.request(method, path, { token, body });
-    } catch (error) {
-      thrown = error;
-    }
-    expect(thrown).toBeInstanceOf(UnsupportedByFake);
-  });
+  it.each(unsupported)(
+    'throws for $method $path, whose real response is not known',
+    ({ method, path, body }) => {
+      const server = new TestServer(flavor);
+      const token = server.rootToken;
+      server.request('POST', 'sys/mounts/transit', { token, body: { type: 'transit' } });
+      server.request('POST', 'transit/keys/k', { token });
+      let thrown: unknown;
+      try {
+        server.request(method, path, { token, body });
+      } catch (error) {
+        thrown = error;
+      }
+      expect(thrown).toBeInstanceOf(UnsupportedByFake);
+    },
+  );
 
   it('moves a key to another fake in a backup', async () => {
     const [from, to] = [withTransit(flavor, 1), withTransit(flavor, 2)];

@@ -2,8 +2,8 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { createFakeVault, type Flavor, type Listening } from '../../../../src/testing/index.ts';
 import { sendRaw, withoutDate } from './raw-connection.ts';
 
-// Every answer in this file was taken from OpenBao 2.7.2 and Vault 1.21.0 (Go 1.26, 1.27) with raw sockets,
-// 2026-11-25, dates taken out.
+// Every response in this file was recorded from OpenBao 2.7.2 and Vault 1.21.0 (Go 1.26, 1.27) with raw sockets on
+// 2026-11-25. Date headers were removed.
 const plain = (line: string, body = line): string =>
   `HTTP/1.1 ${line}\r\nContent-Type: text/plain; charset=utf-8\r\nConnection: close\r\n\r\n${body}`;
 const badRequest = plain('400 Bad Request');
@@ -29,7 +29,7 @@ afterAll(async () => {
 });
 const urlOf = (flavor: Flavor = 'openbao-2.7'): string => fakes.get(flavor)?.url ?? '';
 
-describe('a request is refused and the connection closed', () => {
+describe('the HTTP server rejects, and closes the connection of, a request', () => {
   test.each([
     [
       'without Host',
@@ -111,7 +111,7 @@ describe('a request is refused and the connection closed', () => {
   });
 
   test.each(['GET /v1', 'GET /v1/sys/leader HTTP/1.1\r\nHo', 'GET /v1/sys/leader HTTP/1.1\r\nHost: x\r\n'])(
-    'that ends after %j',
+    'that is truncated after %j',
     async bytes => {
       expect(await sendRaw(urlOf(), bytes, { halfClose: true })).toEqual({ text: badRequest, end: 'closed' });
     },
@@ -126,13 +126,13 @@ describe('a request is refused and the connection closed', () => {
   });
 });
 
-describe('a request is served although it is odd', () => {
+describe('the HTTP server accepts an unusual request', () => {
   test.each([
     ['lines end with a bare line feed', 'GET /v1/sys/leader HTTP/1.1\nHost: x\n\n'],
-    ['a header goes on in the next line', get('X-A: b\r\n c\r\n', '/v1/sys/leader')],
-    ['a header goes on after a bare line feed', get('X-A: b\n c\r\n', '/v1/sys/leader')],
+    ['a header is folded onto the next line', get('X-A: b\r\n c\r\n', '/v1/sys/leader')],
+    ['a header is folded after a bare line feed', get('X-A: b\n c\r\n', '/v1/sys/leader')],
     ['a header is not ASCII', Buffer.from(get('X-A: \u00e9\r\n', '/v1/sys/leader'))],
-    ['tabs stand around a value', get('X-A:\tb\t\r\n', '/v1/sys/leader')],
+    ['tabs surround a value', get('X-A:\tb\t\r\n', '/v1/sys/leader')],
     ['Host is empty', get('', '/v1/sys/leader', 'HTTP/1.1', 'Host: \r\n')],
     ['the URL is absolute', get('', 'http://other/v1/sys/leader')],
     ['the version is 1.2', get('', '/v1/sys/leader', 'HTTP/1.2')],
@@ -145,7 +145,7 @@ describe('a request is served although it is odd', () => {
     expect(end).toBe('open');
   });
 
-  test('chunks take precedence over a length, and the rest is the next request', async () => {
+  test('when it has both chunks and a length: the chunks win, and the rest is the next request', async () => {
     const bytes = `PUT /v1/sys/unseal HTTP/1.1\r\nHost: x\r\nContent-Length: 4\r\n${chunked}\r\n0\r\n\r\n${get('', '/v1/sys/leader')}`;
     const { text, end } = await sendRaw(urlOf(), bytes);
     expect(text.match(/HTTP\/1\.1 \d+/g)).toEqual(['HTTP/1.1 400', 'HTTP/1.1 200']);
@@ -158,7 +158,7 @@ describe('a request is served although it is odd', () => {
     ['a chunk size is followed by a space', chunked, '2 \r\n{}\r\n0\r\n\r\n'],
     ['an extension is long', chunked, `2;${'a'.repeat(3000)}\r\n{}\r\n0\r\n\r\n`],
     ['there is a trailer', `${chunked}Trailer: X-T\r\n`, '2\r\n{}\r\n0\r\nX-T: 1\r\n\r\n'],
-    ['the same length stands twice', 'Content-Length: 2\r\nContent-Length: 2\r\n', '{}'],
+    ['the same Content-Length appears twice', 'Content-Length: 2\r\nContent-Length: 2\r\n', '{}'],
   ])('when %s', async (_name, extra, body) => {
     const { text, end } = await sendRaw(urlOf(), put(extra, body));
     expect(text).toMatch(/^HTTP\/1\.1 400 Bad Request\r\nCache-Control: no-store\r\n/);
@@ -166,7 +166,7 @@ describe('a request is served although it is odd', () => {
     expect(end).toBe('open');
   });
 
-  test('of a header that must be unique, the first one counts', async () => {
+  test('when it has two X-Vault-Token headers, and uses the first', async () => {
     const { text } = await sendRaw(
       urlOf(),
       get('X-Vault-Token: root\r\nX-Vault-Token: bad\r\nConnection: close\r\n', '/v1/auth/token/lookup-self'),
@@ -174,7 +174,7 @@ describe('a request is served although it is odd', () => {
     expect(text).toMatch(/^HTTP\/1\.1 200 OK/);
   });
 
-  test('HTTP 1.0 is answered in kind, and kept open only on request', async () => {
+  test('when it uses HTTP/1.0, responds in that version, and keeps alive only on request', async () => {
     const closed = await sendRaw(urlOf(), get('', '/v1/sys/leader', 'HTTP/1.0', ''));
     expect(closed.text).toMatch(/^HTTP\/1\.0 200 OK\r\n/);
     expect(closed.text).not.toContain('Connection');
@@ -184,7 +184,7 @@ describe('a request is served although it is odd', () => {
     expect(open.end).toBe('open');
   });
 
-  test('HTTP 1.0 has no chunks', async () => {
+  test('when it uses HTTP/1.0, and ignores chunked encoding', async () => {
     const { text, end } = await sendRaw(urlOf(), put(chunked, '2\r\n{}\r\n0\r\n\r\n', 'HTTP/1.0'));
     expect(text.startsWith('HTTP/1.0 400 Bad Request\r\n')).toBe(true);
     expect(text.endsWith(noKey)).toBe(true);
@@ -192,7 +192,7 @@ describe('a request is served although it is odd', () => {
   });
 });
 
-describe('a broken body', () => {
+describe('a malformed request body', () => {
   const cases = [
     ['bad chunk size', 'zz\r\n{}\r\n0\r\n\r\n', 'invalid byte in chunk length'],
     ['negative chunk size', '-2\r\n{}\r\n0\r\n\r\n', 'invalid byte in chunk length'],
@@ -244,7 +244,7 @@ describe('a broken body', () => {
 });
 
 describe('one connection', () => {
-  test('answers pipelined requests in order', async () => {
+  test('responds to pipelined requests in order', async () => {
     const bytes =
       get('', '/v1/sys/leader') + get('', '/v1/sys/health') + get('Connection: close\r\n', '/v1/sys/leader');
     const { text, end } = await sendRaw(urlOf(), bytes);
@@ -257,17 +257,17 @@ describe('one connection', () => {
     expect(end).toBe('closed');
   });
 
-  test('serves a request whose client has already ended its side', async () => {
+  test('serves a request whose client has half-closed the connection', async () => {
     const { text, end } = await sendRaw(urlOf(), get('', '/v1/sys/leader'), { halfClose: true });
     expect(text).toMatch(/^HTTP\/1\.1 200 OK/);
     expect(end).toBe('closed');
   });
 
-  test('closes if the Connection header says so among other words', async () => {
+  test('closes if "close" is one of several values of the Connection header', async () => {
     expect((await sendRaw(urlOf(), get('Connection: foo, Close\r\n', '/v1/sys/leader'))).end).toBe('closed');
   });
 
-  test('tells a waiting client to send its body', async () => {
+  test('responds to Expect: 100-continue before the body arrives', async () => {
     const extra = 'Content-Length: 2\r\nExpect: 100-continue\r\n';
     expect(await sendRaw(urlOf(), put(extra, ''))).toEqual({
       text: 'HTTP/1.1 100 Continue\r\n\r\n',
@@ -277,7 +277,7 @@ describe('one connection', () => {
     expect(text.startsWith('HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 400 Bad Request\r\n')).toBe(true);
   });
 
-  test('sends a long answer in chunks, and never its length for HEAD', async () => {
+  test('sends a long response in chunks, and no Content-Length for HEAD on sys/health', async () => {
     const { text } = await sendRaw(
       urlOf(),
       get('Connection: close\r\nX-Vault-Token: root\r\n', '/v1/sys/mounts'),
@@ -294,7 +294,7 @@ describe('one connection', () => {
   test.each([
     ['LIST', /^HTTP\/1\.1 404 Not Found\r\n[\s\S]*\{"errors":\[\]\}\n$/],
     ['SCAN', /^HTTP\/1\.1 200 OK\r\n[\s\S]*"data":\{\},/],
-  ])('treats %s as empty', async (method, answer) => {
+  ])('serves the method %s on an empty KV mount', async (method, answer) => {
     const bytes = `${method} /v1/secret/metadata HTTP/1.1\r\nHost: x\r\nX-Vault-Token: root\r\n\r\n`;
     const { text } = await sendRaw(urlOf(), bytes);
     expect(text).toMatch(answer);

@@ -1,13 +1,13 @@
 import { connect } from 'node:net';
 import { turns } from '../turns.ts';
 
-/** What came back on one connection, and how it ended. */
+/** The bytes received on one connection, and how it ended. */
 export interface RawResponse {
   readonly text: string;
   readonly end: 'closed' | 'open' | 'reset';
 }
 
-/** Sends bytes over a socket as they are, and takes what comes until the end or until `quietMs` of silence. */
+/** Sends raw bytes over a socket, and reads until it closes or is silent for `quietMs`. */
 export function sendRaw(
   url: string,
   bytes: string | Uint8Array,
@@ -44,7 +44,7 @@ export function sendRaw(
   });
 }
 
-/** The status line and headers that matter, and the body, of each answer. Dates are left out. */
+/** Removes the Date header from each response. */
 export function withoutDate(text: string): string {
   return text.replace(/Date: [^\r]*\r\n/g, '');
 }

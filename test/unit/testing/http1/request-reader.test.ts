@@ -27,7 +27,7 @@ function stepsOf(pieces: readonly Uint8Array[]): ReadStep[] {
   return steps;
 }
 
-/** Comparable: what the steps say. */
+/** Reduces the steps to comparable values. */
 function told(steps: readonly ReadStep[]): unknown[] {
   return steps.map(step => {
     switch (step?.kind) {
@@ -113,7 +113,7 @@ const bodies = fc.array(
   ),
   { maxLength: 6, size: 'max' },
 );
-/** Requests, and what is nearly one, one behind the other. */
+/** Sequences of valid and nearly valid requests. */
 const streams = fc
   .array(
     fc.tuple(startLines, fc.constantFrom('Host: x\r\n', ''), headerLines, mostly('\r\n', '\n'), bodies),
@@ -125,8 +125,8 @@ const streams = fc
   )
   .map(requests => Buffer.from(requests.flat(2).join(''), 'latin1'));
 
-describe('a reader of requests', () => {
-  test('gives the same result wherever the bytes are split', () => {
+describe('RequestReader', () => {
+  test('returns the same result wherever the bytes are split', () => {
     fc.assert(
       fc.property(streams, fc.array(fc.nat(), { maxLength: 6 }), (bytes, places) => {
         expect(told(stepsOf(cut(bytes, places)))).toEqual(told(stepsOf([bytes])));
@@ -135,19 +135,19 @@ describe('a reader of requests', () => {
     );
   });
 
-  test('never throws and never loops, whatever it gets', { timeout: 3_600_000 }, () => {
+  test('never throws and never loops on any input', { timeout: 3_600_000 }, () => {
     const seen: Record<string, number> = {};
     fc.assert(
       fc.property(streams, bytes => {
         const steps = stepsOf([bytes]);
         for (const step of steps) seen[step?.kind ?? ''] = (seen[step?.kind ?? ''] ?? 0) + 1;
-        // after the first thing that is wrong nothing more is read
+        // Nothing is read after the first error.
         const bad = steps.findIndex(step => step?.kind === 'refused' || step?.kind === 'broken');
         return bad === -1 || bad === steps.length - 1;
       }),
       { numRuns: trials, seed },
     );
-    // the texts get everywhere
+    // The inputs reach every kind of step.
     expect(Object.keys(seen).sort()).toEqual(['broken', 'continue', 'refused', 'request']);
     noteFigure(
       'fuzz inputs of the HTTP parser',
@@ -157,7 +157,7 @@ describe('a reader of requests', () => {
     );
   });
 
-  test('does no more work for single bytes than for all at once', () => {
+  test('parses a long request that arrives one byte at a time', () => {
     const bytes = Buffer.from(
       `PUT /v1/x HTTP/1.1\r\nHost: x\r\nX: ${'a'.repeat(4000)}\r\nContent-Length: 9000\r\n\r\n${'b'.repeat(9000)}`,
     );
@@ -173,7 +173,7 @@ describe('a reader of requests', () => {
     expect(steps[0]).toMatchObject({ kind: 'request', request: { complete: false } });
   });
 
-  test('asks for the body once if the client waits for that', () => {
+  test('emits one continue step for Expect: 100-continue', () => {
     const head = 'PUT /v1/x HTTP/1.1\r\nHost: x\r\nExpect: 100-continue\r\nContent-Length: 2\r\n\r\n';
     expect(told(stepsOf([Buffer.from(head), Buffer.from('{}')]))).toEqual([
       ['continue'],
@@ -181,7 +181,7 @@ describe('a reader of requests', () => {
     ]);
   });
 
-  test('refuses chunks that consist mostly of framing', () => {
+  test('rejects chunks that consist mostly of framing', () => {
     const chunk = `1;${'x'.repeat(2000)}\r\na\r\n`;
     const head = 'PUT /v1/x HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n';
     expect(told(stepsOf([Buffer.from(head + chunk.repeat(20))]))).toEqual([
@@ -190,8 +190,8 @@ describe('a reader of requests', () => {
   });
 });
 
-describe('a byte queue', () => {
-  test('returns what was added, in any portions', () => {
+describe('ByteQueue', () => {
+  test('returns the pushed bytes in order, in portions of any size', () => {
     fc.assert(
       fc.property(fc.array(fc.uint8Array({ maxLength: 40 })), fc.array(fc.nat(50)), (chunks, takes) => {
         const queue = new ByteQueue();
@@ -199,7 +199,7 @@ describe('a byte queue', () => {
         const wanted = Buffer.concat(chunks);
         for (const [index, chunk] of chunks.entries()) {
           queue.push(chunk);
-          // views that were handed out must not change later
+          // Views that were already returned must not change later.
           out.push(queue.take(takes[index] ?? 0));
         }
         out.push(queue.take(queue.length));

@@ -64,7 +64,7 @@ describe('flags of a dev server', () => {
     expect(readFileSync(join(folder, 'bao.log'), 'utf8')).toBe(launched.err());
   });
 
-  test('-log-level takes the other names of a level', async () => {
+  test('-log-level accepts the aliases of a level', async () => {
     const launched = await serve('bao', [...dev, '-log-level=warning']);
     expect([launched.err().includes('[WARN]'), launched.err().includes('[INFO]')]).toEqual([true, false]);
   });
@@ -102,11 +102,11 @@ describe('flags of a dev server', () => {
       body: '{"a":1}',
     });
     expect(written.status).toBe(204);
-    // a timer may be early by a little, never by this much
+    // A timer may fire slightly early, but never by this much.
     expect(performance.now() - began).toBeGreaterThan(250);
   });
 
-  test("invalid numbers and pairs are reported in the server's words", async () => {
+  test("invalid numbers, pairs and durations are reported with the server's error messages", async () => {
     for (const [flag, problem] of [
       [
         '-dev-latency=5s',
@@ -119,7 +119,7 @@ describe('flags of a dev server', () => {
     }
   });
 
-  test('unsupported flags are refused with an alternative', async () => {
+  test('unsupported flags are rejected with an alternative', async () => {
     expect(await run('bao', ['server', '-dev', '-dev-ha'])).toEqual([
       1,
       'vault-fake: the fake does not support -dev-ha; use -dev-three-node, or raft storage in a configuration\n',
@@ -151,7 +151,7 @@ describe('flags of a dev server', () => {
     ]);
   });
 
-  test('client flags are accepted; a server has no request to show', async () => {
+  test('client flags are accepted, but -output-curl-string and -output-policy exit with 1', async () => {
     const taken = ['-header=A=b', '-mfa=x', '-policy-override', '-unlock-key=k', '-wrap-ttl=5'];
     expect((await serve('bao', [...dev, ...taken])).out()).toContain('Root Token: root');
     for (const [flag, words] of [
@@ -188,7 +188,7 @@ describe('flags of status', () => {
     ]);
   });
 
-  test('the others are accepted', async () => {
+  test('other client flags are accepted', async () => {
     const launched = await serve('bao', dev);
     const taken = [
       '-header=A=b',
@@ -202,7 +202,7 @@ describe('flags of status', () => {
     expect([code, out]).toEqual([0, expect.stringMatching(/^Key +Value\n/)]);
   });
 
-  test("what cannot be sent is reported on standard error, in the client's words", async () => {
+  test("invalid flags are reported on standard error, with the real CLI's messages", async () => {
     for (const [flag, problem] of [
       [
         '-header=X-Vault-Token=abc',
@@ -243,11 +243,11 @@ describe('operator generate-root -decode', () => {
   });
 });
 
-describe('signals that ask for a dump', () => {
+describe('the dump signals SIGUSR1 and SIGUSR2', () => {
   test.each([
     ['bao', 'OpenBao', true],
     ['vault', 'Vault', false],
-  ] as const)('%s continues after each', async (name, product, answersUsr1) => {
+  ] as const)('do not stop %s', async (name, product, answersUsr1) => {
     const launched = await serve(name, dev);
     launched.signal('SIGUSR1');
     launched.signal('SIGUSR2');

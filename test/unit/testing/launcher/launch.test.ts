@@ -20,8 +20,8 @@ function file(name: string, text: string): string {
 
 const addressOf = (launched: Launched): string => /Api Address: (\S+)/.exec(launched.out())?.[1] ?? '';
 
-describe('the name of the command', () => {
-  // the lines are those of the real binaries, `-version`, `--version`, `-v` and `version` alike
+describe('the launcher', () => {
+  // The real binaries print these lines for `-version`, `--version`, `-v` and `version` alike.
   test.each([
     [
       'bao',
@@ -40,20 +40,20 @@ describe('the name of the command', () => {
       { VAULT_FAKE_FLAVOR: 'openbao-2.6' },
       'OpenBao v2.6.2 (dd9c19c37a878cf4a81b18efb8d6f0599c7da923), committed 2026-08-18T15:48:19Z\n',
     ],
-  ])('%s %j', async (name, env, line) => {
+  ])('prints the real version line when it is run as %s with %j', async (name, env, line) => {
     for (const word of ['version', '-version', '--version', '-v']) {
       expect(await run(name, [word], env)).toEqual([0, line]);
     }
   });
 
-  test('an unknown flavor is reported', async () => {
+  test('reports an unknown flavor', async () => {
     expect(await run('bao', ['version'], { VAULT_FAKE_FLAVOR: 'vault-2' })).toEqual([
       1,
       'VAULT_FAKE_FLAVOR: must be one of openbao-2.7, openbao-2.6, vault-2.0, vault-1.21\n',
     ]);
   });
 
-  test('client commands need the real CLI', async () => {
+  test('refers client commands to the real CLI', async () => {
     expect(await run('vault', ['kv', 'get', 'secret/x'])).toEqual([
       1,
       'vault-fake: the fake has no command "kv", and no other "vault" is on the PATH; install the real CLI, and run it with VAULT_ADDR set to the fake\n',
@@ -66,7 +66,7 @@ describe('the name of the command', () => {
 });
 
 describe('server -dev', () => {
-  test('prints what test tools wait for, and serves', async () => {
+  test('prints the startup lines that test tools wait for, and serves', async () => {
     const launched = await serve('vault', [
       '-dev',
       '-dev-root-token-id=root',
@@ -155,7 +155,7 @@ describe('server -dev', () => {
     expect((await fetch(`${addressOf(launched)}/v1/sys/health`)).status).toBe(501);
   });
 
-  test('continues after SIGHUP, and ends with 0 at SIGTERM', async () => {
+  test('continues after SIGHUP, and exits with 0 on SIGTERM', async () => {
     const launched = await serve('bao', ['-dev', '-dev-listen-address=127.0.0.1:0']);
     launched.signal('SIGHUP');
     await launched.says('==> OpenBao reload triggered\n');
@@ -166,7 +166,7 @@ describe('server -dev', () => {
     await expect(fetch(`${addressOf(launched)}/v1/sys/health`)).rejects.toThrow('fetch failed');
   });
 
-  test('never listens outside of this machine', async () => {
+  test('listens on loopback even if it is given 0.0.0.0', async () => {
     const launched = await serve('vault', ['-dev', '-dev-listen-address=0.0.0.0:0']);
     expect(addressOf(launched)).toMatch(/^http:\/\/127\.0\.0\.1:/);
     expect(launched.err()).toContain(
@@ -253,7 +253,7 @@ describe('server -config', () => {
     await put('sys/unseal', { key: keys[0] });
     await launched.says('core: vault is unsealed');
     const made = (): Promise<unknown> => put('auth/token/create', { policies: ['default'] }, token);
-    // it is active a moment later
+    // The node becomes active a moment later.
     await expect.poll(made, { timeout: 60_000 }).toMatchObject({ auth: { lease_duration: 3600 } });
     const peers = await fetch(`${url}/v1/sys/storage/raft/configuration`, {
       headers: { 'X-Vault-Token': token },
@@ -300,7 +300,7 @@ describe('server -config', () => {
     expect(addressOf(second)).toBe('https://other.example');
   });
 
-  // OpenBao 2.7.2 and Vault 1.21.0 print these lines and end with 1
+  // OpenBao 2.7.2 and Vault 1.21.0 print these lines and exit with 1.
   test.each([
     [
       'bao',
@@ -322,7 +322,7 @@ describe('server -config', () => {
       'storage "inmem" {}\ndefault_lease_ttl = "abc"',
       'error loading configuration from FILE: time: invalid duration "abc"\n',
     ],
-  ])('%s refuses %j', async (name, text, printed) => {
+  ])('%s rejects %j', async (name, text, printed) => {
     const config = file('refused.hcl', text);
     expect(await run(name, ['server', `-config=${config}`])).toEqual([1, printed.replace('FILE', config)]);
   });
@@ -428,7 +428,7 @@ describe('server -config', () => {
   });
 });
 
-test('status returns 1 if no server answers', async () => {
+test('status exits with 1 if the server is unreachable', async () => {
   const [code, printed] = await run('vault', ['status'], { VAULT_ADDR: 'http://127.0.0.1:9' });
   expect(code).toBe(1);
   expect(printed).toMatch(

@@ -7,13 +7,13 @@ export interface Launched {
   out(): string;
   err(): string;
   signal(name: LauncherSignal): void;
-  /** Resolves when the output says so. */
+  /** Resolves when the output contains this text. */
   says(text: string): Promise<void>;
 }
 
 interface Rig {
   start(name: string, args: readonly string[], env?: NodeJS.ProcessEnv): Launched;
-  /** Starts a server and waits until it serves; it is ended after the test. */
+  /** Starts a server and waits until it serves. It is stopped after the test. */
   serve(name: string, args: readonly string[], env?: NodeJS.ProcessEnv): Promise<Launched>;
   /** Exit code, and all that was printed. */
   run(name: string, args: readonly string[], env?: NodeJS.ProcessEnv): Promise<[number, string]>;
@@ -72,7 +72,7 @@ export function launcherIn(folder: string): Rig {
           watchers.add(watch);
           watch();
           void code.then(() =>
-            reject(new Error(`ended without saying ${JSON.stringify(text)}:\n${out}${err}`)),
+            reject(new Error(`exited without printing ${JSON.stringify(text)}:\n${out}${err}`)),
           );
         }),
     };

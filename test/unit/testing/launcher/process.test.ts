@@ -13,7 +13,7 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** Starts a server, waits for its line, sends a signal, and gives the exit code. */
+/** Starts a server, waits for its startup line, sends a signal, and returns the exit code. */
 function endedBy(signal: 'SIGINT' | 'SIGTERM', ...args: string[]): Promise<number | null> {
   const [node, script] = launcherCommand(bin, 'bao');
   const child = spawn(node, [script, 'server', ...args], { env: { ...process.env, HOME: folder } });
@@ -23,7 +23,7 @@ function endedBy(signal: 'SIGINT' | 'SIGTERM', ...args: string[]): Promise<numbe
   return new Promise(resolve => child.once('exit', resolve));
 }
 
-describe('as a process', () => {
+describe('the launcher as a process', () => {
   test.each([
     ['bao', /^OpenBao v2\.7\.2 /],
     ['vault', /^Vault v1\.21\.0, built /],
@@ -32,12 +32,12 @@ describe('as a process', () => {
     expect((await promisify(execFile)(node, [script, 'version'])).stdout).toMatch(line);
   });
 
-  test.each(['SIGINT', 'SIGTERM'] as const)('%s ends it with 0', async signal => {
+  test.each(['SIGINT', 'SIGTERM'] as const)('exits with 0 on %s', async signal => {
     expect(await endedBy(signal, '-dev', '-dev-listen-address=127.0.0.1:0')).toBe(0);
   });
 
   test.skipIf(process.platform === 'win32').each(['SIGUSR1', 'SIGUSR2'] as const)(
-    '%s neither ends it nor opens a debugger',
+    'neither exits nor opens a debugger on %s',
     async signal => {
       const [node, script] = launcherCommand(bin, 'bao');
       const child = spawn(node, [script, 'server', '-dev', '-dev-listen-address=127.0.0.1:0'], {
@@ -64,7 +64,7 @@ describe('as a process', () => {
     },
   );
 
-  test('it also runs without listeners', async () => {
+  test('runs with a configuration that has no listeners', async () => {
     const config = join(folder, 'none.hcl');
     writeFileSync(config, 'storage "inmem" {}');
     expect(await endedBy('SIGTERM', `-config=${config}`)).toBe(0);

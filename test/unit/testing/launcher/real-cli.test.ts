@@ -57,14 +57,14 @@ test('the real CLI can start a linked command itself, as an agent does', () => {
   expect(run('vault', ['exec'], env('real'))).toMatchObject({ stdout: 'kv|typed|address|', status: 2 });
 });
 
-test('a linked command says that no real CLI of its name is on the PATH', () => {
+test('a linked command reports that no real CLI of its name is on the PATH', () => {
   expect(run('bao', ['kv', 'put'], env('real'))).toMatchObject({
     stderr: expect.stringContaining('no other "bao" is on the PATH'),
     status: 1,
   });
 });
 
-test('a linked command passes a signal on, and reports one that ends the real CLI', async () => {
+test('a linked command forwards a signal, and reports one that kills the real CLI', async () => {
   const child = spawn('vault', ['agent'], { env: env('real') });
   await once(child.stdout, 'data');
   child.kill('SIGTERM');

@@ -31,7 +31,7 @@ describe.each(flavors)('the TLS flags as %s', flavor => {
   test.each([
     { command: ['status'], failure: 1 },
     { command: ['operator', 'generate-root', '-decode=AA', '-otp=Z'], failure: 2 },
-  ])('of $command.0', async ({ command, failure }) => {
+  ])('control certificate verification for $command.0', async ({ command, failure }) => {
     await using fake = createFakeVault({ flavor, rootToken: 'root' });
     const { url } = await fake.listen({ tls: { cert: certPem, key: keyPem } });
     const check = async (flags: string[], problem: string | false, env = {}) => {

@@ -16,7 +16,7 @@ const keys: Record<string, Made> = {};
 
 beforeAll(async () => {
   gpg = new Gpg();
-  // nothing is made where there is no gpg: each test says so
+  // Without gpg no keys are created, and each test reports that it is skipped.
   const make = async (
     name: string,
     ...rest: Parameters<Gpg['makeKey']> extends [string, ...infer R] ? R : never
@@ -43,7 +43,7 @@ afterAll(async () => await gpg.stop());
 
 function keyOf(name: string): Made {
   const made = keys[name];
-  if (made === undefined) throw new Error(`no key ${name} was made`);
+  if (made === undefined) throw new Error(`no key ${name} was created`);
   return made;
 }
 
@@ -53,7 +53,7 @@ async function decrypted(hexOrBase64: unknown, form: 'hex' | 'base64'): Promise<
 
 describe('gpg', () => {
   it.each(['rsa2048', 'rsa4096', 'cv25519', 'nistp256', 'nistp521', 'several'])(
-    'decrypts what is encrypted to %s',
+    "decrypts the fake's messages for a key of type %s",
     { timeout },
     async name => {
       const random = seededRandom(name);
@@ -65,7 +65,7 @@ describe('gpg', () => {
     },
   );
 
-  it('finds the packets that the servers write, to the newest subkey', { timeout }, async () => {
+  it('lists the same packets as for a real server, encrypted to the newest subkey', { timeout }, async () => {
     const { publicKey, subkeyIds } = keyOf('several');
     const by = { random: seededRandom(1), nowMs: Date.parse('2025-01-01T00:00:00Z') };
     const [message] = encryptToPgpKeys(['ab'.repeat(32)], [publicKey], by);
@@ -111,7 +111,7 @@ describe.each(flavors)('the holder of a PGP key, on %s', flavor => {
     expect(self.data['policies']).toEqual(['root']);
   });
 
-  it('unseals with the share from a rekey, both from its answer and from its backup', {
+  it('unseals with the shares from a rekey, which its response and its backup both contain', {
     timeout,
   }, async () => {
     const { vault, shares, root } = await initialized();

@@ -9,12 +9,12 @@ import { needsProgram } from '../../../support/needs-program.ts';
 const run = promisify(execFile);
 const quiet = ['--batch', '--quiet', '--no-tty', '--pinentry-mode', 'loopback', '--passphrase', ''];
 
-/** Skips every test of a file where gpg cannot be had, and says so. */
+/** Skips every test of a file if gpg is not installed, and reports that. */
 export function skipWithoutGpg(): void {
   beforeEach(({ skip }) => needsProgram({ skip }, 'gpg'));
 }
 
-/** A GnuPG with a home of its own, and nothing of the machine's. */
+/** GnuPG with a temporary home directory, isolated from the machine's keys. */
 export class Gpg {
   readonly #home = mkdtempSync(join(tmpdir(), 'gpg-'));
 
@@ -22,7 +22,10 @@ export class Gpg {
     chmodSync(this.#home, 0o700);
   }
 
-  /** Makes a key that certifies and signs, and one subkey after the other; gives its public part as servers take it. */
+  /**
+   * Creates a key that certifies and signs, and its subkeys in order. Returns the public key in the format that
+   * servers accept.
+   */
   async makeKey(
     name: string,
     primary: string,
@@ -67,7 +70,7 @@ export class Gpg {
     return execFileSync('gpg', ['--homedir', this.#home, ...quiet, '-d', path], { encoding: 'utf8' });
   }
 
-  /** What gpg says a message is made of; it decrypts it for that. */
+  /** Lists the packets of a message. gpg decrypts it to do so. */
   async packets(message: Uint8Array): Promise<string> {
     return (await this.#gpg('--list-packets', { input: message })).toString();
   }
@@ -89,7 +92,7 @@ export class Gpg {
     const words = args.filter(arg => typeof arg === 'string');
     const input = args.find(arg => typeof arg !== 'string')?.input;
     const running = run('gpg', ['--homedir', this.#home, ...quiet, ...words], { encoding: 'buffer' });
-    // gpg may be through before it has read all; how it ends tells whether that was right
+    // gpg may exit before it has read all input. Its exit code shows whether that was an error.
     running.child.stdin?.on('error', () => {});
     running.child.stdin?.end(input);
     return (await running).stdout;

@@ -34,18 +34,21 @@ function outcome(key: string, at: number = nowMs): { to?: string; says?: string 
 
 describe('a PGP key', () => {
   it.each(all.filter(([, { unsupported }]) => !unsupported))(
-    'is accepted as on the servers: %s',
+    'is accepted or rejected as on the servers: %s',
     (_name, vector) => {
       const { key, ...expected } = vector;
       expect(outcome(key)).toEqual(expected);
     },
   );
 
-  it.each(all.filter(([, { unsupported }]) => unsupported))('throws: %s', (_name, { key }) => {
-    expect(() => outcome(key)).toThrow(UnsupportedByFake);
-  });
+  it.each(all.filter(([, { unsupported }]) => unsupported))(
+    'throws UnsupportedByFake: %s',
+    (_name, { key }) => {
+      expect(() => outcome(key)).toThrow(UnsupportedByFake);
+    },
+  );
 
-  it('starts and expires by the given clock', () => {
+  it('becomes valid and expires according to the given time', () => {
     const { key } = vectors.keys.expired;
     expect(outcome(key, Date.parse('2024-06-01T00:00:00Z'))).toEqual({ to: expect.any(String) });
     expect(outcome(key, Date.parse('2023-12-31T00:00:00Z')).says).toContain('no valid encryption keys');
@@ -60,7 +63,7 @@ describe('a PGP key', () => {
     expect(cipherOf(vectors.keys['ed25519 with cv25519'].key)).toBe(7);
   });
 
-  it('gets the same bytes for the same seed', () => {
+  it('yields the same ciphertext for the same seed', () => {
     const keys = ['rsa2048', 'nistp521', 'ed25519 with cv25519'].map(
       name => (vectors.keys as Record<string, Vector>)[name]?.key ?? '',
     );
@@ -72,7 +75,7 @@ describe('a PGP key', () => {
     expect(made(1).some((message, index) => message === made(2)[index])).toBe(false);
   });
 
-  it('is parsed or refused, and nothing else, whatever its bytes are', () => {
+  it('is parsed, rejected or reported as unsupported for any bytes, and never crashes the parser', () => {
     const good = all.filter(([, { to }]) => to).map(([, { key }]) => Buffer.from(key, 'base64'));
     const changed = fc
       .tuple(

@@ -33,7 +33,7 @@ function aclOf(policies: readonly string[], flavor: Flavor): ReturnType<typeof b
 describe.each<Flavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('policies as %s applies them', flavor => {
   const accepted = vectors.cases.filter(({ answers }) => answers[flavor] !== null);
 
-  it.each(accepted)('allows and refuses what the server did under $policies', each => {
+  it.each(accepted)('allow and deny the same requests as the server under $policies', each => {
     const answer = each.answers[flavor];
     const acl = aclOf(each.policies, flavor);
     const decided = each.requests.map(([method, path, data, wrapTtl = 0], index) => {
@@ -67,7 +67,7 @@ describe('buildAcl', () => {
   const acl = (text: string, flavor: Flavor = 'openbao-2.7') =>
     buildAcl([parsePolicy('p', text, factsOf(flavor))], { root: false, entity }, factsOf(flavor));
 
-  it('allows the root token everything, and says why', () => {
+  it('allows the root token everything, and names root as the granting policy', () => {
     const root = buildAcl([], { root: true, entity: undefined }, facts);
     expect(root.decide(read('sys/raw/x'))).toMatchObject({ allowed: true, root: true, granting: ['root'] });
     expect(root.capabilities('any')).toEqual(['root']);
@@ -128,7 +128,7 @@ describe('buildAcl', () => {
     expect(both.explain(read('b')).reason).toBe('no policy has a matching path');
   });
 
-  it('tells whether anything below a mount is allowed', () => {
+  it('reports whether any path below a mount is allowed', () => {
     expect(acl('path "kv/a/b" { capabilities=["read"] }').reachesBelow('kv/')).toBe(true);
     expect(acl('path "k*" { capabilities=["read"] }').reachesBelow('kv/')).toBe(true);
     expect(acl('path "+/a" { capabilities=["read"] }').reachesBelow('kv/')).toBe(true);

@@ -22,13 +22,13 @@ async function holder(vault: FakeVault): Promise<string> {
 }
 
 describe('a policy with a control group', () => {
-  it('throws on openbao-2.7 for what needs an approval', async () => {
+  it('throws on openbao-2.7 for an operation that needs an approval', async () => {
     const vault = createFakeVault({ flavor: 'openbao-2.7' });
     const token = await holder(vault);
     await expect(ask(vault.fetch, token, 'GET', 'secret/data/a')).rejects.toMatchObject({
       code: 'UNSUPPORTED_BY_FAKE',
     });
-    // what it does not control is granted
+    // Operations that the group does not control are allowed.
     expect((await ask(vault.fetch, token, 'LIST', 'secret/metadata')).status).toBe(200);
     const asked = await ask(vault.fetch, token, 'POST', 'sys/capabilities-self', { path: 'secret/data/a' });
     expect(asked.data['capabilities']).toEqual(['list', 'read']);

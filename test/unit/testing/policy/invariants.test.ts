@@ -27,8 +27,8 @@ const soup = fc
   .array(fc.oneof(fragments, fc.string({ maxLength: 6 })), { maxLength: 40 })
   .map(parts => parts.join(''));
 
-describe('invariants of policies', () => {
-  it("parses any string, or refuses it in the server's words", () => {
+describe('the policy engine', () => {
+  it("parses any string, or rejects it with the server's error format", () => {
     fc.assert(
       fc.property(fc.constantFrom(...flavors), soup, (flavor, text) => {
         try {
@@ -42,7 +42,7 @@ describe('invariants of policies', () => {
     );
   });
 
-  it('refuses nesting that is too deep', () => {
+  it('rejects nesting that is too deep', () => {
     for (const deep of ['['.repeat(50_000), '{"a":'.repeat(50_000)]) {
       expect(() => parsePolicyText(`a = ${deep}`, 'openbao-2.7')).toThrow(PolicyError);
     }
@@ -74,7 +74,7 @@ describe('invariants of policies', () => {
     );
   };
 
-  it('allows exactly what capabilities says', () => {
+  it('allows exactly the operations that capabilities lists', () => {
     fc.assert(
       fc.property(fc.constantFrom(...flavors), policies, path, operation, (flavor, texts, asked, op) => {
         const acl = aclOf(texts, flavor);
@@ -86,7 +86,7 @@ describe('invariants of policies', () => {
     );
   });
 
-  it('gives the same answer for any order of the policies', () => {
+  it('returns the same capabilities for any order of the policies', () => {
     fc.assert(
       fc.property(fc.constantFrom(...flavors), policies, path, (flavor, texts, asked) => {
         const there = aclOf(texts, flavor).capabilities(asked);
@@ -97,7 +97,7 @@ describe('invariants of policies', () => {
     );
   });
 
-  it('lets deny take precedence over everything about the same path', () => {
+  it('lets deny take precedence over every other rule for the same path', () => {
     fc.assert(
       fc.property(policies, pattern, operation, (texts, denied, op) => {
         const acl = aclOf(

@@ -9,8 +9,8 @@ const vectors = JSON.parse(readFileSync(new URL('./vectors/parse-errors.json', i
 };
 
 function answerOf(policy: string, flavor: Flavor): string | null {
-  if (policy === '') return "'policy' parameter not supplied or empty"; // said by the endpoint
-  const text = /^[A-Za-z0-9+/]+=*$/.test(policy) ? atob(policy) : policy; // decoded by the endpoint
+  if (policy === '') return "'policy' parameter not supplied or empty"; // The endpoint returns this error, not the parser.
+  const text = /^[A-Za-z0-9+/]+=*$/.test(policy) ? atob(policy) : policy; // The endpoint decodes base64, not the parser.
   try {
     parsePolicyText(text, flavor);
     return null;
@@ -21,7 +21,7 @@ function answerOf(policy: string, flavor: Flavor): string | null {
 }
 
 describe.each<Flavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('parsePolicyText as %s', flavor => {
-  it.each(vectors.cases)('answers %j as the server does', (policy, answer) => {
+  it.each(vectors.cases)('accepts or rejects %j as the server does', (policy, answer) => {
     const expected = typeof answer === 'object' && answer !== null ? answer[flavor] : answer;
     expect(answerOf(policy, flavor)).toBe(expected);
   });

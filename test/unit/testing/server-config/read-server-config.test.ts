@@ -57,14 +57,14 @@ seal "shamir" {}
 describe('the diagnostics that a configuration enables', () => {
   const opens = (text: string) => readServerConfig(`storage "inmem" {}\n${text}`, bao).diagnostics;
 
-  test('are in the telemetry stanza, which keeps metrics for a day unless it says 0', () => {
+  test('include Prometheus with a telemetry stanza, unless its retention time is 0', () => {
     expect(opens('telemetry { disable_hostname = true }')).toEqual({ prometheus: true });
     expect(opens('telemetry { prometheus_retention_time = "30s" }')).toEqual({ prometheus: true });
     expect(opens('telemetry { prometheus_retention_time = "0s" }')).toEqual({});
     expect(opens('')).toEqual({});
   });
 
-  test('are in the listener and at the top', () => {
+  test('include unauthenticated metrics, introspection and raw storage if they are set', () => {
     const listener = 'listener "tcp" { telemetry { unauthenticated_metrics_access = true } }';
     expect(opens(listener)).toEqual({ openMetrics: true });
     expect(opens('introspection_endpoint = true\nraw_storage_endpoint = "true"')).toEqual({
@@ -74,8 +74,8 @@ describe('the diagnostics that a configuration enables', () => {
   });
 });
 
-describe('a configuration', () => {
-  test('in HCL', () => {
+describe('readServerConfig', () => {
+  test('parses a complete configuration in HCL', () => {
     expect(readServerConfig(whole, bao)).toEqual({
       apiAddress: 'https://vault.example:8200',
       clusterAddress: 'https://vault.example:8201',
@@ -111,15 +111,18 @@ describe('a configuration', () => {
       'one block',
       '{"storage":{"inmem":{}},"listener":{"tcp":{"address":"127.0.0.1:1","tls_disable":"true"}}}',
     ],
-    // seen: the server's JSON reader does not miss the end
-    ['no end', '{"storage":{"inmem":{}},"listener":[{"tcp":{"address":"127.0.0.1:1","tls_disable":1}}]'],
-  ])('in JSON with %s', (_name, text) => {
+    // Observed: the server's JSON reader accepts a missing closing brace.
+    [
+      'no closing brace',
+      '{"storage":{"inmem":{}},"listener":[{"tcp":{"address":"127.0.0.1:1","tls_disable":1}}]',
+    ],
+  ])('parses JSON with %s', (_name, text) => {
     const { storage, listeners } = readServerConfig(text, bao);
     expect(storage).toEqual({ type: 'inmem', retryJoin: false });
     expect(listeners).toEqual([{ address: '127.0.0.1:1' }]);
   });
 
-  test('of several files is merged: lists grow, values are replaced', () => {
+  test('merges several files with addConfig: lists are appended, and values are replaced', () => {
     const both = addConfig(
       addConfig(emptyConfig, readServerConfig('api_addr = "a"\nlistener "tcp" { tls_disable = 1 }', bao)),
       readServerConfig('api_addr = "b"\nlistener "tcp" { address = "127.0.0.1:1" tls_disable = 1 }', bao),
@@ -142,15 +145,11 @@ describe('a configuration', () => {
   });
 });
 
-describe('a configuration is refused', () => {
+describe('a server configuration is rejected', () => {
   test.each([
-    [
-      'a value that is missing',
-      'storage "inmem" {\n  x = \n\n',
-      'At 4:2: object expected closing RBRACE got: EOF',
-    ],
+    ['a missing value', 'storage "inmem" {\n  x = \n\n', 'At 4:2: object expected closing RBRACE got: EOF'],
     ['an unknown storage', 'storage "bogus" {}', 'unknown storage type bogus'],
-    ['a storage that was taken away', 'storage "file" {}', 'unknown storage type file'],
+    ['a storage type that was removed', 'storage "file" {}', 'unknown storage type file'],
     [
       'an unknown listener',
       'listener "udp" {}',
@@ -163,7 +162,7 @@ describe('a configuration is refused', () => {
       'disable_standby_reads = "maybe"',
       'invalid value for disable_standby_reads: strconv.ParseBool: parsing "maybe": invalid syntax',
     ],
-    ['a list for a text', 'api_addr = ["a"]', 'error parsing "api_addr": expected a string'],
+    ['a list in place of a string', 'api_addr = ["a"]', 'error parsing "api_addr": expected a string'],
     [
       'an audit device without type',
       'audit {}',
@@ -250,7 +249,7 @@ const texts = fc.oneof(
       { maxLength: 30, size: 'max' },
     )
     .map(parts => parts.join('')),
-  // a good one with a few characters changed
+  // A valid configuration with a few characters changed.
   fc
     .array(fc.record({ at: fc.nat(whole.length), cut: fc.nat(6), put: fc.constantFrom(...pieces) }), {
       minLength: 1,

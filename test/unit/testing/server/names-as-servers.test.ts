@@ -5,7 +5,7 @@ import { ask } from '../ask.ts';
 const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
 
 describe.each(flavors)('names on %s', flavor => {
-  it('of roles, users and keys are refused where the servers refuse them', async () => {
+  it('of roles, users and keys are rejected where the servers reject them', async () => {
     const vault = createFakeVault({ flavor, rootToken: 'root' });
     await ask(vault, 'POST sys/auth/approle', { type: 'approle' });
     await ask(vault, 'POST sys/auth/userpass', { type: 'userpass' });
@@ -21,7 +21,7 @@ describe.each(flavors)('names on %s', flavor => {
     }
   });
 
-  it('of headers can be anything for the audit, but not for the web interface', async () => {
+  it('of headers may be anything for auditing, but not for the UI', async () => {
     const vault = createFakeVault({ flavor, rootToken: 'root' });
     const status = async (path: string): Promise<number> => {
       return (await ask(vault, `POST sys/config/${path}`, { values: ['x'] })).status;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { createFakeVault, type FakeVault, type Flavor } from '../../../../src/testing/index.ts';
 
-// Every answer in this file was taken from OpenBao 2.7.2, OpenBao 2.6.2 and Vault 1.21.0 in dev mode, 2026-11-25.
+// Every response in this file was recorded from OpenBao 2.7.2, OpenBao 2.6.2 and Vault 1.21.0 in dev mode, 2026-11-25.
 type Told = readonly [status: number, error: string | null];
 type ByFlavor = Told | Readonly<Record<Flavor, Told>>;
 
@@ -45,7 +45,7 @@ function refusal(text: string): string | null {
 const role = 'auth/approle/role/r';
 const start = (field: string): string => `error converting input for field "${field}": `;
 const conversions: readonly [path: string, body: Record<string, unknown>, told: ByFlavor][] = [
-  // the check whether the role exists comes first, and says it without a prefix
+  // The existence check of the role runs first, and its error has no prefix.
   [
     role,
     { secret_id_num_uses: 'zz' },
@@ -161,17 +161,20 @@ const bodies: readonly [what: string, body: string, told: ByFlavor][] = [
 ];
 
 describe.each(flavors)('the fake as %s', flavor => {
-  it.each(conversions)('converts what is sent to %s like the server: %j', async (path, body, told) => {
-    const answer = await ask(await made(flavor), 'POST', path, body);
-    expect([answer.status, refusal(answer.text)]).toEqual(toldTo(flavor, told));
-  });
+  it.each(conversions)(
+    'converts the fields of a request to %s like the server: %j',
+    async (path, body, told) => {
+      const answer = await ask(await made(flavor), 'POST', path, body);
+      expect([answer.status, refusal(answer.text)]).toEqual(toldTo(flavor, told));
+    },
+  );
 
-  it.each(bodies)('accepts or refuses a body like the server: %s', async (_what, body, told) => {
+  it.each(bodies)('accepts or rejects a body like the server: %s', async (_what, body, told) => {
     const answer = await ask(await made(flavor), 'PUT', 'cubbyhole/x', body);
     expect([answer.status, refusal(answer.text)]).toEqual(toldTo(flavor, told));
   });
 
-  it('answers HEAD with the length of an error, and health without one', async () => {
+  it('responds to HEAD with the Content-Length of an error, and with none for sys/health', async () => {
     const vault = await made(flavor);
     const lengthOf = async (path: string): Promise<readonly [number, string | null]> => {
       const { status, text, headers } = await ask(vault, 'HEAD', path);
@@ -190,7 +193,7 @@ describe.each(flavors)('the fake as %s', flavor => {
     expect([denied.status, denied.headers.get('content-length')]).toEqual([403, '60']);
   });
 
-  it('answers outside of /v1/, and repeats the namespace there too', async () => {
+  it('responds like the server outside of /v1/, and echoes the namespace header there too', async () => {
     const vault = await made(flavor);
     const vaultLike = flavor === 'vault-1.21';
     const other = await ask(vault, 'GET', '/foo', undefined, { 'X-Vault-Namespace': 'zz' });
@@ -209,7 +212,7 @@ describe.each(flavors)('the fake as %s', flavor => {
     expect([root.status, root.text]).toEqual([404, '404 page not found\n']);
   });
 
-  it('leaves out the mount type and some warnings if the engine writes the answer itself', async () => {
+  it('omits the mount type and some warnings if the engine writes the response itself', async () => {
     const vault = await made(flavor);
     await ask(vault, 'POST', 'secret/data/a', { data: {} });
     await ask(vault, 'DELETE', 'secret/data/a');

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Store } from '../../../../src/testing/storage/store.ts';
 
-describe('the storage', () => {
+describe('Store', () => {
   it('lists direct children once, folders with a slash, in order', () => {
     const store = new Store();
     for (const key of ['logical/u/b', 'logical/u/a/x', 'logical/u/a/y', 'logical/u/c', 'logical/v/z'])
@@ -13,7 +13,7 @@ describe('the storage', () => {
     expect(store.below('logical/u/').list('a/')).toEqual(['x', 'y']);
   });
 
-  it('returns to any of several marks, in any order, any number of times', () => {
+  it('resets to any of several marks, in any order, any number of times', () => {
     const store = new Store();
     store.put('a/x', 1);
     const one = store.mark();
@@ -44,7 +44,7 @@ describe('the storage', () => {
     expect(store.version('a/x')).not.toBe(changed);
   });
 
-  it('behaves like a map with copies', () => {
+  it('behaves like a Map that is copied at each mark', () => {
     const key = fc.constantFrom('a/x', 'a/y', 'b/c/x', 'b/c/y', 'b/d');
     const step = fc.oneof(
       fc.record({ kind: fc.constant('put' as const), key, value: fc.integer() }),

@@ -1,4 +1,4 @@
-/** One request to a fake, with its answer read. */
+/** The parsed response to a request. */
 export interface Asked {
   readonly status: number;
   readonly body: Record<string, unknown>;
@@ -9,7 +9,7 @@ export interface Asked {
 
 type Fetch = typeof globalThis.fetch;
 
-/** `token` '' sends none. */
+/** Sends one request to a fake. An empty `token` sends no token. */
 export async function ask(
   fetch: Fetch,
   token: string,

@@ -36,7 +36,7 @@ describe.each(flavors)('a root token generated on %s', flavor => {
     expect((await send('GET', 'attempt')).data).toMatchObject({ started: false });
   });
 
-  it('is refused for wrong shares, and the attempt continues', async () => {
+  it('is not issued for wrong shares, and the attempt continues', async () => {
     const vault = createFakeVault({ flavor, shares: 3, threshold: 2 });
     const send = generation(vault, flavor);
     const { nonce } = (await send('POST', 'attempt')).data;

@@ -3,7 +3,7 @@ import { createFakeVault } from '../../../../src/testing/index.ts';
 import { ask } from './ask.ts';
 
 describe('leases', () => {
-  it('have old paths on Vault that OpenBao removed', async () => {
+  it('have legacy paths on Vault that OpenBao removed', async () => {
     const vault = createFakeVault({ flavor: 'vault-1.21' });
     const bao = createFakeVault({ flavor: 'openbao-2.7' });
     for (const path of ['sys/renew', 'sys/revoke/x', 'sys/revoke-prefix/x', 'sys/revoke-force/x']) {
@@ -18,7 +18,7 @@ describe('leases', () => {
     expect((await ask(vault.fetch, token, 'GET', 'auth/token/lookup-self')).status).toBe(403);
   });
 
-  it('are never irrevocable here, and their list checks its limit', async () => {
+  it('are never irrevocable on the fake, and their list validates its limit', async () => {
     const { fetch, keys } = createFakeVault();
     const list = (limit: string) =>
       ask(fetch, keys.root, 'GET', `sys/leases?type=irrevocable&limit=${limit}`);

@@ -4,7 +4,7 @@ import { ask } from './ask.ts';
 
 const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
 
-describe.each(flavors)('the locked users of %s', flavor => {
+describe.each(flavors)('user lockout on %s', flavor => {
   const setUp = async () => {
     const vault = createFakeVault({ flavor });
     const send = (method: string, path: string, body?: unknown) =>
@@ -18,7 +18,7 @@ describe.each(flavors)('the locked users of %s', flavor => {
     return { vault, send, accessor, login };
   };
 
-  it('are those who failed five times, and an unlocked one can log in at once', async () => {
+  it('locks a user after five failed logins, and an unlock takes effect at once', async () => {
     const { send, accessor, login } = await setUp();
     expect(await login('right')).toBe(403);
     expect((await send('GET', 'sys/locked-users')).data).toEqual({
@@ -37,7 +37,7 @@ describe.each(flavors)('the locked users of %s', flavor => {
     expect((await send('GET', 'sys/locked-users')).data['total']).toBe(0);
   });
 
-  it('can log in again after fifteen minutes', async () => {
+  it('expires after fifteen minutes', async () => {
     const { vault, send } = await setUp();
     vault.clock.advance('15m');
     expect((await send('GET', 'sys/locked-users')).data['total']).toBe(0);

@@ -17,7 +17,7 @@ const inNamespace = (fetch: Fetch, token: string): Promise<Asked> =>
   ask(fetch, token, 'LIST', 'sys/policies/acl', undefined, { 'X-Vault-Namespace': 's' });
 
 describe.each(openbao)('a namespace of %s with a seal of its own', flavor => {
-  it('opens with any two of its three shares, and with no others', async () => {
+  it('unseals with any two of its three shares, and with no other shares', async () => {
     const vault = createFakeVault({ flavor });
     const { root } = vault.keys;
     const shares = await sealedNamespace(vault.fetch, root);
@@ -72,7 +72,7 @@ describe.each(openbao)('a namespace of %s with a seal of its own', flavor => {
     expect((await inNamespace(vault.fetch, root)).errors).toEqual(['namespace is sealed']);
   });
 
-  it('is opened on the active node first, and stays open there after a step-down', async () => {
+  it('is unsealed only on the active node, and stays unsealed there after a step-down', async () => {
     const cluster = createFakeCluster({ flavor, nodes: 3, seed: 5 });
     const { rootToken } = cluster.initAndUnseal({ shares: 1, threshold: 1 });
     cluster.clock.advance('30s');
@@ -81,7 +81,7 @@ describe.each(openbao)('a namespace of %s with a seal of its own', flavor => {
     const standby = cluster.nodes.find(node => node.id !== first.id);
     if (standby === undefined) throw new Error('no standby');
     const shares = await sealedNamespace(first.fetch, rootToken);
-    // an unseal is passed on to the active node
+    // An unseal request is forwarded to the active node.
     for (const key of shares.slice(0, 2))
       await ask(standby.fetch, rootToken, 'POST', 'sys/namespaces/s/unseal', { key });
     expect((await inNamespace(first.fetch, rootToken)).status).toBe(200);
@@ -95,7 +95,7 @@ describe.each(openbao)('a namespace of %s with a seal of its own', flavor => {
     expect((await inNamespace(next.fetch, rootToken)).errors).toEqual(['namespace is sealed']);
   });
 
-  it('returns to a mark with the fake', async () => {
+  it('is sealed again by a reset to an earlier mark', async () => {
     const vault = createFakeVault({ flavor });
     const { root } = vault.keys;
     const shares = await sealedNamespace(vault.fetch, root);
@@ -107,28 +107,28 @@ describe.each(openbao)('a namespace of %s with a seal of its own', flavor => {
     expect((await inNamespace(vault.fetch, root)).status).toBe(503);
   });
 
-  it.each(['sys/rotate/root/init', 'sys/generate-root-token/attempt'])('does not have %s', async path => {
-    const vault = createFakeVault({ flavor });
-    const { root } = vault.keys;
-    const shares = await sealedNamespace(vault.fetch, root);
-    for (const key of shares.slice(1))
-      await ask(vault.fetch, root, 'POST', 'sys/namespaces/s/unseal', { key });
-    const asked = ask(vault.fetch, root, 'GET', path, undefined, { 'X-Vault-Namespace': 's' });
-    await expect(asked).rejects.toMatchObject({ code: 'UNSUPPORTED_BY_FAKE' });
-  });
-});
-
-describe.each([...openbao, 'vault-1.21'] as const)('profiles of %s', flavor => {
-  it.each(['sys/pprof', 'sys/pprof/', 'sys/pprof/heap'])(
-    'are not supported, and throw, under %s',
+  it.each(['sys/rotate/root/init', 'sys/generate-root-token/attempt'])(
+    'throws UNSUPPORTED_BY_FAKE for %s',
     async path => {
       const vault = createFakeVault({ flavor });
-      const asked = ask(vault.fetch, vault.keys.root, 'GET', path);
+      const { root } = vault.keys;
+      const shares = await sealedNamespace(vault.fetch, root);
+      for (const key of shares.slice(1))
+        await ask(vault.fetch, root, 'POST', 'sys/namespaces/s/unseal', { key });
+      const asked = ask(vault.fetch, root, 'GET', path, undefined, { 'X-Vault-Namespace': 's' });
       await expect(asked).rejects.toMatchObject({ code: 'UNSUPPORTED_BY_FAKE' });
     },
   );
+});
 
-  it('are refused without a token', async () => {
+describe.each([...openbao, 'vault-1.21'] as const)('the pprof endpoints of %s', flavor => {
+  it.each(['sys/pprof', 'sys/pprof/', 'sys/pprof/heap'])('throw UNSUPPORTED_BY_FAKE for %s', async path => {
+    const vault = createFakeVault({ flavor });
+    const asked = ask(vault.fetch, vault.keys.root, 'GET', path);
+    await expect(asked).rejects.toMatchObject({ code: 'UNSUPPORTED_BY_FAKE' });
+  });
+
+  it('deny a request without a token, and reject an unknown method or profile', async () => {
     const vault = createFakeVault({ flavor });
     expect((await ask(vault.fetch, '', 'GET', 'sys/pprof/')).status).toBe(403);
     expect((await ask(vault.fetch, vault.keys.root, 'LIST', 'sys/pprof/')).status).toBe(405);

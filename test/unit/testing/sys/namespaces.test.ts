@@ -49,7 +49,7 @@ describe.each(openbao)('a namespace of %s', flavor => {
     expect((await ns1('LIST', 'sys/policies/acl')).data['keys']).toEqual(['default', 'own']);
   });
 
-  it('has tokens that are valid there and below, and refused elsewhere', async () => {
+  it('has tokens that are valid in it and its children, and denied elsewhere', async () => {
     const { vault, ns1 } = await setUp();
     await ns1('POST', 'sys/namespaces/child');
     await within(vault, 'ns1/child')('POST', 'sys/mounts/kv', { type: 'kv' });
@@ -64,13 +64,13 @@ describe.each(openbao)('a namespace of %s', flavor => {
     expect((await within(vault, 'ns1/child', token)('GET', 'kv/a')).data).toEqual({ in: 'child' });
     for (const elsewhere of ['', 'ns2']) {
       expect((await within(vault, elsewhere, token)('GET', 'kv/a')).status).toBe(403);
-      // about itself a token may ask anywhere
+      // A token may look itself up in any namespace.
       const self = await within(vault, elsewhere, token)('GET', 'auth/token/lookup-self');
       expect(self.data).toMatchObject({ namespace_path: 'ns1/', id: token });
     }
   });
 
-  it('can be reached with a token from above whose policy names it', async () => {
+  it('accepts a token of the parent namespace whose policy names it', async () => {
     const { vault } = await setUp();
     const token = await tokenIn(vault, '', 'path "ns1/kv/*" { capabilities = ["read"] }');
     expect((await within(vault, 'ns1', token)('GET', 'kv/a')).status).toBe(200);
@@ -116,7 +116,7 @@ describe.each(openbao)('a namespace of %s', flavor => {
     expect((await within(vault, 'ns1', token)('GET', 'auth/token/lookup-self')).status).toBe(403);
   });
 
-  it('refuses everybody while it is locked', async () => {
+  it('rejects every request with 503 while it is locked', async () => {
     const { root, ns1 } = await setUp();
     const { unlock_key } = (await root('POST', 'sys/namespaces/api-lock/lock/ns1', {})).data;
     expect((await ns1('GET', 'kv/a')).status).toBe(503);
@@ -128,7 +128,7 @@ describe.each(openbao)('a namespace of %s', flavor => {
     expect((await ns1('GET', 'kv/a')).status).toBe(200);
   });
 
-  it('survives a restart, returns to a mark, and is in a snapshot', async () => {
+  it('survives a restart, is included in a snapshot, and is removed by a reset', async () => {
     const vault = createFakeVault({ flavor, storage: 'raft' });
     const root = within(vault, '');
     const mark = vault.mark();
@@ -151,7 +151,7 @@ describe.each(openbao)('a namespace of %s', flavor => {
     expect((await within(vault, 'ns1')('GET', 'kv/a')).errors).toEqual(['namespace not found']);
   });
 
-  it('throws for what the fake does not support there', async () => {
+  it('throws for routes that the fake does not support in a namespace', async () => {
     const { ns1 } = await setUp();
     await expect(ns1('GET', 'sys/plugins/catalog')).rejects.toThrow(/the fake does not support this/);
     await expect(ns1('GET', 'identity/entity/id/x')).rejects.toThrow(/the fake does not support this/);

@@ -38,14 +38,14 @@ describe('a generated password', () => {
     expect([...used].sort().join('')).toBe([...'-0123abcdefghé'].join(''));
   });
 
-  it('is the same for the same seed, and another for another', async () => {
+  it('is the same for the same seed, and differs for another seed', async () => {
     const one = await passwords(await written(policy), 3);
     expect(await passwords(await written(policy), 3)).toEqual(one);
     expect(await passwords(await written(policy, 'other'), 3)).not.toEqual(one);
     expect(new Set(one).size).toBe(3);
   });
 
-  it('is refused if random tries do not find one', async () => {
+  it('fails with 500 if no random candidate satisfies the policy', async () => {
     const vault = await written(
       'length = 100\nrule "charset" { charset = "a" min-chars = 100 }\nrule "charset" { charset = "bcdefgh" }',
     );
@@ -61,7 +61,7 @@ describe('a generated password', () => {
 });
 
 describe('a password policy', () => {
-  it('accepts what looks like a template', async () => {
+  it('accepts a charset that looks like a template', async () => {
     const [password = ''] = await passwords(
       await written(`length = 100\nrule "charset" { charset = "$\{x}" }`),
       1,
@@ -69,7 +69,7 @@ describe('a password policy', () => {
     expect([...new Set(password)].sort().join('')).toBe('$x{}');
   });
 
-  it('with an empty set makes the server drop the connection, and is not stored', async () => {
+  it('with an empty charset makes the server drop the connection, and is not stored', async () => {
     const vault = createFakeVault({ seed: 1, rootToken: 'root' });
     const policy = 'length = 20\nrule "charset" { charset = "" }\nrule "charset" { charset = "abc" }';
     await expect(ask(vault, `POST ${path}`, { policy })).rejects.toMatchObject({
@@ -78,7 +78,7 @@ describe('a password policy', () => {
     expect((await ask(vault, `GET ${path}`)).status).toBe(404);
   });
 
-  it('throws if its meaning is random on a real server', async () => {
+  it('throws if a real server would parse it nondeterministically', async () => {
     const vault = createFakeVault({ rootToken: 'root' });
     for (const policy of [
       'length = 20\nrule { charset { charset = "a" } other {} }',
@@ -90,12 +90,12 @@ describe('a password policy', () => {
     }
   });
 
-  // asked of OpenBao 2.7.2 and Vault 1.21.0
+  // Recorded from OpenBao 2.7.2 and Vault 1.21.0.
   it.each([
     ['length = 12\nLength "a" {}', 'At -: root.Length[0]: map must have string keys'],
     ['rule = [{}]\nrule "charset" {}', 'root.rule[0]: cannot decode into interface: *ast.ObjectItem'],
     ['rule = [[97]]\nrule "charset" "x" {}', 'root.rule[0]: cannot decode into interface: *ast.ObjectItem'],
-  ])('with mixed forms under one name is refused: %j', async (policy, text) => {
+  ])('with mixed forms under one name is rejected: %j', async (policy, text) => {
     for (const flavor of ['openbao-2.7', 'openbao-2.6', 'vault-1.21'] as const) {
       const vault = createFakeVault({ flavor, rootToken: 'root' });
       expect(await ask(vault, `POST ${path}`, { policy })).toMatchObject({

@@ -20,7 +20,7 @@ describe.each(flavors)('a PGP key that only signs, on %s', flavor => {
   const generate = isVault ? 'sys/generate-root' : 'sys/generate-root-token';
   const status = (answer: Asked): Record<string, unknown> => (isVault ? answer.body : answer.data);
 
-  it('makes an init on raft fail for ever, even after a restart, until the data is wiped', async () => {
+  it('makes every later init on raft fail, even after a restart, until the data is wiped', async () => {
     const cluster = createFakeCluster({ flavor, nodes: 1 });
     const [node] = cluster.nodes as [(typeof cluster.nodes)[number]];
     const init = (body: object): Promise<Asked> =>
@@ -37,7 +37,7 @@ describe.each(flavors)('a PGP key that only signs, on %s', flavor => {
     expect((await init({ pgp_keys: [good] })).status).toBe(200);
   });
 
-  it('does no harm to an init in memory, but loses all shares if it is for the root token', async () => {
+  it('fails an in-memory init without side effects, but loses all shares as root_token_pgp_key', async () => {
     const vault = createFakeVault({ flavor, storage: 'inmem', state: 'uninitialized' });
     const init = (body: object): Promise<Asked> =>
       ask(vault.fetch, '', 'PUT', 'sys/init', { ...one, ...body });
@@ -127,7 +127,7 @@ describe.each(flavors)('a backup of shares, on %s', flavor => {
     expect((await ask(vault.fetch, vault.keys.root, 'DELETE', backup)).status).toBe(204);
   });
 
-  it('disappears with a reset to a mark', async () => {
+  it('is removed by a reset to an earlier mark', async () => {
     const vault = createFakeVault({ flavor, shares: 1, threshold: 1 });
     const before = vault.mark();
     const { nonce } = await ask(vault.fetch, vault.keys.root, 'POST', `${rekey}/init`, {
@@ -142,24 +142,27 @@ describe.each(flavors)('a backup of shares, on %s', flavor => {
   });
 });
 
-describe('the code for PGP keys', () => {
+describe('the lazily loaded PGP module', () => {
   const rest = `"secret_shares":1,"secret_threshold":1`;
   it.each([
-    ['as they are', '/v1/sys/rekey/init', `{${rest},"pgp_keys":["${good}"]}`],
+    ['spelt normally', '/v1/sys/rekey/init', `{${rest},"pgp_keys":["${good}"]}`],
     ['in capitals', '/v1/sys/rekey/init', `{${rest},"PGP_KEYS":["${good}"]}`],
     ['with escapes', '/v1/sys/rekey/init', `{${rest},"\\u0070gp_keys":["${good}"]}`],
     ['on a path with escapes', '/v1/sys/re%6bey/init', `{${rest},"pgp_keys":["${good}"]}`],
-  ])('is loaded by the first request with such members, %s, while others wait', async (_how, path, body) => {
-    vi.resetModules();
-    const fresh = await import('../../../../src/testing/index.ts');
-    const vault = fresh.createFakeVault({ flavor: 'vault-1.21', shares: 1, threshold: 1 });
-    const answers = await Promise.all(
-      [body, `{${rest}}`].map(text => vault.fetch(path, { method: 'POST', body: text })),
-    );
-    expect(answers.map(({ status }) => status)).toEqual([200, 400]);
-    expect(await answers[0]?.json()).toMatchObject({ pgp_fingerprints: [fingerprint] });
-    expect(await answers[1]?.json()).toEqual({ errors: ['rekey already in progress'] });
-  });
+  ])(
+    'is loaded by the first request with pgp_keys, %s, while other requests wait',
+    async (_how, path, body) => {
+      vi.resetModules();
+      const fresh = await import('../../../../src/testing/index.ts');
+      const vault = fresh.createFakeVault({ flavor: 'vault-1.21', shares: 1, threshold: 1 });
+      const answers = await Promise.all(
+        [body, `{${rest}}`].map(text => vault.fetch(path, { method: 'POST', body: text })),
+      );
+      expect(answers.map(({ status }) => status)).toEqual([200, 400]);
+      expect(await answers[0]?.json()).toMatchObject({ pgp_fingerprints: [fingerprint] });
+      expect(await answers[1]?.json()).toEqual({ errors: ['rekey already in progress'] });
+    },
+  );
 
   it('is loaded before a request is served, so that it is audited once and its token is used once', async () => {
     vi.resetModules();

@@ -12,7 +12,7 @@ describe.each(flavors)('a rate limit of %s', flavor => {
     return { vault, send };
   };
 
-  it('allows its rate in each interval, and answers 429 to the rest, whoever asks', async () => {
+  it('allows its rate in each interval, and responds with 429 to any further request', async () => {
     const { vault, send } = setUp();
     await send('POST', 'sys/quotas/rate-limit/kv', { rate: 2, interval: '10s', path: 'secret' });
     const statuses = async (count: number): Promise<number[]> => {
@@ -31,7 +31,7 @@ describe.each(flavors)('a rate limit of %s', flavor => {
     expect(await statuses(3)).toEqual([404, 404, 429]);
   });
 
-  it('reports what is left and when to retry, if configured', async () => {
+  it('sends the remaining count and Retry-After in headers, if configured', async () => {
     const { vault, send } = setUp();
     await send('POST', 'sys/quotas/config', { enable_rate_limit_response_headers: true });
     await send('POST', 'sys/quotas/rate-limit/kv', { rate: 1, interval: '60s', path: 'secret/data/a' });
@@ -46,7 +46,7 @@ describe.each(flavors)('a rate limit of %s', flavor => {
     expect(seconds).toBe(flavor === 'vault-1.21' ? 40 : 39);
   });
 
-  it('refuses an address for the block interval', async () => {
+  it('blocks an address for block_interval', async () => {
     const { vault, send } = setUp();
     const rule = { rate: 1, interval: '1s', block_interval: '30s', path: 'secret/' };
     await send('POST', 'sys/quotas/rate-limit/kv', rule);
@@ -58,7 +58,7 @@ describe.each(flavors)('a rate limit of %s', flavor => {
     expect((await send('GET', 'secret/data/a')).status).toBe(404);
   });
 
-  it('is the most specific one for a path', async () => {
+  it('with the most specific path takes precedence', async () => {
     const { send } = setUp();
     const rule = (name: string, rate: number, path: string): Promise<Asked> =>
       send('POST', `sys/quotas/rate-limit/${name}`, { rate, interval: '60s', path });
@@ -74,7 +74,7 @@ describe.each(flavors)('a rate limit of %s', flavor => {
     expect(await count('secret/data/b')).toBe(10);
   });
 
-  it('moves and ends with its mount, and survives a restart', async () => {
+  it('moves with its mount, is deleted with it, and survives a restart', async () => {
     const { vault, send } = setUp();
     await send('POST', 'sys/quotas/rate-limit/kv', { rate: 1, interval: '60s', path: 'secret/data/a' });
     await send('POST', 'sys/remount', { from: 'secret', to: 'moved' });
@@ -87,7 +87,7 @@ describe.each(flavors)('a rate limit of %s', flavor => {
     expect((await send('GET', 'sys/quotas/rate-limit/kv')).status).toBe(404);
   });
 
-  it('returns to a mark, including its counts', async () => {
+  it('is restored by a reset to a mark, including its counters', async () => {
     const { vault, send } = setUp();
     await send('POST', 'sys/quotas/rate-limit/kv', { rate: 1, interval: '60s', path: 'secret/' });
     const mark = vault.mark();

@@ -11,7 +11,7 @@ import { type Asked, ask } from './ask.ts';
 const openbao: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6'];
 const flavors: readonly Flavor[] = [...openbao, 'vault-1.21'];
 
-/** The rekey of a flavour, whichever family of endpoints it has. */
+/** The rekey operations of a flavor, on whichever endpoints it has. */
 function ceremony(vault: FakeVault, flavor: Flavor) {
   const isVault = flavor === 'vault-1.21';
   const base = isVault ? 'sys/rekey' : 'sys/rotate/root';
@@ -25,11 +25,11 @@ function ceremony(vault: FakeVault, flavor: Flavor) {
     async start(options: object): Promise<string> {
       return (await send('POST', 'init', options)).data['nonce'] as string;
     },
-    /** The new shares and, when asked for, the nonce of the verification. */
+    /** Submits shares, and returns the new shares and, if verification is required, its nonce. */
     async give(nonce: string, keys: readonly string[]) {
       let answer: Asked | undefined;
       for (const key of keys) answer = await send('POST', 'update', { key, nonce });
-      if (answer?.status !== 200) throw new Error(`the last part was refused: ${answer?.errors}`);
+      if (answer?.status !== 200) throw new Error(`the last share was rejected: ${answer?.errors}`);
       return {
         keys: answer.data['keys'] as readonly string[],
         nonce: answer.data['verification_nonce'] as string | undefined,
@@ -50,7 +50,7 @@ async function unseal(vault: FakeVault, keys: readonly string[]): Promise<boolea
 }
 
 describe.each(flavors)('the rekey of %s', flavor => {
-  it('makes new shares valid with the last old one: only new ones unseal then', async () => {
+  it('takes effect with the last old share, after which only the new shares unseal', async () => {
     const vault = fakeOf(flavor);
     const rekey = ceremony(vault, flavor);
     await ask(vault.fetch, vault.keys.root, 'POST', 'secret/data/kept', { data: { a: 1 } });
@@ -84,7 +84,7 @@ describe.each(flavors)('the rekey of %s', flavor => {
     expect(await unseal(vault, again.keys)).toBe(true);
   });
 
-  it('starts over after wrong shares with the same nonce, and after wrong new shares with another', async () => {
+  it('keeps its nonce after wrong old shares, and gets a new verification nonce after wrong new ones', async () => {
     const vault = fakeOf(flavor);
     const rekey = ceremony(vault, flavor);
     const nonce = await rekey.start({ secret_shares: 1, secret_threshold: 1, require_verification: true });
@@ -105,7 +105,7 @@ describe.each(flavors)('the rekey of %s', flavor => {
     });
   });
 
-  it('can be undone and repeated with marks', async () => {
+  it('can be reset to a mark in its middle, and completed again', async () => {
     const vault = fakeOf(flavor);
     const rekey = ceremony(vault, flavor);
     const nonce = await rekey.start({ secret_shares: 1, secret_threshold: 1 });
@@ -122,7 +122,7 @@ describe.each(flavors)('the rekey of %s', flavor => {
     expect(await unseal(vault, second.keys)).toBe(true);
   });
 
-  it('refuses invalid PGP keys as the server does', async () => {
+  it('rejects invalid PGP keys as the server does', async () => {
     const vault = fakeOf(flavor);
     const rekey = ceremony(vault, flavor);
     const one = { secret_shares: 1, secret_threshold: 1 };
@@ -135,7 +135,7 @@ describe.each(flavors)('the rekey of %s', flavor => {
     expect((await rekey.send('GET', 'init')).data).toMatchObject({ started: false });
   });
 
-  it('is forgotten when the server is sealed', async () => {
+  it('is cancelled when the server is sealed', async () => {
     const vault = fakeOf(flavor);
     const rekey = ceremony(vault, flavor);
     await rekey.start({ secret_shares: 1, secret_threshold: 1 });
@@ -173,7 +173,7 @@ describe.each(flavors)('the rekey of %s', flavor => {
 });
 
 describe('Vault', () => {
-  it('asks for the nonce of an attempt that is younger than ten minutes', async () => {
+  it('requires the nonce to cancel a rekey that is less than ten minutes old', async () => {
     const vault = fakeOf('vault-1.21');
     const rekey = ceremony(vault, 'vault-1.21');
     await rekey.start({ secret_shares: 1, secret_threshold: 1 });
@@ -182,7 +182,7 @@ describe('Vault', () => {
     expect((await rekey.cancel('another')).status).toBe(204);
   });
 
-  it('forwards a rekey to the active node, and forgets it when that changes', async () => {
+  it('forwards a rekey to the active node, and discards it when the leader changes', async () => {
     const cluster = createFakeCluster({ flavor: 'vault-1.21' });
     const { keys } = cluster.initAndUnseal({ shares: 3, threshold: 2 });
     const standby = cluster.nodes.find(node => !node.active) as (typeof cluster.nodes)[number];
@@ -199,7 +199,7 @@ describe('Vault', () => {
 });
 
 describe.each(openbao)('%s', flavor => {
-  it('has disabled the paths without a token', async () => {
+  it('disables the unauthenticated rekey and generate-root endpoints', async () => {
     const vault = fakeOf(flavor);
     for (const path of ['sys/rekey/init', 'sys/generate-root/attempt']) {
       const answer = await ask(vault.fetch, '', 'GET', path);

@@ -14,14 +14,14 @@ async function setUp() {
   return { fake, anyone, root };
 }
 
-it('a type without routes fails loudly, also at a login', async () => {
+it('a mount type without routes in the fake throws UNSUPPORTED_BY_FAKE, also for a login', async () => {
   const { anyone, root } = await setUp();
   await expect(root.send({ route: 'GET /aws/creds/app' })).rejects.toMatchObject(unsupported);
   await expect(root.send({ route: 'LIST /aws/roles' })).rejects.toMatchObject(unsupported);
   await expect(anyone.send({ route: 'POST /auth/oci/login' })).rejects.toMatchObject(unsupported);
 });
 
-it('a type without routes is moved, tuned, listed and disabled', async () => {
+it('a mount type without routes in the fake can be moved, tuned, listed and disabled', async () => {
   const { root } = await setUp();
   await root.send({ route: 'POST /sys/remount', body: { from: 'aws', to: 'cloud' } });
   await root.sys.mounts.tune('cloud', { max_lease_ttl: '1h' });
@@ -34,7 +34,7 @@ it('a type without routes is moved, tuned, listed and disabled', async () => {
   expect(Object.keys(await root.sys.auth.list())).toEqual(['token/']);
 });
 
-it('a stub supplies its routes, behind the check of the token', async () => {
+it('a stub supplies the routes of a mount type that has none, behind the token check', async () => {
   const { fake, anyone, root } = await setUp();
   fake.stubEngine('aws', ({ path }) => ({ data: { path } }));
   expect((await root.send({ route: 'GET /aws/creds/app' })).body).toMatchObject({

@@ -59,7 +59,7 @@ describe.each(flavors)('the diagnostics of %s', flavor => {
     expect(await leases()).toBe('0');
   });
 
-  it('refuse Prometheus and anonymous callers without telemetry in the configuration', async () => {
+  it('reject Prometheus and anonymous callers without telemetry in the configuration', async () => {
     const cluster = createFakeCluster({ flavor, nodes: 1, seed: 1 });
     const { rootToken } = cluster.initAndUnseal();
     const get = async (path: string, token: string) => {
@@ -86,7 +86,7 @@ describe.each(flavors)('the diagnostics of %s', flavor => {
     ]);
   });
 
-  it('count tokens and entities, as far as the product does', async () => {
+  it('count entities, and tokens only on OpenBao', async () => {
     const vault = made(flavor);
     vault.seed({ approle: { app: { role_id: 'r', secret_id: 's' } } });
     const login = { role_id: 'r', secret_id: 's' };
@@ -103,7 +103,7 @@ describe.each(flavors)('the diagnostics of %s', flavor => {
     ]);
   });
 
-  it('keep log levels until the process ends', async () => {
+  it('keep log levels until a restart', async () => {
     const vault = made(flavor);
     const level = async () => (await ask(vault, 'GET sys/loggers/core')).body.data?.['core'];
     expect(await level()).toBe('info');
@@ -145,7 +145,7 @@ describe.each(flavors)('the diagnostics of %s', flavor => {
     ]);
   });
 
-  it('hash and make random bytes', async () => {
+  it('hash data and generate random bytes', async () => {
     const vault = made(flavor);
     const hash = await ask(vault, 'POST sys/tools/hash/sha3-256', { input: 'aGVsbG8=' });
     expect(hash.body.data).toEqual({
@@ -164,7 +164,7 @@ describe.each(flavors)('the diagnostics of %s', flavor => {
     ]);
   });
 
-  it('tell a token what it may do', async () => {
+  it("return a token's resultant ACL", async () => {
     const vault = made(flavor);
     const policy =
       'path "a/+/b*" { capabilities = ["read"] } path "f/*" { capabilities = ["read", "list"] } path "h" { capabilities = ["deny"] }' +
@@ -182,7 +182,7 @@ describe.each(flavors)('the diagnostics of %s', flavor => {
     expect((await ask(vault, 'GET sys/internal/ui/resultant-acl')).body.data).toMatchObject({ root: true });
   });
 
-  it('describe what the fake supports, to callers with permission', async () => {
+  it('describe the supported routes in OpenAPI, to callers with permission', async () => {
     const vault = made(flavor);
     const document = async (token: string, query = '') =>
       (await ask(vault, `GET sys/internal/specs/openapi${query}`, undefined, { token })).body;
@@ -198,7 +198,7 @@ describe.each(flavors)('the diagnostics of %s', flavor => {
     expect((await ask(vault, 'GET sys/internal/specs/openapi', undefined, { token: 'zz' })).status).toBe(403);
   });
 
-  it('store and apply the rules for web pages', async () => {
+  it('store and apply the CORS configuration', async () => {
     const vault = made(flavor);
     const from = (origin: string, method = 'GET', asked = '') =>
       vault.fetch('/v1/sys/health', {
@@ -222,7 +222,7 @@ describe.each(flavors)('the diagnostics of %s', flavor => {
     expect((await from('http://b.example')).status).toBe(200);
   });
 
-  it('store headers for the web interface', async () => {
+  it('store headers for the UI', async () => {
     const vault = made(flavor);
     const header = 'sys/config/ui/headers/x-mine';
     expect((await ask(vault, `POST ${header}`, { values: ['a', 'b'] })).status).toBe(200);
@@ -250,14 +250,14 @@ describe.each(flavors)('the diagnostics of %s', flavor => {
     expect(data['telemetry']).toBeUndefined();
   });
 
-  it('throw for what the fake does not support', async () => {
+  it('throw for pprof, monitor and raw, which the fake does not support', async () => {
     const vault = made(flavor);
     for (const what of ['GET sys/pprof/heap', 'GET sys/monitor', 'LIST sys/raw/core'])
       await expect(ask(vault, what)).rejects.toMatchObject({ code: 'UNSUPPORTED_BY_FAKE' });
     expect(await refusal(vault, 'GET sys/monitor?log_level=zz')).toEqual([400, ['unknown log level']]);
   });
 
-  it('answer for Enterprise features, where the product does', async () => {
+  it('respond on Enterprise paths as the product does', async () => {
     const vault = made(flavor);
     const expected = isOpenbao
       ? [404, ['1 error occurred:\n\t* unsupported path\n\n']]

@@ -31,6 +31,6 @@ const vectors: [string, string, string[]][] = [
   ['a block that is cut off before an intact one', `-----BEGIN A-----\naG\n${block('B')}`, ['B:hi']],
 ];
 
-it.each(vectors)('pemBlocks finds what Go finds in a text with %s', (_name, text, expected) => {
+it.each(vectors)('pemBlocks finds the same blocks as Go in a text with %s', (_name, text, expected) => {
   expect(pemBlocks(text).map(({ type, bytes }) => `${type}:${bytes}`)).toEqual(expected);
 });

@@ -5,7 +5,7 @@ export interface Answered {
   readonly body: { readonly [name: string]: unknown };
 }
 
-/** Asks a fake through its fetch; `data`, `auth` and `errors` of the answer are one step away. */
+/** Sends requests through a fake's fetch, and parses the responses. */
 export class Asking {
   readonly #fake: FakeVault;
 
@@ -27,7 +27,7 @@ export class Asking {
     };
   }
 
-  /** A member of `data`, or of `auth`. */
+  /** Sends a request, and returns one field of its response's `data` or `auth`. */
   async member(
     part: 'data' | 'auth',
     name: string,
@@ -37,11 +37,11 @@ export class Asking {
   ): Promise<string> {
     const { body: answer } = await this.ask(what, body, token);
     const found = (answer[part] as Readonly<Record<string, unknown>> | undefined)?.[name];
-    if (typeof found !== 'string') throw new Error(`${what}: no ${part}.${name} in the answer`);
+    if (typeof found !== 'string') throw new Error(`${what}: no ${part}.${name} in the response`);
     return found;
   }
 
-  /** Mounts userpass with one user and gives the mount's accessor. */
+  /** Mounts userpass with one user and returns the mount's accessor. */
   async addUser(name: string): Promise<string> {
     await this.ask('POST sys/auth/userpass', { type: 'userpass' });
     await this.ask(`POST auth/userpass/users/${name}`, { password: 'pw' });

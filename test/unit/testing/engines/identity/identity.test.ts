@@ -9,7 +9,7 @@ function begin(flavor: Flavor): { readonly fake: FakeVault; readonly asking: Ask
   return { fake, asking: new Asking(fake) };
 }
 
-/** A user's token, with what the identity of it is changed through. */
+/** Logs a new user in, and returns the token and the entity ID. */
 async function someone(asking: Asking): Promise<{ token: string; entity: string }> {
   await asking.addUser('amy');
   const { body } = await asking.logIn('amy');
@@ -32,7 +32,7 @@ describe.each(flavors)('identity as %s', flavor => {
     expect((body['data'] as { keys: string[] }).keys).toEqual([entity]);
   });
 
-  it('gives a live token the policies of its entity, its group and the group above', async () => {
+  it('grants an existing token the policies of its entity, its group and the parent group', async () => {
     const { asking } = begin(flavor);
     const { token, entity } = await someone(asking);
     for (const name of ['own', 'group', 'above']) {
@@ -89,7 +89,7 @@ describe.each(flavors)('identity as %s', flavor => {
     expect(await may(asking, token, 'secret/data/t/red')).toEqual(['read']);
   });
 
-  it('refuses tokens and logins of a disabled entity, and accepts them again when it is enabled', async () => {
+  it('denies tokens and logins of a disabled entity, and accepts them again when it is enabled', async () => {
     const { asking } = begin(flavor);
     const { token, entity } = await someone(asking);
     await asking.ask(`POST identity/entity/id/${entity}`, { disabled: true });
@@ -103,7 +103,7 @@ describe.each(flavors)('identity as %s', flavor => {
     expect((await asking.logIn('amy')).status).toBe(200);
   });
 
-  it('refuses tokens of a deleted entity for good; the next login gets a new one', async () => {
+  it('permanently denies tokens of a deleted entity, and creates a new entity at the next login', async () => {
     const { asking } = begin(flavor);
     const { token, entity } = await someone(asking);
     await asking.ask(`DELETE identity/entity/id/${entity}`);
@@ -126,7 +126,7 @@ describe.each(flavors)('identity as %s', flavor => {
     expect((body['auth'] as { entity_id: string }).entity_id).toBe(entity);
   });
 
-  it('uses the merged entity for the aliases and live tokens of its parts', async () => {
+  it('moves aliases and existing tokens to the target entity of a merge', async () => {
     const { asking } = begin(flavor);
     const { token, entity } = await someone(asking);
     const to = await asking.member('data', 'id', 'POST identity/entity', { name: 'whole' });
@@ -139,7 +139,7 @@ describe.each(flavors)('identity as %s', flavor => {
     expect((await asking.ask('GET auth/token/lookup-self', undefined, token)).status).toBe(403);
   });
 
-  it('returns to a mark with entities, groups and indexes', async () => {
+  it('restores entities, groups and indexes on reset to a mark', async () => {
     const { fake, asking } = begin(flavor);
     const { token, entity } = await someone(asking);
     const mark = fake.mark();

@@ -6,7 +6,7 @@ import { ask } from '../../ask.ts';
 
 const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
 
-/** A user whose logins want a code, and the codes of the phone. */
+/** A user whose logins need a TOTP code, and a generator of those codes. */
 async function withPhone(flavor: Flavor) {
   const vault = createFakeVault({ flavor, rootToken: 'root', seed: 3 });
   vault.clock.freeze();
@@ -25,7 +25,7 @@ async function withPhone(flavor: Flavor) {
   return { vault, login, method_id, code: () => codeOf(secret, vault.clock.now()) };
 }
 
-/** Worked out here by itself, from the text that an app is given. */
+/** An independent TOTP implementation, which uses the secret that an authenticator app gets. */
 function codeOf(secret: string, atMs: number): string {
   const bits = [...secret]
     .map(digit => 'ABCDEFGHIJKLMNOPQRSTUVWXYZ234567'.indexOf(digit).toString(2).padStart(5, '0'))
@@ -76,7 +76,7 @@ describe.each(flavors)('a login of %s that needs a second factor', flavor => {
   });
 });
 
-describe('codes', () => {
+describe('TOTP codes', () => {
   it('match RFC 6238, appendix B', () => {
     const key = (length: number): Buffer => Buffer.from('1234567890'.repeat(7).slice(0, length));
     const at = (seconds: number): number => Math.floor(seconds / 30);

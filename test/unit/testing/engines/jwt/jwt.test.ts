@@ -63,22 +63,22 @@ describe.each<Flavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('jwt as %s',
   });
 
   it.each([
-    ['made by another key', 'RS256', keys.otherRsa],
-    ['whose secret is the public key', 'HS256', keys.rsa],
+    ['signed by another key', 'RS256', keys.otherRsa],
+    ['signed with the public key as an HMAC secret', 'HS256', keys.rsa],
     ['without a signature', 'none', keys.rsa],
-    ['of another curve than its algorithm', 'ES256', keys.p384],
-  ] as const)('refuses a token %s', async (_what, algorithm, pair) => {
+    ['whose curve does not match its algorithm', 'ES256', keys.p384],
+  ] as const)('rejects a token %s', async (_what, algorithm, pair) => {
     const { asking } = await begin(flavor);
     const { status, body } = await logIn(asking, signedJwt(algorithm, pair, usual));
     expect(status).toBe(400);
     expect(body).toEqual({ errors: [unknownKey] });
   });
 
-  it('refuses a token with any character changed', async () => {
+  it('rejects a token with any character changed', async () => {
     const { asking } = await begin(flavor);
     const good = signedJwt('EdDSA', keys.ed, usual);
     const alphabet = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_';
-    // the last characters of a part carry bits that do not count
+    // The last character of each part has unused bits.
     const places = [...good]
       .map((_letter, at) => at)
       .filter(at => good[at] !== '.' && (good[at + 1] ?? '.') !== '.');
@@ -92,7 +92,7 @@ describe.each<Flavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('jwt as %s',
     );
   });
 
-  it("checks expiry, start and issue time of a token with the fake's clock", async () => {
+  it("checks the exp, nbf and iat claims against the fake's clock", async () => {
     const { fake, asking } = await begin(flavor);
     const later = { exp: now + 4000, nbf: now + 3000, iat: now + 3000 };
     expect(await told(asking, later)).toMatch('invalid not before (nbf) claim: token not yet valid');
@@ -148,7 +148,7 @@ describe.each<Flavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('jwt as %s',
     expect(await policies([])).toEqual(['default']);
   });
 
-  it("renews with the role's present limits, and not without the role", async () => {
+  it("renews a token with the role's current TTL, and fails if the role was deleted", async () => {
     const { asking } = await begin(flavor, { token_ttl: '1h' });
     const jwt = signedJwt('RS256', keys.rsa, usual);
     const token = await asking.member(

@@ -30,7 +30,7 @@ describe('setJwks', () => {
     { jwks_url: url },
     { oidc_discovery_url: url },
     { jwks_pairs: [{ jwks_url: 'https://other.example' }, { jwks_url: url }] },
-  ])('is named by the error of a login without keys, for %j', async config => {
+  ])('is suggested by the error of a login without keys, for %j', async config => {
     const { fake, root } = begin('vault-2.0');
     const logIn = await setUp(root, config);
     fake.setJwks('https://other.example', next.jwks);
@@ -42,7 +42,7 @@ describe('setJwks', () => {
     expect(await logIn()).toMatchObject(loggedIn);
   });
 
-  it('is named without the password and the query of a URL', async () => {
+  it('is suggested without the password and the query of the URL', async () => {
     const logIn = await setUp(begin().root, { jwks_url: 'https://ada:hunter2@id.example/keys?key=hunter2' });
     expect((await failure(logIn())).message).toContain('setJwks("https://...@id.example/keys?..."');
   });
@@ -73,7 +73,7 @@ describe('setJwks', () => {
     expect((await failure((await setUp(root))())).code).toBe('UNSUPPORTED_BY_FAKE');
   });
 
-  it('takes effect on a retired key after the server was sealed', async () => {
+  it('stops a retired key from working once the server was sealed and unsealed', async () => {
     const { fake, root } = begin();
     const logIn = await setUp(root);
     fake.setJwks(url, issuer.jwks);

@@ -9,7 +9,7 @@ function pairOf({ publicKey, privateKey }: { publicKey: KeyObject; privateKey: K
   return { pem: publicKey.export({ type: 'spki', format: 'pem' }).toString(), key: privateKey };
 }
 
-/** Made anew for each run of the tests. */
+/** Generated for each test run. */
 export const keys: Readonly<Record<'rsa' | 'otherRsa' | 'p256' | 'p384' | 'p521' | 'ed', KeyPair>> = {
   rsa: pairOf(generateKeyPairSync('rsa', { modulusLength: 2048 })),
   otherRsa: pairOf(generateKeyPairSync('rsa', { modulusLength: 2048 })),
@@ -19,7 +19,7 @@ export const keys: Readonly<Record<'rsa' | 'otherRsa' | 'p256' | 'p384' | 'p521'
   ed: pairOf(generateKeyPairSync('ed25519')),
 };
 
-/** A compact token, signed as the algorithm says. */
+/** Returns a compact JWT that is signed with this algorithm. */
 export function signedJwt(algorithm: string, { key, pem }: KeyPair, claims: object): string {
   const part = (value: object): string => Buffer.from(JSON.stringify(value)).toString('base64url');
   const text = `${part({ alg: algorithm, typ: 'JWT' })}.${part(claims)}`;
@@ -30,7 +30,7 @@ export function signedJwt(algorithm: string, { key, pem }: KeyPair, claims: obje
     PS: () => sign(hash, bytes, { key, padding: constants.RSA_PKCS1_PSS_PADDING, saltLength: 32 }),
     ES: () => sign(hash, bytes, { key, dsaEncoding: 'ieee-p1363' }),
     Ed: () => sign(null, bytes, key),
-    // what a careless verifier takes for good: the public key as a shared secret, no signature at all
+    // A careless verifier accepts these: the public key as a shared secret, and no signature at all.
     HS: () => createHmac(hash, pem).update(text).digest(),
     no: () => Buffer.alloc(0),
   };
