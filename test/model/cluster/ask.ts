@@ -1,7 +1,7 @@
 /** Queries the servers directly, without the client under test. */
 import { type Beginning, running } from './model.ts';
 
-interface Answer {
+interface NodeResponse {
   /** 0 if there was no response. */
   readonly status: number;
   readonly errors?: readonly string[];
@@ -30,7 +30,7 @@ export async function ask(
   id: string,
   path: string,
   body?: object,
-): Promise<Answer> {
+): Promise<NodeResponse> {
   try {
     const response = await site.transport({
       origin: site.address(id),
@@ -75,10 +75,10 @@ export async function leader(model: Beginning): Promise<string> {
 }
 
 /** Returns the leader's response, and retries across elections. */
-export function askLeader(model: Beginning, path: string, body?: object): Promise<Answer> {
+export function askLeader(model: Beginning, path: string, body?: object): Promise<NodeResponse> {
   return until(model, `a response to ${path}`, async () => {
-    const answer = await ask(model, await leader(model), path, body);
-    return [200, 204, 400, 403, 404].includes(answer.status) && answer;
+    const response = await ask(model, await leader(model), path, body);
+    return [200, 204, 400, 403, 404].includes(response.status) && response;
   });
 }
 
@@ -87,10 +87,10 @@ export async function caughtUp(model: Beginning, ids: readonly string[]): Promis
   const { raft_applied_index: goal = 0 } = await askLeader(model, 'sys/leader');
   for (const id of ids) {
     await until(model, `${id} to catch up`, async () => {
-      const answer = await ask(model, id, 'sys/leader');
+      const response = await ask(model, id, 'sys/leader');
       return (
-        (answer.raft_applied_index ?? 0) >= goal ||
-        lacksKey(answer) ||
+        (response.raft_applied_index ?? 0) >= goal ||
+        lacksKey(response) ||
         (await ask(model, id, 'sys/seal-status')).sealed
       );
     });
@@ -106,7 +106,7 @@ export async function leaderVersion(model: Beginning): Promise<string | undefine
 }
 
 /** A node lacks the key of a term, or has another key for it because a restore has made the keyrings diverge. */
-export function lacksKey({ errors }: Answer): boolean {
+export function lacksKey({ errors }: NodeResponse): boolean {
   return /no decryption key|message authentication failed/.test(String(errors));
 }
 

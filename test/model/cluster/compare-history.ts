@@ -24,12 +24,12 @@ export async function compareHistory(first: Flavor, history: History): Promise<r
   expect(real).toHaveLength(history.length);
   const fake = await playOnFake(first, history);
   const expected = real.map((outcome, at) => {
-    const { met, told, upgradeKeys } = fake[at] ?? outcome;
+    const { met, messages, upgradeKeys } = fake[at] ?? outcome;
     // After an unplanned election, a script runs again and reports more. And whether a restore seals the nodes depends
     // on the seconds between a rotation and the backup. The cluster must end up the same in both cases.
     const timingDiffers =
       outcome.met.includes('unsteady cluster') || outcome.upgradeKeys.join() !== upgradeKeys.join();
-    return timingDiffers ? { ...outcome, met, told, upgradeKeys } : outcome;
+    return timingDiffers ? { ...outcome, met, messages, upgradeKeys } : outcome;
   });
   expect(fake).toEqual(expected);
   return real;

@@ -8,7 +8,7 @@ import { type Product, today } from './product.ts';
 const numRuns = Number(process.env['VAULT_LIFECYCLE_HISTORIES'] ?? 60);
 const situations = [
   'absent node replaced',
-  'backup refuses other shares',
+  'backup rejects other shares',
   'bootstrap with outdated keys',
   'emergency login',
   'killed restore',
@@ -39,9 +39,9 @@ const rare = ['restore rejects a newer version', 'restore seals the nodes'];
 it(`${numRuns} histories of 30 steps keep the six invariants, and cover every situation`, {
   timeout: numRuns * 60_000,
 }, async () => {
-  const { 'complete history': whole, ...met } = await playHistories({ site: fakeSite, numRuns });
+  const { 'complete history': completed, ...met } = await playHistories({ site: fakeSite, numRuns });
   console.table(met);
-  expect(whole).toBe(numRuns);
+  expect(completed).toBe(numRuns);
   const usual = Object.keys(met).filter(name => !rare.includes(name));
   expect(usual.sort()).toEqual([...allSteps.map(({ name }) => name), ...situations].sort());
 });

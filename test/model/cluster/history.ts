@@ -47,7 +47,7 @@ export interface Outcome {
   /** The name of the step, and the situations that it covered. */
   readonly met: readonly string[];
   /** The next steps and error messages of its procedures. */
-  readonly told: readonly string[];
+  readonly messages: readonly string[];
   /** The `core/upgrade/` records of the snapshot that the step restored. Servers keep each for two minutes after a rotation. */
   readonly upgradeKeys: readonly string[];
   /** The state of the cluster after the step, as confirmed by the invariants. */
@@ -112,11 +112,17 @@ export async function playHistory(
       });
       const { release, seal, members, stopped, team } = model;
       const cluster = { release, seal, members, stopped, team, term: await keyringTerm(model) };
-      const told = withoutRaces(model, met);
+      const messages = withoutRaces(model, met);
       const upgradeKeys = met.some(name => /^restore (back|for)wards$/.test(name))
         ? await upgradeKeysOf(model)
         : [];
-      outcomes.push({ step, met, told: told.map(line => generalize(model, line)), upgradeKeys, cluster });
+      outcomes.push({
+        step,
+        met,
+        messages: messages.map(line => generalize(model, line)),
+        upgradeKeys,
+        cluster,
+      });
     }
   });
   return outcomes;

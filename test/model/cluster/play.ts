@@ -106,7 +106,7 @@ export async function live(
   try {
     await play(await begin(model, kill, length));
   } catch (cause) {
-    const story = [messageOf(cause), ...model.heard].join('\n  told: ');
+    const story = [messageOf(cause), ...model.heard].join('\n  reported: ');
     throw new Error(`${story}\n${site.logs?.() ?? ''}`, { cause });
   } finally {
     await site.close();

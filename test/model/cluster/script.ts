@@ -136,7 +136,7 @@ function mortal(site: Site, kill: Kill, onKilled: () => void): Process {
       if (left < -1) return await never;
       if (kill.sent)
         await transport(request)
-          .then(answer => answer.text())
+          .then(response => response.text())
           .catch(() => {});
       onKilled();
       return await never;

@@ -145,19 +145,19 @@ it('a lease follows the session behind a derived client, or behind its engine', 
 });
 
 it('a response with the ID of the current lease is a PROTOCOL problem, and revokes nothing', async () => {
-  const answer = await database(session).credentials('app');
-  const lease = await new LeaseSet(session).issue({ name: 'app', issue: async () => answer });
+  const response = await database(session).credentials('app');
+  const lease = await new LeaseSet(session).issue({ name: 'app', issue: async () => response });
   await replaceToken();
   expect(exists(lease.data)).toBe(true);
   expect(lease.problem).toMatchObject({ code: 'PROTOCOL' });
 });
 
 it('a mock may return the same lease ID with different credentials', async () => {
-  const answer = await database(session).credentials('app');
-  let made = 0;
+  const response = await database(session).credentials('app');
+  let count = 0;
   const lease = await new LeaseSet(session).issue({
     name: 'app',
-    issue: async () => ({ ...answer, data: ++made }),
+    issue: async () => ({ ...response, data: ++count }),
   });
   await replaceToken();
   expect(lease.data).toBe(2);

@@ -71,15 +71,15 @@ export async function checkOnePool({
   const until = async (what: string, done: (report: Report) => boolean): Promise<void> => {
     await waitUntil(
       what,
-      () => service.ask('report').then(seen => done(seen) || seen.failures.length > 0),
+      () => service.send('report').then(seen => done(seen) || seen.failures.length > 0),
       slowly,
     );
-    expect((await service.ask('report')).failures, what).toEqual([]);
+    expect((await service.send('report')).failures, what).toEqual([]);
   };
   const usersSeen = ({ users }: Report): number =>
     Math.min(...['pg', 'drizzle', 'knex', 'knexPool'].map(way => users[way]?.length ?? 0));
   const nextUser = async (what: string, cause: () => Promise<unknown>): Promise<void> => {
-    const before = usersSeen(await service.ask('report'));
+    const before = usersSeen(await service.send('report'));
     await cause();
     await until(what, seen => usersSeen(seen) > before);
   };
@@ -88,7 +88,7 @@ export async function checkOnePool({
 
   await until('the first queries', seen => usersSeen(seen) > 0);
   for (let change = 1; change <= changes; change++) {
-    await nextUser(`change ${change}`, () => service.ask('login'));
+    await nextUser(`change ${change}`, () => service.send('login'));
     await database(root).rotateStaticRole('legacy');
   }
   await nextUser('after the maximum TTL', () =>
@@ -99,19 +99,19 @@ export async function checkOnePool({
     await nextUser('after the death of the leader', async () => cluster.node(await leaderOf(server)).kill());
   }
 
-  const { queries } = await service.ask('rest');
+  const { queries } = await service.send('rest');
   service.kill('SIGSTOP');
   await pause(ttlSeconds * 1500);
   await waitUntil('all users have expired', noUsers, slowly);
-  const thawed = service.ask('queryAll');
+  const thawed = service.send('queryAll');
   service.kill('SIGCONT');
   expect(await thawed).toMatchObject({ failures: [], queries: queries + 5 });
 
   await root.write('sys/leases/revoke-prefix/database/creds/app');
   await waitUntil('an operator has revoked all users', noUsers, slowly);
-  expect(await service.ask('queryPg')).toMatchObject({ failures: [], queries: queries + 6 });
+  expect(await service.send('queryPg')).toMatchObject({ failures: [], queries: queries + 6 });
 
-  const report = await service.ask('close');
+  const report = await service.send('close');
   // The timeout is shorter than the TTL of the last user, so expiry cannot satisfy this.
   await waitUntil('no user is left', noUsers, { everyMs: 200, timeoutMs: ttlSeconds * 500 });
   expect(report.users['static']).toEqual(['legacy']);
@@ -165,12 +165,12 @@ async function startService(settings: Settings) {
   });
   const ended = new AbortController();
   child.once('exit', () => ended.abort(new Error('the service has exited')));
-  const answer = async (): Promise<Report> => (await once(child, 'message', { signal: ended.signal }))[0];
-  await answer();
+  const nextReport = async (): Promise<Report> => (await once(child, 'message', { signal: ended.signal }))[0];
+  await nextReport();
   return {
-    ask(command: Command): Promise<Report> {
+    send(command: Command): Promise<Report> {
       child.send(command);
-      return answer();
+      return nextReport();
     },
     kill: (signal: NodeJS.Signals) => child.kill(signal),
     [Symbol.dispose]: () => void child.kill('SIGKILL'),

@@ -145,7 +145,7 @@ export class ServiceRun {
   #add(subject: Subject): void {
     this.#subjects.push(subject);
     const count = subject.onChange === undefined ? 0 : this.#chance.below(3);
-    for (let made = 0; made < count; made++) this.#listen(subject);
+    for (let index = 0; index < count; index++) this.#listen(subject);
   }
 
   #listen(subject: Subject): void {

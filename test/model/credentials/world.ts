@@ -16,10 +16,10 @@ export async function startServer(): Promise<Server> {
   fake.clock.freeze();
   const root = new VaultClient({ address: fake.url, transport: fake.transport, token: 'root' });
   const users = new Set<string>();
-  let made = 0;
+  let userCount = 0;
   fake.stubEngine('database', {
     handle() {
-      const username = `user-${++made}`;
+      const username = `user-${++userCount}`;
       users.add(username);
       return {
         data: { username, password: 'password' },
@@ -62,7 +62,7 @@ export class World {
   /** Called with the credentials that the process has revoked. */
   onRevoked: (names: readonly string[]) => void = () => {};
   readonly #server: Server;
-  readonly #cache = new Map<string, { readonly name: string; readonly answer: TransportResponse }>();
+  readonly #cache = new Map<string, { readonly name: string; readonly buffered: TransportResponse }>();
   /** The token whose revocation or expiry also revokes each credential. */
   readonly #tokens = new Map<string, string>();
   readonly #certificateEnds = new Map<string, number>();
@@ -120,7 +120,7 @@ export class World {
     const token = headers.find(([name]) => /^x-vault-token$/i.test(name))?.[1] ?? '';
     const key = JSON.stringify([request.path, headers, request.body]);
     const hit = this.#cache.get(key);
-    if (hit !== undefined && this.alive().includes(hit.name)) return hit.answer;
+    if (hit !== undefined && this.alive().includes(hit.name)) return hit.buffered;
 
     const stale = this.clock.monotonicMs() < this.staleUntilMs && this.#firstResponses.get(request.path);
     if (stale) return stale;
@@ -128,7 +128,7 @@ export class World {
     const before = request.path.includes('/revoke') ? this.alive() : undefined;
     const response = await this.#server.fake.transport(request);
     const text = asLoadBalancer(request.path, await response.text());
-    const answer: TransportResponse = {
+    const buffered: TransportResponse = {
       status: response.status,
       header: name => response.header(name),
       text: async () => text,
@@ -140,18 +140,18 @@ export class World {
     }
     if (
       request.path.startsWith('/v1/secret/') &&
-      answer.status === 200 &&
+      buffered.status === 200 &&
       !this.#firstResponses.has(request.path)
     )
-      this.#firstResponses.set(request.path, answer);
-    if (request.path.endsWith('/approle/login') && answer.status === 400) this.rejectedLogins++;
+      this.#firstResponses.set(request.path, buffered);
+    if (request.path.endsWith('/approle/login') && buffered.status === 400) this.rejectedLogins++;
     const name = this.#note(text, token);
-    if (this.caches && name !== undefined && this.#tokens.has(name)) this.#cache.set(key, { name, answer });
+    if (this.caches && name !== undefined && this.#tokens.has(name)) this.#cache.set(key, { name, buffered });
     if (this.latencyMs > 0) await this.clock.sleep(this.latencyMs);
-    const tells =
-      answer.status === 403 && /(lookup|renew)-self/.test(request.path) && !request.signal?.aborted;
-    if (tells) this.#unannounced.delete(token);
-    return answer;
+    const revealsRevocation =
+      buffered.status === 403 && /(lookup|renew)-self/.test(request.path) && !request.signal?.aborted;
+    if (revealsRevocation) this.#unannounced.delete(token);
+    return buffered;
   }
 
   /** Returns the name of the credential in a response. */

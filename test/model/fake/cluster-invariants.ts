@@ -14,7 +14,7 @@ export function checkNow(rig: ClusterRig): void {
     active.map(({ id }) => id),
   );
   const { term, leader, servers } = cluster.inspect.raft();
-  rig.traceLaws.check(rig);
+  rig.traceInvariants.check(rig);
   invariant((active[0]?.id ?? leader) === leader, 'the node that is active is the leader', { leader, term });
   if (leader === undefined) return;
   const known = rig.leaders.get(term);
@@ -53,9 +53,9 @@ export function couldLead(rig: ClusterRig): boolean {
 
 /** Checks that the voters and the failure tolerance that the leader reports are consistent. */
 export async function checkArithmetic(rig: ClusterRig, leader: string): Promise<void> {
-  const configured = await rig.ask(leader, 'GET', 'sys/storage/raft/configuration');
-  const state = await rig.ask(leader, 'GET', 'sys/storage/raft/autopilot/state');
-  const still = await rig.ask(leader, 'GET', 'sys/storage/raft/configuration');
+  const configured = await rig.request(leader, 'GET', 'sys/storage/raft/configuration');
+  const state = await rig.request(leader, 'GET', 'sys/storage/raft/autopilot/state');
+  const still = await rig.request(leader, 'GET', 'sys/storage/raft/configuration');
   if (configured.status !== 200 || state.status !== 200 || still.status !== 200) return;
   if (JSON.stringify(configured.body.data) !== JSON.stringify(still.body.data)) return;
   const { servers } = (configured.body.data as { config: { servers: ConfiguredServer[] } }).config;
@@ -82,7 +82,7 @@ export async function checkArithmetic(rig: ClusterRig, leader: string): Promise<
   invariant(
     autopilot.failure_tolerance === Math.max(0, healthy - quorum),
     'the failure tolerance is the number of healthy voters beyond the quorum',
-    { healthy, quorum, says: autopilot.failure_tolerance },
+    { healthy, quorum, reported: autopilot.failure_tolerance },
   );
   invariant(
     autopilot.healthy === Object.values(autopilot.servers).every(server => server.healthy),
@@ -113,7 +113,7 @@ export async function checkSealed(rig: ClusterRig, id: string): Promise<void> {
     'sys/leader',
     'nowhere',
   ]);
-  const { status, body } = await rig.ask(id, 'GET', path);
+  const { status, body } = await rig.request(id, 'GET', path);
   if (status === undefined || !rig.cluster.node(id).sealed) return;
   invariant(
     status === 503 && body.errors?.[0] === 'Vault is sealed',
@@ -129,7 +129,7 @@ export async function checkSealed(rig: ClusterRig, id: string): Promise<void> {
 /** Every completed request is in the audit log, with its response, under the hash of the root token. */
 export async function checkAudit(rig: ClusterRig, leader: string): Promise<void> {
   const hashOf = async (input: string): Promise<unknown> => {
-    const { body } = await rig.ask(leader, 'POST', 'sys/audit-hash/file', { input });
+    const { body } = await rig.request(leader, 'POST', 'sys/audit-hash/file', { input });
     return body.data?.['hash'];
   };
   const token = await hashOf(rig.rootToken);
@@ -148,7 +148,7 @@ export async function checkAudit(rig: ClusterRig, leader: string): Promise<void>
       path: entry.request.path,
     });
   }
-  for (const id of rig.answered) {
+  for (const id of rig.completedIds) {
     const count = seen.get(id);
     invariant(
       count?.requests === 1 && count.responses === 1,

@@ -18,7 +18,7 @@ export type OpName =
   | 'restart'
   | 'seal'
   | 'unseal'
-  | 'sealedAsked'
+  | 'requestSealed'
   | 'stepDown'
   | 'pause'
   | 'resume'
@@ -51,14 +51,14 @@ export const ops: Readonly<Record<OpName, Op>> = {
     const sealed = rig.cluster.nodes.filter(node => node.alive && node.sealed && !rig.paused.has(node.id));
     if (sealed.length > 0) await unseal(rig, rig.chance.pick(sealed).id);
   },
-  sealedAsked: async (rig, id) => {
+  requestSealed: async (rig, id) => {
     const { sealed, alive } = rig.cluster.node(id);
     if (alive && sealed && !rig.paused.has(id) && rig.serverIds().includes(id)) await checkSealed(rig, id);
   },
   stepDown: async (rig, id) => {
     if (rig.chance.odds(0.5)) stepDown(rig);
     else {
-      await rig.ask(id, 'PUT', 'sys/step-down');
+      await rig.request(id, 'PUT', 'sys/step-down');
       rig.disturb('stepped down', () => {});
     }
   },
@@ -89,14 +89,14 @@ export const ops: Readonly<Record<OpName, Op>> = {
   addNode: async rig => {
     if (rig.ids.length >= mostNodes) return;
     const { id } = rig.cluster.add();
-    rig.say(`add ${id}`);
+    rig.log(`add ${id}`);
     await joinNode(rig, id);
   },
   removeNode: async (rig, id) => {
     const leader = rig.cluster.leader()?.id;
     if (leader === undefined || leader === id) return;
     const before = rig.cluster.trace().length;
-    await rig.ask(leader, 'POST', 'sys/storage/raft/remove-peer', { server_id: id });
+    await rig.request(leader, 'POST', 'sys/storage/raft/remove-peer', { server_id: id });
     const removed = rig.cluster.trace().slice(before);
     for (const event of removed) if (event.kind === 'removed' && event.node === id) rig.removals.add(event);
     rig.disturb(`removed ${id}`, () => {});
@@ -109,19 +109,19 @@ export const ops: Readonly<Record<OpName, Op>> = {
   promote: async (rig, id) => {
     const leader = rig.cluster.leader()?.id;
     if (leader === undefined) return;
-    await rig.ask(leader, 'POST', 'sys/storage/raft/promote', { server_id: id });
+    await rig.request(leader, 'POST', 'sys/storage/raft/promote', { server_id: id });
     rig.disturb(`promoted ${id}`, () => {});
   },
   demote: async (rig, id) => {
     const leader = rig.cluster.leader()?.id;
     if (leader === undefined) return;
-    await rig.ask(leader, 'POST', 'sys/storage/raft/demote', { server_id: id });
+    await rig.request(leader, 'POST', 'sys/storage/raft/demote', { server_id: id });
     rig.disturb(`demoted ${id}`, () => {});
   },
   cleanUpDead: async rig => {
     const leader = rig.cluster.leader()?.id;
     if (leader === undefined) return;
-    await rig.ask(leader, 'POST', 'sys/storage/raft/autopilot/configuration', {
+    await rig.request(leader, 'POST', 'sys/storage/raft/autopilot/configuration', {
       cleanup_dead_servers: true,
       ...cleanUp,
     });
@@ -143,7 +143,7 @@ export const weights: Readonly<Record<OpName, number>> = {
   restart: 6,
   seal: 3,
   unseal: 10,
-  sealedAsked: 2,
+  requestSealed: 2,
   stepDown: 2,
   pause: 1,
   resume: 2,
@@ -184,19 +184,19 @@ async function write(rig: ClusterRig, id: string): Promise<void> {
   const mayBeBehind = rig.openbao && !hasIndex && rig.cluster.leader()?.id !== id;
   const body = { data: { word }, ...(cas !== undefined && { options: { cas } }) };
   const reply = isCurrent
-    ? await rig.askCurrent(id, 'POST', `kv/data/${key}`, body)
-    : await rig.ask(id, 'POST', `kv/data/${key}`, body);
+    ? await rig.requestConsistent(id, 'POST', `kv/data/${key}`, body)
+    : await rig.request(id, 'POST', `kv/data/${key}`, body);
   const outcome = outcomeOf(reply);
   // A standby checks `cas` against its own copy, which may be stale.
-  const saysNothing = outcome.kind === 'refused-cas' && mayBeBehind;
-  rig.secrets.wrote(key, word, cas, saysNothing ? { kind: 'not-done' } : outcome);
+  const isInconclusive = outcome.kind === 'cas-mismatch' && mayBeBehind;
+  rig.secrets.wrote(key, word, cas, isInconclusive ? { kind: 'not-done' } : outcome);
 }
 
 function outcomeOf({ status, lost, body }: Reply): Written {
   const text = body.errors?.[0] ?? '';
   if (status === 200) return { kind: 'confirmed', version: Number(body.data?.['version']) };
   if (status === 400 && text.includes('check-and-set parameter did not match'))
-    return { kind: 'refused-cas' };
+    return { kind: 'cas-mismatch' };
   if (status === 307 || status === 503 || lost === 'ECONNREFUSED' || lost === 'GAVE_UP')
     return { kind: 'not-done' };
   if (status === 500 && text.startsWith('local node not active')) return { kind: 'not-done' };
@@ -217,7 +217,7 @@ async function read(rig: ClusterRig, id: string): Promise<void> {
 export async function readSecret(rig: ClusterRig, id: string, key: string): Promise<Held | undefined> {
   // A standby's response may be in flight while that node is elected.
   const led = rig.cluster.leader()?.id === id;
-  const reply = await rig.ask(id, 'GET', `kv/data/${key}`);
+  const reply = await rig.request(id, 'GET', `kv/data/${key}`);
   const found = heldIn(reply);
   if (found === undefined) return undefined;
   const local = rig.openbao && !(led && rig.cluster.leader()?.id === id);
@@ -241,7 +241,7 @@ function stepDown(rig: ClusterRig): void {
 async function seal(rig: ClusterRig, id: string): Promise<void> {
   if (rig.chance.odds(0.5)) rig.disturb(`seal ${id}`, () => rig.cluster.seal(id));
   else {
-    await rig.ask(id, 'PUT', 'sys/seal');
+    await rig.request(id, 'PUT', 'sys/seal');
     rig.disturb('sealed', () => {});
   }
 }
@@ -253,12 +253,12 @@ export function restart(rig: ClusterRig, id: string): void {
 
 /** Submits a threshold of randomly chosen shares. */
 export async function unseal(rig: ClusterRig, id: string): Promise<void> {
-  await rig.ask(id, 'PUT', 'sys/unseal', { reset: true }, '');
+  await rig.request(id, 'PUT', 'sys/unseal', { reset: true }, '');
   for (const key of rig.chance.some(rig.keys, rig.threshold)) {
-    const once = await rig.ask(id, 'PUT', 'sys/unseal', { key }, '');
+    const once = await rig.request(id, 'PUT', 'sys/unseal', { key }, '');
     // The last share resets the progress of a joining node to 0.
     if (!(Number(once.body['progress']) > 0) || !rig.chance.odds(0.2)) continue;
-    const twice = await rig.ask(id, 'PUT', 'sys/unseal', { key }, '');
+    const twice = await rig.request(id, 'PUT', 'sys/unseal', { key }, '');
     // A 500 means that the node was removed from the cluster meanwhile.
     if (once.status !== 200 || ![200, 400].includes(twice.status ?? 0) || !rig.cluster.node(id).sealed)
       continue;
@@ -287,7 +287,7 @@ export async function joinNode(rig: ClusterRig, id: string): Promise<void> {
   const leader = rig.cluster.leader();
   if (leader === undefined) return;
   const nonVoter = rig.openbao && rig.chance.odds(0.2);
-  await rig.ask(
+  await rig.request(
     id,
     'POST',
     'sys/storage/raft/join',
@@ -301,7 +301,7 @@ async function snapshot(rig: ClusterRig): Promise<void> {
   const leader = rig.cluster.leader()?.id;
   if (leader === undefined) return;
   const held = rig.secrets.copy();
-  const { status, bytes } = await rig.ask(leader, 'GET', 'sys/storage/raft/snapshot');
+  const { status, bytes } = await rig.request(leader, 'GET', 'sys/storage/raft/snapshot');
   if (status === 200 && rig.cluster.leader()?.id === leader) rig.snapshots.push({ archive: bytes, held });
 }
 
@@ -309,7 +309,7 @@ async function restore(rig: ClusterRig): Promise<void> {
   const before = rig.cluster.inspect.raft();
   if (rig.snapshots.length === 0 || rig.cluster.leader() === undefined || before.leader === undefined) return;
   const { archive, held } = rig.chance.pick(rig.snapshots);
-  const { status } = await rig.ask(before.leader, 'POST', 'sys/storage/raft/snapshot', archive);
+  const { status } = await rig.request(before.leader, 'POST', 'sys/storage/raft/snapshot', archive);
   const accepted = rig.cluster.trace().length;
   const disturbed = rig.chance.odds(0.3);
   if (disturbed) {

@@ -48,10 +48,10 @@ export class ClusterRig {
   /** The leader that was observed in each term. */
   readonly leaders: Map<number, string> = new Map();
   /** The request IDs of the responses that arrived complete. */
-  readonly answered: string[] = [];
+  readonly completedIds: string[] = [];
   /** Server removals that the run requested. */
   readonly removals: Set<WorldEvent> = new Set();
-  readonly traceLaws: TraceInvariants;
+  readonly traceInvariants: TraceInvariants;
   #changedMs: number;
   #words = 0;
   #index = '';
@@ -82,7 +82,7 @@ export class ClusterRig {
     this.keys = init.keys;
     this.#changedMs = this.now;
     this.cluster.seed({ mounts: { kv: { type: 'kv', options: { version: '2' } } } });
-    this.traceLaws = new TraceInvariants(
+    this.traceInvariants = new TraceInvariants(
       this.cluster.inspect
         .raft()
         .servers.filter(({ voter }) => voter)
@@ -119,7 +119,7 @@ export class ClusterRig {
     return `word-${++this.#words}`;
   }
 
-  say(line: string): void {
+  log(line: string): void {
     this.#hash.update(line).update('\n');
     if (this.#keep) this.lines.push(line);
   }
@@ -135,7 +135,7 @@ export class ClusterRig {
 
   /** Applies a disturbance to the nodes or their links. */
   disturb(what: string, happens: () => void): void {
-    this.say(`${this.now} ${what}`);
+    this.log(`${this.now} ${what}`);
     happens();
     this.#changedMs = this.now;
   }
@@ -152,16 +152,16 @@ export class ClusterRig {
   }
 
   /** Like `request`, but on OpenBao 2.7 requires the node to have reached the index of the newest response. */
-  async askCurrent(node: string, method: string, path: string, body?: unknown): Promise<Reply> {
+  async requestConsistent(node: string, method: string, path: string, body?: unknown): Promise<Reply> {
     const condition = this.#index !== '' && {
       'X-Vault-Index': this.#index,
       'X-Vault-Inconsistent': 'forward-active-node',
     };
-    return await this.ask(node, method, path, body, this.rootToken, condition || {});
+    return await this.request(node, method, path, body, this.rootToken, condition || {});
   }
 
   /** Sends a request, and advances the clock until the response arrives. */
-  async ask(
+  async request(
     node: string,
     method: string,
     path: string,
@@ -171,8 +171,8 @@ export class ClusterRig {
   ): Promise<Reply> {
     this.#exchanges++;
     const stop = new AbortController();
-    let came = false;
-    const coming = this.#send(
+    let arrived = false;
+    const pending = this.#send(
       node,
       method,
       path,
@@ -180,19 +180,19 @@ export class ClusterRig {
       { ...headers, ...(token !== '' && { 'X-Vault-Token': token }) },
       stop.signal,
     ).then(reply => {
-      came = true;
+      arrived = true;
       return reply;
     });
     for (let waited = 0; ; waited += 500) {
       await new Promise(resolve => setImmediate(resolve));
-      if (came) break;
+      if (arrived) break;
       if (waited >= longestWaitMs) stop.abort(Object.assign(new Error('gave up'), { code: 'GAVE_UP' }));
       else this.pass(500);
     }
-    const reply = await coming;
+    const reply = await pending;
     const text =
       reply.bytes.length > 4096 ? `${reply.bytes.length} bytes` : Buffer.from(reply.bytes).toString();
-    this.say(`${this.now} ${node} ${method} ${path} -> ${reply.status ?? reply.lost} ${text.trimEnd()}`);
+    this.log(`${this.now} ${node} ${method} ${path} -> ${reply.status ?? reply.lost} ${text.trimEnd()}`);
     return reply;
   }
 
@@ -219,7 +219,7 @@ export class ClusterRig {
       const isJson = bytes[0] === 0x7b;
       const parsed = isJson ? (JSON.parse(bytes.toString()) as Reply['body']) : {};
       const id = parsed['request_id'];
-      if (typeof id === 'string' && id !== '') this.answered.push(id);
+      if (typeof id === 'string' && id !== '') this.completedIds.push(id);
       this.#noteIndex(response.header('x-vault-index'));
       return { status: response.status, lost: undefined, body: parsed, bytes };
     } catch (error) {

@@ -41,8 +41,8 @@ export async function runCluster(
     if (!(error instanceof InvariantError)) throw new Error(`seed ${seed}, at ${at}`, { cause: error });
     broken = `seed ${seed}, at ${at}: ${error.message}`;
   }
-  for (const line of rig.cluster.audit.lines()) rig.say(line);
-  for (const event of rig.cluster.trace()) rig.say(JSON.stringify(event));
+  for (const line of rig.cluster.audit.lines()) rig.log(line);
+  for (const event of rig.cluster.trace()) rig.log(JSON.stringify(event));
   const happened = (kind: string): number => rig.cluster.trace().filter(event => event.kind === kind).length;
   return {
     seed,
@@ -62,12 +62,12 @@ async function enableAudit(rig: ClusterRig): Promise<void> {
   if (rig.openbao) return;
   const device = { type: 'file', options: { file_path: 'audit.log' } };
   for (let turn = 0; turn < 100; turn++) {
-    const { body } = await rig.ask('node1', 'GET', 'sys/audit');
+    const { body } = await rig.request('node1', 'GET', 'sys/audit');
     if (body.data?.['file/'] !== undefined) break;
-    await rig.ask('node1', 'POST', 'sys/audit/file', device);
+    await rig.request('node1', 'POST', 'sys/audit/file', device);
   }
   rig.cluster.audit.clear();
-  rig.answered.length = 0;
+  rig.completedIds.length = 0;
 }
 
 /**
@@ -98,7 +98,7 @@ async function recover(rig: ClusterRig): Promise<void> {
     { members: rig.serverIds() },
   );
   await checkArithmetic(rig, leader.id);
-  const { body } = await rig.ask(leader.id, 'GET', 'sys/storage/raft/autopilot/state');
+  const { body } = await rig.request(leader.id, 'GET', 'sys/storage/raft/autopilot/state');
   invariant(body.data?.['healthy'] === true, 'the cluster is healthy again', body.data);
   for (const key of ['k0', 'k1', 'k2', 'k3']) {
     const held = await readSecret(rig, leader.id, key);

@@ -1,6 +1,6 @@
 /** An invariant of the fake does not hold. The message names it and has the observed values. */
 export class InvariantError extends Error {
-  override readonly name = 'LawBroken';
+  override readonly name = 'InvariantError';
 }
 
 export function invariant(holds: boolean, text: string, seen?: unknown): asserts holds {

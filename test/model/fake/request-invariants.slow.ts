@@ -40,7 +40,10 @@ describe.each(flavors)('random requests to %s', flavor => {
         await server.prepare();
         for (const step of drawn) await server.take(step);
         for (const path of listable) {
-          const [list, get] = [await server.ask('LIST', path), await server.ask('GET', `${path}?list=true`)];
+          const [list, get] = [
+            await server.request('LIST', path),
+            await server.request('GET', `${path}?list=true`),
+          ];
           const plain = ({ text }: { text: string }): string => text.replace(/"request_id":"[^"]*"/, '');
           expect([path, get.status, plain(get)]).toEqual([path, list.status, plain(list)]);
         }
@@ -69,27 +72,27 @@ describe.each(flavors)('random requests to %s', flavor => {
 
   it('get 503 from a sealed server, or the same 400 as from an unsealed one', async () => {
     const server = new ServerUnderTest(flavor);
-    const open = new ServerUnderTest(flavor);
-    for (const each of [server, open]) await each.prepare();
-    await server.ask('PUT', 'sys/seal');
+    const unsealed = new ServerUnderTest(flavor);
+    for (const each of [server, unsealed]) await each.prepare();
+    await server.request('PUT', 'sys/seal');
     await fc.assert(
       fc.asyncProperty(anyStep, async step => {
-        const answer = await server.take(step);
+        const response = await server.take(step);
         const sealed = step.do.startsWith('HEAD') ? '' : '{"errors":["Vault is sealed"]}\n';
-        const said = [answer?.status, answer?.text];
-        if (answer?.status === 503) expect(said).toEqual([503, sealed]);
+        const observed = [response?.status, response?.text];
+        if (response?.status === 503) expect(observed).toEqual([503, sealed]);
         else {
-          expect(answer?.status).toBe(400);
-          const refused = await open.take(step);
-          expect(said).toEqual([refused?.status, refused?.text]);
+          expect(response?.status).toBe(400);
+          const rejected = await unsealed.take(step);
+          expect(observed).toEqual([rejected?.status, rejected?.text]);
         }
       }),
       { numRuns: trials(200) },
     );
-    const answered = await Promise.all(
-      ['sys/seal-status', 'sys/init', 'sys/health'].map(path => server.ask('GET', path, { token: '' })),
+    const responses = await Promise.all(
+      ['sys/seal-status', 'sys/init', 'sys/health'].map(path => server.request('GET', path, { token: '' })),
     );
-    expect(answered.map(({ status }) => status)).toEqual([200, 200, 503]);
+    expect(responses.map(({ status }) => status)).toEqual([200, 200, 503]);
   });
 });
 
@@ -119,12 +122,12 @@ async function checkAudited(server: ServerUnderTest, step: Step): Promise<void> 
   const token = server.tokenOf(step);
   audit.clear();
   const before = textOf(inspect.storage());
-  const answer = await server.take(step);
+  const response = await server.take(step);
   const entries = audit.entries() as unknown as readonly AuditEntry[];
   const changed = textOf(inspect.storage()) !== before;
   const about = JSON.stringify(step);
   const types = entries.map(entry => entry.type).join();
-  if (answer === undefined) {
+  if (response === undefined) {
     // The fake threw on this request, perhaps after it was logged.
     expect([changed, ['', 'request'].includes(types)], about).toEqual([false, true]);
     return;
@@ -132,23 +135,25 @@ async function checkAudited(server: ServerUnderTest, step: Step): Promise<void> 
   expect(['', 'request,response'], about).toContain(types);
   if (entries[0] === undefined) {
     // A request that is rejected before it is routed is not logged, and changes nothing.
-    expect([changed, answer.status >= 400], about).toEqual([false, true]);
+    expect([changed, response.status >= 400], about).toEqual([false, true]);
     return;
   }
-  const [request, response] = entries as [AuditEntry, AuditEntry];
-  expect(response.request.id, about).toBe(request.request.id);
-  const body = answer.text.startsWith('{') ? (JSON.parse(answer.text) as Body) : {};
+  const [requestEntry, responseEntry] = entries as [AuditEntry, AuditEntry];
+  expect(responseEntry.request.id, about).toBe(requestEntry.request.id);
+  const body = response.text.startsWith('{') ? (JSON.parse(response.text) as Body) : {};
   // An unwrapped response has the ID of the request that was wrapped.
   if (body.request_id && !step.do.endsWith('sys/wrapping/unwrap'))
-    expect(request.request.id, about).toBe(body.request_id);
-  const hash = await server.ask('POST', 'sys/audit-hash/file', { body: { input: token } });
+    expect(requestEntry.request.id, about).toBe(body.request_id);
+  const hash = await server.request('POST', 'sys/audit-hash/file', { body: { input: token } });
   // Vault's long tokens are logged under the hash of the inner token.
   if (token !== '' && token.length < 40)
-    expect(request.request.client_token, about).toBe(hash.body.data?.['hash']);
+    expect(requestEntry.request.client_token, about).toBe(hash.body.data?.['hash']);
   if (!body.auth || body.auth.client_token.length > 40) return;
-  const made = await server.ask('POST', 'sys/audit-hash/file', { body: { input: body.auth.client_token } });
-  expect(response.response?.auth?.client_token ?? made.body.data?.['hash'], about).toBe(
-    made.body.data?.['hash'],
+  const issuedHash = await server.request('POST', 'sys/audit-hash/file', {
+    body: { input: body.auth.client_token },
+  });
+  expect(responseEntry.response?.auth?.client_token ?? issuedHash.body.data?.['hash'], about).toBe(
+    issuedHash.body.data?.['hash'],
   );
 }
 
@@ -167,12 +172,12 @@ async function transcript(flavor: Flavor, seed: number, drawn: readonly Step[]):
   const server = new ServerUnderTest(flavor, { seed });
   await server.enableAudit();
   await server.prepare();
-  const said: string[] = [];
+  const observed: string[] = [];
   for (const step of drawn) {
-    const answer = await server.take(step);
-    said.push(`${step.do} ${answer?.status} ${answer?.text}`);
+    const response = await server.take(step);
+    observed.push(`${step.do} ${response?.status} ${response?.text}`);
   }
-  return [...said, ...server.fake.audit.lines()];
+  return [...observed, ...server.fake.audit.lines()];
 }
 
 async function snapshotOf(server: ServerUnderTest): Promise<Uint8Array> {

@@ -9,7 +9,7 @@ export interface Held {
 /** The outcome of a write, as its sender sees it. */
 export type Written =
   | { readonly kind: 'confirmed'; readonly version: number }
-  | { readonly kind: 'refused-cas' }
+  | { readonly kind: 'cas-mismatch' }
   | { readonly kind: 'not-done' }
   | { readonly kind: 'unknown' };
 
@@ -40,20 +40,20 @@ export class SecretModel {
       case 'unknown':
         this.#held.set(key, [...before, ...after]);
         return;
-      case 'refused-cas': {
+      case 'cas-mismatch': {
         const others = before.filter(one => one.version !== cas);
         invariant(others.length > 0, `a write of ${key} with the right cas is not rejected`, { cas, before });
         this.#held.set(key, others);
         return;
       }
       case 'confirmed': {
-        const made = after.filter(one => one.version === written.version);
-        invariant(made.length > 0, `a confirmed write of ${key} increments the previous version`, {
+        const created = after.filter(one => one.version === written.version);
+        invariant(created.length > 0, `a confirmed write of ${key} increments the previous version`, {
           written,
           cas,
           before,
         });
-        this.#held.set(key, made.slice(0, 1));
+        this.#held.set(key, created.slice(0, 1));
       }
     }
   }

@@ -9,7 +9,7 @@ export const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-
 const startMs = Date.parse('2026-01-01T00:00:00.100Z');
 
 /** The parts of a response that the invariants check. */
-export interface Answered {
+export interface Reply {
   readonly status: number;
   readonly text: string;
   readonly body: {
@@ -59,29 +59,29 @@ export class ServerUnderTest {
     };
   }
 
-  async ask(
+  async request(
     method: string,
     path: string,
-    asked: {
+    options: {
       readonly token?: string;
       readonly body?: unknown;
       readonly headers?: Readonly<Record<string, string>>;
     } = {},
-  ): Promise<Answered> {
-    const { token = this.rootToken, body, headers } = asked;
+  ): Promise<Reply> {
+    const { token = this.rootToken, body, headers } = options;
     const { status, text } = await this.#running.ask(1, {
       method,
       path,
       headers: { ...(token !== '' && { 'X-Vault-Token': token }), ...headers },
       body: body === undefined ? undefined : JSON.stringify(body),
     });
-    return { status, text, body: text.startsWith('{') ? (JSON.parse(text) as Answered['body']) : {} };
+    return { status, text, body: text.startsWith('{') ? (JSON.parse(text) as Reply['body']) : {} };
   }
 
   /** OpenBao has its audit device from the configuration; Vault is given one. */
   async enableAudit(): Promise<void> {
     if (this.fake.flavor === 'vault-1.21') {
-      await this.ask('POST', 'sys/audit/file', {
+      await this.request('POST', 'sys/audit/file', {
         body: { type: 'file', options: { file_path: 'audit.log' } },
       });
     }

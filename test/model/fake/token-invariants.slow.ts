@@ -36,7 +36,7 @@ describe.each(flavors)('tokens of %s', flavor => {
         const methods = ['GET', 'PUT', 'DELETE'];
         for (const method of methods) {
           const body = method === 'PUT' ? { x: 1 } : undefined;
-          expect((await server.ask(method, path, { token, ...(body && { body }) })).status).toBe(403);
+          expect((await server.request(method, path, { token, ...(body && { body }) })).status).toBe(403);
         }
       }),
       { numRuns: trials(25) },
@@ -45,7 +45,7 @@ describe.each(flavors)('tokens of %s', flavor => {
 
   it('never outlive their maximum TTL, however they are renewed', async () => {
     const seconds = fc.integer({ min: 1, max: 7200 });
-    const lives = fc.record({
+    const lifetimes = fc.record({
       ttl: seconds,
       explicit: fc.option(seconds),
       mountMax: seconds,
@@ -54,24 +54,27 @@ describe.each(flavors)('tokens of %s', flavor => {
       }),
     });
     await fc.assert(
-      fc.asyncProperty(lives, async ({ ttl, explicit, mountMax, renewals }) => {
+      fc.asyncProperty(lifetimes, async ({ ttl, explicit, mountMax, renewals }) => {
         const server = new ServerUnderTest(flavor);
-        await server.ask('POST', 'sys/auth/token/tune', {
+        await server.request('POST', 'sys/auth/token/tune', {
           body: { default_lease_ttl: '1s', max_lease_ttl: mountMax },
         });
-        const made = await server.ask('POST', 'auth/token/create', {
+        const created = await server.request('POST', 'auth/token/create', {
           body: { policies: ['default'], ttl, ...(explicit !== null && { explicit_max_ttl: explicit }) },
         });
-        const token = made.body.auth?.client_token ?? '';
+        const token = created.body.auth?.client_token ?? '';
         const { clock } = server.fake;
         const lastMs = clock.now() + Math.min(mountMax, explicit ?? mountMax) * 1000;
         for (const [increment, pause] of renewals) {
-          const renewed = await server.ask('POST', 'auth/token/renew-self', { token, body: { increment } });
+          const renewed = await server.request('POST', 'auth/token/renew-self', {
+            token,
+            body: { increment },
+          });
           const { auth } = renewed.body;
           if (auth) expect(clock.now() + auth.lease_duration * 1000).toBeLessThanOrEqual(lastMs);
           clock.advance(pause * 1000);
           if (clock.now() > lastMs)
-            expect((await server.ask('GET', 'auth/token/lookup-self', { token })).status).toBe(403);
+            expect((await server.request('GET', 'auth/token/lookup-self', { token })).status).toBe(403);
         }
       }),
       { numRuns: trials(40) },
@@ -89,32 +92,32 @@ describe.each(flavors)('tokens of %s', flavor => {
         const family: { token: string; parent: number | undefined }[] = [];
         for (const { parent, orphan } of born) {
           const above = family.length === 0 ? undefined : parent % family.length;
-          const asked = above === undefined ? server.rootToken : (family[above]?.token ?? '');
-          const { body } = await server.ask(
+          const parentToken = above === undefined ? server.rootToken : (family[above]?.token ?? '');
+          const { body } = await server.request(
             'POST',
             orphan ? 'auth/token/create-orphan' : 'auth/token/create',
             {
-              token: orphan ? server.rootToken : asked,
+              token: orphan ? server.rootToken : parentToken,
               body: { policies: ['root'], ttl: '1h' },
             },
           );
           family.push({ token: body.auth?.client_token ?? '', parent: orphan ? undefined : above });
         }
         const revoked = chosen % family.length;
-        await server.ask('POST', 'auth/token/revoke', { body: { token: family[revoked]?.token } });
-        const gone = family.map((_one, index) => goesWith(family, index, revoked));
+        await server.request('POST', 'auth/token/revoke', { body: { token: family[revoked]?.token } });
+        const isRevoked = family.map((_one, index) => isRevokedWith(family, index, revoked));
         for (const [index, { token }] of family.entries()) {
-          const { status } = await server.ask('GET', 'auth/token/lookup-self', { token });
-          expect([index, status]).toEqual([index, gone[index] ? 403 : 200]);
+          const { status } = await server.request('GET', 'auth/token/lookup-self', { token });
+          expect([index, status]).toEqual([index, isRevoked[index] ? 403 : 200]);
         }
         const places = ['auth/token/create', 'auth/token/create-orphan'];
         const leases = await Promise.all(
-          places.map(place => server.ask('LIST', `sys/leases/lookup/${place}`)),
+          places.map(place => server.request('LIST', `sys/leases/lookup/${place}`)),
         );
         const left = leases.flatMap(({ body }) => (body.data?.['keys'] as string[] | undefined) ?? []);
-        const alive = (await server.ask('LIST', 'auth/token/accessors')).body.data?.['keys'] as string[];
+        const alive = (await server.request('LIST', 'auth/token/accessors')).body.data?.['keys'] as string[];
         // Every live token has a lease, including the dev server's root token.
-        expect(alive.length).toBe(gone.filter(one => !one).length + 1);
+        expect(alive.length).toBe(isRevoked.filter(one => !one).length + 1);
         expect(left.length).toBe(alive.length);
       }),
       { numRuns: trials(25) },
@@ -126,19 +129,21 @@ describe.each(flavors)('tokens of %s', flavor => {
     await fc.assert(
       fc.asyncProperty(data, fc.nat(2), fc.boolean(), async (secret, rewraps, self) => {
         const server = new ServerUnderTest(flavor);
-        const wrapped = await server.ask('POST', 'sys/wrapping/wrap', {
+        const wrapped = await server.request('POST', 'sys/wrapping/wrap', {
           body: secret,
           headers: { 'X-Vault-Wrap-TTL': '60' },
         });
         const tokens = [wrapped.body.wrap_info?.token ?? ''];
         for (let turn = 0; turn < rewraps; turn++) {
-          const again = await server.ask('POST', 'sys/wrapping/rewrap', { body: { token: tokens.at(-1) } });
+          const again = await server.request('POST', 'sys/wrapping/rewrap', {
+            body: { token: tokens.at(-1) },
+          });
           tokens.push(again.body.wrap_info?.token ?? '');
         }
         const unwrap = (token: string) =>
           self
-            ? server.ask('POST', 'sys/wrapping/unwrap', { token })
-            : server.ask('POST', 'sys/wrapping/unwrap', { body: { token } });
+            ? server.request('POST', 'sys/wrapping/unwrap', { token })
+            : server.request('POST', 'sys/wrapping/unwrap', { body: { token } });
         for (const spent of tokens.slice(0, -1)) expect((await unwrap(spent)).status).toBe(400);
         expect((await unwrap(tokens.at(-1) ?? '')).body.data).toEqual(secret);
         expect((await unwrap(tokens.at(-1) ?? '')).status).toBe(400);
@@ -154,14 +159,14 @@ async function withPolicies(
   other: string,
 ): Promise<ServerUnderTest> {
   const server = new ServerUnderTest(flavor);
-  await server.ask('POST', 'sys/mounts/k', { body: { type: 'kv', options: { version: '1' } } });
-  await server.ask('PUT', 'sys/policies/acl/one', { body: { policy: one } });
-  await server.ask('PUT', 'sys/policies/acl/other', { body: { policy: other } });
+  await server.request('POST', 'sys/mounts/k', { body: { type: 'kv', options: { version: '1' } } });
+  await server.request('PUT', 'sys/policies/acl/one', { body: { policy: one } });
+  await server.request('PUT', 'sys/policies/acl/other', { body: { policy: other } });
   return server;
 }
 
 async function tokenWith(server: ServerUnderTest, policies: readonly string[]): Promise<string> {
-  const { body } = await server.ask('POST', 'auth/token/create', { body: { policies, ttl: '1h' } });
+  const { body } = await server.request('POST', 'auth/token/create', { body: { policies, ttl: '1h' } });
   return body.auth?.client_token ?? '';
 }
 
@@ -170,7 +175,7 @@ async function capabilities(
   token: string,
   path: string,
 ): Promise<readonly string[]> {
-  const { body } = await server.ask('POST', 'sys/capabilities-self', { token, body: { paths: [path] } });
+  const { body } = await server.request('POST', 'sys/capabilities-self', { token, body: { paths: [path] } });
   return (body.data?.['capabilities'] as readonly string[] | undefined) ?? [];
 }
 
@@ -178,14 +183,14 @@ async function capabilities(
 async function checkPath(server: ServerUnderTest, token: string, path: string): Promise<void> {
   const granted = await capabilities(server, token, path);
   const allows = async (method: string, body?: unknown): Promise<boolean> => {
-    const { status } = await server.ask(method, path, { token, ...(body !== undefined && { body }) });
+    const { status } = await server.request(method, path, { token, ...(body !== undefined && { body }) });
     return status !== 403;
   };
-  await server.ask('DELETE', path);
+  await server.request('DELETE', path);
   const found = {
     create: await allows('PUT', { x: 1 }),
     ...(await (async () => {
-      await server.ask('PUT', path, { body: { x: 0 } });
+      await server.request('PUT', path, { body: { x: 0 } });
       return {
         update: await allows('PUT', { x: 2 }),
         read: await allows('GET'),
@@ -193,15 +198,15 @@ async function checkPath(server: ServerUnderTest, token: string, path: string): 
       };
     })()),
   };
-  const said = Object.fromEntries(Object.keys(found).map(name => [name, granted.includes(name)]));
-  expect([path, found]).toEqual([path, said]);
-  const listed = await server.ask('LIST', path, { token });
+  const reported = Object.fromEntries(Object.keys(found).map(name => [name, granted.includes(name)]));
+  expect([path, found]).toEqual([path, reported]);
+  const listed = await server.request('LIST', path, { token });
   const listing = await capabilities(server, token, `${path}/`);
   expect([path, 'list', listed.status !== 403]).toEqual([path, 'list', listing.includes('list')]);
 }
 
 /** Whether a token is the revoked one or a descendant of it. */
-function goesWith(
+function isRevokedWith(
   family: readonly { readonly parent: number | undefined }[],
   index: number,
   revoked: number,

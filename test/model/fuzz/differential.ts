@@ -105,8 +105,8 @@ function isChance({ kind, path, fake, real }: Difference): boolean {
 /** If the bodies differ, a different content length adds no information. */
 function meant(all: readonly Difference[]): readonly Difference[] {
   const isLength = ({ path }: Difference): boolean => path === 'header content-length';
-  const told = all.filter(one => !isLength(one));
-  return told.length === 0 ? all : told.filter(one => !isChance(one));
+  const others = all.filter(one => !isLength(one));
+  return others.length === 0 ? all : others.filter(one => !isChance(one));
 }
 
 interface Symbols {

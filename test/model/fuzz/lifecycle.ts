@@ -53,11 +53,11 @@ const sharesBody = (more: Readonly<Record<string, fc.Arbitrary<unknown>>>): fc.A
       secret_threshold,
       ...rest,
     }));
-const asker: fc.Arbitrary<string | undefined> = fc.oneof(
+const caller: fc.Arbitrary<string | undefined> = fc.oneof(
   { arbitrary: fc.constant(undefined), weight: 16 },
   { arbitrary: fc.constantFrom('', 'junk', named('t1')), weight: 1 },
 );
-const step = stepsBy(asker);
+const step = stepsBy(caller);
 
 /** For endpoints that need no token, whether the node is sealed or not. */
 const bare: Partial<Step> = { as: '' };
@@ -223,7 +223,7 @@ export function lifecycleStep(initialized: boolean): fc.Arbitrary<Step> {
       fc.integer({ min: 0, max: 40 }),
       fc.constantFrom('GET', 'LIST', 'PUT', 'DELETE', 'PATCH', 'HEAD'),
     )
-    .map(([made, odd, method]) => (odd === 0 ? byMethod(made, method) : made));
+    .map(([drawn, odd, method]) => (odd === 0 ? byMethod(drawn, method) : drawn));
 }
 
 /** The same step with another HTTP method. */

@@ -52,12 +52,12 @@ const orJunk = (names: fc.Arbitrary<string>): fc.Arbitrary<string> =>
   fc.oneof({ arbitrary: names, weight: 9 }, { arbitrary: fc.constantFrom('', 'junk'), weight: 1 });
 
 /** The token of a request: usually the root token. */
-const asker: fc.Arbitrary<string | undefined> = fc.oneof(
+const caller: fc.Arbitrary<string | undefined> = fc.oneof(
   { arbitrary: fc.constant(undefined), weight: 12 },
   { arbitrary: token, weight: 5 },
   { arbitrary: fc.constantFrom('', 'junk'), weight: 1 },
 );
-const step = stepsBy(asker);
+const step = stepsBy(caller);
 
 const tokenFields = {
   token_policies: policyNames,
@@ -152,7 +152,7 @@ const saveToken = fc
   .map(n => ({ [`t${n}`]: 'auth.client_token', [`a${n}`]: 'auth.accessor' }));
 
 function saving(steps: fc.Arbitrary<Step>): fc.Arbitrary<Step> {
-  return fc.tuple(steps, saveToken).map(([made, save]) => ({ ...made, save }));
+  return fc.tuple(steps, saveToken).map(([drawn, save]) => ({ ...drawn, save }));
 }
 
 const tokens: readonly fc.Arbitrary<Step>[] = [
@@ -504,13 +504,13 @@ export const anyStep: fc.Arbitrary<Step> = fc
     fc.constantFrom('GET', 'LIST', 'PUT', 'DELETE', 'PATCH', 'HEAD'),
     fc.constantFrom('60', '5m', '0', 'abc', '-1'),
   )
-  .map(([made, odd, method, ttl]) => {
-    if (odd === 0) return byMethod(made, method);
+  .map(([drawn, odd, method, ttl]) => {
+    if (odd === 0) return byMethod(drawn, method);
     if (odd <= 2)
       return {
-        ...made,
-        headers: { ...made.headers, 'X-Vault-Wrap-TTL': ttl },
+        ...drawn,
+        headers: { ...drawn.headers, 'X-Vault-Wrap-TTL': ttl },
         save: { w1: 'wrap_info.token' },
       };
-    return made;
+    return drawn;
   });

@@ -63,25 +63,25 @@ export function body(
       fc.integer({ min: 0, max: 30 }),
       fc.array(fc.constantFrom(...Object.keys(fields)), { maxLength: 3 }),
     )
-    .map(([made, odd, kept]) => {
+    .map(([drawn, odd, kept]) => {
       const names = new Set([...kept, ...required]);
-      const thinned = Object.fromEntries(Object.entries(made).filter(([name]) => names.has(name)));
+      const thinned = Object.fromEntries(Object.entries(drawn).filter(([name]) => names.has(name)));
       return odd === 0 ? { ...thinned, unknown_field: 'x' } : thinned;
     });
 }
 
 /** Creates steps with a fixed or drawn path and body, and a token drawn from `caller`. */
 export function stepsBy(
-  asker: fc.Arbitrary<string | undefined>,
+  caller: fc.Arbitrary<string | undefined>,
 ): (
   method: string,
   path: string | fc.Arbitrary<string>,
-  made?: fc.Arbitrary<unknown>,
+  drawn?: fc.Arbitrary<unknown>,
   extra?: Partial<Step>,
 ) => fc.Arbitrary<Step> {
-  return (method, path, made, extra = {}) => {
+  return (method, path, drawn, extra = {}) => {
     const where = typeof path === 'string' ? fc.constant(path) : path;
-    return fc.tuple(where, made ?? fc.constant(undefined), asker).map(([target, content, as]) => ({
+    return fc.tuple(where, drawn ?? fc.constant(undefined), caller).map(([target, content, as]) => ({
       do: `${method} ${target}`,
       ...(as !== undefined && { as }),
       ...(content !== undefined && { body: content }),

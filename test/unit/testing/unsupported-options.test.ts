@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { createFakeVault, type FakeFlavor } from '../../../src/testing/index.ts';
-import { ask } from './ask.ts';
+import { send } from './send.ts';
 
 interface Group {
   readonly type: string;
@@ -160,7 +160,7 @@ async function statusOf({ type, flavor = 'openbao-2.7', requests }: Group, optio
   const name = type.replace('auth/', '');
   fake.seed({ [name === type ? 'mounts' : 'auth']: { [name]: name } });
   for (const [path, body] of requests) {
-    const { status } = await ask(fake, `POST ${type}/${path.replace('*', '')}`, {
+    const { status } = await send(fake, `POST ${type}/${path.replace('*', '')}`, {
       ...body,
       ...(path.startsWith('*') && option),
     });

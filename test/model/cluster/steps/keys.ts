@@ -56,12 +56,12 @@ async function rekey(model: Model, how: Rekey): Promise<void> {
   const path = emptyPlace(model);
   const term = await keyringTerm(model);
   const { valid, mark, previousMark } = reportOf(await runRekey(model, model.valid, path, how));
-  const made = readSet(model, { path, scheme: how.scheme });
-  model.sets.push(made);
+  const created = readSet(model, { path, scheme: how.scheme });
+  model.sets.push(created);
   if (valid === 'old') return;
   noteGeneration(model.valid, previousMark);
-  noteGeneration(made, mark);
-  replaceValid(model, made);
+  noteGeneration(created, mark);
+  replaceValid(model, created);
   noteMissedKey(model);
   if (how.compromised)
     invariant(
@@ -95,8 +95,8 @@ export const keySteps: readonly Step[] = [
       const ending = await runRekey(model, pick(model.sets, shares), used.path, { scheme });
       invariant(4, `${readSet(model, used).shares}` === `${used.shares}`, 'shares were overwritten');
       if (!('report' in ending) || ending.report.valid === 'old') return;
-      const isRepeat = used === model.valid && used.scheme === scheme && wasTold(model, /made no new shares/);
-      invariant(4, isRepeat, 'a rekey that changed nothing reports new shares');
+      const isRerun = used === model.valid && used.scheme === scheme && wasTold(model, /made no new shares/);
+      invariant(4, isRerun, 'a rekey that changed nothing reports new shares');
     },
   }),
 

@@ -72,13 +72,13 @@ export async function restartJoined(model: Model, id: string): Promise<void> {
 /** Restarts a node as a service manager does, while `keepUnsealed` is watching it. */
 async function restartGracefully(model: Model, id: string): Promise<void> {
   const { site, product, valid } = model;
-  const polls = { answered: 0, failed: 0 };
+  const polls = { succeeded: 0, failed: 0 };
   const through =
     (transport: Transport): Transport =>
     async request => {
       try {
         const response = await transport(request);
-        polls.answered++;
+        polls.succeeded++;
         return response;
       } catch (error) {
         polls.failed++;
@@ -98,7 +98,7 @@ async function restartGracefully(model: Model, id: string): Promise<void> {
     intervalMs: 200,
     onEvent: ({ type }) => events.push(type),
   });
-  await twoMore('answered');
+  await twoMore('succeeded');
   await site.terminate(id);
   await twoMore('failed');
   await site.start(id, model.seal);

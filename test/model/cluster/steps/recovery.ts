@@ -36,7 +36,7 @@ export const recoverySteps: readonly Step[] = [
         return { ...(await opened.prove()), ...(await opened.secrets('secret').get('app')) };
       });
       if (set !== backup.set) {
-        model.met('backup refuses other shares');
+        model.met('backup rejects other shares');
         return invariant(
           4,
           'code' in ending && /SHARES_REJECTED|INVALID_INPUT/.test(ending.code),

@@ -94,27 +94,27 @@ function noteReport(model: Model, backup: Backup, { shares, nodes, leader }: Res
 
 /** The advice to replace whichever node stays behind is not followed, because it would hide that a node was locked out. */
 async function followReport(model: Model, report: RestoreReport): Promise<void> {
-  const says = (words: RegExp): boolean => report.nextSteps.some(step => words.test(step));
-  const saysOf = (id: string, words: string): boolean =>
-    says(new RegExp(`^${model.site.address(id)} .*${words}`));
-  if (says(/^seal every namespace/) && report.nodes.some(({ state }) => state === 'applied')) {
+  const advises = (words: RegExp): boolean => report.nextSteps.some(step => words.test(step));
+  const advisesFor = (id: string, words: string): boolean =>
+    advises(new RegExp(`^${model.site.address(id)} .*${words}`));
+  if (advises(/^seal every namespace/) && report.nodes.some(({ state }) => state === 'applied')) {
     await logIn(model);
     await sealNamespace(model);
   }
-  const onlyUnseal = says(/^unseal .* with the same key shares/);
+  const onlyUnseal = advises(/^unseal .* with the same key shares/);
   if (onlyUnseal) {
     for (const id of running(model))
       invariant(1, await unseal(model, id, model.valid), 'the same shares do not unseal a node');
-    for (const id of running(model).filter(one => saysOf(one, 'restart it'))) {
+    for (const id of running(model).filter(one => advisesFor(one, 'restart it'))) {
       await caughtUp(model, [id]);
       await restartAndUnseal(model, [id]);
     }
   }
-  if (says(/restart every node/)) {
+  if (advises(/restart every node/)) {
     model.met('restart of every node');
     const isLeader = (id: string): number => Number(model.site.address(id) === report.leader);
     const ids = [...running(model)].sort((one, other) => isLeader(one) - isLeader(other));
-    if (says(/stop (all|every) node/)) await restartAndUnseal(model, ids);
+    if (advises(/stop (all|every) node/)) await restartAndUnseal(model, ids);
     else for (const id of ids) await restartAndUnseal(model, [id]);
   } else if (!onlyUnseal) {
     const named = report.nodes
@@ -124,11 +124,11 @@ async function followReport(model: Model, report: RestoreReport): Promise<void> 
       if (named.includes(model.site.address(id))) await restartAndUnseal(model, [id]);
   }
   await logIn(model);
-  if (model.stopped !== undefined && saysOf(model.stopped, 'empty data directory')) {
+  if (model.stopped !== undefined && advisesFor(model.stopped, 'empty data directory')) {
     model.met('absent node replaced');
     await rebuild(model, model.stopped, true);
   }
-  if (says(/unseal .*namespace/)) await unsealNamespace(model);
+  if (advises(/unseal .*namespace/)) await unsealNamespace(model);
   invariant(
     4,
     !(await isNamespaceSealed(model)),

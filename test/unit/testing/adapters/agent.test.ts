@@ -3,13 +3,13 @@ import { request as httpsRequest } from 'node:https';
 import { describe, expect, test } from 'vitest';
 import { createFakeCluster, createFakeVault } from '../../../../src/testing/index.ts';
 
-interface Answer {
+interface Reply {
   readonly status: number | undefined;
   readonly headers: IncomingMessage['headers'];
   readonly body: string;
 }
 
-interface Asked {
+interface SendOptions {
   readonly agent: Agent;
   readonly method?: string;
   readonly headers?: Record<string, string>;
@@ -17,11 +17,11 @@ interface Asked {
   readonly secure?: boolean;
 }
 
-function ask(
+function send(
   url: string,
-  { secure = false, ...options }: Asked,
+  { secure = false, ...options }: SendOptions,
   body?: string | Uint8Array,
-): Promise<Answer> {
+): Promise<Reply> {
   return new Promise((resolve, reject) => {
     const sent = (secure ? httpsRequest : request)(url, options, response => {
       let text = '';
@@ -51,21 +51,21 @@ describe("the fake's agent", () => {
     const vault = createFakeVault({ rootToken: 'root' });
     const agent = vault.agent();
     const url = `${vault.url}/v1/secret`;
-    const written = await ask(
+    const written = await send(
       `${url}/data/a/b`,
       { agent, method: 'POST', headers: token },
       '{"data":{"x":1}}',
     );
     expect(written.status).toBe(200);
-    const listed = await ask(`${url}/metadata/`, { agent, method: 'LIST', headers: token });
+    const listed = await send(`${url}/metadata/`, { agent, method: 'LIST', headers: token });
     expect(JSON.parse(listed.body).data).toEqual({ keys: ['a/'] });
-    const scanned = await ask(`${url}/metadata/`, { agent, method: 'SCAN', headers: token });
+    const scanned = await send(`${url}/metadata/`, { agent, method: 'SCAN', headers: token });
     expect(JSON.parse(scanned.body).data.keys).toEqual(['a/b']);
   });
 
   test('shares the state with fetch', async () => {
     const vault = createFakeVault({ rootToken: 'root' });
-    await ask(
+    await send(
       `${vault.url}/v1/secret/data/k`,
       { agent: vault.agent(), method: 'PUT', headers: token },
       '{"data":{"x":"y"}}',
@@ -78,15 +78,15 @@ describe("the fake's agent", () => {
   test('serves https URLs without TLS, and localhost', async () => {
     const vault = createFakeVault({ url: 'https://127.0.0.1:8200' });
     const agent = vault.agent();
-    expect((await ask('https://localhost:8200/v1/sys/health', { agent, secure: true })).status).toBe(200);
-    expect((await ask('http://127.0.0.1:8200/v1/sys/health', { agent })).status).toBe(200);
+    expect((await send('https://localhost:8200/v1/sys/health', { agent, secure: true })).status).toBe(200);
+    expect((await send('http://127.0.0.1:8200/v1/sys/health', { agent })).status).toBe(200);
   });
 
   test('reaches every node of a cluster, and fails to connect to killed nodes and unknown ports', async () => {
     const cluster = createFakeCluster({ seed: 1 });
     cluster.initAndUnseal();
     const agent = cluster.agent({ keepAlive: true });
-    const health = (url: string): Promise<Answer> => ask(`${url}/v1/sys/health`, { agent });
+    const health = (url: string): Promise<Reply> => send(`${url}/v1/sys/health`, { agent });
     const statuses = await Promise.all(cluster.nodes.map(async ({ url }) => (await health(url)).status));
     expect(statuses).toEqual([200, 429, 429]);
     cluster.kill('node2');
@@ -102,7 +102,7 @@ describe("the fake's agent", () => {
     const ports = new Set<string>();
     const agent = vault.agent({ keepAlive: true, maxSockets: 1 });
     for (let turn = 0; turn < 5; turn++) {
-      const { headers } = await ask(`${vault.url}/v1/sys/health`, { agent });
+      const { headers } = await send(`${vault.url}/v1/sys/health`, { agent });
       ports.add(String(headers.connection));
     }
     expect(ports).toEqual(new Set(['undefined']));
@@ -116,20 +116,20 @@ describe("the fake's agent", () => {
     const { faults } = vault;
     const url = `${vault.url}/v1/sys/health`;
     faults.on({}).reset('before').times(1);
-    await expect(ask(url, { agent })).rejects.toMatchObject({ code: 'ECONNRESET' });
+    await expect(send(url, { agent })).rejects.toMatchObject({ code: 'ECONNRESET' });
     faults.on({}).reset('after-commit').times(1);
-    await expect(ask(url, { agent })).rejects.toMatchObject({ code: 'ECONNRESET' });
+    await expect(send(url, { agent })).rejects.toMatchObject({ code: 'ECONNRESET' });
     faults.on({}).reset({ midBody: 10 }).times(1);
-    await expect(ask(url, { agent })).rejects.toMatchObject({ code: 'ECONNRESET' });
+    await expect(send(url, { agent })).rejects.toMatchObject({ code: 'ECONNRESET' });
     faults.on({}).hang().times(1);
-    await expect(ask(url, { agent, timeout: 20 })).rejects.toThrow('timed out');
-    expect((await ask(url, { agent })).status).toBe(200);
+    await expect(send(url, { agent, timeout: 20 })).rejects.toThrow('timed out');
+    expect((await send(url, { agent })).status).toBe(200);
   });
 
   test('drops a delayed response when the client times out', async () => {
     const vault = createFakeVault();
     vault.faults.on({}).delay('1h');
-    await expect(ask(`${vault.url}/v1/sys/health`, { agent: vault.agent(), timeout: 20 })).rejects.toThrow(
+    await expect(send(`${vault.url}/v1/sys/health`, { agent: vault.agent(), timeout: 20 })).rejects.toThrow(
       'timed out',
     );
     await new Promise(resolve => setTimeout(resolve, 10));
@@ -140,8 +140,8 @@ describe("the fake's agent", () => {
 
   test('fails an unsupported request with UNSUPPORTED_BY_FAKE', async () => {
     const vault = createFakeVault({ rootToken: 'root' });
-    const asked = ask(`${vault.url}/v1/sys/pprof/heap`, { agent: vault.agent(), headers: token });
-    await expect(asked).rejects.toMatchObject({ code: 'UNSUPPORTED_BY_FAKE' });
+    const pending = send(`${vault.url}/v1/sys/pprof/heap`, { agent: vault.agent(), headers: token });
+    await expect(pending).rejects.toMatchObject({ code: 'UNSUPPORTED_BY_FAKE' });
   });
 
   test('uploads and downloads complete snapshots', async () => {
@@ -160,7 +160,7 @@ describe("the fake's agent", () => {
         .end();
     });
     expect([...bytes.subarray(0, 2)]).toEqual([0x1f, 0x8b]);
-    const { status } = await ask(path, { agent, method: 'POST', headers }, bytes);
+    const { status } = await send(path, { agent, method: 'POST', headers }, bytes);
     expect(status).toBe(204);
   });
 

@@ -57,13 +57,13 @@ describe("the fake's fetch", () => {
   it('redirects dot segments to the clean path first', async () => {
     const vault = createFakeVault({ state: 'sealed' });
     const { transport, url } = vault;
-    const answer = await transport({
+    const response = await transport({
       method: 'POST',
       origin: url,
       path: '/v1/secret/../sys//seal?x=1',
       headers: {},
     });
-    expect([answer.status, answer.header('location')]).toEqual([307, '/v1/sys/seal?x=1']);
+    expect([response.status, response.header('location')]).toEqual([307, '/v1/sys/seal?x=1']);
   });
 
   it('follows, returns or rejects a redirect, depending on the redirect option', async () => {
@@ -127,14 +127,14 @@ describe("the fake's transport", () => {
   it('fails with TRANSPORT_TIMEOUT after timeoutMs', async () => {
     const vault = createFakeVault();
     vault.faults.on({}).hang();
-    const asked = vault.transport({
+    const pending = vault.transport({
       method: 'GET',
       origin: vault.url,
       path: '/v1/sys/health',
       headers: {},
       timeoutMs: 5,
     });
-    await expect(asked).rejects.toMatchObject({
+    await expect(pending).rejects.toMatchObject({
       code: 'TRANSPORT_TIMEOUT',
       message: 'no response within 5 ms',
     });
@@ -143,13 +143,13 @@ describe("the fake's transport", () => {
   it('resets a response stream after the number of bytes in midBody', async () => {
     const vault = createFakeVault();
     vault.faults.on({}).reset({ midBody: 4 });
-    const answer = await vault.transport({
+    const response = await vault.transport({
       method: 'GET',
       origin: vault.url,
       path: '/v1/sys/health',
       headers: {},
     });
-    const reader = answer.stream().getReader();
+    const reader = response.stream().getReader();
     expect((await reader.read()).value).toHaveLength(4);
     await expect(reader.read()).rejects.toMatchObject({ code: 'ECONNRESET' });
   });

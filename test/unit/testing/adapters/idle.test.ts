@@ -43,7 +43,7 @@ describe('a process that uses the fake', () => {
       await cluster.lb()('/v1/sys/health');
       vault.mark(); vault.reset(); vault.clock.advance('1h');
       const agent = vault.agent({ keepAlive: true });
-      await new Promise(resolve => request(vault.url + '/v1/sys/health', { agent }, answer => answer.resume().on('end', resolve)).end());
+      await new Promise(resolve => request(vault.url + '/v1/sys/health', { agent }, response => response.resume().on('end', resolve)).end());
       await new Promise(resolve => setImmediate(resolve));
       console.log(process.getActiveResourcesInfo().filter(name => name !== 'PipeWrap').join());
     `);
@@ -55,8 +55,8 @@ describe('a process that uses the fake', () => {
       import { createFakeVault } from './testing.mjs';
       const vault = createFakeVault();
       vault.faults.on({ path: 'sys/*' }).hang();
-      const answer = vault.fetch('/v1/sys/health', { signal: AbortSignal.timeout(50) });
-      await answer.catch(error => console.log(error.name));
+      const pending = vault.fetch('/v1/sys/health', { signal: AbortSignal.timeout(50) });
+      await pending.catch(error => console.log(error.name));
     `);
     expect(printed).toBe('TimeoutError');
   });
@@ -78,7 +78,7 @@ describe('a process that uses the fake', () => {
       import { request } from 'node:http';
       const vault = createFakeVault();
       const agent = vault.agent({ keepAlive: true, timeout: 60_000 });
-      await new Promise(resolve => request(vault.url + '/v1/sys/health', { agent }, answer => answer.resume().on('end', resolve)).end());
+      await new Promise(resolve => request(vault.url + '/v1/sys/health', { agent }, response => response.resume().on('end', resolve)).end());
       await new Promise(resolve => setImmediate(resolve));
       console.log(process.getActiveResourcesInfo().filter(name => name === 'Timeout').length);
       process.exit();
@@ -113,7 +113,7 @@ describe('a process that uses the fake', () => {
     const printed = run(`
       import { createFakeCluster } from './testing.mjs';
       const opened = await createFakeCluster().listen();
-      await Promise.all(opened.urls.map(url => fetch(url + '/v1/sys/health').then(answer => answer.text())));
+      await Promise.all(opened.urls.map(url => fetch(url + '/v1/sys/health').then(response => response.text())));
       const ports = process.getActiveResourcesInfo().filter(name => name === 'TCPServerWrap').length;
       await opened.close();
       await new Promise(resolve => setTimeout(resolve, 20));

@@ -22,7 +22,7 @@ function kept<T extends { close(): unknown }>(one: T): T {
   return one;
 }
 
-function ask(
+function sendHttp(
   url: string,
   options: RequestOptions & SecureOptions = {},
   body?: string,
@@ -42,7 +42,7 @@ function ask(
   });
 }
 
-const refused = { code: 'ECONNREFUSED' };
+const connectionRefused = { code: 'ECONNREFUSED' };
 
 describe('listen', () => {
   test('serves on a free port of 127.0.0.1, with the same state as fetch', async () => {
@@ -52,7 +52,7 @@ describe('listen', () => {
     expect(urls).toEqual([url]);
     expect(caPem).toBeUndefined();
     const headers = { 'X-Vault-Token': 'root' };
-    await ask(`${url}/v1/secret/data/k`, { method: 'POST', headers }, '{"data":{"x":"y"}}');
+    await sendHttp(`${url}/v1/secret/data/k`, { method: 'POST', headers }, '{"data":{"x":"y"}}');
     const inProcess = await vault.fetch('/v1/secret/data/k', { headers });
     expect((await inProcess.json()).data.data).toEqual({ x: 'y' });
   });
@@ -65,7 +65,7 @@ describe('listen', () => {
     await listening.close();
     await listening.close();
     expect(vault.url).toBe('http://127.0.0.1:8200');
-    await expect(ask(`${listening.url}/v1/sys/health`)).rejects.toMatchObject(refused);
+    await expect(sendHttp(`${listening.url}/v1/sys/health`)).rejects.toMatchObject(connectionRefused);
   });
 
   test('keeps url at an open port, in whatever order several listeners are closed', async () => {
@@ -86,7 +86,7 @@ describe('listen', () => {
     const { urls } = kept(await cluster.listen());
     cluster.initAndUnseal();
     const [active, standby] = urls;
-    expect(JSON.parse((await ask(`${standby}/v1/sys/leader`)).body).leader_address).toBe(active);
+    expect(JSON.parse((await sendHttp(`${standby}/v1/sys/leader`)).body).leader_address).toBe(active);
     const sent = await fetch(`${standby}/v1/sys/mounts`, {
       redirect: 'manual',
       headers: { 'X-Vault-No-Request-Forwarding': '1' },
@@ -104,12 +104,12 @@ describe('listen', () => {
     held.resume();
     cluster.kill('node2');
     await ended;
-    await expect(ask(`${urls[1]}/v1/sys/health`)).rejects.toMatchObject(refused);
+    await expect(sendHttp(`${urls[1]}/v1/sys/health`)).rejects.toMatchObject(connectionRefused);
     cluster.restart('node2');
-    expect((await ask(`${urls[1]}/v1/sys/health`)).status).toBe(503);
+    expect((await sendHttp(`${urls[1]}/v1/sys/health`)).status).toBe(503);
     cluster.wipe('node2');
     await new Promise(resolve => setImmediate(resolve));
-    expect((await ask(`${urls[1]}/v1/sys/health`)).status).toBe(501);
+    expect((await sendHttp(`${urls[1]}/v1/sys/health`)).status).toBe(501);
   });
 
   test('throws a typed error for a port in use, and leaves no other port of the cluster open', async () => {
@@ -123,7 +123,7 @@ describe('listen', () => {
     expect(String(error)).toContain(`port: ${port} is in use on 127.0.0.1`);
     const cluster = createFakeCluster({ nodes: 2 });
     await expect(cluster.listen({ port: port - 10 })).rejects.toThrow('is in use');
-    await expect(ask(`http://127.0.0.1:${port - 10}/`)).rejects.toMatchObject(refused);
+    await expect(sendHttp(`http://127.0.0.1:${port - 10}/`)).rejects.toMatchObject(connectionRefused);
     expect(cluster.nodes[0]?.url).toBe('http://127.0.0.1:8200');
   });
 
@@ -148,9 +148,9 @@ describe('listen', () => {
     {
       await using vault = createFakeVault();
       url = (await vault.listen()).url;
-      expect((await ask(`${url}/v1/sys/health`)).status).toBe(200);
+      expect((await sendHttp(`${url}/v1/sys/health`)).status).toBe(200);
     }
-    await expect(ask(`${url}/v1/sys/health`)).rejects.toMatchObject(refused);
+    await expect(sendHttp(`${url}/v1/sys/health`)).rejects.toMatchObject(connectionRefused);
   });
 });
 
@@ -162,7 +162,7 @@ describe('faults on a socket', () => {
     const { faults } = vault;
     for (const phase of ['before', 'after-commit', { midBody: 12 }] as const) {
       faults.on({}).reset(phase).times(1);
-      await expect(ask(health)).rejects.toMatchObject({ code: 'ECONNRESET' });
+      await expect(sendHttp(health)).rejects.toMatchObject({ code: 'ECONNRESET' });
     }
     faults.on({}).reset({ midBody: 12 }).times(1);
     const cut = await sendRaw(url, 'GET /v1/sys/health HTTP/1.1\r\nHost: x\r\n\r\n');
@@ -173,17 +173,17 @@ describe('faults on a socket', () => {
     expect(odd.text).toMatch(/^HTTP\/1\.1 472 status code 472\r\n/);
     faults.on({}).delay(40).times(1);
     const before = performance.now();
-    expect((await ask(health)).status).toBe(200);
+    expect((await sendHttp(health)).status).toBe(200);
     expect(performance.now() - before).toBeGreaterThan(35);
     const hang = faults.on({}).hang().times(1);
     const caller = new AbortController();
-    const hanging = expect(ask(health, { signal: caller.signal })).rejects.toMatchObject({
+    const hanging = expect(sendHttp(health, { signal: caller.signal })).rejects.toMatchObject({
       name: 'AbortError',
     });
     await expect.poll(() => hang.struck).toBe(1);
     caller.abort();
     await hanging;
-    expect((await ask(health)).status).toBe(200);
+    expect((await sendHttp(health)).status).toBe(200);
   });
 
   test('omit the last chunk of a chunked response that is reset mid-body', async () => {
@@ -202,7 +202,7 @@ describe('faults on a socket', () => {
   test('do not affect an unsupported request, which gets 501', async () => {
     const vault = createFakeVault({ rootToken: 'root', flavor: 'vault-1.21' });
     const { url } = kept(await vault.listen());
-    const { status, body } = await ask(`${url}/v1/sys/replication/dr/status`, {
+    const { status, body } = await sendHttp(`${url}/v1/sys/replication/dr/status`, {
       headers: { 'X-Vault-Token': 'root' },
     });
     if (status === 501) expect(body).toContain('the fake does not support this');
@@ -212,7 +212,7 @@ describe('faults on a socket', () => {
 
 describe('slow clients', () => {
   // OpenBao 2.7.2 and Vault 1.21.0: 400 after 10 s in the head, 500 after 30 s in the body
-  async function waitingAnswer(bytes: string, seconds: number): Promise<string> {
+  async function responseAfter(bytes: string, seconds: number): Promise<string> {
     const { url } = kept(await createFakeVault({ flavor: 'vault-1.21' }).listen());
     const socket = connect(Number(new URL(url).port), '127.0.0.1');
     let text = '';
@@ -228,13 +228,13 @@ describe('slow clients', () => {
   }
 
   test('get 400 if the request head is incomplete after 10 s', async () => {
-    expect(await waitingAnswer('GET /v1/sys/leader HTTP/1.1\r\nHo', 11)).toBe(
+    expect(await responseAfter('GET /v1/sys/leader HTTP/1.1\r\nHo', 11)).toBe(
       'HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain; charset=utf-8\r\nConnection: close\r\n\r\n400 Bad Request',
     );
   });
 
   test('get 500 if the request body is incomplete after 30 s', async () => {
-    const text = await waitingAnswer(
+    const text = await responseAfter(
       'PUT /v1/sys/unseal HTTP/1.1\r\nHost: x\r\nContent-Length: 5\r\n\r\n{}',
       31,
     );
@@ -244,8 +244,8 @@ describe('slow clients', () => {
   });
 
   test('are dropped after 10 s if they send nothing, and after 5 min once they were served', async () => {
-    expect(await waitingAnswer('', 11)).toBe('');
-    expect(await waitingAnswer('GET /v1/sys/leader HTTP/1.1\r\nHost: x\r\n\r\n', 301)).toMatch(
+    expect(await responseAfter('', 11)).toBe('');
+    expect(await responseAfter('GET /v1/sys/leader HTTP/1.1\r\nHost: x\r\n\r\n', 301)).toMatch(
       /^HTTP\/1\.1 200 OK/,
     );
   });
@@ -256,9 +256,9 @@ describe('slow clients', () => {
     const socket = connect(Number(new URL(url).port), '127.0.0.1');
     socket.pause();
     socket.on('error', () => {});
-    const asked = 'GET /v1/sys/mounts HTTP/1.1\r\nHost: x\r\nX-Vault-Token: root\r\n\r\n'.repeat(20_000);
-    socket.write(asked);
-    expect((await ask(`${url}/v1/sys/health`)).status).toBe(200);
+    const pipelined = 'GET /v1/sys/mounts HTTP/1.1\r\nHost: x\r\nX-Vault-Token: root\r\n\r\n'.repeat(20_000);
+    socket.write(pipelined);
+    expect((await sendHttp(`${url}/v1/sys/health`)).status).toBe(200);
     await new Promise(resolve => setTimeout(resolve, 200));
     // Most of the requests are not even read.
     const served = vault.requests.match({ path: 'sys/mounts' }).length;
@@ -273,16 +273,18 @@ describe('listen with TLS', () => {
     const { url, caPem } = kept(await vault.listen({ tls: true }));
     expect(url).toMatch(/^https:/);
     const ca = caPem ?? '';
-    expect((await ask(`${url}/v1/sys/health`, { ca })).status).toBe(200);
-    expect((await ask(`${url.replace('127.0.0.1', 'localhost')}/v1/sys/health`, { ca })).status).toBe(200);
-    await expect(ask(`${url}/v1/sys/health`)).rejects.toMatchObject({ code: /VERIFY|SELF_SIGNED/ });
+    expect((await sendHttp(`${url}/v1/sys/health`, { ca })).status).toBe(200);
+    expect((await sendHttp(`${url.replace('127.0.0.1', 'localhost')}/v1/sys/health`, { ca })).status).toBe(
+      200,
+    );
+    await expect(sendHttp(`${url}/v1/sys/health`)).rejects.toMatchObject({ code: /VERIFY|SELF_SIGNED/ });
   });
 
   test('accepts a supplied certificate and key', async () => {
     const authority = createCertificateAuthority();
     const { certificatePem: cert, keyPem: key } = authority.issue();
     const { url } = kept(await createFakeVault().listen({ tls: { cert, key } }));
-    expect((await ask(`${url}/v1/sys/health`, { ca: authority.caPem })).status).toBe(200);
+    expect((await sendHttp(`${url}/v1/sys/health`, { ca: authority.caPem })).status).toBe(200);
   });
 
   test('requires a client certificate if configured', async () => {
@@ -290,8 +292,10 @@ describe('listen with TLS', () => {
     const { certificatePem: cert, keyPem: key } = authority.issue();
     const { url } = kept(await createFakeVault().listen({ tls: { cert, key, clientCa: authority.caPem } }));
     const ca = authority.caPem;
-    expect((await ask(`${url}/v1/sys/health`, { ca, cert, key })).status).toBe(200);
-    await expect(ask(`${url}/v1/sys/health`, { ca })).rejects.toMatchObject({ code: expect.any(String) });
+    expect((await sendHttp(`${url}/v1/sys/health`, { ca, cert, key })).status).toBe(200);
+    await expect(sendHttp(`${url}/v1/sys/health`, { ca })).rejects.toMatchObject({
+      code: expect.any(String),
+    });
   });
 
   test.each([
@@ -331,7 +335,7 @@ describe('listen with TLS', () => {
     const { url, caPem } = kept(await createFakeVault().listen({ tls: true }));
     expect((await sendRaw(url, '\x16\x03\x01\x00\x05hello')).text.length).toBeLessThan(20);
     expect((await sendRaw(url, 'hello')).text).toBe('');
-    expect((await ask(`${url}/v1/sys/health`, { ca: caPem ?? '' })).status).toBe(200);
+    expect((await sendHttp(`${url}/v1/sys/health`, { ca: caPem ?? '' })).status).toBe(200);
   });
 
   test('offers HTTP/1.1 and nothing newer', async () => {
@@ -355,5 +359,5 @@ test('the result of listen works with await using', async () => {
     await using here = await vault.listen();
     listening = here;
   }
-  await expect(ask(`${listening.url}/v1/sys/health`)).rejects.toMatchObject(refused);
+  await expect(sendHttp(`${listening.url}/v1/sys/health`)).rejects.toMatchObject(connectionRefused);
 });

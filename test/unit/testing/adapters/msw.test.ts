@@ -26,8 +26,8 @@ describe('MSW handlers', () => {
     expect(put.status).toBe(200);
     const list = await fetch(`${vault.url}/v1/secret/metadata`, { method: 'LIST', headers });
     expect((await list.json()).data).toEqual({ keys: ['a'] });
-    const gone = await fetch(`${vault.url}/v1/secret/metadata/a`, { method: 'DELETE', headers });
-    expect([gone.status, await gone.text()]).toEqual([204, '']);
+    const deleted = await fetch(`${vault.url}/v1/secret/metadata/a`, { method: 'DELETE', headers });
+    expect([deleted.status, await deleted.text()]).toEqual([204, '']);
     expect(vault.requests.all().map(({ method, status }) => [method, status])).toEqual([
       ['PUT', 200],
       ['LIST', 200],

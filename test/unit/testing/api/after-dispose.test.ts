@@ -7,16 +7,16 @@ import { createFakeCluster, createFakeVault } from '../../../../src/testing/inde
 import { mswHandlers } from '../../../../src/testing/msw/index.ts';
 
 /** Returns the error message of a call that throws or rejects, or `no error`. */
-async function said(ask: () => unknown): Promise<string> {
+async function errorOf(call: () => unknown): Promise<string> {
   try {
-    await ask();
+    await call();
     return 'no error';
   } catch (error) {
     return isVaultError(error, 'INVALID_INPUT') ? error.message : `untyped: ${String(error)}`;
   }
 }
 
-const gone = (where: string): string => `${where}: this fake was disposed; create a new one`;
+const disposedMessage = (where: string): string => `${where}: this fake was disposed; create a new one`;
 
 describe('a single fake that was disposed', () => {
   it('rejects every call with an error that names the method', async () => {
@@ -26,11 +26,17 @@ describe('a single fake that was disposed', () => {
     const mark = vault.mark();
     await vault[Symbol.asyncDispose]();
     const { transport } = vault;
-    const asked = { origin: vault.url, method: 'GET', path: '/v1/sys/health', headers: {}, body: undefined };
+    const healthRequest = {
+      origin: vault.url,
+      method: 'GET',
+      path: '/v1/sys/health',
+      headers: {},
+      body: undefined,
+    };
     const adapters: readonly (readonly [string, () => unknown])[] = [
       ['fetch', () => vault.fetch('/v1/sys/health')],
       ['fetch', () => vault.fetch('http://nobody.invalid/v1/sys/health')],
-      ['transport', () => transport({ ...asked, signal: undefined, timeoutMs: undefined })],
+      ['transport', () => transport({ ...healthRequest, signal: undefined, timeoutMs: undefined })],
       ['agent', () => vault.agent()],
       ['listen', () => vault.listen()],
       ['seed', () => vault.seed({})],
@@ -54,7 +60,7 @@ describe('a single fake that was disposed', () => {
       ['fault.probability', () => fault.probability(1)],
       ['fault.until', () => fault.until(1)],
     ];
-    for (const [where, ask] of adapters) expect(await said(ask)).toBe(gone(where));
+    for (const [where, call] of adapters) expect(await errorOf(call)).toBe(disposedMessage(where));
   });
 
   it('can be disposed again, and its logs can be read', async () => {
@@ -76,14 +82,14 @@ describe('a single fake that was disposed', () => {
     vault.clock.freeze();
     goWrong(vault);
     const write = { method: 'POST', headers: { 'X-Vault-Token': vault.keys.root }, body: '{"data":{}}' };
-    const pending = said(() => vault.fetch('/v1/secret/data/a', write));
+    const pending = errorOf(() => vault.fetch('/v1/secret/data/a', write));
     const aborts = new AbortController();
-    const other = said(() => vault.fetch('/v1/secret/data/b', { ...write, signal: aborts.signal }));
+    const other = errorOf(() => vault.fetch('/v1/secret/data/b', { ...write, signal: aborts.signal }));
     await new Promise(resolve => setImmediate(resolve));
     aborts.abort(new Error('the caller left'));
     expect(await other).toBe('untyped: Error: the caller left');
     await vault[Symbol.asyncDispose]();
-    expect(await pending).toBe(gone('request'));
+    expect(await pending).toBe(disposedMessage('request'));
   });
 
   it("breaks an agent's connections, whether busy, idle or new", async () => {
@@ -98,7 +104,7 @@ describe('a single fake that was disposed', () => {
           .end();
       });
     vault.faults.on({ path: 'sys/leader' }).hang();
-    const pending = said(() => get('/v1/sys/leader'));
+    const pending = errorOf(() => get('/v1/sys/leader'));
     expect(await get('/v1/sys/health')).toBe(200);
     await new Promise(resolve => setImmediate(resolve));
     expect(Object.values(agent.freeSockets).flat()).toHaveLength(1);
@@ -106,15 +112,15 @@ describe('a single fake that was disposed', () => {
     expect(await pending).toMatch(/^(agent|request): this fake was disposed; create a new one$/);
     await new Promise(resolve => setImmediate(resolve));
     expect(Object.values(agent.freeSockets).flat()).toHaveLength(0);
-    expect(await said(() => get('/v1/sys/health'))).toBe(gone('agent'));
+    expect(await errorOf(() => get('/v1/sys/health'))).toBe(disposedMessage('agent'));
     agent.destroy();
   });
 
   it('rejects a listen call that is still in progress', async () => {
     const vault = createFakeVault();
-    const opening = said(() => vault.listen());
+    const opening = errorOf(() => vault.listen());
     await vault[Symbol.asyncDispose]();
-    expect(await opening).toBe(gone('listen'));
+    expect(await opening).toBe(disposedMessage('listen'));
     expect(vault.url).toBe('http://127.0.0.1:8200');
   });
 
@@ -122,16 +128,16 @@ describe('a single fake that was disposed', () => {
     const vault = createFakeVault({ url: 'https://vault.internal:8200' });
     const server = setupServer(...mswHandlers(vault, http));
     server.listen({ onUnhandledRequest: 'error' });
-    const told = vi.spyOn(console, 'error').mockImplementation(() => {});
+    const logged = vi.spyOn(console, 'error').mockImplementation(() => {});
     try {
       expect((await fetch(`${vault.url}/v1/sys/health`)).status).toBe(200);
       await vault[Symbol.asyncDispose]();
-      const answer = await fetch(`${vault.url}/v1/sys/health`);
-      expect(answer.status).toBe(500);
-      expect(await answer.json()).toMatchObject({ message: gone('fetch') });
+      const response = await fetch(`${vault.url}/v1/sys/health`);
+      expect(response.status).toBe(500);
+      expect(await response.json()).toMatchObject({ message: disposedMessage('fetch') });
     } finally {
       server.close();
-      told.mockRestore();
+      logged.mockRestore();
     }
   });
 });
@@ -162,6 +168,6 @@ describe('a fake cluster that was disposed', () => {
       ['lag', () => cluster.lag('node2', 1)],
       ['heal', () => cluster.heal()],
     ];
-    for (const [where, ask] of adapters) expect(await said(ask)).toBe(gone(where));
+    for (const [where, call] of adapters) expect(await errorOf(call)).toBe(disposedMessage(where));
   });
 });

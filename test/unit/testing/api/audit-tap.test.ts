@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { createFakeCluster, createFakeVault } from '../../../../src/testing/index.ts';
-import { ask } from '../ask.ts';
+import { send } from '../send.ts';
 
 const device = { type: 'file', path: 'file', options: { file_path: 'discard' } };
 
@@ -36,8 +36,8 @@ it('audit.entries warns of a device filter that matches no device, but not of an
 it('audit.entries keeps the lines of a disabled device, without a warning', async () => {
   const warnings = watchWarnings();
   const fake = createFakeVault({ flavor: 'vault-2.0', rootToken: 'root' });
-  await ask(fake, 'POST sys/audit/file', { type: 'file', options: device.options });
-  await ask(fake, 'DELETE sys/audit/file');
+  await send(fake, 'POST sys/audit/file', { type: 'file', options: device.options });
+  await send(fake, 'DELETE sys/audit/file');
   expect(fake.audit.entries()).not.toEqual([]);
   expect(warnings).toEqual([]);
 });

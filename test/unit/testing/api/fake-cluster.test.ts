@@ -4,7 +4,7 @@ import { createFakeCluster, type FakeCluster, type Flavor } from '../../../../sr
 
 const flavors: readonly Flavor[] = ['openbao-2.7', 'vault-1.21'];
 
-interface Asked {
+interface Reply {
   readonly status: number;
   readonly location: string | null;
   readonly body: {
@@ -27,7 +27,7 @@ class Rig {
     this.keys = init.keys;
   }
 
-  async ask(node: string, method: string, path: string, body?: unknown): Promise<Asked> {
+  async send(node: string, method: string, path: string, body?: unknown): Promise<Reply> {
     const response = await this.cluster.node(node).fetch(`/v1/${path}`, {
       method,
       redirect: 'manual',
@@ -43,7 +43,7 @@ class Rig {
   }
 
   async unseal(node: string): Promise<void> {
-    for (const key of this.keys.slice(0, 2)) await this.ask(node, 'PUT', 'sys/unseal', { key });
+    for (const key of this.keys.slice(0, 2)) await this.send(node, 'PUT', 'sys/unseal', { key });
   }
 
   get leader(): string | undefined {
@@ -59,7 +59,7 @@ describe.each(flavors)('a fake cluster of %s', flavor => {
       [false, true, false],
       [false, true, false],
     ]);
-    const { body } = await rig.ask('node2', 'GET', 'sys/storage/raft/autopilot/state');
+    const { body } = await rig.send('node2', 'GET', 'sys/storage/raft/autopilot/state');
     expect(body.data).toMatchObject({ healthy: true, failure_tolerance: 1, leader: 'node1' });
   });
 
@@ -67,7 +67,7 @@ describe.each(flavors)('a fake cluster of %s', flavor => {
     const cluster = createFakeCluster({ flavor, nodes: 2 });
     cluster.clock.freeze();
     const rig = Object.assign(Object.create(Rig.prototype) as Rig, { cluster, root: '' });
-    const init = (await rig.ask('node1', 'PUT', 'sys/init', { secret_shares: 3, secret_threshold: 2 })).body;
+    const init = (await rig.send('node1', 'PUT', 'sys/init', { secret_shares: 3, secret_threshold: 2 })).body;
     Object.assign(rig, { root: init['root_token'], keys: init['keys'] });
     await rig.unseal('node1');
     expect(rig.leader).toBeUndefined();
@@ -75,7 +75,7 @@ describe.each(flavors)('a fake cluster of %s', flavor => {
     expect(rig.leader).toBe('node1');
     expect(
       (
-        await rig.ask('node2', 'POST', 'sys/storage/raft/join', {
+        await rig.send('node2', 'POST', 'sys/storage/raft/join', {
           leader_api_addr: cluster.node('node1').url,
         })
       ).body,
@@ -93,10 +93,10 @@ describe.each(flavors)('a fake cluster of %s', flavor => {
   it('redirects clients to a dead leader until another one is elected, 5 to 10 seconds later', async () => {
     const rig = new Rig(flavor);
     rig.cluster.kill('node1');
-    await expect(rig.ask('node1', 'GET', 'sys/health')).rejects.toMatchObject({
+    await expect(rig.send('node1', 'GET', 'sys/health')).rejects.toMatchObject({
       cause: { code: 'ECONNREFUSED' },
     });
-    const write = await rig.ask('node2', 'PUT', 'sys/policies/acl/p', {
+    const write = await rig.send('node2', 'PUT', 'sys/policies/acl/p', {
       policy: 'path "x" { capabilities = ["read"] }',
     });
     expect([write.status, write.location]).toEqual([307, 'http://127.0.0.1:8200/v1/sys/policies/acl/p']);
@@ -107,7 +107,7 @@ describe.each(flavors)('a fake cluster of %s', flavor => {
     const standby = rig.leader === 'node2' ? 'node3' : 'node2';
     expect(
       (
-        await rig.ask(standby, 'PUT', 'sys/policies/acl/p', {
+        await rig.send(standby, 'PUT', 'sys/policies/acl/p', {
           policy: 'path "x" { capabilities = ["read"] }',
         })
       ).status,
@@ -118,11 +118,11 @@ describe.each(flavors)('a fake cluster of %s', flavor => {
     const rig = new Rig(flavor);
     rig.cluster.kill('node2');
     rig.cluster.kill('node3');
-    expect((await rig.ask('node1', 'GET', 'sys/key-status')).status).toBe(200);
+    expect((await rig.send('node1', 'GET', 'sys/key-status')).status).toBe(200);
     rig.cluster.clock.advance(2600);
     expect(rig.leader).toBeUndefined();
-    const refused = await rig.ask('node1', 'PUT', 'sys/rotate');
-    expect([refused.status, refused.body.errors]).toEqual([
+    const rejected = await rig.send('node1', 'PUT', 'sys/rotate');
+    expect([rejected.status, rejected.body.errors]).toEqual([
       500,
       ['local node not active but active cluster node not found'],
     ]);
@@ -137,25 +137,25 @@ describe.each(flavors)('a fake cluster of %s', flavor => {
   it('blocks writes on a leader that lost its quorum, and then fails them with 500', async () => {
     const rig = new Rig(flavor);
     rig.cluster.partition(['node1'], ['node2', 'node3']);
-    let answered: Asked | undefined;
-    const pending = rig.ask('node1', 'PUT', 'sys/rotate').then(answer => {
-      answered = answer;
+    let received: Reply | undefined;
+    const pending = rig.send('node1', 'PUT', 'sys/rotate').then(reply => {
+      received = reply;
     });
     await new Promise(resolve => setImmediate(resolve));
-    expect(answered).toBeUndefined();
+    expect(received).toBeUndefined();
     rig.cluster.clock.advance('3s');
     await pending;
-    expect(answered?.status).toBe(500);
+    expect(received?.status).toBe(500);
     rig.cluster.clock.advance('8s');
     expect(['node2', 'node3']).toContain(rig.leader);
     rig.cluster.heal();
-    expect((await rig.ask('node1', 'PUT', 'sys/rotate')).status).toBe(204);
+    expect((await rig.send('node1', 'PUT', 'sys/rotate')).status).toBe(204);
   });
 
   it('steps down at once, and elects another node', async () => {
     const rig = new Rig(flavor);
-    expect((await rig.ask('node2', 'PUT', 'sys/step-down')).status).toBe(204);
-    expect((await rig.ask('node1', 'GET', 'sys/health')).status).toBe(429);
+    expect((await rig.send('node2', 'PUT', 'sys/step-down')).status).toBe(204);
+    expect((await rig.send('node1', 'GET', 'sys/health')).status).toBe(429);
     rig.cluster.clock.advance(100);
     const next = rig.leader;
     expect(['node2', 'node3']).toContain(next);
@@ -170,7 +170,7 @@ describe.each(flavors)('a fake cluster of %s', flavor => {
     const leader = rig.leader as string;
     const [follower] = ['node2', 'node3'].filter(id => id !== leader) as [string];
     const servers = async () => {
-      const { body } = await rig.ask(leader, 'GET', 'sys/storage/raft/autopilot/state');
+      const { body } = await rig.send(leader, 'GET', 'sys/storage/raft/autopilot/state');
       return body.data?.['servers'] as Record<string, { healthy: boolean; last_term: number }>;
     };
     const unreported = { healthy: false, last_index: 0, last_term: 0 };
@@ -201,13 +201,13 @@ describe.each(flavors)('a fake cluster of %s', flavor => {
   it('does not respond while a node is paused, and responds after resume', async () => {
     const rig = new Rig(flavor);
     rig.cluster.pause('node1');
-    let answered = false;
-    const pending = rig.ask('node1', 'GET', 'sys/health').then(({ status }) => {
-      answered = true;
+    let received = false;
+    const pending = rig.send('node1', 'GET', 'sys/health').then(({ status }) => {
+      received = true;
       return status;
     });
     await new Promise(resolve => setImmediate(resolve));
-    expect(answered).toBe(false);
+    expect(received).toBe(false);
     rig.cluster.resume('node1');
     expect(await pending).toBe(200);
     expect(rig.leader).toBe('node1');
@@ -217,8 +217,8 @@ describe.each(flavors)('a fake cluster of %s', flavor => {
     const rig = new Rig(flavor);
     rig.cluster.clog('node2', '2s');
     let status: number | undefined;
-    const pending = rig.ask('node2', 'PUT', 'sys/rotate').then(answer => {
-      status = answer.status;
+    const pending = rig.send('node2', 'PUT', 'sys/rotate').then(reply => {
+      status = reply.status;
     });
     await new Promise(resolve => setImmediate(resolve));
     expect(status).toBeUndefined();
@@ -237,7 +237,7 @@ describe.each(flavors)('a fake cluster of %s', flavor => {
       await rig.unseal(id);
     }
     rig.cluster.clock.advance('11s');
-    expect((await rig.ask('node3', 'GET', 'kv/a')).body.data).toEqual({ n: 1 });
+    expect((await rig.send('node3', 'GET', 'kv/a')).body.data).toEqual({ n: 1 });
   });
 
   it('restores leader, seal state and data on reset to a mark', async () => {
@@ -250,7 +250,7 @@ describe.each(flavors)('a fake cluster of %s', flavor => {
     expect(rig.leader).toBeUndefined();
     rig.cluster.reset(mark);
     expect(rig.leader).toBe('node1');
-    expect((await rig.ask('node2', 'GET', 'kv/a')).status).toBe(404);
+    expect((await rig.send('node2', 'GET', 'kv/a')).status).toBe(404);
     expect(rig.cluster.node('node2').sealed).toBe(false);
   });
 
@@ -275,7 +275,7 @@ describe.each(flavors)('a fake cluster of %s', flavor => {
         const leader = rig.leader;
         if (leader === undefined) continue;
         const response = await Promise.race([
-          rig.ask(leader, 'PUT', 'kv/count', { n: step + 1 }),
+          rig.send(leader, 'PUT', 'kv/count', { n: step + 1 }),
           new Promise<undefined>(resolve => setImmediate(() => setImmediate(() => resolve(undefined)))),
         ]);
         if (response?.status === 204) confirmed = step + 1;
@@ -287,7 +287,7 @@ describe.each(flavors)('a fake cluster of %s', flavor => {
       }
       rig.cluster.clock.advance('1m');
       expect(rig.leader, `seed ${seed}`).toBeDefined();
-      const { body } = await rig.ask('node3', 'GET', 'kv/count');
+      const { body } = await rig.send('node3', 'GET', 'kv/count');
       expect(body.data?.['n'] ?? 0, `seed ${seed}`).toBeGreaterThanOrEqual(confirmed);
     }
   });
@@ -298,36 +298,36 @@ describe('product differences in a fake cluster', () => {
     const rig = new Rig('openbao-2.7');
     rig.cluster.seed({ mounts: { kv: 'kv' }, kv: { 'kv/a': { n: 1 } } });
     rig.cluster.lag('node2', 3);
-    expect((await rig.ask('node2', 'GET', 'kv/a')).body.data).toEqual({ n: 1 });
-    for (const n of [2, 3]) await rig.ask('node1', 'PUT', 'kv/a', { n });
-    expect((await rig.ask('node2', 'GET', 'kv/a')).body.data).toEqual({ n: 1 });
-    for (const n of [4, 5, 6]) await rig.ask('node1', 'PUT', 'kv/a', { n });
-    expect((await rig.ask('node2', 'GET', 'kv/a')).body.data).toEqual({ n: 3 });
+    expect((await rig.send('node2', 'GET', 'kv/a')).body.data).toEqual({ n: 1 });
+    for (const n of [2, 3]) await rig.send('node1', 'PUT', 'kv/a', { n });
+    expect((await rig.send('node2', 'GET', 'kv/a')).body.data).toEqual({ n: 1 });
+    for (const n of [4, 5, 6]) await rig.send('node1', 'PUT', 'kv/a', { n });
+    expect((await rig.send('node2', 'GET', 'kv/a')).body.data).toEqual({ n: 3 });
     rig.cluster.heal();
-    expect((await rig.ask('node2', 'GET', 'kv/a')).body.data).toEqual({ n: 6 });
+    expect((await rig.send('node2', 'GET', 'kv/a')).body.data).toEqual({ n: 6 });
   });
 
   it('a partitioned OpenBao standby serves stale reads until the partition heals', async () => {
     const rig = new Rig('openbao-2.7');
     rig.cluster.seed({ mounts: { kv: 'kv' }, kv: { 'kv/a': { n: 1 } } });
     rig.cluster.partition(['node3']);
-    expect((await rig.ask('node1', 'PUT', 'kv/a', { n: 2 })).status).toBe(204);
+    expect((await rig.send('node1', 'PUT', 'kv/a', { n: 2 })).status).toBe(204);
     rig.cluster.clock.advance(100);
-    expect((await rig.ask('node2', 'GET', 'kv/a')).body.data).toEqual({ n: 2 });
-    expect((await rig.ask('node3', 'GET', 'kv/a')).body.data).toEqual({ n: 1 });
+    expect((await rig.send('node2', 'GET', 'kv/a')).body.data).toEqual({ n: 2 });
+    expect((await rig.send('node3', 'GET', 'kv/a')).body.data).toEqual({ n: 1 });
     rig.cluster.heal();
-    expect((await rig.ask('node3', 'GET', 'kv/a')).body.data).toEqual({ n: 2 });
+    expect((await rig.send('node3', 'GET', 'kv/a')).body.data).toEqual({ n: 2 });
   });
 
   it('an OpenBao standby that starts to lag never goes back to older data', async () => {
     const rig = new Rig('openbao-2.7');
     rig.cluster.seed({ mounts: { kv: 'kv' } });
     rig.cluster.lag('node3', 1);
-    for (const n of [1, 2, 3]) await rig.ask('node1', 'PUT', 'kv/a', { n });
+    for (const n of [1, 2, 3]) await rig.send('node1', 'PUT', 'kv/a', { n });
     rig.cluster.clock.advance(100);
-    expect((await rig.ask('node2', 'GET', 'kv/a')).body.data).toEqual({ n: 3 });
+    expect((await rig.send('node2', 'GET', 'kv/a')).body.data).toEqual({ n: 3 });
     rig.cluster.lag('node2', 3);
-    expect((await rig.ask('node2', 'GET', 'kv/a')).body.data).toEqual({ n: 3 });
+    expect((await rig.send('node2', 'GET', 'kv/a')).body.data).toEqual({ n: 3 });
   });
 
   it('a removed node reports health 530 on Vault and 429 on OpenBao, and can rejoin', async () => {
@@ -337,12 +337,12 @@ describe('product differences in a fake cluster', () => {
     ] as const) {
       const rig = new Rig(flavor);
       expect(
-        (await rig.ask('node1', 'POST', 'sys/storage/raft/remove-peer', { server_id: 'node3' })).status,
+        (await rig.send('node1', 'POST', 'sys/storage/raft/remove-peer', { server_id: 'node3' })).status,
       ).toBe(204);
       rig.cluster.clock.advance('2s');
-      expect((await rig.ask('node3', 'GET', 'sys/health')).status).toBe(status);
+      expect((await rig.send('node3', 'GET', 'sys/health')).status).toBe(status);
       rig.cluster.wipe('node3');
-      await rig.ask('node3', 'POST', 'sys/storage/raft/join', { leader_api_addr: 'http://127.0.0.1:8200' });
+      await rig.send('node3', 'POST', 'sys/storage/raft/join', { leader_api_addr: 'http://127.0.0.1:8200' });
       await rig.unseal('node3');
       rig.cluster.clock.advance('30s');
       expect(rig.cluster.node('node3').voter).toBe(true);
@@ -352,31 +352,31 @@ describe('product differences in a fake cluster', () => {
   it('a partitioned Vault standby reports health 474 after six seconds', async () => {
     const rig = new Rig('vault-1.21');
     rig.cluster.partition(['node3']);
-    expect((await rig.ask('node3', 'GET', 'sys/health')).status).toBe(429);
+    expect((await rig.send('node3', 'GET', 'sys/health')).status).toBe(429);
     rig.cluster.clock.advance('6s');
-    expect((await rig.ask('node3', 'GET', 'sys/health')).status).toBe(474);
+    expect((await rig.send('node3', 'GET', 'sys/health')).status).toBe(474);
   });
 });
 
 describe('buggify', () => {
-  const answers = async (seed: number): Promise<string> => {
+  const transcript = async (seed: number): Promise<string> => {
     const cluster = createFakeCluster({ seed, buggify: true, now: () => 0 });
     cluster.clock.freeze();
     cluster.initAndUnseal();
     let text = '';
     for (let turn = 0; turn < 40; turn++) {
-      const asked = cluster.node('node1').fetch('/v1/sys/seal-status');
+      const pending = cluster.node('node1').fetch('/v1/sys/seal-status');
       const hurry = setInterval(() => cluster.clock.advance('2s'), 0);
-      text += await asked.then(response => response.text()).catch((error: Error) => `${error.message};`);
+      text += await pending.then(response => response.text()).catch((error: Error) => `${error.message};`);
       clearInterval(hurry);
     }
     return text;
   };
 
   it('breaks connections in some fakes only, and in the same places for the same seed', async () => {
-    const [first, again] = [await answers(3), await answers(3)];
+    const [first, again] = [await transcript(3), await transcript(3)];
     expect(again).toBe(first);
-    const broken = await Promise.all([1, 2, 3, 4, 5, 6, 7, 8].map(seed => answers(seed)));
+    const broken = await Promise.all([1, 2, 3, 4, 5, 6, 7, 8].map(seed => transcript(seed)));
     expect(broken.some(text => text.includes('fetch failed'))).toBe(true);
     expect(broken.some(text => !text.includes('fetch failed') && !text.includes('terminated'))).toBe(true);
   });
@@ -388,9 +388,9 @@ describe('buggify', () => {
     expect(String(createFakeCluster({ seed: 7 }))).toBe('fake of openbao-2.7 (seed 7)');
     const shown = new Set<string>();
     for (let turn = 0; turn < 60; turn++) {
-      const asked = cluster.node('node1').fetch('/v1/sys/init');
-      const error: unknown = await asked
-        .then(answer => answer.text())
+      const pending = cluster.node('node1').fetch('/v1/sys/init');
+      const error: unknown = await pending
+        .then(reply => reply.text())
         .then(
           () => undefined,
           (one: unknown) => one,
@@ -403,9 +403,9 @@ describe('buggify', () => {
     expect([...shown].sort()).toEqual(['fetch failed', 'terminated']);
     cluster.faults.clear();
     cluster.faults.on({ path: 'sys/*' }).reset('before');
-    const asked = await cluster.node('node1').fetch('/v1/sys/init').catch(inspect);
-    expect(asked).toContain('ECONNRESET');
-    expect(asked).not.toContain('seed');
+    const pending = await cluster.node('node1').fetch('/v1/sys/init').catch(inspect);
+    expect(pending).toContain('ECONNRESET');
+    expect(pending).not.toContain('seed');
   });
 
   it('stops after faults.clear', async () => {

@@ -11,18 +11,18 @@ import { turns } from '../turns.ts';
 
 const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
 
-type Answer = {
+type Reply = {
   status: number;
   body: Record<string, unknown> & { errors?: string[]; data?: Record<string, unknown> };
 };
 
-async function ask(
+async function send(
   vault: FakeVault,
   method: string,
   path: string,
   body?: unknown,
   token = vault.keys.root,
-): Promise<Answer> {
+): Promise<Reply> {
   const response = await vault.fetch(`/v1/${path}`, {
     method,
     headers: token === '' ? {} : { 'X-Vault-Token': token },
@@ -36,10 +36,10 @@ describe.each(flavors)('a fake of %s', flavor => {
   it('starts as a dev server: unsealed, with KV v2 at secret/', async () => {
     const vault = createFakeVault({ flavor, rootToken: 'root' });
     expect(vault.keys).toEqual({ unseal: [expect.stringMatching(/^[0-9a-f]{64}$/)], root: 'root' });
-    expect((await ask(vault, 'GET', 'sys/health')).status).toBe(200);
-    expect((await ask(vault, 'POST', 'secret/data/a', { data: { n: 1 } })).status).toBe(200);
-    expect((await ask(vault, 'GET', 'secret/data/a')).body.data).toMatchObject({ data: { n: 1 } });
-    const self = await ask(vault, 'GET', 'auth/token/lookup-self');
+    expect((await send(vault, 'GET', 'sys/health')).status).toBe(200);
+    expect((await send(vault, 'POST', 'secret/data/a', { data: { n: 1 } })).status).toBe(200);
+    expect((await send(vault, 'GET', 'secret/data/a')).body.data).toMatchObject({ data: { n: 1 } });
+    const self = await send(vault, 'GET', 'auth/token/lookup-self');
     expect(self.body.data).toMatchObject({
       path: 'auth/token/create',
       display_name: 'token',
@@ -58,7 +58,7 @@ describe.each(flavors)('a fake of %s', flavor => {
     ]) {
       vault.reset();
       for (const [index, key] of chosen.entries()) {
-        const { status, body } = await ask(vault, 'PUT', 'sys/unseal', { key });
+        const { status, body } = await send(vault, 'PUT', 'sys/unseal', { key });
         expect(status).toBe(200);
         expect(body).toMatchObject({ sealed: index < 2, progress: index < 2 ? index + 1 : 0, t: 3, n: 4 });
       }
@@ -69,11 +69,11 @@ describe.each(flavors)('a fake of %s', flavor => {
   it('rejects wrong shares at the threshold, and resets the unseal progress', async () => {
     const vault = createFakeVault({ flavor, state: 'sealed', shares: 3, threshold: 2 });
     const [key = ''] = vault.keys.unseal;
-    expect((await ask(vault, 'PUT', 'sys/unseal', { key })).status).toBe(200);
-    const refused = await ask(vault, 'PUT', 'sys/unseal', { key: wrongShare(key) });
-    expect(refused.status).toBe(400);
-    expect(refused.body.errors?.[0]).toContain('message authentication failed');
-    expect((await ask(vault, 'GET', 'sys/seal-status')).body).toMatchObject({
+    expect((await send(vault, 'PUT', 'sys/unseal', { key })).status).toBe(200);
+    const rejected = await send(vault, 'PUT', 'sys/unseal', { key: wrongShare(key) });
+    expect(rejected.status).toBe(400);
+    expect(rejected.body.errors?.[0]).toContain('message authentication failed');
+    expect((await send(vault, 'GET', 'sys/seal-status')).body).toMatchObject({
       progress: 0,
       nonce: '',
       sealed: true,
@@ -83,25 +83,25 @@ describe.each(flavors)('a fake of %s', flavor => {
   it('responds with 503 while it is sealed, except on status endpoints', async () => {
     const vault = createFakeVault({ flavor, state: 'sealed' });
     for (const path of ['secret/data/a', 'sys/mounts', 'no/such/path', 'auth/token/lookup-self']) {
-      expect(await ask(vault, 'GET', path)).toEqual({ status: 503, body: { errors: ['Vault is sealed'] } });
+      expect(await send(vault, 'GET', path)).toEqual({ status: 503, body: { errors: ['Vault is sealed'] } });
     }
-    expect((await ask(vault, 'GET', 'sys/health')).status).toBe(503);
-    expect((await ask(vault, 'GET', 'sys/init')).body).toEqual({ initialized: true });
+    expect((await send(vault, 'GET', 'sys/health')).status).toBe(503);
+    expect((await send(vault, 'GET', 'sys/init')).body).toEqual({ initialized: true });
   });
 
   it('expires a token and its children on its own clock', async () => {
     const vault = createFakeVault({ flavor });
     const make = async (token: string, body: object): Promise<string> => {
-      const { body: made } = await ask(vault, 'POST', 'auth/token/create', body, token);
-      return (made['auth'] as { client_token: string }).client_token;
+      const { body: created } = await send(vault, 'POST', 'auth/token/create', body, token);
+      return (created['auth'] as { client_token: string }).client_token;
     };
     const parent = await make(vault.keys.root, { policies: ['root'], ttl: '10m' });
     const child = await make(parent, { policies: ['root'], ttl: '1h' });
     vault.clock.advance('9m59s');
-    expect((await ask(vault, 'GET', 'auth/token/lookup-self', undefined, child)).status).toBe(200);
+    expect((await send(vault, 'GET', 'auth/token/lookup-self', undefined, child)).status).toBe(200);
     vault.clock.advance('2s');
-    expect((await ask(vault, 'GET', 'auth/token/lookup-self', undefined, parent)).status).toBe(403);
-    expect((await ask(vault, 'GET', 'auth/token/lookup-self', undefined, child)).status).toBe(403);
+    expect((await send(vault, 'GET', 'auth/token/lookup-self', undefined, parent)).status).toBe(403);
+    expect((await send(vault, 'GET', 'auth/token/lookup-self', undefined, child)).status).toBe(403);
     expect(vault.inspect.tokens()).toHaveLength(1);
   });
 
@@ -113,25 +113,25 @@ describe.each(flavors)('a fake of %s', flavor => {
         now: () => 1_800_000_000_000,
         state: 'uninitialized',
       });
-      const init = await ask(vault, 'PUT', 'sys/init', { secret_shares: 1, secret_threshold: 1 }, '');
+      const init = await send(vault, 'PUT', 'sys/init', { secret_shares: 1, secret_threshold: 1 }, '');
       const { keys, root_token } = init.body as unknown as { keys: string[]; root_token: string };
-      const answers = [init, await ask(vault, 'PUT', 'sys/unseal', { key: keys[0] }, '')];
-      answers.push(await ask(vault, 'POST', 'auth/token/create', { policies: ['p'] }, root_token));
-      answers.push(await ask(vault, 'GET', 'sys/mounts', undefined, root_token));
-      return JSON.stringify(answers);
+      const responses = [init, await send(vault, 'PUT', 'sys/unseal', { key: keys[0] }, '')];
+      responses.push(await send(vault, 'POST', 'auth/token/create', { policies: ['p'] }, root_token));
+      responses.push(await send(vault, 'GET', 'sys/mounts', undefined, root_token));
+      return JSON.stringify(responses);
     };
     expect(await run()).toBe(await run());
   });
 
   it('restores its initial state on reset, which invalidates later tokens', async () => {
     const vault = createFakeVault({ flavor });
-    const { body } = await ask(vault, 'POST', 'auth/token/create', {});
+    const { body } = await send(vault, 'POST', 'auth/token/create', {});
     const { client_token } = body['auth'] as { client_token: string };
-    await ask(vault, 'POST', 'secret/data/a', { data: { n: 1 } });
+    await send(vault, 'POST', 'secret/data/a', { data: { n: 1 } });
     vault.reset();
-    expect((await ask(vault, 'GET', 'auth/token/lookup-self', undefined, client_token)).status).toBe(403);
-    expect((await ask(vault, 'GET', 'secret/data/a')).status).toBe(404);
-    expect((await ask(vault, 'GET', 'auth/token/lookup-self')).status).toBe(200);
+    expect((await send(vault, 'GET', 'auth/token/lookup-self', undefined, client_token)).status).toBe(403);
+    expect((await send(vault, 'GET', 'secret/data/a')).status).toBe(404);
+    expect((await send(vault, 'GET', 'auth/token/lookup-self')).status).toBe(200);
   });
 
   it('allows a token exactly the operations that capabilities-self lists', async () => {
@@ -146,13 +146,13 @@ describe.each(flavors)('a fake of %s', flavor => {
     });
     const methods = { read: 'GET', update: 'PUT', create: 'PUT', delete: 'DELETE', list: 'LIST' } as const;
     for (const path of ['kv/a', 'kv/b/new', 'kv/b/old', 'kv/b/no', 'kv/c']) {
-      const { body } = await ask(vault, 'POST', 'sys/capabilities-self', { paths: [path] }, 'some-token');
+      const { body } = await send(vault, 'POST', 'sys/capabilities-self', { paths: [path] }, 'some-token');
       const granted = body.data?.['capabilities'] as string[];
       const exists = path === 'kv/a' || path === 'kv/b/old';
       for (const operation of ['read', 'update', 'create', 'delete'] as const) {
         if ((operation === 'create') === exists && methods[operation] === 'PUT') continue;
         const mark = vault.mark();
-        const { status } = await ask(
+        const { status } = await send(
           vault,
           methods[operation],
           path,
@@ -174,16 +174,16 @@ describe.each(flavors)('a fake of %s', flavor => {
       unsafeAllowApiAudit: true,
     });
     if (flavor === 'vault-1.21')
-      await ask(vault, 'PUT', 'sys/audit/file', { type: 'file', options: device.options });
+      await send(vault, 'PUT', 'sys/audit/file', { type: 'file', options: device.options });
     vault.audit.clear();
-    await ask(vault, 'POST', 'secret/data/a', { data: { word: 'canary-word' } });
-    await ask(vault, 'GET', 'secret/data/none', undefined, 'nobody');
+    await send(vault, 'POST', 'secret/data/a', { data: { word: 'canary-word' } });
+    await send(vault, 'GET', 'secret/data/none', undefined, 'nobody');
     const entries = vault.audit.entries() as {
       type: string;
       request: { data?: { data: { word: string } } };
     }[];
     expect(entries.map(({ type }) => type)).toEqual(['request', 'response', 'request', 'response']);
-    const { body } = await ask(vault, 'POST', 'sys/audit-hash/file', { input: 'canary-word' });
+    const { body } = await send(vault, 'POST', 'sys/audit-hash/file', { input: 'canary-word' });
     expect(entries[0]?.request.data?.data.word).toBe(body.data?.['hash']);
     expect(vault.audit.lines().join('')).not.toContain('canary-word');
   });
@@ -193,27 +193,27 @@ describe('a route that the fake does not support', () => {
   it('throws UNSUPPORTED_BY_FAKE instead of returning 404', async () => {
     const vault = createFakeVault();
     vault.seed({ mounts: { totp: 'totp' } });
-    await expect(ask(vault, 'GET', 'totp/code/app')).rejects.toSatisfy(error =>
+    await expect(send(vault, 'GET', 'totp/code/app')).rejects.toSatisfy(error =>
       isVaultError(error, 'UNSUPPORTED_BY_FAKE'),
     );
-    await expect(ask(vault, 'GET', 'sys/pprof/heap')).rejects.toThrow(
+    await expect(send(vault, 'GET', 'sys/pprof/heap')).rejects.toThrow(
       'GET /sys/pprof/heap: the fake does not support this; use a real server for this test, or stub the engine',
     );
   });
 
   it('returns 501 with the option unsupported: "respond-501"', async () => {
     const vault = createFakeVault({ unsupported: 'respond-501' });
-    expect((await ask(vault, 'GET', 'sys/pprof/heap')).status).toBe(501);
+    expect((await send(vault, 'GET', 'sys/pprof/heap')).status).toBe(501);
   });
 
   it('still denies callers without permission', async () => {
     const vault = createFakeVault();
-    expect((await ask(vault, 'GET', 'sys/pprof/heap', undefined, '')).status).toBe(403);
+    expect((await send(vault, 'GET', 'sys/pprof/heap', undefined, '')).status).toBe(403);
   });
 
   it('differs from a path that the real server lacks too, which returns 404', async () => {
     const vault = createFakeVault();
-    expect(await ask(vault, 'GET', 'sys/no-such-thing')).toEqual({
+    expect(await send(vault, 'GET', 'sys/no-such-thing')).toEqual({
       status: 404,
       body: { errors: ['1 error occurred:\n\t* unsupported path\n\n'] },
     });
@@ -225,8 +225,8 @@ describe('a route that the fake does not support', () => {
     ['vault-1.21', 'github', 'nonsense'],
   ] as const)('can be mounted, unlike an auth type that %s lacks too', async (flavor, real, none) => {
     const vault = createFakeVault({ flavor });
-    expect(await ask(vault, 'POST', `sys/auth/${real}`, { type: real })).toMatchObject({ status: 204 });
-    expect(await ask(vault, 'POST', `sys/auth/${none}`, { type: none })).toMatchObject({
+    expect(await send(vault, 'POST', `sys/auth/${real}`, { type: real })).toMatchObject({ status: 204 });
+    expect(await send(vault, 'POST', `sys/auth/${none}`, { type: none })).toMatchObject({
       status: 400,
       body: { errors: [`plugin not found in the catalog: ${none}`] },
     });
@@ -246,7 +246,7 @@ describe('seed', () => {
     });
     expect(vault.requests.all()).toEqual([]);
     expect(vault.audit.lines()).toEqual([]);
-    const login = await ask(
+    const login = await send(
       vault,
       'POST',
       'auth/approle/login',
@@ -258,7 +258,7 @@ describe('seed', () => {
       lease_duration: number;
     };
     expect(lease_duration).toBe(600);
-    expect((await ask(vault, 'GET', 'secret/data/app', undefined, client_token)).body.data).toMatchObject({
+    expect((await send(vault, 'GET', 'secret/data/app', undefined, client_token)).body.data).toMatchObject({
       data: { word: 'seen' },
     });
     expect(vault.inspect.tokens()).toHaveLength(2);
@@ -288,8 +288,8 @@ describe('seeded state', () => {
     vault.seed({ kv: { 'secret/a': { n: 1 }, 'secret/b': { n: 2 } } });
     expect(full.struck).toBe(0);
     full.remove();
-    expect((await ask(vault, 'GET', 'secret/data/b')).status).toBe(200);
-    expect((await ask(vault, 'GET', 'secret/data/b')).status).toBe(429);
+    expect((await send(vault, 'GET', 'secret/data/b')).status).toBe(200);
+    expect((await send(vault, 'GET', 'secret/data/b')).status).toBe(429);
   });
 
   it('is created on the current leader', () => {
@@ -313,12 +313,12 @@ describe('the request log', () => {
   it('finds a secret wherever it was sent, and does not show it', async () => {
     const vault = createFakeVault({ state: 'sealed' });
     const [share = ''] = vault.keys.unseal;
-    await ask(vault, 'PUT', 'sys/unseal', { key: share }, '');
+    await send(vault, 'PUT', 'sys/unseal', { key: share }, '');
     vault.requests.assertNeverSent(share, { path: 'sys/unseal' });
     expect(() => vault.requests.assertNeverSent(share)).toThrow(
       'the secret was sent: PUT /v1/sys/unseal on node1, in the body',
     );
-    await ask(vault, 'GET', `secret/data/${share}`, undefined, '');
+    await send(vault, 'GET', `secret/data/${share}`, undefined, '');
     expect(() => vault.requests.assertNeverSent(share, { path: 'sys/unseal' })).toThrow(
       'the secret was sent: GET … on node1, in the path',
     );
@@ -329,9 +329,9 @@ describe('the request log', () => {
 it('the request log has a request as soon as it is sent, before its response', async () => {
   const vault = createFakeVault({ rootToken: 'root' });
   vault.faults.on({ path: 'cubbyhole/first' }).delay('1s');
-  const first = ask(vault, 'PUT', 'cubbyhole/first', { key: 'a secret' });
+  const first = send(vault, 'PUT', 'cubbyhole/first', { key: 'a secret' });
   await turns(1);
-  await ask(vault, 'GET', 'cubbyhole/second');
+  await send(vault, 'GET', 'cubbyhole/second');
   expect(() => vault.requests.assertNeverSent('a secret')).toThrow('the secret was sent');
   const log = () => vault.requests.all().map(({ path, status }) => [path, status]);
   expect(log()).toEqual([
@@ -345,7 +345,7 @@ it('the request log has a request as soon as it is sent, before its response', a
 
 it('request log entries are plain objects, so that tests can copy and compare them', async () => {
   const vault = createFakeVault({ rootToken: 'root' });
-  await ask(vault, 'PUT', 'cubbyhole/é?x=1', { key: 'value' });
+  await send(vault, 'PUT', 'cubbyhole/é?x=1', { key: 'value' });
   const [{ atMs: _atMs, headers: _headers, ...rest } = {}] = vault.requests.all();
   expect(rest).toStrictEqual({
     node: 'node1',

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { createFakeVault, type Flavor } from '../../../../src/testing/index.ts';
-import { ask } from '../ask.ts';
+import { send } from '../send.ts';
 
 const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
 
@@ -16,7 +16,7 @@ describe.each(flavors)('inspect.explain on %s', flavor => {
       },
       tokens: { plain: { policies: ['plain'] }, sudo: { policies: ['plain', 'sudo'] }, none: {} },
     });
-    const asked = [
+    const requests = [
       ['GET', 'read', 'sys/audit'],
       ['GET', 'read', 'sys/mounts'],
       ['GET', 'read', 'sys/health'],
@@ -27,9 +27,9 @@ describe.each(flavors)('inspect.explain on %s', flavor => {
     ] as const;
     const mark = vault.mark();
     for (const token of ['root', 'plain', 'sudo', 'none']) {
-      for (const [method, operation, path] of asked) {
+      for (const [method, operation, path] of requests) {
         const { allowed } = vault.inspect.explain(token, operation, path);
-        const { status } = await ask(vault, `${method} ${path}`, undefined, { token });
+        const { status } = await send(vault, `${method} ${path}`, undefined, { token });
         expect([token, path, allowed]).toEqual([token, path, status !== 403]);
         vault.reset(mark);
       }
@@ -43,15 +43,15 @@ describe.each(flavors)('inspect.explain on %s', flavor => {
 it('inspect.explain reports that a token is denied because its entity is disabled', async () => {
   const vault = createFakeVault({ rootToken: 'root' });
   vault.seed({ auth: { userpass: 'userpass' } });
-  await ask(vault, 'POST auth/userpass/users/ann', { password: 'p', token_policies: 'default' });
-  const { auth } = (await ask(vault, 'POST auth/userpass/login/ann', { password: 'p' })).body;
+  await send(vault, 'POST auth/userpass/users/ann', { password: 'p', token_policies: 'default' });
+  const { auth } = (await send(vault, 'POST auth/userpass/login/ann', { password: 'p' })).body;
   const token = auth?.client_token ?? '';
   const self = 'auth/token/lookup-self';
   expect(vault.inspect.explain(token, 'read', self).allowed).toBe(true);
-  const { data } = (await ask(vault, 'LIST identity/entity/id')).body;
+  const { data } = (await send(vault, 'LIST identity/entity/id')).body;
   const [id] = (data?.['keys'] ?? []) as string[];
-  await ask(vault, `POST identity/entity/id/${id}`, { disabled: true });
-  expect((await ask(vault, `GET ${self}`, undefined, { token })).status).toBe(403);
+  await send(vault, `POST identity/entity/id/${id}`, { disabled: true });
+  expect((await send(vault, `GET ${self}`, undefined, { token })).status).toBe(403);
   expect(vault.inspect.explain(token, 'read', self)).toMatchObject({
     allowed: false,
     reason: 'the entity behind the token is disabled',
@@ -62,10 +62,10 @@ it('inspect.explain reports that a token is denied because its entity is disable
 it('an expired policy grants nothing, even to a token that was just used', async () => {
   const vault = createFakeVault({ rootToken: 'root' });
   const policy = 'path "secret/*" { capabilities = ["list"] }';
-  await ask(vault, 'POST sys/policies/acl/soon', { policy, ttl: '1h' });
+  await send(vault, 'POST sys/policies/acl/soon', { policy, ttl: '1h' });
   vault.seed({ tokens: { app: { policies: ['soon'] } }, kv: { 'secret/a': { n: 1 } } });
   const list = async (): Promise<number> =>
-    (await ask(vault, 'LIST secret/metadata', undefined, { token: 'app' })).status;
+    (await send(vault, 'LIST secret/metadata', undefined, { token: 'app' })).status;
   expect(await list()).toBe(200);
   vault.clock.advance('2h');
   expect(await list()).toBe(403);

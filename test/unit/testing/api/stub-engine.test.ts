@@ -7,7 +7,7 @@ import {
   type StubLeaseView,
   type StubRequest,
 } from '../../../../src/testing/index.ts';
-import { ask } from '../ask.ts';
+import { send } from '../send.ts';
 
 interface Database {
   readonly vault: FakeVault;
@@ -51,16 +51,16 @@ function withDatabase(flavor: Flavor = 'openbao-2.7'): Database {
   return { vault, requests, ended };
 }
 
-const lookup = (vault: FakeVault, lease_id: unknown) => ask(vault, 'POST sys/leases/lookup', { lease_id });
+const lookup = (vault: FakeVault, lease_id: unknown) => send(vault, 'POST sys/leases/lookup', { lease_id });
 
 describe.each<Flavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('a stub engine on %s', flavor => {
   it('is listed like any mount, and gets the path below it', async () => {
     const { vault, requests } = withDatabase(flavor);
-    const mounts = await ask(vault, 'GET sys/mounts');
+    const mounts = await send(vault, 'GET sys/mounts');
     expect(mounts.body.data?.['database/']).toMatchObject({ type: 'database', description: 'made up' });
-    expect((await ask(vault, 'LIST database/roles')).body.data).toEqual({ keys: ['app'] });
-    expect((await ask(vault, 'GET database/zz')).status).toBe(404);
-    expect((await ask(vault, 'POST database/zz', { a: [1] })).status).toBe(204);
+    expect((await send(vault, 'LIST database/roles')).body.data).toEqual({ keys: ['app'] });
+    expect((await send(vault, 'GET database/zz')).status).toBe(404);
+    expect((await send(vault, 'POST database/zz', { a: [1] })).status).toBe(204);
     expect(requests.map(({ operation, path, mount, data }) => [operation, path, mount, data])).toEqual([
       ['list', 'roles/', 'database/', {}],
       ['read', 'zz', 'database/', {}],
@@ -70,40 +70,44 @@ describe.each<Flavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('a stub engi
 
   it('issues leases that can be looked up, renewed up to their maximum, and revoked once', async () => {
     const { vault, ended } = withDatabase(flavor);
-    const made = await ask(vault, 'GET database/creds/app');
-    expect(made.body).toMatchObject({ renewable: true, lease_duration: 3600, data: { username: 'v-app' } });
-    const lease_id = made.body.lease_id ?? '';
+    const created = await send(vault, 'GET database/creds/app');
+    expect(created.body).toMatchObject({
+      renewable: true,
+      lease_duration: 3600,
+      data: { username: 'v-app' },
+    });
+    const lease_id = created.body.lease_id ?? '';
     expect(lease_id).toMatch(/^database\/creds\/app\/[0-9A-Za-z]{24}$/);
     vault.clock.advance('50m');
-    expect((await ask(vault, 'POST sys/leases/renew', { lease_id })).body).toMatchObject({
+    expect((await send(vault, 'POST sys/leases/renew', { lease_id })).body).toMatchObject({
       lease_id,
       lease_duration: 3600,
       data: null,
     });
-    const capped = await ask(vault, `POST sys/leases/renew/${lease_id}`, { increment: '5h' });
+    const capped = await send(vault, `POST sys/leases/renew/${lease_id}`, { increment: '5h' });
     expect(capped.body.lease_duration).toBe(4200);
     expect(capped.body.warnings).toEqual([
       'TTL of "5h" exceeded the effective max_ttl of "1h10m"; TTL value is capped accordingly',
     ]);
     expect((await lookup(vault, lease_id)).body.data).toMatchObject({ id: lease_id, renewable: true });
-    expect((await ask(vault, 'LIST sys/leases/lookup/database/creds/app')).body.data).toEqual({
+    expect((await send(vault, 'LIST sys/leases/lookup/database/creds/app')).body.data).toEqual({
       keys: [lease_id.split('/')[3]],
     });
-    expect((await ask(vault, 'POST sys/leases/revoke', { lease_id })).status).toBe(204);
-    expect((await ask(vault, 'POST sys/leases/revoke', { lease_id })).status).toBe(204);
+    expect((await send(vault, 'POST sys/leases/revoke', { lease_id })).status).toBe(204);
+    expect((await send(vault, 'POST sys/leases/revoke', { lease_id })).status).toBe(204);
     expect(ended).toEqual([{ id: lease_id, path: 'database/creds/app', internal: { username: 'v-app' } }]);
     expect((await lookup(vault, lease_id)).body.errors).toEqual(['invalid lease']);
-    expect((await ask(vault, 'POST sys/leases/renew', { lease_id })).body.errors).toEqual([
+    expect((await send(vault, 'POST sys/leases/renew', { lease_id })).body.errors).toEqual([
       'lease not found',
     ]);
   });
 
   it("returns the handler's errors, and rejects the renewal of a non-renewable lease", async () => {
     const { vault } = withDatabase(flavor);
-    const unknown = await ask(vault, 'GET database/creds/zz');
+    const unknown = await send(vault, 'GET database/creds/zz');
     expect([unknown.status, unknown.body.errors]).toEqual([400, ['unknown role: zz']]);
-    const { lease_id } = (await ask(vault, 'GET database/creds/fixed')).body;
-    const renewed = await ask(vault, 'POST sys/leases/renew', { lease_id });
+    const { lease_id } = (await send(vault, 'GET database/creds/fixed')).body;
+    const renewed = await send(vault, 'POST sys/leases/renew', { lease_id });
     expect([renewed.status, renewed.body.errors]).toEqual([400, ['lease is not renewable']]);
   });
 });
@@ -112,43 +116,43 @@ describe('a stub engine', () => {
   it('revokes leases when they expire, and with their token and mount', async () => {
     const { vault, ended } = withDatabase();
     const take = async (token: string) =>
-      (await ask(vault, 'GET database/creds/app', undefined, { token })).body.lease_id;
+      (await send(vault, 'GET database/creds/app', undefined, { token })).body.lease_id;
     const first = await take('root');
     vault.clock.advance('61m');
     expect((await lookup(vault, first)).status).toBe(400);
     const second = await take('app');
-    await ask(vault, 'POST auth/token/revoke', { token: 'app' });
+    await send(vault, 'POST auth/token/revoke', { token: 'app' });
     const third = await take('root');
-    await ask(vault, 'DELETE sys/mounts/database');
+    await send(vault, 'DELETE sys/mounts/database');
     expect(ended.map(({ id }) => id)).toEqual([first, second, third]);
-    expect((await ask(vault, 'GET database/creds/app')).status).toBe(404);
+    expect((await send(vault, 'GET database/creds/app')).status).toBe(404);
   });
 
   it('revokes leases below a prefix', async () => {
     const { vault, ended } = withDatabase();
-    await ask(vault, 'GET database/creds/app');
-    await ask(vault, 'GET database/creds/fixed');
-    expect((await ask(vault, 'POST sys/leases/revoke-prefix/database/creds/app')).status).toBe(204);
+    await send(vault, 'GET database/creds/app');
+    await send(vault, 'GET database/creds/fixed');
+    expect((await send(vault, 'POST sys/leases/revoke-prefix/database/creds/app')).status).toBe(204);
     expect(ended.map(({ path }) => path)).toEqual(['database/creds/app']);
   });
 
   it('caps a lease at the remaining TTL of the batch token that requested it', async () => {
     const { vault } = withDatabase();
-    const batch = await ask(vault, 'POST auth/token/create', {
+    const batch = await send(vault, 'POST auth/token/create', {
       type: 'batch',
       ttl: '10m',
       policies: ['app'],
     });
     const token = batch.body.auth?.client_token ?? '';
     vault.clock.advance('1m');
-    const made = await ask(vault, 'GET database/creds/app', undefined, { token });
-    expect(made.body.lease_duration).toBe(540);
+    const created = await send(vault, 'GET database/creds/app', undefined, { token });
+    expect(created.body.lease_duration).toBe(540);
   });
 
   it('checks token and policy before the handler, except on its unauthenticated paths', async () => {
     const { vault, requests } = withDatabase();
     const status = async (what: string, token: string) =>
-      (await ask(vault, what, undefined, { token })).status;
+      (await send(vault, what, undefined, { token })).status;
     expect(await status('GET database/creds/app', '')).toBe(403);
     expect(await status('GET database/creds/other', 'app')).toBe(403);
     expect(await status('GET database/ca/pem', '')).toBe(200);
@@ -164,7 +168,7 @@ describe('a stub engine', () => {
 
   it("passes the caller's policies and headers to the handler, but not the token", async () => {
     const { vault, requests } = withDatabase();
-    await ask(vault, 'GET database/creds/app', undefined, { token: 'app', headers: { 'X-Mine': 'y' } });
+    await send(vault, 'GET database/creds/app', undefined, { token: 'app', headers: { 'X-Mine': 'y' } });
     expect(requests[0]?.token).toMatchObject({ policies: ['app', 'default'], displayName: 'token' });
     expect(requests[0]?.headers['x-mine']).toBe('y');
     expect(JSON.stringify({ ...requests[0]?.headers })).not.toContain('"app"');
@@ -175,12 +179,12 @@ describe('a stub engine', () => {
     const device = { type: 'file', path: 'file/', options: { file_path: '/audit.log' } };
     const vault = createFakeVault({ rootToken: 'root', audit: [device] });
     vault.stubEngine('totp', () => ({ data: { code: '123456' }, lease: { ttl: 60 } }));
-    const wrapped = await ask(vault, 'GET totp/code/me', undefined, {
+    const wrapped = await send(vault, 'GET totp/code/me', undefined, {
       headers: { 'X-Vault-Wrap-TTL': '60' },
     });
     const token = wrapped.body.wrap_info?.token ?? '';
-    const opened = await ask(vault, 'POST sys/wrapping/unwrap', undefined, { token });
-    expect(opened.body).toMatchObject({ data: { code: '123456' }, lease_duration: 60 });
+    const unwrapped = await send(vault, 'POST sys/wrapping/unwrap', undefined, { token });
+    expect(unwrapped.body).toMatchObject({ data: { code: '123456' }, lease_duration: 60 });
     const log = JSON.stringify(vault.audit.entries());
     expect(log).toContain('totp/code/me');
     expect(log).toContain('hmac-sha256:');
@@ -192,10 +196,10 @@ describe('a stub engine', () => {
     const data = { expiration: new Date(0), serial: 2n ** 64n, chain: ['first'] };
     vault.stubEngine('pki', () => ({ data }));
     const headers = { 'X-Vault-Wrap-TTL': '60' };
-    const wrapped = await ask(vault, 'GET pki/cert/ca', undefined, { headers });
+    const wrapped = await send(vault, 'GET pki/cert/ca', undefined, { headers });
     data.chain.push('second');
     const token = wrapped.body.wrap_info?.token ?? '';
-    const { text } = await ask(vault, 'POST sys/wrapping/unwrap', undefined, { token });
+    const { text } = await send(vault, 'POST sys/wrapping/unwrap', undefined, { token });
     expect(text).toContain(
       '"data":{"chain":["first"],"expiration":"1970-01-01T00:00:00.000Z","serial":18446744073709551616}',
     );
@@ -208,12 +212,12 @@ describe('a stub engine', () => {
         ? { auth: { policies: ['default'], displayName: 'ldap-ann', alias: { name: 'ann' }, ttl: 600 } }
         : { error: 'ldap operation failed' },
     );
-    expect((await ask(vault, 'GET sys/auth')).body.data?.['ldap/']).toMatchObject({ type: 'ldap' });
-    const bad = await ask(vault, 'POST auth/ldap/login/ann', { password: 'wrong' }, { token: '' });
+    expect((await send(vault, 'GET sys/auth')).body.data?.['ldap/']).toMatchObject({ type: 'ldap' });
+    const bad = await send(vault, 'POST auth/ldap/login/ann', { password: 'wrong' }, { token: '' });
     expect(bad.status).toBe(400);
-    const good = await ask(vault, 'POST auth/ldap/login/ann', { password: 'right' }, { token: '' });
+    const good = await send(vault, 'POST auth/ldap/login/ann', { password: 'right' }, { token: '' });
     expect(good.body.auth?.lease_duration).toBe(600);
-    const self = await ask(vault, 'GET auth/token/lookup-self', undefined, {
+    const self = await send(vault, 'GET auth/token/lookup-self', undefined, {
       token: good.body.auth?.client_token ?? '',
     });
     expect(self.body.data).toMatchObject({ display_name: 'ldap-ann', path: 'auth/ldap/login/ann' });
@@ -222,16 +226,16 @@ describe('a stub engine', () => {
 
   it('can set the TTL of a renewal or reject it', async () => {
     const vault = createFakeVault({ rootToken: 'root' });
-    let gone = false;
+    let isDeleted = false;
     vault.stubEngine('aws', {
       handle: () => ({ data: { key: 'a' }, lease: { ttl: 60 } }),
       renew: ({ increment }) =>
-        gone ? { error: 'the user is gone' } : { ttl: increment > 0 ? increment : 90 },
+        isDeleted ? { error: 'the user is gone' } : { ttl: increment > 0 ? increment : 90 },
     });
-    const { lease_id } = (await ask(vault, 'GET aws/creds/a')).body;
-    expect((await ask(vault, 'POST sys/leases/renew', { lease_id })).body.lease_duration).toBe(90);
-    gone = true;
-    expect((await ask(vault, 'POST sys/leases/renew', { lease_id })).body.errors).toEqual([
+    const { lease_id } = (await send(vault, 'GET aws/creds/a')).body;
+    expect((await send(vault, 'POST sys/leases/renew', { lease_id })).body.lease_duration).toBe(90);
+    isDeleted = true;
+    expect((await send(vault, 'POST sys/leases/renew', { lease_id })).body.errors).toEqual([
       'the user is gone',
     ]);
   });
@@ -240,9 +244,9 @@ describe('a stub engine', () => {
     const { vault } = withDatabase();
     const mark = vault.mark();
     vault.reset();
-    expect((await ask(vault, 'GET database/creds/app')).status).toBe(404);
+    expect((await send(vault, 'GET database/creds/app')).status).toBe(404);
     vault.reset(mark);
-    expect((await ask(vault, 'GET database/creds/app')).status).toBe(200);
+    expect((await send(vault, 'GET database/creds/app')).status).toBe(200);
   });
 
   it('survives a change of leader', async () => {
@@ -267,12 +271,12 @@ describe('a stub engine', () => {
   it("throws the handler's bugs to the test instead of sending an error response", async () => {
     const vault = createFakeVault({ rootToken: 'root' });
     vault.stubEngine('late', (async () => ({ data: {} })) as unknown as () => undefined);
-    await expect(ask(vault, 'GET late/x')).rejects.toThrow(/must not be async/);
+    await expect(send(vault, 'GET late/x')).rejects.toThrow(/must not be async/);
     vault.stubEngine('bug', () => {
       throw new Error('my bug');
     });
-    await expect(ask(vault, 'GET bug/x')).rejects.toThrow('my bug');
+    await expect(send(vault, 'GET bug/x')).rejects.toThrow('my bug');
     vault.stubEngine('wrong', () => ({ auth: { policies: [], displayName: 'x' } }));
-    await expect(ask(vault, 'GET wrong/x')).rejects.toThrow(/below auth\//);
+    await expect(send(vault, 'GET wrong/x')).rejects.toThrow(/below auth\//);
   });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { createFakeCluster, createFakeVault } from '../../../../src/testing/index.ts';
-import { ask } from '../ask.ts';
+import { send } from '../send.ts';
 
 function setUp() {
   const fake = createFakeVault({ rootToken: 'root' });
@@ -14,15 +14,15 @@ function setUp() {
 describe('a stub for a path inside a mount', () => {
   it('serves a route that the fake lacks, as the error advises, and does not affect other routes', async () => {
     const fake = setUp();
-    await expect(ask(fake, 'GET identity/oidc/token/app')).rejects.toThrow('or its route with stubEngine');
+    await expect(send(fake, 'GET identity/oidc/token/app')).rejects.toThrow('or its route with stubEngine');
     expect(() => fake.stubEngine('identity', () => undefined)).toThrow('such as "identity/ROUTE"');
     fake.stubEngine('identity/oidc', ({ mount, path }) => ({ data: { mount, path } }));
-    expect((await ask(fake, 'GET identity/oidc/token/app', undefined, { token: 'app' })).body.data).toEqual({
+    expect((await send(fake, 'GET identity/oidc/token/app', undefined, { token: 'app' })).body.data).toEqual({
       mount: 'identity/',
       path: 'oidc/token/app',
     });
-    expect((await ask(fake, 'POST identity/entity', { name: 'a' })).body.data).toMatchObject({ name: 'a' });
-    expect((await ask(fake, 'GET identity/oidcx')).status).toBe(404);
+    expect((await send(fake, 'POST identity/entity', { name: 'a' })).body.data).toMatchObject({ name: 'a' });
+    expect((await send(fake, 'GET identity/oidcx')).status).toBe(404);
     expect(() => fake.stubEngine('identity/oidc', () => undefined)).toThrow('has a stub already');
   });
 
@@ -32,10 +32,10 @@ describe('a stub for a path inside a mount', () => {
     ['totp/code', 'totp'],
   ])('checks token and policy below %s, except on its unauthenticated paths', async (path, type) => {
     const fake = setUp();
-    if (type) await ask(fake, `POST sys/mounts/${type}`, { type });
+    if (type) await send(fake, `POST sys/mounts/${type}`, { type });
     fake.stubEngine(path, { unauthenticated: [`${path.split('/')[1]}/open`], handle: () => ({ data: {} }) });
     const status = async (below: string, token: string) =>
-      (await ask(fake, `POST ${path}/${below}`, {}, { token })).status;
+      (await send(fake, `POST ${path}/${below}`, {}, { token })).status;
     expect([await status('a', ''), await status('a', 'app'), await status('a', 'root')]).toEqual([
       403, 403, 200,
     ]);
@@ -47,33 +47,33 @@ describe('a stub for a path inside a mount', () => {
     fake.stubEngine('sys/pprof', () => ({ data: { by: 'short' } }));
     const mark = fake.mark();
     fake.stubEngine('sys/pprof/heap', () => ({ data: { by: 'long' } }));
-    expect((await ask(fake, 'GET sys/pprof/heap')).body.data).toEqual({ by: 'long' });
+    expect((await send(fake, 'GET sys/pprof/heap')).body.data).toEqual({ by: 'long' });
     fake.reset(mark);
-    expect((await ask(fake, 'GET sys/pprof/heap')).body.data).toEqual({ by: 'short' });
+    expect((await send(fake, 'GET sys/pprof/heap')).body.data).toEqual({ by: 'short' });
   });
 
   it('renews and revokes its own leases', async () => {
     const fake = setUp();
-    await ask(fake, 'POST sys/mounts/ssh', { type: 'ssh' });
+    await send(fake, 'POST sys/mounts/ssh', { type: 'ssh' });
     const revoked: string[] = [];
     fake.stubEngine('ssh/creds', {
       handle: () => ({ data: { key: 'otp' }, lease: { ttl: 60 } }),
       renew: () => ({ ttl: 90 }),
       revoke: ({ path }) => revoked.push(path),
     });
-    const { lease_id } = (await ask(fake, 'POST ssh/creds/app', {})).body;
-    expect((await ask(fake, 'POST sys/leases/renew', { lease_id })).body.lease_duration).toBe(90);
-    await ask(fake, 'DELETE sys/mounts/ssh');
+    const { lease_id } = (await send(fake, 'POST ssh/creds/app', {})).body;
+    expect((await send(fake, 'POST sys/leases/renew', { lease_id })).body.lease_duration).toBe(90);
+    await send(fake, 'DELETE sys/mounts/ssh');
     expect(revoked).toEqual(['ssh/creds/app']);
   });
 
   it('issues tokens that can be renewed', async () => {
     const fake = setUp();
-    await ask(fake, 'POST sys/auth/jwt', { type: 'jwt' });
-    await ask(fake, 'GET auth/jwt/config');
+    await send(fake, 'POST sys/auth/jwt', { type: 'jwt' });
+    await send(fake, 'GET auth/jwt/config');
     fake.stubEngine('auth/jwt/login', () => ({ auth: { policies: ['app'], displayName: 'ci', ttl: 60 } }));
-    const token = (await ask(fake, 'POST auth/jwt/login', {}, { token: '' })).body.auth?.client_token ?? '';
-    expect((await ask(fake, 'POST auth/token/renew-self', {}, { token })).status).toBe(200);
+    const token = (await send(fake, 'POST auth/jwt/login', {}, { token: '' })).body.auth?.client_token ?? '';
+    expect((await send(fake, 'POST auth/token/renew-self', {}, { token })).status).toBe(200);
   });
 
   it('is served through a standby', async () => {

@@ -8,7 +8,7 @@ import {
 } from '../../../../src/testing/index.ts';
 
 /** Returns the message of the INVALID_INPUT error that a call throws. */
-async function refusal(call: () => unknown): Promise<string> {
+async function errorOf(call: () => unknown): Promise<string> {
   try {
     await call();
   } catch (error) {
@@ -115,7 +115,7 @@ describe('argument validation of faults', () => {
 
   it.each(rows)('rejects the fault: %s', async (message, set) => {
     const vault = createFakeVault({ audit: [{ type: 'file', path: 'file', options: { file_path: '/a' } }] });
-    expect(await refusal(() => set(vault))).toBe(message);
+    expect(await errorOf(() => set(vault))).toBe(message);
     expect((await vault.fetch('/v1/sys/health')).status).toBe(200);
   });
 
@@ -131,7 +131,7 @@ describe('argument validation of faults', () => {
   ] as const)("keeps the fault's earlier setting: %s", async (message, name, value) => {
     const vault = createFakeVault();
     const fault = vault.faults.on({}).respond(503).times(1);
-    expect(await refusal(() => fault[name](value))).toBe(message);
+    expect(await errorOf(() => fault[name](value))).toBe(message);
     const statuses = [
       (await vault.fetch('/v1/sys/health')).status,
       (await vault.fetch('/v1/sys/health')).status,
@@ -143,7 +143,7 @@ describe('argument validation of faults', () => {
     const declared = createFakeVault({ state: 'uninitialized', audit: [{ type: 'file', path: 'file/' }] });
     expect(declared.faults.auditFailure('file').struck).toBe(0);
     const vault = createFakeVault({ flavor: 'vault-1.21' });
-    expect(await refusal(() => vault.faults.auditFailure('own'))).toContain('(none is enabled)');
+    expect(await errorOf(() => vault.faults.auditFailure('own'))).toContain('(none is enabled)');
     const fault = vault.faults.auditFailure('all');
     const enabled = await vault.fetch('/v1/sys/audit/own', {
       method: 'PUT',
@@ -161,7 +161,7 @@ describe('argument validation of faults', () => {
 
   it('accepts names of existing nodes, including added ones', async () => {
     const cluster = createFakeCluster();
-    expect(await refusal(() => cluster.faults.on({ node: 'node4' }))).toContain('node1, node2, node3');
+    expect(await errorOf(() => cluster.faults.on({ node: 'node4' }))).toContain('node1, node2, node3');
     cluster.add();
     cluster.faults.on({ node: 'node4' }).respond(418);
     expect((await cluster.node('node4').fetch('/v1/sys/health')).status).toBe(418);
@@ -181,7 +181,7 @@ describe('argument validation of the clock', () => {
     const before = vault.clock.now();
     const move = (): void =>
       where === 'clock.advance' ? vault.clock.advance(step) : vault.clock.advanceUntil(() => false, -1);
-    expect(await refusal(move)).toContain(`${where}: ${steps}`);
+    expect(await errorOf(move)).toContain(`${where}: ${steps}`);
     expect(vault.clock.now()).toBe(before);
   });
 });
@@ -236,14 +236,14 @@ describe('argument validation of a single fake', () => {
     ],
     ['createFakeVault.buggify: must be true or false, not this string', { buggify: 'yes' }],
   ])('rejects the options: %s', async (message, options) => {
-    expect(await refusal(() => createFakeVault(wrong(options)))).toBe(message);
+    expect(await errorOf(() => createFakeVault(wrong(options)))).toBe(message);
   });
 
   it('rejects an unknown option, and options that are null', async () => {
-    expect(await refusal(() => createFakeVault(wrong({ storge: 'raft' })))).toMatch(
+    expect(await errorOf(() => createFakeVault(wrong({ storge: 'raft' })))).toMatch(
       /^createFakeVault: unknown option "storge"; options are: flavor, seed, .*, storage, nodeId, url$/,
     );
-    expect(await refusal(() => createFakeVault(wrong(null)))).toBe(
+    expect(await errorOf(() => createFakeVault(wrong(null)))).toBe(
       'createFakeVault: must be an object, not null',
     );
   });
@@ -257,8 +257,8 @@ describe('argument validation of a single fake', () => {
     await vault.fetch('/v1/sys/health', { headers: { 'X-Token': 'a secret' } });
     const misspelt = wrong({ pth: 'sys/unseal' });
     const problem = 'unknown option "pth"; options are: method, path, node';
-    expect(await refusal(() => vault.requests.match(misspelt))).toBe(`requests.match: ${problem}`);
-    expect(await refusal(() => vault.requests.assertNeverSent('a secret', misspelt))).toBe(
+    expect(await errorOf(() => vault.requests.match(misspelt))).toBe(`requests.match: ${problem}`);
+    expect(await errorOf(() => vault.requests.assertNeverSent('a secret', misspelt))).toBe(
       `assertNeverSent: ${problem}`,
     );
   });
@@ -267,7 +267,7 @@ describe('argument validation of a single fake', () => {
     const vault = createFakeVault();
     const foreign = createFakeVault().mark();
     for (const mark of [foreign, {}, null, 5]) {
-      expect(await refusal(() => vault.reset(wrong(mark)))).toBe(
+      expect(await errorOf(() => vault.reset(wrong(mark)))).toBe(
         'reset: this mark is not from this fake; pass what its mark() returned',
       );
     }
@@ -277,7 +277,7 @@ describe('argument validation of a single fake', () => {
   it('seeds nothing at all if one field is unknown', async () => {
     const vault = createFakeVault();
     const state = { mounts: { kv: 'kv' }, secrets: {} };
-    expect(await refusal(() => vault.seed(state))).toMatch(
+    expect(await errorOf(() => vault.seed(state))).toMatch(
       /^seed: unknown option "secrets"; options are: mounts, /,
     );
     const response = await vault.fetch('/v1/sys/mounts/kv', {
@@ -288,22 +288,22 @@ describe('argument validation of a single fake', () => {
 
   it('rejects a stub engine that is neither a function nor an object with handle', async () => {
     const vault = createFakeVault();
-    expect(await refusal(() => vault.stubEngine('db', wrong({})))).toBe(
+    expect(await errorOf(() => vault.stubEngine('db', wrong({})))).toBe(
       'stubEngine engine: must be a function, or an object with a function "handle", not this object',
     );
   });
 
   it('rejects invalid options of listen', async () => {
     const vault = createFakeVault();
-    expect(await refusal(() => vault.listen(wrong({ prot: 1 })))).toContain('listen: unknown option "prot"');
-    expect(await refusal(() => vault.listen({ port: -1 }))).toContain(
+    expect(await errorOf(() => vault.listen(wrong({ prot: 1 })))).toContain('listen: unknown option "prot"');
+    expect(await errorOf(() => vault.listen({ port: -1 }))).toContain(
       'listen.port: must be a whole number from 0',
     );
-    expect(await refusal(() => vault.listen({ tls: wrong('yes') }))).toContain(
+    expect(await errorOf(() => vault.listen({ tls: wrong('yes') }))).toContain(
       'listen.tls: must be true or false',
     );
     const cluster = createFakeCluster();
-    expect(await refusal(() => cluster.listen({ port: 65_530 }))).toBe(
+    expect(await errorOf(() => cluster.listen({ port: 65_530 }))).toBe(
       'listen: the last port: must be a whole number from 1 to 65535, not 65550',
     );
   });
@@ -319,7 +319,7 @@ describe('argument validation of a fake cluster', () => {
     ],
     ['createFakeCluster: unknown option "storage"; options are: ', { storage: 'raft' }],
   ])('rejects the options: %s', async (message, options) => {
-    expect(await refusal(() => createFakeCluster(wrong(options)))).toContain(message);
+    expect(await errorOf(() => createFakeCluster(wrong(options)))).toContain(message);
   });
 
   const unknown = (where: string, id: string): string =>
@@ -360,7 +360,7 @@ describe('argument validation of a fake cluster', () => {
     const { keys } = cluster.initAndUnseal();
     expect(keys).toHaveLength(5);
     const before = JSON.stringify([cluster.trace(), cluster.nodes]);
-    expect(await refusal(() => change(cluster))).toBe(message);
+    expect(await errorOf(() => change(cluster))).toBe(message);
     expect(JSON.stringify([cluster.trace(), cluster.nodes])).toBe(before);
   });
 });

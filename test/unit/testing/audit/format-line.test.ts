@@ -75,12 +75,12 @@ function eventOf({ raw: line }: { raw: Line }): AuditEvent {
     .map(each => each['name'] as string | undefined)
     .filter(name => name !== undefined);
   const login = line.type === 'response' && !hasToken && response?.['auth'] !== undefined;
-  const loginRefused = line.error === 'invalid credentials';
+  const loginRejected = line.error === 'invalid credentials';
   const decision =
-    results === undefined && !login && !loginRefused
+    results === undefined && !login && !loginRejected
       ? undefined
       : {
-          allowed: login || loginRefused || results?.['allowed'] === true,
+          allowed: login || loginRejected || results?.['allowed'] === true,
           root: granting.includes('root'),
           sudo: false,
           granting,
@@ -111,7 +111,7 @@ function eventOf({ raw: line }: { raw: Line }): AuditEvent {
     decision,
     policies: texts(auth?.['policies']),
     identityPolicies: texts(auth?.['identity_policies']),
-    answer: answerOf(line),
+    answer: responseOf(line),
     wrapInfo: response?.['wrap_info'] as AuditEvent['wrapInfo'],
     error: errorOf(line),
   };
@@ -123,7 +123,7 @@ function errorOf(line: Line): string | undefined {
   return line.error;
 }
 
-function answerOf({ response, request }: Line): LogicalResponse | undefined {
+function responseOf({ response, request }: Line): LogicalResponse | undefined {
   if (response === undefined) return undefined;
   const granted = response['auth'] as JsonObject | undefined;
   const data = response['data'] as JsonObject | undefined;

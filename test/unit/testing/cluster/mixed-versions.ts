@@ -2,7 +2,7 @@
 // servers.
 import { expect } from 'vitest';
 import type { FakeFlavor } from '../../../../src/testing/index.ts';
-import { type Asked, ask } from '../sys/ask.ts';
+import { type Reply, request } from '../sys/request.ts';
 
 /** Three voters with one key share. `node1` is active. */
 export interface Site {
@@ -17,9 +17,9 @@ const standbys = ['node2', 'node3'];
 const all = ['node1', ...standbys];
 
 function operate(site: Site) {
-  function at(id: string, request: string, body?: unknown, token = site.token): Promise<Asked> {
-    const [method = '', path = ''] = request.split(' ');
-    return ask(site.fetchOf(id), token, method, path, body);
+  function at(id: string, route: string, body?: unknown, token = site.token): Promise<Reply> {
+    const [method = '', path = ''] = route.split(' ');
+    return request(site.fetchOf(id), token, method, path, body);
   }
   const health = (id: string) =>
     at(id, 'GET sys/health').then(
@@ -27,7 +27,7 @@ function operate(site: Site) {
       () => 'down',
     );
   async function until<T>(probe: () => Promise<T | false | undefined>): Promise<T> {
-    for (let tries = 0; tries < 200; tries++) {
+    for (let attempt = 0; attempt < 200; attempt++) {
       const found = await probe();
       if (found) return found;
       await site.passTime(500);
@@ -68,11 +68,11 @@ export async function fromOpenbao26(site: Site): Promise<void> {
     seal: 'seal "shamir" {\nshares = 1\nthreshold = 1\n}',
   });
   await at('node1', 'POST sys/namespaces/own/unseal', { key: (data['key_shares'] as string[])[0] });
-  const opensAt = (id: string) => until(async () => (await at(id, 'GET own/sys/mounts')).status === 200);
-  await opensAt('node2');
+  const unsealedAt = (id: string) => until(async () => (await at(id, 'GET own/sys/mounts')).status === 200);
+  await unsealedAt('node2');
   for (const id of standbys) await upgrade(id, 'openbao-2.7');
   expect.soft(await history()).toEqual(['2.6.2']);
-  await opensAt('node2');
+  await unsealedAt('node2');
 
   // A write to a mount that the new standbys cannot load crashes them.
   await site.passTime(5000);
@@ -83,7 +83,7 @@ export async function fromOpenbao26(site: Site): Promise<void> {
 
   const active = await handOver();
   expect.soft(await history()).toEqual(['2.6.2', '2.7.2']);
-  await opensAt(active);
+  await unsealedAt(active);
   const mounts = (await at(active, 'GET sys/auth')).data;
   expect.soft(mounts).toMatchObject({
     'ldap/': { running_plugin_version: '' },
@@ -99,7 +99,7 @@ export async function fromOpenbao26(site: Site): Promise<void> {
   // The old standby returns the index of a write, but ignores the consistency headers.
   await until(async () => (await at('node1', 'POST auth/token/create', {})).headers.has('X-Vault-Index'));
   const withHeader = (id: string) =>
-    ask(site.fetchOf(id), site.token, 'GET', 'sys/auth', undefined, { 'X-Vault-Inconsistent': 'x' });
+    request(site.fetchOf(id), site.token, 'GET', 'sys/auth', undefined, { 'X-Vault-Inconsistent': 'x' });
   expect.soft([(await withHeader('node1')).status, (await withHeader(active)).status]).toEqual([200, 400]);
 
   // There is no rollback on the same disks.

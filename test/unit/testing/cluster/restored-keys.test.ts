@@ -2,14 +2,14 @@
 import { describe, expect, it } from 'vitest';
 import { snapshotEntries } from '../../../../src/raft/archive/index.ts';
 import { createFakeCluster, type FakeClusterOptions } from '../../../../src/testing/index.ts';
-import { ask } from '../sys/ask.ts';
+import { request } from '../sys/request.ts';
 
 function bringUp(options: FakeClusterOptions = {}) {
   const cluster = createFakeCluster({ seed: 1, timing: { restoreMs: 0 }, ...options });
   cluster.clock.freeze();
   const { keys, rootToken } = cluster.initAndUnseal({ shares: 1, threshold: 1 });
   const at = (id: string, method: string, path: string, body?: unknown) =>
-    ask(cluster.node(id).fetch, rootToken, method, path, body);
+    request(cluster.node(id).fetch, rootToken, method, path, body);
   const raw = (path: string, more: RequestInit = {}) =>
     cluster.node('node1').fetch(`/v1/${path}`, { ...more, headers: { 'X-Vault-Token': rootToken } });
   const take = async () => new Uint8Array(await (await raw('sys/storage/raft/snapshot')).arrayBuffer());

@@ -27,23 +27,23 @@ function bringUp(flavor: Flavor, seed = 1): Rig {
   cluster.clock.freeze();
   const init = cluster.initAndUnseal({ shares: 1, threshold: 1 });
   cluster.seed({ mounts: { kv: 'kv' }, kv: { 'kv/a': { word: 'first' } } });
-  const ask = (path: string, more: RequestInit = {}): Promise<Response> =>
+  const send = (path: string, more: RequestInit = {}): Promise<Response> =>
     cluster.node('node1').fetch(`/v1/${path}`, { ...more, headers: { 'X-Vault-Token': init.rootToken } });
   return {
     cluster,
     init,
     async take() {
-      return new Uint8Array(await (await ask('sys/storage/raft/snapshot')).arrayBuffer());
+      return new Uint8Array(await (await send('sys/storage/raft/snapshot')).arrayBuffer());
     },
     async restore(archive, force = false) {
       const path = force ? 'sys/storage/raft/snapshot-force' : 'sys/storage/raft/snapshot';
-      const response = await ask(path, { method: 'POST', body: archive });
+      const response = await send(path, { method: 'POST', body: archive });
       const text = await response.text();
       if (response.status === 204) cluster.clock.advance(5600);
       return [response.status, text === '' ? undefined : (JSON.parse(text) as { errors: string[] }).errors];
     },
     async read(path) {
-      const { data } = (await (await ask(path)).json()) as { data?: unknown };
+      const { data } = (await (await send(path)).json()) as { data?: unknown };
       return data;
     },
   };
@@ -173,8 +173,8 @@ describe.each(flavors)('a snapshot of %s', flavor => {
     ],
   ])('is rejected when it is %s', async (_name, damage, status, text) => {
     const rig = bringUp(flavor);
-    const [answered, errors] = await rig.restore(new Uint8Array(damage(await rig.take())));
-    expect([answered, errors?.[0]]).toEqual([status, expect.stringContaining(text)]);
+    const [actualStatus, errors] = await rig.restore(new Uint8Array(damage(await rig.take())));
+    expect([actualStatus, errors?.[0]]).toEqual([status, expect.stringContaining(text)]);
     expect(await rig.read('kv/a')).toEqual({ word: 'first' });
   });
 

@@ -14,7 +14,7 @@ function cluster(options: FakeClusterOptions = {}) {
   fake.seed({ mounts: { kv: 'kv', kv2: 'kv-v2' }, kv: { 'kv/a': { n: 0 } } });
   fake.clock.advance('10s');
   fake.clock.freeze();
-  const ask = async (
+  const send = async (
     node: string,
     request: string,
     body?: unknown,
@@ -33,9 +33,9 @@ function cluster(options: FakeClusterOptions = {}) {
       body: text === '' ? {} : (JSON.parse(text) as Reply['body']),
     };
   };
-  const readAt = async (node: string): Promise<unknown> => (await ask(node, 'GET kv/a')).body.data?.['n'];
-  const write = async (n: number): Promise<Reply> => await ask('node1', 'PUT kv/a', { n });
-  return { fake, ask, readAt, write };
+  const readAt = async (node: string): Promise<unknown> => (await send(node, 'GET kv/a')).body.data?.['n'];
+  const write = async (n: number): Promise<Reply> => await send('node1', 'PUT kv/a', { n });
+  return { fake, send, readAt, write };
 }
 
 describe('the newest write', () => {
@@ -100,57 +100,57 @@ describe('the newest write', () => {
 
 describe('a lagging standby', () => {
   it('rejects check-and-set with the version that was just written', async () => {
-    const { fake, ask } = cluster();
-    const first = await ask('node1', 'POST kv2/data/a', { data: { n: 1 } });
+    const { fake, send } = cluster();
+    const first = await send('node1', 'POST kv2/data/a', { data: { n: 1 } });
     const second = { data: { n: 2 }, options: { cas: first.body.data?.['version'] } };
-    const refused = await ask('node2', 'POST kv2/data/a', second);
-    expect([refused.status, refused.body.errors]).toEqual([
+    const rejected = await send('node2', 'POST kv2/data/a', second);
+    expect([rejected.status, rejected.body.errors]).toEqual([
       400,
       ['check-and-set parameter did not match the current version'],
     ]);
     fake.clock.advance(100);
-    expect((await ask('node2', 'POST kv2/data/a', second)).status).toBe(200);
+    expect((await send('node2', 'POST kv2/data/a', second)).status).toBe(200);
   });
 
   it('does not see a new role or mount, and skips the delete of a new secret', async () => {
-    const { ask } = cluster();
-    await ask('node1', 'POST sys/auth/approle', { type: 'approle' });
-    await ask('node1', 'POST auth/approle/role/app', { token_policies: 'default' });
-    expect((await ask('node2', 'POST auth/approle/role/app/secret-id')).body.errors).toEqual([
+    const { send } = cluster();
+    await send('node1', 'POST sys/auth/approle', { type: 'approle' });
+    await send('node1', 'POST auth/approle/role/app', { token_policies: 'default' });
+    expect((await send('node2', 'POST auth/approle/role/app/secret-id')).body.errors).toEqual([
       'role "app" does not exist',
     ]);
-    await ask('node1', 'POST sys/mounts/new', { type: 'kv' });
-    expect((await ask('node2', 'POST new/a', { n: 1 })).body.errors).toEqual([
+    await send('node1', 'POST sys/mounts/new', { type: 'kv' });
+    expect((await send('node2', 'POST new/a', { n: 1 })).body.errors).toEqual([
       'no handler for route "new/a". route entry not found.',
     ]);
-    await ask('node1', 'POST kv2/data/b', { data: { n: 1 } });
-    expect((await ask('node2', 'DELETE kv2/data/b')).status).toBe(204);
-    expect((await ask('node1', 'GET kv2/data/b')).status).toBe(200);
+    await send('node1', 'POST kv2/data/b', { data: { n: 1 } });
+    expect((await send('node2', 'DELETE kv2/data/b')).status).toBe(204);
+    expect((await send('node1', 'GET kv2/data/b')).status).toBe(200);
   });
 
   it('accepts a new token, and forwards writes', async () => {
-    const { ask } = cluster();
-    const made = (await ask('node1', 'POST auth/token/create', { ttl: '1h' })).body as {
+    const { send } = cluster();
+    const created = (await send('node1', 'POST auth/token/create', { ttl: '1h' })).body as {
       auth?: { client_token: string };
     };
-    const token = { 'X-Vault-Token': made.auth?.client_token ?? '' };
-    expect((await ask('node2', 'GET auth/token/lookup-self', undefined, token)).status).toBe(200);
-    expect((await ask('node2', 'POST kv/b', { n: 1 }, token)).status).toBe(204);
-    expect((await ask('node2', 'POST auth/token/revoke-self', undefined, token)).status).toBe(204);
-    expect((await ask('node1', 'GET auth/token/lookup-self', undefined, token)).status).toBe(403);
+    const token = { 'X-Vault-Token': created.auth?.client_token ?? '' };
+    expect((await send('node2', 'GET auth/token/lookup-self', undefined, token)).status).toBe(200);
+    expect((await send('node2', 'POST kv/b', { n: 1 }, token)).status).toBe(204);
+    expect((await send('node2', 'POST auth/token/revoke-self', undefined, token)).status).toBe(204);
+    expect((await send('node1', 'GET auth/token/lookup-self', undefined, token)).status).toBe(403);
   });
 
   it('counts failed logins locally, and keeps the count after a successful login', async () => {
-    const { fake, ask } = cluster();
-    await ask('node1', 'POST sys/auth/approle', { type: 'approle' });
-    await ask('node1', 'POST auth/approle/role/app', { token_policies: 'default' });
-    const role_id = (await ask('node1', 'GET auth/approle/role/app/role-id')).body.data?.['role_id'];
+    const { fake, send } = cluster();
+    await send('node1', 'POST sys/auth/approle', { type: 'approle' });
+    await send('node1', 'POST auth/approle/role/app', { token_policies: 'default' });
+    const role_id = (await send('node1', 'GET auth/approle/role/app/role-id')).body.data?.['role_id'];
     const login = async (node: string, secret_id: unknown): Promise<number> => {
-      return (await ask(node, 'POST auth/approle/login', { role_id, secret_id })).status;
+      return (await send(node, 'POST auth/approle/login', { role_id, secret_id })).status;
     };
     for (let failures = 0; failures < 5; failures++) {
-      const made = await ask('node1', 'POST auth/approle/role/app/secret-id');
-      const secretId = made.body.data?.['secret_id'];
+      const created = await send('node1', 'POST auth/approle/role/app/secret-id');
+      const secretId = created.body.data?.['secret_id'];
       expect(await login('node2', secretId)).toBe(400);
       fake.clock.advance(100);
       expect(await login('node2', secretId)).toBe(failures < 4 ? 200 : 403);
@@ -166,37 +166,37 @@ describe('X-Vault-Index', () => {
   const forward = { 'X-Vault-Inconsistent': 'forward-active-node' };
 
   it('gets 429 from a lagging OpenBao 2.7 standby, unless forwarding is requested', async () => {
-    const { fake, ask, write } = cluster();
+    const { fake, send, write } = cluster();
     const written = index(await write(1));
-    const early = await ask('node2', 'GET kv/a', undefined, written);
+    const early = await send('node2', 'GET kv/a', undefined, written);
     expect([early.status, early.headers.get('retry-after'), early.body]).toEqual([429, '1', { errors: [] }]);
-    const passedOn = await ask('node2', 'GET kv/a', undefined, { ...written, ...forward });
+    const passedOn = await send('node2', 'GET kv/a', undefined, { ...written, ...forward });
     expect(passedOn.body.data).toEqual({ n: 1 });
-    expect((await ask('node2', 'GET kv/a', undefined, forward)).body.data).toEqual({ n: 0 });
+    expect((await send('node2', 'GET kv/a', undefined, forward)).body.data).toEqual({ n: 0 });
     fake.clock.advance(100);
-    expect((await ask('node2', 'GET kv/a', undefined, written)).body.data).toEqual({ n: 1 });
+    expect((await send('node2', 'GET kv/a', undefined, written)).body.data).toEqual({ n: 1 });
   });
 
   it('is rejected if it is malformed, and ignored if it is from another cluster', async () => {
-    const { ask } = cluster();
+    const { send } = cluster();
     const encoded = (value: unknown): Record<string, string> => {
       return { 'X-Vault-Index': Buffer.from(JSON.stringify(value)).toString('base64') };
     };
     for (const wrong of [{ 'X-Vault-Index': 'zz!' }, encoded('text'), encoded({ cluster: 'a', value: 5 })]) {
-      const refused = await ask('node2', 'GET sys/health', undefined, wrong);
-      expect([refused.status, refused.body.errors]).toEqual([400, ['failed to decode "X-Vault-Index"']]);
+      const rejected = await send('node2', 'GET sys/health', undefined, wrong);
+      expect([rejected.status, rejected.body.errors]).toEqual([400, ['failed to decode "X-Vault-Index"']]);
     }
     const ofAnother = encoded({ cluster: 'another', value: '99999' });
-    expect((await ask('node2', 'GET kv/a', undefined, ofAnother)).status).toBe(200);
-    const unknown = await ask('node1', 'GET kv/a', undefined, { 'X-Vault-Inconsistent': 'x' });
+    expect((await send('node2', 'GET kv/a', undefined, ofAnother)).status).toBe(200);
+    const unknown = await send('node1', 'GET kv/a', undefined, { 'X-Vault-Inconsistent': 'x' });
     expect(unknown.body.errors).toEqual(['unknown value for "X-Vault-Inconsistent" header']);
   });
 
   it('is ignored by OpenBao 2.6 and Vault', async () => {
     for (const flavor of ['openbao-2.6', 'vault-1.21'] as const) {
-      const { ask } = cluster({ flavor });
-      const answered = await ask('node2', 'GET kv/a', undefined, { 'X-Vault-Index': 'zz!', ...forward });
-      expect([answered.status, answered.headers.get('x-vault-index')]).toEqual([200, null]);
+      const { send } = cluster({ flavor });
+      const reply = await send('node2', 'GET kv/a', undefined, { 'X-Vault-Index': 'zz!', ...forward });
+      expect([reply.status, reply.headers.get('x-vault-index')]).toEqual([200, null]);
     }
   });
 });

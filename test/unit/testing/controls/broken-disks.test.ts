@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { createFakeCluster, createFakeVault, type FakeVault } from '../../../../src/testing/index.ts';
 
-interface Asked {
+interface Reply {
   readonly status: number;
   readonly errors?: readonly string[];
   readonly data?: Readonly<Record<string, unknown>>;
@@ -20,7 +20,7 @@ async function health(vault: FakeVault): Promise<number> {
   return (await vault.fetch('/v1/sys/health')).status;
 }
 
-function asker(vault: FakeVault): (method: string, path: string, body?: unknown) => Promise<Asked> {
+function sender(vault: FakeVault): (method: string, path: string, body?: unknown) => Promise<Reply> {
   return async (method, path, body) => {
     const response = await vault.fetch(`/v1/${path}`, {
       method,
@@ -38,7 +38,7 @@ describe.each(flavors)('a disk in a cluster (%s)', flavor => {
     cluster.clock.freeze();
     const { rootToken } = cluster.initAndUnseal();
     cluster.seed({ mounts: { kv: 'kv' }, kv: { 'kv/a': { n: 1 } } });
-    const ask = async (node: string, method: string, path: string, body?: unknown): Promise<Asked> => {
+    const send = async (node: string, method: string, path: string, body?: unknown): Promise<Reply> => {
       const response = await cluster.node(node).fetch(`/v1/${path}`, {
         method,
         headers: { 'X-Vault-Token': rootToken },
@@ -48,17 +48,17 @@ describe.each(flavors)('a disk in a cluster (%s)', flavor => {
       const text = await response.text();
       return { status: response.status, ...(text !== '' && JSON.parse(text)) };
     };
-    const write = (node: string): Promise<Asked> => ask(node, 'POST', 'kv/new', { n: 2 });
+    const write = (node: string): Promise<Reply> => send(node, 'POST', 'kv/new', { n: 2 });
     /** Advances the clock until a leader is elected, for at most ten minutes. */
     const nextLeader = (): string => {
       cluster.clock.advanceUntil(() => cluster.leader() !== undefined, '10m');
       return cluster.leader()?.id ?? '';
     };
-    return { cluster, ask, write, nextLeader };
+    return { cluster, send, write, nextLeader };
   }
 
   it('causes a failover to a node with a working disk if it is full on the active node', async () => {
-    const { cluster, ask, write, nextLeader } = setUp();
+    const { cluster, send, write, nextLeader } = setUp();
     const fault = cluster.faults.storage('full', { node: 'node1' });
     expect(await write('node1')).toEqual({
       status: 500,
@@ -67,16 +67,16 @@ describe.each(flavors)('a disk in a cluster (%s)', flavor => {
     expect(cluster.leader()).toBeUndefined();
     expect(await write('node1')).toEqual(noLeader);
     expect((await write('node2')).status).toBe(307);
-    const read = await ask('node2', 'GET', 'kv/a');
+    const read = await send('node2', 'GET', 'kv/a');
     expect(read.status).toBe(flavor === 'openbao-2.7' ? 200 : 307);
     const leader = nextLeader();
     expect(['node2', 'node3']).toContain(leader);
-    expect((await ask(leader, 'GET', 'kv/new')).status).toBe(404);
+    expect((await send(leader, 'GET', 'kv/new')).status).toBe(404);
     expect((await write(leader)).status).toBe(204);
     expect(await write('node1')).toEqual(noLeader);
     fault.remove();
     expect((await write('node1')).status).toBe(204);
-    expect((await ask('node1', 'GET', 'kv/new')).status).toBe(200);
+    expect((await send('node1', 'GET', 'kv/new')).status).toBe(200);
   });
 
   it('crashes the active node at its next election if it is read-only', async () => {
@@ -91,17 +91,17 @@ describe.each(flavors)('a disk in a cluster (%s)', flavor => {
   });
 
   it('does not affect writes or autopilot if it is full on a standby, which may serve stale reads', async () => {
-    const { cluster, ask, write } = setUp();
+    const { cluster, send, write } = setUp();
     const fault = cluster.faults.storage('full', { node: 'node2' });
     expect((await write('node1')).status).toBe(204);
     expect((await write('node2')).status).toBe(204);
-    const read = (await ask('node2', 'GET', 'kv/new')).status;
+    const read = (await send('node2', 'GET', 'kv/new')).status;
     expect(read).toBe(flavor === 'openbao-2.7' ? 404 : 200);
     cluster.clock.advance('1m');
-    const { data } = await ask('node1', 'GET', 'sys/storage/raft/autopilot/state');
+    const { data } = await send('node1', 'GET', 'sys/storage/raft/autopilot/state');
     expect(data).toMatchObject({ healthy: true, failure_tolerance: 1 });
     fault.remove();
-    expect((await ask('node2', 'GET', 'kv/new')).status).toBe(200);
+    expect((await send('node2', 'GET', 'kv/new')).status).toBe(200);
     expect(fault.struck).toBe(0);
   });
 
@@ -144,18 +144,18 @@ describe('a disk fault with file storage', () => {
       kv: { 'kv/a': { n: 1 }, 'secret/a': { n: 1 } },
       policies: { old: 'path "a" { capabilities = ["read"] }' },
     });
-    return { vault, ask: asker(vault) };
+    return { vault, send: sender(vault) };
   }
 
   it('fails every write if the disk is full, but allows deletes and leaves the server active', async () => {
-    const { vault, ask } = setUp();
+    const { vault, send } = setUp();
     const fault = vault.faults.storage('full');
     const full = (before: string): RegExp =>
       new RegExp(
         `${before}write /vault/data/[a-z]+(/[a-z0-9-]+)?/_[a-z0-9]+\\.temp: no space left on device`,
       );
     const text = async (method: string, path: string, body: unknown): Promise<unknown> => {
-      const { status, errors } = await ask(method, path, body);
+      const { status, errors } = await send(method, path, body);
       return `${status} ${errors?.[0]}`;
     };
     expect(await text('POST', 'kv/b', { n: 1 })).toMatch(
@@ -171,44 +171,44 @@ describe('a disk fault with file storage', () => {
       full('^400 failed to persist accessor index entry: '),
     );
     expect(fault.struck).toBe(6);
-    expect((await ask('DELETE', 'sys/mounts/kv')).errors).toEqual([
+    expect((await send('DELETE', 'sys/mounts/kv')).errors).toEqual([
       'failed to taint entry in mounts table: write /vault/data/core/_mounts.temp: no space left on device',
     ]);
-    expect((await ask('DELETE', 'kv/a')).status).toBe(204);
-    expect((await ask('DELETE', 'sys/policies/acl/old')).status).toBe(204);
-    expect((await ask('GET', 'secret/data/a')).status).toBe(200);
+    expect((await send('DELETE', 'kv/a')).status).toBe(204);
+    expect((await send('DELETE', 'sys/policies/acl/old')).status).toBe(204);
+    expect((await send('GET', 'secret/data/a')).status).toBe(200);
     expect(await health(vault)).toBe(200);
     fault.remove();
-    expect((await ask('POST', 'kv/b', { n: 1 })).status).toBe(204);
+    expect((await send('POST', 'kv/b', { n: 1 })).status).toBe(204);
   });
 
   it('also fails deletes if the disk is read-only', async () => {
-    const { vault, ask } = setUp();
+    const { vault, send } = setUp();
     vault.faults.storage('read-only');
-    expect((await ask('POST', 'kv/b', { n: 1 })).errors?.[0]).toMatch(
+    expect((await send('POST', 'kv/b', { n: 1 })).errors?.[0]).toMatch(
       /failed to write: open .*\.temp: read-only file system/,
     );
-    expect((await ask('POST', 'cubbyhole/c', { n: 1 })).errors?.[0]).toMatch(
+    expect((await send('POST', 'cubbyhole/c', { n: 1 })).errors?.[0]).toMatch(
       /failed to write: mkdir .*: read-only file system/,
     );
-    expect((await ask('DELETE', 'kv/a')).errors?.[0]).toMatch(
+    expect((await send('DELETE', 'kv/a')).errors?.[0]).toMatch(
       /failed to remove "(.*)": remove \1: read-only file system/,
     );
-    expect((await ask('DELETE', 'sys/mounts/kv')).errors).toEqual([
+    expect((await send('DELETE', 'sys/mounts/kv')).errors).toEqual([
       'failed to taint entry in mounts table: open /vault/data/core/_mounts.temp: read-only file system',
     ]);
     expect(await health(vault)).toBe(200);
-    expect((await ask('GET', 'kv/a')).status).toBe(200);
+    expect((await send('GET', 'kv/a')).status).toBe(200);
   });
 
   it('never shows a token in an error', async () => {
-    const { vault, ask } = setUp();
-    const { auth } = await ask('POST', 'auth/token/create', { ttl: '1h' });
+    const { vault, send } = setUp();
+    const { auth } = await send('POST', 'auth/token/create', { ttl: '1h' });
     const { client_token: token = '', accessor = '' } = auth ?? {};
     expect(token.length).toBeGreaterThan(20);
     vault.faults.storage('full');
     for (const path of ['auth/token/renew', 'auth/token/revoke']) {
-      const { errors } = await ask('POST', path, { token });
+      const { errors } = await send('POST', path, { token });
       expect(JSON.stringify(errors ?? [])).not.toContain(token.slice(2));
       expect(JSON.stringify(errors ?? [])).not.toContain(accessor);
     }

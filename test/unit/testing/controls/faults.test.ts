@@ -57,17 +57,17 @@ describe('a fault', () => {
     const vault = createFakeVault();
     vault.clock.freeze();
     vault.faults.on({ path: 'sys/health' }).delay('30s');
-    let answered = false;
+    let responded = false;
     const pending = health(vault).then(() => {
-      answered = true;
+      responded = true;
     });
     await new Promise(resolve => setImmediate(resolve));
     vault.clock.advance('29s');
     await new Promise(resolve => setImmediate(resolve));
-    expect(answered).toBe(false);
+    expect(responded).toBe(false);
     vault.clock.advance('1s');
     await pending;
-    expect(answered).toBe(true);
+    expect(responded).toBe(true);
   });
 
   it('applies a delayed request at once, so that it has no effect after a reset', async () => {
@@ -125,24 +125,24 @@ describe('a fault', () => {
     const write = (name: string): Promise<Response> =>
       vault.fetch(`/v1/secret/data/${name}`, { method: 'POST', headers, body: '{"data":{"n":1}}' });
     vault.faults.auditFailure('all', 'request').times(1);
-    const refused = await write('before');
-    expect([refused.status, await refused.json()]).toEqual([500, { errors: ['internal error'] }]);
+    const rejected = await write('before');
+    expect([rejected.status, await rejected.json()]).toEqual([500, { errors: ['internal error'] }]);
     vault.faults.auditFailure('file', 'response').times(1);
     expect((await write('after')).status).toBe(500);
-    const look = async (name: string): Promise<number> =>
+    const statusOf = async (name: string): Promise<number> =>
       (await vault.fetch(`/v1/secret/data/${name}`, { headers })).status;
-    expect([await look('before'), await look('after')]).toEqual([404, 200]);
+    expect([await statusOf('before'), await statusOf('after')]).toEqual([404, 200]);
   });
 });
 
 const flavors = ['openbao-2.7', 'vault-1.21'] as const;
 
-interface Asked {
+interface Reply {
   readonly status: number;
   readonly errors: unknown;
 }
 
-function asker(vault: FakeVault): (method: string, path: string, body?: unknown) => Promise<Asked> {
+function sender(vault: FakeVault): (method: string, path: string, body?: unknown) => Promise<Reply> {
   return async (method, path, body) => {
     const response = await vault.fetch(`/v1/${path}`, {
       method,
@@ -167,21 +167,21 @@ describe.each(flavors)('a storage fault (%s)', flavor => {
     const vault = createFakeVault({ flavor, storage: 'raft', seed: 5 });
     vault.clock.freeze();
     vault.seed({ kv: { 'secret/app': { n: 1 } } });
-    return { vault, ask: asker(vault) };
+    return { vault, send: sender(vault) };
   }
 
   it('fails the first write on a full disk, and leaves no leader until there is space', async () => {
-    const { vault, ask } = setUp();
+    const { vault, send } = setUp();
     const fault = vault.faults.storage('full');
-    expect((await ask('GET', 'secret/data/app')).status).toBe(200);
+    expect((await send('GET', 'secret/data/app')).status).toBe(200);
     expect(fault.struck).toBe(0);
-    expect(await ask('POST', 'secret/data/new', { data: { n: 2 } })).toEqual({
+    expect(await send('POST', 'secret/data/new', { data: { n: 2 } })).toEqual({
       status: 500,
       errors: [`1 error occurred:\n\t* ${noLog('no space left on device')}\n\n`],
     });
     expect((await health(vault)).status).toBe(429);
-    expect(await ask('POST', 'secret/data/new', { data: { n: 2 } })).toEqual(noLeader);
-    const read = await ask('GET', 'secret/data/app');
+    expect(await send('POST', 'secret/data/new', { data: { n: 2 } })).toEqual(noLeader);
+    const read = await send('GET', 'secret/data/app');
     if (flavor === 'openbao-2.7') expect(read.status).toBe(200);
     else expect(read).toEqual(noLeader);
     vault.clock.advance('1m');
@@ -189,14 +189,14 @@ describe.each(flavors)('a storage fault (%s)', flavor => {
     fault.remove();
     vault.clock.advance('10s');
     expect((await health(vault)).status).toBe(200);
-    expect((await ask('GET', 'secret/data/new')).status).toBe(404);
-    expect((await ask('POST', 'secret/data/new', { data: { n: 2 } })).status).toBe(200);
+    expect((await send('GET', 'secret/data/new')).status).toBe(404);
+    expect((await send('POST', 'secret/data/new', { data: { n: 2 } })).status).toBe(200);
   });
 
   it('crashes the process at the next election on a read-only disk', async () => {
-    const { vault, ask } = setUp();
+    const { vault, send } = setUp();
     vault.faults.storage('read-only');
-    expect(await ask('POST', 'secret/data/new', { data: { n: 2 } })).toEqual({
+    expect(await send('POST', 'secret/data/new', { data: { n: 2 } })).toEqual({
       status: 500,
       errors: [`1 error occurred:\n\t* ${noLog('read-only file system')}\n\n`],
     });
@@ -208,17 +208,17 @@ describe.each(flavors)('a storage fault (%s)', flavor => {
   });
 
   it('is reported with the error message of each endpoint that writes', async () => {
-    const { vault, ask } = setUp();
-    await ask('POST', 'sys/mounts/kv', { type: 'kv' });
-    await ask('POST', 'sys/mounts/transit', { type: 'transit' });
-    await ask('POST', 'transit/keys/k', {});
-    await ask('POST', 'kv/a', { n: 1 });
-    await ask('POST', 'sys/policies/acl/old', { policy: 'path "a" { capabilities = ["read"] }' });
+    const { vault, send } = setUp();
+    await send('POST', 'sys/mounts/kv', { type: 'kv' });
+    await send('POST', 'sys/mounts/transit', { type: 'transit' });
+    await send('POST', 'transit/keys/k', {});
+    await send('POST', 'kv/a', { n: 1 });
+    await send('POST', 'sys/policies/acl/old', { policy: 'path "a" { capabilities = ["read"] }' });
     const mark = vault.mark();
     const full = async (method: string, path: string, body?: unknown): Promise<unknown[]> => {
       vault.reset(mark);
       const fault = vault.faults.storage('full');
-      const { status, errors } = await ask(method, path, body);
+      const { status, errors } = await send(method, path, body);
       fault.remove();
       return [status, fault.struck, ...((errors ?? []) as unknown[])];
     };
@@ -255,10 +255,10 @@ describe.each(flavors)('a storage fault (%s)', flavor => {
   });
 
   it('fails a login, with a different error for the first login on OpenBao', async () => {
-    const { vault, ask } = setUp();
-    await ask('POST', 'sys/auth/userpass', { type: 'userpass' });
-    await ask('POST', 'auth/userpass/users/u', { password: 'p' });
-    const login = (): Promise<Asked> => ask('POST', 'auth/userpass/login/u', { password: 'p' });
+    const { vault, send } = setUp();
+    await send('POST', 'sys/auth/userpass', { type: 'userpass' });
+    await send('POST', 'auth/userpass/users/u', { password: 'p' });
+    const login = (): Promise<Reply> => send('POST', 'auth/userpass/login/u', { password: 'p' });
     const fault = vault.faults.storage('full').times(1);
     const first = flavor === 'openbao-2.7' ? 'failed to persist packed storage entry: ' : 'internal error';
     expect(await login()).toEqual({
@@ -274,12 +274,12 @@ describe.each(flavors)('a storage fault (%s)', flavor => {
 
   it('fails a wrapped read, and a read with a limited-use token', async () => {
     const { vault } = setUp();
-    const made = await vault.fetch('/v1/auth/token/create', {
+    const created = await vault.fetch('/v1/auth/token/create', {
       method: 'POST',
       headers: { 'X-Vault-Token': vault.keys.root },
       body: JSON.stringify({ num_uses: 5 }),
     });
-    const token: string = (await made.json()).auth.client_token;
+    const token: string = (await created.json()).auth.client_token;
     const mark = vault.mark();
     vault.faults.storage('full');
     const read = async (headers: Record<string, string>): Promise<unknown[]> => {
@@ -298,17 +298,17 @@ describe.each(flavors)('a storage fault (%s)', flavor => {
   });
 
   it('throws where the response of a real server is not known', async () => {
-    const { vault, ask } = setUp();
+    const { vault, send } = setUp();
     vault.faults.storage('full');
-    await expect(ask('POST', 'identity/entity', { name: 'e' })).rejects.toThrow(
+    await expect(send('POST', 'identity/entity', { name: 'e' })).rejects.toThrow(
       'POST /identity/entity on a disk that is full',
     );
   });
 
   it('obeys skip, times and until, and is removed by faults.clear', async () => {
-    const { vault, ask } = setUp();
+    const { vault, send } = setUp();
     const fault = vault.faults.storage('full').skip(1).times(1);
-    const write = async (): Promise<number> => (await ask('POST', 'secret/data/a', { data: {} })).status;
+    const write = async (): Promise<number> => (await send('POST', 'secret/data/a', { data: {} })).status;
     expect([await write(), await write()]).toEqual([200, 500]);
     vault.clock.advance('10s');
     expect(await write()).toBe(200);
@@ -334,14 +334,14 @@ describe('a slow disk', () => {
   it('delays the response to a write, but not to a read', async () => {
     const vault = createFakeVault();
     vault.clock.freeze();
-    const ask = asker(vault);
+    const send = sender(vault);
     const fault = vault.faults.storage('slow', '3s');
     let status = 0;
-    const pending = ask('POST', 'secret/data/a', { data: { n: 1 } }).then(answer => {
-      status = answer.status;
+    const pending = send('POST', 'secret/data/a', { data: { n: 1 } }).then(limitedResponse => {
+      status = limitedResponse.status;
     });
     await new Promise(resolve => setImmediate(resolve));
-    expect((await ask('GET', 'secret/data/a')).status).toBe(200);
+    expect((await send('GET', 'secret/data/a')).status).toBe(200);
     vault.clock.advance('2999ms');
     await new Promise(resolve => setImmediate(resolve));
     expect(status).toBe(0);
@@ -349,7 +349,7 @@ describe('a slow disk', () => {
     await pending;
     expect([status, fault.struck]).toEqual([200, 1]);
     fault.remove();
-    expect((await ask('POST', 'secret/data/a', { data: { n: 2 } })).status).toBe(200);
+    expect((await send('POST', 'secret/data/a', { data: { n: 2 } })).status).toBe(200);
   });
 });
 
@@ -357,15 +357,15 @@ describe('a rate limit', () => {
   it('rejects requests over the limit as a quota does, and exempts the same paths', async () => {
     const vault = createFakeVault();
     vault.clock.freeze();
-    const ask = asker(vault);
+    const send = sender(vault);
     const fault = vault.faults.rateLimit(2);
     const statuses = async (): Promise<number[]> => {
       const found: number[] = [];
-      for (let turn = 0; turn < 3; turn++) found.push((await ask('GET', 'auth/token/lookup-self')).status);
+      for (let turn = 0; turn < 3; turn++) found.push((await send('GET', 'auth/token/lookup-self')).status);
       return found;
     };
     expect(await statuses()).toEqual([200, 200, 429]);
-    expect(await ask('POST', 'secret/data/a', { data: {} })).toEqual({
+    expect(await send('POST', 'secret/data/a', { data: {} })).toEqual({
       status: 429,
       errors: ['request path "secret/data/a": rate limit quota exceeded'],
     });
@@ -378,33 +378,35 @@ describe('a rate limit', () => {
   });
 
   it('responds like a configured quota, byte for byte', async () => {
-    const answer = async (limit: (vault: FakeVault) => Promise<unknown>): Promise<unknown[]> => {
+    const limitedResponse = async (limit: (vault: FakeVault) => Promise<unknown>): Promise<unknown[]> => {
       const vault = createFakeVault({ now: () => Date.UTC(2026, 0) });
       vault.clock.freeze();
       await limit(vault);
-      const ask = (): Promise<Response> =>
+      const send = (): Promise<Response> =>
         vault.fetch('/v1/secret/data/a', { headers: { 'X-Vault-Token': vault.keys.root } });
-      await ask();
-      const refused = await ask();
-      return [refused.status, [...refused.headers], await refused.text()];
+      await send();
+      const rejected = await send();
+      return [rejected.status, [...rejected.headers], await rejected.text()];
     };
-    const quota = await answer(vault => asker(vault)('POST', 'sys/quotas/rate-limit/all', { rate: 1 }));
+    const quota = await limitedResponse(vault =>
+      sender(vault)('POST', 'sys/quotas/rate-limit/all', { rate: 1 }),
+    );
     expect(quota[0]).toBe(429);
-    expect(await answer(async vault => vault.faults.rateLimit(1))).toEqual(quota);
+    expect(await limitedResponse(async vault => vault.faults.rateLimit(1))).toEqual(quota);
   });
 
   it('obeys skip and times, and must be greater than 0', async () => {
     const vault = createFakeVault();
     vault.clock.freeze();
-    const ask = asker(vault);
+    const send = sender(vault);
     vault.faults.rateLimit(1).skip(1).times(1);
     const statuses: number[] = [];
-    for (let turn = 0; turn < 4; turn++) statuses.push((await ask('GET', 'secret/data/a')).status);
+    for (let turn = 0; turn < 4; turn++) statuses.push((await send('GET', 'secret/data/a')).status);
     expect(statuses).toEqual([404, 404, 429, 404]);
     vault.faults.rateLimit(1);
     vault.faults.clear();
-    expect((await ask('GET', 'secret/data/a')).status).toBe(404);
-    expect((await ask('GET', 'secret/data/a')).status).toBe(404);
+    expect((await send('GET', 'secret/data/a')).status).toBe(404);
+    expect((await send('GET', 'secret/data/a')).status).toBe(404);
     expect(() => vault.faults.rateLimit(0)).toThrow('perSecond: must be a number greater than 0');
   });
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { VaultClient } from '../../../../src/index.ts';
 import { createFakeVault } from '../../../../src/testing/index.ts';
-import { ask } from '../ask.ts';
+import { send } from '../send.ts';
 
 function setUp() {
   const fake = createFakeVault({ rootToken: 'root' });
@@ -41,9 +41,9 @@ describe('faults.respond', () => {
   ])('sends the same body for %i as the server', async (status, path, token) => {
     const { fake } = setUp();
     fake.seed({ tokens: { nobody: { policies: ['default'] } } });
-    const own = await ask(fake, `GET ${path}`, undefined, { token });
+    const own = await send(fake, `GET ${path}`, undefined, { token });
     fake.faults.on({ path }).respond(status);
-    expect(await ask(fake, `GET ${path}`)).toMatchObject({ status: own.status, body: own.body });
+    expect(await send(fake, `GET ${path}`)).toMatchObject({ status: own.status, body: own.body });
   });
 
   it('sends a JSON list of errors with every error status, and no body with a success', async () => {
@@ -107,7 +107,7 @@ describe('a fault on a KV v2 path without "data/"', () => {
   ])('%s, for %s, triggers: %s', async (path, request, triggers) => {
     const { fake } = setUp();
     const fault = fake.faults.on({ path }).respond(500);
-    await ask(fake, request);
+    await send(fake, request);
     expect(fault.struck).toBe(Number(triggers));
   });
 
@@ -125,6 +125,6 @@ describe('a fault on a KV v2 path without "data/"', () => {
     const { fake, vault } = setUp();
     await vault.sys.seal();
     fake.faults.on({ path: 'secret/app/db' }).respond(500);
-    expect((await ask(fake, 'GET secret/data/app/db')).status).toBe(500);
+    expect((await send(fake, 'GET secret/data/app/db')).status).toBe(500);
   });
 });

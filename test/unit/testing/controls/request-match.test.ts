@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { VaultClient } from '../../../../src/index.ts';
 import { createFakeCluster, createFakeVault, type RequestMatch } from '../../../../src/testing/index.ts';
-import { ask } from '../ask.ts';
+import { send } from '../send.ts';
 
 describe('a fault rule and a filter of the request log', () => {
   it.each<[RequestMatch, string, boolean]>([
@@ -42,7 +42,7 @@ describe('a fault rule and a filter of the request log', () => {
   ])('%o, given %s, matches: %s', async (match, request, matches) => {
     const fake = createFakeVault({ rootToken: 'root' });
     fake.faults.on(match).respond(418);
-    const { status } = await ask(fake, request);
+    const { status } = await send(fake, request);
     expect([status === 418, fake.requests.match(match).length === 1]).toEqual([matches, matches]);
   });
 

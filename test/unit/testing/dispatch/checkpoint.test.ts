@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { createFakeCluster, createFakeVault } from '../../../../src/testing/index.ts';
-import { ask } from '../ask.ts';
+import { send } from '../send.ts';
 
 describe('reset to a mark', () => {
   it('works from an earlier mark, even one from before the initialization', async () => {
@@ -68,15 +68,15 @@ describe('reset to a mark', () => {
   it('leaves nothing of the later state in any cache', async () => {
     const vault = createFakeVault({ flavor: 'vault-1.21', rootToken: 'root' });
     const enable = (name: string): Promise<unknown> =>
-      ask(vault, `PUT sys/audit/${name}`, { type: 'file', options: { file_path: 'discard' } });
+      send(vault, `PUT sys/audit/${name}`, { type: 'file', options: { file_path: 'discard' } });
     await enable('first');
     const mark = vault.mark();
     await enable('second');
-    await ask(vault, 'GET sys/mounts');
+    await send(vault, 'GET sys/mounts');
     vault.reset();
     vault.reset(mark);
     vault.audit.clear();
-    await ask(vault, 'GET sys/mounts');
+    await send(vault, 'GET sys/mounts');
     expect(vault.audit.lines({ device: 'first' })).toHaveLength(2);
     expect(vault.audit.lines({ device: 'second' })).toEqual([]);
   });

@@ -4,7 +4,7 @@ import { createFakeVault } from '../../../../src/testing/index.ts';
 const [what, file = ''] = process.argv.slice(2);
 const fake = createFakeVault({ storage: 'raft', seed: 1, unsafeAllowApiAudit: true });
 
-async function ask(method: string, path: string, body?: object | Uint8Array): Promise<Response> {
+async function send(method: string, path: string, body?: object | Uint8Array): Promise<Response> {
   return await fake.fetch(`${fake.url}/v1/${path}`, {
     method,
     headers: { 'X-Vault-Token': fake.keys.root },
@@ -13,32 +13,32 @@ async function ask(method: string, path: string, body?: object | Uint8Array): Pr
 }
 
 async function mounted(): Promise<readonly Response[]> {
-  const asked = [
-    ask('POST', 'sys/mounts/transit', { type: 'transit' }),
-    ask('POST', 'transit/keys/app', {}),
-    ask('POST', 'sys/capabilities-self', { paths: ['a'] }),
-    ask('POST', 'sys/auth/jwt', { type: 'jwt' }),
-    ask('POST', 'auth/jwt/role/app', { role_type: 'jwt', user_claim: 'sub', bound_audiences: 'a' }),
+  const pending = [
+    send('POST', 'sys/mounts/transit', { type: 'transit' }),
+    send('POST', 'transit/keys/app', {}),
+    send('POST', 'sys/capabilities-self', { paths: ['a'] }),
+    send('POST', 'sys/auth/jwt', { type: 'jwt' }),
+    send('POST', 'auth/jwt/role/app', { role_type: 'jwt', user_claim: 'sub', bound_audiences: 'a' }),
   ];
-  return await Promise.all(asked);
+  return await Promise.all(pending);
 }
 
 if (what === 'mount') {
-  const answers = await mounted();
-  await writeFile(file, Buffer.from(await (await ask('GET', 'sys/storage/raft/snapshot')).arrayBuffer()));
+  const responses = await mounted();
+  await writeFile(file, Buffer.from(await (await send('GET', 'sys/storage/raft/snapshot')).arrayBuffer()));
   const paths = fake.requests
     .all()
     .map(request => request.path)
-    .slice(0, answers.length);
-  console.log(JSON.stringify({ paths, statuses: answers.map(({ status }) => status) }));
+    .slice(0, responses.length);
+  console.log(JSON.stringify({ paths, statuses: responses.map(({ status }) => status) }));
 } else {
-  const restored = await ask('POST', 'sys/storage/raft/snapshot-force', await readFile(file));
-  await ask('PUT', 'sys/audit/file', { type: 'file', options: { file_path: 'discard' } });
+  const restored = await send('POST', 'sys/storage/raft/snapshot-force', await readFile(file));
+  await send('PUT', 'sys/audit/file', { type: 'file', options: { file_path: 'discard' } });
   const path = what === 'restore' ? 'transit/keys/app' : 'sys/internal/specs/openapi';
-  const answer = await ask('GET', path);
-  const text = await answer.text();
+  const response = await send('GET', path);
+  const text = await response.text();
   const audited = fake.audit.lines().filter(line => line.includes(path)).length;
-  const statuses = [restored.status, answer.status];
+  const statuses = [restored.status, response.status];
   if (what === 'describe') {
     console.log(JSON.stringify({ statuses, described: text.includes('/transit/keys/{name}'), audited }));
   } else console.log(JSON.stringify({ statuses, type: JSON.parse(text).data.type }));

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { createFakeVault } from '../../../../src/testing/index.ts';
-import { ask } from '../ask.ts';
+import { send } from '../send.ts';
 
 const flavors = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'] as const;
 
@@ -22,7 +22,7 @@ interface Help {
 describe.each(flavors)('path help on %s', flavor => {
   it('has the path, its pattern, its parameters with types, and a description', async () => {
     const fake = createFakeVault({ flavor, rootToken: 'root' });
-    const { status, body } = await ask(fake, 'GET sys/mounts/secret/tune?help=1');
+    const { status, body } = await send(fake, 'GET sys/mounts/secret/tune?help=1');
     expect(status).toBe(200);
     expect(Object.keys(body)).toEqual(['help', 'openapi', 'see_also']);
     const { help } = body as unknown as Help;
@@ -36,7 +36,7 @@ describe.each(flavors)('path help on %s', flavor => {
 
   it('describes bodies with schemas that exist', async () => {
     const fake = createFakeVault({ flavor, rootToken: 'root' });
-    const { openapi } = (await ask(fake, 'GET secret/data/a?help=1')).body as unknown as Help;
+    const { openapi } = (await send(fake, 'GET secret/data/a?help=1')).body as unknown as Help;
     expect(Object.keys(openapi.paths)).toEqual(['/data/{path}']);
     const body = openapi.paths['/data/{path}']?.post?.requestBody?.content['application/json'];
     expect(body).toEqual({ schema: { $ref: '#/components/schemas/WriteDataPathRequest' } });
@@ -46,46 +46,46 @@ describe.each(flavors)('path help on %s', flavor => {
 
   it('lists the paths of a mount at its root, with and without a slash', async () => {
     const fake = createFakeVault({ flavor, rootToken: 'root' });
-    const { help, openapi } = (await ask(fake, 'GET auth/token/?help=1')).body as unknown as Help;
+    const { help, openapi } = (await send(fake, 'GET auth/token/?help=1')).body as unknown as Help;
     expect(help).toContain('\n## PATHS\n\n');
     expect(help).toContain('\n    ^roles/?$\n        Can be listed.\n');
     expect(Object.keys(openapi.paths)).toContain('/create');
-    const other = (await ask(fake, 'GET auth/token?help=1')).body as unknown as Help;
+    const other = (await send(fake, 'GET auth/token?help=1')).body as unknown as Help;
     expect(other.help).toBe(help);
-    expect((await ask(fake, 'GET sys?help=1')).status).toBe(200);
+    expect((await send(fake, 'GET sys?help=1')).status).toBe(200);
   });
 
   it('does not describe paths whose fields are unknown', async () => {
     const fake = createFakeVault({ flavor, rootToken: 'root' });
     fake.stubEngine('pki', () => undefined);
     for (const path of ['sys/pprof/heap', 'pki/']) {
-      await expect(ask(fake, `GET ${path}?help=1`)).rejects.toMatchObject({ code: 'UNSUPPORTED_BY_FAKE' });
+      await expect(send(fake, `GET ${path}?help=1`)).rejects.toMatchObject({ code: 'UNSUPPORTED_BY_FAKE' });
     }
-    expect((await ask(fake, 'GET pki/roles?help=1')).status).toBe(404);
-    const { help } = (await ask(fake, 'GET sys?help=1')).body as unknown as Help;
+    expect((await send(fake, 'GET pki/roles?help=1')).status).toBe(404);
+    const { help } = (await send(fake, 'GET sys?help=1')).body as unknown as Help;
     expect(help).not.toContain('pprof');
   });
 
   it('needs a token, but no policy and no sudo', async () => {
     const fake = createFakeVault({ flavor, rootToken: 'root' });
-    const made = await ask(fake, 'POST auth/token/create', { policies: ['default'] });
-    const token = made.body.auth?.client_token ?? '';
-    expect((await ask(fake, 'GET sys/audit/x?help=1', undefined, { token })).status).toBe(200);
-    expect((await ask(fake, 'GET sys/audit/x?help=1', undefined, { token: '' })).status).toBe(403);
-    expect((await ask(fake, 'GET sys/init?help=1', undefined, { token: '' })).status).toBe(200);
+    const created = await send(fake, 'POST auth/token/create', { policies: ['default'] });
+    const token = created.body.auth?.client_token ?? '';
+    expect((await send(fake, 'GET sys/audit/x?help=1', undefined, { token })).status).toBe(200);
+    expect((await send(fake, 'GET sys/audit/x?help=1', undefined, { token: '' })).status).toBe(403);
+    expect((await send(fake, 'GET sys/init?help=1', undefined, { token: '' })).status).toBe(200);
   });
 
   it('is triggered only by a query parameter named help', async () => {
     const fake = createFakeVault({ flavor, rootToken: 'root' });
-    expect((await ask(fake, 'GET sys/mounts?%68elp=1')).body).toHaveProperty('help');
-    expect((await ask(fake, 'GET cubbyhole/a&help=1')).status).toBe(404);
-    expect((await ask(fake, 'GET sys/mounts?helping=1')).body).not.toHaveProperty('help');
+    expect((await send(fake, 'GET sys/mounts?%68elp=1')).body).toHaveProperty('help');
+    expect((await send(fake, 'GET cubbyhole/a&help=1')).status).toBe(404);
+    expect((await send(fake, 'GET sys/mounts?helping=1')).body).not.toHaveProperty('help');
   });
 
   it('is rejected by a sealed node, even for paths that work while sealed', async () => {
     const fake = createFakeVault({ flavor, state: 'uninitialized' });
     for (const path of ['sys/seal-status', 'sys/health', 'nosuch']) {
-      const { status, body } = await ask(fake, `GET ${path}?help=1`, undefined, { token: '' });
+      const { status, body } = await send(fake, `GET ${path}?help=1`, undefined, { token: '' });
       expect([status, body]).toEqual([503, { errors: ['Vault is sealed'] }]);
     }
   });
@@ -109,8 +109,8 @@ describe.each(flavors)('path help on %s', flavor => {
       rootToken: 'root',
       ...(!isVault && { audit: [{ ...device, path: 'file' }] }),
     });
-    if (isVault) await ask(fake, 'POST sys/audit/file', device);
-    await ask(fake, 'POST sys/mounts?help=1', { type: 'kv' });
+    if (isVault) await send(fake, 'POST sys/audit/file', device);
+    await send(fake, 'POST sys/mounts?help=1', { type: 'kv' });
     const [request, response] = fake.audit.entries().slice(-2) as unknown as readonly Audited[];
     expect(request?.request).toMatchObject({ operation: 'help', path: 'sys/mounts', mount_point: 'sys/' });
     expect(request?.request).not.toHaveProperty('data');

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { createFakeVault } from '../../../../src/testing/index.ts';
 import type { FakeFlavor } from '../../../../src/testing/wire/flavor.ts';
 import { createCertificateAuthority } from '../../../servers/certificate-authority.ts';
-import { ask } from '../ask.ts';
+import { send } from '../send.ts';
 
 // The expected responses are those of real servers in test/e2e/long/settings.test.ts.
 
@@ -190,14 +190,14 @@ async function mounted(where: string) {
   const [flavor, path = ''] = where.split(' ');
   const [type] = path.split('/');
   const fake = createFakeVault({ flavor: flavor as FakeFlavor, rootToken: 'root' });
-  await ask(fake, `POST sys/auth/${type}`, { type });
-  if (type === 'approle') await ask(fake, 'POST auth/approle/role/app', {});
+  await send(fake, `POST sys/auth/${type}`, { type });
+  if (type === 'approle') await send(fake, 'POST auth/approle/role/app', {});
   return {
     async write(body: object) {
-      const { status, body: response } = await ask(fake, `POST auth/${path}`, body);
+      const { status, body: response } = await send(fake, `POST auth/${path}`, body);
       return status < 300 ? 'accepted' : String(response.errors);
     },
-    read: async () => (await ask(fake, `GET auth/${path}`)).body.data,
+    read: async () => (await send(fake, `GET auth/${path}`)).body.data,
   };
 }
 

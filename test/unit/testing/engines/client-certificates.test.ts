@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { createFakeVault } from '../../../../src/testing/index.ts';
 import { createCertificateAuthority } from '../../../servers/certificate-authority.ts';
-import { ask } from '../ask.ts';
+import { send } from '../send.ts';
 
 const authority = createCertificateAuthority();
 const { certificatePem, keyPem } = authority.issue();
@@ -40,7 +40,7 @@ describe.each<[string, string, (key: string) => object, string]>([
   const write = (key: string) => {
     const fake = createFakeVault({ flavor: 'vault-1.21', rootToken: 'root', unsupported: 'respond-501' });
     fake.seed({ auth: { ldap: 'ldap' }, mounts: { database: 'database' } });
-    return ask(fake, `POST ${path}`, bodyWith(key));
+    return send(fake, `POST ${path}`, bodyWith(key));
   };
 
   it('is accepted with its own key, and rejected with another', async () => {

@@ -9,8 +9,8 @@ describe.each<Flavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('engines as 
   it.each(scenarios)('return the recorded response for every step of "$name"', scenario => {
     const compared = play(scenario, flavor);
     expect(compared.length).toBeGreaterThan(0);
-    expect(compared.map(({ what, got }) => ({ what, answer: got }))).toEqual(
-      compared.map(({ what, recorded }) => ({ what, answer: recorded })),
+    expect(compared.map(({ what, got }) => ({ what, response: got }))).toEqual(
+      compared.map(({ what, recorded }) => ({ what, response: recorded })),
     );
   });
 });

@@ -3,17 +3,17 @@ import { createFakeVault } from '../../../../src/testing/index.ts';
 import { type FakeFlavor, flavors } from '../../../../src/testing/wire/flavor.ts';
 import { bao, engineSettings, ok, sysSettings } from '../../../fidelity/settings/known-settings.ts';
 import { type Body, type Step, secretsMount } from '../../../fidelity/settings/settings-case.ts';
-import { ask } from '../sys/ask.ts';
+import { request } from '../sys/request.ts';
 
 function start(flavor: FakeFlavor) {
   const fake = createFakeVault({ flavor, rootToken: 'root', unsafeAllowApiAudit: true });
   let count = 0;
   const fill = (text: string) => text.replaceAll('{n}', String(count++)).replaceAll('{mock}', '127.0.0.1:1');
-  const send = async (request: string, body?: Body): Promise<string> => {
-    const [method = '', path = ''] = fill(request).split(' ');
+  const send = async (route: string, body?: Body): Promise<string> => {
+    const [method = '', path = ''] = fill(route).split(' ');
     try {
       const sent = body && JSON.parse(fill(JSON.stringify(body)));
-      const { status, errors } = await ask(fake.fetch, 'root', method, path, sent);
+      const { status, errors } = await request(fake.fetch, 'root', method, path, sent);
       return status < 300 ? ok : errors.join();
     } catch (error) {
       if (Object(error).code === 'UNSUPPORTED_BY_FAKE') return 'UNSUPPORTED_BY_FAKE';
@@ -23,7 +23,7 @@ function start(flavor: FakeFlavor) {
   const setUp = async (steps: readonly Step[]) => {
     for (const step of steps) expect(await send(...step), step[0]).toBe(ok);
   };
-  const read = async (path: string) => (await ask(fake.fetch, 'root', 'GET', path)).data;
+  const read = async (path: string) => (await request(fake.fetch, 'root', 'GET', path)).data;
   return { send, setUp, read };
 }
 

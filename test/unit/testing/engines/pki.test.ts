@@ -4,12 +4,12 @@ import { findCrl } from '../../../../src/testing/engines/pki/crl.ts';
 import { findIssuer, type Issuer, removeIssuer } from '../../../../src/testing/engines/pki/issuers.ts';
 import { createFakeVault } from '../../../../src/testing/index.ts';
 import { Store } from '../../../../src/testing/storage/store.ts';
-import { ask } from '../ask.ts';
+import { send } from '../send.ts';
 
 async function setUp() {
   const fake = createFakeVault({ rootToken: 'root', unsupported: 'respond-501' });
   const data = async (what: string, body?: unknown) =>
-    (await ask(fake, what, body)).body.data as Record<string, string>;
+    (await send(fake, what, body)).body.data as Record<string, string>;
   await data('POST sys/mounts/pki', { type: 'pki' });
   const root = await data('POST pki/root/generate/exported', { common_name: 'root', key_type: 'ec' });
   await data('POST pki/roles/web', { allow_any_name: true, key_type: 'ec', ttl: '1h' });
@@ -25,7 +25,7 @@ it("tidy follows the fake's clock, and keeps expired certificates for three days
     await data('POST pki/tidy', { tidy_cert_store: true, tidy_revoked_certs: true });
     const crl = Buffer.from(await (await fake.fetch('/v1/pki/crl')).arrayBuffer());
     return {
-      isStored: (await ask(fake, `GET pki/cert/${serial_number}`)).status === 200,
+      isStored: (await send(fake, `GET pki/cert/${serial_number}`)).status === 200,
       isOnCrl: crl.includes(Buffer.from(serial_number!.replaceAll(':', ''), 'hex')),
     };
   };
@@ -60,6 +60,6 @@ it('PKI settings, keys and routes that the fake lacks are reported as unsupporte
     ['POST pki/intermediate/cross-sign', {}],
     ['POST pki/config/acme', {}],
   ] as const) {
-    expect((await ask(fake, what, body)).status, `${what} ${Object.keys(body)}`).toBe(501);
+    expect((await send(fake, what, body)).status, `${what} ${Object.keys(body)}`).toBe(501);
   }
 });

@@ -110,8 +110,8 @@ export class TestServer {
       },
       path,
     );
-    const answer = new TextDecoder().decode(response.body);
-    return [response.status, answer === '' ? '' : (JSON.parse(answer) as unknown)];
+    const responseText = new TextDecoder().decode(response.body);
+    return [response.status, responseText === '' ? '' : (JSON.parse(responseText) as unknown)];
   }
 }
 

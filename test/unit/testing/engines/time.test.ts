@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { createFakeVault } from '../../../../src/testing/index.ts';
 import type { Flavor } from '../../../../src/testing/wire/flavor.ts';
-import { ask } from '../ask.ts';
+import { send } from '../send.ts';
 import { TestServer } from './scenario.ts';
 
 type Data = { data: Record<string, unknown>; auth: { client_token: string; accessor: string } };
@@ -50,13 +50,13 @@ describe.each<Flavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('a fake %s, 
   it('deletes expired secret IDs every minute, counted from when the node became active', async () => {
     const endOfAMinute = Date.parse('2026-01-01T00:00:58Z');
     await using fake = createFakeVault({ flavor, now: () => endOfAMinute, rootToken: 'root' });
-    await ask(fake, 'POST sys/auth/approle', { type: 'approle' });
-    await ask(fake, 'POST auth/approle/role/r', { secret_id_ttl: '1s' });
-    await ask(fake, 'POST auth/approle/role/r/secret-id', {});
+    await send(fake, 'POST sys/auth/approle', { type: 'approle' });
+    await send(fake, 'POST auth/approle/role/r', { secret_id_ttl: '1s' });
+    await send(fake, 'POST auth/approle/role/r/secret-id', {});
     fake.clock.advance('59s');
-    expect(await ask(fake, 'LIST auth/approle/role/r/secret-id')).toMatchObject({ status: 200 });
+    expect(await send(fake, 'LIST auth/approle/role/r/secret-id')).toMatchObject({ status: 200 });
     fake.clock.advance('1s');
-    expect(await ask(fake, 'LIST auth/approle/role/r/secret-id')).toMatchObject({ status: 404 });
+    expect(await send(fake, 'LIST auth/approle/role/r/secret-id')).toMatchObject({ status: 404 });
   });
 
   it('locks a role id out after five wrong secret ids, for 15 minutes', () => {

@@ -1,7 +1,7 @@
 import { constants, createDecipheriv, createPrivateKey, createPublicKey, privateDecrypt } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { createFakeVault } from '../../../../src/testing/index.ts';
-import { ask } from '../sys/ask.ts';
+import { request } from '../sys/request.ts';
 
 /** Decrypts the result of a byok-export with the private key of the destination. */
 function unwrapped(text: string, privatePem: string, oaepHash: string): Buffer {
@@ -16,7 +16,7 @@ describe.each(['openbao-2.7', 'openbao-2.6', 'vault-1.21'] as const)('transit by
   const setUp = async () => {
     const vault = createFakeVault({ flavor, seed: 3 });
     const send = (method: string, path: string, body?: unknown) =>
-      ask(vault.fetch, vault.keys.root, method, path, body);
+      request(vault.fetch, vault.keys.root, method, path, body);
     const exported = async (kind: string, name: string): Promise<string> => {
       const { data } = await send('GET', `transit/export/${kind}/${name}/1`);
       return (data['keys'] as Record<string, string>)['1'] as string;

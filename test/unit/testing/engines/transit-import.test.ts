@@ -34,11 +34,11 @@ describe.each(flavors)('an import into transit as %s', flavor => {
     return server.request(method, path, { token: server.rootToken, body });
   };
   const data = (what: string, body: unknown = undefined): Readonly<Record<string, unknown>> => {
-    const [status, answer] = send(what, body);
+    const [status, response] = send(what, body);
     expect([what, status]).toEqual([what, 200]);
-    return (answer as { readonly data: Readonly<Record<string, unknown>> }).data;
+    return (response as { readonly data: Readonly<Record<string, unknown>> }).data;
   };
-  const refusal = (text: string) => ({ errors: [`1 error occurred:\n\t* ${text}\n\n`] });
+  const errorBody = (text: string) => ({ errors: [`1 error occurred:\n\t* ${text}\n\n`] });
   send('POST sys/mounts/transit', { type: 'transit' });
   const wrappingKey = String(data('GET transit/wrapping_key')['public_key']);
 
@@ -92,8 +92,8 @@ describe.each(flavors)('an import into transit as %s', flavor => {
     ];
     for (const [type, key, text] of cases) {
       const ciphertext = wrap(wrappingKey, key);
-      const answer = send('POST transit/keys/never/import', { type, ciphertext });
-      expect(answer).toEqual([500, refusal(`error importing key: ${text}`)]);
+      const response = send('POST transit/keys/never/import', { type, ciphertext });
+      expect(response).toEqual([500, errorBody(`error importing key: ${text}`)]);
     }
     expect(send('GET transit/keys/never')).toEqual([404, { errors: [] }]);
   });
@@ -105,23 +105,23 @@ describe.each(flavors)('an import into transit as %s', flavor => {
       return send('POST transit/keys/never/import', { ciphertext, hash_function: hashFunction });
     };
     const changed = Buffer.concat([good.subarray(0, 512), randomBytes(40)]);
-    expect(attempt(good, 'SHA512')).toEqual([500, refusal('crypto/rsa: decryption error')]);
-    expect(attempt(randomBytes(552))).toEqual([500, refusal('crypto/rsa: decryption error')]);
-    expect(attempt(changed)).toEqual([500, refusal('kwp: unwrap failed integrity check')]);
-    expect(attempt(good.subarray(0, 512))).toEqual([500, refusal('provided ciphertext is too short')]);
-    expect(attempt(good.subarray(0, 520))).toEqual([500, refusal('kwp: wrapped key size too small')]);
+    expect(attempt(good, 'SHA512')).toEqual([500, errorBody('crypto/rsa: decryption error')]);
+    expect(attempt(randomBytes(552))).toEqual([500, errorBody('crypto/rsa: decryption error')]);
+    expect(attempt(changed)).toEqual([500, errorBody('kwp: unwrap failed integrity check')]);
+    expect(attempt(good.subarray(0, 512))).toEqual([500, errorBody('provided ciphertext is too short')]);
+    expect(attempt(good.subarray(0, 520))).toEqual([500, errorBody('kwp: wrapped key size too small')]);
   });
 
   it('adds a version, which is the only way to rotate a key that may not rotate', () => {
     const wrapped = (bytes: number) => ({ ciphertext: wrap(wrappingKey, randomBytes(bytes)) });
     send('POST transit/keys/v/import', wrapped(32));
-    const refused = refusal('imported key v does not allow rotation within Vault');
-    expect(send('POST transit/keys/v/rotate')).toEqual([500, refused]);
+    const rejected = errorBody('imported key v does not allow rotation within Vault');
+    expect(send('POST transit/keys/v/rotate')).toEqual([500, rejected]);
     expect(send('POST transit/keys/v/import_version', wrapped(32))).toEqual([204, '']);
     expect(data('GET transit/keys/v')).toMatchObject({ latest_version: 2, imported_key: true });
-    const size = refusal('invalid key size 16 bytes for key type aes256-gcm96');
+    const size = errorBody('invalid key size 16 bytes for key type aes256-gcm96');
     expect(send('POST transit/keys/v/import_version', wrapped(16))).toEqual([500, size]);
-    const version = refusal('provided type does not support importing key versions');
+    const version = errorBody('provided type does not support importing key versions');
     expect(send('POST transit/keys/v/import_version', { ...wrapped(32), version: 1 })).toEqual([
       500,
       version,
@@ -132,8 +132,8 @@ describe.each(flavors)('an import into transit as %s', flavor => {
     const ciphertext = wrap(wrappingKey, randomBytes(16));
     send('POST transit/keys/w/import', { type: 'aes128-gcm96', ciphertext, allow_rotation: true });
     expect(data('POST transit/keys/w/rotate')).toMatchObject({ latest_version: 2, imported_key: false });
-    const answer = send('POST transit/keys/w/import_version', { ciphertext });
+    const response = send('POST transit/keys/w/import_version', { ciphertext });
     const text = 'the import_version endpoint can only be used with an imported key';
-    expect(answer).toEqual([500, refusal(text)]);
+    expect(response).toEqual([500, errorBody(text)]);
   });
 });

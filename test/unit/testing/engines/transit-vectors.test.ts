@@ -29,17 +29,20 @@ function readKeys(flavor: Flavor): readonly VectorKey[] {
 }
 
 /** A fake with a server's key in it, out of that server's own backup. */
-function holding(flavor: Flavor, key: VectorKey): (path: string, body?: unknown) => Record<string, unknown> {
+function fakeWithKey(
+  flavor: Flavor,
+  key: VectorKey,
+): (path: string, body?: unknown) => Record<string, unknown> {
   const server = new TestServer(flavor);
   const send = (method: string, path: string, body?: unknown) =>
     server.request(method, path, { token: server.rootToken, body });
   expect(send('POST', 'sys/mounts/transit', { type: 'transit' })).toEqual([204, '']);
   expect(send('POST', 'transit/restore', { backup: key.backup })).toEqual([204, '']);
   return (path, body) => {
-    const [status, answer] = send(body === undefined ? 'GET' : 'POST', `transit/${path}`, body);
-    expect(answer).toHaveProperty('data');
+    const [status, response] = send(body === undefined ? 'GET' : 'POST', `transit/${path}`, body);
+    expect(response).toHaveProperty('data');
     expect(status).toBe(200);
-    return (answer as { readonly data: Record<string, unknown> }).data;
+    return (response as { readonly data: Record<string, unknown> }).data;
   };
 }
 
@@ -57,8 +60,8 @@ describe.each(flavors)('a key of a real %s, restored on the fake', flavor => {
   });
 
   it.each(keys)('$name is read and exported as on the server, to the byte', key => {
-    const ask = holding(flavor, key);
-    const { restore_info: restored, ...shown } = ask(`keys/${key.name}`);
+    const transit = fakeWithKey(flavor, key);
+    const { restore_info: restored, ...shown } = transit(`keys/${key.name}`);
     expect(restored).toMatchObject({ version: shown['latest_version'] });
     // the fake's clock has milliseconds
     const inMs = (value: unknown) =>
@@ -69,58 +72,58 @@ describe.each(flavors)('a key of a real %s, restored on the fake', flavor => {
       ) as unknown;
     expect(inMs(shown)).toEqual(inMs(key.key));
     for (const [type, versions] of Object.entries(key.exported)) {
-      expect(ask(`export/${type}/${key.name}`)['keys']).toEqual(versions);
+      expect(transit(`export/${type}/${key.name}`)['keys']).toEqual(versions);
     }
   });
 
   const ciphers = keys.filter(key => key.cases.some(each => each.do === 'encrypt'));
   it.each(ciphers)("$name decrypts the server's ciphertexts", key => {
-    const ask = holding(flavor, key);
+    const transit = fakeWithKey(flavor, key);
     for (const each of key.cases.filter(one => one.do === 'encrypt')) {
       const { plaintext, ...rest } = each.input;
-      const opened = ask(`decrypt/${key.name}`, { ...rest, ciphertext: each.ciphertext });
-      expect(opened).toEqual({ plaintext });
+      const decrypted = transit(`decrypt/${key.name}`, { ...rest, ciphertext: each.ciphertext });
+      expect(decrypted).toEqual({ plaintext });
     }
   });
 
   const convergent = keys.filter(key => key.key['convergent_encryption'] === true);
   it.each(convergent)('$name encrypts to the same bytes as the server', key => {
-    const ask = holding(flavor, key);
+    const transit = fakeWithKey(flavor, key);
     for (const each of key.cases.filter(one => one.do === 'encrypt')) {
-      expect(ask(`encrypt/${key.name}`, each.input)['ciphertext']).toBe(each.ciphertext);
+      expect(transit(`encrypt/${key.name}`, each.input)['ciphertext']).toBe(each.ciphertext);
     }
   });
 
   const signers = keys.filter(key => key.cases.some(each => each.do === 'sign'));
   it.each(signers)("$name accepts the server's signatures and no others", key => {
-    const ask = holding(flavor, key);
+    const transit = fakeWithKey(flavor, key);
     for (const each of key.cases.filter(one => one.do === 'sign')) {
       const { signature } = each;
-      expect(ask(`verify/${key.name}`, { ...verified(each), signature })).toEqual({ valid: true });
+      expect(transit(`verify/${key.name}`, { ...verified(each), signature })).toEqual({ valid: true });
       const other = { ...verified(each), input: 'b3RoZXI=', signature };
-      expect(ask(`verify/${key.name}`, other)).toEqual({ valid: false });
+      expect(transit(`verify/${key.name}`, other)).toEqual({ valid: false });
     }
   });
 
   it.each(signers)('$name creates signatures that it accepts', key => {
-    const ask = holding(flavor, key);
+    const transit = fakeWithKey(flavor, key);
     const sameBytes = (each: Case) =>
       key.type === 'ed25519' || each.input['signature_algorithm'] === 'pkcs1v15';
     for (const each of key.cases.filter(one => one.do === 'sign')) {
-      const made = ask(`sign/${key.name}`, each.input);
-      const { signature } = made;
-      expect(made['public_key']).toBe(each.publicKey);
+      const created = transit(`sign/${key.name}`, each.input);
+      const { signature } = created;
+      expect(created['public_key']).toBe(each.publicKey);
       if (sameBytes(each)) expect(signature).toBe(each.signature);
-      expect(ask(`verify/${key.name}`, { ...verified(each), signature })).toEqual({ valid: true });
+      expect(transit(`verify/${key.name}`, { ...verified(each), signature })).toEqual({ valid: true });
     }
   });
 
   it.each(keys)('$name creates the same HMACs as the server', key => {
-    const ask = holding(flavor, key);
+    const transit = fakeWithKey(flavor, key);
     const hmacs = key.cases.filter(one => one.do === 'hmac');
     expect(hmacs.length).toBeGreaterThan(0);
     for (const each of hmacs) {
-      expect(ask(`hmac/${key.name}`, each.input)).toEqual({ hmac: each.hmac });
+      expect(transit(`hmac/${key.name}`, each.input)).toEqual({ hmac: each.hmac });
     }
   });
 });

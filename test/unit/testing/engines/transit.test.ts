@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { createFakeVault, type FakeVault } from '../../../../src/testing/index.ts';
 import type { Flavor } from '../../../../src/testing/wire/flavor.ts';
 import { UnsupportedByFake } from '../../../../src/testing/wire/unsupported.ts';
-import { ask } from '../ask.ts';
+import { send } from '../send.ts';
 import { TestServer } from './scenario.ts';
 
 const hello = Buffer.from('hello').toString('base64');
@@ -15,9 +15,9 @@ function withTransit(flavor: Flavor = 'openbao-2.7', seed = 7): FakeVault {
 }
 
 async function data(vault: FakeVault, what: string, body?: unknown): Promise<Record<string, unknown>> {
-  const answer = await ask(vault, what, body);
-  expect(answer.body.errors).toBeUndefined();
-  return { ...answer.body.data };
+  const response = await send(vault, what, body);
+  expect(response.body.errors).toBeUndefined();
+  return { ...response.body.data };
 }
 
 describe('a transit key', () => {
@@ -51,14 +51,14 @@ describe('a transit key', () => {
     const mark = vault.mark();
     await data(vault, 'POST transit/keys/k/rotate');
     await data(vault, 'POST transit/keys/k/config', { min_decryption_version: 2 });
-    expect((await ask(vault, 'POST transit/decrypt/k', { ciphertext })).status).toBe(400);
+    expect((await send(vault, 'POST transit/decrypt/k', { ciphertext })).status).toBe(400);
     vault.reset(mark);
     expect(await data(vault, 'GET transit/keys/k')).toMatchObject({ latest_version: 1 });
     expect(await data(vault, 'POST transit/decrypt/k', { ciphertext })).toEqual({ plaintext: hello });
   });
 
   it('produces the same output for the same seed, and other output for another', async () => {
-    const made = async (seed: number) => {
+    const outputsOf = async (seed: number) => {
       const vault = withTransit('vault-1.21', seed);
       vault.clock.freeze();
       const texts: unknown[] = [];
@@ -76,9 +76,9 @@ describe('a transit key', () => {
       }
       return texts;
     };
-    const first = await made(11);
-    expect(await made(11)).toEqual(first);
-    const other = await made(12);
+    const first = await outputsOf(11);
+    expect(await outputsOf(11)).toEqual(first);
+    const other = await outputsOf(12);
     expect(other.filter(text => first.includes(text))).toEqual([]);
   });
 
@@ -93,13 +93,13 @@ describe('a transit key', () => {
   it('loses its first version on OpenBao 2.6 if a failed request created it', async () => {
     const versions = async (flavor: Flavor) => {
       const vault = withTransit(flavor);
-      expect((await ask(vault, 'POST transit/encrypt/k', { plaintext: '!' })).status).toBe(400);
-      const listed = (await ask(vault, 'LIST transit/keys')).status;
+      expect((await send(vault, 'POST transit/encrypt/k', { plaintext: '!' })).status).toBe(400);
+      const listed = (await send(vault, 'LIST transit/keys')).status;
       await data(vault, 'POST transit/keys/k/rotate');
       await data(vault, 'POST transit/keys/k/config', { min_decryption_version: 2 });
       const { keys } = await data(vault, 'POST transit/keys/k/config', { min_decryption_version: 1 });
       const ciphertext = `vault:v1:${Buffer.alloc(40).toString('base64')}`;
-      const { status } = await ask(vault, 'POST transit/decrypt/k', { ciphertext });
+      const { status } = await send(vault, 'POST transit/decrypt/k', { ciphertext });
       return { listed, first: (keys as Record<string, number>)['1'] === 0, status };
     };
     expect(await versions('openbao-2.6')).toEqual({ listed: 404, first: true, status: 500 });
@@ -109,12 +109,12 @@ describe('a transit key', () => {
 
   it('shows no secret in an error', async () => {
     const vault = withTransit();
-    const made = await data(vault, 'POST transit/keys/k', { exportable: true });
+    const created = await data(vault, 'POST transit/keys/k', { exportable: true });
     const { keys } = await data(vault, 'GET transit/export/encryption-key/k');
     const secret = (keys as Record<string, string>)['1'] ?? '';
     expect(secret).toMatch(/^[\w+/]{43}=$/);
-    expect(JSON.stringify(made)).not.toContain(secret);
-    const { text } = await ask(vault, 'POST transit/decrypt/k', {
+    expect(JSON.stringify(created)).not.toContain(secret);
+    const { text } = await send(vault, 'POST transit/decrypt/k', {
       ciphertext: `vault:v1:${secret}${secret}`,
     });
     expect(text).not.toContain(secret);
@@ -166,7 +166,7 @@ describe.each(flavors)('the transit engine as %s', flavor => {
     await data(from, 'POST transit/keys/k/rotate');
     const { ciphertext } = await data(from, 'POST transit/encrypt/k', { plaintext: hello, key_version: 1 });
     const { backup } = await data(from, 'GET transit/backup/k');
-    expect((await ask(to, 'POST transit/restore/other', { backup })).status).toBe(204);
+    expect((await send(to, 'POST transit/restore/other', { backup })).status).toBe(204);
     expect(await data(to, 'POST transit/decrypt/other', { ciphertext })).toEqual({ plaintext: hello });
     expect(await data(to, 'GET transit/keys/other')).toMatchObject({ name: 'other', latest_version: 2 });
   });

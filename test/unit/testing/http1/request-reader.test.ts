@@ -28,7 +28,7 @@ function stepsOf(pieces: readonly Uint8Array[]): ReadStep[] {
 }
 
 /** Reduces the steps to comparable values. */
-function told(steps: readonly ReadStep[]): unknown[] {
+function summarize(steps: readonly ReadStep[]): unknown[] {
   return steps.map(step => {
     switch (step?.kind) {
       case 'request':
@@ -129,7 +129,7 @@ describe('RequestReader', () => {
   test('returns the same result wherever the bytes are split', () => {
     fc.assert(
       fc.property(streams, fc.array(fc.nat(), { maxLength: 6 }), (bytes, places) => {
-        expect(told(stepsOf(cut(bytes, places)))).toEqual(told(stepsOf([bytes])));
+        expect(summarize(stepsOf(cut(bytes, places)))).toEqual(summarize(stepsOf([bytes])));
       }),
       { numRuns: Math.min(trials, 20_000), seed },
     );
@@ -162,7 +162,7 @@ describe('RequestReader', () => {
       `PUT /v1/x HTTP/1.1\r\nHost: x\r\nX: ${'a'.repeat(4000)}\r\nContent-Length: 9000\r\n\r\n${'b'.repeat(9000)}`,
     );
     const steps = stepsOf([...bytes].map(byte => Uint8Array.of(byte)));
-    expect(told(steps)).toEqual([['PUT', '/v1/x', 'b'.repeat(9000)]]);
+    expect(summarize(steps)).toEqual([['PUT', '/v1/x', 'b'.repeat(9000)]]);
   });
 
   test('returns a body that reaches the limit, and reads nothing after it', () => {
@@ -175,7 +175,7 @@ describe('RequestReader', () => {
 
   test('emits one continue step for Expect: 100-continue', () => {
     const head = 'PUT /v1/x HTTP/1.1\r\nHost: x\r\nExpect: 100-continue\r\nContent-Length: 2\r\n\r\n';
-    expect(told(stepsOf([Buffer.from(head), Buffer.from('{}')]))).toEqual([
+    expect(summarize(stepsOf([Buffer.from(head), Buffer.from('{}')]))).toEqual([
       ['continue'],
       ['PUT', '/v1/x', '{}'],
     ]);
@@ -184,7 +184,7 @@ describe('RequestReader', () => {
   test('rejects chunks that consist mostly of framing', () => {
     const chunk = `1;${'x'.repeat(2000)}\r\na\r\n`;
     const head = 'PUT /v1/x HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n';
-    expect(told(stepsOf([Buffer.from(head + chunk.repeat(20))]))).toEqual([
+    expect(summarize(stepsOf([Buffer.from(head + chunk.repeat(20))]))).toEqual([
       ['chunked encoding contains too much non-data'],
     ]);
   });

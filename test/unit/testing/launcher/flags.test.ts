@@ -159,7 +159,7 @@ describe('flags of a dev server', () => {
       ['-output-policy', 'Could not generate policy'],
     ] as const) {
       const launched = start('vault', ['server', ...dev, flag]);
-      await launched.says('server started!');
+      await launched.waitForOutput('server started!');
       launched.signal('SIGTERM');
       expect(await launched.code).toBe(1);
       expect(launched.err().endsWith(words)).toBe(true);
@@ -247,15 +247,15 @@ describe('the dump signals SIGUSR1 and SIGUSR2', () => {
   test.each([
     ['bao', 'OpenBao', true],
     ['vault', 'Vault', false],
-  ] as const)('do not stop %s', async (name, product, answersUsr1) => {
+  ] as const)('do not stop %s', async (name, product, handlesUsr1) => {
     const launched = await serve(name, dev);
     launched.signal('SIGUSR1');
     launched.signal('SIGUSR2');
-    await launched.says('there are no goroutines to dump');
+    await launched.waitForOutput('there are no goroutines to dump');
     expect(launched.err()).toContain(
       `[INFO]  Received SIGUSR2, dumping goroutines. This is expected behavior. ${product} continues to run normally.\n`,
     );
-    expect(launched.err().includes('metrics are not dumped; ask sys/metrics')).toBe(answersUsr1);
+    expect(launched.err().includes('metrics are not dumped; ask sys/metrics')).toBe(handlesUsr1);
     expect((await fetch(`${addressOf(launched)}/v1/sys/health`)).status).toBe(200);
   });
 });

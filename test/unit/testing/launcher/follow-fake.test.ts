@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { createFakeVault } from '../../../../src/testing/index.ts';
 import { followFake } from '../../../../src/testing/launcher/log-events.ts';
 import { ServerLog } from '../../../../src/testing/launcher/log-line.ts';
-import { ask } from '../ask.ts';
+import { send } from '../send.ts';
 
 it('followFake writes audit lines and retains no requests, so that a server can run for days', async () => {
   const vault = createFakeVault({ flavor: 'vault-1.21', rootToken: 'root' });
@@ -18,8 +18,8 @@ it('followFake writes audit lines and retains no requests, so that a server can 
     err: out,
     signal,
   });
-  await ask(vault, 'POST sys/audit/file', { type: 'file', options: { file_path: 'stdout' } });
-  await ask(vault, 'GET sys/mounts');
+  await send(vault, 'POST sys/audit/file', { type: 'file', options: { file_path: 'stdout' } });
+  await send(vault, 'GET sys/mounts');
   expect(written.match(/"path":"sys\/mounts"/g)).toHaveLength(2);
   expect(vault.requests.all()).toEqual([]);
   expect(vault.audit.lines()).toEqual([]);

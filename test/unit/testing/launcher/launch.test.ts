@@ -158,7 +158,7 @@ describe('server -dev', () => {
   test('continues after SIGHUP, and exits with 0 on SIGTERM', async () => {
     const launched = await serve('bao', ['-dev', '-dev-listen-address=127.0.0.1:0']);
     launched.signal('SIGHUP');
-    await launched.says('==> OpenBao reload triggered\n');
+    await launched.waitForOutput('==> OpenBao reload triggered\n');
     expect((await fetch(`${addressOf(launched)}/v1/sys/health`)).status).toBe(200);
     launched.signal('SIGTERM');
     expect(await launched.code).toBe(0);
@@ -251,10 +251,10 @@ describe('server -config', () => {
       ).json();
     const { keys, root_token: token } = await put('sys/init', { secret_shares: 1, secret_threshold: 1 });
     await put('sys/unseal', { key: keys[0] });
-    await launched.says('core: vault is unsealed');
-    const made = (): Promise<unknown> => put('auth/token/create', { policies: ['default'] }, token);
+    await launched.waitForOutput('core: vault is unsealed');
+    const createToken = (): Promise<unknown> => put('auth/token/create', { policies: ['default'] }, token);
     // The node becomes active a moment later.
-    await expect.poll(made, { timeout: 60_000 }).toMatchObject({ auth: { lease_duration: 3600 } });
+    await expect.poll(createToken, { timeout: 60_000 }).toMatchObject({ auth: { lease_duration: 3600 } });
     const peers = await fetch(`${url}/v1/sys/storage/raft/configuration`, {
       headers: { 'X-Vault-Token': token },
     });
@@ -323,7 +323,7 @@ describe('server -config', () => {
       'error loading configuration from FILE: time: invalid duration "abc"\n',
     ],
   ])('%s rejects %j', async (name, text, printed) => {
-    const config = file('refused.hcl', text);
+    const config = file('rejected.hcl', text);
     expect(await run(name, ['server', `-config=${config}`])).toEqual([1, printed.replace('FILE', config)]);
   });
 

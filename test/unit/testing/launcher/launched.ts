@@ -8,7 +8,7 @@ export interface Launched {
   err(): string;
   signal(name: LauncherSignal): void;
   /** Resolves when the output contains this text. */
-  says(text: string): Promise<void>;
+  waitForOutput(text: string): Promise<void>;
 }
 
 interface Rig {
@@ -62,7 +62,7 @@ export function launcherIn(folder: string): Rig {
         if (next) next(name);
         else signals.push(name);
       },
-      says: text =>
+      waitForOutput: text =>
         new Promise((resolve, reject) => {
           const watch = (): void => {
             if (!(out + err).includes(text)) return;
@@ -84,7 +84,7 @@ export function launcherIn(folder: string): Rig {
     env: NodeJS.ProcessEnv = {},
   ): Promise<Launched> {
     const launched = start(name, ['server', ...args], env);
-    await launched.says('server started!');
+    await launched.waitForOutput('server started!');
     running.push(launched);
     return launched;
   }

@@ -43,21 +43,21 @@ describe('the launcher as a process', () => {
       const child = spawn(node, [script, 'server', '-dev', '-dev-listen-address=127.0.0.1:0'], {
         env: { ...process.env, HOME: folder },
       });
-      let said = '';
-      const hears = (text: string): Promise<void> =>
+      let output = '';
+      const waitForOutput = (text: string): Promise<void> =>
         new Promise(resolve => {
-          const look = (part?: unknown): void => {
-            said += part === undefined ? '' : String(part);
-            if (said.includes(text)) resolve();
+          const onData = (part?: unknown): void => {
+            output += part === undefined ? '' : String(part);
+            if (output.includes(text)) resolve();
           };
-          child.stdout.on('data', look);
-          child.stderr.on('data', look);
-          look();
+          child.stdout.on('data', onData);
+          child.stderr.on('data', onData);
+          onData();
         });
-      await hears('server started!');
+      await waitForOutput('server started!');
       child.kill(signal);
-      await hears('dump');
-      expect(said).not.toContain('Debugger listening');
+      await waitForOutput('dump');
+      expect(output).not.toContain('Debugger listening');
       const ended = new Promise(resolve => child.once('exit', resolve));
       child.kill('SIGTERM');
       expect(await ended).toBe(0);

@@ -2,17 +2,17 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { seededRandom } from '../../../../src/testing/controls/seeded-random.ts';
 import { createFakeVault, type FakeVault, type Flavor } from '../../../../src/testing/index.ts';
 import { encryptToPgpKeys } from '../../../../src/testing/pgp/pgp-keys.ts';
-import { type Asked, ask } from '../sys/ask.ts';
+import { type Reply, request } from '../sys/request.ts';
 import { Gpg, skipWithoutGpg } from './gpg.ts';
 
 const timeout = 300_000;
 const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
-type Made = Awaited<ReturnType<Gpg['makeKey']>>;
+type GeneratedKey = Awaited<ReturnType<Gpg['makeKey']>>;
 
 skipWithoutGpg();
 
 let gpg: Gpg;
-const keys: Record<string, Made> = {};
+const keys: Record<string, GeneratedKey> = {};
 
 beforeAll(async () => {
   gpg = new Gpg();
@@ -41,10 +41,10 @@ beforeAll(async () => {
 }, timeout);
 afterAll(async () => await gpg.stop());
 
-function keyOf(name: string): Made {
-  const made = keys[name];
-  if (made === undefined) throw new Error(`no key ${name} was created`);
-  return made;
+function keyOf(name: string): GeneratedKey {
+  const created = keys[name];
+  if (created === undefined) throw new Error(`no key ${name} was created`);
+  return created;
 }
 
 async function decrypted(hexOrBase64: unknown, form: 'hex' | 'base64'): Promise<string> {
@@ -81,33 +81,33 @@ describe('gpg', () => {
 
 describe.each(flavors)('the holder of a PGP key, on %s', flavor => {
   const isVault = flavor === 'vault-1.21';
-  const status = (answer: Asked): Record<string, unknown> => (isVault ? answer.body : answer.data);
+  const status = (response: Reply): Record<string, unknown> => (isVault ? response.body : response.data);
 
   async function initialized(): Promise<{ vault: FakeVault; shares: string[]; root: string }> {
     const vault = createFakeVault({ flavor, storage: 'inmem', state: 'uninitialized' });
     const holders = ['rsa2048', 'cv25519', 'nistp256'];
-    const made = await ask(vault.fetch, '', 'PUT', 'sys/init', {
+    const created = await request(vault.fetch, '', 'PUT', 'sys/init', {
       secret_shares: 3,
       secret_threshold: 2,
       pgp_keys: holders.map(name => keyOf(name).publicKey),
       root_token_pgp_key: keyOf('cv25519').publicKey,
     });
-    const shares = await Promise.all((made.body['keys'] as string[]).map(key => decrypted(key, 'hex')));
-    return { vault, shares, root: await decrypted(made.body['root_token'], 'base64') };
+    const shares = await Promise.all((created.body['keys'] as string[]).map(key => decrypted(key, 'hex')));
+    return { vault, shares, root: await decrypted(created.body['root_token'], 'base64') };
   }
 
-  async function unseal(vault: FakeVault, shares: readonly string[]): Promise<Asked> {
-    let last: Asked | undefined;
-    for (const key of shares) last = await ask(vault.fetch, '', 'PUT', 'sys/unseal', { key });
+  async function unseal(vault: FakeVault, shares: readonly string[]): Promise<Reply> {
+    let last: Reply | undefined;
+    for (const key of shares) last = await request(vault.fetch, '', 'PUT', 'sys/unseal', { key });
     vault.clock.advance('1s');
-    return last as Asked;
+    return last as Reply;
   }
 
   it('unseals with the share and reads with the token from init', { timeout }, async () => {
     const { vault, shares, root } = await initialized();
     expect(shares.every(share => /^[0-9a-f]{66}$/.test(share))).toBe(true);
     expect((await unseal(vault, shares.slice(1))).body).toMatchObject({ sealed: false });
-    const self = await ask(vault.fetch, root, 'GET', 'auth/token/lookup-self');
+    const self = await request(vault.fetch, root, 'GET', 'auth/token/lookup-self');
     expect(self.data['policies']).toEqual(['root']);
   });
 
@@ -118,7 +118,7 @@ describe.each(flavors)('the holder of a PGP key, on %s', flavor => {
     await unseal(vault, shares.slice(0, 2));
     const base = isVault ? 'sys/rekey' : 'sys/rotate/root';
     const holders = ['nistp256', 'rsa4096'].map(keyOf);
-    const begun = await ask(vault.fetch, root, 'POST', `${base}/init`, {
+    const begun = await request(vault.fetch, root, 'POST', `${base}/init`, {
       secret_shares: 2,
       secret_threshold: 2,
       pgp_keys: holders.map(({ publicKey }) => publicKey),
@@ -127,10 +127,17 @@ describe.each(flavors)('the holder of a PGP key, on %s', flavor => {
     const fingerprints = holders.map(({ fingerprint }) => fingerprint);
     expect(status(begun)).toMatchObject({ pgp_fingerprints: fingerprints, backup: true });
     const { nonce } = status(begun);
-    await ask(vault.fetch, root, 'POST', `${base}/update`, { key: shares[0], nonce });
-    const done = status(await ask(vault.fetch, root, 'POST', `${base}/update`, { key: shares[2], nonce }));
+    await request(vault.fetch, root, 'POST', `${base}/update`, { key: shares[0], nonce });
+    const done = status(
+      await request(vault.fetch, root, 'POST', `${base}/update`, { key: shares[2], nonce }),
+    );
     expect(done).toMatchObject({ complete: true, pgp_fingerprints: fingerprints, backup: true });
-    const kept = await ask(vault.fetch, root, 'GET', isVault ? 'sys/rekey/backup' : 'sys/rotate/root/backup');
+    const kept = await request(
+      vault.fetch,
+      root,
+      'GET',
+      isVault ? 'sys/rekey/backup' : 'sys/rotate/root/backup',
+    );
     const given = done['keys_base64'] as string[];
     expect(kept.data).toEqual({
       nonce,
@@ -149,15 +156,15 @@ describe.each(flavors)('the holder of a PGP key, on %s', flavor => {
     await unseal(vault, shares.slice(0, 2));
     const at = isVault ? 'sys/generate-root' : 'sys/generate-root-token';
     const { publicKey: pgp_key, fingerprint: pgp_fingerprint } = keyOf('several');
-    const begun = status(await ask(vault.fetch, root, 'POST', `${at}/attempt`, { pgp_key }));
+    const begun = status(await request(vault.fetch, root, 'POST', `${at}/attempt`, { pgp_key }));
     expect(begun).toMatchObject({ started: true, otp: '', pgp_fingerprint });
     const { nonce } = begun;
-    await ask(vault.fetch, root, 'POST', `${at}/update`, { key: shares[1], nonce });
-    const done = status(await ask(vault.fetch, root, 'POST', `${at}/update`, { key: shares[2], nonce }));
+    await request(vault.fetch, root, 'POST', `${at}/update`, { key: shares[1], nonce });
+    const done = status(await request(vault.fetch, root, 'POST', `${at}/update`, { key: shares[2], nonce }));
     expect(done).toMatchObject({ complete: true, pgp_fingerprint });
     const token = await decrypted(done['encoded_token'], 'base64');
     expect(token).not.toBe(root);
-    const self = await ask(vault.fetch, token, 'GET', 'auth/token/lookup-self');
+    const self = await request(vault.fetch, token, 'GET', 'auth/token/lookup-self');
     expect(self.data['policies']).toEqual(['root']);
   });
 });

@@ -67,12 +67,12 @@ describe('a PGP key', () => {
     const keys = ['rsa2048', 'nistp521', 'ed25519 with cv25519'].map(
       name => (vectors.keys as Record<string, Vector>)[name]?.key ?? '',
     );
-    const made = (from: number): string[] =>
+    const encrypt = (from: number): string[] =>
       encryptToPgpKeys(['a', 'b', 'c'], keys, { random: seededRandom(from), nowMs }).map(message =>
         Buffer.from(message).toString('hex'),
       );
-    expect(made(1)).toEqual(made(1));
-    expect(made(1).some((message, index) => message === made(2)[index])).toBe(false);
+    expect(encrypt(1)).toEqual(encrypt(1));
+    expect(encrypt(1).some((message, index) => message === encrypt(2)[index])).toBe(false);
   });
 
   it('is parsed, rejected or reported as unsupported for any bytes, and never crashes the parser', () => {
@@ -93,7 +93,7 @@ describe('a PGP key', () => {
         readEntity(bytes);
         return 'read';
       } catch (error) {
-        if (error instanceof PgpProblem) return 'refused';
+        if (error instanceof PgpProblem) return 'rejected';
         if (error instanceof UnsupportedByFake) return 'unsupported';
         throw error;
       }
@@ -106,6 +106,6 @@ describe('a PGP key', () => {
       }),
       { numRuns: 3000, seed },
     );
-    expect([...seen].sort()).toEqual(['read', 'refused', 'unsupported']);
+    expect([...seen].sort()).toEqual(['read', 'rejected', 'unsupported']);
   });
 });

@@ -34,17 +34,17 @@ describe.each<Flavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('policies as
   const accepted = vectors.cases.filter(({ answers }) => answers[flavor] !== null);
 
   it.each(accepted)('allow and deny the same requests as the server under $policies', each => {
-    const answer = each.answers[flavor];
+    const recorded = each.answers[flavor];
     const acl = aclOf(each.policies, flavor);
     const decided = each.requests.map(([method, path, data, wrapTtl = 0], index) => {
-      if (answer?.allowed[index] === '-') return '-';
+      if (recorded?.allowed[index] === '-') return '-';
       const operation = operations[method] as Operation;
       return acl.decide({ operation, path, data, wrapTtl }).allowed ? 'Y' : 'N';
     });
-    expect(decided.join('')).toBe(answer?.allowed);
-    const paths = Object.keys(answer?.capabilities ?? {});
+    expect(decided.join('')).toBe(recorded?.allowed);
+    const paths = Object.keys(recorded?.capabilities ?? {});
     expect(Object.fromEntries(paths.map(path => [path, acl.capabilities(path)]))).toEqual(
-      answer?.capabilities,
+      recorded?.capabilities,
     );
   });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { createFakeVault, type FakeVault } from '../../../../src/testing/index.ts';
-import { ask } from '../sys/ask.ts';
+import { request } from '../sys/request.ts';
 
 const policy = `path "secret/*" {
   capabilities = ["read", "list"]
@@ -15,35 +15,37 @@ const policy = `path "secret/*" {
 
 async function holder(vault: FakeVault): Promise<string> {
   const { root } = vault.keys;
-  await ask(vault.fetch, root, 'POST', 'secret/data/a', { data: { a: 1 } });
-  await ask(vault.fetch, root, 'POST', 'sys/policies/acl/p', { policy });
-  const made = await ask(vault.fetch, root, 'POST', 'auth/token/create', { policies: ['p'] });
-  return (made.body['auth'] as { client_token: string }).client_token;
+  await request(vault.fetch, root, 'POST', 'secret/data/a', { data: { a: 1 } });
+  await request(vault.fetch, root, 'POST', 'sys/policies/acl/p', { policy });
+  const created = await request(vault.fetch, root, 'POST', 'auth/token/create', { policies: ['p'] });
+  return (created.body['auth'] as { client_token: string }).client_token;
 }
 
 describe('a policy with a control group', () => {
   it('throws on openbao-2.7 for an operation that needs an approval', async () => {
     const vault = createFakeVault({ flavor: 'openbao-2.7' });
     const token = await holder(vault);
-    await expect(ask(vault.fetch, token, 'GET', 'secret/data/a')).rejects.toMatchObject({
+    await expect(request(vault.fetch, token, 'GET', 'secret/data/a')).rejects.toMatchObject({
       code: 'UNSUPPORTED_BY_FAKE',
     });
     // Operations that the group does not control are allowed.
-    expect((await ask(vault.fetch, token, 'LIST', 'secret/metadata')).status).toBe(200);
-    const asked = await ask(vault.fetch, token, 'POST', 'sys/capabilities-self', { path: 'secret/data/a' });
-    expect(asked.data['capabilities']).toEqual(['list', 'read']);
+    expect((await request(vault.fetch, token, 'LIST', 'secret/metadata')).status).toBe(200);
+    const response = await request(vault.fetch, token, 'POST', 'sys/capabilities-self', {
+      path: 'secret/data/a',
+    });
+    expect(response.data['capabilities']).toEqual(['list', 'read']);
   });
 
   it('is ignored by vault-1.21, whose Enterprise edition has control groups', async () => {
     const vault = createFakeVault({ flavor: 'vault-1.21' });
     const token = await holder(vault);
-    expect((await ask(vault.fetch, token, 'GET', 'secret/data/a')).data['data']).toEqual({ a: 1 });
+    expect((await request(vault.fetch, token, 'GET', 'secret/data/a')).data['data']).toEqual({ a: 1 });
   });
 
   it('is invalid on openbao-2.6', async () => {
     const vault = createFakeVault({ flavor: 'openbao-2.6' });
-    const made = await ask(vault.fetch, vault.keys.root, 'POST', 'sys/policies/acl/p', { policy });
-    expect(made.errors).toEqual([
+    const created = await request(vault.fetch, vault.keys.root, 'POST', 'sys/policies/acl/p', { policy });
+    expect(created.errors).toEqual([
       'failed to parse policy: 1 error occurred:\n\t* path "secret/*": invalid key "control_group" on line 3\n\n',
     ]);
   });

@@ -76,10 +76,10 @@ describe('the policy engine', () => {
 
   it('allows exactly the operations that capabilities lists', () => {
     fc.assert(
-      fc.property(fc.constantFrom(...flavors), policies, path, operation, (flavor, texts, asked, op) => {
+      fc.property(fc.constantFrom(...flavors), policies, path, operation, (flavor, texts, requested, op) => {
         const acl = aclOf(texts, flavor);
-        const decision = acl.decide({ operation: op, path: asked, data: {}, wrapTtl: 0 });
-        expect(acl.capabilities(asked).includes(op)).toBe(decision.allowed);
+        const decision = acl.decide({ operation: op, path: requested, data: {}, wrapTtl: 0 });
+        expect(acl.capabilities(requested).includes(op)).toBe(decision.allowed);
         expect(decision.granting.length > 0).toBe(decision.allowed);
       }),
       { numRuns: 2000 },
@@ -88,9 +88,9 @@ describe('the policy engine', () => {
 
   it('returns the same capabilities for any order of the policies', () => {
     fc.assert(
-      fc.property(fc.constantFrom(...flavors), policies, path, (flavor, texts, asked) => {
-        const there = aclOf(texts, flavor).capabilities(asked);
-        const back = aclOf([...texts].reverse(), flavor).capabilities(asked);
+      fc.property(fc.constantFrom(...flavors), policies, path, (flavor, texts, requested) => {
+        const there = aclOf(texts, flavor).capabilities(requested);
+        const back = aclOf([...texts].reverse(), flavor).capabilities(requested);
         expect(back).toEqual(there);
       }),
       { numRuns: 1000 },
@@ -104,9 +104,9 @@ describe('the policy engine', () => {
           [...texts, `path ${JSON.stringify(denied)} { capabilities = ["deny"] }`],
           'openbao-2.7',
         );
-        const asked = denied.replaceAll('+', 'a').replace(/\*$/, '').replace(/\/$/, '');
-        if (acl.explain({ operation: op, path: asked, data: {}, wrapTtl: 0 }).pattern === denied) {
-          expect(acl.decide({ operation: op, path: asked, data: {}, wrapTtl: 0 }).allowed).toBe(false);
+        const requested = denied.replaceAll('+', 'a').replace(/\*$/, '').replace(/\/$/, '');
+        if (acl.explain({ operation: op, path: requested, data: {}, wrapTtl: 0 }).pattern === denied) {
+          expect(acl.decide({ operation: op, path: requested, data: {}, wrapTtl: 0 }).allowed).toBe(false);
         }
       }),
       { numRuns: 1000 },

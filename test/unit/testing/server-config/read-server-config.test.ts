@@ -15,7 +15,7 @@ const vault = factsOf('vault-1.21');
 const trials = Number(process.env['VAULT_LIFECYCLE_TRIALS'] ?? 2000);
 const seed = Number(process.env['VAULT_LIFECYCLE_SEED'] ?? 7);
 
-const whole = `
+const completeConfig = `
 ui            = true
 api_addr      = "https://vault.example:8200"
 cluster_addr  = "https://vault.example:8201"
@@ -55,19 +55,19 @@ seal "shamir" {}
 `;
 
 describe('the diagnostics that a configuration enables', () => {
-  const opens = (text: string) => readServerConfig(`storage "inmem" {}\n${text}`, bao).diagnostics;
+  const diagnosticsOf = (text: string) => readServerConfig(`storage "inmem" {}\n${text}`, bao).diagnostics;
 
   test('include Prometheus with a telemetry stanza, unless its retention time is 0', () => {
-    expect(opens('telemetry { disable_hostname = true }')).toEqual({ prometheus: true });
-    expect(opens('telemetry { prometheus_retention_time = "30s" }')).toEqual({ prometheus: true });
-    expect(opens('telemetry { prometheus_retention_time = "0s" }')).toEqual({});
-    expect(opens('')).toEqual({});
+    expect(diagnosticsOf('telemetry { disable_hostname = true }')).toEqual({ prometheus: true });
+    expect(diagnosticsOf('telemetry { prometheus_retention_time = "30s" }')).toEqual({ prometheus: true });
+    expect(diagnosticsOf('telemetry { prometheus_retention_time = "0s" }')).toEqual({});
+    expect(diagnosticsOf('')).toEqual({});
   });
 
   test('include unauthenticated metrics, introspection and raw storage if they are set', () => {
     const listener = 'listener "tcp" { telemetry { unauthenticated_metrics_access = true } }';
-    expect(opens(listener)).toEqual({ openMetrics: true });
-    expect(opens('introspection_endpoint = true\nraw_storage_endpoint = "true"')).toEqual({
+    expect(diagnosticsOf(listener)).toEqual({ openMetrics: true });
+    expect(diagnosticsOf('introspection_endpoint = true\nraw_storage_endpoint = "true"')).toEqual({
       introspection: true,
       rawStorage: true,
     });
@@ -76,7 +76,7 @@ describe('the diagnostics that a configuration enables', () => {
 
 describe('readServerConfig', () => {
   test('parses a complete configuration in HCL', () => {
-    expect(readServerConfig(whole, bao)).toEqual({
+    expect(readServerConfig(completeConfig, bao)).toEqual({
       apiAddress: 'https://vault.example:8200',
       clusterAddress: 'https://vault.example:8201',
       defaultLeaseTtl: 36_000,
@@ -251,12 +251,18 @@ const texts = fc.oneof(
     .map(parts => parts.join('')),
   // A valid configuration with a few characters changed.
   fc
-    .array(fc.record({ at: fc.nat(whole.length), cut: fc.nat(6), put: fc.constantFrom(...pieces) }), {
-      minLength: 1,
-      maxLength: 4,
-    })
+    .array(
+      fc.record({ at: fc.nat(completeConfig.length), cut: fc.nat(6), put: fc.constantFrom(...pieces) }),
+      {
+        minLength: 1,
+        maxLength: 4,
+      },
+    )
     .map(changes =>
-      changes.reduce((text, { at, cut, put }) => text.slice(0, at) + put + text.slice(at + cut), whole),
+      changes.reduce(
+        (text, { at, cut, put }) => text.slice(0, at) + put + text.slice(at + cut),
+        completeConfig,
+      ),
     ),
 );
 

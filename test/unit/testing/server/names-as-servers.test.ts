@@ -1,17 +1,17 @@
 import { describe, expect, it } from 'vitest';
 import { createFakeVault, type Flavor } from '../../../../src/testing/index.ts';
-import { ask } from '../ask.ts';
+import { send } from '../send.ts';
 
 const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
 
 describe.each(flavors)('names on %s', flavor => {
   it('of roles, users and keys are rejected where the servers reject them', async () => {
     const vault = createFakeVault({ flavor, rootToken: 'root' });
-    await ask(vault, 'POST sys/auth/approle', { type: 'approle' });
-    await ask(vault, 'POST sys/auth/userpass', { type: 'userpass' });
-    await ask(vault, 'POST sys/mounts/transit', { type: 'transit' });
+    await send(vault, 'POST sys/auth/approle', { type: 'approle' });
+    await send(vault, 'POST sys/auth/userpass', { type: 'userpass' });
+    await send(vault, 'POST sys/mounts/transit', { type: 'transit' });
     const status = async (path: string, name: string): Promise<number> => {
-      return (await ask(vault, `POST ${path}/${encodeURIComponent(name)}`, { password: 'p' })).status;
+      return (await send(vault, `POST ${path}/${encodeURIComponent(name)}`, { password: 'p' })).status;
     };
     for (const path of ['auth/approle/role', 'auth/token/roles', 'auth/userpass/users', 'transit/keys']) {
       for (const name of ['a b', 'a-', '-a', 'a.', 'a@b', 'ä', 'a:b', 'a*'])
@@ -24,27 +24,27 @@ describe.each(flavors)('names on %s', flavor => {
   it('of headers may be anything for auditing, but not for the UI', async () => {
     const vault = createFakeVault({ flavor, rootToken: 'root' });
     const status = async (path: string): Promise<number> => {
-      return (await ask(vault, `POST sys/config/${path}`, { values: ['x'] })).status;
+      return (await send(vault, `POST sys/config/${path}`, { values: ['x'] })).status;
     };
     expect(await status('auditing/request-headers/a%2Fb')).toBe(204);
-    expect((await ask(vault, 'GET sys/config/auditing/request-headers/constructor')).status).toBe(400);
+    expect((await send(vault, 'GET sys/config/auditing/request-headers/constructor')).status).toBe(400);
     expect([await status('ui/headers/X-A'), await status('ui/headers/a%20b')]).toEqual([200, 404]);
   });
 
   it('may be __proto__ wherever users choose names', async () => {
     const vault = createFakeVault({ flavor, rootToken: 'root' });
     const text = '{"__proto__":{"a":1},"in":{"__proto__":3}}';
-    const send = async (path: string, body: string): Promise<void> => {
+    const post = async (path: string, body: string): Promise<void> => {
       const headers = { 'X-Vault-Token': 'root' };
       expect((await vault.fetch(`/v1/${path}`, { method: 'POST', headers, body })).ok).toBe(true);
     };
-    const shown = async (path: string): Promise<string> => (await ask(vault, `GET ${path}`)).text;
-    await send('cubbyhole/a', text);
+    const shown = async (path: string): Promise<string> => (await send(vault, `GET ${path}`)).text;
+    await post('cubbyhole/a', text);
     expect(await shown('cubbyhole/a')).toContain(text);
-    await send('secret/data/a', `{"data":${text}}`);
+    await post('secret/data/a', `{"data":${text}}`);
     expect(await shown('secret/data/a')).toContain(text);
     expect(await shown('secret/subkeys/a')).toContain('{"__proto__":{"a":null},"in":{"__proto__":null}}');
-    await send('secret/metadata/a', '{"custom_metadata":{"__proto__":"x"}}');
+    await post('secret/metadata/a', '{"custom_metadata":{"__proto__":"x"}}');
     expect(await shown('secret/metadata/a')).toContain('"custom_metadata":{"__proto__":"x"}');
   });
 });
@@ -52,17 +52,17 @@ describe.each(flavors)('names on %s', flavor => {
 describe.each(flavors)('a KV engine of %s that is upgraded', flavor => {
   it('has the secrets of version 1 as their first versions', async () => {
     const vault = createFakeVault({ flavor, rootToken: 'root' });
-    await ask(vault, 'POST sys/mounts/old', { type: 'kv' });
-    await ask(vault, 'POST old/a', { n: 1 });
-    await ask(vault, 'POST old/data/b', { n: 2 });
-    await ask(vault, 'POST sys/mounts/old/tune', { options: { version: '2' } });
+    await send(vault, 'POST sys/mounts/old', { type: 'kv' });
+    await send(vault, 'POST old/a', { n: 1 });
+    await send(vault, 'POST old/data/b', { n: 2 });
+    await send(vault, 'POST sys/mounts/old/tune', { options: { version: '2' } });
     const read = async (path: string): Promise<unknown> => {
-      return (await ask(vault, `GET old/data/${path}`)).body.data;
+      return (await send(vault, `GET old/data/${path}`)).body.data;
     };
     expect(await read('a')).toMatchObject({ data: { n: 1 }, metadata: { version: 1 } });
     expect(await read('data/b')).toMatchObject({ data: { n: 2 }, metadata: { version: 1 } });
-    expect((await ask(vault, 'LIST old/metadata')).body.data).toEqual({ keys: ['a', 'data/'] });
-    const next = await ask(vault, 'POST old/data/a', { data: { n: 3 }, options: { cas: 1 } });
+    expect((await send(vault, 'LIST old/metadata')).body.data).toEqual({ keys: ['a', 'data/'] });
+    const next = await send(vault, 'POST old/data/a', { data: { n: 3 }, options: { cas: 1 } });
     expect(next.body.data).toMatchObject({ version: 2 });
   });
 });

@@ -2,26 +2,26 @@ import { describe, expect, it } from 'vitest';
 import { createFakeVault, type FakeVault, type Flavor } from '../../../../src/testing/index.ts';
 
 // Every response in this file was recorded from OpenBao 2.7.2, OpenBao 2.6.2 and Vault 1.21.0 in dev mode, 2026-11-25.
-type Told = readonly [status: number, error: string | null];
-type ByFlavor = Told | Readonly<Record<Flavor, Told>>;
+type Expected = readonly [status: number, error: string | null];
+type ByFlavor = Expected | Readonly<Record<Flavor, Expected>>;
 
 const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
 
-function byProduct(openbao: Told, vault: Told): Readonly<Record<Flavor, Told>> {
+function byProduct(openbao: Expected, vault: Expected): Readonly<Record<Flavor, Expected>> {
   return { 'openbao-2.7': openbao, 'openbao-2.6': openbao, 'vault-1.21': vault };
 }
 
-function toldTo(flavor: Flavor, told: ByFlavor): Told {
-  return 'vault-1.21' in told ? told[flavor] : told;
+function expectedFor(flavor: Flavor, expected: ByFlavor): Expected {
+  return 'vault-1.21' in expected ? expected[flavor] : expected;
 }
 
-async function made(flavor: Flavor): Promise<FakeVault> {
+async function createFake(flavor: Flavor): Promise<FakeVault> {
   const vault = createFakeVault({ flavor, rootToken: 'root' });
-  await ask(vault, 'POST', 'sys/auth/approle', { type: 'approle' });
+  await send(vault, 'POST', 'sys/auth/approle', { type: 'approle' });
   return vault;
 }
 
-async function ask(
+async function send(
   vault: FakeVault,
   method: string,
   path: string,
@@ -37,14 +37,14 @@ async function ask(
   return { status: response.status, text: await response.text(), headers: response.headers };
 }
 
-function refusal(text: string): string | null {
+function firstError(text: string): string | null {
   if (text === '') return null;
   return (JSON.parse(text) as { errors?: string[] }).errors?.[0] ?? null;
 }
 
 const role = 'auth/approle/role/r';
 const start = (field: string): string => `error converting input for field "${field}": `;
-const conversions: readonly [path: string, body: Record<string, unknown>, told: ByFlavor][] = [
+const conversions: readonly [path: string, body: Record<string, unknown>, expected: ByFlavor][] = [
   // The existence check of the role runs first, and its error has no prefix.
   [
     role,
@@ -122,7 +122,7 @@ const conversions: readonly [path: string, body: Record<string, unknown>, told: 
 ];
 
 const deep = (depth: number): string => `{"a":${'['.repeat(depth - 1)}${']'.repeat(depth - 1)}}`;
-const bodies: readonly [what: string, body: string, told: ByFlavor][] = [
+const bodies: readonly [what: string, body: string, expected: ByFlavor][] = [
   ['300 deep', deep(300), [204, null]],
   ['301 deep', deep(301), byProduct([204, null], [500, 'JSON input exceeds allowed nesting depth'])],
   [
@@ -163,21 +163,21 @@ const bodies: readonly [what: string, body: string, told: ByFlavor][] = [
 describe.each(flavors)('the fake as %s', flavor => {
   it.each(conversions)(
     'converts the fields of a request to %s like the server: %j',
-    async (path, body, told) => {
-      const answer = await ask(await made(flavor), 'POST', path, body);
-      expect([answer.status, refusal(answer.text)]).toEqual(toldTo(flavor, told));
+    async (path, body, expected) => {
+      const response = await send(await createFake(flavor), 'POST', path, body);
+      expect([response.status, firstError(response.text)]).toEqual(expectedFor(flavor, expected));
     },
   );
 
-  it.each(bodies)('accepts or rejects a body like the server: %s', async (_what, body, told) => {
-    const answer = await ask(await made(flavor), 'PUT', 'cubbyhole/x', body);
-    expect([answer.status, refusal(answer.text)]).toEqual(toldTo(flavor, told));
+  it.each(bodies)('accepts or rejects a body like the server: %s', async (_what, body, expected) => {
+    const response = await send(await createFake(flavor), 'PUT', 'cubbyhole/x', body);
+    expect([response.status, firstError(response.text)]).toEqual(expectedFor(flavor, expected));
   });
 
   it('responds to HEAD with the Content-Length of an error, and with none for sys/health', async () => {
-    const vault = await made(flavor);
+    const vault = await createFake(flavor);
     const lengthOf = async (path: string): Promise<readonly [number, string | null]> => {
-      const { status, text, headers } = await ask(vault, 'HEAD', path);
+      const { status, text, headers } = await send(vault, 'HEAD', path);
       expect(text).toBe('');
       return [status, headers.get('content-length')];
     };
@@ -185,38 +185,38 @@ describe.each(flavors)('the fake as %s', flavor => {
     expect(await lengthOf('secret/data/a')).toEqual([405, '64']);
     expect(await lengthOf('nope/a')).toEqual([404, '71']);
     expect(await lengthOf('sys/health')).toEqual([200, null]);
-    const { text } = await ask(vault, 'POST', 'auth/token/create', { policies: ['default'] });
+    const { text } = await send(vault, 'POST', 'auth/token/create', { policies: ['default'] });
     const { auth } = JSON.parse(text) as { auth: { client_token: string } };
-    const denied = await ask(vault, 'HEAD', 'auth/token/lookup-self', undefined, {
+    const denied = await send(vault, 'HEAD', 'auth/token/lookup-self', undefined, {
       'X-Vault-Token': auth.client_token,
     });
     expect([denied.status, denied.headers.get('content-length')]).toEqual([403, '60']);
   });
 
   it('responds like the server outside of /v1/, and echoes the namespace header there too', async () => {
-    const vault = await made(flavor);
+    const vault = await createFake(flavor);
     const vaultLike = flavor === 'vault-1.21';
-    const other = await ask(vault, 'GET', '/foo', undefined, { 'X-Vault-Namespace': 'zz' });
+    const other = await send(vault, 'GET', '/foo', undefined, { 'X-Vault-Namespace': 'zz' });
     expect([other.status, other.headers.get('location'), other.text]).toEqual(
       vaultLike
         ? [307, '/ui/', '<a href="/ui/">Temporary Redirect</a>.\n\n']
         : [404, null, '{"errors":[]}\n'],
     );
     expect(other.headers.get('x-vault-namespace')).toBe('zz');
-    const sys = await ask(vault, 'GET', '/v1/sys?x=y');
+    const sys = await send(vault, 'GET', '/v1/sys?x=y');
     expect([sys.status, sys.headers.get('location')]).toEqual([307, '/v1/sys/?x=y']);
-    const odd = await ask(vault, 'GET', '/v1/secret/data/%00');
+    const odd = await send(vault, 'GET', '/v1/secret/data/%00');
     expect([odd.status, odd.text, odd.headers.get('cache-control')]).toEqual([400, '', null]);
     const sealed = createFakeVault({ flavor, state: 'uninitialized' });
-    const root = await ask(sealed, 'GET', '/');
+    const root = await send(sealed, 'GET', '/');
     expect([root.status, root.text]).toEqual([404, '404 page not found\n']);
   });
 
   it('omits the mount type and some warnings if the engine writes the response itself', async () => {
-    const vault = await made(flavor);
-    await ask(vault, 'POST', 'secret/data/a', { data: {} });
-    await ask(vault, 'DELETE', 'secret/data/a');
-    const { status, text } = await ask(vault, 'GET', 'secret/data/a?x=y');
+    const vault = await createFake(flavor);
+    await send(vault, 'POST', 'secret/data/a', { data: {} });
+    await send(vault, 'DELETE', 'secret/data/a');
+    const { status, text } = await send(vault, 'GET', 'secret/data/a?x=y');
     const body = JSON.parse(text) as { warnings: unknown; mount_type?: string };
     expect([status, body.warnings, body.mount_type]).toEqual([
       404,
@@ -235,10 +235,10 @@ describe.each(flavors)('a path of KV 2 without a name, or with a trailing slash,
     ['destroy', 'Non-listing operations on the root of a K/V v2 mount are not supported.'],
     ['subkeys', 'Invalid path for a versioned K/V secrets engine.'],
   ])('is not found, with a reason: %s', async (path, warning) => {
-    const vault = await made(flavor);
+    const vault = await createFake(flavor);
     for (const method of ['GET', 'POST', 'DELETE']) {
       const body = method === 'POST' ? { data: { n: 1 } } : undefined;
-      const { status, text } = await ask(vault, method, `secret/${path}`, body);
+      const { status, text } = await send(vault, method, `secret/${path}`, body);
       expect([method, status, JSON.parse(text).warnings[0]]).toEqual([
         method,
         404,
@@ -248,19 +248,19 @@ describe.each(flavors)('a path of KV 2 without a name, or with a trailing slash,
   });
 
   it('still reads and deletes the metadata of the secret', async () => {
-    const vault = await made(flavor);
+    const vault = await createFake(flavor);
     vault.seed({ kv: { 'secret/app': { n: 1 }, 'secret/app/db': { n: 1 } } });
-    expect((await ask(vault, 'GET', 'secret/metadata/app/')).status).toBe(200);
-    expect((await ask(vault, 'GET', 'secret/data/app/')).status).toBe(isVault ? 404 : 500);
-    expect((await ask(vault, 'DELETE', 'secret/metadata/app/')).status).toBe(204);
-    expect((await ask(vault, 'GET', 'secret/data/app')).status).toBe(404);
-    expect((await ask(vault, 'GET', 'secret/data/app/db')).status).toBe(200);
+    expect((await send(vault, 'GET', 'secret/metadata/app/')).status).toBe(200);
+    expect((await send(vault, 'GET', 'secret/data/app/')).status).toBe(isVault ? 404 : 500);
+    expect((await send(vault, 'DELETE', 'secret/metadata/app/')).status).toBe(204);
+    expect((await send(vault, 'GET', 'secret/data/app')).status).toBe(404);
+    expect((await send(vault, 'GET', 'secret/data/app/db')).status).toBe(200);
   });
 
   it('deletes the newest version on OpenBao, and nothing on Vault', async () => {
-    const vault = await made(flavor);
+    const vault = await createFake(flavor);
     vault.seed({ kv: { 'secret/app': { n: 1 } } });
-    expect((await ask(vault, 'DELETE', 'secret/data/app/')).status).toBe(isVault ? 404 : 204);
-    expect((await ask(vault, 'GET', 'secret/data/app')).status).toBe(isVault ? 200 : 404);
+    expect((await send(vault, 'DELETE', 'secret/data/app/')).status).toBe(isVault ? 404 : 204);
+    expect((await send(vault, 'GET', 'secret/data/app')).status).toBe(isVault ? 200 : 404);
   });
 });

@@ -2,16 +2,22 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createFakeVault, type FakeVault, type Flavor } from '../../../../src/testing/index.ts';
 import { wrongShare } from '../../../support/wrong-share.ts';
-import { type Asked, ask } from './ask.ts';
+import { type Reply, request } from './request.ts';
 
 const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
 
 function generation(vault: FakeVault, flavor: Flavor) {
   const isVault = flavor === 'vault-1.21';
   const base = isVault ? 'sys/generate-root' : 'sys/generate-root-token';
-  return async (method: string, path: string, body?: unknown): Promise<Asked> => {
-    const answer = await ask(vault.fetch, isVault ? '' : vault.keys.root, method, `${base}/${path}`, body);
-    return isVault ? { ...answer, data: answer.body } : answer;
+  return async (method: string, path: string, body?: unknown): Promise<Reply> => {
+    const response = await request(
+      vault.fetch,
+      isVault ? '' : vault.keys.root,
+      method,
+      `${base}/${path}`,
+      body,
+    );
+    return isVault ? { ...response, data: response.body } : response;
   };
 }
 
@@ -25,13 +31,13 @@ describe.each(flavors)('a root token generated on %s', flavor => {
     await send('POST', 'update', { key: vault.keys.unseal[2], nonce });
     const last = await send('POST', 'update', { key: vault.keys.unseal[0], nonce });
     expect(last.data).toMatchObject({ complete: true, progress: 2, required: 2 });
-    const decoded = await ask(vault.fetch, '', 'POST', 'sys/decode-token', {
+    const decoded = await request(vault.fetch, '', 'POST', 'sys/decode-token', {
       encoded_token: last.data['encoded_token'],
       otp,
     });
     const token = decoded.data['token'] as string;
     vault.clock.advance('400d');
-    const self = await ask(vault.fetch, token, 'GET', 'auth/token/lookup-self');
+    const self = await request(vault.fetch, token, 'GET', 'auth/token/lookup-self');
     expect(self.data).toMatchObject({ policies: ['root'], ttl: 0, orphan: true, path: 'auth/token/root' });
     expect((await send('GET', 'attempt')).data).toMatchObject({ started: false });
   });
@@ -57,10 +63,15 @@ describe.each(flavors)('a root token generated on %s', flavor => {
     await fc.assert(
       fc.asyncProperty(fc.string({ unit: character, minLength: length, maxLength: length }), async otp => {
         const { nonce } = (await send('POST', 'attempt', { otp })).data;
-        const made = await send('POST', 'update', { key: vault.keys.unseal[0], nonce });
-        const encoded = Buffer.from(made.data['encoded_token'] as string, 'base64');
+        const created = await send('POST', 'update', { key: vault.keys.unseal[0], nonce });
+        const encoded = Buffer.from(created.data['encoded_token'] as string, 'base64');
         const token = encoded.map((byte, index) => byte ^ otp.charCodeAt(index));
-        const self = await ask(vault.fetch, Buffer.from(token).toString(), 'GET', 'auth/token/lookup-self');
+        const self = await request(
+          vault.fetch,
+          Buffer.from(token).toString(),
+          'GET',
+          'auth/token/lookup-self',
+        );
         expect(self.data).toMatchObject({ policies: ['root'] });
       }),
       { numRuns: 25 },

@@ -1,27 +1,27 @@
 import { describe, expect, it } from 'vitest';
 import { createFakeVault } from '../../../../src/testing/index.ts';
-import { ask } from './ask.ts';
+import { request } from './request.ts';
 
 describe('leases', () => {
   it('have legacy paths on Vault that OpenBao removed', async () => {
     const vault = createFakeVault({ flavor: 'vault-1.21' });
     const bao = createFakeVault({ flavor: 'openbao-2.7' });
     for (const path of ['sys/renew', 'sys/revoke/x', 'sys/revoke-prefix/x', 'sys/revoke-force/x']) {
-      expect((await ask(bao.fetch, bao.keys.root, 'POST', path, {})).status).toBe(404);
+      expect((await request(bao.fetch, bao.keys.root, 'POST', path, {})).status).toBe(404);
     }
-    expect((await ask(vault.fetch, vault.keys.root, 'POST', 'sys/renew', {})).errors).toEqual([
+    expect((await request(vault.fetch, vault.keys.root, 'POST', 'sys/renew', {})).errors).toEqual([
       'lease_id must be specified',
     ]);
-    const made = await ask(vault.fetch, vault.keys.root, 'POST', 'auth/token/create', { ttl: '1h' });
-    const token = (made.body['auth'] as { client_token: string }).client_token;
-    await ask(vault.fetch, vault.keys.root, 'POST', 'sys/revoke-prefix/auth/token/create', {});
-    expect((await ask(vault.fetch, token, 'GET', 'auth/token/lookup-self')).status).toBe(403);
+    const count = await request(vault.fetch, vault.keys.root, 'POST', 'auth/token/create', { ttl: '1h' });
+    const token = (count.body['auth'] as { client_token: string }).client_token;
+    await request(vault.fetch, vault.keys.root, 'POST', 'sys/revoke-prefix/auth/token/create', {});
+    expect((await request(vault.fetch, token, 'GET', 'auth/token/lookup-self')).status).toBe(403);
   });
 
   it('are never irrevocable on the fake, and their list validates its limit', async () => {
     const { fetch, keys } = createFakeVault();
     const list = (limit: string) =>
-      ask(fetch, keys.root, 'GET', `sys/leases?type=irrevocable&limit=${limit}`);
+      request(fetch, keys.root, 'GET', `sys/leases?type=irrevocable&limit=${limit}`);
     expect((await list('none')).data).toEqual({ lease_count: 0, leases: [] });
     expect((await list('0')).status).toBe(500);
     expect((await list('x')).errors[0]).toContain("invalid 'limit' provided");

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { createFakeVault, type Flavor } from '../../../../src/testing/index.ts';
-import { ask } from './ask.ts';
+import { request } from './request.ts';
 
 const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
 
@@ -8,13 +8,13 @@ describe.each(flavors)('user lockout on %s', flavor => {
   const setUp = async () => {
     const vault = createFakeVault({ flavor });
     const send = (method: string, path: string, body?: unknown) =>
-      ask(vault.fetch, vault.keys.root, method, path, body);
+      request(vault.fetch, vault.keys.root, method, path, body);
     await send('POST', 'sys/auth/userpass', { type: 'userpass' });
     await send('POST', 'auth/userpass/users/ann', { password: 'right' });
     const accessor = (await send('GET', 'sys/auth/userpass')).data['accessor'] as string;
     const login = async (password: string): Promise<number> =>
-      (await ask(vault.fetch, '', 'POST', 'auth/userpass/login/ann', { password })).status;
-    for (let tries = 0; tries < 5; tries++) await login('wrong');
+      (await request(vault.fetch, '', 'POST', 'auth/userpass/login/ann', { password })).status;
+    for (let attempt = 0; attempt < 5; attempt++) await login('wrong');
     return { vault, send, accessor, login };
   };
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { createFakeCluster, createFakeVault, type Flavor } from '../../../../src/testing/index.ts';
-import { type Asked, ask } from './ask.ts';
+import { type Reply, request } from './request.ts';
 
 const openbao: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6'];
 const seal = 'seal "shamir" {\n  shares = 3\n  threshold = 2\n}';
@@ -9,12 +9,12 @@ type Fetch = typeof globalThis.fetch;
 
 /** The shares of a new sealed namespace `s`. */
 async function sealedNamespace(fetch: Fetch, token: string): Promise<readonly string[]> {
-  const made = await ask(fetch, token, 'POST', 'sys/namespaces/s', { seal });
-  return made.data['key_shares'] as string[];
+  const created = await request(fetch, token, 'POST', 'sys/namespaces/s', { seal });
+  return created.data['key_shares'] as string[];
 }
 
-const inNamespace = (fetch: Fetch, token: string): Promise<Asked> =>
-  ask(fetch, token, 'LIST', 'sys/policies/acl', undefined, { 'X-Vault-Namespace': 's' });
+const inNamespace = (fetch: Fetch, token: string): Promise<Reply> =>
+  request(fetch, token, 'LIST', 'sys/policies/acl', undefined, { 'X-Vault-Namespace': 's' });
 
 describe.each(openbao)('a namespace of %s with a seal of its own', flavor => {
   it('unseals with any two of its three shares, and with no other shares', async () => {
@@ -28,12 +28,12 @@ describe.each(openbao)('a namespace of %s with a seal of its own', flavor => {
     ] as const) {
       expect((await inNamespace(vault.fetch, root)).status).toBe(503);
       for (const key of [shares[one], shares[other]])
-        await ask(vault.fetch, root, 'POST', 'sys/namespaces/s/unseal', { key });
+        await request(vault.fetch, root, 'POST', 'sys/namespaces/s/unseal', { key });
       expect((await inNamespace(vault.fetch, root)).status).toBe(200);
-      await ask(vault.fetch, root, 'POST', 'sys/namespaces/s/seal');
+      await request(vault.fetch, root, 'POST', 'sys/namespaces/s/seal');
     }
     for (const key of ['11'.repeat(33), `${'22'.repeat(32)}07`])
-      await ask(vault.fetch, root, 'POST', 'sys/namespaces/s/unseal', { key });
+      await request(vault.fetch, root, 'POST', 'sys/namespaces/s/unseal', { key });
     expect((await inNamespace(vault.fetch, root)).status).toBe(503);
   });
 
@@ -42,21 +42,21 @@ describe.each(openbao)('a namespace of %s with a seal of its own', flavor => {
     const { root } = vault.keys;
     const within = { 'X-Vault-Namespace': 's' };
     const shares = await sealedNamespace(vault.fetch, root);
-    const open = async () => {
+    const unseal = async () => {
       for (const key of shares.slice(0, 2))
-        await ask(vault.fetch, root, 'POST', 'sys/namespaces/s/unseal', { key });
+        await request(vault.fetch, root, 'POST', 'sys/namespaces/s/unseal', { key });
     };
-    await open();
-    await ask(vault.fetch, root, 'POST', 'sys/mounts/kv', { type: 'kv' }, within);
-    await ask(vault.fetch, root, 'POST', 'kv/a', { a: 'b' }, within);
-    await ask(vault.fetch, root, 'POST', 'sys/rotate/root', undefined, within);
-    await ask(vault.fetch, root, 'POST', 'sys/rotate/keyring', undefined, within);
-    await ask(vault.fetch, root, 'POST', 'sys/namespaces/s/seal');
-    await open();
-    expect((await ask(vault.fetch, root, 'GET', 'kv/a', undefined, within)).data).toEqual({ a: 'b' });
-    const status = await ask(vault.fetch, root, 'GET', 'sys/key-status', undefined, within);
+    await unseal();
+    await request(vault.fetch, root, 'POST', 'sys/mounts/kv', { type: 'kv' }, within);
+    await request(vault.fetch, root, 'POST', 'kv/a', { a: 'b' }, within);
+    await request(vault.fetch, root, 'POST', 'sys/rotate/root', undefined, within);
+    await request(vault.fetch, root, 'POST', 'sys/rotate/keyring', undefined, within);
+    await request(vault.fetch, root, 'POST', 'sys/namespaces/s/seal');
+    await unseal();
+    expect((await request(vault.fetch, root, 'GET', 'kv/a', undefined, within)).data).toEqual({ a: 'b' });
+    const status = await request(vault.fetch, root, 'GET', 'sys/key-status', undefined, within);
     expect(status.data['term']).toBe(2);
-    expect((await ask(vault.fetch, root, 'GET', 'sys/key-status')).data['term']).toBe(1);
+    expect((await request(vault.fetch, root, 'GET', 'sys/key-status')).data['term']).toBe(1);
   });
 
   it('is sealed after the server was sealed', async () => {
@@ -64,10 +64,10 @@ describe.each(openbao)('a namespace of %s with a seal of its own', flavor => {
     const { root, unseal } = vault.keys;
     const shares = await sealedNamespace(vault.fetch, root);
     for (const key of shares.slice(1))
-      await ask(vault.fetch, root, 'POST', 'sys/namespaces/s/unseal', { key });
-    await ask(vault.fetch, root, 'PUT', 'sys/seal');
-    for (const key of unseal) await ask(vault.fetch, root, 'PUT', 'sys/unseal', { key });
-    const status = await ask(vault.fetch, root, 'GET', 'sys/namespaces/s/seal-status');
+      await request(vault.fetch, root, 'POST', 'sys/namespaces/s/unseal', { key });
+    await request(vault.fetch, root, 'PUT', 'sys/seal');
+    for (const key of unseal) await request(vault.fetch, root, 'PUT', 'sys/unseal', { key });
+    const status = await request(vault.fetch, root, 'GET', 'sys/namespaces/s/seal-status');
     expect(status.data).toMatchObject({ sealed: true, progress: 0, t: 2, n: 3 });
     expect((await inNamespace(vault.fetch, root)).errors).toEqual(['namespace is sealed']);
   });
@@ -83,10 +83,10 @@ describe.each(openbao)('a namespace of %s with a seal of its own', flavor => {
     const shares = await sealedNamespace(first.fetch, rootToken);
     // An unseal request is forwarded to the active node.
     for (const key of shares.slice(0, 2))
-      await ask(standby.fetch, rootToken, 'POST', 'sys/namespaces/s/unseal', { key });
+      await request(standby.fetch, rootToken, 'POST', 'sys/namespaces/s/unseal', { key });
     expect((await inNamespace(first.fetch, rootToken)).status).toBe(200);
     expect((await inNamespace(standby.fetch, rootToken)).errors).toEqual(['namespace is sealed']);
-    await ask(first.fetch, rootToken, 'PUT', 'sys/step-down');
+    await request(first.fetch, rootToken, 'PUT', 'sys/step-down');
     cluster.clock.advance('5s');
     expect(cluster.leader()?.id).not.toBe(first.id);
     expect((await inNamespace(first.fetch, rootToken)).status).toBe(200);
@@ -101,7 +101,7 @@ describe.each(openbao)('a namespace of %s with a seal of its own', flavor => {
     const shares = await sealedNamespace(vault.fetch, root);
     const mark = vault.mark();
     for (const key of shares.slice(1))
-      await ask(vault.fetch, root, 'POST', 'sys/namespaces/s/unseal', { key });
+      await request(vault.fetch, root, 'POST', 'sys/namespaces/s/unseal', { key });
     expect((await inNamespace(vault.fetch, root)).status).toBe(200);
     vault.reset(mark);
     expect((await inNamespace(vault.fetch, root)).status).toBe(503);
@@ -114,9 +114,9 @@ describe.each(openbao)('a namespace of %s with a seal of its own', flavor => {
       const { root } = vault.keys;
       const shares = await sealedNamespace(vault.fetch, root);
       for (const key of shares.slice(1))
-        await ask(vault.fetch, root, 'POST', 'sys/namespaces/s/unseal', { key });
-      const asked = ask(vault.fetch, root, 'GET', path, undefined, { 'X-Vault-Namespace': 's' });
-      await expect(asked).rejects.toMatchObject({ code: 'UNSUPPORTED_BY_FAKE' });
+        await request(vault.fetch, root, 'POST', 'sys/namespaces/s/unseal', { key });
+      const pending = request(vault.fetch, root, 'GET', path, undefined, { 'X-Vault-Namespace': 's' });
+      await expect(pending).rejects.toMatchObject({ code: 'UNSUPPORTED_BY_FAKE' });
     },
   );
 });
@@ -124,14 +124,14 @@ describe.each(openbao)('a namespace of %s with a seal of its own', flavor => {
 describe.each([...openbao, 'vault-1.21'] as const)('the pprof endpoints of %s', flavor => {
   it.each(['sys/pprof', 'sys/pprof/', 'sys/pprof/heap'])('throw UNSUPPORTED_BY_FAKE for %s', async path => {
     const vault = createFakeVault({ flavor });
-    const asked = ask(vault.fetch, vault.keys.root, 'GET', path);
-    await expect(asked).rejects.toMatchObject({ code: 'UNSUPPORTED_BY_FAKE' });
+    const pending = request(vault.fetch, vault.keys.root, 'GET', path);
+    await expect(pending).rejects.toMatchObject({ code: 'UNSUPPORTED_BY_FAKE' });
   });
 
   it('deny a request without a token, and reject an unknown method or profile', async () => {
     const vault = createFakeVault({ flavor });
-    expect((await ask(vault.fetch, '', 'GET', 'sys/pprof/')).status).toBe(403);
-    expect((await ask(vault.fetch, vault.keys.root, 'LIST', 'sys/pprof/')).status).toBe(405);
-    expect((await ask(vault.fetch, vault.keys.root, 'GET', 'sys/pprof/nothing')).status).toBe(404);
+    expect((await request(vault.fetch, '', 'GET', 'sys/pprof/')).status).toBe(403);
+    expect((await request(vault.fetch, vault.keys.root, 'LIST', 'sys/pprof/')).status).toBe(405);
+    expect((await request(vault.fetch, vault.keys.root, 'GET', 'sys/pprof/nothing')).status).toBe(404);
   });
 });

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { createFakeVault, type FakeVault, type Flavor } from '../../../../src/testing/index.ts';
-import { type Asked, ask } from './ask.ts';
+import { type Reply, request } from './request.ts';
 
 const openbao: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6'];
 
 /** Requests in a namespace, by the header. */
 function within(vault: FakeVault, namespace: string, token = vault.keys.root) {
   const headers = namespace === '' ? {} : { 'X-Vault-Namespace': namespace };
-  return (method: string, path: string, body?: unknown): Promise<Asked> =>
-    ask(vault.fetch, token, method, path, body, headers);
+  return (method: string, path: string, body?: unknown): Promise<Reply> =>
+    request(vault.fetch, token, method, path, body, headers);
 }
 
 async function tokenIn(vault: FakeVault, namespace: string, policy: string): Promise<string> {
@@ -108,8 +108,8 @@ describe.each(openbao)('a namespace of %s', flavor => {
 
   it('revokes a token when its parent is revoked', async () => {
     const { vault, root } = await setUp();
-    const made = await root('POST', 'auth/token/create', { policies: ['root'], ttl: '1h' });
-    const parent = (made.body['auth'] as { client_token: string }).client_token;
+    const created = await root('POST', 'auth/token/create', { policies: ['root'], ttl: '1h' });
+    const parent = (created.body['auth'] as { client_token: string }).client_token;
     const child = await within(vault, 'ns1', parent)('POST', 'auth/token/create', { policies: ['default'] });
     const token = (child.body['auth'] as { client_token: string }).client_token;
     await root('POST', 'auth/token/revoke', { token: parent });
@@ -136,7 +136,7 @@ describe.each(openbao)('a namespace of %s', flavor => {
     await within(vault, 'ns1')('POST', 'sys/mounts/kv', { type: 'kv' });
     await within(vault, 'ns1')('POST', 'kv/a', { n: 1 });
     vault.restart();
-    await ask(vault.fetch, '', 'POST', 'sys/unseal', { key: vault.keys.unseal[0] });
+    await request(vault.fetch, '', 'POST', 'sys/unseal', { key: vault.keys.unseal[0] });
     vault.clock.advance('10s');
     expect((await within(vault, 'ns1')('GET', 'kv/a')).data).toEqual({ n: 1 });
 
@@ -167,8 +167,8 @@ describe('Vault Community', () => {
       ['POST', 'sys/namespaces/ns1'],
       ['POST', 'sys/namespaces/api-lock/lock'],
     ] as const) {
-      const answer = await within(vault, '')(method, path, {});
-      expect([answer.status, answer.errors]).toEqual([404, ['enterprise-only feature']]);
+      const response = await within(vault, '')(method, path, {});
+      expect([response.status, response.errors]).toEqual([404, ['enterprise-only feature']]);
     }
     expect((await within(vault, 'ns1')('GET', 'sys/mounts')).status).toBe(200);
   });

@@ -1,22 +1,22 @@
 import { describe, expect, it } from 'vitest';
 import { createFakeVault, type FakeVault } from '../../../../src/testing/index.ts';
-import { ask } from '../ask.ts';
+import { send } from '../send.ts';
 
 const path = 'sys/policies/password/p';
 
 async function written(policy: string, seed = 'passwords'): Promise<FakeVault> {
   const vault = createFakeVault({ seed, rootToken: 'root' });
-  expect((await ask(vault, `POST ${path}`, { policy })).status).toBe(204);
+  expect((await send(vault, `POST ${path}`, { policy })).status).toBe(204);
   return vault;
 }
 
 async function passwords(vault: FakeVault, count: number): Promise<string[]> {
-  const made: string[] = [];
+  const created: string[] = [];
   for (let index = 0; index < count; index++) {
-    const { body } = await ask(vault, `GET ${path}/generate`);
-    made.push(body.data?.['password'] as string);
+    const { body } = await send(vault, `GET ${path}/generate`);
+    created.push(body.data?.['password'] as string);
   }
-  return made;
+  return created;
 }
 
 describe('a generated password', () => {
@@ -49,7 +49,7 @@ describe('a generated password', () => {
     const vault = await written(
       'length = 100\nrule "charset" { charset = "a" min-chars = 100 }\nrule "charset" { charset = "bcdefgh" }',
     );
-    expect(await ask(vault, `GET ${path}/generate`)).toMatchObject({
+    expect(await send(vault, `GET ${path}/generate`)).toMatchObject({
       status: 500,
       body: {
         errors: [
@@ -72,10 +72,10 @@ describe('a password policy', () => {
   it('with an empty charset makes the server drop the connection, and is not stored', async () => {
     const vault = createFakeVault({ seed: 1, rootToken: 'root' });
     const policy = 'length = 20\nrule "charset" { charset = "" }\nrule "charset" { charset = "abc" }';
-    await expect(ask(vault, `POST ${path}`, { policy })).rejects.toMatchObject({
+    await expect(send(vault, `POST ${path}`, { policy })).rejects.toMatchObject({
       cause: { code: 'ECONNRESET' },
     });
-    expect((await ask(vault, `GET ${path}`)).status).toBe(404);
+    expect((await send(vault, `GET ${path}`)).status).toBe(404);
   });
 
   it('throws if a real server would parse it nondeterministically', async () => {
@@ -84,7 +84,7 @@ describe('a password policy', () => {
       'length = 20\nrule { charset { charset = "a" } other {} }',
       'Length = 20\nLENGTH = 30\nrule "charset" { charset = "a" }',
     ]) {
-      await expect(ask(vault, `POST ${path}`, { policy })).rejects.toMatchObject({
+      await expect(send(vault, `POST ${path}`, { policy })).rejects.toMatchObject({
         code: 'UNSUPPORTED_BY_FAKE',
       });
     }
@@ -98,7 +98,7 @@ describe('a password policy', () => {
   ])('with mixed forms under one name is rejected: %j', async (policy, text) => {
     for (const flavor of ['openbao-2.7', 'openbao-2.6', 'vault-1.21'] as const) {
       const vault = createFakeVault({ flavor, rootToken: 'root' });
-      expect(await ask(vault, `POST ${path}`, { policy })).toMatchObject({
+      expect(await send(vault, `POST ${path}`, { policy })).toMatchObject({
         status: 400,
         body: { errors: [`1 error occurred:\n\t* invalid password policy: unable to decode: ${text}\n\n`] },
       });
@@ -108,6 +108,6 @@ describe('a password policy', () => {
   it('is removed by a reset', async () => {
     const vault = await written('length = 20\nrule "charset" { charset = "abc" }');
     vault.reset();
-    expect((await ask(vault, `GET ${path}`)).status).toBe(404);
+    expect((await send(vault, `GET ${path}`)).status).toBe(404);
   });
 });

@@ -6,7 +6,7 @@ import {
   type Flavor,
 } from '../../../../src/testing/index.ts';
 import vectors from '../pgp/vectors.json' with { type: 'json' };
-import { type Asked, ask } from './ask.ts';
+import { type Reply, request } from './request.ts';
 
 const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
 const good = vectors.keys['ed25519 with cv25519'].key;
@@ -18,15 +18,15 @@ describe.each(flavors)('a PGP key that only signs, on %s', flavor => {
   const isVault = flavor === 'vault-1.21';
   const rekey = isVault ? 'sys/rekey' : 'sys/rotate/root';
   const generate = isVault ? 'sys/generate-root' : 'sys/generate-root-token';
-  const status = (answer: Asked): Record<string, unknown> => (isVault ? answer.body : answer.data);
+  const status = (response: Reply): Record<string, unknown> => (isVault ? response.body : response.data);
 
   it('makes every later init on raft fail, even after a restart, until the data is wiped', async () => {
     const cluster = createFakeCluster({ flavor, nodes: 1 });
     const [node] = cluster.nodes as [(typeof cluster.nodes)[number]];
-    const init = (body: object): Promise<Asked> =>
-      ask(node.fetch, '', 'PUT', 'sys/init', { ...one, ...body });
+    const init = (body: object): Promise<Reply> =>
+      request(node.fetch, '', 'PUT', 'sys/init', { ...one, ...body });
     expect((await init({ pgp_keys: [signsOnly] })).errors[0]).toMatch(/^error setting up encryption for PGP/);
-    const status = await ask(node.fetch, '', 'GET', 'sys/seal-status');
+    const status = await request(node.fetch, '', 'GET', 'sys/seal-status');
     expect(status.body).toMatchObject({ initialized: false, sealed: true });
     const again =
       'could not bootstrap clustered storage: error bootstrapping cluster: cluster already has state';
@@ -39,8 +39,8 @@ describe.each(flavors)('a PGP key that only signs, on %s', flavor => {
 
   it('fails an in-memory init without side effects, but loses all shares as root_token_pgp_key', async () => {
     const vault = createFakeVault({ flavor, storage: 'inmem', state: 'uninitialized' });
-    const init = (body: object): Promise<Asked> =>
-      ask(vault.fetch, '', 'PUT', 'sys/init', { ...one, ...body });
+    const init = (body: object): Promise<Reply> =>
+      request(vault.fetch, '', 'PUT', 'sys/init', { ...one, ...body });
     expect((await init({ pgp_keys: [signsOnly] })).status).toBe(400);
     const lost = await init({ pgp_keys: [good], root_token_pgp_key: signsOnly });
     expect(lost.errors[0]).toContain('because it has no valid encryption keys');
@@ -49,8 +49,8 @@ describe.each(flavors)('a PGP key that only signs, on %s', flavor => {
 
   it('fails a rekey at its last share; the attempt restarts, and no backup is stored', async () => {
     const vault = createFakeVault({ flavor, shares: 3, threshold: 2 });
-    const send = (method: string, path: string, body?: object): Promise<Asked> =>
-      ask(vault.fetch, vault.keys.root, method, `${rekey}/${path}`, body);
+    const send = (method: string, path: string, body?: object): Promise<Reply> =>
+      request(vault.fetch, vault.keys.root, method, `${rekey}/${path}`, body);
     const { nonce } = status(await send('POST', 'init', { ...one, pgp_keys: [signsOnly], backup: true }));
     const [first, second] = vault.keys.unseal;
     await send('POST', 'update', { key: first, nonce });
@@ -60,16 +60,16 @@ describe.each(flavors)('a PGP key that only signs, on %s', flavor => {
       /^failed to encrypt shares: error setting up encryption for PGP message: /,
     );
     expect(status(await send('GET', 'init'))).toMatchObject({ started: true, progress: 0, nonce });
-    const backup = await ask(vault.fetch, vault.keys.root, 'GET', 'sys/rekey/backup');
+    const backup = await request(vault.fetch, vault.keys.root, 'GET', 'sys/rekey/backup');
     expect(backup.errors).toEqual(['no backed-up keys found']);
   });
 
   it('resets the connection of a root token generation, and leaves a token that nobody knows', async () => {
     const vault = createFakeVault({ flavor, shares: 1, threshold: 1 });
-    const send = (method: string, path: string, body?: object): Promise<Asked> =>
-      ask(vault.fetch, vault.keys.root, method, `${generate}/${path}`, body);
+    const send = (method: string, path: string, body?: object): Promise<Reply> =>
+      request(vault.fetch, vault.keys.root, method, `${generate}/${path}`, body);
     const accessors = async (): Promise<number> =>
-      ((await ask(vault.fetch, vault.keys.root, 'LIST', 'auth/token/accessors')).data['keys'] as string[])
+      ((await request(vault.fetch, vault.keys.root, 'LIST', 'auth/token/accessors')).data['keys'] as string[])
         .length;
     const before = await accessors();
     const { nonce } = status(await send('POST', 'attempt', { pgp_key: signsOnly }));
@@ -96,49 +96,55 @@ describe.each(flavors)('a backup of shares, on %s', flavor => {
       backup: true,
       require_verification: true,
     };
-    const begun = await ask(vault.fetch, vault.keys.root, 'POST', `${rekey}/init`, options);
+    const begun = await request(vault.fetch, vault.keys.root, 'POST', `${rekey}/init`, options);
     const { nonce } = isVault ? begun.body : begun.data;
-    await ask(vault.fetch, vault.keys.root, 'POST', `${rekey}/update`, { key: vault.keys.unseal[0], nonce });
-    await ask(vault.fetch, vault.keys.root, 'DELETE', `${rekey}/init`, { nonce });
+    await request(vault.fetch, vault.keys.root, 'POST', `${rekey}/update`, {
+      key: vault.keys.unseal[0],
+      nonce,
+    });
+    await request(vault.fetch, vault.keys.root, 'DELETE', `${rekey}/init`, { nonce });
     return vault;
   }
 
   it('is stored even if the rekey is cancelled before its shares are valid', async () => {
     const vault = await kept();
-    const { data } = await ask(vault.fetch, vault.keys.root, 'GET', backup);
+    const { data } = await request(vault.fetch, vault.keys.root, 'GET', backup);
     expect(data).toMatchObject({
       nonce: expect.any(String),
       keys: { [fingerprint]: [expect.any(String), expect.any(String)] },
     });
-    expect((await ask(vault.fetch, '', 'PUT', 'sys/seal')).status).toBe(403);
-    expect((await ask(vault.fetch, vault.keys.root, 'PUT', 'sys/seal')).status).toBe(204);
+    expect((await request(vault.fetch, '', 'PUT', 'sys/seal')).status).toBe(403);
+    expect((await request(vault.fetch, vault.keys.root, 'PUT', 'sys/seal')).status).toBe(204);
     expect(
-      (await ask(vault.fetch, '', 'PUT', 'sys/unseal', { key: vault.keys.unseal[0] })).body,
+      (await request(vault.fetch, '', 'PUT', 'sys/unseal', { key: vault.keys.unseal[0] })).body,
     ).toMatchObject({ sealed: false });
   });
 
   it('exists until it is deleted, and needs a token', async () => {
     const vault = await kept();
-    expect((await ask(vault.fetch, '', 'GET', backup)).status).toBe(403);
-    expect((await ask(vault.fetch, vault.keys.root, 'DELETE', backup)).status).toBe(204);
-    expect((await ask(vault.fetch, vault.keys.root, 'GET', backup)).errors).toEqual([
+    expect((await request(vault.fetch, '', 'GET', backup)).status).toBe(403);
+    expect((await request(vault.fetch, vault.keys.root, 'DELETE', backup)).status).toBe(204);
+    expect((await request(vault.fetch, vault.keys.root, 'GET', backup)).errors).toEqual([
       'no backed-up keys found',
     ]);
-    expect((await ask(vault.fetch, vault.keys.root, 'DELETE', backup)).status).toBe(204);
+    expect((await request(vault.fetch, vault.keys.root, 'DELETE', backup)).status).toBe(204);
   });
 
   it('is removed by a reset to an earlier mark', async () => {
     const vault = createFakeVault({ flavor, shares: 1, threshold: 1 });
     const before = vault.mark();
-    const { nonce } = await ask(vault.fetch, vault.keys.root, 'POST', `${rekey}/init`, {
+    const { nonce } = await request(vault.fetch, vault.keys.root, 'POST', `${rekey}/init`, {
       ...one,
       pgp_keys: [good],
       backup: true,
     }).then(({ body, data }) => (isVault ? body : data));
-    await ask(vault.fetch, vault.keys.root, 'POST', `${rekey}/update`, { key: vault.keys.unseal[0], nonce });
-    expect((await ask(vault.fetch, vault.keys.root, 'GET', backup)).status).toBe(200);
+    await request(vault.fetch, vault.keys.root, 'POST', `${rekey}/update`, {
+      key: vault.keys.unseal[0],
+      nonce,
+    });
+    expect((await request(vault.fetch, vault.keys.root, 'GET', backup)).status).toBe(200);
     vault.reset(before);
-    expect((await ask(vault.fetch, vault.keys.root, 'GET', backup)).status).toBe(400);
+    expect((await request(vault.fetch, vault.keys.root, 'GET', backup)).status).toBe(400);
   });
 });
 
@@ -155,12 +161,12 @@ describe('the lazily loaded PGP module', () => {
       vi.resetModules();
       const fresh = await import('../../../../src/testing/index.ts');
       const vault = fresh.createFakeVault({ flavor: 'vault-1.21', shares: 1, threshold: 1 });
-      const answers = await Promise.all(
+      const responses = await Promise.all(
         [body, `{${rest}}`].map(text => vault.fetch(path, { method: 'POST', body: text })),
       );
-      expect(answers.map(({ status }) => status)).toEqual([200, 400]);
-      expect(await answers[0]?.json()).toMatchObject({ pgp_fingerprints: [fingerprint] });
-      expect(await answers[1]?.json()).toEqual({ errors: ['rekey already in progress'] });
+      expect(responses.map(({ status }) => status)).toEqual([200, 400]);
+      expect(await responses[0]?.json()).toMatchObject({ pgp_fingerprints: [fingerprint] });
+      expect(await responses[1]?.json()).toEqual({ errors: ['rekey already in progress'] });
     },
   );
 
@@ -170,13 +176,13 @@ describe('the lazily loaded PGP module', () => {
     const audit = [{ type: 'file', path: 'file', options: { file_path: 'audit.log' } }];
     const vault = fresh.createFakeVault({ flavor: 'openbao-2.7', shares: 1, threshold: 1, audit });
     const limited = { policies: ['root'], num_uses: 2 };
-    const made = await ask(vault.fetch, vault.keys.root, 'POST', 'auth/token/create', limited);
-    const { client_token: token } = made.body['auth'] as { client_token: string };
+    const created = await request(vault.fetch, vault.keys.root, 'POST', 'auth/token/create', limited);
+    const { client_token: token } = created.body['auth'] as { client_token: string };
     const init = { ...one, pgp_keys: [good] };
-    expect((await ask(vault.fetch, token, 'POST', 'sys/rotate/root/init', init)).status).toBe(200);
+    expect((await request(vault.fetch, token, 'POST', 'sys/rotate/root/init', init)).status).toBe(200);
     const lines = vault.audit.lines().filter(line => line.includes('"path":"sys/rotate/root/init"'));
     expect(lines).toHaveLength(2);
-    expect((await ask(vault.fetch, token, 'GET', 'auth/token/lookup-self')).status).toBe(200);
-    expect((await ask(vault.fetch, token, 'GET', 'auth/token/lookup-self')).status).toBe(403);
+    expect((await request(vault.fetch, token, 'GET', 'auth/token/lookup-self')).status).toBe(200);
+    expect((await request(vault.fetch, token, 'GET', 'auth/token/lookup-self')).status).toBe(403);
   });
 });

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { createFakeVault, type Flavor } from '../../../../src/testing/index.ts';
-import { type Asked, ask } from './ask.ts';
+import { type Reply, request } from './request.ts';
 
 const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
 
 describe.each(flavors)('a rate limit of %s', flavor => {
   const setUp = () => {
     const vault = createFakeVault({ flavor });
-    const send = (method: string, path: string, body?: unknown): Promise<Asked> =>
-      ask(vault.fetch, vault.keys.root, method, path, body);
+    const send = (method: string, path: string, body?: unknown): Promise<Reply> =>
+      request(vault.fetch, vault.keys.root, method, path, body);
     return { vault, send };
   };
 
@@ -17,12 +17,12 @@ describe.each(flavors)('a rate limit of %s', flavor => {
     await send('POST', 'sys/quotas/rate-limit/kv', { rate: 2, interval: '10s', path: 'secret' });
     const statuses = async (count: number): Promise<number[]> => {
       const found: number[] = [];
-      for (let made = 0; made < count; made++) found.push((await send('GET', 'secret/data/a')).status);
+      for (let sent = 0; sent < count; sent++) found.push((await send('GET', 'secret/data/a')).status);
       return found;
     };
     expect(await statuses(3)).toEqual([404, 404, 429]);
-    const refused = await ask(vault.fetch, '', 'POST', 'secret/data/a', {});
-    expect([refused.status, refused.errors]).toEqual([
+    const rejected = await request(vault.fetch, '', 'POST', 'secret/data/a', {});
+    expect([rejected.status, rejected.errors]).toEqual([
       429,
       ['request path "secret/data/a": rate limit quota exceeded'],
     ]);
@@ -60,13 +60,13 @@ describe.each(flavors)('a rate limit of %s', flavor => {
 
   it('with the most specific path takes precedence', async () => {
     const { send } = setUp();
-    const rule = (name: string, rate: number, path: string): Promise<Asked> =>
+    const rule = (name: string, rate: number, path: string): Promise<Reply> =>
       send('POST', `sys/quotas/rate-limit/${name}`, { rate, interval: '60s', path });
     await rule('mount', 100, 'secret/');
     await rule('pattern', 2, 'secret/data/a*');
     await rule('path', 1, 'secret/data/ab');
     const count = async (path: string): Promise<number> => {
-      for (let made = 0; made < 10; made++) if ((await send('GET', path)).status === 429) return made;
+      for (let sent = 0; sent < 10; sent++) if ((await send('GET', path)).status === 429) return sent;
       return 10;
     };
     expect(await count('secret/data/ab')).toBe(1);
@@ -80,7 +80,7 @@ describe.each(flavors)('a rate limit of %s', flavor => {
     await send('POST', 'sys/remount', { from: 'secret', to: 'moved' });
     expect((await send('GET', 'sys/quotas/rate-limit/kv')).data['path']).toBe('moved/data/a');
     vault.restart();
-    await ask(vault.fetch, '', 'POST', 'sys/unseal', { key: vault.keys.unseal[0] });
+    await request(vault.fetch, '', 'POST', 'sys/unseal', { key: vault.keys.unseal[0] });
     await send('GET', 'moved/data/a');
     expect((await send('GET', 'moved/data/a')).status).toBe(429);
     await send('DELETE', 'sys/mounts/moved');

@@ -6,7 +6,7 @@ import {
   type Flavor,
 } from '../../../../src/testing/index.ts';
 import { wrongShare } from '../../../support/wrong-share.ts';
-import { type Asked, ask } from './ask.ts';
+import { type Reply, request } from './request.ts';
 
 const openbao: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6'];
 const flavors: readonly Flavor[] = [...openbao, 'vault-1.21'];
@@ -16,9 +16,9 @@ function ceremony(vault: FakeVault, flavor: Flavor) {
   const isVault = flavor === 'vault-1.21';
   const base = isVault ? 'sys/rekey' : 'sys/rotate/root';
   const token = isVault ? '' : vault.keys.root;
-  const send = async (method: string, path: string, body?: unknown): Promise<Asked> => {
-    const answer = await ask(vault.fetch, token, method, `${base}/${path}`, body);
-    return isVault ? { ...answer, data: answer.body } : answer;
+  const send = async (method: string, path: string, body?: unknown): Promise<Reply> => {
+    const response = await request(vault.fetch, token, method, `${base}/${path}`, body);
+    return isVault ? { ...response, data: response.body } : response;
   };
   return {
     send,
@@ -26,13 +26,13 @@ function ceremony(vault: FakeVault, flavor: Flavor) {
       return (await send('POST', 'init', options)).data['nonce'] as string;
     },
     /** Submits shares, and returns the new shares and, if verification is required, its nonce. */
-    async give(nonce: string, keys: readonly string[]) {
-      let answer: Asked | undefined;
-      for (const key of keys) answer = await send('POST', 'update', { key, nonce });
-      if (answer?.status !== 200) throw new Error(`the last share was rejected: ${answer?.errors}`);
+    async submit(nonce: string, keys: readonly string[]) {
+      let response: Reply | undefined;
+      for (const key of keys) response = await send('POST', 'update', { key, nonce });
+      if (response?.status !== 200) throw new Error(`the last share was rejected: ${response?.errors}`);
       return {
-        keys: answer.data['keys'] as readonly string[],
-        nonce: answer.data['verification_nonce'] as string | undefined,
+        keys: response.data['keys'] as readonly string[],
+        nonce: response.data['verification_nonce'] as string | undefined,
       };
     },
     cancel: (nonce: string) => send('DELETE', 'init', isVault ? { nonce } : undefined),
@@ -44,8 +44,8 @@ function fakeOf(flavor: Flavor, options: object = {}): FakeVault {
 }
 
 async function unseal(vault: FakeVault, keys: readonly string[]): Promise<boolean> {
-  let last: Asked | undefined;
-  for (const key of keys) last = await ask(vault.fetch, '', 'POST', 'sys/unseal', { key });
+  let last: Reply | undefined;
+  for (const key of keys) last = await request(vault.fetch, '', 'POST', 'sys/unseal', { key });
   return last?.status === 200 && last.body['sealed'] === false;
 }
 
@@ -53,15 +53,15 @@ describe.each(flavors)('the rekey of %s', flavor => {
   it('takes effect with the last old share, after which only the new shares unseal', async () => {
     const vault = fakeOf(flavor);
     const rekey = ceremony(vault, flavor);
-    await ask(vault.fetch, vault.keys.root, 'POST', 'secret/data/kept', { data: { a: 1 } });
+    await request(vault.fetch, vault.keys.root, 'POST', 'secret/data/kept', { data: { a: 1 } });
     const nonce = await rekey.start({ secret_shares: 5, secret_threshold: 3 });
-    const { keys } = await rekey.give(nonce, vault.keys.unseal.slice(1));
+    const { keys } = await rekey.submit(nonce, vault.keys.unseal.slice(1));
     expect(keys).toHaveLength(5);
-    expect((await ask(vault.fetch, '', 'GET', 'sys/seal-status')).body).toMatchObject({ t: 3, n: 5 });
+    expect((await request(vault.fetch, '', 'GET', 'sys/seal-status')).body).toMatchObject({ t: 3, n: 5 });
     vault.restart();
     expect(await unseal(vault, vault.keys.unseal)).toBe(false);
     expect(await unseal(vault, [keys[4], keys[0], keys[2]] as string[])).toBe(true);
-    const kept = await ask(vault.fetch, vault.keys.root, 'GET', 'secret/data/kept');
+    const kept = await request(vault.fetch, vault.keys.root, 'GET', 'secret/data/kept');
     expect(kept.data).toMatchObject({ data: { a: 1 } });
   });
 
@@ -69,12 +69,12 @@ describe.each(flavors)('the rekey of %s', flavor => {
     const vault = fakeOf(flavor);
     const rekey = ceremony(vault, flavor);
     const options = { secret_shares: 2, secret_threshold: 2, require_verification: true };
-    const { keys, nonce } = await rekey.give(await rekey.start(options), vault.keys.unseal.slice(0, 2));
+    const { keys, nonce } = await rekey.submit(await rekey.start(options), vault.keys.unseal.slice(0, 2));
     vault.restart();
     expect(await unseal(vault, vault.keys.unseal.slice(0, 2))).toBe(true);
     expect((await rekey.send('POST', 'verify', { key: keys[0], nonce })).status).toBe(400);
 
-    const again = await rekey.give(await rekey.start(options), vault.keys.unseal.slice(0, 2));
+    const again = await rekey.submit(await rekey.start(options), vault.keys.unseal.slice(0, 2));
     const first = await rekey.send('POST', 'verify', { key: again.keys[1], nonce: again.nonce });
     expect(first.data).toMatchObject({ progress: 1, started: true });
     const last = await rekey.send('POST', 'verify', { key: again.keys[0], nonce: again.nonce });
@@ -95,9 +95,9 @@ describe.each(flavors)('the rekey of %s', flavor => {
     expect(wrong.errors[0]).toContain('message authentication failed');
     expect((await rekey.send('GET', 'init')).data).toMatchObject({ started: true, progress: 0, nonce });
 
-    const given = await rekey.give(nonce, vault.keys.unseal.slice(0, 2));
-    const refused = await rekey.send('POST', 'verify', { key: 'aa'.repeat(32), nonce: given.nonce });
-    expect(refused.errors[0]).toMatch(/verification failed; incorrect key shares supplied/);
+    const given = await rekey.submit(nonce, vault.keys.unseal.slice(0, 2));
+    const rejected = await rekey.send('POST', 'verify', { key: 'aa'.repeat(32), nonce: given.nonce });
+    expect(rejected.errors[0]).toMatch(/verification failed; incorrect key shares supplied/);
     const { nonce: next } = (await rekey.send('GET', 'verify')).data;
     expect(next).not.toBe(given.nonce);
     expect((await rekey.send('POST', 'verify', { key: given.keys[0], nonce: next })).data).toMatchObject({
@@ -111,12 +111,12 @@ describe.each(flavors)('the rekey of %s', flavor => {
     const nonce = await rekey.start({ secret_shares: 1, secret_threshold: 1 });
     await rekey.send('POST', 'update', { key: vault.keys.unseal[0], nonce });
     const half = vault.mark();
-    const first = await rekey.give(nonce, [vault.keys.unseal[1] as string]);
+    const first = await rekey.submit(nonce, [vault.keys.unseal[1] as string]);
     vault.restart();
     expect(await unseal(vault, first.keys)).toBe(true);
     vault.reset(half);
     expect((await rekey.send('GET', 'init')).data).toMatchObject({ started: true, progress: 1, nonce });
-    const second = await rekey.give(nonce, [vault.keys.unseal[2] as string]);
+    const second = await rekey.submit(nonce, [vault.keys.unseal[2] as string]);
     vault.restart();
     expect(await unseal(vault, first.keys)).toBe(false);
     expect(await unseal(vault, second.keys)).toBe(true);
@@ -139,7 +139,7 @@ describe.each(flavors)('the rekey of %s', flavor => {
     const vault = fakeOf(flavor);
     const rekey = ceremony(vault, flavor);
     await rekey.start({ secret_shares: 1, secret_threshold: 1 });
-    await ask(vault.fetch, vault.keys.root, 'PUT', 'sys/seal');
+    await request(vault.fetch, vault.keys.root, 'PUT', 'sys/seal');
     expect(await unseal(vault, vault.keys.unseal.slice(0, 2))).toBe(true);
     expect((await rekey.send('GET', 'init')).data).toMatchObject({ started: false });
   });
@@ -153,7 +153,7 @@ describe.each(flavors)('the rekey of %s', flavor => {
     };
     const before = await snapshot();
     const nonce = await rekey.start({ secret_shares: 1, secret_threshold: 1 });
-    const { keys } = await rekey.give(nonce, vault.keys.unseal.slice(0, 2));
+    const { keys } = await rekey.submit(nonce, vault.keys.unseal.slice(0, 2));
     const restore = (file: ArrayBuffer, how: string): Promise<Response> =>
       vault.fetch(`/v1/sys/storage/raft/snapshot${how}`, {
         method: 'POST',
@@ -163,11 +163,11 @@ describe.each(flavors)('the rekey of %s', flavor => {
     expect((await restore(before, '')).status).toBe(400);
     expect((await restore(before, '-force')).status).toBe(204);
     vault.clock.advance('10s');
-    const status = await ask(vault.fetch, '', 'GET', 'sys/seal-status');
+    const status = await request(vault.fetch, '', 'GET', 'sys/seal-status');
     expect(status.body).toMatchObject({ sealed: false, t: 2, n: 3 });
     vault.restart();
     expect(await unseal(vault, [...keys, ...keys])).toBe(false);
-    await ask(vault.fetch, '', 'POST', 'sys/unseal', { reset: true });
+    await request(vault.fetch, '', 'POST', 'sys/unseal', { reset: true });
     expect(await unseal(vault, vault.keys.unseal.slice(0, 2))).toBe(true);
   });
 });
@@ -186,14 +186,16 @@ describe('Vault', () => {
     const cluster = createFakeCluster({ flavor: 'vault-1.21' });
     const { keys } = cluster.initAndUnseal({ shares: 3, threshold: 2 });
     const standby = cluster.nodes.find(node => !node.active) as (typeof cluster.nodes)[number];
-    const started = await ask(standby.fetch, '', 'POST', 'sys/rekey/init', {
+    const started = await request(standby.fetch, '', 'POST', 'sys/rekey/init', {
       secret_shares: 1,
       secret_threshold: 1,
     });
-    expect((await ask(cluster.lb(), '', 'GET', 'sys/rekey/init')).body['nonce']).toBe(started.body['nonce']);
+    expect((await request(cluster.lb(), '', 'GET', 'sys/rekey/init')).body['nonce']).toBe(
+      started.body['nonce'],
+    );
     cluster.stepDown();
     cluster.clock.advance('15s');
-    expect((await ask(cluster.lb(), '', 'GET', 'sys/rekey/init')).body).toMatchObject({ started: false });
+    expect((await request(cluster.lb(), '', 'GET', 'sys/rekey/init')).body).toMatchObject({ started: false });
     expect(keys).toHaveLength(3);
   });
 });
@@ -202,8 +204,8 @@ describe.each(openbao)('%s', flavor => {
   it('disables the unauthenticated rekey and generate-root endpoints', async () => {
     const vault = fakeOf(flavor);
     for (const path of ['sys/rekey/init', 'sys/generate-root/attempt']) {
-      const answer = await ask(vault.fetch, '', 'GET', path);
-      expect([answer.status, answer.errors]).toEqual([405, ['unsupported operation']]);
+      const response = await request(vault.fetch, '', 'GET', path);
+      expect([response.status, response.errors]).toEqual([405, ['unsupported operation']]);
     }
   });
 
@@ -212,13 +214,13 @@ describe.each(openbao)('%s', flavor => {
     const { keys, rootToken } = cluster.initAndUnseal({ shares: 3, threshold: 2 });
     const standby = cluster.nodes.find(node => !node.active) as (typeof cluster.nodes)[number];
     const one = { secret_shares: 1, secret_threshold: 1 };
-    const here = await ask(standby.fetch, rootToken, 'POST', 'sys/rotate/root/init', one);
+    const here = await request(standby.fetch, rootToken, 'POST', 'sys/rotate/root/init', one);
     const { nonce } = here.data;
-    expect((await ask(cluster.lb(), rootToken, 'GET', 'sys/rotate/root/init')).data).toMatchObject({
+    expect((await request(cluster.lb(), rootToken, 'GET', 'sys/rotate/root/init')).data).toMatchObject({
       started: false,
     });
-    const part = (key: string | undefined): Promise<Asked> =>
-      ask(standby.fetch, rootToken, 'POST', 'sys/rotate/root/update', { key, nonce });
+    const part = (key: string | undefined): Promise<Reply> =>
+      request(standby.fetch, rootToken, 'POST', 'sys/rotate/root/update', { key, nonce });
     expect((await part(keys[0])).data).toMatchObject({ progress: 1 });
     expect((await part(keys[1])).errors).toEqual(['no rotation in progress']);
   });
@@ -228,10 +230,12 @@ describe.each(openbao)('%s', flavor => {
     const { rootToken } = cluster.initAndUnseal({ shares: 3, threshold: 2 });
     const first = cluster.leader() as (typeof cluster.nodes)[number];
     const one = { secret_shares: 1, secret_threshold: 1 };
-    const { nonce } = (await ask(first.fetch, rootToken, 'POST', 'sys/rotate/root/init', one)).data;
+    const { nonce } = (await request(first.fetch, rootToken, 'POST', 'sys/rotate/root/init', one)).data;
     cluster.stepDown();
     cluster.clock.advance('30s');
     cluster.elect(first.id);
-    expect((await ask(first.fetch, rootToken, 'GET', 'sys/rotate/root/init')).data).toMatchObject({ nonce });
+    expect((await request(first.fetch, rootToken, 'GET', 'sys/rotate/root/init')).data).toMatchObject({
+      nonce,
+    });
   });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { createFakeVault, type Flavor } from '../../../../src/testing/index.ts';
-import { ask } from './ask.ts';
+import { request } from './request.ts';
 
 const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
 
@@ -8,7 +8,7 @@ describe.each(flavors)('the keyring of %s', flavor => {
   it('gets a new term with each rotation, and a restore can still read older data', async () => {
     const vault = createFakeVault({ flavor, storage: 'raft' });
     const send = (method: string, path: string, body?: unknown) =>
-      ask(vault.fetch, vault.keys.root, method, path, body);
+      request(vault.fetch, vault.keys.root, method, path, body);
     await send('POST', 'secret/data/old', { data: { when: 'before' } });
     const before = await send('GET', 'sys/key-status');
     expect((await send('POST', 'sys/rotate')).status).toBe(204);
@@ -30,13 +30,13 @@ describe.each(flavors)('the keyring of %s', flavor => {
   it('keeps its rotation settings after a restart', async () => {
     const vault = createFakeVault({ flavor });
     const send = (method: string, path: string, body?: unknown) =>
-      ask(vault.fetch, vault.keys.root, method, path, body);
+      request(vault.fetch, vault.keys.root, method, path, body);
     expect((await send('POST', 'sys/rotate/config', { interval: '1h' })).errors).toEqual([
       'interval must be greater or equal to 24h0m0s',
     ]);
     await send('POST', 'sys/rotate/config', { interval: '36h', enabled: false });
     vault.restart();
-    await ask(vault.fetch, '', 'POST', 'sys/unseal', { key: vault.keys.unseal[0] });
+    await request(vault.fetch, '', 'POST', 'sys/unseal', { key: vault.keys.unseal[0] });
     expect((await send('GET', 'sys/rotate/config')).data).toEqual({
       enabled: false,
       interval: '36h0m0s',
@@ -48,10 +48,10 @@ describe.each(flavors)('the keyring of %s', flavor => {
 describe.each(['openbao-2.7', 'openbao-2.6'] as const)('rotate/root of %s without shares', flavor => {
   it('changes the root key and keeps the shares valid', async () => {
     const vault = createFakeVault({ flavor });
-    expect((await ask(vault.fetch, vault.keys.root, 'POST', 'sys/rotate/root')).status).toBe(204);
+    expect((await request(vault.fetch, vault.keys.root, 'POST', 'sys/rotate/root')).status).toBe(204);
     vault.restart();
-    const opened = await ask(vault.fetch, '', 'POST', 'sys/unseal', { key: vault.keys.unseal[0] });
-    expect(opened.body['sealed']).toBe(false);
-    expect((await ask(vault.fetch, vault.keys.root, 'GET', 'sys/mounts')).status).toBe(200);
+    const unsealed = await request(vault.fetch, '', 'POST', 'sys/unseal', { key: vault.keys.unseal[0] });
+    expect(unsealed.body['sealed']).toBe(false);
+    expect((await request(vault.fetch, vault.keys.root, 'GET', 'sys/mounts')).status).toBe(200);
   });
 });

@@ -2,7 +2,7 @@ import { createHmac } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { createFakeVault, type FakeVault, type Flavor } from '../../../../../src/testing/index.ts';
 import { toBase32, totpCode } from '../../../../../src/testing/server/totp.ts';
-import { ask } from '../../ask.ts';
+import { send } from '../../send.ts';
 
 const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
 
@@ -10,18 +10,18 @@ const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
 async function withPhone(flavor: Flavor) {
   const vault = createFakeVault({ flavor, rootToken: 'root', seed: 3 });
   vault.clock.freeze();
-  await ask(vault, 'POST sys/auth/userpass', { type: 'userpass' });
-  await ask(vault, 'POST auth/userpass/users/ann', { password: 'right' });
-  const login = async () => (await ask(vault, 'POST auth/userpass/login/ann', { password: 'right' })).body;
+  await send(vault, 'POST sys/auth/userpass', { type: 'userpass' });
+  await send(vault, 'POST auth/userpass/users/ann', { password: 'right' });
+  const login = async () => (await send(vault, 'POST auth/userpass/login/ann', { password: 'right' })).body;
   const { entity_id } = (await login()).auth as unknown as { entity_id: string };
-  const method = await ask(vault, 'POST identity/mfa/method/totp', { issuer: 'org', method_name: 'phone' });
+  const method = await send(vault, 'POST identity/mfa/method/totp', { issuer: 'org', method_name: 'phone' });
   const method_id = method.body.data?.['method_id'] as string;
-  const made = await ask(vault, 'POST identity/mfa/method/totp/admin-generate', { method_id, entity_id });
-  await ask(vault, 'POST identity/mfa/login-enforcement/all', {
+  const created = await send(vault, 'POST identity/mfa/method/totp/admin-generate', { method_id, entity_id });
+  await send(vault, 'POST identity/mfa/login-enforcement/all', {
     mfa_method_ids: [method_id],
     auth_method_types: ['userpass'],
   });
-  const secret = new URL(made.body.data?.['url'] as string).searchParams.get('secret') ?? '';
+  const secret = new URL(created.body.data?.['url'] as string).searchParams.get('secret') ?? '';
   return { vault, login, method_id, code: () => codeOf(secret, vault.clock.now()) };
 }
 
@@ -41,7 +41,7 @@ function codeOf(secret: string, atMs: number): string {
 const complete = async (vault: FakeVault, login: { readonly auth?: unknown }, code: string) => {
   const { mfa_requirement } = login.auth as { mfa_requirement: { mfa_request_id: string } };
   const { mfa_request_id } = mfa_requirement;
-  return await ask(vault, 'POST sys/mfa/validate', { mfa_request_id, mfa_payload: { phone: [code] } });
+  return await send(vault, 'POST sys/mfa/validate', { mfa_request_id, mfa_payload: { phone: [code] } });
 };
 
 describe.each(flavors)('a login of %s that needs a second factor', flavor => {
@@ -70,9 +70,9 @@ describe.each(flavors)('a login of %s that needs a second factor', flavor => {
     const early = await login();
     vault.clock.advance('5m');
     expect((await complete(vault, early, code())).body.errors).toEqual(['invalid request ID']);
-    for (let tries = 0; tries < 5; tries++) await complete(vault, await login(), '12');
-    const refused = await complete(vault, await login(), code());
-    expect(refused.body.errors?.[0]).toContain('maximum TOTP validation attempts 6 exceeded');
+    for (let attempt = 0; attempt < 5; attempt++) await complete(vault, await login(), '12');
+    const rejected = await complete(vault, await login(), code());
+    expect(rejected.body.errors?.[0]).toContain('maximum TOTP validation attempts 6 exceeded');
   });
 });
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createFakeVault, type FakeVault, type Flavor } from '../../../../../src/testing/index.ts';
-import { type Answered, Asking } from '../identity/asking-fake.ts';
+import { FakeApi, type Reply } from '../identity/fake-api.ts';
 import { keys, signedJwt } from './signed-jwt.ts';
 
 const startMs = Date.parse('2026-06-01T12:00:00Z');
@@ -13,30 +13,30 @@ const usual = { iss: 'https://issuer', sub: 'amy', aud: 'app', iat: now - 10, nb
 async function begin(
   flavor: Flavor,
   role: object = {},
-): Promise<{ readonly fake: FakeVault; readonly asking: Asking }> {
+): Promise<{ readonly fake: FakeVault; readonly api: FakeApi }> {
   const fake = createFakeVault({ flavor, seed: 7, now: () => startMs });
-  const asking = new Asking(fake);
-  await asking.ask('POST sys/auth/jwt', { type: 'jwt' });
-  await asking.ask('POST auth/jwt/config', {
+  const api = new FakeApi(fake);
+  await api.send('POST sys/auth/jwt', { type: 'jwt' });
+  await api.send('POST auth/jwt/config', {
     jwt_validation_pubkeys: [keys.rsa, keys.p256, keys.p384, keys.p521, keys.ed].map(({ pem }) => pem),
     bound_issuer: 'https://issuer',
   });
-  const written = await asking.ask('POST auth/jwt/role/app', {
+  const written = await api.send('POST auth/jwt/role/app', {
     role_type: 'jwt',
     user_claim: 'sub',
     bound_audiences: ['app'],
     ...role,
   });
   expect(written.status).toBe(204);
-  return { fake, asking };
+  return { fake, api };
 }
 
-function logIn(asking: Asking, jwt: string): Promise<Answered> {
-  return asking.ask('POST auth/jwt/login', { role: 'app', jwt }, '');
+function logIn(api: FakeApi, jwt: string): Promise<Reply> {
+  return api.send('POST auth/jwt/login', { role: 'app', jwt }, '');
 }
 
-async function told(asking: Asking, claims: object): Promise<unknown> {
-  const { status, body } = await logIn(asking, signedJwt('RS256', keys.rsa, { ...usual, ...claims }));
+async function loginResult(api: FakeApi, claims: object): Promise<unknown> {
+  const { status, body } = await logIn(api, signedJwt('RS256', keys.rsa, { ...usual, ...claims }));
   return status === 200 ? 'logged in' : (body['errors'] as string[])[0];
 }
 
@@ -56,8 +56,8 @@ describe.each<Flavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('jwt as %s',
     ['ES512', keys.p521],
     ['EdDSA', keys.ed],
   ] as const)('logs in with a token signed by %s', async (algorithm, pair) => {
-    const { asking } = await begin(flavor);
-    const { status, body } = await logIn(asking, signedJwt(algorithm, pair, usual));
+    const { api } = await begin(flavor);
+    const { status, body } = await logIn(api, signedJwt(algorithm, pair, usual));
     expect(status).toBe(200);
     expect(body['auth']).toMatchObject({ metadata: { role: 'app' }, policies: ['default'], orphan: true });
   });
@@ -68,14 +68,14 @@ describe.each<Flavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('jwt as %s',
     ['without a signature', 'none', keys.rsa],
     ['whose curve does not match its algorithm', 'ES256', keys.p384],
   ] as const)('rejects a token %s', async (_what, algorithm, pair) => {
-    const { asking } = await begin(flavor);
-    const { status, body } = await logIn(asking, signedJwt(algorithm, pair, usual));
+    const { api } = await begin(flavor);
+    const { status, body } = await logIn(api, signedJwt(algorithm, pair, usual));
     expect(status).toBe(400);
     expect(body).toEqual({ errors: [unknownKey] });
   });
 
   it('rejects a token with any character changed', async () => {
-    const { asking } = await begin(flavor);
+    const { api } = await begin(flavor);
     const good = signedJwt('EdDSA', keys.ed, usual);
     const alphabet = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_';
     // The last character of each part has unused bits.
@@ -85,7 +85,7 @@ describe.each<Flavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('jwt as %s',
     await fc.assert(
       fc.asyncProperty(fc.constantFrom(...places), fc.constantFrom(...alphabet), async (at, letter) => {
         fc.pre(good[at] !== letter);
-        const { status } = await logIn(asking, good.slice(0, at) + letter + good.slice(at + 1));
+        const { status } = await logIn(api, good.slice(0, at) + letter + good.slice(at + 1));
         expect(status).toBe(400);
       }),
       { seed, numRuns: 150 },
@@ -93,54 +93,54 @@ describe.each<Flavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('jwt as %s',
   });
 
   it("checks the exp, nbf and iat claims against the fake's clock", async () => {
-    const { fake, asking } = await begin(flavor);
+    const { fake, api } = await begin(flavor);
     const later = { exp: now + 4000, nbf: now + 3000, iat: now + 3000 };
-    expect(await told(asking, later)).toMatch('invalid not before (nbf) claim: token not yet valid');
-    expect(await told(asking, { iat: now + 3000 })).toMatch('token issued in the future');
+    expect(await loginResult(api, later)).toMatch('invalid not before (nbf) claim: token not yet valid');
+    expect(await loginResult(api, { iat: now + 3000 })).toMatch('token issued in the future');
     fake.clock.advance(2941_000);
-    expect(await told(asking, later)).toBe('logged in');
+    expect(await loginResult(api, later)).toBe('logged in');
     fake.clock.advance(1119_000);
-    expect(await told(asking, later)).toBe('logged in');
+    expect(await loginResult(api, later)).toBe('logged in');
     fake.clock.advance(1_000);
-    expect(await told(asking, later)).toMatch('invalid expiration time (exp) claim: token is expired');
+    expect(await loginResult(api, later)).toMatch('invalid expiration time (exp) claim: token is expired');
   });
 
   it('accepts a token without an expiry until the leeway after its issue has passed', async () => {
-    const { asking } = await begin(flavor, { expiration_leeway: 100, clock_skew_leeway: -1 });
+    const { api } = await begin(flavor, { expiration_leeway: 100, clock_skew_leeway: -1 });
     const age = (seconds: number): object => ({ exp: undefined, nbf: undefined, iat: now - seconds });
-    expect(await told(asking, age(100))).toBe('logged in');
-    expect(await told(asking, age(101))).toMatch('token is expired');
-    expect(await told(asking, { exp: undefined, nbf: undefined, iat: undefined })).toMatch(
+    expect(await loginResult(api, age(100))).toBe('logged in');
+    expect(await loginResult(api, age(101))).toMatch('token is expired');
+    expect(await loginResult(api, { exp: undefined, nbf: undefined, iat: undefined })).toMatch(
       'no issued at (iat), not before (nbf), or expiration time (exp) claims in token',
     );
   });
 
   it('checks issuer, subject, audience and claims', async () => {
-    const { asking } = await begin(flavor, {
+    const { api } = await begin(flavor, {
       bound_subject: 'amy',
       bound_claims_type: 'glob',
       bound_claims: { team: ['o*s', 'dev'], '/deep/x': 'y' },
     });
     const fits = { team: 'ops', deep: { x: 'y' } };
-    expect(await told(asking, fits)).toBe('logged in');
-    expect(await told(asking, { ...fits, team: ['none', 'dev'] })).toBe('logged in');
-    expect(await told(asking, { ...fits, iss: 'other' })).toMatch('invalid issuer (iss) claim');
-    expect(await told(asking, { ...fits, sub: 'bob' })).toMatch('invalid subject (sub) claim');
-    expect(await told(asking, { ...fits, aud: 'other' })).toMatch('does not match any expected audience');
-    expect(await told(asking, { ...fits, team: 'sales' })).toMatch('claim "team" does not match');
-    expect(await told(asking, { team: 'ops' })).toMatch('claim "/deep/x" is missing');
+    expect(await loginResult(api, fits)).toBe('logged in');
+    expect(await loginResult(api, { ...fits, team: ['none', 'dev'] })).toBe('logged in');
+    expect(await loginResult(api, { ...fits, iss: 'other' })).toMatch('invalid issuer (iss) claim');
+    expect(await loginResult(api, { ...fits, sub: 'bob' })).toMatch('invalid subject (sub) claim');
+    expect(await loginResult(api, { ...fits, aud: 'other' })).toMatch('does not match any expected audience');
+    expect(await loginResult(api, { ...fits, team: 'sales' })).toMatch('claim "team" does not match');
+    expect(await loginResult(api, { team: 'ops' })).toMatch('claim "/deep/x" is missing');
   });
 
   it('makes the entity a member of exactly the external groups in the token', async () => {
-    const { asking } = await begin(flavor, { groups_claim: 'groups' });
-    const accessor = await asking.member('data', 'accessor', 'GET sys/auth/jwt');
+    const { api } = await begin(flavor, { groups_claim: 'groups' });
+    const accessor = await api.member('data', 'accessor', 'GET sys/auth/jwt');
     for (const name of ['ops', 'dev']) {
       const group = { name, type: 'external', policies: [`from-${name}`] };
-      const id = await asking.member('data', 'id', 'POST identity/group', group);
-      await asking.ask('POST identity/group-alias', { name, mount_accessor: accessor, canonical_id: id });
+      const id = await api.member('data', 'id', 'POST identity/group', group);
+      await api.send('POST identity/group-alias', { name, mount_accessor: accessor, canonical_id: id });
     }
     const policies = async (groups: unknown): Promise<unknown> => {
-      const { body } = await logIn(asking, signedJwt('RS256', keys.rsa, { ...usual, groups }));
+      const { body } = await logIn(api, signedJwt('RS256', keys.rsa, { ...usual, groups }));
       return (body['auth'] as { policies: unknown }).policies;
     };
     expect(await policies(['ops', 'unknown'])).toEqual(['default', 'from-ops']);
@@ -149,21 +149,15 @@ describe.each<Flavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('jwt as %s',
   });
 
   it("renews a token with the role's current TTL, and fails if the role was deleted", async () => {
-    const { asking } = await begin(flavor, { token_ttl: '1h' });
+    const { api } = await begin(flavor, { token_ttl: '1h' });
     const jwt = signedJwt('RS256', keys.rsa, usual);
-    const token = await asking.member(
-      'auth',
-      'client_token',
-      'POST auth/jwt/login',
-      { role: 'app', jwt },
-      '',
-    );
-    await asking.ask('POST auth/jwt/role/app', { role_type: 'jwt', token_ttl: '2h' });
-    const renewed = await asking.ask('POST auth/token/renew-self', {}, token);
+    const token = await api.member('auth', 'client_token', 'POST auth/jwt/login', { role: 'app', jwt }, '');
+    await api.send('POST auth/jwt/role/app', { role_type: 'jwt', token_ttl: '2h' });
+    const renewed = await api.send('POST auth/token/renew-self', {}, token);
     expect((renewed.body['auth'] as { lease_duration: number }).lease_duration).toBe(7200);
-    await asking.ask('DELETE auth/jwt/role/app');
-    const refused = await asking.ask('POST auth/token/renew-self', {}, token);
-    expect(refused.status).toBe(500);
-    expect((refused.body['errors'] as string[])[0]).toMatch('role app does not exist during renewal');
+    await api.send('DELETE auth/jwt/role/app');
+    const rejected = await api.send('POST auth/token/renew-self', {}, token);
+    expect(rejected.status).toBe(500);
+    expect((rejected.body['errors'] as string[])[0]).toMatch('role app does not exist during renewal');
   });
 });

@@ -25,7 +25,7 @@ export function signedJwt(algorithm: string, { key, pem }: KeyPair, claims: obje
   const text = `${part({ alg: algorithm, typ: 'JWT' })}.${part(claims)}`;
   const bytes = Buffer.from(text);
   const hash = `sha${algorithm.slice(2)}`;
-  const made: Record<string, () => Buffer> = {
+  const signers: Record<string, () => Buffer> = {
     RS: () => sign(hash, bytes, key),
     PS: () => sign(hash, bytes, { key, padding: constants.RSA_PKCS1_PSS_PADDING, saltLength: 32 }),
     ES: () => sign(hash, bytes, { key, dsaEncoding: 'ieee-p1363' }),
@@ -34,5 +34,5 @@ export function signedJwt(algorithm: string, { key, pem }: KeyPair, claims: obje
     HS: () => createHmac(hash, pem).update(text).digest(),
     no: () => Buffer.alloc(0),
   };
-  return `${text}.${(made[algorithm.slice(0, 2)]?.() ?? Buffer.alloc(0)).toString('base64url')}`;
+  return `${text}.${(signers[algorithm.slice(0, 2)]?.() ?? Buffer.alloc(0)).toString('base64url')}`;
 }

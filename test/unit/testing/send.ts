@@ -1,7 +1,7 @@
 import type { Fake } from '../../../src/testing/index.ts';
 import type { FakeFlavor } from '../../../src/testing/wire/flavor.ts';
 
-export interface Asked {
+export interface Reply {
   readonly status: number;
   readonly headers: Headers;
   readonly text: string;
@@ -20,12 +20,12 @@ export interface Asked {
 }
 
 /** Sends one request to a fake with the root token, or with the token in `options`. */
-export async function ask(
+export async function send(
   fake: Fake<FakeFlavor> & { readonly fetch: typeof globalThis.fetch },
   what: string,
   body?: unknown,
   options: { readonly token?: string; readonly headers?: Readonly<Record<string, string>> } = {},
-): Promise<Asked> {
+): Promise<Reply> {
   const [method = 'GET', path = ''] = what.split(' ');
   const { token = 'root' } = options;
   const response = await fake.fetch(`/v1/${path}`, {

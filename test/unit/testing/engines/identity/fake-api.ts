@@ -1,19 +1,19 @@
 import type { FakeVault } from '../../../../../src/testing/index.ts';
 
-export interface Answered {
+export interface Reply {
   readonly status: number;
   readonly body: { readonly [name: string]: unknown };
 }
 
 /** Sends requests through a fake's fetch, and parses the responses. */
-export class Asking {
+export class FakeApi {
   readonly #fake: FakeVault;
 
   constructor(fake: FakeVault) {
     this.#fake = fake;
   }
 
-  async ask(what: string, body?: object, token: string = this.#fake.keys.root): Promise<Answered> {
+  async send(what: string, body?: object, token: string = this.#fake.keys.root): Promise<Reply> {
     const [method = 'GET', path = ''] = what.split(' ');
     const response = await this.#fake.fetch(`${this.#fake.url}/v1/${path}`, {
       method,
@@ -23,7 +23,7 @@ export class Asking {
     const text = await response.text();
     return {
       status: response.status,
-      body: text === '' ? {} : (JSON.parse(text) as Answered['body']),
+      body: text === '' ? {} : (JSON.parse(text) as Reply['body']),
     };
   }
 
@@ -35,20 +35,20 @@ export class Asking {
     body?: object,
     token?: string,
   ): Promise<string> {
-    const { body: answer } = await this.ask(what, body, token);
-    const found = (answer[part] as Readonly<Record<string, unknown>> | undefined)?.[name];
+    const { body: parsed } = await this.send(what, body, token);
+    const found = (parsed[part] as Readonly<Record<string, unknown>> | undefined)?.[name];
     if (typeof found !== 'string') throw new Error(`${what}: no ${part}.${name} in the response`);
     return found;
   }
 
   /** Mounts userpass with one user and returns the mount's accessor. */
   async addUser(name: string): Promise<string> {
-    await this.ask('POST sys/auth/userpass', { type: 'userpass' });
-    await this.ask(`POST auth/userpass/users/${name}`, { password: 'pw' });
+    await this.send('POST sys/auth/userpass', { type: 'userpass' });
+    await this.send(`POST auth/userpass/users/${name}`, { password: 'pw' });
     return this.member('data', 'accessor', 'GET sys/auth/userpass');
   }
 
-  async logIn(name: string): Promise<Answered> {
-    return this.ask(`POST auth/userpass/login/${name}`, { password: 'pw' }, '');
+  async logIn(name: string): Promise<Reply> {
+    return this.send(`POST auth/userpass/login/${name}`, { password: 'pw' }, '');
   }
 }

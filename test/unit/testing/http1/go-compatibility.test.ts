@@ -106,8 +106,8 @@ describe('the HTTP server rejects, and closes the connection of, a request', () 
       get('', `/v1/sys/leader?${'a'.repeat(1_100_000)}`),
       plain('431 Request Header Fields Too Large'),
     ],
-  ])('%s', async (_name, bytes, answer) => {
-    expect(await sendRaw(urlOf(), bytes)).toEqual({ text: answer, end: 'closed' });
+  ])('%s', async (_name, bytes, response) => {
+    expect(await sendRaw(urlOf(), bytes)).toEqual({ text: response, end: 'closed' });
   });
 
   test.each(['GET /v1', 'GET /v1/sys/leader HTTP/1.1\r\nHo', 'GET /v1/sys/leader HTTP/1.1\r\nHost: x\r\n'])(
@@ -294,9 +294,9 @@ describe('one connection', () => {
   test.each([
     ['LIST', /^HTTP\/1\.1 404 Not Found\r\n[\s\S]*\{"errors":\[\]\}\n$/],
     ['SCAN', /^HTTP\/1\.1 200 OK\r\n[\s\S]*"data":\{\},/],
-  ])('serves the method %s on an empty KV mount', async (method, answer) => {
+  ])('serves the method %s on an empty KV mount', async (method, response) => {
     const bytes = `${method} /v1/secret/metadata HTTP/1.1\r\nHost: x\r\nX-Vault-Token: root\r\n\r\n`;
     const { text } = await sendRaw(urlOf(), bytes);
-    expect(text).toMatch(answer);
+    expect(text).toMatch(response);
   });
 });

@@ -1,5 +1,5 @@
 /** The parsed response to a request. */
-export interface Asked {
+export interface Reply {
   readonly status: number;
   readonly body: Record<string, unknown>;
   readonly data: Record<string, unknown>;
@@ -10,14 +10,14 @@ export interface Asked {
 type Fetch = typeof globalThis.fetch;
 
 /** Sends one request to a fake. An empty `token` sends no token. */
-export async function ask(
+export async function request(
   fetch: Fetch,
   token: string,
   method: string,
   path: string,
   body?: unknown,
   headers: Readonly<Record<string, string>> = {},
-): Promise<Asked> {
+): Promise<Reply> {
   const response = await fetch(`/v1/${path}`, {
     method,
     headers: { ...(token !== '' && { 'X-Vault-Token': token }), ...headers },
