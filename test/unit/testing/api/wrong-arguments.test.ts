@@ -113,7 +113,7 @@ describe('argument validation of faults', () => {
     ],
   ];
 
-  it.each(rows)('rejects the fault: %s', async (message, set) => {
+  it.each(rows)('rejects the fault (row %#): %s', async (message, set) => {
     const vault = createFakeVault({ audit: [{ type: 'file', path: 'file', options: { file_path: '/a' } }] });
     expect(await errorOf(() => set(vault))).toBe(message);
     expect((await vault.fetch('/v1/sys/health')).status).toBe(200);
@@ -235,7 +235,7 @@ describe('argument validation of a single fake', () => {
       { unsupported: 'ignore' },
     ],
     ['createFakeVault.buggify: must be true or false, not this string', { buggify: 'yes' }],
-  ])('rejects the options: %s', async (message, options) => {
+  ])('rejects the options (row %#): %s', async (message, options) => {
     expect(await errorOf(() => createFakeVault(wrong(options)))).toBe(message);
   });
 

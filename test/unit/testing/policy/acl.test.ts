@@ -30,10 +30,10 @@ function aclOf(policies: readonly string[], flavor: Flavor): ReturnType<typeof b
   return buildAcl(parsed, { root: false, entity: undefined }, facts);
 }
 
-describe.each<Flavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('policies as %s applies them', flavor => {
+describe.each<Flavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('policies on %s', flavor => {
   const accepted = vectors.cases.filter(({ answers }) => answers[flavor] !== null);
 
-  it.each(accepted)('allow and deny the same requests as the server under $policies', each => {
+  it.each(accepted)('allow and deny the same requests as the server in recorded case %#', each => {
     const recorded = each.answers[flavor];
     const acl = aclOf(each.policies, flavor);
     const decided = each.requests.map(([method, path, data, wrapTtl = 0], index) => {
