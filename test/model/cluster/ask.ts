@@ -1,8 +1,8 @@
-/** Looks at the servers without the client under test. */
+/** Queries the servers directly, without the client under test. */
 import { type Beginning, running } from './model.ts';
 
-interface Answer {
-  /** 0 if there was none. */
+interface NodeResponse {
+  /** 0 if there was no response. */
   readonly status: number;
   readonly errors?: readonly string[];
   readonly sealed?: boolean;
@@ -30,7 +30,7 @@ export async function ask(
   id: string,
   path: string,
   body?: object,
-): Promise<Answer> {
+): Promise<NodeResponse> {
   try {
     const response = await site.transport({
       origin: site.address(id),
@@ -60,7 +60,7 @@ export async function until<Found>(
   throw new Error(`waited in vain for ${typeof what === 'string' ? what : what()}`);
 }
 
-/** Asked first, since it usually still leads. */
+/** The last known leader is queried first, since it usually still leads. */
 const lastLeader = new WeakMap<Beginning, string>();
 
 export async function leader(model: Beginning): Promise<string> {
@@ -74,23 +74,23 @@ export async function leader(model: Beginning): Promise<string> {
   return found;
 }
 
-/** The leader's answer, whatever elections come between. */
-export function askLeader(model: Beginning, path: string, body?: object): Promise<Answer> {
-  return until(model, `an answer to ${path}`, async () => {
-    const answer = await ask(model, await leader(model), path, body);
-    return [200, 204, 400, 403, 404].includes(answer.status) && answer;
+/** Returns the leader's response, and retries across elections. */
+export function askLeader(model: Beginning, path: string, body?: object): Promise<NodeResponse> {
+  return until(model, `a response to ${path}`, async () => {
+    const response = await ask(model, await leader(model), path, body);
+    return [200, 204, 400, 403, 404].includes(response.status) && response;
   });
 }
 
-/** Waits until these nodes have what the leader has, or have sealed themselves over it, or cannot read it. */
+/** Waits until each of these nodes has applied the leader's log, has sealed itself, or cannot decrypt the data. */
 export async function caughtUp(model: Beginning, ids: readonly string[]): Promise<void> {
   const { raft_applied_index: goal = 0 } = await askLeader(model, 'sys/leader');
   for (const id of ids) {
     await until(model, `${id} to catch up`, async () => {
-      const answer = await ask(model, id, 'sys/leader');
+      const response = await ask(model, id, 'sys/leader');
       return (
-        (answer.raft_applied_index ?? 0) >= goal ||
-        lacksKey(answer) ||
+        (response.raft_applied_index ?? 0) >= goal ||
+        lacksKey(response) ||
         (await ask(model, id, 'sys/seal-status')).sealed
       );
     });
@@ -106,7 +106,7 @@ export async function leaderVersion(model: Beginning): Promise<string | undefine
 }
 
 /** A node lacks the key of a term, or has another key for it because a restore has made the keyrings diverge. */
-export function lacksKey({ errors }: Answer): boolean {
+export function lacksKey({ errors }: NodeResponse): boolean {
   return /no decryption key|message authentication failed/.test(String(errors));
 }
 
@@ -119,7 +119,8 @@ export async function typeShares(
 ): Promise<boolean> {
   for (const key of shares) {
     const { status, sealed, errors } = await ask(model, id, 'sys/unseal', { key });
-    if (status !== 200 && status !== 400) throw new Error(`${id} takes no shares: ${errors ?? 'no answer'}`);
+    if (status !== 200 && status !== 400)
+      throw new Error(`${id} does not accept shares: ${errors ?? 'no response'}`);
     if (sealed !== true) return sealed === false;
     await pause?.();
   }

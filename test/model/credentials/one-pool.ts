@@ -39,7 +39,7 @@ interface Plan {
   readonly nodes: number;
   readonly throughProxy: boolean;
   readonly changes: number;
-  /** Of users and tokens. Their maximum is half as much again. */
+  /** The TTL of users and tokens. Their maximum TTL is 1.5 times this. */
   readonly ttlSeconds: number;
 }
 
@@ -71,15 +71,15 @@ export async function checkOnePool({
   const until = async (what: string, done: (report: Report) => boolean): Promise<void> => {
     await waitUntil(
       what,
-      () => service.ask('report').then(seen => done(seen) || seen.failures.length > 0),
+      () => service.send('report').then(seen => done(seen) || seen.failures.length > 0),
       slowly,
     );
-    expect((await service.ask('report')).failures, what).toEqual([]);
+    expect((await service.send('report')).failures, what).toEqual([]);
   };
   const usersSeen = ({ users }: Report): number =>
     Math.min(...['pg', 'drizzle', 'knex', 'knexPool'].map(way => users[way]?.length ?? 0));
   const nextUser = async (what: string, cause: () => Promise<unknown>): Promise<void> => {
-    const before = usersSeen(await service.ask('report'));
+    const before = usersSeen(await service.send('report'));
     await cause();
     await until(what, seen => usersSeen(seen) > before);
   };
@@ -88,31 +88,31 @@ export async function checkOnePool({
 
   await until('the first queries', seen => usersSeen(seen) > 0);
   for (let change = 1; change <= changes; change++) {
-    await nextUser(`change ${change}`, () => service.ask('login'));
+    await nextUser(`change ${change}`, () => service.send('login'));
     await database(root).rotateStaticRole('legacy');
   }
   await nextUser('after the maximum TTL', () =>
     until('the maximum TTL', ({ logins }) => logins.includes('expiring')),
   );
   if (nodes > 1) {
-    await pause(ttlSeconds * 500); // renewals fall into the election
+    await pause(ttlSeconds * 500); // so that renewals coincide with the election
     await nextUser('after the death of the leader', async () => cluster.node(await leaderOf(server)).kill());
   }
 
-  const { queries } = await service.ask('rest');
+  const { queries } = await service.send('rest');
   service.kill('SIGSTOP');
   await pause(ttlSeconds * 1500);
   await waitUntil('all users have expired', noUsers, slowly);
-  const thawed = service.ask('queryAll');
+  const thawed = service.send('queryAll');
   service.kill('SIGCONT');
   expect(await thawed).toMatchObject({ failures: [], queries: queries + 5 });
 
   await root.write('sys/leases/revoke-prefix/database/creds/app');
   await waitUntil('an operator has revoked all users', noUsers, slowly);
-  expect(await service.ask('queryPg')).toMatchObject({ failures: [], queries: queries + 6 });
+  expect(await service.send('queryPg')).toMatchObject({ failures: [], queries: queries + 6 });
 
-  const report = await service.ask('close');
-  // Sooner than the last one would expire.
+  const report = await service.send('close');
+  // The timeout is shorter than the TTL of the last user, so expiry cannot satisfy this.
   await waitUntil('no user is left', noUsers, { everyMs: 200, timeoutMs: ttlSeconds * 500 });
   expect(report.users['static']).toEqual(['legacy']);
   expect(report.longestQueue).toBeGreaterThanOrEqual(16);
@@ -149,7 +149,7 @@ async function setUp(server: SessionServer, postgres: Postgres, ttl: number): Pr
 async function expectCache(address: string, role_id: string, secret_id: string): Promise<void> {
   const vault = new VaultClient({ address, reads: 'any' });
   await waitUntil(
-    'the proxy answers a login from its cache',
+    'the proxy serves a login from its cache',
     async () =>
       (await vault.send({ route: 'POST /auth/approle/login', body: { role_id, secret_id } })).header(
         'x-cache',
@@ -164,13 +164,13 @@ async function startService(settings: Settings) {
     env: { POOL_SETTINGS: JSON.stringify(settings) },
   });
   const ended = new AbortController();
-  child.once('exit', () => ended.abort(new Error('the service has ended')));
-  const answer = async (): Promise<Report> => (await once(child, 'message', { signal: ended.signal }))[0];
-  await answer();
+  child.once('exit', () => ended.abort(new Error('the service has exited')));
+  const nextReport = async (): Promise<Report> => (await once(child, 'message', { signal: ended.signal }))[0];
+  await nextReport();
   return {
-    ask(command: Command): Promise<Report> {
+    send(command: Command): Promise<Report> {
       child.send(command);
-      return answer();
+      return nextReport();
     },
     kill: (signal: NodeJS.Signals) => child.kill(signal),
     [Symbol.dispose]: () => void child.kill('SIGKILL'),

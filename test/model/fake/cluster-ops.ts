@@ -4,7 +4,7 @@ import { invariant } from './invariant-error.ts';
 import type { Held, Written } from './secret-model.ts';
 import { cleanUp } from './trace-invariants.ts';
 
-/** One thing a run can do, with the node it is about to be done to. */
+/** One operation of a run, applied to the given node. */
 type Op = (rig: ClusterRig, id: string) => Promise<void> | void;
 
 const secretKeys = ['k0', 'k1', 'k2', 'k3'] as const;
@@ -18,7 +18,7 @@ export type OpName =
   | 'restart'
   | 'seal'
   | 'unseal'
-  | 'sealedAsked'
+  | 'requestSealed'
   | 'stepDown'
   | 'pause'
   | 'resume'
@@ -51,14 +51,14 @@ export const ops: Readonly<Record<OpName, Op>> = {
     const sealed = rig.cluster.nodes.filter(node => node.alive && node.sealed && !rig.paused.has(node.id));
     if (sealed.length > 0) await unseal(rig, rig.chance.pick(sealed).id);
   },
-  sealedAsked: async (rig, id) => {
+  requestSealed: async (rig, id) => {
     const { sealed, alive } = rig.cluster.node(id);
     if (alive && sealed && !rig.paused.has(id) && rig.serverIds().includes(id)) await checkSealed(rig, id);
   },
   stepDown: async (rig, id) => {
     if (rig.chance.odds(0.5)) stepDown(rig);
     else {
-      await rig.ask(id, 'PUT', 'sys/step-down');
+      await rig.request(id, 'PUT', 'sys/step-down');
       rig.disturb('stepped down', () => {});
     }
   },
@@ -89,14 +89,14 @@ export const ops: Readonly<Record<OpName, Op>> = {
   addNode: async rig => {
     if (rig.ids.length >= mostNodes) return;
     const { id } = rig.cluster.add();
-    rig.say(`add ${id}`);
+    rig.log(`add ${id}`);
     await joinNode(rig, id);
   },
   removeNode: async (rig, id) => {
     const leader = rig.cluster.leader()?.id;
     if (leader === undefined || leader === id) return;
     const before = rig.cluster.trace().length;
-    await rig.ask(leader, 'POST', 'sys/storage/raft/remove-peer', { server_id: id });
+    await rig.request(leader, 'POST', 'sys/storage/raft/remove-peer', { server_id: id });
     const removed = rig.cluster.trace().slice(before);
     for (const event of removed) if (event.kind === 'removed' && event.node === id) rig.removals.add(event);
     rig.disturb(`removed ${id}`, () => {});
@@ -109,19 +109,19 @@ export const ops: Readonly<Record<OpName, Op>> = {
   promote: async (rig, id) => {
     const leader = rig.cluster.leader()?.id;
     if (leader === undefined) return;
-    await rig.ask(leader, 'POST', 'sys/storage/raft/promote', { server_id: id });
+    await rig.request(leader, 'POST', 'sys/storage/raft/promote', { server_id: id });
     rig.disturb(`promoted ${id}`, () => {});
   },
   demote: async (rig, id) => {
     const leader = rig.cluster.leader()?.id;
     if (leader === undefined) return;
-    await rig.ask(leader, 'POST', 'sys/storage/raft/demote', { server_id: id });
+    await rig.request(leader, 'POST', 'sys/storage/raft/demote', { server_id: id });
     rig.disturb(`demoted ${id}`, () => {});
   },
   cleanUpDead: async rig => {
     const leader = rig.cluster.leader()?.id;
     if (leader === undefined) return;
-    await rig.ask(leader, 'POST', 'sys/storage/raft/autopilot/configuration', {
+    await rig.request(leader, 'POST', 'sys/storage/raft/autopilot/configuration', {
       cleanup_dead_servers: true,
       ...cleanUp,
     });
@@ -135,7 +135,7 @@ export const ops: Readonly<Record<OpName, Op>> = {
   passTime: rig => rig.pass(rig.chance.below(rig.chance.odds(0.2) ? 60_000 : 6000)),
 };
 
-/** How often each is done, beside the others. */
+/** The relative frequency of each operation. */
 export const weights: Readonly<Record<OpName, number>> = {
   write: 30,
   read: 30,
@@ -143,7 +143,7 @@ export const weights: Readonly<Record<OpName, number>> = {
   restart: 6,
   seal: 3,
   unseal: 10,
-  sealedAsked: 2,
+  requestSealed: 2,
   stepDown: 2,
   pause: 1,
   resume: 2,
@@ -163,7 +163,7 @@ export const weights: Readonly<Record<OpName, number>> = {
   passTime: 12,
 };
 
-/** A version that a KV 2 answer names. */
+/** Returns the version and value in a KV v2 response. */
 function heldIn(reply: Reply): Held | undefined {
   const data = reply.body.data as
     | { readonly data: { readonly word?: string } | null; readonly metadata: { readonly version: number } }
@@ -179,29 +179,32 @@ async function write(rig: ClusterRig, id: string): Promise<void> {
   const known = rig.chance.pick(rig.secrets.heldBy(key)).version;
   const cas = rig.chance.odds(0.5) ? known + (rig.chance.odds(0.15) ? 1 : 0) : undefined;
   const isCurrent = rig.cluster.flavor === 'openbao-2.7' && rig.chance.odds(0.7);
-  // The index of a write whose answer was lost is unknown, so no standby waits for it.
+  // The index of a write whose response was lost is unknown, so no standby waits for it.
   const hasIndex = isCurrent && rig.secrets.heldBy(key).length === 1;
   const mayBeBehind = rig.openbao && !hasIndex && rig.cluster.leader()?.id !== id;
   const body = { data: { word }, ...(cas !== undefined && { options: { cas } }) };
   const reply = isCurrent
-    ? await rig.askCurrent(id, 'POST', `kv/data/${key}`, body)
-    : await rig.ask(id, 'POST', `kv/data/${key}`, body);
+    ? await rig.requestConsistent(id, 'POST', `kv/data/${key}`, body)
+    : await rig.request(id, 'POST', `kv/data/${key}`, body);
   const outcome = outcomeOf(reply);
-  // a standby judges by its own copy
-  const saysNothing = outcome.kind === 'refused-cas' && mayBeBehind;
-  rig.secrets.wrote(key, word, cas, saysNothing ? { kind: 'not-done' } : outcome);
+  // A standby checks `cas` against its own copy, which may be stale.
+  const isInconclusive = outcome.kind === 'cas-mismatch' && mayBeBehind;
+  rig.secrets.wrote(key, word, cas, isInconclusive ? { kind: 'not-done' } : outcome);
 }
 
 function outcomeOf({ status, lost, body }: Reply): Written {
   const text = body.errors?.[0] ?? '';
   if (status === 200) return { kind: 'confirmed', version: Number(body.data?.['version']) };
   if (status === 400 && text.includes('check-and-set parameter did not match'))
-    return { kind: 'refused-cas' };
+    return { kind: 'cas-mismatch' };
   if (status === 307 || status === 503 || lost === 'ECONNREFUSED' || lost === 'GAVE_UP')
     return { kind: 'not-done' };
   if (status === 500 && text.startsWith('local node not active')) return { kind: 'not-done' };
   // A token is not known to a node that never had the storage of this cluster.
-  invariant(status === undefined || status === 500, 'a write is refused only for a reason', { status, text });
+  invariant(status === undefined || status === 500, 'a write fails only in an expected way', {
+    status,
+    text,
+  });
   return { kind: 'unknown' };
 }
 
@@ -210,11 +213,11 @@ async function read(rig: ClusterRig, id: string): Promise<void> {
   await readSecret(rig, id, key);
 }
 
-/** Reads a key; what it says must be possible. */
+/** Reads a key, and checks that the model allows the result. */
 export async function readSecret(rig: ClusterRig, id: string, key: string): Promise<Held | undefined> {
-  // A standby's answer may be on its way while that node is elected.
+  // A standby's response may be in flight while that node is elected.
   const led = rig.cluster.leader()?.id === id;
-  const reply = await rig.ask(id, 'GET', `kv/data/${key}`);
+  const reply = await rig.request(id, 'GET', `kv/data/${key}`);
   const found = heldIn(reply);
   if (found === undefined) return undefined;
   const local = rig.openbao && !(led && rig.cluster.leader()?.id === id);
@@ -223,14 +226,14 @@ export async function readSecret(rig: ClusterRig, id: string, key: string): Prom
   return found;
 }
 
-/** The leader of this term leads no more. */
+/** Steps down, and checks that the leader or the term has changed. */
 function stepDown(rig: ClusterRig): void {
   const before = rig.cluster.inspect.raft();
   rig.disturb('step down', () => rig.cluster.stepDown());
   const after = rig.cluster.inspect.raft();
   invariant(
     before.leader === undefined || after.leader !== before.leader || after.term > before.term,
-    'a leader that stepped down leads no more',
+    'a leader that stepped down no longer leads in that term',
     { before, after },
   );
 }
@@ -238,7 +241,7 @@ function stepDown(rig: ClusterRig): void {
 async function seal(rig: ClusterRig, id: string): Promise<void> {
   if (rig.chance.odds(0.5)) rig.disturb(`seal ${id}`, () => rig.cluster.seal(id));
   else {
-    await rig.ask(id, 'PUT', 'sys/seal');
+    await rig.request(id, 'PUT', 'sys/seal');
     rig.disturb('sealed', () => {});
   }
 }
@@ -248,15 +251,15 @@ export function restart(rig: ClusterRig, id: string): void {
   rig.paused.delete(id);
 }
 
-/** Enters shares, any of them, until the node is open or something is in the way. */
+/** Submits a threshold of randomly chosen shares. */
 export async function unseal(rig: ClusterRig, id: string): Promise<void> {
-  await rig.ask(id, 'PUT', 'sys/unseal', { reset: true }, '');
+  await rig.request(id, 'PUT', 'sys/unseal', { reset: true }, '');
   for (const key of rig.chance.some(rig.keys, rig.threshold)) {
-    const once = await rig.ask(id, 'PUT', 'sys/unseal', { key }, '');
-    // with the last one a node that joins has none entered any more
+    const once = await rig.request(id, 'PUT', 'sys/unseal', { key }, '');
+    // The last share resets the progress of a joining node to 0.
     if (!(Number(once.body['progress']) > 0) || !rig.chance.odds(0.2)) continue;
-    const twice = await rig.ask(id, 'PUT', 'sys/unseal', { key }, '');
-    // 500: it was removed from the cluster meanwhile
+    const twice = await rig.request(id, 'PUT', 'sys/unseal', { key }, '');
+    // A 500 means that the node was removed from the cluster meanwhile.
     if (once.status !== 200 || ![200, 400].includes(twice.status ?? 0) || !rig.cluster.node(id).sealed)
       continue;
     invariant(twice.body['progress'] === once.body['progress'], 'a share that is entered twice counts once', {
@@ -284,7 +287,7 @@ export async function joinNode(rig: ClusterRig, id: string): Promise<void> {
   const leader = rig.cluster.leader();
   if (leader === undefined) return;
   const nonVoter = rig.openbao && rig.chance.odds(0.2);
-  await rig.ask(
+  await rig.request(
     id,
     'POST',
     'sys/storage/raft/join',
@@ -298,7 +301,7 @@ async function snapshot(rig: ClusterRig): Promise<void> {
   const leader = rig.cluster.leader()?.id;
   if (leader === undefined) return;
   const held = rig.secrets.copy();
-  const { status, bytes } = await rig.ask(leader, 'GET', 'sys/storage/raft/snapshot');
+  const { status, bytes } = await rig.request(leader, 'GET', 'sys/storage/raft/snapshot');
   if (status === 200 && rig.cluster.leader()?.id === leader) rig.snapshots.push({ archive: bytes, held });
 }
 
@@ -306,7 +309,7 @@ async function restore(rig: ClusterRig): Promise<void> {
   const before = rig.cluster.inspect.raft();
   if (rig.snapshots.length === 0 || rig.cluster.leader() === undefined || before.leader === undefined) return;
   const { archive, held } = rig.chance.pick(rig.snapshots);
-  const { status } = await rig.ask(before.leader, 'POST', 'sys/storage/raft/snapshot', archive);
+  const { status } = await rig.request(before.leader, 'POST', 'sys/storage/raft/snapshot', archive);
   const accepted = rig.cluster.trace().length;
   const disturbed = rig.chance.odds(0.3);
   if (disturbed) {
@@ -322,7 +325,7 @@ async function restore(rig: ClusterRig): Promise<void> {
   const elected = since.findIndex(({ kind }) => kind === 'elected');
   invariant(
     applied === -1 || elected === -1 || applied < elected,
-    'a restore is lost with the leader that took it',
+    'a pending restore is lost with the leader that accepted it',
   );
   const surely = status === 204 && !disturbed && before.leader === after.leader && before.term === after.term;
   rig.secrets.restored(held, !surely);

@@ -12,7 +12,7 @@ import { SecretModel } from './secret-model.ts';
 import { TraceInvariants } from './trace-invariants.ts';
 
 export interface Reply {
-  /** Undefined: there was no answer, for the reason in `lost`. */
+  /** Undefined if there was no response; `lost` has the reason. */
   readonly status: number | undefined;
   readonly lost: string | undefined;
   readonly body: {
@@ -32,7 +32,7 @@ const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
 const startMs = Date.parse('2026-01-01T00:00:00Z');
 const longestWaitMs = 20_000;
 
-/** A cluster made from a seed, what is known about it from outside, and everything that was said. */
+/** A seeded cluster, its externally known state, and a transcript of the run. */
 export class ClusterRig {
   readonly chance: Chance;
   readonly cluster: FakeCluster<FakeFlavor>;
@@ -41,17 +41,17 @@ export class ClusterRig {
   readonly threshold: number;
   readonly secrets: SecretModel = new SecretModel();
   readonly snapshots: Saved[] = [];
-  /** Which side of a cut each node is on. */
+  /** The side of a partition that each node is on. */
   readonly sides: Map<string, number> = new Map();
   readonly paused: Set<string> = new Set();
   readonly clogged: Map<string, number> = new Map();
-  /** Who was seen to lead in each term. */
+  /** The leader that was observed in each term. */
   readonly leaders: Map<number, string> = new Map();
-  /** Request ids of answers that came whole. */
-  readonly answered: string[] = [];
-  /** Servers that were removed because the run asked for it. */
+  /** The request IDs of the responses that arrived complete. */
+  readonly completedIds: string[] = [];
+  /** Server removals that the run requested. */
   readonly removals: Set<WorldEvent> = new Set();
-  readonly traceLaws: TraceInvariants;
+  readonly traceInvariants: TraceInvariants;
   #changedMs: number;
   #words = 0;
   #index = '';
@@ -82,7 +82,7 @@ export class ClusterRig {
     this.keys = init.keys;
     this.#changedMs = this.now;
     this.cluster.seed({ mounts: { kv: { type: 'kv', options: { version: '2' } } } });
-    this.traceLaws = new TraceInvariants(
+    this.traceInvariants = new TraceInvariants(
       this.cluster.inspect
         .raft()
         .servers.filter(({ voter }) => voter)
@@ -108,7 +108,7 @@ export class ClusterRig {
     return this.#exchanges;
   }
 
-  /** For how long the cluster was left alone. */
+  /** The time since the last disturbance or event. */
   get calmMs(): number {
     const lastEventMs = this.cluster.trace().at(-1)?.atMs ?? 0;
     const unclogged = [...this.clogged.values()].filter(untilMs => untilMs <= this.now);
@@ -119,12 +119,12 @@ export class ClusterRig {
     return `word-${++this.#words}`;
   }
 
-  say(line: string): void {
+  log(line: string): void {
     this.#hash.update(line).update('\n');
     if (this.#keep) this.lines.push(line);
   }
 
-  /** What was said so far, in one number. */
+  /** A hash of the transcript so far. */
   digest(): string {
     return this.#hash.copy().digest('hex');
   }
@@ -133,14 +133,14 @@ export class ClusterRig {
     this.cluster.clock.advance(ms);
   }
 
-  /** Something happens to the nodes or their lines. */
+  /** Applies a disturbance to the nodes or their links. */
   disturb(what: string, happens: () => void): void {
-    this.say(`${this.now} ${what}`);
+    this.log(`${this.now} ${what}`);
     happens();
     this.#changedMs = this.now;
   }
 
-  /** Whether the lines between two nodes are open, as the run has made them. */
+  /** Whether two nodes can reach each other, given the faults that the run has injected. */
   linked(one: string, other: string): boolean {
     const open = (id: string): boolean => !this.paused.has(id) && (this.clogged.get(id) ?? 0) <= this.now;
     if (one === other) return !this.paused.has(one);
@@ -151,17 +151,17 @@ export class ClusterRig {
     return this.cluster.inspect.raft().servers.map(server => server.id);
   }
 
-  /** Like `ask`, on OpenBao 2.7 under the condition that the node is as far as the newest answer said. */
-  async askCurrent(node: string, method: string, path: string, body?: unknown): Promise<Reply> {
+  /** Like `request`, but on OpenBao 2.7 requires the node to have reached the index of the newest response. */
+  async requestConsistent(node: string, method: string, path: string, body?: unknown): Promise<Reply> {
     const condition = this.#index !== '' && {
       'X-Vault-Index': this.#index,
       'X-Vault-Inconsistent': 'forward-active-node',
     };
-    return await this.ask(node, method, path, body, this.rootToken, condition || {});
+    return await this.request(node, method, path, body, this.rootToken, condition || {});
   }
 
-  /** Sends a request and lets time pass while the answer does not come. */
-  async ask(
+  /** Sends a request, and advances the clock until the response arrives. */
+  async request(
     node: string,
     method: string,
     path: string,
@@ -171,8 +171,8 @@ export class ClusterRig {
   ): Promise<Reply> {
     this.#exchanges++;
     const stop = new AbortController();
-    let came = false;
-    const coming = this.#send(
+    let arrived = false;
+    const pending = this.#send(
       node,
       method,
       path,
@@ -180,19 +180,19 @@ export class ClusterRig {
       { ...headers, ...(token !== '' && { 'X-Vault-Token': token }) },
       stop.signal,
     ).then(reply => {
-      came = true;
+      arrived = true;
       return reply;
     });
     for (let waited = 0; ; waited += 500) {
       await new Promise(resolve => setImmediate(resolve));
-      if (came) break;
+      if (arrived) break;
       if (waited >= longestWaitMs) stop.abort(Object.assign(new Error('gave up'), { code: 'GAVE_UP' }));
       else this.pass(500);
     }
-    const reply = await coming;
+    const reply = await pending;
     const text =
       reply.bytes.length > 4096 ? `${reply.bytes.length} bytes` : Buffer.from(reply.bytes).toString();
-    this.say(`${this.now} ${node} ${method} ${path} -> ${reply.status ?? reply.lost} ${text.trimEnd()}`);
+    this.log(`${this.now} ${node} ${method} ${path} -> ${reply.status ?? reply.lost} ${text.trimEnd()}`);
     return reply;
   }
 
@@ -219,12 +219,12 @@ export class ClusterRig {
       const isJson = bytes[0] === 0x7b;
       const parsed = isJson ? (JSON.parse(bytes.toString()) as Reply['body']) : {};
       const id = parsed['request_id'];
-      if (typeof id === 'string' && id !== '') this.answered.push(id);
+      if (typeof id === 'string' && id !== '') this.completedIds.push(id);
       this.#noteIndex(response.header('x-vault-index'));
       return { status: response.status, lost: undefined, body: parsed, bytes };
     } catch (error) {
       const code = (error as { readonly code?: unknown } | null)?.code;
-      invariant(typeof code === 'string', 'a request ends with an answer or a network error', String(error));
+      invariant(typeof code === 'string', 'a request ends with a response or a network error', String(error));
       return { status: undefined, lost: code, body: {}, bytes: Buffer.concat(parts) };
     }
   }

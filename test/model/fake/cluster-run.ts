@@ -10,15 +10,15 @@ export interface RunReport {
   readonly exchanges: number;
   readonly elections: number;
   readonly restores: number;
-  /** Of everything that was sent, answered, logged and happened. */
+  /** A hash of all requests, responses, audit lines and events. */
   readonly digest: string;
   /** The invariant that did not hold, and where. */
   readonly broken: string | undefined;
-  /** What was said, when it was to be kept. */
+  /** The transcript, if `keepLines` was set. */
   readonly lines: readonly string[];
 }
 
-/** Makes a cluster from a seed, does all kinds of things to it, and sees whether the invariants hold. */
+/** Creates a cluster from a seed, applies random operations, and checks the invariants. */
 export async function runCluster(
   seed: number,
   options: { readonly keepLines?: boolean } = {},
@@ -41,8 +41,8 @@ export async function runCluster(
     if (!(error instanceof InvariantError)) throw new Error(`seed ${seed}, at ${at}`, { cause: error });
     broken = `seed ${seed}, at ${at}: ${error.message}`;
   }
-  for (const line of rig.cluster.audit.lines()) rig.say(line);
-  for (const event of rig.cluster.trace()) rig.say(JSON.stringify(event));
+  for (const line of rig.cluster.audit.lines()) rig.log(line);
+  for (const event of rig.cluster.trace()) rig.log(JSON.stringify(event));
   const happened = (kind: string): number => rig.cluster.trace().filter(event => event.kind === kind).length;
   return {
     seed,
@@ -62,15 +62,18 @@ async function enableAudit(rig: ClusterRig): Promise<void> {
   if (rig.openbao) return;
   const device = { type: 'file', options: { file_path: 'audit.log' } };
   for (let turn = 0; turn < 100; turn++) {
-    const { body } = await rig.ask('node1', 'GET', 'sys/audit');
+    const { body } = await rig.request('node1', 'GET', 'sys/audit');
     if (body.data?.['file/'] !== undefined) break;
-    await rig.ask('node1', 'POST', 'sys/audit/file', device);
+    await rig.request('node1', 'POST', 'sys/audit/file', device);
   }
   rig.cluster.audit.clear();
-  rig.answered.length = 0;
+  rig.completedIds.length = 0;
 }
 
-/** All is well again: the lines, the processes, the seals. Then the cluster must be, and hold what was confirmed. */
+/**
+ * Heals the network, and restarts and unseals all nodes. The cluster must then be healthy and hold every confirmed
+ * write.
+ */
 async function recover(rig: ClusterRig): Promise<void> {
   const { cluster } = rig;
   cluster.faults.clear();
@@ -95,16 +98,16 @@ async function recover(rig: ClusterRig): Promise<void> {
     { members: rig.serverIds() },
   );
   await checkArithmetic(rig, leader.id);
-  const { body } = await rig.ask(leader.id, 'GET', 'sys/storage/raft/autopilot/state');
+  const { body } = await rig.request(leader.id, 'GET', 'sys/storage/raft/autopilot/state');
   invariant(body.data?.['healthy'] === true, 'the cluster is healthy again', body.data);
   for (const key of ['k0', 'k1', 'k2', 'k3']) {
     const held = await readSecret(rig, leader.id, key);
-    invariant(held !== undefined, 'the leader answers a read again');
+    invariant(held !== undefined, 'the leader serves reads again');
     for (const id of rig.ids) {
       const there = await readSecret(rig, id, key);
       invariant(
         there?.version === held.version && there.word === held.word,
-        `${id} holds what the leader holds`,
+        `${id} has the same data as the leader`,
         {
           key,
           held,

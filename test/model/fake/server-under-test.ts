@@ -8,8 +8,8 @@ import { preamble } from '../fuzz/operations.ts';
 export const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
 const startMs = Date.parse('2026-01-01T00:00:00.100Z');
 
-/** What a JSON answer says, as far as the invariants look at it. */
-export interface Answered {
+/** The parts of a response that the invariants check. */
+export interface Reply {
   readonly status: number;
   readonly text: string;
   readonly body: {
@@ -25,7 +25,7 @@ export interface Answered {
   };
 }
 
-/** One fake server with an audit device, whose time stands until it is moved. */
+/** One fake server with an audit device and a frozen clock. */
 export class ServerUnderTest {
   readonly fake: Fake;
   readonly rootToken: string;
@@ -59,41 +59,41 @@ export class ServerUnderTest {
     };
   }
 
-  async ask(
+  async request(
     method: string,
     path: string,
-    asked: {
+    options: {
       readonly token?: string;
       readonly body?: unknown;
       readonly headers?: Readonly<Record<string, string>>;
     } = {},
-  ): Promise<Answered> {
-    const { token = this.rootToken, body, headers } = asked;
+  ): Promise<Reply> {
+    const { token = this.rootToken, body, headers } = options;
     const { status, text } = await this.#running.ask(1, {
       method,
       path,
       headers: { ...(token !== '' && { 'X-Vault-Token': token }), ...headers },
       body: body === undefined ? undefined : JSON.stringify(body),
     });
-    return { status, text, body: text.startsWith('{') ? (JSON.parse(text) as Answered['body']) : {} };
+    return { status, text, body: text.startsWith('{') ? (JSON.parse(text) as Reply['body']) : {} };
   }
 
   /** OpenBao has its audit device from the configuration; Vault is given one. */
   async enableAudit(): Promise<void> {
     if (this.fake.flavor === 'vault-1.21') {
-      await this.ask('POST', 'sys/audit/file', {
+      await this.request('POST', 'sys/audit/file', {
         body: { type: 'file', options: { file_path: 'audit.log' } },
       });
     }
     this.fake.audit.clear();
   }
 
-  /** What the drawn steps stand on. */
+  /** Creates the state that the drawn steps depend on. */
   async prepare(): Promise<void> {
     for (const step of preamble) await this.take(step);
   }
 
-  /** Takes a drawn step; undefined when the fake does not do such a thing, or the connection broke. */
+  /** Runs a drawn step. Returns undefined if the fake does not support it, or if the connection was reset. */
   async take(step: Step): Promise<RawResponse | undefined> {
     try {
       return await take(step, this.#running, this.#saved);

@@ -15,7 +15,7 @@ import {
   tokenTypes,
 } from './values.ts';
 
-/** What is there before the first drawn step, and the names it saved. */
+/** The steps that run before the first drawn step, and the names that they save. */
 export const preamble: readonly Step[] = [
   {
     do: 'PUT sys/policies/acl/p1',
@@ -43,7 +43,7 @@ export const preamble: readonly Step[] = [
   { do: 'POST auth/userpass/users/u1', body: { password: 'pw', token_policies: 'p1' } },
 ];
 
-/** What a step saved under this name. */
+/** Refers to the value that a step saved under this name. */
 const named = (name: string): string => `\${${name}}`;
 
 const token = fc.constantFrom('t1', 't2', 't3', 'w1').map(named);
@@ -51,13 +51,13 @@ const accessor = fc.constantFrom('a1', 'a2', 'a3').map(named);
 const orJunk = (names: fc.Arbitrary<string>): fc.Arbitrary<string> =>
   fc.oneof({ arbitrary: names, weight: 9 }, { arbitrary: fc.constantFrom('', 'junk'), weight: 1 });
 
-/** Who asks: mostly root. */
-const asker: fc.Arbitrary<string | undefined> = fc.oneof(
+/** The token of a request: usually the root token. */
+const caller: fc.Arbitrary<string | undefined> = fc.oneof(
   { arbitrary: fc.constant(undefined), weight: 12 },
   { arbitrary: token, weight: 5 },
   { arbitrary: fc.constantFrom('', 'junk'), weight: 1 },
 );
-const step = stepsBy(asker);
+const step = stepsBy(caller);
 
 const tokenFields = {
   token_policies: policyNames,
@@ -140,7 +140,7 @@ const role = fc.constantFrom('r1', 'r2');
 const user = fc.constantFrom('u1', 'u2');
 const versions = fc.constantFrom<unknown>([1], [2], [1, 2], '1', 1, [], ['x'], [0], [-1], null);
 
-/** Pieces one after the other, drawn or given. */
+/** Concatenates drawn and fixed pieces. */
 function join(...pieces: readonly (string | fc.Arbitrary<string>)[]): fc.Arbitrary<string> {
   return fc
     .tuple(...pieces.map(each => (typeof each === 'string' ? fc.constant(each) : each)))
@@ -152,7 +152,7 @@ const saveToken = fc
   .map(n => ({ [`t${n}`]: 'auth.client_token', [`a${n}`]: 'auth.accessor' }));
 
 function saving(steps: fc.Arbitrary<Step>): fc.Arbitrary<Step> {
-  return fc.tuple(steps, saveToken).map(([made, save]) => ({ ...made, save }));
+  return fc.tuple(steps, saveToken).map(([drawn, save]) => ({ ...drawn, save }));
 }
 
 const tokens: readonly fc.Arbitrary<Step>[] = [
@@ -504,13 +504,13 @@ export const anyStep: fc.Arbitrary<Step> = fc
     fc.constantFrom('GET', 'LIST', 'PUT', 'DELETE', 'PATCH', 'HEAD'),
     fc.constantFrom('60', '5m', '0', 'abc', '-1'),
   )
-  .map(([made, odd, method, ttl]) => {
-    if (odd === 0) return byMethod(made, method);
+  .map(([drawn, odd, method, ttl]) => {
+    if (odd === 0) return byMethod(drawn, method);
     if (odd <= 2)
       return {
-        ...made,
-        headers: { ...made.headers, 'X-Vault-Wrap-TTL': ttl },
+        ...drawn,
+        headers: { ...drawn.headers, 'X-Vault-Wrap-TTL': ttl },
         save: { w1: 'wrap_info.token' },
       };
-    return made;
+    return drawn;
   });

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import type { Step } from '../../fidelity/scenario.ts';
 
-/** Values a field of a type is given: mostly good ones, and those that clients really get wrong. */
+/** The values of a field: mostly valid ones, and sometimes those that real clients get wrong. */
 const seldom = <T>(good: fc.Arbitrary<T>, bad: fc.Arbitrary<unknown>): fc.Arbitrary<unknown> =>
   fc.oneof({ arbitrary: good, weight: 7 }, { arbitrary: bad, weight: 2 });
 
@@ -45,7 +45,7 @@ export const tokenTypes: fc.Arbitrary<unknown> = seldom(
   fc.constantFrom<unknown>('', 'junk', 1, null),
 );
 
-/** What a secret holds. */
+/** The data of a secret. */
 export const secrets: fc.Arbitrary<unknown> = fc.oneof(
   fc.constantFrom<unknown>({ a: '1' }, { a: 1, b: [true, null] }, { deep: { er: { x: 1 } } }, {}),
   fc.dictionary(fc.constantFrom('a', 'b', 'c'), fc.jsonValue({ maxDepth: 1 }), { maxKeys: 3 }),
@@ -63,25 +63,25 @@ export function body(
       fc.integer({ min: 0, max: 30 }),
       fc.array(fc.constantFrom(...Object.keys(fields)), { maxLength: 3 }),
     )
-    .map(([made, odd, kept]) => {
+    .map(([drawn, odd, kept]) => {
       const names = new Set([...kept, ...required]);
-      const thinned = Object.fromEntries(Object.entries(made).filter(([name]) => names.has(name)));
+      const thinned = Object.fromEntries(Object.entries(drawn).filter(([name]) => names.has(name)));
       return odd === 0 ? { ...thinned, unknown_field: 'x' } : thinned;
     });
 }
 
-/** Makes steps with a path and a body that are given or drawn, asked by whom `asker` draws. */
+/** Creates steps with a fixed or drawn path and body, and a token drawn from `caller`. */
 export function stepsBy(
-  asker: fc.Arbitrary<string | undefined>,
+  caller: fc.Arbitrary<string | undefined>,
 ): (
   method: string,
   path: string | fc.Arbitrary<string>,
-  made?: fc.Arbitrary<unknown>,
+  drawn?: fc.Arbitrary<unknown>,
   extra?: Partial<Step>,
 ) => fc.Arbitrary<Step> {
-  return (method, path, made, extra = {}) => {
+  return (method, path, drawn, extra = {}) => {
     const where = typeof path === 'string' ? fc.constant(path) : path;
-    return fc.tuple(where, made ?? fc.constant(undefined), asker).map(([target, content, as]) => ({
+    return fc.tuple(where, drawn ?? fc.constant(undefined), caller).map(([target, content, as]) => ({
       do: `${method} ${target}`,
       ...(as !== undefined && { as }),
       ...(content !== undefined && { body: content }),

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { createFakeCluster, createFakeVault } from '../../../../src/testing/index.ts';
 
 describe("the fake's fetch", () => {
-  it('accepts what the platform accepts: strings, URLs, requests, bytes, streams', async () => {
+  it('accepts strings, URLs and Requests, with text, bytes, Blobs or streams as the body', async () => {
     const vault = createFakeVault();
     const headers = { 'X-Vault-Token': vault.keys.root };
     const url = `${vault.url}/v1/secret/data/a`;
@@ -23,7 +23,7 @@ describe("the fake's fetch", () => {
     expect([read.data.data, read.data.metadata.version]).toEqual([{ n: 4 }, 4]);
   });
 
-  it('sends LIST, which node:http servers refuse', async () => {
+  it('sends LIST, which node:http servers reject', async () => {
     const vault = createFakeVault();
     vault.seed({ kv: { 'secret/a': { n: 1 } } });
     const headers = { 'X-Vault-Token': vault.keys.root };
@@ -57,16 +57,16 @@ describe("the fake's fetch", () => {
   it('redirects dot segments to the clean path first', async () => {
     const vault = createFakeVault({ state: 'sealed' });
     const { transport, url } = vault;
-    const answer = await transport({
+    const response = await transport({
       method: 'POST',
       origin: url,
       path: '/v1/secret/../sys//seal?x=1',
       headers: {},
     });
-    expect([answer.status, answer.header('location')]).toEqual([307, '/v1/sys/seal?x=1']);
+    expect([response.status, response.header('location')]).toEqual([307, '/v1/sys/seal?x=1']);
   });
 
-  it('follows, returns or refuses a redirect, as requested', async () => {
+  it('follows, returns or rejects a redirect, depending on the redirect option', async () => {
     const cluster = createFakeCluster({ flavor: 'vault-1.21' });
     const { rootToken } = cluster.initAndUnseal();
     const standby = cluster.node('node2');
@@ -97,7 +97,7 @@ describe("the fake's fetch", () => {
 
   it('does not treat an object that is not a request as a path', async () => {
     const vault = createFakeVault();
-    // as one of another package is to the platform's fetch
+    // The platform's fetch sees the Request of another package as such a plain object.
     const foreign = { url: `${vault.url}/v1/sys/health`, method: 'GET' } as Request;
     await expect(vault.fetch(foreign)).rejects.toThrow(TypeError);
     expect(vault.requests.all()).toEqual([]);
@@ -124,32 +124,32 @@ describe("the fake's fetch", () => {
 });
 
 describe("the fake's transport", () => {
-  it('gives up after its time limit', async () => {
+  it('fails with TRANSPORT_TIMEOUT after timeoutMs', async () => {
     const vault = createFakeVault();
     vault.faults.on({}).hang();
-    const asked = vault.transport({
+    const pending = vault.transport({
       method: 'GET',
       origin: vault.url,
       path: '/v1/sys/health',
       headers: {},
       timeoutMs: 5,
     });
-    await expect(asked).rejects.toMatchObject({
+    await expect(pending).rejects.toMatchObject({
       code: 'TRANSPORT_TIMEOUT',
       message: 'no response within 5 ms',
     });
   });
 
-  it('breaks a stream where the fault says', async () => {
+  it('resets a response stream after the number of bytes in midBody', async () => {
     const vault = createFakeVault();
     vault.faults.on({}).reset({ midBody: 4 });
-    const answer = await vault.transport({
+    const response = await vault.transport({
       method: 'GET',
       origin: vault.url,
       path: '/v1/sys/health',
       headers: {},
     });
-    const reader = answer.stream().getReader();
+    const reader = response.stream().getReader();
     expect((await reader.read()).value).toHaveLength(4);
     await expect(reader.read()).rejects.toMatchObject({ code: 'ECONNRESET' });
   });

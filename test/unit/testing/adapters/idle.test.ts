@@ -24,7 +24,7 @@ beforeAll(() =>
 );
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** Runs a program in a process of its own, with the fake as `fake`, and gives what it prints. */
+/** Runs a program in its own process, and returns its output. */
 function run(program: string): string {
   const file = join(folder, 'program.mjs');
   writeFileSync(file, program);
@@ -32,7 +32,7 @@ function run(program: string): string {
 }
 
 describe('a process that uses the fake', () => {
-  test('has no open timer or handle, and ends by itself', () => {
+  test('has no open timer or handle, and exits by itself', () => {
     const printed = run(`
       import { createFakeVault, createFakeCluster } from './testing.mjs';
       import { request } from 'node:http';
@@ -43,20 +43,20 @@ describe('a process that uses the fake', () => {
       await cluster.lb()('/v1/sys/health');
       vault.mark(); vault.reset(); vault.clock.advance('1h');
       const agent = vault.agent({ keepAlive: true });
-      await new Promise(resolve => request(vault.url + '/v1/sys/health', { agent }, answer => answer.resume().on('end', resolve)).end());
+      await new Promise(resolve => request(vault.url + '/v1/sys/health', { agent }, response => response.resume().on('end', resolve)).end());
       await new Promise(resolve => setImmediate(resolve));
       console.log(process.getActiveResourcesInfo().filter(name => name !== 'PipeWrap').join());
     `);
     expect(printed).toBe('');
   });
 
-  test('does not end while a request waits that a signal will abort', () => {
+  test('does not exit while a hanging request waits for its abort signal', () => {
     const printed = run(`
       import { createFakeVault } from './testing.mjs';
       const vault = createFakeVault();
       vault.faults.on({ path: 'sys/*' }).hang();
-      const answer = vault.fetch('/v1/sys/health', { signal: AbortSignal.timeout(50) });
-      await answer.catch(error => console.log(error.name));
+      const pending = vault.fetch('/v1/sys/health', { signal: AbortSignal.timeout(50) });
+      await pending.catch(error => console.log(error.name));
     `);
     expect(printed).toBe('TimeoutError');
   });
@@ -72,13 +72,13 @@ describe('a process that uses the fake', () => {
     expect(printed).toBe('0');
   });
 
-  test('ends while an agent keeps an idle connection', () => {
+  test("is not kept alive by an agent's idle connection", () => {
     const printed = run(`
       import { createFakeVault } from './testing.mjs';
       import { request } from 'node:http';
       const vault = createFakeVault();
       const agent = vault.agent({ keepAlive: true, timeout: 60_000 });
-      await new Promise(resolve => request(vault.url + '/v1/sys/health', { agent }, answer => answer.resume().on('end', resolve)).end());
+      await new Promise(resolve => request(vault.url + '/v1/sys/health', { agent }, response => response.resume().on('end', resolve)).end());
       await new Promise(resolve => setImmediate(resolve));
       console.log(process.getActiveResourcesInfo().filter(name => name === 'Timeout').length);
       process.exit();
@@ -86,7 +86,7 @@ describe('a process that uses the fake', () => {
     expect(printed).toBe('0');
   });
 
-  test("keeps nothing of a test's own engine after its fake was dropped or reset", () => {
+  test('garbage-collects a stub engine after its fake was dropped or reset', () => {
     const printed = run(`
       import { createFakeVault } from './testing.mjs';
       import { setFlagsFromString } from 'node:v8';
@@ -109,11 +109,11 @@ describe('a process that uses the fake', () => {
     expect(printed).toBe('true,true false');
   });
 
-  test('has open ports after listen, and ends after close', () => {
+  test('has open ports after listen, and none after close', () => {
     const printed = run(`
       import { createFakeCluster } from './testing.mjs';
       const opened = await createFakeCluster().listen();
-      await Promise.all(opened.urls.map(url => fetch(url + '/v1/sys/health').then(answer => answer.text())));
+      await Promise.all(opened.urls.map(url => fetch(url + '/v1/sys/health').then(response => response.text())));
       const ports = process.getActiveResourcesInfo().filter(name => name === 'TCPServerWrap').length;
       await opened.close();
       await new Promise(resolve => setTimeout(resolve, 20));

@@ -22,7 +22,7 @@ function kept<T extends { close(): unknown }>(one: T): T {
   return one;
 }
 
-function ask(
+function sendHttp(
   url: string,
   options: RequestOptions & SecureOptions = {},
   body?: string,
@@ -42,17 +42,17 @@ function ask(
   });
 }
 
-const refused = { code: 'ECONNREFUSED' };
+const connectionRefused = { code: 'ECONNREFUSED' };
 
 describe('listen', () => {
-  test('answers on a free port of 127.0.0.1, with the same state as fetch', async () => {
+  test('serves on a free port of 127.0.0.1, with the same state as fetch', async () => {
     const vault = createFakeVault({ rootToken: 'root' });
     const { url, urls, caPem } = kept(await vault.listen());
     expect(url).toMatch(/^http:\/\/127\.0\.0\.1:\d+$/);
     expect(urls).toEqual([url]);
     expect(caPem).toBeUndefined();
     const headers = { 'X-Vault-Token': 'root' };
-    await ask(`${url}/v1/secret/data/k`, { method: 'POST', headers }, '{"data":{"x":"y"}}');
+    await sendHttp(`${url}/v1/secret/data/k`, { method: 'POST', headers }, '{"data":{"x":"y"}}');
     const inProcess = await vault.fetch('/v1/secret/data/k', { headers });
     expect((await inProcess.json()).data.data).toEqual({ x: 'y' });
   });
@@ -65,10 +65,10 @@ describe('listen', () => {
     await listening.close();
     await listening.close();
     expect(vault.url).toBe('http://127.0.0.1:8200');
-    await expect(ask(`${listening.url}/v1/sys/health`)).rejects.toMatchObject(refused);
+    await expect(sendHttp(`${listening.url}/v1/sys/health`)).rejects.toMatchObject(connectionRefused);
   });
 
-  test('names an open port, in whatever order several are closed', async () => {
+  test('keeps url at an open port, in whatever order several listeners are closed', async () => {
     const vault = createFakeVault();
     const first = await vault.listen();
     const second = await vault.listen();
@@ -81,12 +81,12 @@ describe('listen', () => {
     expect(vault.url).toBe('http://127.0.0.1:8200');
   });
 
-  test('tells clients of a cluster about open ports', async () => {
+  test('makes a cluster advertise the open ports in leader_address and in redirects', async () => {
     const cluster = createFakeCluster({ seed: 1 });
     const { urls } = kept(await cluster.listen());
     cluster.initAndUnseal();
     const [active, standby] = urls;
-    expect(JSON.parse((await ask(`${standby}/v1/sys/leader`)).body).leader_address).toBe(active);
+    expect(JSON.parse((await sendHttp(`${standby}/v1/sys/leader`)).body).leader_address).toBe(active);
     const sent = await fetch(`${standby}/v1/sys/mounts`, {
       redirect: 'manual',
       headers: { 'X-Vault-No-Request-Forwarding': '1' },
@@ -104,12 +104,12 @@ describe('listen', () => {
     held.resume();
     cluster.kill('node2');
     await ended;
-    await expect(ask(`${urls[1]}/v1/sys/health`)).rejects.toMatchObject(refused);
+    await expect(sendHttp(`${urls[1]}/v1/sys/health`)).rejects.toMatchObject(connectionRefused);
     cluster.restart('node2');
-    expect((await ask(`${urls[1]}/v1/sys/health`)).status).toBe(503);
+    expect((await sendHttp(`${urls[1]}/v1/sys/health`)).status).toBe(503);
     cluster.wipe('node2');
     await new Promise(resolve => setImmediate(resolve));
-    expect((await ask(`${urls[1]}/v1/sys/health`)).status).toBe(501);
+    expect((await sendHttp(`${urls[1]}/v1/sys/health`)).status).toBe(501);
   });
 
   test('throws a typed error for a port in use, and leaves no other port of the cluster open', async () => {
@@ -123,7 +123,7 @@ describe('listen', () => {
     expect(String(error)).toContain(`port: ${port} is in use on 127.0.0.1`);
     const cluster = createFakeCluster({ nodes: 2 });
     await expect(cluster.listen({ port: port - 10 })).rejects.toThrow('is in use');
-    await expect(ask(`http://127.0.0.1:${port - 10}/`)).rejects.toMatchObject(refused);
+    await expect(sendHttp(`http://127.0.0.1:${port - 10}/`)).rejects.toMatchObject(connectionRefused);
     expect(cluster.nodes[0]?.url).toBe('http://127.0.0.1:8200');
   });
 
@@ -133,7 +133,7 @@ describe('listen', () => {
     await expect(createFakeVault().listen({ port })).rejects.toThrow(`${port} is in use`);
   });
 
-  test.each([-1, 70_000, 1.5])('refuses port %s', async port => {
+  test.each([-1, 70_000, 1.5])('rejects port %s', async port => {
     await expect(createFakeVault().listen({ port })).rejects.toThrow(
       'port: must be a whole number from 0 to 65535',
     );
@@ -148,21 +148,21 @@ describe('listen', () => {
     {
       await using vault = createFakeVault();
       url = (await vault.listen()).url;
-      expect((await ask(`${url}/v1/sys/health`)).status).toBe(200);
+      expect((await sendHttp(`${url}/v1/sys/health`)).status).toBe(200);
     }
-    await expect(ask(`${url}/v1/sys/health`)).rejects.toMatchObject(refused);
+    await expect(sendHttp(`${url}/v1/sys/health`)).rejects.toMatchObject(connectionRefused);
   });
 });
 
 describe('faults on a socket', () => {
-  test('work as they do without a port', async () => {
+  test('reset, respond, delay and hang as they do in process', async () => {
     const vault = createFakeVault();
     const { url } = kept(await vault.listen());
     const health = `${url}/v1/sys/health`;
     const { faults } = vault;
     for (const phase of ['before', 'after-commit', { midBody: 12 }] as const) {
       faults.on({}).reset(phase).times(1);
-      await expect(ask(health)).rejects.toMatchObject({ code: 'ECONNRESET' });
+      await expect(sendHttp(health)).rejects.toMatchObject({ code: 'ECONNRESET' });
     }
     faults.on({}).reset({ midBody: 12 }).times(1);
     const cut = await sendRaw(url, 'GET /v1/sys/health HTTP/1.1\r\nHost: x\r\n\r\n');
@@ -173,20 +173,20 @@ describe('faults on a socket', () => {
     expect(odd.text).toMatch(/^HTTP\/1\.1 472 status code 472\r\n/);
     faults.on({}).delay(40).times(1);
     const before = performance.now();
-    expect((await ask(health)).status).toBe(200);
+    expect((await sendHttp(health)).status).toBe(200);
     expect(performance.now() - before).toBeGreaterThan(35);
     const hang = faults.on({}).hang().times(1);
     const caller = new AbortController();
-    const hanging = expect(ask(health, { signal: caller.signal })).rejects.toMatchObject({
+    const hanging = expect(sendHttp(health, { signal: caller.signal })).rejects.toMatchObject({
       name: 'AbortError',
     });
     await expect.poll(() => hang.struck).toBe(1);
     caller.abort();
     await hanging;
-    expect((await ask(health)).status).toBe(200);
+    expect((await sendHttp(health)).status).toBe(200);
   });
 
-  test('leave a chunked answer without its end when they cut its body', async () => {
+  test('omit the last chunk of a chunked response that is reset mid-body', async () => {
     const vault = createFakeVault({ rootToken: 'root' });
     const { url } = kept(await vault.listen());
     vault.faults.on({ path: 'sys/mounts' }).reset({ midBody: 500 });
@@ -199,10 +199,10 @@ describe('faults on a socket', () => {
     expect(end).toBe('reset');
   });
 
-  test('do not affect a request for something unsupported, which is answered with 501', async () => {
+  test('do not affect an unsupported request, which gets 501', async () => {
     const vault = createFakeVault({ rootToken: 'root', flavor: 'vault-1.21' });
     const { url } = kept(await vault.listen());
-    const { status, body } = await ask(`${url}/v1/sys/replication/dr/status`, {
+    const { status, body } = await sendHttp(`${url}/v1/sys/replication/dr/status`, {
       headers: { 'X-Vault-Token': 'root' },
     });
     if (status === 501) expect(body).toContain('the fake does not support this');
@@ -212,7 +212,7 @@ describe('faults on a socket', () => {
 
 describe('slow clients', () => {
   // OpenBao 2.7.2 and Vault 1.21.0: 400 after 10 s in the head, 500 after 30 s in the body
-  async function waitingAnswer(bytes: string, seconds: number): Promise<string> {
+  async function responseAfter(bytes: string, seconds: number): Promise<string> {
     const { url } = kept(await createFakeVault({ flavor: 'vault-1.21' }).listen());
     const socket = connect(Number(new URL(url).port), '127.0.0.1');
     let text = '';
@@ -227,14 +227,14 @@ describe('slow clients', () => {
     return text;
   }
 
-  test('in the head are refused after 10 s', async () => {
-    expect(await waitingAnswer('GET /v1/sys/leader HTTP/1.1\r\nHo', 11)).toBe(
+  test('get 400 if the request head is incomplete after 10 s', async () => {
+    expect(await responseAfter('GET /v1/sys/leader HTTP/1.1\r\nHo', 11)).toBe(
       'HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain; charset=utf-8\r\nConnection: close\r\n\r\n400 Bad Request',
     );
   });
 
-  test('in the body are answered after 30 s', async () => {
-    const text = await waitingAnswer(
+  test('get 500 if the request body is incomplete after 30 s', async () => {
+    const text = await responseAfter(
       'PUT /v1/sys/unseal HTTP/1.1\r\nHost: x\r\nContent-Length: 5\r\n\r\n{}',
       31,
     );
@@ -244,45 +244,47 @@ describe('slow clients', () => {
   });
 
   test('are dropped after 10 s if they send nothing, and after 5 min once they were served', async () => {
-    expect(await waitingAnswer('', 11)).toBe('');
-    expect(await waitingAnswer('GET /v1/sys/leader HTTP/1.1\r\nHost: x\r\n\r\n', 301)).toMatch(
+    expect(await responseAfter('', 11)).toBe('');
+    expect(await responseAfter('GET /v1/sys/leader HTTP/1.1\r\nHost: x\r\n\r\n', 301)).toMatch(
       /^HTTP\/1\.1 200 OK/,
     );
   });
 
-  test('delay only themselves if they do not read', async () => {
+  test('do not block other clients if they never read their responses', async () => {
     const vault = createFakeVault({ rootToken: 'root' });
     const { url } = kept(await vault.listen());
     const socket = connect(Number(new URL(url).port), '127.0.0.1');
     socket.pause();
     socket.on('error', () => {});
-    const asked = 'GET /v1/sys/mounts HTTP/1.1\r\nHost: x\r\nX-Vault-Token: root\r\n\r\n'.repeat(20_000);
-    socket.write(asked);
-    expect((await ask(`${url}/v1/sys/health`)).status).toBe(200);
+    const pipelined = 'GET /v1/sys/mounts HTTP/1.1\r\nHost: x\r\nX-Vault-Token: root\r\n\r\n'.repeat(20_000);
+    socket.write(pipelined);
+    expect((await sendHttp(`${url}/v1/sys/health`)).status).toBe(200);
     await new Promise(resolve => setTimeout(resolve, 200));
-    // most of it is not even read
+    // Most of the requests are not even read.
     const served = vault.requests.match({ path: 'sys/mounts' }).length;
     expect(served).toBeLessThan(10_000);
     socket.destroy();
   });
 });
 
-describe('TLS', () => {
-  test('with a generated certificate is trusted by clients that trust caPem', async () => {
+describe('listen with TLS', () => {
+  test('generates a certificate that clients can verify with caPem', async () => {
     const vault = createFakeVault();
     const { url, caPem } = kept(await vault.listen({ tls: true }));
     expect(url).toMatch(/^https:/);
     const ca = caPem ?? '';
-    expect((await ask(`${url}/v1/sys/health`, { ca })).status).toBe(200);
-    expect((await ask(`${url.replace('127.0.0.1', 'localhost')}/v1/sys/health`, { ca })).status).toBe(200);
-    await expect(ask(`${url}/v1/sys/health`)).rejects.toMatchObject({ code: /VERIFY|SELF_SIGNED/ });
+    expect((await sendHttp(`${url}/v1/sys/health`, { ca })).status).toBe(200);
+    expect((await sendHttp(`${url.replace('127.0.0.1', 'localhost')}/v1/sys/health`, { ca })).status).toBe(
+      200,
+    );
+    await expect(sendHttp(`${url}/v1/sys/health`)).rejects.toMatchObject({ code: /VERIFY|SELF_SIGNED/ });
   });
 
-  test('works with your own files', async () => {
+  test('accepts a supplied certificate and key', async () => {
     const authority = createCertificateAuthority();
     const { certificatePem: cert, keyPem: key } = authority.issue();
     const { url } = kept(await createFakeVault().listen({ tls: { cert, key } }));
-    expect((await ask(`${url}/v1/sys/health`, { ca: authority.caPem })).status).toBe(200);
+    expect((await sendHttp(`${url}/v1/sys/health`, { ca: authority.caPem })).status).toBe(200);
   });
 
   test('requires a client certificate if configured', async () => {
@@ -290,28 +292,30 @@ describe('TLS', () => {
     const { certificatePem: cert, keyPem: key } = authority.issue();
     const { url } = kept(await createFakeVault().listen({ tls: { cert, key, clientCa: authority.caPem } }));
     const ca = authority.caPem;
-    expect((await ask(`${url}/v1/sys/health`, { ca, cert, key })).status).toBe(200);
-    await expect(ask(`${url}/v1/sys/health`, { ca })).rejects.toMatchObject({ code: expect.any(String) });
+    expect((await sendHttp(`${url}/v1/sys/health`, { ca, cert, key })).status).toBe(200);
+    await expect(sendHttp(`${url}/v1/sys/health`, { ca })).rejects.toMatchObject({
+      code: expect.any(String),
+    });
   });
 
   test.each([
     [
-      'another key',
+      'a key of another certificate',
       () => ({ cert: makeCertificate(['localhost']).certPem, key: makeCertificate(['localhost']).keyPem }),
       'tls: the key does not belong to the certificate',
     ],
     [
-      'no PEM',
+      'text that is not PEM',
       () => ({ cert: '-----BEGIN nothing', key: '-----BEGIN nothing' }),
       'tls: certificate or key is not readable PEM',
     ],
     [
-      'a file that is not there',
+      'a missing file',
       () => ({ cert: './no-such.pem', key: './no-such.pem' }),
       'tls.cert: the file cannot be read (ENOENT)',
     ],
     ['an empty path', () => ({ cert: '', key: '' }), 'tls.cert: must be a file path or a PEM string'],
-  ])('refuses %s', async (_name, tls, message) => {
+  ])('rejects %s', async (_name, tls, message) => {
     const error = await createFakeVault()
       .listen({ tls: tls() })
       .catch((problem: unknown) => problem);
@@ -319,7 +323,7 @@ describe('TLS', () => {
     expect((error as Error).message).toBe(message);
   });
 
-  test('answers a client that speaks plain HTTP', async () => {
+  test('responds with 400 to a client that sends plain HTTP', async () => {
     const { url } = kept(await createFakeVault().listen({ tls: true }));
     expect(await sendRaw(url, 'GET /v1/sys/health HTTP/1.1\r\nHost: x\r\n\r\n')).toEqual({
       text: 'HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n',
@@ -331,7 +335,7 @@ describe('TLS', () => {
     const { url, caPem } = kept(await createFakeVault().listen({ tls: true }));
     expect((await sendRaw(url, '\x16\x03\x01\x00\x05hello')).text.length).toBeLessThan(20);
     expect((await sendRaw(url, 'hello')).text).toBe('');
-    expect((await ask(`${url}/v1/sys/health`, { ca: caPem ?? '' })).status).toBe(200);
+    expect((await sendHttp(`${url}/v1/sys/health`, { ca: caPem ?? '' })).status).toBe(200);
   });
 
   test('offers HTTP/1.1 and nothing newer', async () => {
@@ -355,5 +359,5 @@ test('the result of listen works with await using', async () => {
     await using here = await vault.listen();
     listening = here;
   }
-  await expect(ask(`${listening.url}/v1/sys/health`)).rejects.toMatchObject(refused);
+  await expect(sendHttp(`${listening.url}/v1/sys/health`)).rejects.toMatchObject(connectionRefused);
 });

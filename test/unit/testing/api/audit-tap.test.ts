@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { createFakeCluster, createFakeVault } from '../../../../src/testing/index.ts';
-import { ask } from '../ask.ts';
+import { send } from '../send.ts';
 
 const device = { type: 'file', path: 'file', options: { file_path: 'discard' } };
 
@@ -15,7 +15,7 @@ it.each([
   ['openbao-2.7', 'create the fake with audit: [{'],
   ['vault-2.0', 'to sys/audit/file'],
 ] as const)(
-  'audit.entries on %s warns once that no device is enabled, and says how to enable one',
+  'audit.entries on %s warns once that no device is enabled, and explains how to enable one',
   (flavor, advice) => {
     const warnings = watchWarnings();
     const fake = createFakeVault({ flavor });
@@ -36,13 +36,13 @@ it('audit.entries warns of a device filter that matches no device, but not of an
 it('audit.entries keeps the lines of a disabled device, without a warning', async () => {
   const warnings = watchWarnings();
   const fake = createFakeVault({ flavor: 'vault-2.0', rootToken: 'root' });
-  await ask(fake, 'POST sys/audit/file', { type: 'file', options: device.options });
-  await ask(fake, 'DELETE sys/audit/file');
+  await send(fake, 'POST sys/audit/file', { type: 'file', options: device.options });
+  await send(fake, 'DELETE sys/audit/file');
   expect(fake.audit.entries()).not.toEqual([]);
   expect(warnings).toEqual([]);
 });
 
-it('the option audit warns where a device is ignored: on Vault, and for a repeated path', () => {
+it('the audit option warns if a device is ignored: on Vault, and for a duplicate path', () => {
   const warnings = watchWarnings();
   createFakeVault({ flavor: 'vault-2.0', audit: [] });
   createFakeVault({ audit: [device, { ...device, path: 'other' }] });
@@ -55,7 +55,7 @@ it('the option audit warns where a device is ignored: on Vault, and for a repeat
   ]);
 });
 
-it('the option audit rejects a device without a type or a path', () => {
+it('the audit option rejects a device without a type or a path', () => {
   for (const incomplete of [{ type: 'file' }, { path: 'file' }])
     expect(() => createFakeVault({ audit: [incomplete as never] })).toThrow('"type" and "path"');
 });

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { createFakeVault } from '../../../../src/testing/index.ts';
 import type { FakeFlavor } from '../../../../src/testing/wire/flavor.ts';
 import { createCertificateAuthority } from '../../../servers/certificate-authority.ts';
-import { ask } from '../ask.ts';
+import { send } from '../send.ts';
 
 // The expected responses are those of real servers in test/e2e/long/settings.test.ts.
 
@@ -190,14 +190,14 @@ async function mounted(where: string) {
   const [flavor, path = ''] = where.split(' ');
   const [type] = path.split('/');
   const fake = createFakeVault({ flavor: flavor as FakeFlavor, rootToken: 'root' });
-  await ask(fake, `POST sys/auth/${type}`, { type });
-  if (type === 'approle') await ask(fake, 'POST auth/approle/role/app', {});
+  await send(fake, `POST sys/auth/${type}`, { type });
+  if (type === 'approle') await send(fake, 'POST auth/approle/role/app', {});
   return {
     async write(body: object) {
-      const { status, body: response } = await ask(fake, `POST auth/${path}`, body);
+      const { status, body: response } = await send(fake, `POST auth/${path}`, body);
       return status < 300 ? 'accepted' : String(response.errors);
     },
-    read: async () => (await ask(fake, `GET auth/${path}`)).body.data,
+    read: async () => (await send(fake, `GET auth/${path}`)).body.data,
   };
 }
 
@@ -213,7 +213,7 @@ describe('the settings of an auth method', () => {
     ['vault-2.0 aws/role/app', iam, { auth_type: 'ec2' }, 'changing auth_type'],
     ['openbao-2.7 kubernetes/role/app', pod, { alias_name_source: '' }, 'invalid alias_name_source'],
     ['vault-2.0 ldap/config', {}, { userdn: 'ou=other', tls_max_version: 'tls11' }, 'greater than or equal'],
-  ])('stay as they are after a rejected update: %s', async (where, valid, change, error) => {
+  ])('are unchanged after a rejected update: %s', async (where, valid, change, error) => {
     const { write, read } = await mounted(where);
     expect(await write(valid)).toBe('accepted');
     const before = await read();
@@ -225,7 +225,7 @@ describe('the settings of an auth method', () => {
     ['vault-2.0', 'RSA or ECDSA'],
     ['vault-1.21', 'RSA or ECDSA'],
     ['openbao-2.7', 'accepted'],
-  ])('have an Ed25519 key for Kubernetes only on OpenBao: %s', async (flavor, response) => {
+  ])('may have an Ed25519 key for Kubernetes only on OpenBao: %s', async (flavor, response) => {
     const { write } = await mounted(`${flavor} kubernetes/config`);
     const pem_keys = generateKeyPairSync('ed25519').publicKey.export({ type: 'spki', format: 'pem' });
     expect(await write({ kubernetes_host: 'https://k8s.example', pem_keys })).toContain(response);

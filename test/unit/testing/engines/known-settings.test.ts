@@ -3,17 +3,17 @@ import { createFakeVault } from '../../../../src/testing/index.ts';
 import { type FakeFlavor, flavors } from '../../../../src/testing/wire/flavor.ts';
 import { bao, engineSettings, ok, sysSettings } from '../../../fidelity/settings/known-settings.ts';
 import { type Body, type Step, secretsMount } from '../../../fidelity/settings/settings-case.ts';
-import { ask } from '../sys/ask.ts';
+import { request } from '../sys/request.ts';
 
 function start(flavor: FakeFlavor) {
   const fake = createFakeVault({ flavor, rootToken: 'root', unsafeAllowApiAudit: true });
   let count = 0;
   const fill = (text: string) => text.replaceAll('{n}', String(count++)).replaceAll('{mock}', '127.0.0.1:1');
-  const send = async (request: string, body?: Body): Promise<string> => {
-    const [method = '', path = ''] = fill(request).split(' ');
+  const send = async (route: string, body?: Body): Promise<string> => {
+    const [method = '', path = ''] = fill(route).split(' ');
     try {
       const sent = body && JSON.parse(fill(JSON.stringify(body)));
-      const { status, errors } = await ask(fake.fetch, 'root', method, path, sent);
+      const { status, errors } = await request(fake.fetch, 'root', method, path, sent);
       return status < 300 ? ok : errors.join();
     } catch (error) {
       if (Object(error).code === 'UNSUPPORTED_BY_FAKE') return 'UNSUPPORTED_BY_FAKE';
@@ -23,7 +23,7 @@ function start(flavor: FakeFlavor) {
   const setUp = async (steps: readonly Step[]) => {
     for (const step of steps) expect(await send(...step), step[0]).toBe(ok);
   };
-  const read = async (path: string) => (await ask(fake.fetch, 'root', 'GET', path)).data;
+  const read = async (path: string) => (await request(fake.fetch, 'root', 'GET', path)).data;
   return { send, setUp, read };
 }
 
@@ -31,7 +31,7 @@ describe.each(flavors)('the fake as %s', flavor => {
   const tables = [...engineSettings, ...sysSettings].filter(({ only }) => only?.includes(flavor) !== false);
 
   it.each(tables)(
-    'accepts and rejects what the server does at $path',
+    'accepts and rejects the same settings as the server at $path (table %#)',
     async ({ setup, path, valid, rows }) => {
       const { send, setUp } = start(flavor);
       await setUp([...setup, [`POST ${path}`, valid]]);
@@ -45,7 +45,7 @@ describe.each(flavors)('the fake as %s', flavor => {
     },
   );
 
-  it('gives empty settings of a role their defaults', async () => {
+  it('uses the defaults for empty settings of a role', async () => {
     const { setUp, read } = start(flavor);
     await setUp([
       ...secretsMount('pki'),
@@ -71,7 +71,7 @@ describe.each(flavors)('the fake as %s', flavor => {
     expect(await read('ssh/roles/a@b')).toMatchObject({ algorithm_signer: 'default' });
   });
 
-  it('gives an empty token type of a mount its default', async () => {
+  it('uses the default for an empty token type of a mount', async () => {
     const { setUp, read } = start(flavor);
     await setUp([
       ['POST sys/auth/userpass', { type: 'userpass', config: { token_type: 'batch' } }],

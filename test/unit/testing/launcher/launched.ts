@@ -7,13 +7,13 @@ export interface Launched {
   out(): string;
   err(): string;
   signal(name: LauncherSignal): void;
-  /** Resolves when the output says so. */
-  says(text: string): Promise<void>;
+  /** Resolves when the output contains this text. */
+  waitForOutput(text: string): Promise<void>;
 }
 
 interface Rig {
   start(name: string, args: readonly string[], env?: NodeJS.ProcessEnv): Launched;
-  /** Starts a server and waits until it serves; it is ended after the test. */
+  /** Starts a server and waits until it serves. It is stopped after the test. */
   serve(name: string, args: readonly string[], env?: NodeJS.ProcessEnv): Promise<Launched>;
   /** Exit code, and all that was printed. */
   run(name: string, args: readonly string[], env?: NodeJS.ProcessEnv): Promise<[number, string]>;
@@ -62,7 +62,7 @@ export function launcherIn(folder: string): Rig {
         if (next) next(name);
         else signals.push(name);
       },
-      says: text =>
+      waitForOutput: text =>
         new Promise((resolve, reject) => {
           const watch = (): void => {
             if (!(out + err).includes(text)) return;
@@ -72,7 +72,7 @@ export function launcherIn(folder: string): Rig {
           watchers.add(watch);
           watch();
           void code.then(() =>
-            reject(new Error(`ended without saying ${JSON.stringify(text)}:\n${out}${err}`)),
+            reject(new Error(`exited without printing ${JSON.stringify(text)}:\n${out}${err}`)),
           );
         }),
     };
@@ -84,7 +84,7 @@ export function launcherIn(folder: string): Rig {
     env: NodeJS.ProcessEnv = {},
   ): Promise<Launched> {
     const launched = start(name, ['server', ...args], env);
-    await launched.says('server started!');
+    await launched.waitForOutput('server started!');
     running.push(launched);
     return launched;
   }

@@ -27,8 +27,8 @@ const soup = fc
   .array(fc.oneof(fragments, fc.string({ maxLength: 6 })), { maxLength: 40 })
   .map(parts => parts.join(''));
 
-describe('invariants of policies', () => {
-  it("parses any string, or refuses it in the server's words", () => {
+describe('the policy engine', () => {
+  it("parses any string, or rejects it with the server's error format", () => {
     fc.assert(
       fc.property(fc.constantFrom(...flavors), soup, (flavor, text) => {
         try {
@@ -42,7 +42,7 @@ describe('invariants of policies', () => {
     );
   });
 
-  it('refuses nesting that is too deep', () => {
+  it('rejects nesting that is too deep', () => {
     for (const deep of ['['.repeat(50_000), '{"a":'.repeat(50_000)]) {
       expect(() => parsePolicyText(`a = ${deep}`, 'openbao-2.7')).toThrow(PolicyError);
     }
@@ -74,39 +74,39 @@ describe('invariants of policies', () => {
     );
   };
 
-  it('allows exactly what capabilities says', () => {
+  it('allows exactly the operations that capabilities lists', () => {
     fc.assert(
-      fc.property(fc.constantFrom(...flavors), policies, path, operation, (flavor, texts, asked, op) => {
+      fc.property(fc.constantFrom(...flavors), policies, path, operation, (flavor, texts, requested, op) => {
         const acl = aclOf(texts, flavor);
-        const decision = acl.decide({ operation: op, path: asked, data: {}, wrapTtl: 0 });
-        expect(acl.capabilities(asked).includes(op)).toBe(decision.allowed);
+        const decision = acl.decide({ operation: op, path: requested, data: {}, wrapTtl: 0 });
+        expect(acl.capabilities(requested).includes(op)).toBe(decision.allowed);
         expect(decision.granting.length > 0).toBe(decision.allowed);
       }),
       { numRuns: 2000 },
     );
   });
 
-  it('gives the same answer for any order of the policies', () => {
+  it('returns the same capabilities for any order of the policies', () => {
     fc.assert(
-      fc.property(fc.constantFrom(...flavors), policies, path, (flavor, texts, asked) => {
-        const there = aclOf(texts, flavor).capabilities(asked);
-        const back = aclOf([...texts].reverse(), flavor).capabilities(asked);
+      fc.property(fc.constantFrom(...flavors), policies, path, (flavor, texts, requested) => {
+        const there = aclOf(texts, flavor).capabilities(requested);
+        const back = aclOf([...texts].reverse(), flavor).capabilities(requested);
         expect(back).toEqual(there);
       }),
       { numRuns: 1000 },
     );
   });
 
-  it('lets deny take precedence over everything about the same path', () => {
+  it('lets deny take precedence over every other rule for the same path', () => {
     fc.assert(
       fc.property(policies, pattern, operation, (texts, denied, op) => {
         const acl = aclOf(
           [...texts, `path ${JSON.stringify(denied)} { capabilities = ["deny"] }`],
           'openbao-2.7',
         );
-        const asked = denied.replaceAll('+', 'a').replace(/\*$/, '').replace(/\/$/, '');
-        if (acl.explain({ operation: op, path: asked, data: {}, wrapTtl: 0 }).pattern === denied) {
-          expect(acl.decide({ operation: op, path: asked, data: {}, wrapTtl: 0 }).allowed).toBe(false);
+        const requested = denied.replaceAll('+', 'a').replace(/\*$/, '').replace(/\/$/, '');
+        if (acl.explain({ operation: op, path: requested, data: {}, wrapTtl: 0 }).pattern === denied) {
+          expect(acl.decide({ operation: op, path: requested, data: {}, wrapTtl: 0 }).allowed).toBe(false);
         }
       }),
       { numRuns: 1000 },

@@ -1,28 +1,28 @@
 import { describe, expect, it } from 'vitest';
 import { createFakeVault, type Flavor } from '../../../../src/testing/index.ts';
-import { type Asked, ask } from './ask.ts';
+import { type Reply, request } from './request.ts';
 
 const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
 
 describe.each(flavors)('a rate limit of %s', flavor => {
   const setUp = () => {
     const vault = createFakeVault({ flavor });
-    const send = (method: string, path: string, body?: unknown): Promise<Asked> =>
-      ask(vault.fetch, vault.keys.root, method, path, body);
+    const send = (method: string, path: string, body?: unknown): Promise<Reply> =>
+      request(vault.fetch, vault.keys.root, method, path, body);
     return { vault, send };
   };
 
-  it('allows its rate in each interval, and answers 429 to the rest, whoever asks', async () => {
+  it('allows its rate in each interval, and responds with 429 to any further request', async () => {
     const { vault, send } = setUp();
     await send('POST', 'sys/quotas/rate-limit/kv', { rate: 2, interval: '10s', path: 'secret' });
     const statuses = async (count: number): Promise<number[]> => {
       const found: number[] = [];
-      for (let made = 0; made < count; made++) found.push((await send('GET', 'secret/data/a')).status);
+      for (let sent = 0; sent < count; sent++) found.push((await send('GET', 'secret/data/a')).status);
       return found;
     };
     expect(await statuses(3)).toEqual([404, 404, 429]);
-    const refused = await ask(vault.fetch, '', 'POST', 'secret/data/a', {});
-    expect([refused.status, refused.errors]).toEqual([
+    const rejected = await request(vault.fetch, '', 'POST', 'secret/data/a', {});
+    expect([rejected.status, rejected.errors]).toEqual([
       429,
       ['request path "secret/data/a": rate limit quota exceeded'],
     ]);
@@ -31,7 +31,7 @@ describe.each(flavors)('a rate limit of %s', flavor => {
     expect(await statuses(3)).toEqual([404, 404, 429]);
   });
 
-  it('reports what is left and when to retry, if configured', async () => {
+  it('sends the remaining count and Retry-After in headers, if configured', async () => {
     const { vault, send } = setUp();
     await send('POST', 'sys/quotas/config', { enable_rate_limit_response_headers: true });
     await send('POST', 'sys/quotas/rate-limit/kv', { rate: 1, interval: '60s', path: 'secret/data/a' });
@@ -46,7 +46,7 @@ describe.each(flavors)('a rate limit of %s', flavor => {
     expect(seconds).toBe(flavor === 'vault-1.21' ? 40 : 39);
   });
 
-  it('refuses an address for the block interval', async () => {
+  it('blocks an address for block_interval', async () => {
     const { vault, send } = setUp();
     const rule = { rate: 1, interval: '1s', block_interval: '30s', path: 'secret/' };
     await send('POST', 'sys/quotas/rate-limit/kv', rule);
@@ -58,15 +58,15 @@ describe.each(flavors)('a rate limit of %s', flavor => {
     expect((await send('GET', 'secret/data/a')).status).toBe(404);
   });
 
-  it('is the most specific one for a path', async () => {
+  it('with the most specific path takes precedence', async () => {
     const { send } = setUp();
-    const rule = (name: string, rate: number, path: string): Promise<Asked> =>
+    const rule = (name: string, rate: number, path: string): Promise<Reply> =>
       send('POST', `sys/quotas/rate-limit/${name}`, { rate, interval: '60s', path });
     await rule('mount', 100, 'secret/');
     await rule('pattern', 2, 'secret/data/a*');
     await rule('path', 1, 'secret/data/ab');
     const count = async (path: string): Promise<number> => {
-      for (let made = 0; made < 10; made++) if ((await send('GET', path)).status === 429) return made;
+      for (let sent = 0; sent < 10; sent++) if ((await send('GET', path)).status === 429) return sent;
       return 10;
     };
     expect(await count('secret/data/ab')).toBe(1);
@@ -74,20 +74,20 @@ describe.each(flavors)('a rate limit of %s', flavor => {
     expect(await count('secret/data/b')).toBe(10);
   });
 
-  it('moves and ends with its mount, and survives a restart', async () => {
+  it('moves with its mount, is deleted with it, and survives a restart', async () => {
     const { vault, send } = setUp();
     await send('POST', 'sys/quotas/rate-limit/kv', { rate: 1, interval: '60s', path: 'secret/data/a' });
     await send('POST', 'sys/remount', { from: 'secret', to: 'moved' });
     expect((await send('GET', 'sys/quotas/rate-limit/kv')).data['path']).toBe('moved/data/a');
     vault.restart();
-    await ask(vault.fetch, '', 'POST', 'sys/unseal', { key: vault.keys.unseal[0] });
+    await request(vault.fetch, '', 'POST', 'sys/unseal', { key: vault.keys.unseal[0] });
     await send('GET', 'moved/data/a');
     expect((await send('GET', 'moved/data/a')).status).toBe(429);
     await send('DELETE', 'sys/mounts/moved');
     expect((await send('GET', 'sys/quotas/rate-limit/kv')).status).toBe(404);
   });
 
-  it('returns to a mark, including its counts', async () => {
+  it('is restored by a reset to a mark, including its counters', async () => {
     const { vault, send } = setUp();
     await send('POST', 'sys/quotas/rate-limit/kv', { rate: 1, interval: '60s', path: 'secret/' });
     const mark = vault.mark();

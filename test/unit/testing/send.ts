@@ -1,11 +1,11 @@
 import type { Fake } from '../../../src/testing/index.ts';
 import type { FakeFlavor } from '../../../src/testing/wire/flavor.ts';
 
-export interface Asked {
+export interface Reply {
   readonly status: number;
   readonly headers: Headers;
   readonly text: string;
-  /** The body's members; none when it is no JSON. */
+  /** The parsed body, or an empty object if it is not JSON. */
   readonly body: {
     readonly data?: Readonly<Record<string, unknown>> | null;
     readonly auth?: { readonly client_token: string; readonly lease_duration: number } | null;
@@ -19,13 +19,13 @@ export interface Asked {
   };
 }
 
-/** One request to a fake as the root token, or as whom `options` names. */
-export async function ask(
+/** Sends one request to a fake with the root token, or with the token in `options`. */
+export async function send(
   fake: Fake<FakeFlavor> & { readonly fetch: typeof globalThis.fetch },
   what: string,
   body?: unknown,
   options: { readonly token?: string; readonly headers?: Readonly<Record<string, string>> } = {},
-): Promise<Asked> {
+): Promise<Reply> {
   const [method = 'GET', path = ''] = what.split(' ');
   const { token = 'root' } = options;
   const response = await fake.fetch(`/v1/${path}`, {
