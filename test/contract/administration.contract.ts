@@ -24,7 +24,7 @@ afterAll(() => subject?.stop());
 
 describe('namespaces', () => {
   if (target().line === 'vault-1.21') {
-    it('are unsupported by the community edition, not missing', async () => {
+    it('throw UNSUPPORTED_BY_SERVER, not NOT_FOUND, on Vault Community', async () => {
       await responseError('UNSUPPORTED_BY_SERVER', namespaces(root).list());
       for (const method of ['create', 'read', 'delete', 'lock', 'unlock'] as const)
         await responseError('UNSUPPORTED_BY_SERVER', namespaces(root)[method]('a'));
@@ -32,7 +32,7 @@ describe('namespaces', () => {
     return;
   }
 
-  it('are created, nested and patched, and are gone when delete returns', async () => {
+  it('are created, nested and patched, and delete returns only after the deletion completes', async () => {
     const top = namespaces(root);
     const { path } = await top.create('team', { custom_metadata: { a: '1', b: '2' } });
     const inner = namespaces(root.withNamespace(path));
@@ -47,7 +47,7 @@ describe('namespaces', () => {
     await top.delete('team');
   });
 
-  it('refuse requests while they are locked', async () => {
+  it('reject requests while they are locked', async () => {
     const top = namespaces(root);
     await top.create('locked');
     const inside = subject.connect({ token: subject.rootToken, namespace: 'locked', retry: { attempts: 1 } });
@@ -62,7 +62,7 @@ describe('namespaces', () => {
 });
 
 describe('quotas', () => {
-  it('limit a mount until they are deleted', async () => {
+  it('rate-limit a mount until they are deleted', async () => {
     await root.sys.mounts.enable('limited', { type: 'kv' });
     const kv = subject.connect({ token: subject.rootToken, retry: { attempts: 1 } }).kv1('limited');
     await quotas(root).writeRateLimit('slow', { path: 'limited', rate: 1, interval: '1h' });
@@ -79,7 +79,7 @@ describe('quotas', () => {
     expect(await quotas(root).listRateLimits()).toEqual([]);
   });
 
-  it('keep the exempt paths when another setting changes, which a plain write does not', async () => {
+  it('keep rate_limit_exempt_paths when configure changes another setting, unlike a raw write', async () => {
     const change = { enable_rate_limit_response_headers: true };
     await quotas(root).configure({ rate_limit_exempt_paths: ['sys/health'] });
     await quotas(root).configure(change);
@@ -105,7 +105,7 @@ it('plugins are listed, read and reloaded, and need a plugin directory to be reg
   await responseError('NOT_FOUND', catalog.read(own));
 });
 
-it('leases are listed, counted and revoked by force below one prefix only', async () => {
+it('leases are listed, counted and force-revoked under one prefix only', async () => {
   const all = leases(root);
   const before = await all.count();
   for (const role of ['app', 'app', 'app2']) {
@@ -137,7 +137,7 @@ describe('remount', () => {
     expect(Object.keys(await root.sys.auth.list()).sort()).toEqual(['services/', 'token/']);
   });
 
-  it('says that the move began if the token may not read its status', async () => {
+  it('reports that the move began if the token cannot read its status', async () => {
     await root.sys.mounts.enable('blind', { type: 'kv' });
     await root.write('sys/policies/acl/mover', {
       policy: 'path "sys/remount" { capabilities = ["update", "sudo"] }',
@@ -148,7 +148,7 @@ describe('remount', () => {
   });
 });
 
-it('password policies use exactly the characters of their rules, also those that mean something in HCL', async () => {
+it('password policies use exactly the characters of their rules, including HCL special characters', async () => {
   const policies = passwordPolicies(root);
   const characters = ['$', '{', '"', '\\', '#', 'é'];
   const rules = [{ charset: characters.join('') }, ...characters.map(charset => ({ charset, minChars: 1 }))];

@@ -26,7 +26,7 @@ it.each([
   },
 );
 
-it('vault.secrets goes on after the engine was upgraded', async () => {
+it('vault.secrets keeps working after the engine is upgraded to KV v2', async () => {
   const { root, mount, secrets } = await engine('1');
   await secrets.write('app', { user: 'ada' });
   await root.sys.mounts.tune(mount, { options: { version: '2' } });
@@ -45,7 +45,7 @@ it('vault.secrets is denied with a token that has no access to the mount', async
   expect(await root.kv1(mount).list()).toEqual([]);
 });
 
-it('an option that a KV call cannot obey is refused, and the secret stays', async () => {
+it('a KV call rejects an unsupported option with INVALID_INPUT and leaves the secret unchanged', async () => {
   const [one, two] = [await engine('1'), await engine('2')];
   const kv = two.root.kv(two.mount);
   for (const { secrets } of [one, two]) await secrets.write('app', { user: 'ada' });
@@ -67,7 +67,7 @@ it('an option that a KV call cannot obey is refused, and the secret stays', asyn
   for (const { secrets } of [one, two]) expect((await secrets.get('app')).data).toEqual({ user: 'ada' });
 });
 
-it('wrapTtl wraps the answer on every way to a request, and is refused in the wrong argument', async () => {
+it('wrapTtl wraps the response of read, write and send, and is rejected in the wrong argument', async () => {
   const { root, mount, secrets } = await engine('1');
   const wrap = { wrapTtl: '5m' };
   await secrets.write('app', wrap); // a secret's own fields can have any name

@@ -17,8 +17,8 @@ beforeAll(async () => {
   await root.kv(mount).write('first', { a: 1 });
 });
 
-describe('any path', () => {
-  it('is written, read, changed, listed and deleted as the command line does', async () => {
+describe('a raw path', () => {
+  it('can be written, read, patched, listed and deleted, as with the CLI', async () => {
     const written = await root.write<{ version: number }>(`${mount}/data/app/db`, {
       data: { user: 'ada' },
     });
@@ -33,26 +33,26 @@ describe('any path', () => {
     await responseError('NOT_FOUND', root.read(`${mount}/metadata/app/db`));
   });
 
-  it('lists nothing where there is nothing, and fails where there is no engine', async () => {
+  it('lists no keys for a missing folder, and throws UNSUPPORTED_BY_SERVER for a missing engine', async () => {
     expect((await root.list(`${mount}/metadata/no/such/folder`)).data).toEqual({ keys: [] });
     await responseError('UNSUPPORTED_BY_SERVER', root.list('no-such-engine/x'));
   });
 
-  it('has its answer in data though the server sends it bare, and a login in auth', async () => {
+  it('returns a response without an envelope in data, and a new token in auth', async () => {
     const { data } = await root.read<{ sealed: boolean }>('sys/seal-status');
     expect(data.sealed).toBe(false);
     const { auth } = await root.write('auth/token/create', { ttl: '1h', policies: ['default'] });
     expect(auth?.policies).toEqual(['default']);
   });
 
-  it('is a route of `send` as it stands in curl examples', async () => {
+  it('is accepted by send with the /v1 prefix of curl examples', async () => {
     const { body } = await root.send({ route: 'GET /v1/sys/seal-status' });
     expect(body).toMatchObject({ sealed: false });
   });
 });
 
-describe('the operations of an engine', () => {
-  it('are called at any mount, with parameters and fields in one object', async () => {
+describe('the typed operations of api()', () => {
+  it('work at any mount, with path parameters and body fields in one object', async () => {
     const place = `${unique('team')}/transit`;
     await api(root, 'sys').write('mounts/{+path}', { path: place, type: 'transit' });
     const transit = api(root, 'transit', { mount: place });
@@ -68,7 +68,7 @@ describe('the operations of an engine', () => {
     await api(root, 'sys').delete('mounts/{+path}', { path: place });
   });
 
-  it('take a version of a secret as a field', async () => {
+  it('accept the version of a secret as a field', async () => {
     const kv = api(root, 'kv2', { mount });
     const path = unique('folder/secret');
     for (const value of ['x', 'y']) await kv.write('data/{+path}', { path, data: { value } });
@@ -77,23 +77,23 @@ describe('the operations of an engine', () => {
   });
 });
 
-describe('what a server says of itself', () => {
+describe('vault.server()', () => {
   let info: ServerInfo;
   beforeAll(async () => {
     info = await root.server();
   });
 
-  it('is its product and version', () => {
+  it('reports the product and version', () => {
     expect(info).toMatchObject({ product: target().line.split('-')[0], version: target().version });
   });
 
-  it('is true of namespaces', async () => {
+  it('reports correctly whether namespaces are supported', async () => {
     const namespaces = api(root, 'sys').list('namespaces');
     if (info.can.namespaces) expect(Array.isArray((await namespaces).data.keys)).toBe(true);
     else await responseError('NOT_FOUND', namespaces);
   });
 
-  it('is true of lists in parts and of whole trees', async () => {
+  it('reports correctly whether pagination and SCAN are supported', async () => {
     const folder = unique('tree');
     for (const path of ['a', 'b/c']) await root.kv(mount).write(`${folder}/${path}`, { path });
     const kv = api(root, 'kv2', { mount });
@@ -105,7 +105,7 @@ describe('what a server says of itself', () => {
     else await responseError('NOT_FOUND', tree);
   });
 
-  it('is true of the versions of policies', async () => {
+  it('reports correctly whether policies are versioned', async () => {
     const name = unique('policy');
     const policies = api(root, 'sys');
     await policies.write('policies/acl/{+name}', { name, policy: 'path "a" {}' });
@@ -114,30 +114,33 @@ describe('what a server says of itself', () => {
   });
 });
 
-it('a cas in the wrong place overwrites nothing', async () => {
+it('a misplaced cas is rejected with INVALID_INPUT and overwrites nothing', async () => {
   await root.kv(mount).write('guarded', { n: 1 });
   const fields = { data: { n: 2 }, cas: 0 };
-  const refused = { code: 'INVALID_INPUT' };
-  await expect(root.write(`${mount}/data/guarded`, fields)).rejects.toMatchObject(refused);
+  const invalidInput = { code: 'INVALID_INPUT' };
+  await expect(root.write(`${mount}/data/guarded`, fields)).rejects.toMatchObject(invalidInput);
   await expect(
     api(root, 'kv2', { mount }).write('data/{+path}', { path: 'guarded', ...fields }),
-  ).rejects.toMatchObject(refused);
+  ).rejects.toMatchObject(invalidInput);
   await expect(
     root.kv(mount).write('guarded', { n: 2 }, { options: { cas: 0 } } as object),
-  ).rejects.toMatchObject(refused);
+  ).rejects.toMatchObject(invalidInput);
   await root.write(`${mount}/data/guarded`, { data: { n: 2 }, options: { cas: 1 } });
 });
 
-it('takes the mount as the engines do, and no wrapTtl beside it', async () => {
+it('api() accepts the mount as a string, and rejects wrapTtl among its options', async () => {
   expect((await api(root, 'kv2', mount).read('config')).data).toHaveProperty('max_versions');
   const options = { mount, wrapTtl: '1m' };
   expect(() => api(root, 'kv2', options)).toThrow('options.wrapTtl');
 });
 
-it.each(['wrapTTL', 'wrap_ttl'])('%s is refused, so that nothing comes in clear', async name => {
-  await expect(root.read(`${mount}/config`, {}, { [name]: '1m' })).rejects.toThrow('is called "wrapTtl"');
-  await expect(root.read(`${mount}/config`, { [name]: '1m' })).rejects.toThrow(`query.${name}`);
-});
+it.each(['wrapTTL', 'wrap_ttl'])(
+  'the misspelt option %s is rejected, so that no response arrives unwrapped',
+  async name => {
+    await expect(root.read(`${mount}/config`, {}, { [name]: '1m' })).rejects.toThrow('is called "wrapTtl"');
+    await expect(root.read(`${mount}/config`, { [name]: '1m' })).rejects.toThrow(`query.${name}`);
+  },
+);
 
 it('the cubbyhole stores fields that are named like options', async () => {
   const [path, data] = [`cubbyhole/${unique('fields')}`, { planOnly: true, wrapTtl: '1m' }];
@@ -146,7 +149,7 @@ it('the cubbyhole stores fields that are named like options', async () => {
   await root.delete(path);
 });
 
-describe('under a page limit', () => {
+describe('with pagination_limit in the policy', () => {
   const names = [...'abcdefg'];
   const openbao = target().line.startsWith('openbao');
   let vault: VaultClient;
@@ -158,7 +161,7 @@ describe('under a page limit', () => {
     vault = root.withToken((await root.auth.token.create({ policies: [policy] })).client_token);
   });
 
-  it('every way to list returns all names', async () => {
+  it('list, api() and request return all keys', async () => {
     const kv = api(vault, 'kv2', { mount });
     expect(await vault.list(`${mount}/metadata/many`)).toMatchObject({
       data: { keys: names },
@@ -171,13 +174,13 @@ describe('under a page limit', () => {
     expect((await vault.list('sys/policies/acl')).data.keys).toContain('default');
   });
 
-  it('so does a list that is written as for curl, or with a limit that means none', async () => {
+  it('read with list: true, and list with a limit of 0 or -1, return all keys', async () => {
     const path = `${mount}/metadata/many`;
     expect((await vault.read(path, { list: true })).data).toEqual({ keys: names });
     for (const limit of [0, -1]) expect((await vault.list(path, { limit })).data.keys).toEqual(names);
   });
 
-  it.runIf(openbao)('a scan is whole too, and a limit of the caller is obeyed', async () => {
+  it.runIf(openbao)('scan returns all keys, and list honours the limit and after options', async () => {
     expect((await api(vault, 'kv2', { mount }).scan('metadata/{+path}', { path: 'many' })).data.keys).toEqual(
       names,
     );
@@ -185,14 +188,14 @@ describe('under a page limit', () => {
     expect((await vault.list(`${mount}/metadata/many`, { after: 'a' })).data.keys).toEqual(names.slice(1));
   });
 
-  it('a list without pages does not shorten the next one', async () => {
+  it('listing an endpoint without pagination does not truncate the next list', async () => {
     const engine = unique('database');
     await root.sys.mounts.enable(engine, { type: 'database' });
     expect(await database(vault, engine).listConnections()).toEqual([]);
     expect(await vault.kv(mount).list('many')).toEqual(names);
   });
 
-  it('a list of certificates is whole', async () => {
+  it('a list of certificates is complete', async () => {
     const engine = unique('pki');
     await root.sys.mounts.enable(engine, { type: 'pki' });
     await root.write(`${engine}/root/generate/internal`, { common_name: 'CA', key_type: 'ec', ttl: '48h' });
@@ -203,7 +206,7 @@ describe('under a page limit', () => {
     expect(new Set((await vault.list(`${engine}/certs`)).data.keys).size).toBe(51);
   });
 
-  it('a survey sees every role', async () => {
+  it('surveyCluster finds every AppRole role', async () => {
     const method = unique('apps');
     await root.sys.auth.enable(method, { type: 'approle' });
     for (const name of names) await root.write(`auth/${method}/role/${name}`, { token_ttl: 60 });
@@ -214,7 +217,7 @@ describe('under a page limit', () => {
   });
 });
 
-it('what limits a new token is obeyed, or refused in the wrong argument', async () => {
+it('token creation honours the role option, and rejects role or policies in the wrong argument', async () => {
   const { token } = root.auth;
   const role = unique('narrow');
   await token.roles.write(role, { allowed_policies: ['narrow'] });

@@ -11,7 +11,7 @@ let subject: ReadySubject;
 let root: VaultClient;
 let mount: string;
 let approle: AppRoleApi;
-/** The same without a token: what a machine that logs in has. */
+/** The same API without a token, as a machine has it before it logs in. */
 let anonymous: AppRoleApi;
 beforeAll(async () => {
   subject = await sharedNode();
@@ -22,15 +22,15 @@ beforeAll(async () => {
   anonymous = subject.vault.auth.approle(mount);
 });
 
-describe('roles', () => {
-  it('that nobody has made are an empty list', async () => {
+describe('AppRole roles', () => {
+  it('are an empty list on a new mount, and reading a missing role throws NOT_FOUND', async () => {
     expect(await approle.listRoles()).toEqual([]);
     expect((await responseError('NOT_FOUND', approle.readRole('no-such-role'))).errors).toEqual([]);
     expect((await responseError('NOT_FOUND', approle.readRoleId('no-such-role'))).errors).toEqual([]);
     await approle.deleteRole('no-such-role');
   });
 
-  it('are written in parts, read in seconds, listed in lower case and deleted', async () => {
+  it('are updated field by field, read with TTLs in seconds, listed in lower case and deleted', async () => {
     const role = unique('Role');
     await approle.writeRole(role, { token_policies: ['app'], token_ttl: '20m', token_max_ttl: '1h' });
     await approle.writeRole(role, { secret_id_num_uses: 3, secret_id_ttl: '24h' });
@@ -60,7 +60,7 @@ describe('roles', () => {
     expect(await approle.readRoleId(role)).toBe(chosen);
   });
 
-  it('are refused when nothing would be checked', async () => {
+  it('are rejected without any constraint', async () => {
     const error = await responseError(
       'SERVER_ERROR',
       approle.writeRole(unique('role'), { bind_secret_id: false }),
@@ -74,7 +74,7 @@ describe('roles', () => {
     expect(error.attempts).toBe(4);
   });
 
-  it('are refused when a token could outlive its end', async () => {
+  it('are rejected if token_ttl exceeds token_max_ttl', async () => {
     const call = approle.writeRole(unique('role'), { token_ttl: '2h', token_max_ttl: '1h' });
     const error = await responseError('INVALID_REQUEST', call);
     expect(error.message).toMatch(
@@ -85,36 +85,36 @@ describe('roles', () => {
   });
 });
 
-describe('secret ids', () => {
+describe('AppRole secret IDs', () => {
   let role: string;
   beforeAll(async () => {
     role = unique('role');
     await approle.writeRole(role, { token_policies: ['app'] });
   });
 
-  it('are made, found by themselves and by their accessors, listed and destroyed', async () => {
+  it('are created, looked up by value and by accessor, listed and destroyed', async () => {
     expect(await approle.listSecretIdAccessors(role)).toEqual([]);
-    const made = await approle.createSecretId(role, {
+    const created = await approle.createSecretId(role, {
       metadata: JSON.stringify({ host: 'web-1' }),
       ttl: '1h',
       num_uses: 2,
     });
-    expect(made).toMatchObject({ secret_id_ttl: 3600, secret_id_num_uses: 2 });
+    expect(created).toMatchObject({ secret_id_ttl: 3600, secret_id_num_uses: 2 });
     const known = {
-      secret_id_accessor: made.secret_id_accessor,
+      secret_id_accessor: created.secret_id_accessor,
       secret_id_num_uses: 2,
       secret_id_ttl: 3600,
       metadata: { host: 'web-1' },
     };
-    expect(await approle.lookupSecretId(role, made.secret_id)).toMatchObject(known);
-    expect(await approle.lookupSecretIdAccessor(role, made.secret_id_accessor)).toMatchObject(known);
-    expect(await approle.listSecretIdAccessors(role)).toEqual([made.secret_id_accessor]);
-    await approle.destroySecretId(role, made.secret_id);
-    await approle.destroySecretId(role, made.secret_id);
+    expect(await approle.lookupSecretId(role, created.secret_id)).toMatchObject(known);
+    expect(await approle.lookupSecretIdAccessor(role, created.secret_id_accessor)).toMatchObject(known);
+    expect(await approle.listSecretIdAccessors(role)).toEqual([created.secret_id_accessor]);
+    await approle.destroySecretId(role, created.secret_id);
+    await approle.destroySecretId(role, created.secret_id);
     expect(await approle.listSecretIdAccessors(role)).toEqual([]);
   });
 
-  it('that nobody has made are undefined', async () => {
+  it('that do not exist are undefined in a lookup, and cannot be destroyed by accessor', async () => {
     const nothing = '00000000-0000-4000-8000-000000000000';
     expect(await approle.lookupSecretId(role, 'canary-unknown-secret-id')).toBeUndefined();
     expect(await approle.lookupSecretIdAccessor(role, nothing)).toBeUndefined();
@@ -122,7 +122,7 @@ describe('secret ids', () => {
     expect(error.errors[0]).toContain('failed to find accessor entry for secret_id_accessor');
   });
 
-  it('are not taken for missing where no AppRole is mounted', async () => {
+  it('throw UNSUPPORTED_BY_SERVER in a lookup if AppRole is not mounted', async () => {
     const elsewhere = root.auth.approle(unique('approle'));
     await responseError('UNSUPPORTED_BY_SERVER', elsewhere.lookupSecretIdAccessor(role, 'any'));
   });
@@ -133,16 +133,16 @@ describe('secret ids', () => {
     expect(await approle.lookupSecretId(role, secret_id)).toBeUndefined();
   });
 
-  it('of an unknown role are an error', async () => {
-    const making = await responseError('NOT_FOUND', approle.createSecretId('no-such-role'));
-    expect(making.message).toMatch(
+  it('cannot be created or listed for an unknown role', async () => {
+    const creating = await responseError('NOT_FOUND', approle.createSecretId('no-such-role'));
+    expect(creating.message).toMatch(
       messageLike('POST /auth/{+approle}/role/{role}/secret-id: 404 role "no-such-role" does not exist'),
     );
     const listing = await responseError('INVALID_REQUEST', approle.listSecretIdAccessors('no-such-role'));
     expect(listing.errors).toEqual(['role "no-such-role" does not exist']);
   });
 
-  it('come wrapped, with the accessor of what is inside', async () => {
+  it('can be response-wrapped, with their accessor in wrapped_accessor', async () => {
     const info = await approle.createWrappedSecretId(role, {}, { ttl: '3m' });
     expect(info).toMatchObject({ ttl: 180, creation_path: `auth/${mount}/role/${role}/secret-id` });
     const opened = await subject.vault.sys.wrapping.unwrap<{ secret_id: string; secret_id_accessor: string }>(
@@ -153,10 +153,10 @@ describe('secret ids', () => {
     expect((await anonymous.login({ role_id, secret_id: opened.data.secret_id })).orphan).toBe(true);
   });
 
-  it('may be chosen, once', async () => {
+  it('can have a custom value, which cannot be registered twice', async () => {
     const secret_id = `canary-secret-id-${unique('chosen')}`;
-    const made = await approle.createCustomSecretId(role, { secret_id });
-    expect(made.secret_id).toBe(secret_id);
+    const created = await approle.createCustomSecretId(role, { secret_id });
+    expect(created.secret_id).toBe(secret_id);
     const role_id = await approle.readRoleId(role);
     expect((await anonymous.login({ role_id, secret_id })).metadata).toMatchObject({ role_name: role });
     const again = await responseError('SERVER_ERROR', approle.createCustomSecretId(role, { secret_id }));
@@ -164,7 +164,7 @@ describe('secret ids', () => {
   });
 });
 
-describe('a login', () => {
+describe('an AppRole login', () => {
   let role: string;
   let role_id: string;
   beforeAll(async () => {
@@ -173,7 +173,7 @@ describe('a login', () => {
     role_id = await approle.readRoleId(role);
   });
 
-  it('gives a token by the rules of the role', async () => {
+  it('returns a token with the policies and TTL of the role', async () => {
     const { secret_id } = await approle.createSecretId(role, { metadata: '{"host":"web-1"}' });
     const auth = await anonymous.login({ role_id: new Secret(role_id), secret_id: new Secret(secret_id) });
     expect(auth).toMatchObject({
@@ -189,13 +189,13 @@ describe('a login', () => {
     expect(info).toMatchObject({ path: `auth/${mount}/login`, display_name: mount, creation_ttl: 1200 });
   });
 
-  it('carries no token, whatever the client has', async () => {
+  it('succeeds even if the client has an invalid token', async () => {
     const { secret_id } = await approle.createSecretId(role);
     const vault = subject.vault.withToken('canary-some-old-dead-token');
     expect((await vault.auth.approle(mount).login({ role_id, secret_id })).policies).toContain('app');
   });
 
-  it('is refused, with advice, for values that do not fit', async () => {
+  it('is rejected with advice for a wrong role ID or secret ID', async () => {
     const { secret_id } = await approle.createSecretId(role);
     const message = messageLike(
       'POST /auth/{+approle}/login: 400 invalid role or secret ID (check the role ID, and issue a new secret ID if this one is expired or used up; five failed logins lock the role)',
@@ -211,7 +211,7 @@ describe('a login', () => {
     expect(missing.message).toMatch(messageLike('POST /auth/{+approle}/login: 400 missing secret_id'));
   });
 
-  it('is not tried with values that a file has spoilt', async () => {
+  it('is not sent if a credential is empty or contains white space', async () => {
     const cases: readonly [where: string, credentials: { role_id: string; secret_id: string }][] = [
       ['secret_id', { role_id, secret_id: 'canary-from-a-file\n' }],
       ['role_id', { role_id: ` ${role_id}`, secret_id: 'x' }],
@@ -226,7 +226,7 @@ describe('a login', () => {
     expect(none.message).toBe('role_id: must be a non-empty string');
   });
 
-  it('works as often as the secret id may be used', async () => {
+  it('succeeds only num_uses times with one secret ID', async () => {
     const { secret_id } = await approle.createSecretId(role, { num_uses: 2 });
     await anonymous.login({ role_id, secret_id });
     expect((await approle.lookupSecretId(role, secret_id))?.secret_id_num_uses).toBe(1);
@@ -235,14 +235,14 @@ describe('a login', () => {
     await responseError('CREDENTIALS_REJECTED', anonymous.login({ role_id, secret_id }));
   });
 
-  it('works without a secret id when only the address is checked', async () => {
+  it('succeeds without a secret ID if the role is bound only to CIDRs', async () => {
     const open = unique('role');
     await approle.writeRole(open, { bind_secret_id: false, token_bound_cidrs: ['127.0.0.0/8'] });
     const auth = await anonymous.login({ role_id: await approle.readRoleId(open) });
     expect(auth.metadata).toMatchObject({ role_name: open });
   });
 
-  it('may give batch tokens', async () => {
+  it('can return a batch token', async () => {
     const batch = unique('role');
     await approle.writeRole(batch, { token_type: 'batch', token_policies: ['app'], token_ttl: '10m' });
     const batchId = await approle.readRoleId(batch);
@@ -251,17 +251,17 @@ describe('a login', () => {
     expect(auth).toMatchObject({ token_type: 'batch', accessor: '', renewable: false });
   });
 
-  it('ends with the secret id, at once or when the server tidies up', async () => {
+  it('with an expired secret ID is rejected at once, or allowed until tidy, depending on the server', async () => {
     const { secret_id } = await approle.createSecretId(role, { ttl: '1s' });
     await subject.passTime(2200);
     const outcome = await anonymous.login({ role_id, secret_id }).then(
       () => 'allowed',
-      () => 'refused',
+      () => 'rejected',
     );
     expect(outcome).toBe(fact('loginWithExpiredSecretId'));
   });
 
-  it('leaves a token that lives on when the secret id is destroyed', async () => {
+  it('returns a token that stays valid after the secret ID is destroyed', async () => {
     const { secret_id } = await approle.createSecretId(role);
     const { client_token } = await anonymous.login({ role_id, secret_id });
     await approle.destroySecretId(role, secret_id);
@@ -269,7 +269,7 @@ describe('a login', () => {
     expect((await own.auth.token.renewSelf()).lease_duration).toBe(1200);
   });
 
-  it('gives no token beyond the longest life of the role', async () => {
+  it('returns a token that cannot be renewed beyond token_max_ttl', async () => {
     const { secret_id } = await approle.createSecretId(role);
     const { client_token } = await anonymous.login({ role_id, secret_id });
     const renewed = await subject.vault.withToken(client_token).auth.token.renewSelf({ increment: '9h' });
@@ -277,12 +277,12 @@ describe('a login', () => {
     expect(renewed.lease_duration).toBeGreaterThan(3500);
   });
 
-  it('is locked after five refusals, the right secret id included', async () => {
+  it('is locked out after five failed logins, even with the correct secret ID', async () => {
     const locked = unique('role');
     await approle.writeRole(locked, { token_policies: ['app'] });
     const lockedId = await approle.readRoleId(locked);
     const { secret_id } = await approle.createSecretId(locked);
-    for (let tries = 0; tries < 5; tries++) {
+    for (let attempt = 0; attempt < 5; attempt++) {
       await responseError(
         'CREDENTIALS_REJECTED',
         anonymous.login({ role_id: lockedId, secret_id: 'canary-wrong-id' }),
@@ -292,7 +292,7 @@ describe('a login', () => {
     expect(error.errors).toEqual(['permission denied']);
   });
 
-  it('where nothing is mounted is PERMISSION_DENIED', async () => {
+  it('at a missing mount throws PERMISSION_DENIED', async () => {
     const nowhere = subject.vault.auth.approle(unique('nowhere'));
     await responseError('PERMISSION_DENIED', nowhere.login({ role_id, secret_id: 'x' }));
   });
@@ -307,12 +307,12 @@ describe('rotateSecretId', () => {
     ['the request, for its tokens', {}, { token_bound_cidrs: elsewhere }],
     ['the role, which the token may not read', { secret_id_bound_cidrs: elsewhere }, {}, 'update only'],
   ])(
-    'looks up a secret_id that cannot log in from here, by %s',
-    async (_who, rules, request, rights = '') => {
+    'verifies by lookup a secret ID that is bound to other CIDRs by %s',
+    async (_who, rules, request, capabilities = '') => {
       const role = unique('bound');
       await approle.writeRole(role, { token_policies: ['app'], ...rules });
       let vault = root;
-      if (rights !== '') {
+      if (capabilities !== '') {
         const path = `auth/${mount}/role/${role}`;
         const policy = `path "${path}/secret-id*" { capabilities = ["update"] } path "${path}/role-id" { capabilities = ["read"] }`;
         await root.sys.policies.write(role, policy);
@@ -325,7 +325,7 @@ describe('rotateSecretId', () => {
       expect((await approle.lookupSecretId(role, stored[0] as string))?.secret_id_accessor).toBe(
         rotated.accessor,
       );
-      // No login was spent on the way: the role is not locked.
+      // The rotation attempted no login, so the role is not locked out.
       const login = await failure(
         anonymous.login({ role_id: await approle.readRoleId(role), secret_id: 'canary-wrong-secret-id' }),
       );
@@ -333,7 +333,7 @@ describe('rotateSecretId', () => {
     },
   );
 
-  it('returns when only the old one could not be destroyed, and names it', async () => {
+  it('succeeds and reports the old accessor if only destroying the old secret ID fails', async () => {
     const role = unique('kept');
     await approle.writeRole(role, { token_policies: ['app'] });
     const old = await approle.createSecretId(role);
@@ -355,14 +355,14 @@ describe('rotateSecretId', () => {
     expect(await approle.listSecretIdAccessors(role)).toEqual([rotated.accessor]);
   });
 
-  it('rejects a bare string as the old one, and does not quote it', async () => {
+  it('rejects a bare string as "old", and does not quote it', async () => {
     const error = await failure(
       rotateSecretId(root, { role: 'any', mount, old: 'canary-old' as never, store() {} }),
     );
     expect(error.message).toBe('old: must be { secretId } or { accessor }');
   });
 
-  it('leaves no secret_id behind when it fails', async () => {
+  it('destroys the new secret ID if storing it fails', async () => {
     const role = unique('undone');
     await approle.writeRole(role, { token_policies: ['app'] });
     const { secret_id_accessor } = await approle.createSecretId(role);

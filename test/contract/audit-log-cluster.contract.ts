@@ -41,7 +41,7 @@ async function play(): Promise<void> {
 }
 beforeAll(play, 120_000);
 afterAll(() => subject.stop());
-// An election on a busy machine changes the traffic, so a second try sends it again.
+// An election on a busy machine changes the traffic, so a retry sends it again.
 beforeEach(async ({ task }) => {
   if (task.result?.retryCount) await subject.stop().then(play);
 });
@@ -98,7 +98,7 @@ describe.each<[string, () => AuditLogEntry[]]>([
     );
   });
 
-  it('one request gives one alert', async () => {
+  it('auditAlerts raises one alert per request', async () => {
     const alerts = await all(auditAlerts(merged(), { sensitivePaths, denials: { count: 10_000 } }));
     expect(alerts.map(({ types, path }) => `${types} ${path}`).sort()).toEqual(
       requests()
@@ -107,7 +107,7 @@ describe.each<[string, () => AuditLogEntry[]]>([
     );
   });
 
-  it('a burst counts each denial and failed login once, and nothing else', async () => {
+  it('a denial burst counts each denial and failed login once, and nothing else', async () => {
     const burstsAt = async (count: number): Promise<number> =>
       (await all(auditAlerts(merged(), { denials: { count, withinMs: 3_600_000 } }))).filter(
         ({ type }) => type === 'denial-burst',
@@ -117,10 +117,10 @@ describe.each<[string, () => AuditLogEntry[]]>([
   });
 
   it.each(['root', 'app', 'stranger', 'revoked'] as const)(
-    'tokenEntries has each request of the %s token once, from the node that decided it',
+    'tokenEntries returns each request of the %s token once, from the node that handled it',
     async sender => {
       const found = await all(tokenEntries(subject.root, merged(), { token: traffic.tokens[sender] }));
-      // A server reads no token from a request that is rate-limited or is no JSON.
+      // A server reads no token from a request that is rate-limited or is not JSON.
       const sent = played.filter(
         ({ request: one }) => one.sender === sender && one.status !== 429 && typeof one.body !== 'string',
       );

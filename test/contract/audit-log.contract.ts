@@ -34,13 +34,13 @@ async function entriesOf(work: () => Promise<unknown>): Promise<AuditLogEntry[]>
   return entries;
 }
 
-it('20 acts among ordinary requests give 20 alerts', async () => {
+it('auditAlerts raises 20 alerts for 20 sensitive operations among ordinary requests', async () => {
   const alerts = await all(auditAlerts(ofTheDay, alertOptions));
   expect(alerts.map(summaryOf)).toEqual(day.expected);
   expect(alerts[13]?.types).toEqual(['root-token', 'policy-change']);
 });
 
-it('failed logins are a burst of denials', async () => {
+it('auditAlerts reports failed logins as a denial burst', async () => {
   const entries = await entriesOf(async () => {
     for (const role_id of ['a', 'b', 'c'])
       await isAllowed(subject.vault, 'POST /auth/approle/login', { role_id, secret_id: 'wrong' });
@@ -50,7 +50,7 @@ it('failed logins are a burst of denials', async () => {
 });
 
 it.each(['shop/data/pay/card', 'shop/pay/card', 'shop/+/pay/*'])(
-  'whoRead tells readers of %s from those who tried',
+  'whoRead distinguishes successful from denied reads of %s',
   async path => {
     expect(await whoRead(ofTheDay, path)).toMatchObject([
       { path: 'shop/data/pay/card', reads: 1, denied: 0, caller: { display_name: 'token' } },
@@ -59,12 +59,12 @@ it.each(['shop/data/pay/card', 'shop/pay/card', 'shop/+/pay/*'])(
   },
 );
 
-it('whoRead finds a list by the name that the CLI gives its folder', async () => {
+it('whoRead finds a list request by the CLI path of its folder', async () => {
   const entries = await entriesOf(() => day.admin.kv('shop').list('pay'));
   expect(await whoRead(entries, 'shop/pay/*')).toMatchObject([{ path: 'shop/metadata/pay/', reads: 1 }]);
 });
 
-it('tokenEntries finds what a token did, also after it was revoked', async () => {
+it('tokenEntries finds the requests of a token, including those after its revocation', async () => {
   const { client_token, accessor } = await day.admin.auth.token.create({ policies: ['shop'] });
   const holder = subject.vault.withToken(client_token);
   const alive = await entriesOf(async () => {
@@ -76,14 +76,14 @@ it('tokenEntries finds what a token did, also after it was revoked', async () =>
     (await all(tokenEntries(day.admin, entries, { token, device }))).flatMap(({ type, request }) =>
       type === 'request' ? request.path : [],
     );
-  const whole = [...ofTheDay, ...alive, ...dead];
+  const fullLog = [...ofTheDay, ...alive, ...dead];
   expect(await pathsOf(dead, client_token, 'file/')).toEqual(['shop/data/late']);
   for (const token of [client_token, accessor, alive[0]?.auth?.accessor ?? ''])
-    expect(await pathsOf(whole, token)).toEqual(['shop/data/config', 'shop/data/late']);
-  await responseError('INVALID_REQUEST', pathsOf(whole, client_token, 'no-such-device'));
+    expect(await pathsOf(fullLog, token)).toEqual(['shop/data/config', 'shop/data/late']);
+  await responseError('INVALID_REQUEST', pathsOf(fullLog, client_token, 'no-such-device'));
 });
 
-it('tokenEntries tells two batch tokens apart, which have no accessor', async () => {
+it('tokenEntries distinguishes two batch tokens, which have no accessor', async () => {
   const create = async () =>
     (await day.admin.auth.token.create({ policies: ['shop'], type: 'batch' })).client_token;
   const [token, other] = [await create(), await create()];
@@ -93,7 +93,7 @@ it('tokenEntries tells two batch tokens apart, which have no accessor', async ()
   expect(await all(tokenEntries(day.admin, entries, { token }))).toEqual(entries.slice(0, 2));
 });
 
-it('a service runs under the policy from its log, and breaks without any one capability', async () => {
+it('leastPolicy returns a policy that a service runs under, and every capability in it is needed', async () => {
   async function service(): Promise<void> {
     await day.admin.delete('shop/metadata/cart');
     const vault = subject.vault.withToken(await day.login());
@@ -115,7 +115,7 @@ it('a service runs under the policy from its log, and breaks without any one cap
   await service();
 });
 
-it('a policy from the log lacks the constraints of the old one, and says so', async () => {
+it('leastPolicy omits the parameter constraints of the old policy, and warns about that', async () => {
   const old =
     'path "cubbyhole/a" { capabilities = ["create", "update"]\n allowed_parameters = { "mode" = [] } }';
   const limited = await clientWith(subject.root, old);
@@ -126,17 +126,17 @@ it('a policy from the log lacks the constraints of the old one, and says so', as
   expect(policy).toMatch(/^path .*^# .*can allow more.*^# .*allowed_parameters/ms);
 });
 
-it('a policy spells out invisible characters, and the server reads them back', async () => {
+it('leastPolicy escapes invisible characters in a form that the server parses', async () => {
   const path = 'shop/a\u202e\x9b';
   const policy = leastPolicy([entryOf(1, `read ${path}`), entryOf(2, 'update sys/capabilities-self')]);
   expect(policy).toMatch(/^[ -~\n]+$/);
-  const answer = await (await clientWith(subject.root, policy)).write('sys/capabilities-self', {
+  const response = await (await clientWith(subject.root, policy)).write('sys/capabilities-self', {
     paths: [path],
   });
-  expect(answer?.data).toMatchObject({ [path]: ['read'] });
+  expect(response?.data).toMatchObject({ [path]: ['read'] });
 });
 
-it('removing the only device is an alert, and no value of log_raw gets into one', async () => {
+it('auditAlerts reports the removal of the only device, and no report contains a log_raw secret', async () => {
   const { client_token, accessor } = await subject.root.auth.token.create({ policies: ['root'] });
   const entries = await entriesOf(async () => {
     await day.admin.sys.audit.disable('file');

@@ -29,7 +29,7 @@ describe('an audit device', () => {
     expect(await audit.list()).not.toHaveProperty([`${path}/`]);
   });
 
-  it('writes tokens and values as hashes that it can tell', async () => {
+  it('logs tokens and values as HMACs that sys.audit.hash reproduces', async () => {
     const { root } = subject;
     const path = unique('file');
     const log = subject.auditLog().length;
@@ -60,7 +60,7 @@ describe('an audit device', () => {
     await root.sys.audit.disable(path);
   });
 
-  it('has hashes of its own', async () => {
+  it('hashes a value differently from another device', async () => {
     const { audit } = subject.root.sys;
     const [one, two] = [unique('file'), unique('file')];
     await audit.enable(one, { type: 'file', options: { file_path: 'audit.log' } });
@@ -70,7 +70,7 @@ describe('an audit device', () => {
     await audit.disable(two);
   });
 
-  it('is refused when it cannot work', async () => {
+  it('is rejected without file_path, with an unknown type, or at a path in use', async () => {
     const { audit } = subject.root.sys;
     const nowhere = await responseError('INVALID_REQUEST', audit.enable(unique('file'), { type: 'file' }));
     expect(nowhere.errors).toEqual([fact('auditWithoutFile')]);
@@ -86,7 +86,7 @@ describe('an audit device', () => {
     await audit.disable(path);
   });
 
-  it('that is not there hashes nothing', async () => {
+  it('that does not exist makes sys.audit.hash throw INVALID_REQUEST', async () => {
     const path = unique('nothing');
     const error = await responseError('INVALID_REQUEST', subject.root.sys.audit.hash(path, 'canary-input'));
     expect(error.message).toMatch(
@@ -94,7 +94,7 @@ describe('an audit device', () => {
     );
   });
 
-  it('needs sudo to be seen', async () => {
+  it('cannot be listed without sudo', async () => {
     const policy = unique('no-sudo');
     await subject.root.sys.policies.write(policy, 'path "sys/audit*" { capabilities = ["read", "update"] }');
     const { client_token } = await subject.root.auth.token.create({ policies: [policy], ttl: '10m' });
@@ -102,40 +102,43 @@ describe('an audit device', () => {
   });
 });
 
-describe('a server as its maker ships it', () => {
+describe('a server with default audit settings', () => {
   let subject: ReadySubject;
   beforeAll(async () => {
     subject = await startReady({ storage: 'inmem', audit: true });
   });
   afterAll(async () => await subject.stop());
 
-  it('has the devices its configuration declares, where it can declare any', async () => {
+  it('lists the audit devices that its configuration declares, if the product supports that', async () => {
     const devices = await subject.root.sys.audit.list();
     expect(Object.keys(devices)).toEqual(fact('declaredAuditDevices'));
   });
 
   const creates = fact('apiCreatesAuditDevices');
-  it.runIf(creates === 'refused')('creates none through the API, and says where to do it', async () => {
-    const call = subject.root.sys.audit.enable('file-2', {
-      type: 'file',
-      options: { file_path: 'audit-2.log' },
-    });
-    const error = await responseError('UNSUPPORTED_BY_SERVER', call);
-    expect(error.name).toBe('UnsupportedByServerError');
-    expect(error.status).toBe(400);
-    expect(error.message).toMatch(
-      messageLike(
-        'POST /sys/audit/{+path}: 400 cannot enable audit device via API; use declarative, config-based audit device management instead (declare it in the server configuration)',
-      ),
-    );
-  });
+  it.runIf(creates === 'rejected')(
+    'rejects a new audit device through the API, and the error points to the configuration',
+    async () => {
+      const call = subject.root.sys.audit.enable('file-2', {
+        type: 'file',
+        options: { file_path: 'audit-2.log' },
+      });
+      const error = await responseError('UNSUPPORTED_BY_SERVER', call);
+      expect(error.name).toBe('UnsupportedByServerError');
+      expect(error.status).toBe(400);
+      expect(error.message).toMatch(
+        messageLike(
+          'POST /sys/audit/{+path}: 400 cannot enable audit device via API; use declarative, config-based audit device management instead (declare it in the server configuration)',
+        ),
+      );
+    },
+  );
 
-  it.runIf(creates === 'refused')('does not let go of a declared device', async () => {
+  it.runIf(creates === 'rejected')('does not allow a declared audit device to be disabled', async () => {
     const error = await responseError('INVALID_REQUEST', subject.root.sys.audit.disable('file'));
     expect(error.errors).toEqual(['cannot disable configuration-managed audit device']);
   });
 
-  it.runIf(creates === 'allowed')('creates one through the API', async () => {
+  it.runIf(creates === 'allowed')('creates an audit device through the API', async () => {
     await subject.root.sys.audit.enable('file', { type: 'file', options: { file_path: 'audit.log' } });
     expect(Object.keys(await subject.root.sys.audit.list())).toEqual(['file/']);
   });

@@ -23,7 +23,7 @@ import { type Subject, type SubjectNode, start, target } from './target.ts';
 
 const real = target().flavor !== undefined;
 
-/** Lets the time of the fakes pass while a procedure waits by the real clock. */
+/** Advances the clock of the fakes while a procedure waits in real time. */
 async function whileTimePasses<T>(subject: Subject, work: Promise<T>): Promise<T> {
   let settled = false;
   const done = (): void => {
@@ -34,7 +34,10 @@ async function whileTimePasses<T>(subject: Subject, work: Promise<T>): Promise<T
     await new Promise(resolve => setTimeout(resolve, 5));
     return settled;
   };
-  await subject.eventually('it is done', yielding, { timeoutMs: real ? 110_000 : 36_000_000, everyMs: 50 });
+  await subject.eventually('the procedure has finished', yielding, {
+    timeoutMs: real ? 110_000 : 36_000_000,
+    everyMs: 50,
+  });
   return await work;
 }
 
@@ -72,7 +75,7 @@ describe('on a cluster of three', () => {
   };
   beforeAll(start);
   afterAll(stop);
-  // Vault sometimes hangs for good at the start of a restore. A second try needs servers that work.
+  // Vault sometimes deadlocks at the start of a restore, so a retry needs new servers.
   beforeEach(async ({ task }) => {
     if (task.result?.retryCount) await stop().then(start);
   });
@@ -90,7 +93,7 @@ describe('on a cluster of three', () => {
     });
   }
 
-  it('a snapshot is saved although the client begins at a standby', async () => {
+  it('saveSnapshot saves from the leader although the first node of the client is a standby', async () => {
     const active = await subject.active();
     const facts = await saveSnapshot(await standbyFirst(), new MemoryStore().put('a.snap'), {
       unsealKey: await unsealKeyOf(subject),
@@ -100,7 +103,7 @@ describe('on a cluster of three', () => {
     expect(facts.index).toBeGreaterThan(1);
   });
 
-  it('a client of a standby alone is told where the leader is', async () => {
+  it('saveSnapshot and restoreSnapshot throw NO_ACTIVE_NODE if the client has only a standby', async () => {
     const [standby] = await subject.standbys();
     const alone = subject.root.withNode((standby as SubjectNode).address);
     const active = await subject.active();
@@ -111,11 +114,11 @@ describe('on a cluster of three', () => {
     expect(restoring.code).toBe('NO_ACTIVE_NODE');
   });
 
-  it('backups with a lease are all taken although the client begins at a standby, several in one second', async () => {
+  it('backupSchedule with a lease takes several backups in a row through a standby', async () => {
     const mount = unique('lease');
     const leader = await findLeader(subject.root);
     await leader.sys.mounts.enable(mount, { type: 'kv', options: { version: '2' } });
-    await subject.eventually('the engine takes a value', async () => {
+    await subject.eventually('the engine accepts a write', async () => {
       await leader.kv(mount).write('ready', { yes: true });
       return true;
     });
@@ -129,7 +132,7 @@ describe('on a cluster of three', () => {
     expect((await leader.kv(mount).read('backup')).data).toMatchObject({ state: 'free' });
   });
 
-  it('nodes of two clusters in one client are told before anything is done', async () => {
+  it('saveSnapshot and restoreSnapshot throw CLUSTER_MISMATCH for nodes of two clusters', async () => {
     // Two fakes have the same addresses, so the other one gets a name of its own.
     const elsewhere = 'http://elsewhere.test:8200';
     const [mine] = other.nodes as [SubjectNode];
@@ -147,15 +150,15 @@ describe('on a cluster of three', () => {
     expect((await failure(restoreSnapshot(mixed, snapshot))).code).toBe('CLUSTER_MISMATCH');
   });
 
-  it('a leader that dies in the middle, its stream ending as if all was well, costs a second try', async () => {
+  it('saveSnapshot retries if the leader dies and its truncated stream ends without an error', async () => {
     const store = new MemoryStore();
     let dead: SubjectNode | undefined;
     const dying: Transport = async request => {
-      const answer = await subject.transport(request);
+      const response = await subject.transport(request);
       if (dead !== undefined || request.method !== 'GET' || !request.path.endsWith('raft/snapshot'))
-        return answer;
+        return response;
       dead = subject.nodes.find(node => node.address === request.origin);
-      return { ...bare(answer), stream: () => cutWith(answer.stream(), 3000, () => dead?.kill()) };
+      return { ...bare(response), stream: () => cutWith(response.stream(), 3000, () => dead?.kill()) };
     };
     const vault = await standbyFirst(dying);
     const facts = await whileTimePasses(subject, saveSnapshot(vault, store.put('a.snap')));
@@ -167,7 +170,7 @@ describe('on a cluster of three', () => {
     await subject.unseal(dead as unknown as SubjectNode);
   });
 
-  it('a restore ends when the old value is back on every node', async () => {
+  it('restoreSnapshot returns only when every node serves the restored value', async () => {
     const leader = await whileTimePasses(subject, findLeader(subject.root, { timeoutMs: 30_000 }));
     const { mount, probe } = await withCanary(leader, 'kept');
     const snapshot = await saved(subject.root);
@@ -188,7 +191,7 @@ describe('on a cluster of three', () => {
     }
   });
 
-  it('a snapshot of another cluster is refused, and nothing is changed', async () => {
+  it('restoreSnapshot rejects a snapshot of another cluster and changes nothing', async () => {
     const { mount } = await withCanary(await findLeader(subject.root), 'mine');
     const foreign = await saved(other.root);
     const error = await failure(restoreSnapshot(subject.root, foreign));
@@ -203,7 +206,7 @@ describe('on a cluster of three', () => {
     expect(await (await findLeader(subject.root)).kv1(mount).read('a')).toEqual({ value: 'mine' });
   });
 
-  it('a snapshot of another cluster by force leaves all nodes sealed, and the next steps bring it back', async () => {
+  it('a forced restore from another cluster seals all nodes, and its nextSteps recover the cluster', async () => {
     const { mount } = await withCanary(other.root, 'foreign');
     const foreign = await saved(other.root);
     const report: RestoreReport = await whileTimePasses(
@@ -213,8 +216,8 @@ describe('on a cluster of three', () => {
     expect(report.state).toBe('restart-needed');
     expect(report.nodes.map(({ state }) => state)).toEqual(['sealed', 'sealed', 'sealed']);
     expect(report.nextSteps[1]).toContain('restart every node');
-    // While the cluster that the snapshot is of lives and can be reached, followers of Vault call on it, hear that
-    // they are no members there, and shut for good.
+    // While the source cluster is reachable, Vault followers contact it, learn that they are not members, and seal
+    // permanently.
     for (const node of other.nodes) await node.kill();
     for (const node of subject.nodes) {
       await node.kill();
@@ -223,7 +226,7 @@ describe('on a cluster of three', () => {
     const shares = other.unsealKeys.slice(0, other.threshold);
     const client = subject.vault.withToken(other.rootToken);
     const unsealing = subject.nodes.map(async node => {
-      // Vault's followers open, find that they are no members, and shut again.
+      // Vault followers unseal, find that they are not members, and seal again.
       await unsealNode(client.withNode(node.address), shares, { timeoutMs: 10_000 }).catch(() => {});
     });
     await whileTimePasses(subject, Promise.all(unsealing));
@@ -235,7 +238,7 @@ describe('on a cluster of three', () => {
       await whileTimePasses(subject, joinNode({ id: node.id, vault }, { member: leader, shares }));
     }
     for (const node of subject.nodes) {
-      const found = await subject.eventually(`${node.id} has it`, async () => {
+      const found = await subject.eventually(`${node.id} has the restored value`, async () => {
         return await client.withNode(node.address).kv1(mount).read('a', { timeoutMs: 3000 });
       });
       expect(found).toEqual({ value: 'foreign' });
@@ -250,20 +253,20 @@ describe('backups', () => {
   beforeAll(async () => {
     subject = await startReady({ shares: 3, threshold: 2 });
     await subject.root.sys.mounts.enable('ops', { type: 'kv', options: { version: '2' } });
-    await subject.eventually('the engine takes a value', async () => {
+    await subject.eventually('the engine accepts a write', async () => {
       await subject.root.kv('ops').write('ready', { yes: true });
       return true;
     });
   });
   afterAll(async () => await subject.stop());
 
-  it('are taken by one of two runners, with a manifest, and one that vanished is replaced', async () => {
+  it('are taken by one of two runners, with a manifest, after the lease of a dead runner expires', async () => {
     const store = new MemoryStore();
     const lease = { mount: 'ops', path: 'backup-lease', ttlMs: 1500 };
     const events: BackupEvent[] = [];
-    // A runner that took the lease and was never heard of again.
-    const gone = { owner: 'gone', fence: 6, state: 'held', ttlMs: 1500, expiresAt: '' };
-    await subject.root.kv('ops').write(lease.path, gone, { cas: 0 });
+    // This runner acquired the lease and then died.
+    const deadRunner = { owner: 'gone', fence: 6, state: 'held', ttlMs: 1500, expiresAt: '' };
+    await subject.root.kv('ops').write(lease.path, deadRunner, { cas: 0 });
     const plan = { store, everyMs: 3_600_000, keep: { last: 2 }, lease };
     const one = backupSchedule(subject.root, plan, { onEvent: event => events.push(event) });
     const two = backupSchedule(subject.root, plan, { onEvent: event => events.push(event) });
@@ -272,7 +275,7 @@ describe('backups', () => {
       (async () => {
         while (!events.some(event => event.type === 'saved'))
           await new Promise(resolve => setTimeout(resolve, 20));
-        // The other one sees that there is nothing left to do.
+        // The second runner finds that no backup is due.
         while (events.filter(event => event.type === 'planned').length < 2) {
           await new Promise(resolve => setTimeout(resolve, 20));
         }
@@ -290,7 +293,7 @@ describe('backups', () => {
     expect(data).toMatchObject({ state: 'free', fence: expect.any(Number) });
   });
 
-  it('are restored on a throw-away node, which is opened with the shares and has the canary', async () => {
+  it('are restored by restoreDrill on a temporary node, which is unsealed and serves the canary', async () => {
     const { probe } = await withCanary(subject.root, 'drilled');
     const store = new MemoryStore();
     await using backups = backupSchedule(subject.root, { store, everyMs: 3_600_000 });
@@ -318,10 +321,10 @@ describe('backups', () => {
     ]);
   });
 
-  it('are restored on three throw-away nodes, and each of them has the canary', async () => {
+  it('are restored by restoreDrill on three temporary nodes, which all serve the canary', async () => {
     const { probe } = await withCanary(subject.root, 'drilled by three');
     const source = await saved(subject.root);
-    const asked = new Set<string>();
+    const probed = new Set<string>();
     const report = await drill(
       {
         source,
@@ -329,19 +332,19 @@ describe('backups', () => {
         login: node => node.withToken(subject.rootToken),
         async canary(node) {
           const found = await probe(node);
-          if (found) asked.add(node.nodes[0] as string);
+          if (found) probed.add(node.nodes[0] as string);
           return found;
         },
       },
       3,
     );
     expect(report.nodes).toHaveLength(3);
-    expect([...asked].sort()).toEqual([...report.nodes].sort());
+    expect([...probed].sort()).toEqual([...report.nodes].sort());
     const steps = report.steps.map(({ step }) => step);
     expect(steps.slice(-6)).toEqual(['join', 'join', 'canary', 'canary', 'canary', 'stop']);
   });
 
-  it('are not restored on a server that is in use, and a drill with foreign shares starts nothing', async () => {
+  it('are not restored by restoreDrill on an initialized server or with shares of another cluster', async () => {
     const source = await saved(subject.root);
     const login = (node: VaultClient) => node;
     const canary = async () => true;
@@ -395,15 +398,19 @@ function flipped(bytes: Uint8Array): Uint8Array {
   return copy;
 }
 
-function bare(answer: Awaited<ReturnType<Transport>>) {
-  return { status: answer.status, header: (name: string) => answer.header(name), text: () => answer.text() };
+function bare(response: Awaited<ReturnType<Transport>>) {
+  return {
+    status: response.status,
+    header: (name: string) => response.header(name),
+    text: () => response.text(),
+  };
 }
 
-/** So many bytes, then what happens, then an end that looks like the end of all. */
+/** Passes on the first `bytes` bytes, calls `onCut`, and then closes the stream as if it were complete. */
 function cutWith(
   stream: ReadableStream<Uint8Array>,
   bytes: number,
-  happens: () => Promise<void> | undefined,
+  onCut: () => Promise<void> | undefined,
 ): ReadableStream<Uint8Array> {
   const reader = stream.getReader();
   let left = bytes;
@@ -417,7 +424,7 @@ function cutWith(
       }
       if (value !== undefined) controller.enqueue(value.subarray(0, left));
       await reader.cancel().catch(() => {});
-      await happens();
+      await onCut();
       controller.close();
     },
   });

@@ -56,7 +56,7 @@ async function clear(): Promise<void> {
     await root.delete(`sys/${paths[kind]}/${name.replace(/\/$/, '')}`);
 }
 
-it('a run does exactly what its plan said, and the plan after it is empty', {
+it('bootstrapCluster applies exactly the changes of its dry run, and the next dry run is empty', {
   timeout: 60_000 * numRuns,
 }, async () => {
   const met = new Set<string>();
@@ -85,7 +85,7 @@ it('a run does exactly what its plan said, and the plan after it is empty', {
   expect([...met].sort()).toEqual(['create', 'update']);
 });
 
-it('a plan shows old and new values, and no secret or other spelling', async () => {
+it('a dry run shows old and new values, hides secrets and ignores equivalent spellings', async () => {
   const web = { role_id: 'old-hush', token_ttl: '1h', token_max_ttl: '2h' };
   await run({ appRoles: { approle: { web } } });
   const appRoles = { approle: { web: { role_id: 'new-hush', token_ttl: 3600, token_max_ttl: '3h' } } };
@@ -104,7 +104,7 @@ it('a plan shows old and new values, and no secret or other spelling', async () 
   expect(await root.auth.approle().readRoleId('web')).toBe('new-hush');
 });
 
-it('a plan names what people made beside it, and a run leaves that', async () => {
+it('a dry run lists resources that are not in the plan, and a run keeps them', async () => {
   const plan = { emergencyLogin: true, deliver() {}, appRoles: { approle: {} } };
   await run({
     ...plan,
@@ -124,7 +124,7 @@ it('a plan names what people made beside it, and a run leaves that', async () =>
   ]);
 });
 
-it('a plan says what a run cannot change, and whether that stops it', async () => {
+it('a dry run lists the conflicts that a run cannot resolve, and whether they stop it', async () => {
   const audit = (log_raw: string) => ({ log: { type: 'file', options: { file_path: 'discard', log_raw } } });
   await run({ audit: audit('true'), mounts: { kv: { type: 'kv' } } });
   const mild = {
@@ -150,13 +150,13 @@ it('a plan says what a run cannot change, and whether that stops it', async () =
   await expect(run(grave)).rejects.toMatchObject({ code: 'NOT_CONVERGED', missing: nextSteps });
 });
 
-it('a plan tells of a policy that the server will refuse', async () => {
+it('a dry run reports a policy that the server will reject', async () => {
   const plan = { policies: { app: policyOf(isVault ? 'a scan' : 'a subscribe') } };
   expect((await dryRun(plan)).nextSteps).toEqual([expect.stringContaining('fix policy app')]);
   await expect(run(plan)).rejects.toMatchObject({ code: 'INVALID_REQUEST' });
 });
 
-it('a plan warns if it takes the right to write policies from its own login', async () => {
+it("a dry run warns if the plan removes the caller's permission to write policies", async () => {
   const [all, little] = [policyOf('* create read update list sudo'), policyOf('secret/* read')];
   const roleWith = (name: string) => ({ appRoles: { people: { admin: { token_policies: [name] } } } });
   let credentials = { role_id: '', secret_id: '' };
@@ -178,7 +178,7 @@ it('a plan warns if it takes the right to write policies from its own login', as
     expect(await stepsOf(plan)).toEqual([]);
 });
 
-it('a run sets only what the plan names in an engine that was tuned by hand', async () => {
+it('a run changes only the planned settings of a manually tuned engine', async () => {
   const plan = { mounts: { kv: { type: 'kv', config: { max_lease_ttl: '2h' } } } };
   await run(plan);
   await root.sys.mounts.tune('kv', { description: 'shop', default_lease_ttl: '1h', max_lease_ttl: '9h' });
@@ -191,7 +191,7 @@ it('a run sets only what the plan names in an engine that was tuned by hand', as
   });
 });
 
-it('a token that may write and not read can run a plan, and cannot compare it', async () => {
+it('a token with write but no read permission can apply a plan, but cannot do a dry run', async () => {
   const writer = policyOf(
     'sys/policies/acl/* create update; sys/storage/* read; sys/mounts read; sys/auth read; auth/approle/role/* create update',
   );

@@ -14,8 +14,8 @@ import { fact } from './facts.ts';
 import { type ReadySubject, startReady } from './shared.ts';
 import type { SubjectNode } from './target.ts';
 
-/** Node 4 and 5 are started with the others and join nothing until a test wants them. */
-describe('the members of a cluster', () => {
+/** Nodes 4 and 5 start with the others, and join only when a test adds them. */
+describe('cluster membership', () => {
   let subject: ReadySubject;
   let root: VaultClient;
   let join: { shares: readonly string[]; leaderApiAddress: string };
@@ -23,7 +23,7 @@ describe('the members of a cluster', () => {
     subject = await startReady({ nodes: 5, members: 3 });
     root = subject.connect({ clock: subject.clock, token: subject.rootToken });
     join = { shares: subject.unsealKeys, leaderApiAddress: subject.nodes[0]?.address ?? '' };
-    // A node counts as stable at once, so that the tests wait for what they are about.
+    // A short stabilization time keeps the tests from waiting for autopilot.
     await root.raft.autopilot.configure({ server_stabilization_time: '1s' });
   });
   afterAll(async () => await subject.stop());
@@ -38,32 +38,32 @@ describe('the members of a cluster', () => {
     return servers.map(server => `${server.node_id}${server.voter ? '' : ' (no vote)'}`).sort();
   };
 
-  it('are not joined by a node when the token may not see what comes of it', async () => {
+  it('joinNode does not join if the token cannot read the raft configuration', async () => {
     const { client_token } = await root.auth.token.create({ policies: ['default'] });
     const member = root.withNode((await subject.active()).address).withToken(client_token);
-    const refused = await failure(joinNode(cluster(4), { ...join, member }));
-    expect(refused.code).toBe('PERMISSION_DENIED');
-    expect(refused.message).toContain('GET /sys/storage/raft/configuration');
+    const rejection = await failure(joinNode(cluster(4), { ...join, member }));
+    expect(rejection.code).toBe('PERMISSION_DENIED');
+    expect(rejection.message).toContain('GET /sys/storage/raft/configuration');
     expect((await cluster(4).vault.sys.sealStatus()).initialized).toBe(false);
   });
 
-  it('grow by one that votes and has caught up', async () => {
+  it('addNode adds a node as a voter', async () => {
     await addNode(root, cluster(4), join);
     expect(await memberIds()).toEqual(['node1', 'node2', 'node3', 'node4']);
   });
 
-  it('are left as they are when one that has joined is added again', async () => {
+  it('addNode is idempotent for a node that has joined', async () => {
     await addNode(root, cluster(4), join);
     expect(await memberIds()).toEqual(['node1', 'node2', 'node3', 'node4']);
   });
 
-  it('do not give their place to an empty server of the same name', async () => {
-    const refused = await failure(addNode(root, { ...cluster(5), id: 'node4' }, join));
-    expect(refused.message).toMatch(/^node.id: node4 is a member already, and .* is an empty server/);
+  it('addNode rejects an empty server with the ID of an existing member', async () => {
+    const rejection = await failure(addNode(root, { ...cluster(5), id: 'node4' }, join));
+    expect(rejection.message).toMatch(/^node.id: node4 is a member already, and .* is an empty server/);
     expect((await cluster(5).vault.sys.sealStatus()).initialized).toBe(false);
   });
 
-  it('lose and regain a vote where the product has that', async () => {
+  it('demoteNode and promoteNode change voter status, if the product supports that', async () => {
     const demoted = demoteNode(root, 'node4');
     if (fact('demotesVoters') === 'yes') {
       expect((await demoted).plan).toMatchObject({ before: { quorum: 3 }, after: { quorum: 2 } });
@@ -75,17 +75,17 @@ describe('the members of a cluster', () => {
     expect(await memberIds()).toContain('node4');
   });
 
-  it('are only looked at with planOnly', async () => {
+  it('removeNode and demoteNode change nothing with planOnly', async () => {
     const planned = await removeNode(root, 'node4', { planOnly: true });
     expect(planned).toMatchObject({ changed: false, plan: { refusals: [] } });
     expect(planned.table).toContain('failures tolerated');
-    // It shows what the change would be refused for.
+    // The plan lists the reasons for which the change would be rejected.
     const leader = (await subject.active()).id;
-    const refused = await removeNode(root, leader, { planOnly: true });
-    expect(refused.plan.refusals).toEqual([
+    const rejection = await removeNode(root, leader, { planOnly: true });
+    expect(rejection.plan.refusals).toEqual([
       expect.stringContaining(`${leader} is the leader; let it step down`),
     ]);
-    expect(refused.table).toContain(`refused: ${leader} is the leader`);
+    expect(rejection.table).toContain(`refused: ${leader} is the leader`);
     expect((await removeNode(root, leader, { planOnly: true, stepDown: true })).plan.refusals).toEqual([]);
     const demotion = demoteNode(root, 'node4', { planOnly: true });
     if (fact('demotesVoters') === 'yes') expect((await demotion).changed).toBe(false);
@@ -93,12 +93,12 @@ describe('the members of a cluster', () => {
     expect(await memberIds()).toContain('node4');
   });
 
-  it('are replaced one by another while a writer goes on, and no acknowledged write is lost', async () => {
+  it('replaceNode loses no acknowledged write of a concurrent writer', async () => {
     await root.sys.mounts.enable('written', { type: 'kv' });
     const written: number[] = [];
-    let going = true;
+    let writing = true;
     const writer = (async () => {
-      for (let number = 0; going; number++) {
+      for (let number = 0; writing; number++) {
         try {
           await root.kv1('written').write(`n${number}`, { number });
           written.push(number);
@@ -109,7 +109,7 @@ describe('the members of a cluster', () => {
       }
     })();
     const { plan, changed, nextSteps } = await replaceNode(root, { oldId: 'node4', node: cluster(5), join });
-    going = false;
+    writing = false;
     await writer;
     expect(changed).toBe(true);
     expect(plan.change).toEqual({ kind: 'remove', id: 'node4' });
@@ -121,11 +121,11 @@ describe('the members of a cluster', () => {
     expect(written.filter(number => !kept.has(`n${number}`))).toEqual([]);
   });
 
-  it('do not lose their leader unless it steps down first', async () => {
+  it('removeNode removes the leader only with stepDown', async () => {
     const leader = (await subject.active()).id;
-    const refused = await failure(removeNode(root, leader));
-    expect(refused).toBeInstanceOf(QuorumAtRiskError);
-    expect(refused.message).toContain(
+    const rejection = await failure(removeNode(root, leader));
+    expect(rejection).toBeInstanceOf(QuorumAtRiskError);
+    expect(rejection.message).toContain(
       `${leader} is the leader; let it step down first ("stepDown: true"). Nothing was changed`,
     );
     expect(await memberIds()).toContain(leader);
@@ -134,33 +134,33 @@ describe('the members of a cluster', () => {
     expect(await memberIds()).not.toContain(leader);
   });
 
-  it('are left alone when the change would cost the quorum', async () => {
+  it('removeNode and replaceNode throw QUORUM_AT_RISK if the change would lose quorum', async () => {
     const ids = await memberIds();
     const standby = (await subject.standbys()).find(node => ids.includes(node.id)) as SubjectNode;
     await standby.kill();
     const leader = root.withNode((await subject.active()).address);
-    await subject.eventually('autopilot misses the node', async () => {
+    await subject.eventually('autopilot marks the node unhealthy', async () => {
       return (await leader.raft.autopilot.state())?.servers[standby.id]?.healthy === false;
     });
     const other = (await leader.raft.configuration()).servers.find(
       server => !server.leader && server.node_id !== standby.id,
     );
-    const refused = await failure(removeNode(root, other?.node_id ?? ''));
-    expect(refused.code).toBe('QUORUM_AT_RISK');
-    expect(refused.message).toContain(
+    const rejection = await failure(removeNode(root, other?.node_id ?? ''));
+    expect(rejection.code).toBe('QUORUM_AT_RISK');
+    expect(rejection.message).toContain(
       `a voter that is not healthy (${standby.id}) would stay and a healthy one would go`,
     );
     expect((await memberIds()).length).toBe(3);
-    // Nor is another put in the place of a healthy one: nothing is begun that could not be ended.
+    // A healthy voter is not replaced either, because the procedure could not complete.
     const change = { oldId: other?.node_id ?? '', node: cluster(4), join };
     expect((await failure(replaceNode(root, change))).code).toBe('QUORUM_AT_RISK');
     expect((await memberIds()).length).toBe(3);
-    // The dead one may go: that is what heals the cluster.
+    // The dead voter can be removed, which restores the cluster's health.
     expect((await removeNode(root, standby.id)).changed).toBe(true);
     expect((await memberIds()).length).toBe(2);
   });
 
-  it('that do not exist are named together with those that do', async () => {
+  it('removeNode lists the existing members in its error for an unknown ID', async () => {
     const error = await failure(removeNode(root, 'nobody'));
     expect(error.message).toMatch(/^id: there is no member nobody; there are node\d, node\d$/);
   });
@@ -181,7 +181,7 @@ describe('replaceNode', () => {
     return { oldId, node: { id, vault: root.withNode(address) }, join: { shares: subject.unsealKeys } };
   };
 
-  it('obeys stepDown beside oldId', async () => {
+  it('replaces the leader if stepDown is passed together with oldId', async () => {
     const change = { ...replacement((await subject.active()).id, 4), stepDown: true };
     const { plan } = await replaceNode(root, change);
     expect(plan.after.voters).toContain('node4');
@@ -205,21 +205,21 @@ describe('replaceNode', () => {
   });
 });
 
-describe('watching a cluster', () => {
-  it('reports who leads, who is away, whose vote is lost, who took over, and who was removed', async () => {
+describe('watchCluster', () => {
+  it('reports the leader, an unreachable node, a lost voter, a failover and a removal', async () => {
     const subject = await startReady({ nodes: 3 });
     try {
       const vault = subject.connect({ clock: subject.clock, token: subject.rootToken });
       const events: ClusterEvent[] = [];
       const stop = new AbortController();
-      let looks = 0;
+      let polls = 0;
       const watching = (async () => {
         const options = {
           intervalMs: 500,
           nodeTimeoutMs: 1000,
           signal: stop.signal,
           onView: () => {
-            looks += 1;
+            polls += 1;
           },
         };
         for await (const event of watchCluster(vault, options)) events.push(event);
@@ -235,37 +235,40 @@ describe('watching a cluster', () => {
           return timed.some(event => event.phase === phase && event.key === key);
         });
       };
-      const told = async (what: string, is: (event: ClusterEvent) => boolean): Promise<void> => {
-        await subject.eventually(`it is told that ${what}`, async () => {
-          await new Promise(resolve => setImmediate(resolve)); // the watch has its turn
+      const waitForEvent = async (what: string, is: (event: ClusterEvent) => boolean): Promise<void> => {
+        await subject.eventually(`watchCluster reports that ${what}`, async () => {
+          await new Promise(resolve => setImmediate(resolve)); // This lets the watcher run.
           return events.some(is);
         });
       };
-      await told('someone leads', event => event.type === 'leader-changed');
+      await waitForEvent('there is a leader', event => event.type === 'leader-changed');
       const leader = await subject.active();
       const became = (state: string) => (event: ClusterEvent) =>
         event.type === 'node-state' && event.node === leader.address && event.to === state;
       await reported('notice', 'leader-changed');
       await leader.kill();
-      await told('the leader is away', became('unreachable'));
-      await told('another leads', event => event.type === 'leader-changed' && event.to !== leader.address);
-      await told('a vote is lost', event => event.type === 'voter-lost' && event.id === leader.id);
-      await told('the quorum is at risk', event => event.type === 'quorum-at-risk');
+      await waitForEvent('the leader is unreachable', became('unreachable'));
+      await waitForEvent(
+        'there is a new leader',
+        event => event.type === 'leader-changed' && event.to !== leader.address,
+      );
+      await waitForEvent('a vote is lost', event => event.type === 'voter-lost' && event.id === leader.id);
+      await waitForEvent('the quorum is at risk', event => event.type === 'quorum-at-risk');
       await reported('begin', `voter-lost ${leader.id}`);
       await leader.start();
       await reported('end', `node-down ${leader.address} unreachable`);
-      await told('the node is back and sealed', became('sealed'));
+      await waitForEvent('the node is back and sealed', became('sealed'));
       await subject.unseal(leader);
-      await told('it is a standby', became('standby'));
+      await waitForEvent('it is a standby', became('standby'));
       await removeNode(vault, leader.id);
-      await told('it was removed', became('removed'));
+      await waitForEvent('it was removed', became('removed'));
       await reported('begin', `node-down ${leader.address} removed`);
       await reported('end', `voter-lost ${leader.id}`);
       const { cluster_id } = await subject.at(await subject.active()).sys.sealStatus();
       expect(timed.at(-1)).toMatchObject({ format: 1, clusterId: cluster_id });
       stop.abort();
       await Promise.all([watching, watchingProblems]);
-      expect(looks).toBeGreaterThan(3);
+      expect(polls).toBeGreaterThan(3);
     } finally {
       await subject.stop();
     }

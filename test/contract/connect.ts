@@ -3,7 +3,7 @@ import type { Transport } from '../../src/http/transport.ts';
 import { watchEvent, watchTransport } from './leak-watch.ts';
 import type { SubjectNode } from './target.ts';
 
-/** Makes clients of these nodes, each watched for what it must not say. */
+/** Returns a factory for clients of these nodes. Their traffic and events are checked for leaked secrets. */
 export function connector(
   nodes: readonly SubjectNode[],
   transport: Transport,

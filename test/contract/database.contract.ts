@@ -54,7 +54,7 @@ describe('the database engine', () => {
       await db.writeConnection('pg', { ...users.connection, allowed_roles: ['app*', 'legacy'] });
       await db.writeRole('app', role);
       return async () => {
-        // also ends the process of the plugin
+        // This also stops the plugin process.
         await subject.root.sys.mounts.disable(mount);
         await users.stop();
         if (plugin) await subject.stop();
@@ -90,7 +90,7 @@ describe('the database engine', () => {
     expect(await users.canLogIn(await lease.ready({ verify: true }))).toBe(true);
   });
 
-  it('creates one user only if the answer is lost', async () => {
+  it('creates only one user if the response is lost', async () => {
     await db.writeRole('app-lost', role);
     const losing = subject.connect({
       token: subject.rootToken,
@@ -118,7 +118,7 @@ describe('the database engine', () => {
     await responseError('INVALID_REQUEST', db.credentials('other'));
   });
 
-  it('shows a connection without its password, and cannot drop users once it is deleted', async () => {
+  it('returns a connection without its password, and cannot drop users after it is deleted', async () => {
     const connection = { ...users.connection, allowed_roles: ['*'] };
     await db.writeConnection('second', connection);
     const { connection_url, username } = connection;
@@ -168,7 +168,7 @@ describe('the database engine', () => {
     expect(await users.canLogIn((await db.credentials('app')).data)).toBe(true);
   });
 
-  it('refuses wrong arguments before it sends them', async () => {
+  it('rejects invalid arguments before it sends a request', async () => {
     expect(await failure(db.writeRole('app', { default_ttl: 'an hour' }))).toMatchObject({
       code: 'INVALID_INPUT',
     });

@@ -60,7 +60,7 @@ it.each([
     '',
     `${undecodable} decoding base64'd token: illegal base64 data at input byte 6\n`,
   ],
-])('operator generate-root %s ends with %i', { timeout: 120_000 }, async (flags, ...outcome) => {
+])('operator generate-root %s exits with %i', { timeout: 120_000 }, async (flags, ...outcome) => {
   expect(await command(flags)).toEqual(outcome);
 });
 

@@ -108,7 +108,7 @@ function calls(vault: VaultClient): Readonly<Record<string, () => Promise<unknow
 
 const names = Object.keys(calls({ sys: {}, raft: {}, auth: { approle() {} }, kv() {}, kv1() {} } as never));
 
-describe('a token that may nothing', () => {
+describe('a token without any permission', () => {
   let subject: ReadySubject;
   let locked: Readonly<Record<string, () => Promise<unknown>>>;
   beforeAll(async () => {
@@ -118,9 +118,9 @@ describe('a token that may nothing', () => {
     locked = calls(subject.vault.withToken(id));
   });
 
-  // Anyone may tell a server without standbys to step down, and a wrapping token is looked at before the caller's.
+  // A server without standbys accepts any step-down, and a wrapping token is checked before the caller's token.
   const others = ['sys.stepDown', 'sys.wrapping.rewrap'];
-  it.each(names.filter(name => !others.includes(name)))('does not get through %s', async name => {
+  it.each(names.filter(name => !others.includes(name)))('is denied by %s', async name => {
     const error = await responseError('PERMISSION_DENIED', locked[name]?.() ?? Promise.resolve());
     expect(error).toMatchObject({
       name: 'PermissionDeniedError',
@@ -135,17 +135,17 @@ describe('a token that may nothing', () => {
 });
 
 describe('a sealed server', () => {
-  it('lets nothing through, and says why', async () => {
+  it('rejects every call with SEALED and advice to unseal', async () => {
     const subject = await start({ storage: 'inmem' });
     try {
       const { sys } = subject.vault;
-      const made = await sys.init({ secret_shares: 1, secret_threshold: 1 });
-      const all = calls(subject.vault.withToken(made.root_token));
-      // Sealing again is fine, and so is stepping down where there is nobody to step down for.
+      const initResult = await sys.init({ secret_shares: 1, secret_threshold: 1 });
+      const all = calls(subject.vault.withToken(initResult.root_token));
+      // Sealing is idempotent, and a step-down without standbys does nothing.
       for (const name of names.filter(one => one !== 'sys.seal' && one !== 'sys.stepDown')) {
         const call = all[name]?.() ?? Promise.resolve();
         const error = await responseError('SEALED', call).catch((cause: unknown) => {
-          throw new Error(`${name} got through`, { cause });
+          throw new Error(`${name} did not throw SEALED`, { cause });
         });
         expect(error).toMatchObject({ name: 'SealedError', status: 503, retryable: false });
         expect(error.message).toMatch(

@@ -21,17 +21,18 @@ export async function entryOptions(subject: Subject, standby: string): Promise<P
   }
 }
 
-/** Tests of what each node has in its own memory or answers for itself, and why they need one node. */
-const ofOneNode: Readonly<Record<string, string>> = {
-  'is locked after five refusals, the right secret id included': 'each node counts failed logins by itself',
-  'costs one question for each client and mount, and none for a read that finds something':
+/** The titles of tests that depend on the local state of one node, and the reason for each. */
+const singleNodeTests: Readonly<Record<string, string>> = {
+  'is locked out after five failed logins, even with the correct secret ID':
+    'each node counts failed logins by itself',
+  'is detected with one version lookup per client and mount, and none for a successful read':
     'it counts requests, and finding the active node takes some',
-  'may have an id of its own, which stays out of every message': 'it asks a node to seal itself',
+  'can have a custom ID, which no error message contains': 'it sends a seal request to one node',
 };
 
-/** Why a test does not run when its requests come to several nodes. */
+/** Returns why a test is skipped when its requests can reach several nodes. */
 export function needsOneNode(test: string): string | undefined {
-  return entry() === 'leader' ? undefined : ofOneNode[test];
+  return entry() === 'leader' ? undefined : singleNodeTests[test];
 }
 
 declare module 'vitest' {

@@ -2,16 +2,16 @@ import type { HealthState } from '../../src/sys/health.ts';
 import { target } from './target.ts';
 import type { Line, TargetId } from './target-ids.ts';
 
-/** What is known, and the type of it. */
+/** The name and type of each behaviour in which the products differ. */
 interface Facts {
   readonly rootToken: RegExp;
   readonly deadToken: readonly string[];
   readonly unknownCapability: string;
-  readonly policyCas: { readonly wrongVersion: 'refused' | 'written'; readonly version: number | undefined };
+  readonly policyCas: { readonly wrongVersion: 'rejected' | 'written'; readonly version: number | undefined };
   readonly serviceToken: RegExp;
   readonly batchToken: RegExp;
-  readonly loginWithExpiredSecretId: 'refused' | 'allowed';
-  readonly apiCreatesAuditDevices: 'refused' | 'allowed';
+  readonly loginWithExpiredSecretId: 'rejected' | 'allowed';
+  readonly apiCreatesAuditDevices: 'rejected' | 'allowed';
   readonly declaredAuditDevices: readonly string[];
   readonly auditWithoutFile: string;
   readonly auditOfUnknownType: string;
@@ -21,7 +21,7 @@ interface Facts {
     readonly state: HealthState;
     readonly status: number;
     readonly sealed: boolean;
-    readonly rejoin: 'joined' | 'refused';
+    readonly rejoin: 'joined' | 'rejected';
   };
   readonly sealOnStandby: string;
   readonly wrapOnStandby: string;
@@ -31,7 +31,7 @@ interface Facts {
   readonly impossibleUserName: readonly [status: number, error: string];
   readonly nameWithFinalDot: string;
   readonly intermediateBeyondRoot: { readonly outlives: boolean; readonly warning: string };
-  readonly renewalOfDroppedAccount: 'refused' | 'allowed';
+  readonly renewalOfDroppedAccount: 'rejected' | 'allowed';
   readonly unknownNamespace: 'NOT_FOUND' | 'UNSUPPORTED_BY_SERVER';
 }
 
@@ -39,39 +39,39 @@ type Table = {
   readonly [Name in keyof Facts]: Readonly<Record<Line, Facts[Name]>> & {
     /** Why the products differ. */
     readonly why: string;
-    /** Versions that differ from the line that they are held to. */
+    /** Versions that differ from their release line. */
     readonly except?: Readonly<Partial<Record<TargetId, Facts[Name]>>>;
   };
 };
 
-/** Every difference between the products that a test of the suite meets. Tests read it and hold no `if`. */
+/** Every difference between the products that the suite depends on. Tests read it instead of branching. */
 const facts: Table = {
   rootToken: {
-    why: 'each product marks its tokens; Vault took longer prefixes with 1.10, after the fork',
+    why: 'each product prefixes its tokens; Vault introduced longer prefixes in 1.10, after the fork',
     'openbao-2.7': /^s\.[A-Za-z0-9]{24}$/,
     'openbao-2.6': /^s\.[A-Za-z0-9]{24}$/,
     'vault-1.21': /^hvs\.[A-Za-z0-9]{24}$/,
   },
   deadToken: {
-    why: 'Vault tells a dead token from a forbidden path since 1.17; OpenBao does not',
+    why: 'Vault distinguishes an invalid token from a forbidden path since 1.17; OpenBao does not',
     'openbao-2.7': ['permission denied'],
     'openbao-2.6': ['permission denied'],
     'vault-1.21': ['2 errors occurred:\n\t* permission denied\n\t* invalid token\n\n'],
   },
   unknownCapability: {
-    why: 'OpenBao 2.7 names the path of a faulty block once more in front',
+    why: 'OpenBao 2.7 also prefixes the message with the path of the invalid block',
     'openbao-2.7': 'failed to parse policy: path "a": path "a": invalid capability "bogus"',
     'openbao-2.6': 'failed to parse policy: path "a": invalid capability "bogus"',
     'vault-1.21': 'failed to parse policy: path "a": invalid capability "bogus"',
   },
   policyCas: {
-    why: 'policies have versions on OpenBao since 2.3; Vault ignores what it does not know',
-    'openbao-2.7': { wrongVersion: 'refused', version: 1 },
-    'openbao-2.6': { wrongVersion: 'refused', version: 1 },
+    why: 'policies have versions on OpenBao since 2.3; Vault ignores unknown fields',
+    'openbao-2.7': { wrongVersion: 'rejected', version: 1 },
+    'openbao-2.6': { wrongVersion: 'rejected', version: 1 },
     'vault-1.21': { wrongVersion: 'written', version: undefined },
   },
   serviceToken: {
-    why: 'Vault gives service tokens out in a long signed form; OpenBao only when told to',
+    why: 'Vault issues service tokens in a long signed form; OpenBao only if configured to',
     'openbao-2.7': /^s\.[A-Za-z0-9]{24}$/,
     'openbao-2.6': /^s\.[A-Za-z0-9]{24}$/,
     'vault-1.21': /^hvs\.[A-Za-z0-9_-]{80,}$/,
@@ -83,16 +83,16 @@ const facts: Table = {
     'vault-1.21': /^hvb\.[A-Za-z0-9_-]{80,}$/,
   },
   loginWithExpiredSecretId: {
-    why: 'before OpenBao 2.7.1 an expired secret_id works until the server tidies up, once a minute',
+    why: 'before OpenBao 2.7.1 an expired secret_id works until the server runs its tidy, once a minute',
     except: { 'openbao-2.7.0': 'allowed' },
-    'openbao-2.7': 'refused',
+    'openbao-2.7': 'rejected',
     'openbao-2.6': 'allowed',
     'vault-1.21': 'allowed',
   },
   apiCreatesAuditDevices: {
-    why: 'OpenBao has refused it since 2.3.2, for it let root write files; it has declared devices instead',
-    'openbao-2.7': 'refused',
-    'openbao-2.6': 'refused',
+    why: 'OpenBao has rejected it since 2.3.2, because it let root write files; it has declared devices instead',
+    'openbao-2.7': 'rejected',
+    'openbao-2.6': 'rejected',
     'vault-1.21': 'allowed',
   },
   declaredAuditDevices: {
@@ -102,19 +102,19 @@ const facts: Table = {
     'vault-1.21': [],
   },
   auditWithoutFile: {
-    why: 'words',
+    why: 'only the wording differs',
     'openbao-2.7': 'file_path is required',
     'openbao-2.6': 'file_path is required',
     'vault-1.21': 'unable to create new audit backend: "file_path" is required: invalid configuration',
   },
   auditOfUnknownType: {
-    why: 'words',
+    why: 'only the wording differs',
     'openbao-2.7': 'unknown backend type: "no-such-type"',
     'openbao-2.6': 'unknown backend type: "no-such-type"',
     'vault-1.21': 'unknown backend type: "no-such-type": invalid configuration',
   },
   auditPathInUse: {
-    why: 'words',
+    why: 'only the wording differs',
     'openbao-2.7': 'path already in use',
     'openbao-2.6': 'path already in use',
     'vault-1.21': 'path already in use: invalid configuration',
@@ -126,10 +126,10 @@ const facts: Table = {
     'vault-1.21': 'no',
   },
   removedMember: {
-    why: 'Vault tells a removed node since 1.19; on OpenBao it does not notice and answers reads',
+    why: 'Vault notifies a removed node since 1.19; on OpenBao it does not notice and serves reads',
     'openbao-2.7': { state: 'standby', status: 429, sealed: false, rejoin: 'joined' },
     'openbao-2.6': { state: 'standby', status: 429, sealed: false, rejoin: 'joined' },
-    'vault-1.21': { state: 'removed', status: 530, sealed: true, rejoin: 'refused' },
+    'vault-1.21': { state: 'removed', status: 530, sealed: true, rejoin: 'rejected' },
   },
   sealOnStandby: {
     why: 'a standby of OpenBao serves requests by itself since 2.5, this one too',
@@ -138,7 +138,7 @@ const facts: Table = {
     'vault-1.21': 'PUT /sys/seal: 500 vault cannot seal when in standby mode; please restart instead',
   },
   wrapOnStandby: {
-    why: 'a standby of OpenBao answers by itself and cannot write the wrapping token: a fault of the server',
+    why: 'a standby of OpenBao handles the request locally and cannot write the wrapping token: a server bug',
     'openbao-2.7': 'POST /sys/wrapping/wrap: 500 internal error',
     'openbao-2.6': 'POST /sys/wrapping/wrap: 500 internal error',
     'vault-1.21': 'wrapped',
@@ -169,7 +169,7 @@ const facts: Table = {
     'vault-1.21': [500, 'failed to determine alias name from login request'],
   },
   nameWithFinalDot: {
-    why: 'OpenBao 2.7 takes the end for an empty label',
+    why: 'OpenBao 2.7 treats the final dot as an empty label',
     'openbao-2.7': '400 idna: invalid label "b.example.com."',
     'openbao-2.6': 'DNS:b.example.com.',
     'vault-1.21': 'DNS:b.example.com.',
@@ -182,7 +182,7 @@ const facts: Table = {
   },
   renewalOfDroppedAccount: {
     why: 'OpenBao 2.7 checks the bindings of a Kubernetes role again at each renewal',
-    'openbao-2.7': 'refused',
+    'openbao-2.7': 'rejected',
     'openbao-2.6': 'allowed',
     'vault-1.21': 'allowed',
   },
@@ -194,7 +194,7 @@ const facts: Table = {
   },
 };
 
-/** What this fact is on the target of this run. */
+/** Returns the value of a fact on the target of this run. */
 export function fact<Name extends keyof Facts>(name: Name): Facts[Name] {
   const row: Readonly<Record<Line, Facts[Name]>> = facts[name];
   return facts[name].except?.[target().id] ?? row[target().line];

@@ -31,14 +31,14 @@ async function revive(node: SubjectNode): Promise<void> {
   await subject.unseal(node);
 }
 
-describe('stepping down', () => {
+describe('sys.stepDown', () => {
   it('needs sudo', async () => {
     const { client_token } = await (await leader()).auth.token.create({ policies: ['default'], ttl: '10m' });
     const limited = subject.at(await subject.active()).withToken(client_token);
     await responseError('PERMISSION_DENIED', limited.sys.stepDown());
   });
 
-  it('moves the lead to another node, and a client of all nodes goes on', async () => {
+  it('makes another node active, and a client of all nodes fails over', async () => {
     const before = await subject.active();
     await subject.root.withNode(before.address).sys.stepDown();
     const after = await subject.eventually('another is active', async () => {
@@ -53,34 +53,36 @@ describe('stepping down', () => {
     });
     expect(await (await leader()).kv1(mount).read('after-step-down')).toEqual({ n: 1 });
     expect((await subject.at(before).sys.health()).state).toBe('standby');
-    await subject.passTime(10_000); // the old leader does not compete that long
+    await subject.passTime(10_000); // The old leader stays out of elections for this long.
   });
 });
 
-describe('a node that dies', () => {
-  it('that leads is missed: the others say that nobody leads, and elect one of them', async () => {
+describe('when a node is killed', () => {
+  it('the loss of the leader causes NO_ACTIVE_NODE until the standbys elect a new one', async () => {
     const dead = await subject.active();
     const rest = subject.nodes.filter(node => node !== dead);
     await (await leader()).kv1(mount).write('before', { n: 1 });
     const once = subject.connect({ token: subject.rootToken, retry: { attempts: 1 } });
     await dead.kill();
 
-    const gone = await failure(once.withNode(dead.address).sys.health());
-    expect(gone).toMatchObject({
+    const unreachable = await failure(once.withNode(dead.address).sys.health());
+    expect(unreachable).toMatchObject({
       name: 'RequestFailedError',
       code: 'NETWORK',
       unsent: true,
       retryable: true,
     });
-    expect(gone.message).toBe(
+    expect(unreachable.message).toBe(
       `GET /sys/health: ${dead.address}: ECONNREFUSED (nothing was sent; check that the server is running and the address is right)`,
     );
 
     const [other] = rest as [SubjectNode];
-    const missed = await failure(once.withNode(other.address).sys.policies.write(unique('p'), 'path "a" {}'));
-    expect(missed.code).toBe('NO_ACTIVE_NODE');
-    expect(missed.retryable).toBe(true);
-    expect(missed.message).toMatch(
+    const noLeader = await failure(
+      once.withNode(other.address).sys.policies.write(unique('p'), 'path "a" {}'),
+    );
+    expect(noLeader.code).toBe('NO_ACTIVE_NODE');
+    expect(noLeader.retryable).toBe(true);
+    expect(noLeader.message).toMatch(
       /which cannot be reached; an election is probably under way(?:; the request may have been applied before that)?$|an election is under way, or too few nodes/,
     );
 
@@ -97,7 +99,7 @@ describe('a node that dies', () => {
     expect((await subject.at(dead).sys.health()).state).toBe('standby');
   });
 
-  it('that does not lead is passed over', async () => {
+  it('the client fails over from a dead standby and does not retry it', async () => {
     const [dead] = await subject.standbys();
     const node = dead as SubjectNode;
     const others = subject.nodes.filter(one => one !== node).map(one => one.address);
@@ -117,8 +119,8 @@ describe('a node that dies', () => {
   });
 });
 
-describe('a node that hangs', () => {
-  it('is given up after the time the caller allows, and unsent requests go to the next', async () => {
+describe('when a node hangs', () => {
+  it('a request times out or is aborted, and a client of all nodes fails over', async () => {
     const [standby] = await subject.standbys();
     const node = standby as SubjectNode;
     const one = subject.connect({ token: subject.rootToken, retry: { attempts: 1 } });
@@ -141,10 +143,10 @@ describe('a node that hangs', () => {
       const controller = new AbortController();
       const call = failure(one.withNode(node.address).sys.sealStatus({ signal: controller.signal }));
       setTimeout(() => controller.abort(reason), 50);
-      const called = await call;
-      expect(called).toMatchObject({ name: 'RequestFailedError', code: 'ABORTED', retryable: false });
-      expect(called.cause).toBe(reason);
-      expect(called.message).toBe('GET /sys/seal-status: aborted by the caller');
+      const aborted = await call;
+      expect(aborted).toMatchObject({ name: 'RequestFailedError', code: 'ABORTED', retryable: false });
+      expect(aborted.cause).toBe(reason);
+      expect(aborted.message).toBe('GET /sys/seal-status: aborted by the caller');
 
       const all = subject.connect({
         address: node.address,
@@ -161,14 +163,17 @@ describe('a node that hangs', () => {
 });
 
 describe('a cluster without a quorum', () => {
-  it('says that nobody leads, never fails a health check, and comes back with its data', async () => {
+  it('throws NO_ACTIVE_NODE for writes, responds to health checks, and recovers with its data', async () => {
     await (await leader()).kv1(mount).write('survives', { n: 1 });
     const survivor = await subject.active();
     const dead = subject.nodes.filter(node => node !== survivor);
     for (const node of dead) await node.kill();
     const once = subject.connect({ token: subject.rootToken, retry: { attempts: 1 } });
     const at = once.withNode(survivor.address);
-    await subject.eventually('it has noticed', async () => (await at.sys.health()).state !== 'active');
+    await subject.eventually(
+      'the survivor is no longer active',
+      async () => (await at.sys.health()).state !== 'active',
+    );
     const health = await at.sys.health();
     expect(['standby', 'standby-without-active']).toContain(health.state);
     expect(health.sealed).toBe(false);

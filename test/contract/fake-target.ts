@@ -4,7 +4,7 @@ import { movingClock } from '../support/moving-clock.ts';
 import { connector } from './connect.ts';
 import type { StartOptions, Subject, SubjectNode } from './target.ts';
 
-/** Makes fakes in this process. Their time is moved, never waited for. */
+/** Creates fakes in this process. Tests advance their clock instead of waiting. */
 export function startFakes(flavor: FakeFlavor, options: StartOptions): Subject {
   const { nodes: count = 1, storage = 'raft', audit = false, allowApiAudit, disableStandbyReads } = options;
   const settings = {
@@ -63,23 +63,25 @@ function subjectOf(
         .join(''),
     passTime: async ms => fake.clock.advance(ms),
     async eventually(what, probe, { timeoutMs = 60_000 } = {}) {
-      // Time runs while a probe is on its way too: a server may be mute for some seconds of its own time.
-      const hurry = setInterval(() => fake.clock.advance(100), 1);
+      // The clock also advances during a probe, because a fake can be unresponsive for some seconds of virtual time.
+      const ticker = setInterval(() => fake.clock.advance(100), 1);
       try {
         const end = fake.clock.now() + timeoutMs;
         for (let last: unknown; ; fake.clock.advance(100)) {
           try {
-            const answer = await probe();
-            if (answer !== undefined && answer !== false) return answer;
+            const result = await probe();
+            if (result !== undefined && result !== false) return result;
           } catch (error) {
             last = error;
           }
           if (fake.clock.now() >= end) {
-            throw new Error(`${timeoutMs} ms of the fake passed in vain until ${what}`, { cause: last });
+            throw new Error(`timed out after ${timeoutMs} ms of virtual time waiting until ${what}`, {
+              cause: last,
+            });
           }
         }
       } finally {
-        clearInterval(hurry);
+        clearInterval(ticker);
       }
     },
     logs: () =>
@@ -91,7 +93,7 @@ function subjectOf(
   };
 }
 
-/** A server that is no member of anything cannot be brought down and up by this suite. */
+/** A server on in-memory storage, which cannot be killed, restarted, paused or wiped. */
 function singleNode(address: string): SubjectNode {
   const never = (): never => {
     throw new Error('start it on raft storage to kill, pause or wipe it');

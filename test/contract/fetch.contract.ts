@@ -19,7 +19,7 @@ beforeAll(async () => {
   await vault.sys.mounts.enable(mount, { type: 'kv', options: { version: '2' } });
 });
 
-describe('a client on fetch', () => {
+describe('a client with fetchTransport', () => {
   it('reads, writes, lists and deletes', async () => {
     const kv = vault.kv(mount);
     await kv.write('a/ü b', { word: 'canary-by-fetch' });
@@ -31,26 +31,26 @@ describe('a client on fetch', () => {
     expect(await vault.sys.health()).toMatchObject({ state: 'active', status: 200 });
   });
 
-  it('is refused with the same errors', async () => {
+  it('throws the same errors as the default transport', async () => {
     const nothing = await responseError('NOT_FOUND', vault.kv(mount).read('nothing'));
     expect(nothing.message).toMatch(messageLike('GET /{+kv2}/data/{+path}: 404 no such secret or version'));
     await responseError(
       'PERMISSION_DENIED',
       vault.withToken('canary-unknown-token').kv(mount).read('nothing'),
     );
-    const called = await failure(vault.sys.mounts.list({ signal: AbortSignal.abort() }));
-    expect(called).toMatchObject({ code: 'ABORTED', unsent: true });
-    const nobody = subject.connect({
+    const aborted = await failure(vault.sys.mounts.list({ signal: AbortSignal.abort() }));
+    expect(aborted).toMatchObject({ code: 'ABORTED', unsent: true });
+    const unreachable = subject.connect({
       address: 'http://127.0.0.1:9',
       nodes: [],
       transport: fetchTransport(subject.fetch),
       retry: { attempts: 1 },
     });
-    const error = await failure(nobody.sys.sealStatus());
+    const error = await failure(unreachable.sys.sealStatus());
     expect(error).toMatchObject({ name: 'RequestFailedError', retryable: true });
   });
 
-  it('follows a redirect to a node it knows, with method, body and token', async () => {
+  it('follows a redirect to a known node, with method, body and token', async () => {
     const [standby] = await subject.standbys();
     const redirects: string[] = [];
     const through = subject
@@ -73,7 +73,7 @@ describe('a client on fetch', () => {
     expect((await vault.sys.policies.read(name)).policy).toBe(policy);
   });
 
-  it('streams a snapshot down, and up again as far as the server reads it', async () => {
+  it('streams a snapshot download, and streams a truncated upload that the server rejects', async () => {
     const snapshot = new Uint8Array(await new Response(await vault.raft.snapshot()).arrayBuffer());
     expect((await verifySnapshot(snapshot)).problems).toEqual([]);
     const half = snapshot.slice(0, snapshot.length / 2);
@@ -84,7 +84,7 @@ describe('a client on fetch', () => {
     expect((await responseError('SERVER_ERROR', call)).errors[0]).toContain('unexpected EOF');
   });
 
-  it('gives up after the time the caller allows', async () => {
+  it('throws TIMEOUT after timeoutMs', async () => {
     const [standby] = await subject.standbys();
     const node = standby as SubjectNode;
     const transport = fetchTransport(subject.fetch);

@@ -61,14 +61,14 @@ describe('a cluster that is bootstrapped, backed up, rekeyed and restored', () =
       appRoles: {
         approle: { admin: { token_policies: ['admin'], secret_id_ttl: '24h', secret_id_num_uses: 50 } },
       },
-      deliver: made => void credentials.set(made.role, made),
+      deliver: issued => void credentials.set(issued.role, issued),
       admin: () => logIn('admin'),
       ...changes,
     });
     return nextSteps.join('\n');
   }
 
-  it("reports in each run when the administrator's access ends", async () => {
+  it("reports in each run when the administrator's secret ID expires", async () => {
     expect(await bootstrap(first)).toMatch(
       /^the administrator's secret_id .* expires at \S+Z and allows 49 more logins.*$/,
     );
@@ -77,7 +77,7 @@ describe('a cluster that is bootstrapped, backed up, rekeyed and restored', () =
     );
   });
 
-  it('has an emergency login that can generate a root token, and cannot administer', async () => {
+  it('has a break-glass login that can generate a root token, but cannot administer', async () => {
     const emergency = await logIn('emergency');
     expect((await failure(emergency.sys.policies.write('own', '# none'))).code).toBe('PERMISSION_DENIED');
     expect((await failure(emergency.raft.snapshot())).code).toBe('PERMISSION_DENIED');
@@ -85,7 +85,7 @@ describe('a cluster that is bootstrapped, backed up, rekeyed and restored', () =
     expect(token.policies).toEqual(['root']);
   });
 
-  it('marks its key file and its backup alike', async () => {
+  it('records the same key generation in its key file and its backup', async () => {
     const backups = new MemoryStore();
     const backup = await takeBackup(await logIn('admin'), backups);
     expect(backup.mark).toMatchObject({
@@ -97,13 +97,13 @@ describe('a cluster that is bootstrapped, backed up, rekeyed and restored', () =
     expect((await listBackups(backups)).backups[0]?.mark).toEqual(await first.loadMark?.());
   });
 
-  it('reports a plan with another scheme', async () => {
+  it('reports a plan with another share count and threshold', async () => {
     expect(await bootstrap(first, { init: { secret_shares: 5, secret_threshold: 3 } })).toContain(
       'the plan asks for 3 of 5 key shares, but the cluster has 2 of 3 key shares',
     );
   });
 
-  it('reports the key file from before a rekey, with or without its mark', async () => {
+  it('reports a key file from before a rekey as outdated, with or without a recorded generation', async () => {
     const path = join(folder, 'unmarked.json');
     writeFileSync(path, JSON.stringify({ keys: (await first.load())?.keys }), { mode: 0o600 });
     const unmarked = await keyFile(path);
@@ -114,7 +114,7 @@ describe('a cluster that is bootstrapped, backed up, rekeyed and restored', () =
     expect(await bootstrap(second)).not.toContain('outdated');
   });
 
-  it('restores the backup from before the rekey only by force, and then the shares that it names unseal', async () => {
+  it('restores a backup from before the rekey only with force, and then unseals with the old shares', async () => {
     // Vault sometimes deadlocks at the start of a restore, so each attempt of this test has a server of its own.
     await tearDown().then(setUp);
     await bootstrap(first);
@@ -125,10 +125,10 @@ describe('a cluster that is bootstrapped, backed up, rekeyed and restored', () =
 
     const source = () => backups.read(backup.snapshot);
     const phases = new Set<string>();
-    const refused = await failure(
+    const rejection = await failure(
       restoreSnapshot(admin, source, { onProgress: ({ phase }) => phases.add(phase) }),
     );
-    expect(refused.message).toContain(
+    expect(rejection.message).toContain(
       `2 of 3 unseal shares, generation ${backup.mark?.generation}; the cluster has`,
     );
     expect([...phases]).toEqual(['verify']);
@@ -153,7 +153,7 @@ describe('a cluster that is bootstrapped, backed up, rekeyed and restored', () =
   });
 });
 
-it('a server without raft is bootstrapped, and what needs raft is refused first', async () => {
+it('a server without raft can be bootstrapped, but autopilot settings and backups are rejected', async () => {
   const subject = await start({ storage: 'inmem' });
   try {
     const vault = subject.connect({ clock: subject.clock });

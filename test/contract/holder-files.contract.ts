@@ -10,7 +10,7 @@ import { start } from './target.ts';
 
 skipWithoutGpg();
 
-it('writes the shares that the server encrypted with PGP, and their holders open the cluster with them', async () => {
+it('holderFiles writes PGP-encrypted shares, which unseal the cluster after decryption', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'envelopes-'));
   const gpg = new Gpg();
   const subject = await start({ storage: 'inmem' });

@@ -20,15 +20,18 @@ it.each(['entities', 'groups'] as const)(
   async kind => {
     const records = identity((await sharedNode()).root)[kind];
     const name = unique('Team/Zoë & co');
-    const made = await records.write(name, { policies: ['a'] });
-    expect(await records.write(made, { metadata: { floor: '2' } })).toMatchObject({ name, policies: ['a'] });
-    expect(await records.write(name)).toMatchObject({ id: made.id, metadata: { floor: '2' } });
+    const created = await records.write(name, { policies: ['a'] });
+    expect(await records.write(created, { metadata: { floor: '2' } })).toMatchObject({
+      name,
+      policies: ['a'],
+    });
+    expect(await records.write(name)).toMatchObject({ id: created.id, metadata: { floor: '2' } });
     expect(await records.list()).toContain(name);
-    await records.rename(made, `${name}2`);
-    expect((await records.read(`${name}2`)).id).toBe(made.id);
+    await records.rename(created, `${name}2`);
+    expect((await records.read(`${name}2`)).id).toBe(created.id);
     await records.delete(`${name}2`);
-    await responseError('NOT_FOUND', records.read(made));
-    await records.delete(made);
+    await responseError('NOT_FOUND', records.read(created));
+    await records.delete(created);
   },
 );
 
@@ -65,7 +68,7 @@ it('an external group is found by its alias', async () => {
   expect(await groupAliases.list()).not.toContain(id);
 });
 
-it('merged entities hand over their aliases', async () => {
+it('mergeEntities moves the aliases to the remaining entity', async () => {
   const { root, entities, entityAliases, alias } = await setUp();
   const [old, kept] = [await entities.write(unique('old')), await entities.write(unique('kept'))];
   await entityAliases.write({ ...alias, canonical_id: old.id });
@@ -76,26 +79,29 @@ it('merged entities hand over their aliases', async () => {
 it.each([
   ['entities', 'entity'],
   ['groups', 'group'],
-] as const)('a name with a slash at one end does not reach other %s', async (kind, path) => {
-  const { root } = await sharedNode();
-  const records = identity(root)[kind];
-  const plain = await records.write(unique('admins'), { policies: ['operate'] });
-  for (const name of [`/${plain.name}`, `${plain.name}/`]) {
-    const { data } = await root.write<{ id: string }>(`identity/${path}`, { name });
-    await expect(records.write(name, { policies: ['blog'] })).rejects.toMatchObject({
-      code: 'INVALID_INPUT',
-    });
-    await expect(records.delete(name)).rejects.toMatchObject({ code: 'INVALID_INPUT' });
-    await expect(api(root, 'identity').delete(`${path}/name/{+name}`, { name })).rejects.toMatchObject({
-      code: 'INVALID_INPUT',
-    });
-    await expect(records.read(name)).rejects.toThrow('pass { id }');
-    expect((await records.read(data)).name).toBe(name);
-  }
-  expect((await records.read(plain)).policies).toEqual(['operate']);
-});
+] as const)(
+  'a name with a leading or trailing slash is rejected, so that it cannot address other %s',
+  async (kind, path) => {
+    const { root } = await sharedNode();
+    const records = identity(root)[kind];
+    const plain = await records.write(unique('admins'), { policies: ['operate'] });
+    for (const name of [`/${plain.name}`, `${plain.name}/`]) {
+      const { data } = await root.write<{ id: string }>(`identity/${path}`, { name });
+      await expect(records.write(name, { policies: ['blog'] })).rejects.toMatchObject({
+        code: 'INVALID_INPUT',
+      });
+      await expect(records.delete(name)).rejects.toMatchObject({ code: 'INVALID_INPUT' });
+      await expect(api(root, 'identity').delete(`${path}/name/{+name}`, { name })).rejects.toMatchObject({
+        code: 'INVALID_INPUT',
+      });
+      await expect(records.read(name)).rejects.toThrow('pass { id }');
+      expect((await records.read(data)).name).toBe(name);
+    }
+    expect((await records.read(plain)).policies).toEqual(['operate']);
+  },
+);
 
-it('a group keeps its one alias, unless that is updated or its auth method is gone', async () => {
+it("a group's only alias is replaced only by update, or after its auth method is disabled", async () => {
   const { root, groups, groupAliases, alias } = await setUp();
   const { alias: second } = await setUp();
   const ops = await groups.write(unique('ops'), { type: 'external' });

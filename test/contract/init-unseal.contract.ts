@@ -20,7 +20,7 @@ describe('a node that was never initialized', () => {
   });
   afterAll(async () => await subject.stop());
 
-  it('says so in every way it can be asked', async () => {
+  it('reports that in sys.initialized, sys.sealStatus and sys.health', async () => {
     const { sys } = subject.vault;
     expect(await sys.initialized()).toBe(false);
     expect(await sys.sealStatus()).toMatchObject({
@@ -44,14 +44,14 @@ describe('a node that was never initialized', () => {
     });
   });
 
-  it('takes no share', async () => {
+  it('rejects a key share with NOT_INITIALIZED', async () => {
     const key = '00'.repeat(32);
     const error = await responseError('NOT_INITIALIZED', subject.vault.sys.unseal({ key }));
     expect(error.name).toBe('InvalidRequestError');
     expect(error.message).toBe('PUT /sys/unseal: 400 Vault is not initialized (initialize or join it first)');
   });
 
-  it('is sealed for everything else, whatever the token', async () => {
+  it('rejects other requests with SEALED, with or without a token', async () => {
     for (const vault of [subject.vault, subject.vault.withToken('no-such-token-canary')]) {
       const error = await responseError('SEALED', vault.sys.mounts.list());
       expect(error.name).toBe('SealedError');
@@ -78,14 +78,17 @@ describe('a node that was never initialized', () => {
       { secret_shares: 2, secret_threshold: 2, pgp_keys: ['AAAA'] },
     ],
   ];
-  it.each(impossible)('is not asked for an impossible scheme: %s %s', async (where, problem, request) => {
-    const error = await failure(subject.vault.sys.init(request));
-    expect(error).toMatchObject({ name: 'InvalidInputError', code: 'INVALID_INPUT', where });
-    expect(error.message).toBe(`${where}: ${problem}`);
-    expect(await subject.vault.sys.initialized()).toBe(false);
-  });
+  it.each(impossible)(
+    'is not sent an init with invalid share settings: %s %s',
+    async (where, problem, request) => {
+      const error = await failure(subject.vault.sys.init(request));
+      expect(error).toMatchObject({ name: 'InvalidInputError', code: 'INVALID_INPUT', where });
+      expect(error.message).toBe(`${where}: ${problem}`);
+      expect(await subject.vault.sys.initialized()).toBe(false);
+    },
+  );
 
-  it('refuses recovery shares, which belong to another kind of seal', async () => {
+  it('rejects recovery shares with a Shamir seal', async () => {
     const request = { secret_shares: 1, secret_threshold: 1, recovery_shares: 1, recovery_threshold: 1 };
     const error = await responseError('INVALID_REQUEST', subject.vault.sys.init(request));
     expect(error.message).toBe(
@@ -94,7 +97,7 @@ describe('a node that was never initialized', () => {
     expect(await subject.vault.sys.initialized()).toBe(false);
   });
 
-  it('refuses a PGP key that is none before it writes anything', async () => {
+  it('rejects an invalid PGP key and stays uninitialized', async () => {
     const request = { secret_shares: 1, secret_threshold: 1, pgp_keys: ['AAAA'] };
     const error = await responseError('INVALID_REQUEST', subject.vault.sys.init(request));
     expect(error.message).toMatch(/^PUT \/sys\/init: 400 .*error parsing given PGP key: /);
@@ -102,26 +105,26 @@ describe('a node that was never initialized', () => {
   });
 });
 
-describe('initializing', () => {
+describe('sys.init and sys.unseal', () => {
   let subject: Subject;
-  let made: InitResult;
+  let initResult: InitResult;
   beforeAll(async () => {
     subject = await start({ storage: 'inmem' });
-    made = await subject.vault.sys.init({ secret_shares: 5, secret_threshold: 3 });
+    initResult = await subject.vault.sys.init({ secret_shares: 5, secret_threshold: 3 });
   });
   afterAll(async () => await subject.stop());
 
-  it('gives the shares in hex and in base64, and a root token', () => {
-    expect(made.keys).toHaveLength(5);
-    expect(new Set(made.keys).size).toBe(5);
-    for (const key of made.keys) expect(key).toMatch(/^[0-9a-f]{66}$/);
-    const decoded = made.keys_base64.map(key => Buffer.from(key, 'base64').toString('hex'));
-    expect(decoded).toEqual([...made.keys]);
-    expect(made.root_token).toMatch(fact('rootToken'));
-    expect(made).not.toHaveProperty('recovery_keys');
+  it('init returns the shares in hex and in base64, and a root token', () => {
+    expect(initResult.keys).toHaveLength(5);
+    expect(new Set(initResult.keys).size).toBe(5);
+    for (const key of initResult.keys) expect(key).toMatch(/^[0-9a-f]{66}$/);
+    const decoded = initResult.keys_base64.map(key => Buffer.from(key, 'base64').toString('hex'));
+    expect(decoded).toEqual([...initResult.keys]);
+    expect(initResult.root_token).toMatch(fact('rootToken'));
+    expect(initResult).not.toHaveProperty('recovery_keys');
   });
 
-  it('leaves the node sealed', async () => {
+  it('init leaves the node sealed', async () => {
     expect(await subject.vault.sys.initialized()).toBe(true);
     const status = await subject.vault.sys.sealStatus();
     expect(status).toMatchObject({ initialized: true, sealed: true, t: 3, n: 5, progress: 0, nonce: '' });
@@ -129,7 +132,7 @@ describe('initializing', () => {
     expect(await subject.vault.sys.health()).toMatchObject({ state: 'sealed', status: 503, standby: true });
   });
 
-  it('works once', async () => {
+  it('a second init throws ALREADY_INITIALIZED', async () => {
     const again = subject.vault.sys.init({ secret_shares: 1, secret_threshold: 1 });
     const error = await responseError('ALREADY_INITIALIZED', again);
     expect(error.name).toBe('InvalidRequestError');
@@ -138,9 +141,9 @@ describe('initializing', () => {
     );
   });
 
-  it('is followed by an unseal that counts different shares only', async () => {
+  it('unseal counts only distinct shares', async () => {
     const { sys } = subject.vault;
-    const [first = '', second = ''] = made.keys;
+    const [first = '', second = ''] = initResult.keys;
     const begun = await sys.unseal({ key: first });
     expect(begun).toMatchObject({ sealed: true, progress: 1 });
     expect(begun.nonce).toMatch(/^[0-9a-f-]{36}$/);
@@ -150,7 +153,7 @@ describe('initializing', () => {
     expect(await sys.unseal({ reset: true })).toMatchObject({ sealed: true, progress: 0, nonce: '' });
   });
 
-  it('is followed by an unseal that says what is wrong with a share', async () => {
+  it('unseal reports why a share is malformed', async () => {
     const { sys } = subject.vault;
     const cases: readonly [key: string, message: string][] = [
       ['not a share', "PUT /sys/unseal: 400 'key' must be a valid hex or base64 string"],
@@ -170,16 +173,16 @@ describe('initializing', () => {
     expect((await sys.sealStatus()).progress).toBe(0);
   });
 
-  it('is followed by an unseal that is not sent without a share', async () => {
+  it('unseal is not sent without a share', async () => {
     for (const request of [{}, { key: '' }, { key: ' \n' }, { key: 7 as unknown as string }]) {
       const error = await failure(subject.vault.sys.unseal(request));
       expect(error.message).toBe('key: must be a key share in hex or base64');
     }
   });
 
-  it('is followed by an unseal that forgets all shares when they do not fit', async () => {
+  it('unseal resets its progress if the shares do not combine to the key', async () => {
     const { sys } = subject.vault;
-    const [first = '', second = ''] = made.keys;
+    const [first = '', second = ''] = initResult.keys;
     await sys.unseal({ key: first });
     await sys.unseal({ key: second });
     const wrong = sys.unseal({ key: wrongShare(first, second) });
@@ -189,9 +192,9 @@ describe('initializing', () => {
     expect(await sys.sealStatus()).toMatchObject({ sealed: true, progress: 0, nonce: '' });
   });
 
-  it('is followed by an unseal that refuses two shares of one place', async () => {
+  it('unseal rejects two shares with the same x coordinate', async () => {
     const { sys } = subject.vault;
-    const [first = '', second = ''] = made.keys;
+    const [first = '', second = ''] = initResult.keys;
     const forged = `${'00'.repeat(32)}${first.slice(64)}`;
     await sys.unseal({ key: first });
     await sys.unseal({ key: second });
@@ -202,11 +205,11 @@ describe('initializing', () => {
     expect((await sys.sealStatus()).progress).toBe(0);
   });
 
-  it('ends in an unsealed node, by shares in either form and any order', async () => {
+  it('unseal accepts hex and base64 shares in any order', async () => {
     const { sys } = subject.vault;
-    await sys.unseal({ key: made.keys[4] ?? '' });
-    await sys.unseal({ key: made.keys_base64[0] ?? '' });
-    const done = await sys.unseal({ key: (made.keys[2] ?? '').toUpperCase() });
+    await sys.unseal({ key: initResult.keys[4] ?? '' });
+    await sys.unseal({ key: initResult.keys_base64[0] ?? '' });
+    const done = await sys.unseal({ key: (initResult.keys[2] ?? '').toUpperCase() });
     expect(done).toMatchObject({ sealed: false, progress: 0, nonce: '', t: 3, n: 5 });
     expect(done.cluster_id).toMatch(/^[0-9a-f-]{36}$/);
     expect(done.cluster_name).toMatch(/^vault-cluster-[0-9a-f]{8}$/);
@@ -218,7 +221,7 @@ describe('initializing', () => {
     expect(Math.abs(health.server_time_utc - Date.now() / 1000)).toBeLessThan(600);
   });
 
-  it('is over once unsealed: shares are ignored and there is nothing to reset', async () => {
+  it('an unsealed node ignores shares and rejects a reset', async () => {
     const { sys } = subject.vault;
     expect(await sys.unseal({ key: '11'.repeat(32) })).toMatchObject({ sealed: false, progress: 0 });
     const error = await responseError('INVALID_REQUEST', sys.unseal({ reset: true }));
@@ -226,13 +229,13 @@ describe('initializing', () => {
   });
 });
 
-describe('sealing', () => {
+describe('sealing a node', () => {
   let subject: Subject;
-  let made: InitResult;
+  let initResult: InitResult;
   beforeAll(async () => {
     subject = await start({ storage: 'inmem' });
-    made = await subject.vault.sys.init({ secret_shares: 1, secret_threshold: 1 });
-    await subject.vault.sys.unseal({ key: made.keys[0] ?? '' });
+    initResult = await subject.vault.sys.init({ secret_shares: 1, secret_threshold: 1 });
+    await subject.vault.sys.unseal({ key: initResult.keys[0] ?? '' });
     await subject.eventually(
       'it is active',
       async () => (await subject.vault.sys.health()).state === 'active',
@@ -240,12 +243,12 @@ describe('sealing', () => {
   });
   afterAll(async () => await subject.stop());
 
-  it('has a single share of 32 bytes for a scheme of one', () => {
-    expect(made.keys).toEqual([expect.stringMatching(/^[0-9a-f]{64}$/)]);
+  it('starts from a single share of 32 bytes with secret_shares 1', () => {
+    expect(initResult.keys).toEqual([expect.stringMatching(/^[0-9a-f]{64}$/)]);
   });
 
-  it('needs a token that may', async () => {
-    const root = subject.vault.withToken(made.root_token);
+  it('needs a token with sudo and update on sys/seal', async () => {
+    const root = subject.vault.withToken(initResult.root_token);
     const { client_token } = await root.auth.token.create({ policies: ['default'] });
     for (const [token, advice] of [
       [undefined, 'no token was sent;'],
@@ -258,8 +261,8 @@ describe('sealing', () => {
     expect((await subject.vault.sys.sealStatus()).sealed).toBe(false);
   });
 
-  it('seals at once, and once more without a word', async () => {
-    const root = subject.vault.withToken(made.root_token);
+  it('takes effect at once, and is idempotent', async () => {
+    const root = subject.vault.withToken(initResult.root_token);
     await root.sys.seal();
     expect((await root.sys.sealStatus()).sealed).toBe(true);
     expect(await root.sys.health()).toMatchObject({ state: 'sealed', status: 503 });
@@ -267,9 +270,9 @@ describe('sealing', () => {
     await subject.vault.sys.seal();
   });
 
-  it('keeps what was stored', async () => {
-    await subject.vault.sys.unseal({ key: made.keys_base64[0] ?? '' });
-    const root = subject.vault.withToken(made.root_token);
+  it('keeps the stored data', async () => {
+    await subject.vault.sys.unseal({ key: initResult.keys_base64[0] ?? '' });
+    const root = subject.vault.withToken(initResult.root_token);
     await subject.eventually('it is active', async () => (await root.sys.health()).state === 'active');
     expect((await root.auth.token.lookupSelf()).policies).toEqual(['root']);
   });
@@ -281,14 +284,14 @@ describe('unsealNode', () => {
   let root: VaultClient;
   beforeAll(async () => {
     subject = await start({ storage: 'inmem' });
-    const made = await subject.vault.sys.init({ secret_shares: 5, secret_threshold: 3 });
-    keys = made.keys;
-    root = subject.connect({ clock: subject.clock, token: made.root_token });
+    const initResult = await subject.vault.sys.init({ secret_shares: 5, secret_threshold: 3 });
+    keys = initResult.keys;
+    root = subject.connect({ clock: subject.clock, token: initResult.root_token });
     await unsealNode(root, keys);
   });
   afterAll(async () => await subject.stop());
 
-  /** Seals the node, and a share of another key in place of the one at `index`. */
+  /** Seals the node and returns its shares, with a wrong share at each of the given indexes. */
   const sealed = async (...wrong: readonly number[]): Promise<string[]> => {
     await subject.eventually('it is active', async () => (await root.sys.health()).state === 'active');
     await root.sys.seal();
@@ -298,13 +301,13 @@ describe('unsealNode', () => {
     );
   };
 
-  /** Supplies shares one by one and counts how many were asked for. */
+  /** Yields shares one by one and counts how many were requested. */
   const source = (shares: readonly KeyShare[]) => {
-    const state = { asked: 0, closed: false };
+    const state = { requested: 0, closed: false };
     const supply = async function* (): AsyncGenerator<KeyShare> {
       try {
         for (const share of shares) {
-          state.asked++;
+          state.requested++;
           yield share;
         }
       } finally {
@@ -314,7 +317,7 @@ describe('unsealNode', () => {
     return { state, shares: supply() };
   };
 
-  it('names the one wrong share of four when three are needed', async () => {
+  it('names the one wrong share of four when the threshold is three', async () => {
     const [one = '', two = '', three = '', four = ''] = await sealed(1);
     const shares = [one, { holder: 'Ben', share: two }, three, four];
     expect(await unsealNode(root, shares)).toMatchObject({ sealed: false, wrongShares: ['Ben'] });
@@ -328,19 +331,19 @@ describe('unsealNode', () => {
     });
   });
 
-  it('asks a source for no more shares than it needs, and closes it', async () => {
+  it('reads no more shares from an iterator than it needs, and closes it', async () => {
     const { state, shares } = source(await sealed());
     expect(await unsealNode(root, shares)).toMatchObject({ sealed: false, wrongShares: [] });
-    expect(state).toEqual({ asked: 3, closed: true });
+    expect(state).toEqual({ requested: 3, closed: true });
   });
 
-  it('asks a source for another share after an unusable one and after a wrong one', async () => {
+  it('reads another share from an iterator after a duplicate, malformed or wrong one', async () => {
     const [one = '', two = '', three = '', four = ''] = await sealed(1);
     const seen: UnsealProgress[] = [];
     const { state, shares } = source([one, one, 'mistyped', two, three, four]);
-    const opened = await unsealNode(root, shares, { onProgress: event => seen.push(event) });
-    expect(opened).toMatchObject({ sealed: false, wrongShares: ['shares[3]'] });
-    expect(state).toEqual({ asked: 6, closed: true });
+    const status = await unsealNode(root, shares, { onProgress: event => seen.push(event) });
+    expect(status).toMatchObject({ sealed: false, wrongShares: ['shares[3]'] });
+    expect(state).toEqual({ requested: 6, closed: true });
     expect(seen.map(({ progress, refused }) => refused ?? progress)).toEqual([
       1,
       'shares[1]: is the same share as shares[0]; each counts once',
@@ -351,7 +354,7 @@ describe('unsealNode', () => {
     ]);
   });
 
-  it('says that shares which fit each other are of another cluster', async () => {
+  it('reports that a consistent set of shares belongs to another cluster', async () => {
     await sealed();
     const foreign = split(new Uint8Array(32).fill(7), { shares: 5, threshold: 3 });
     const shares = foreign.map(share => formatShare(share, 'hex'));
@@ -362,29 +365,29 @@ describe('unsealNode', () => {
     await unsealNode(root, keys);
   });
 
-  it('stops asking when someone else has opened the node', async () => {
+  it('stops reading shares when someone else has unsealed the node', async () => {
     await sealed();
     const slow = async function* (): AsyncGenerator<string> {
       await unsealNode(root, keys);
       yield keys[0] as string;
-      throw new Error('asked for a second share');
+      throw new Error('a second share was requested');
     };
     expect(await unsealNode(root, slow())).toMatchObject({ sealed: false });
   });
 
-  it('ends at once when it is aborted while someone types', async () => {
+  it('throws ABORTED at once if it is aborted while it waits for a share', async () => {
     await sealed();
     const never = { [Symbol.asyncIterator]: () => ({ next: () => new Promise<never>(() => {}) }) };
     const controller = new AbortController();
-    const opening = failure(unsealNode(root, never, { signal: controller.signal }));
+    const unsealing = failure(unsealNode(root, never, { signal: controller.signal }));
     setImmediate(() => controller.abort());
-    expect((await opening).code).toBe('ABORTED');
+    expect((await unsealing).code).toBe('ABORTED');
     await unsealNode(root, keys);
   });
 });
 
-describe('an init that is refused after it began', () => {
-  it('leaves an initialized node and nobody with a share, when the PGP key of the root token is none', async () => {
+describe('an init that fails midway', () => {
+  it('leaves the node initialized and returns no shares if root_token_pgp_key is invalid', async () => {
     const subject = await start({ storage: 'inmem' });
     try {
       const { sys } = subject.vault;
@@ -403,7 +406,7 @@ describe('an init that is refused after it began', () => {
 describe('keepUnsealed', () => {
   let subject: ReadySubject;
   let vault: VaultClient;
-  const looks: { readonly node: string; readonly type: string }[] = [];
+  const polls: { readonly node: string; readonly type: string }[] = [];
   const events: string[] = [];
   const controller = new AbortController();
   let held = false;
@@ -415,7 +418,7 @@ describe('keepUnsealed', () => {
       token: subject.rootToken,
       onEvent: event => {
         if (event.type !== 'redirect' && event.type !== 'retry' && event.route === 'GET /sys/seal-status')
-          looks.push({ node: event.node, type: event.type });
+          polls.push({ node: event.node, type: event.type });
       },
     });
     keeping = keepUnsealed(vault, {
@@ -432,69 +435,69 @@ describe('keepUnsealed', () => {
     await subject.stop();
   });
 
-  /** On the fake nothing else makes a pause. */
-  const letItRun = (): Promise<void> => new Promise(resolve => setImmediate(resolve));
-  /** Waits until the node was looked at once more, and answered or was away. */
-  const looked = async (node: SubjectNode, type: 'response' | 'failure'): Promise<void> => {
-    const from = looks.length;
-    const isNew = (look: (typeof looks)[number]): boolean => look.node === node.address && look.type === type;
+  /** Yields to the event loop, which nothing else does on the fake. */
+  const yieldToEventLoop = (): Promise<void> => new Promise(resolve => setImmediate(resolve));
+  /** Waits until the node has been polled again with this outcome. */
+  const polled = async (node: SubjectNode, type: 'response' | 'failure'): Promise<void> => {
+    const from = polls.length;
+    const isNew = (poll: (typeof polls)[number]): boolean => poll.node === node.address && poll.type === type;
     await subject.eventually(`${node.id}: ${type}`, async () => {
-      await letItRun();
-      return looks.slice(from).filter(isNew).length > 1;
+      await yieldToEventLoop();
+      return polls.slice(from).filter(isNew).length > 1;
     });
   };
   const restart = async (node: SubjectNode): Promise<void> => {
     await node.kill();
-    await looked(node, 'failure');
+    await polled(node, 'failure');
     await node.start();
   };
-  const opened = async (): Promise<void> => {
-    await subject.eventually('a node was opened', async () => {
-      await letItRun();
+  const unsealed = async (): Promise<void> => {
+    await subject.eventually('a node was unsealed', async () => {
+      await yieldToEventLoop();
       return events.includes('opened');
     });
   };
   const isSealed = async (node: SubjectNode): Promise<boolean> => {
-    await letItRun();
+    await yieldToEventLoop();
     return (await subject.at(node).sys.sealStatus()).sealed;
   };
 
-  it('opens a node that was restarted', async () => {
+  it('unseals a node that was restarted', async () => {
     const node = (await subject.standbys())[0] as SubjectNode;
-    await looked(node, 'response');
+    await polled(node, 'response');
     await restart(node);
-    await opened();
+    await unsealed();
     expect(events.splice(0)).toEqual(['opened']);
   });
 
-  it('leaves a node alone that was sealed on purpose, also when it is restarted, until it was open again', async () => {
+  it('does not unseal a deliberately sealed node, even after a restart, until someone else has', async () => {
     const node = await subject.active();
-    await looked(node, 'response');
+    await polled(node, 'response');
     await vault.withNode(node.address).sys.seal();
     await subject.eventually('the seal was noticed', async () => {
-      await letItRun();
+      await yieldToEventLoop();
       return events.length > 0;
     });
     expect(events.splice(0)).toEqual(['held sealed-while-running']);
     await restart(node);
-    await looked(node, 'response');
+    await polled(node, 'response');
     expect(await isSealed(node)).toBe(true);
     await subject.unseal(node);
-    await looked(node, 'response');
+    await polled(node, 'response');
     await restart(node);
-    await opened();
+    await unsealed();
     expect(events.splice(0)).toEqual(['opened']);
   });
 
-  it('leaves a restarted node alone as long as it is told to hold', async () => {
+  it('does not unseal a restarted node while hold returns true', async () => {
     const node = (await subject.standbys())[0] as SubjectNode;
-    await looked(node, 'response');
+    await polled(node, 'response');
     held = true;
     await restart(node);
-    await looked(node, 'response');
+    await polled(node, 'response');
     expect(await isSealed(node)).toBe(true);
     held = false;
-    await opened();
+    await unsealed();
     expect(events.splice(0)).toEqual(['held hold', 'opened']);
   });
 });

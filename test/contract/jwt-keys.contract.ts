@@ -181,7 +181,7 @@ describe('a JWT configuration', () => {
     expect(await logIn(first.sign(job, { kid: 'other' }))).toEqual(onVault2('no key found', unverified));
   });
 
-  it('reads each CA field as Go reads PEM', async () => {
+  it("parses each CA field like Go's PEM decoder", async () => {
     const [{ jwks_url, oidc_discovery_url }, { configure }] = [await provider(first), await mounted()];
     const pem = `${createCertificateAuthority().caPem.trim()}\n`;
     const crlf = pem.replaceAll('\n', '\r\n');

@@ -13,14 +13,14 @@ import { failure } from './errors.ts';
 import { sharedNode, unique } from './shared.ts';
 import { type Subject, type SubjectNode, start } from './target.ts';
 
-/** Public keys that age-keygen made. */
+/** Public keys from age-keygen. */
 const holders = [
   { name: 'Alice', age: 'age1ffnu458dfkhrunv3x9cjrtmhq5dhdj3x5yj23y87tmxfr7l7ne2s0f3tws' },
   { name: 'Bob', age: 'age12zu3jnlclnfmg3hjuxsylvaxejln42mrlg5wexu7tyddddd68ass67mhsk' },
   { name: 'Carol', age: 'age1pfepkl2j6pa8vv5xskajgtjh56enwlwtz3espsnwdcg2hvw3ua9sddrzx3' },
 ];
 
-it('one script makes a cluster, keeps its keys in three places, and opens it again after a restart', async () => {
+it('bootstrapCluster saves the keys in three stores, and unseals from them after a restart', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'custody-'));
   const other = await sharedNode();
   const mount = unique('keys');
@@ -57,7 +57,7 @@ it('one script makes a cluster, keeps its keys in three places, and opens it aga
     const vault = subject.vault.withNode(node.address);
     expect((await unsealNode(vault, storedShares(keyStore))).sealed).toBe(false);
 
-    // Another cluster never takes the place of this one, though a new folder for its envelopes is ready.
+    // A wiped node is not initialized as a new cluster, even with an empty folder for the holders' files.
     await node.wipe();
     expect((await failure(script(subject, join(folder, 'second')))).code).toBe('NOT_INITIALIZED');
     expect((await vault.sys.sealStatus()).initialized).toBe(false);

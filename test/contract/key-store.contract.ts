@@ -26,24 +26,24 @@ describe('another Vault as a key store', () => {
     );
   });
 
-  it('is prepared, takes the keys, and returns them', async () => {
+  it('is prepared, saves the keys and loads them', async () => {
     const store = vaultKeyStore(subject.root, mount, 'ops/cluster');
     expect(store.name).toBe(`${subject.root.nodes[0]} ${mount}/ops/cluster`);
     expect(await store.load()).toBeUndefined();
     await store.prepare();
     expect(await store.load()).toBeUndefined();
-    await store.prepare(); // a run that ended before there were keys
+    await store.prepare(); // As after a run that stopped before it had keys.
     await store.save(keysOf(1, 2));
     expect(await store.load()).toEqual(keysOf(1, 2));
-    await store.save(keysOf(1, 2)); // the same keys are no other keys
+    await store.save(keysOf(1, 2)); // Saving the same keys again is idempotent.
     expect((await subject.root.kv(mount).read('ops/cluster')).metadata.version).toBe(3);
   });
 
-  it('never writes over other keys, nor over anything else', async () => {
+  it('never overwrites other keys or an unrelated secret', async () => {
     const store = vaultKeyStore(subject.root, mount, 'taken');
     await store.save(keysOf(3, 4));
-    for (const refused of [() => store.prepare(), () => store.save(keysOf(5, 6))]) {
-      const error = await failure(refused());
+    for (const call of [() => store.prepare(), () => store.save(keysOf(5, 6))]) {
+      const error = await failure(call());
       expect(error.name).toBe('KeysExistError');
       expect(error.message).toContain('holds keys already');
     }
@@ -51,12 +51,12 @@ describe('another Vault as a key store', () => {
 
     await subject.root.kv(mount).write('other', { password: 'canary' });
     const other = vaultKeyStore(subject.root, mount, 'other');
-    for (const refused of [() => other.prepare(), () => other.save(keysOf(5, 6)), () => other.load()])
-      expect((await failure(refused())).message).toContain('does not hold the keys of a cluster');
+    for (const call of [() => other.prepare(), () => other.save(keysOf(5, 6)), () => other.load()])
+      expect((await failure(call())).message).toContain('does not hold the keys of a cluster');
     expect((await subject.root.kv(mount).read('other')).data).toEqual({ password: 'canary' });
   });
 
-  it('of two runs at once only one stores its keys', async () => {
+  it('stores the keys of only one of two concurrent runs', async () => {
     const [one, other] = [1, 2].map(() => vaultKeyStore(subject.root, mount, 'race'));
     await Promise.all([one?.prepare(), other?.prepare()]);
     const outcomes = await Promise.allSettled([one?.save(keysOf(1, 2)), other?.save(keysOf(3, 4))]);
@@ -65,7 +65,7 @@ describe('another Vault as a key store', () => {
     expect(await one?.load()).toEqual(winner);
   });
 
-  it('refuses keys where they were deleted, and where the engine would delete them', async () => {
+  it('throws for deleted keys, and for a path with delete_version_after', async () => {
     const store = vaultKeyStore(subject.root, mount, 'deleted');
     await store.save(keysOf(1, 2));
     await subject.root.kv(mount).delete('deleted');

@@ -17,13 +17,13 @@ export async function kvWith(
 }
 
 /** Returns a client whose token has these capabilities, by path. */
-export async function clientThatMay(
+export async function clientWithCapabilities(
   rules: Readonly<Record<string, readonly string[]>>,
 ): Promise<VaultClient> {
   const { root } = await sharedNode();
   const name = unique('may');
   const blocks = Object.entries(rules).map(
-    ([path, may]) => `path "${path}" { capabilities = ${JSON.stringify(may)} }`,
+    ([path, capabilities]) => `path "${path}" { capabilities = ${JSON.stringify(capabilities)} }`,
   );
   await root.write(`sys/policies/acl/${name}`, { policy: blocks.join('\n') });
   return root.withToken((await root.write('auth/token/create', { policies: [name] })).auth?.client_token);

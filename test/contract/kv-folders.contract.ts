@@ -11,7 +11,7 @@ import {
 } from '../../src/secrets/index.ts';
 import { collect } from './collect.ts';
 import { failure, responseError } from './errors.ts';
-import { clientThatMay, clientWithHook, kvWith } from './kv-fixtures.ts';
+import { clientWithCapabilities, clientWithHook, kvWith } from './kv-fixtures.ts';
 import { sharedNode } from './shared.ts';
 
 let root: VaultClient;
@@ -24,12 +24,12 @@ const tree = (top: string) => ({
   [`${top}/data/deep/er`]: { list: [1.5, null, { b: true }] },
   [`${top}/ü %2F?#`]: { n: 3 },
 });
-const neighbours = { a: { n: 1 }, 'ab/c': { n: 2 } };
+const siblings = { a: { n: 1 }, 'ab/c': { n: 2 } };
 const aToB = (mount: string, other = mount) => ({
   from: { mount, path: 'a' },
   to: { mount: other, path: 'b' },
 });
-/** At the leader: other clients write too. */
+/** Reads from the leader, because other clients write too. */
 const contentOf = async (mount: string) =>
   Object.fromEntries(
     (await collect(readFolder(root.withReads('leader'), mount))).map(({ path, data }) => [path, data]),
@@ -41,9 +41,9 @@ async function leftBy(work: Promise<unknown>) {
   return Object.fromEntries(error.left.map(({ path, reason, error }) => [path, error?.code ?? reason]));
 }
 
-it('readSubkeys shows fields without values, to a token that may not read them', async () => {
+it('readSubkeys returns field names without values to a token that cannot read the data', async () => {
   const mount = await kvWith(2, { a: { db: { password: 'canary-hidden' } } });
-  const vault = await clientThatMay({ [`${mount}/subkeys/*`]: ['read'] });
+  const vault = await clientWithCapabilities({ [`${mount}/subkeys/*`]: ['read'] });
   expect((await readSubkeys(vault, mount, 'a')).subkeys).toEqual({ db: { password: null } });
   await root.kv(mount).write('a', { n: 2 });
   await root.kv(mount).delete('a');
@@ -51,7 +51,7 @@ it('readSubkeys shows fields without values, to a token that may not read them',
   await responseError('NOT_FOUND', readSubkeys(vault, mount, 'a'));
 });
 
-it('patchMetadata changes only what it names', async () => {
+it('patchMetadata changes only the given fields', async () => {
   const mount = await kvWith(2);
   await responseError('NOT_FOUND', patchMetadata(root, mount, 'a', { max_versions: 1 }));
   await root.kv(mount).writeMetadata('a', { max_versions: 3, custom_metadata: { a: '1', b: '2' } });
@@ -63,7 +63,7 @@ it('patchMetadata changes only what it names', async () => {
 
 describe.each([1, 2])('a folder in KV version %i', version => {
   it('is listed and read at every depth, with progress', async () => {
-    const mount = await kvWith(version, { ...tree('a'), ...neighbours });
+    const mount = await kvWith(version, { ...tree('a'), ...siblings });
     expect(await listFolder(root, `${mount}/`, '/a/')).toEqual(Object.keys(tree('a')));
     expect(await listFolder(root, mount, 'none')).toEqual([]);
     const progress: unknown[] = [];
@@ -73,12 +73,12 @@ describe.each([1, 2])('a folder in KV version %i', version => {
   });
 
   it.each([1, 2])('is copied and moved to version %i', async other => {
-    const [mount, target] = [await kvWith(version, { ...tree('a'), ...neighbours }), await kvWith(other)];
+    const [mount, target] = [await kvWith(version, { ...tree('a'), ...siblings }), await kvWith(other)];
     const report = { done: Object.keys(tree('a')), skipped: [] };
     expect(await copyFolder(root, aToB(mount, target))).toEqual(report);
     expect(await contentOf(target)).toEqual(tree('b'));
     expect(await moveFolder(root, aToB(mount, target))).toEqual(report);
-    expect([await contentOf(mount), await contentOf(target)]).toEqual([neighbours, tree('b')]);
+    expect([await contentOf(mount), await contentOf(target)]).toEqual([siblings, tree('b')]);
   });
 
   it('replaces other data only with overwrite', async () => {
@@ -90,7 +90,7 @@ describe.each([1, 2])('a folder in KV version %i', version => {
     expect(await contentOf(mount)).toEqual({ 'b/x': { n: 1 }, 'b/y': { n: 3 } });
   });
 
-  it('keeps and reports what is written during a move', async () => {
+  it('keeps and reports secrets that are written during a move', async () => {
     const mount = await kvWith(version, { 'a/x': { n: 1 } });
     const vault = await clientWithHook(async ({ method }) => {
       if (method === 'POST')
@@ -119,7 +119,7 @@ describe.each([1, 2])('a folder in KV version %i', version => {
 });
 
 describe('a move in KV version 2', () => {
-  it('takes the settings along, and leaves a history that undelete restores', async () => {
+  it('copies the metadata settings, and leaves a version history that undelete restores', async () => {
     const mount = await kvWith(2, { 'a/x': { n: 1 }, 'a/gone': { n: 0 } });
     const kv = root.kv(mount);
     const settings = {
@@ -143,7 +143,7 @@ describe('a move in KV version 2', () => {
   it.each([
     ['/delete/a/x', 'a/x', 'changed'],
     ['/data/b/x', 'b/x', 'conflict'],
-  ])('keeps a write that comes just before POST %s', async (request, written, reason) => {
+  ])('keeps a concurrent write that lands just before POST %s', async (request, written, reason) => {
     const mount = await kvWith(2, { 'a/x': { n: 1 } });
     const vault = await clientWithHook(
       ({ method, path }) =>
@@ -153,9 +153,9 @@ describe('a move in KV version 2', () => {
     expect(await contentOf(mount)).toEqual({ 'a/x': { n: 1 }, 'b/x': { n: 1 }, [written]: { n: 2 } });
   });
 
-  it('names what the token may not list or read, and moves the rest', async () => {
+  it('reports the paths that the token cannot list or read, and moves the rest', async () => {
     const mount = await kvWith(2, { 'a/closed/x': { n: 1 }, 'a/hidden': { n: 2 }, 'a/open': { n: 3 } });
-    const vault = await clientThatMay({
+    const vault = await clientWithCapabilities({
       [`${mount}/*`]: ['list', 'read', 'create', 'update'],
       [`${mount}/metadata/a/closed*`]: ['deny'],
       [`${mount}/data/a/hidden`]: ['deny'],
@@ -171,7 +171,7 @@ describe('a move in KV version 2', () => {
     expect(Object.keys(await contentOf(mount))).toEqual(['a/closed/x', 'a/hidden', 'b/open']);
   });
 
-  it('leaves a number that the target would round', async () => {
+  it('does not move a secret with a number that the target would round', async () => {
     const secrets = { 'a/x': { n: 12345678901234567891n } };
     const mount = await kvWith(1, secrets);
     expect(await leftBy(moveFolder(root, aToB(mount, await kvWith(2))))).toEqual({ 'a/x': 'INVALID_INPUT' });
@@ -179,9 +179,9 @@ describe('a move in KV version 2', () => {
   });
 });
 
-describe('a move', () => {
+describe('moveFolder', () => {
   it.each([1, 2] as const)(
-    'of one secret or of nothing does not pass as done in version %i',
+    'does not report success for a single secret or an empty source in KV v%i',
     async version => {
       const mount = await kvWith(version, { a: { n: 1 }, 'full/c': { n: 2 } });
       const move = (from: string, to: string) =>
@@ -197,7 +197,7 @@ describe('a move', () => {
     },
   );
 
-  it('gives no end to a version that had none, and names each copy whose end differs', async () => {
+  it('adds no expiry to a version that had none, and reports each copy whose expiry differs', async () => {
     const mount = await kvWith(2, { 'a/lasting': { n: 1 } });
     const kv = root.withReads('leader').kv(mount);
     await kv.writeMetadata('a/guest', { delete_version_after: '1h' });

@@ -19,13 +19,13 @@ describe('KV version 1', () => {
     kv = subject.root.kv1(mount);
   });
 
-  it('that is empty lists nothing', async () => {
+  it('lists no keys for an empty engine or a missing folder', async () => {
     expect(await kv.list()).toEqual([]);
     expect(await kv.list('no/such/folder')).toEqual([]);
     expect(await kv.list('no-such-folder/')).toEqual([]);
   });
 
-  it('gives back what was written, and nothing after it was deleted', async () => {
+  it('returns the written data, and throws NOT_FOUND after a delete', async () => {
     const path = unique('s');
     const data = { ...canary, n: 1.5, yes: true, none: null, list: ['a', 1], deep: { 'ü"\\': '\u2028' } };
     await kv.write(path, data);
@@ -48,7 +48,7 @@ describe('KV version 1', () => {
     expect(await kv.list()).toContain(`${folder}/`);
   });
 
-  it('keeps integers of 64 bits', async () => {
+  it('preserves 64-bit integers', async () => {
     const path = unique('s');
     await kv.write(path, { big, small: 9007199254740991, negative: -9223372036854775808n });
     expect(await kv.read(path)).toEqual({
@@ -58,7 +58,7 @@ describe('KV version 1', () => {
     });
   });
 
-  it('takes names that need encoding', async () => {
+  it('accepts paths that need URL encoding', async () => {
     for (const name of [
       'a b',
       'per%cent',
@@ -76,7 +76,7 @@ describe('KV version 1', () => {
     }
   });
 
-  it('refuses an empty secret', async () => {
+  it('rejects an empty secret', async () => {
     const error = await responseError('INVALID_REQUEST', kv.write(unique('s'), {}));
     expect(error.message).toMatch(messageLike('POST /{+kv1}/{+path}: 400 missing data fields'));
   });
@@ -93,7 +93,7 @@ describe('KV version 2', () => {
     kv = subject.root.kv(mount);
   });
 
-  // For some milliseconds the server calls this an upgrade and turns requests away.
+  // For some milliseconds after the mount, the server reports an upgrade and rejects requests.
   it('works right after it was enabled', async () => {
     for (let n = 0; n < 5; n++) {
       const path = unique('kv2');
@@ -104,12 +104,12 @@ describe('KV version 2', () => {
     }
   });
 
-  it('that is empty lists nothing', async () => {
+  it('lists no keys for an empty engine or a missing folder', async () => {
     expect(await kv.list()).toEqual([]);
     expect(await kv.list('no/such/folder')).toEqual([]);
   });
 
-  it('numbers versions and gives any of them', async () => {
+  it('numbers the versions of a secret, and reads any of them', async () => {
     const path = unique('s');
     const first = await kv.write(path, { n: 1 });
     expect(first).toMatchObject({ version: 1, deletion_time: '', destroyed: false });
@@ -122,7 +122,7 @@ describe('KV version 2', () => {
     expect((await kv.read(path, { version: 0 })).metadata.version).toBe(2);
   });
 
-  it('that was never written is NOT_FOUND, a version that never was too', async () => {
+  it('throws NOT_FOUND for a missing secret or version', async () => {
     const path = unique('s');
     const error = await responseError('NOT_FOUND', kv.read(path));
     expect(error.name).toBe('NotFoundError');
@@ -132,7 +132,7 @@ describe('KV version 2', () => {
     expect((await responseError('NOT_FOUND', kv.readMetadata(unique('s')))).errors).toEqual([]);
   });
 
-  it('checks and sets', async () => {
+  it('rejects a write with an outdated cas', async () => {
     const path = unique('s');
     await kv.write(path, { n: 1 }, { cas: 0 });
     await kv.write(path, { n: 2 }, { cas: 1 });
@@ -147,17 +147,17 @@ describe('KV version 2', () => {
     expect((await kv.read(path)).data).toEqual({ n: 2 });
   });
 
-  it('lets one of many writers win that expect the same version', async () => {
+  it('accepts only one of several concurrent writes with the same cas', async () => {
     const path = unique('s');
     await kv.write(path, { n: 0 });
-    const tries = await Promise.allSettled(
+    const outcomes = await Promise.allSettled(
       Array.from({ length: 6 }, (_, n) => kv.write(path, { n }, { cas: 1 })),
     );
-    expect(tries.filter(({ status }) => status === 'fulfilled')).toHaveLength(1);
+    expect(outcomes.filter(({ status }) => status === 'fulfilled')).toHaveLength(1);
     expect((await kv.read(path)).metadata.version).toBe(2);
   });
 
-  it('may insist on it', async () => {
+  it('requires cas if cas_required is set', async () => {
     const path = unique('s');
     await kv.writeMetadata(path, { cas_required: true });
     const error = await responseError('CHECK_AND_SET_FAILED', kv.write(path, { n: 1 }));
@@ -170,7 +170,7 @@ describe('KV version 2', () => {
     await kv.write(path, { n: 1 }, { cas: 0 });
   });
 
-  it('may insist on it for settings too, on OpenBao', async () => {
+  it('requires metadata_cas if metadata_cas_required is set, on OpenBao only', async () => {
     const path = unique('s');
     await kv.writeMetadata(path, { metadata_cas: 0, metadata_cas_required: true });
     const unchecked = kv.writeMetadata(path, { max_versions: 3 });
@@ -192,7 +192,7 @@ describe('KV version 2', () => {
     expect(await kv.readMetadata(path)).toMatchObject({ max_versions: 3, metadata_cas_required: true });
   });
 
-  it('patches: fields are changed, null removes, the rest stays', async () => {
+  it('patch changes the given fields, removes null fields and keeps the rest', async () => {
     const path = unique('s');
     await kv.write(path, { keep: 'k', change: 'old', drop: 'd', deep: { a: 1, b: 2 } });
     const patched = await kv.patch(path, { change: 'new', drop: null, deep: { b: null, c: 3 } });
@@ -202,7 +202,7 @@ describe('KV version 2', () => {
     await responseError('NOT_FOUND', kv.patch(unique('s'), { x: 1 }));
   });
 
-  it('deletes and undeletes: a deleted version is data null, not an error', async () => {
+  it('read returns null data for a deleted version, and undelete restores it', async () => {
     const path = unique('s');
     await kv.write(path, { n: 1 });
     await kv.write(path, { n: 2 });
@@ -218,7 +218,7 @@ describe('KV version 2', () => {
     expect((await kv.read(path)).data).toEqual({ n: 2 });
   });
 
-  it('returns data from get, where a deleted or destroyed version is NOT_FOUND', async () => {
+  it('get returns the data, and throws NOT_FOUND for a deleted or destroyed version', async () => {
     const path = unique('s');
     await kv.write(path, { n: 1 });
     await kv.write(path, canary);
@@ -240,7 +240,7 @@ describe('KV version 2', () => {
     );
   });
 
-  it('destroys for good', async () => {
+  it('destroy removes a version permanently', async () => {
     const path = unique('s');
     await kv.write(path, { n: 1 });
     await kv.destroy(path, [1]);
@@ -250,7 +250,7 @@ describe('KV version 2', () => {
     expect((await kv.read(path)).data).toBeNull();
   });
 
-  it('keeps settings and names beside the versions', async () => {
+  it('stores settings and custom_metadata with the versions of a secret', async () => {
     const path = unique('s');
     await kv.write(path, { n: 1 });
     await kv.writeMetadata(path, {
@@ -286,7 +286,7 @@ describe('KV version 2', () => {
     expect(await kv.list('/')).toContain(`${folder}/`);
   });
 
-  it('lists everything or the part asked for, also where a policy cuts lists short', async () => {
+  it('lists all keys or the requested page, also with pagination_limit in the policy', async () => {
     const folder = unique('f');
     const names = ['a', 'b', 'b/c', 'd/e/f', 'é', '\u{1f511}'];
     for (const name of names) await kv.write(`${folder}/${name}`, { name });
@@ -314,9 +314,9 @@ describe('KV version 2', () => {
     );
   });
 
-  it('is not given integers that it would round', async () => {
+  it('rejects integers that the server would round before it sends them', async () => {
     const path = unique('s');
-    // What the server does with them.
+    // A raw request shows that the server rounds them.
     const route = 'POST /{+kv2}/data/{+path}';
     const at = { kv2: mount, path };
     await subject.root.request(route, { params: at, body: { data: { big, small: 9007199254740991 } } });
@@ -331,7 +331,7 @@ describe('KV version 2', () => {
     expect((await kv.read(path)).metadata.version).toBe(1);
   });
 
-  it('takes names that need encoding', async () => {
+  it('accepts paths that need URL encoding', async () => {
     for (const name of ['a b', 'per%cent', 'ques?tion', 'ha#sh', 'ünïcode', 'plus+']) {
       const path = `${unique('odd')}/${name}/x`;
       await kv.write(path, { name });
@@ -339,7 +339,7 @@ describe('KV version 2', () => {
     }
   });
 
-  it('has settings of its own', async () => {
+  it('reads and writes the engine configuration', async () => {
     expect(await kv.readConfig()).toMatchObject({
       max_versions: 0,
       cas_required: false,
@@ -350,7 +350,7 @@ describe('KV version 2', () => {
     await kv.writeConfig({ max_versions: 0, delete_version_after: '0s' });
   });
 
-  it('is not asked for versions that cannot be', async () => {
+  it('rejects invalid versions and data before it sends a request', async () => {
     const path = unique('s');
     const cases: readonly [call: () => Promise<unknown>, message: string][] = [
       [() => kv.read(path, { version: -1 }), 'version: must be a whole number, 0 or more'],
@@ -367,13 +367,13 @@ describe('KV version 2', () => {
     await responseError('NOT_FOUND', kv.readMetadata(path));
   });
 
-  it('that is not there is told apart from a secret that is not there', async () => {
+  it('throws UNSUPPORTED_BY_SERVER, not NOT_FOUND, for a missing mount', async () => {
     const error = await responseError('UNSUPPORTED_BY_SERVER', subject.root.kv(unique('nowhere')).read('s'));
     expect(error.name).toBe('UnsupportedByServerError');
     expect(error.errors[0]).toContain('no handler for route');
   });
 
-  it('is closed to a token that may not, without a word of what is inside', async () => {
+  it('denies a token without read permission, and the error contains no secret data', async () => {
     const path = unique('s');
     await kv.write(path, canary);
     const { client_token } = await subject.root.auth.token.create({ policies: ['default'], ttl: '10m' });
@@ -389,11 +389,11 @@ describe('KV version 2', () => {
   });
 });
 
-describe('a method for the other version of the engine', () => {
+describe('a KV version mismatch', () => {
   let subject: ReadySubject;
   let one: string;
   let two: string;
-  const forTwo = 'vault.kv: this mount is not a KV engine of version 2; use vault.kv1 for version 1';
+  const notV2Message = 'vault.kv: this mount is not a KV engine of version 2; use vault.kv1 for version 1';
   beforeAll(async () => {
     subject = await sharedNode();
     one = unique('kv1');
@@ -402,9 +402,9 @@ describe('a method for the other version of the engine', () => {
     await subject.root.sys.mounts.enable(two, { type: 'kv', options: { version: '2' } });
   });
 
-  const ofTwo: readonly [name: string, call: (kv: Kv2) => Promise<unknown>][] = [
+  const v2Calls: readonly [name: string, call: (kv: Kv2) => Promise<unknown>][] = [
     ['read', kv => kv.read('s')],
-    ['read what looks like a secret', kv => kv.read('odd')],
+    ['read of a path that exists under data/', kv => kv.read('odd')],
     ['write', kv => kv.write('s', { n: 1 }, { cas: 0 })],
     ['patch', kv => kv.patch('s', { n: 1 })],
     ['delete', kv => kv.delete('odd')],
@@ -412,7 +412,7 @@ describe('a method for the other version of the engine', () => {
     ['undelete', kv => kv.undelete('s', [1])],
     ['destroy', kv => kv.destroy('s', [1])],
     ['readMetadata', kv => kv.readMetadata('s')],
-    ['readMetadata of what looks like it', kv => kv.readMetadata('odd')],
+    ['readMetadata of a path that exists under metadata/', kv => kv.readMetadata('odd')],
     ['writeMetadata', kv => kv.writeMetadata('s', { max_versions: 2 })],
     ['deleteMetadata', kv => kv.deleteMetadata('odd')],
     ['list', kv => kv.list()],
@@ -420,23 +420,30 @@ describe('a method for the other version of the engine', () => {
     ['readConfig', kv => kv.readConfig()],
     ['writeConfig', kv => kv.writeConfig({ max_versions: 2 })],
   ];
-  it.each(ofTwo)('kv().%s on version 1 says so and changes nothing', async (_name, call) => {
-    const kv1 = subject.root.kv1(one);
-    for (const path of ['data/odd', 'metadata/odd']) await kv1.write(path, { n: 1 });
-    // A client that knows nothing yet, and one that has seen the answer.
-    const vault = subject.vault.withToken(subject.rootToken);
-    for (const kv of [vault.kv(one), vault.kv(one)]) {
-      const error = await failure(call(kv));
-      expect(error).toMatchObject({ code: 'UNSUPPORTED_BY_SERVER', message: forTwo, retryable: false });
-    }
-    expect(await kv1.list()).toEqual(['data/', 'metadata/']);
-    for (const folder of ['data', 'metadata']) {
-      expect(await kv1.list(folder)).toEqual(['odd']);
-      expect(await kv1.read(`${folder}/odd`)).toEqual({ n: 1 });
-    }
-  });
+  it.each(v2Calls)(
+    'kv().%s on KV v1 throws UNSUPPORTED_BY_SERVER and changes nothing',
+    async (_name, call) => {
+      const kv1 = subject.root.kv1(one);
+      for (const path of ['data/odd', 'metadata/odd']) await kv1.write(path, { n: 1 });
+      // The first call looks up the version, and the second uses the cached result.
+      const vault = subject.vault.withToken(subject.rootToken);
+      for (const kv of [vault.kv(one), vault.kv(one)]) {
+        const error = await failure(call(kv));
+        expect(error).toMatchObject({
+          code: 'UNSUPPORTED_BY_SERVER',
+          message: notV2Message,
+          retryable: false,
+        });
+      }
+      expect(await kv1.list()).toEqual(['data/', 'metadata/']);
+      for (const folder of ['data', 'metadata']) {
+        expect(await kv1.list(folder)).toEqual(['odd']);
+        expect(await kv1.read(`${folder}/odd`)).toEqual({ n: 1 });
+      }
+    },
+  );
 
-  const ofOne: readonly [name: string, call: (kv: Kv1) => Promise<unknown>][] = [
+  const v1Calls: readonly [name: string, call: (kv: Kv1) => Promise<unknown>][] = [
     ['read', kv => kv.read('s')],
     ['write', kv => kv.write('s', { n: 1 })],
     ['write to a path of version 2', kv => kv.write('metadata/s', { n: 1 })],
@@ -447,16 +454,19 @@ describe('a method for the other version of the engine', () => {
     ['list a folder', kv => kv.list('folder')],
     ['list a folder of version 2', kv => kv.list('metadata')],
   ];
-  it.each(ofOne)('kv1().%s on version 2 says so and changes nothing', async (_name, call) => {
-    await subject.root.kv(two).write('kept', { n: 1 });
-    const error = await failure(call(subject.root.kv1(two)));
-    expect(error.code).toBe('UNSUPPORTED_BY_SERVER');
-    expect(error.message).toMatch(/version 2.*; use vault\.kv\b/);
-    expect(await subject.root.kv(two).list()).toEqual(['kept']);
-    expect((await subject.root.kv(two).readConfig()).max_versions).toBe(0);
-  });
+  it.each(v1Calls)(
+    'kv1().%s on KV v2 throws UNSUPPORTED_BY_SERVER and changes nothing',
+    async (_name, call) => {
+      await subject.root.kv(two).write('kept', { n: 1 });
+      const error = await failure(call(subject.root.kv1(two)));
+      expect(error.code).toBe('UNSUPPORTED_BY_SERVER');
+      expect(error.message).toMatch(/version 2.*; use vault\.kv\b/);
+      expect(await subject.root.kv(two).list()).toEqual(['kept']);
+      expect((await subject.root.kv(two).readConfig()).max_versions).toBe(0);
+    },
+  );
 
-  it('costs one question for each client and mount, and none for a read that finds something', async () => {
+  it('is detected with one version lookup per client and mount, and none for a successful read', async () => {
     const routes: string[] = [];
     const vault = subject.connect({
       token: subject.rootToken,
@@ -476,12 +486,12 @@ describe('a method for the other version of the engine', () => {
     await vault.kv1(one).delete('plain');
   });
 
-  it('is told from now on when the engine is upgraded', async () => {
+  it('is detected anew after the engine is upgraded', async () => {
     const mount = unique('upgraded');
     const { root } = subject;
     await root.sys.mounts.enable(mount, { type: 'kv' });
     await root.kv1(mount).write('s', { n: 1 });
-    expect((await failure(root.kv(mount).write('s', { n: 1 }))).message).toBe(forTwo);
+    expect((await failure(root.kv(mount).write('s', { n: 1 }))).message).toBe(notV2Message);
     await root.sys.mounts.tune(mount, { options: { version: '2' } });
     await subject.eventually('the engine is upgraded', async () => {
       return await root
@@ -500,7 +510,7 @@ describe('a method for the other version of the engine', () => {
     expect((await root.kv(mount).read('s')).data).toEqual({ n: 2 });
   });
 
-  it('is no matter for a token with few uses, nor for one that may only write', async () => {
+  it('is checked without spending a single-use token, and is detected for a write-only token', async () => {
     const policy = unique('writer');
     await subject.root.sys.policies.write(policy, `path "+/data/s" { capabilities = ["create", "update"] }`);
     const request = { policies: [policy], no_default_policy: true, ttl: '10m' };
@@ -508,12 +518,12 @@ describe('a method for the other version of the engine', () => {
     expect((await subject.vault.withToken(once).kv(two).write('s', { n: 1 })).version).toBeGreaterThan(0);
     const { client_token } = await subject.root.auth.token.create(request);
     expect((await failure(subject.vault.withToken(client_token).kv(one).write('s', { n: 1 }))).message).toBe(
-      forTwo,
+      notV2Message,
     );
     await subject.root.kv(two).deleteMetadata('s');
   });
 
-  it('that cannot be told is denied as before', async () => {
+  it('that the token cannot look up leaves the PERMISSION_DENIED error unchanged', async () => {
     const { client_token } = await subject.root.auth.token.create({ policies: ['default'], ttl: '10m' });
     await responseError(
       'PERMISSION_DENIED',

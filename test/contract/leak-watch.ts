@@ -4,9 +4,9 @@ import type { HttpEvent } from '../../src/http/request/call.ts';
 import type { Transport, TransportRequest, TransportResponse } from '../../src/http/transport.ts';
 
 /*
- * Every client of the suite goes through this one place. It learns each secret as it crosses the wire (tokens,
- * key shares, secret_ids, wrapped tokens, and any text that holds the word "canary") and keeps everything the
- * client said: events, errors, and whatever was printed. After each file nothing said may hold anything learned.
+ * The leak detector for every client of the suite. It records each secret that crosses the wire (tokens, key shares,
+ * secret IDs, wrapping tokens, and any text that contains "canary") and all output of the client: events, errors and
+ * printed text. After each file, no output may contain a recorded secret.
  */
 
 const secrets = new Set<string>();
@@ -27,7 +27,7 @@ const secretMembers = new Set([
   'password',
 ]);
 
-/** The same transport, its secrets learned. */
+/** Wraps a transport and records the secrets in its requests and responses. */
 export function watchTransport(transport: Transport): Transport {
   return async request => {
     learnFromRequest(request);
@@ -45,13 +45,13 @@ export function watchEvent(event: HttpEvent): void {
   events.push(event);
 }
 
-/** Keeps an error that a test has provoked, and gives it back. */
+/** Records an error that a test has provoked, and returns it. */
 export function watchError<T>(error: T): T {
   errors.push(error);
   return error;
 }
 
-/** Keeps what is printed while the suite runs. */
+/** Records everything that is printed while the suite runs. */
 export function watchConsole(): void {
   for (const name of ['stdout', 'stderr'] as const) {
     const stream = process[name];
@@ -67,17 +67,17 @@ export function learnSecret(secret: string): void {
   if (secret.length >= 8) secrets.add(secret);
 }
 
-/** Fails when anything said since the last call holds anything learned. Says which kind, never the secret. */
+/** Fails if any output since the last call contains a recorded secret. The failure never shows the secret. */
 export function expectNothingLeaked(): void {
   const leaks: string[] = [];
-  const look = (what: string, text: string): void => {
+  const scan = (what: string, text: string): void => {
     for (const secret of secrets) if (text.includes(secret)) leaks.push(what);
   };
   for (const error of errors.splice(0)) {
-    for (const [form, text] of formsOf(error)) look(`the ${form} of ${nameOf(error)}`, text);
+    for (const [form, text] of formsOf(error)) scan(`the ${form} of ${nameOf(error)}`, text);
   }
-  for (const event of events.splice(0)) look(`an event of type ${event.type}`, inspect(event, deep));
-  for (const text of printed.splice(0)) look('what was printed', text);
+  for (const event of events.splice(0)) scan(`an event of type ${event.type}`, inspect(event, deep));
+  for (const text of printed.splice(0)) scan('the printed output', text);
   expect(leaks, 'places that held a secret').toEqual([]);
 }
 

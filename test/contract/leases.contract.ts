@@ -39,7 +39,7 @@ describe('leases', () => {
     expect(Date.parse(lease.expire_time ?? '') - Date.parse(lease.issue_time)).toBeCloseTo(1_200_000, -4);
   });
 
-  it('of tokens are renewed elsewhere', async () => {
+  it('of tokens cannot be renewed through sys/leases/renew', async () => {
     const { leaseId } = await login();
     const error = await responseError(
       'INVALID_REQUEST',
@@ -48,7 +48,7 @@ describe('leases', () => {
     expect(error.message).toBe('POST /sys/leases/renew: 400 tokens cannot be renewed through this endpoint');
   });
 
-  it('end their token when they are revoked', async () => {
+  it('revoke their token when they are revoked', async () => {
     const { token, leaseId } = await login();
     await subject.root.sys.leases.revoke(leaseId);
     await responseError('PERMISSION_DENIED', subject.vault.withToken(token).auth.token.lookupSelf());
@@ -65,7 +65,7 @@ describe('leases', () => {
     }
   });
 
-  it('that are not there cannot be renewed', async () => {
+  it('that do not exist cannot be renewed', async () => {
     const error = await responseError('INVALID_REQUEST', subject.root.sys.leases.renew('no/such/lease'));
     expect(error.message).toBe('POST /sys/leases/renew: 400 lease not found');
   });

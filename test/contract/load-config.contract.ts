@@ -2,20 +2,20 @@ import { expect, it } from 'vitest';
 import { z } from 'zod';
 import { loadConfig } from '../../src/secrets/index.ts';
 import { failure, responseError } from './errors.ts';
-import { clientThatMay, kvWith } from './kv-fixtures.ts';
+import { clientWithCapabilities, kvWith } from './kv-fixtures.ts';
 import { sharedNode, unique } from './shared.ts';
 
 const schema = z.object({ mail: z.object({ host: z.string(), port: z.number() }) });
 const mail = { host: 'common', port: 25 };
 
 it.each([true, false])(
-  'loadConfig merges both KV versions and keeps what was good, with watch %s',
+  'loadConfig merges KV v1 and v2 secrets and keeps the last valid configuration, with watch %s',
   async watch => {
     const { root } = await sharedNode();
     const common = await kvWith(2, { a: { mail } });
     const own = `${unique('teams')}/shop`;
     await root.sys.mounts.enable(own, { type: 'kv' });
-    const vault = await clientThatMay({ [`${common}/data/a`]: ['read'], [`${own}/b/c`]: ['read'] });
+    const vault = await clientWithCapabilities({ [`${common}/data/a`]: ['read'], [`${own}/b/c`]: ['read'] });
     const from = [`${common}/a`, { path: `${own}/b/c`, optional: true }];
     await using config = await loadConfig(vault, { from, schema, watch, intervalMs: 3_600_000 });
     expect(config.current).toEqual({ mail });
@@ -40,14 +40,14 @@ it('loadConfig names missing secrets, and a denied one even if it is optional', 
   const from = [`${mount}/b`, `${mount}/data/a`];
   const missing = await responseError('NOT_FOUND', loadConfig(root, { from, schema }));
   expect(missing.message).toContain(`${from.join(', ')}; paths are written without the "data/"`);
-  const vault = await clientThatMay({ [`${mount}/data/a`]: ['read'] });
+  const vault = await clientWithCapabilities({ [`${mount}/data/a`]: ['read'] });
   for (const path of [`${mount}/b`, 'no-mount/b']) {
     const loading = loadConfig(vault, { from: [`${mount}/a`, { path, optional: true }], schema });
     expect((await responseError('PERMISSION_DENIED', loading)).message).toContain(path);
   }
 });
 
-it('loadConfig refuses a path of another engine', async () => {
+it('loadConfig rejects a path in an engine that is not KV', async () => {
   const { root } = await sharedNode();
   const mount = unique('transit');
   await root.sys.mounts.enable(mount, { type: 'transit' });
@@ -68,7 +68,7 @@ it.each([
       '~standard': { version: 1, vendor: 'none', validate: (value: unknown) => ({ value }) },
     } as const;
     const loadWith = async (path: string) =>
-      await loadConfig(await clientThatMay({ [path]: ['read'] }), {
+      await loadConfig(await clientWithCapabilities({ [path]: ['read'] }), {
         from: `${mount}/orders`,
         schema: anything,
       });

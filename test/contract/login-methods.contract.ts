@@ -42,7 +42,7 @@ beforeAll(async () => {
   return () => port.close();
 });
 
-/** `test/e2e/long/login-plugins.test.ts` runs the same tests with plugins, for what a real server lacks. */
+/** `test/e2e/long/login-plugins.test.ts` runs the same tests with plugins, for the methods that are not built in. */
 const builtIn: Readonly<Record<Line, readonly LoginType[]>> = {
   'openbao-2.7': ['kubernetes'],
   'openbao-2.6': ['kubernetes', 'ldap', 'radius'],
@@ -57,12 +57,12 @@ describe('a login with a certificate', () => {
     mountLogin(server.root, 'cert', {
       'certs/web': { certificate: ca, allowed_common_names: 'web-*', token_policies: 'app' },
     });
-  const showing = ({ certificatePem, keyPem }: ReturnType<typeof authority.issue>) =>
+  const presenting = ({ certificatePem, keyPem }: ReturnType<typeof authority.issue>) =>
     new VaultClient({ address, tls: { ca, cert: certificatePem, key: keyPem } });
 
-  it('returns a token that can be renewed, and answers a second factor', async () => {
+  it('returns a renewable token, and supports MFA', async () => {
     const mount = await mounted();
-    const vault = showing(authority.issue({ commonName: 'web-1' }));
+    const vault = presenting(authority.issue({ commonName: 'web-1' }));
     await using session = await openSession(vault, cert({ mount, role: 'web' }));
     expect(await session.vault.auth.token.renewSelf()).toMatchObject({
       policies: ['app', 'default'],
@@ -71,17 +71,17 @@ describe('a login with a certificate', () => {
     await expectSecondFactor({ ...server, vault }, mount, cert({ mount }));
   });
 
-  it('fails at once without one, and with one that has another name or issuer, or has expired', async () => {
+  it('fails at once without a certificate, or with one that is expired or has another name or issuer', async () => {
     const mount = await mounted();
     for (const [vault, words] of [
       [server.vault, /client certificate/],
-      [showing(authority.issue({ commonName: 'db-1' })), /all constraints/],
+      [presenting(authority.issue({ commonName: 'db-1' })), /all constraints/],
       [
-        showing(createCertificateAuthority().issue({ commonName: 'web-1' })),
+        presenting(createCertificateAuthority().issue({ commonName: 'web-1' })),
         /all constraints|invalid certificate/,
       ],
       [
-        showing(authority.issue({ commonName: 'web-1', notAfter: new Date(Date.now() - 60_000) })),
+        presenting(authority.issue({ commonName: 'web-1', notAfter: new Date(Date.now() - 60_000) })),
         /has expired/,
       ],
     ] as const) {
@@ -91,7 +91,7 @@ describe('a login with a certificate', () => {
     }
   });
 
-  it('uses new files as soon as both are there', async () => {
+  it('uses a new certificate as soon as both its certificate file and key file are replaced', async () => {
     const [first, second] = [
       authority.issue({ commonName: 'web-1' }),
       authority.issue({ commonName: 'web-2' }),

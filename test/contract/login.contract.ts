@@ -19,7 +19,7 @@ beforeAll(async () => {
   subject = await sharedNode();
 });
 
-async function makeRole(request = {}): Promise<Login> {
+async function createRole(request = {}): Promise<Login> {
   const mount = unique('login');
   await subject.root.sys.auth.enable(mount, { type: 'approle' });
   const approle = subject.root.auth.approle(mount);
@@ -28,9 +28,9 @@ async function makeRole(request = {}): Promise<Login> {
   return { mount, role: 'app', role_id: await approle.readRoleId('app'), secret_id };
 }
 
-describe('where a policy of OpenBao limits lists', () => {
-  it('roles are listed whole, and the accessors of secret ids whole or not at all', async () => {
-    const { mount } = await makeRole();
+describe('with pagination_limit in an OpenBao policy', () => {
+  it('listRoles is complete, and listSecretIdAccessors is either complete or denied', async () => {
+    const { mount } = await createRole();
     const root = subject.root.auth.approle(mount);
     for (const role of ['b', 'c', 'd', 'e']) await root.writeRole(role, { token_policies: ['default'] });
     const policy = unique('paged');
@@ -53,9 +53,9 @@ describe('where a policy of OpenBao limits lists', () => {
   });
 });
 
-describe('a login at a mount that is not there', () => {
-  it('is told apart from a role that is locked', async () => {
-    const { mount, role_id, secret_id } = await makeRole();
+describe('a login at a missing mount', () => {
+  it('throws AuthMountMissingError, unlike a login to a locked role', async () => {
+    const { mount, role_id, secret_id } = await createRole();
     const nowhere = subject.vault.auth.approle(unique('nowhere'));
     const missing = await responseError('PERMISSION_DENIED', nowhere.login({ role_id, secret_id }));
     expect(missing.message).toMatch(
@@ -72,7 +72,7 @@ describe('a login at a mount that is not there', () => {
     expect(locked.message).toMatch(messageLike('POST /auth/{+approle}/login: 403 permission denied'));
   });
 
-  it('fails a session at once, which speaks of no lockout', async () => {
+  it('fails openSession at once, and the error does not mention a lockout', async () => {
     const method = appRole({ roleId: 'a', secretId: 'b', mount: unique('nowhere') });
     const error = await failure(openSession(subject.vault, method));
     expect(error.code).toBe('LOGIN_FAILED');
@@ -81,10 +81,10 @@ describe('a login at a mount that is not there', () => {
   });
 });
 
-describe('a login that wants a second factor', () => {
-  /** A role whose logins want a code, and the codes of its next periods. */
-  async function withPhone(request = {}) {
-    const login = await makeRole(request);
+describe('a login that requires MFA', () => {
+  /** Creates a role whose logins require a TOTP code, and a function that returns the codes. */
+  async function withTotp(request = {}) {
+    const login = await createRole(request);
     const { root } = subject;
     const first = await root.auth.approle(login.mount).createSecretId(login.role);
     const { role_id } = login;
@@ -110,8 +110,8 @@ describe('a login that wants a second factor', () => {
     };
   }
 
-  it('says so, returns no empty token, and can be completed', async () => {
-    const { mount, role_id, secret_id, phone, method_id, code } = await withPhone({ num_uses: 1 });
+  it('throws MfaRequiredError instead of returning an empty token, and validateMfa completes it', async () => {
+    const { mount, role_id, secret_id, phone, method_id, code } = await withTotp({ num_uses: 1 });
     const error = await failure(subject.vault.auth.approle(mount).login({ role_id, secret_id }));
     if (!(error instanceof MfaRequiredError)) throw error;
     expect(error).toMatchObject({ code: 'LOGIN_FAILED', name: 'MfaRequiredError', retryable: false });
@@ -139,20 +139,20 @@ describe('a login that wants a second factor', () => {
     await responseError('INVALID_REQUEST', subject.vault.auth.validateMfa(requirement, { [phone]: code(1) }));
   });
 
-  it('is completed at once by who can answer', async () => {
-    const { mount, role_id, secret_id, phone, code } = await withPhone();
-    const asked: MfaRequirement[] = [];
+  it('completes in one call with the mfa callback', async () => {
+    const { mount, role_id, secret_id, phone, code } = await withTotp();
+    const requirements: MfaRequirement[] = [];
     const mfa = (requirement: MfaRequirement) => {
-      asked.push(requirement);
+      requirements.push(requirement);
       return { [phone]: code() };
     };
     const auth = await subject.vault.auth.approle(mount).login({ role_id, secret_id }, { mfa });
     expect(auth.client_token).not.toBe('');
-    expect(asked).toHaveLength(1);
+    expect(requirements).toHaveLength(1);
   });
 
-  it('opens a session that can answer, and fails one that cannot, after a single login', async () => {
-    const { mount, role_id, secret_id, phone, code } = await withPhone();
+  it('opens a session with the mfa callback, and fails after a single login without it', async () => {
+    const { mount, role_id, secret_id, phone, code } = await withTotp();
     const logins: string[] = [];
     const vault = subject.connect({
       onEvent: event => event.type === 'response' && logins.push(event.route),
@@ -165,8 +165,8 @@ describe('a login that wants a second factor', () => {
     await session.close();
   });
 
-  it('may be one of a method of your own', async () => {
-    const { mount, role_id, secret_id, phone, code } = await withPhone();
+  it('works with a custom auth method', async () => {
+    const { mount, role_id, secret_id, phone, code } = await withTotp();
     const method = {
       name: 'own',
       async login({ vault }: Parameters<ReturnType<typeof appRole>['login']>[0]) {

@@ -25,14 +25,14 @@ describe.each([0, -3_600_000, 3_600_000])(
       return { subject, kv, rival: subject.root.kv(mount) };
     }
 
-    it("is found below a rival's patch, and creates one version", async () => {
+    it("is recognized under another client's later patch, and creates only one version", async () => {
       const { kv, rival } = await open('after', () => rival.patch('app', { size: 2 }));
       await rival.write('app', { colour: 'blue' });
       expect(await kv.patch('app', { users: [{ name: 'a', mail: null }] })).toMatchObject({ version: 2 });
       expect((await rival.readMetadata('app')).current_version).toBe(3);
     });
 
-    it('does not take an earlier claim with equal data for its own', async () => {
+    it("does not mistake another client's earlier write of equal data for its own", async () => {
       const { subject, kv, rival } = await open('before');
       await rival.write('job', { claimed: true }, { cas: 0 });
       await subject.passTime(2100);

@@ -7,12 +7,12 @@ import { fact } from './facts.ts';
 import { sharedNode } from './shared.ts';
 import { type Subject, type SubjectNode, start, target } from './target.ts';
 
-/* One cluster grows up and shrinks again: the tests build on each other, in the order they stand in. */
+/* One cluster grows and then shrinks. The tests depend on each other and must run in order. */
 let subject: Subject;
 let node1: SubjectNode;
 let node2: SubjectNode;
 let node3: SubjectNode;
-let made: InitResult;
+let initResult: InitResult;
 let root: VaultClient;
 
 beforeAll(async () => {
@@ -26,7 +26,7 @@ function at(node: SubjectNode): VaultClient {
 }
 
 async function unseal(node: SubjectNode): Promise<void> {
-  for (const key of made.keys.slice(0, 2)) await at(node).sys.unseal({ key });
+  for (const key of initResult.keys.slice(0, 2)) await at(node).sys.unseal({ key });
   await subject.eventually(`${node.id} is unsealed`, async () => !(await at(node).sys.sealStatus()).sealed);
 }
 
@@ -39,8 +39,8 @@ async function join(node: SubjectNode, leader: SubjectNode = node1): Promise<boo
   return await at(node).raft.join({ leader_api_addr: leader.address });
 }
 
-describe('a node that wants to join', () => {
-  it('cannot while the other is not initialized; why is only in its log', async () => {
+describe('raft.join', () => {
+  it('fails with SERVER_ERROR while the other node is uninitialized', async () => {
     const error = await responseError('SERVER_ERROR', join(node2));
     expect(error.name).toBe('ServerError');
     expect(error.message).toBe(
@@ -50,7 +50,7 @@ describe('a node that wants to join', () => {
     expect((await at(node2).sys.sealStatus()).initialized).toBe(false);
   });
 
-  it('is not sent to an address that is none', async () => {
+  it('rejects a leader_api_addr that is not a base URL', async () => {
     for (const address of ['127.0.0.1:8200', 'https://node1:8200/v1', 'ftp://node1:8200', '']) {
       const error = await failure(at(node2).raft.join({ leader_api_addr: address }));
       expect(error.message).toBe(
@@ -59,10 +59,10 @@ describe('a node that wants to join', () => {
     }
   });
 
-  it('finds a leader once one node is initialized and unsealed', async () => {
-    made = await at(node1).sys.init({ secret_shares: 3, secret_threshold: 2 });
+  it('has a leader to join once the first node is initialized and unsealed', async () => {
+    initResult = await at(node1).sys.init({ secret_shares: 3, secret_threshold: 2 });
     await unseal(node1);
-    root = subject.vault.withToken(made.root_token).withNode(node1.address);
+    root = subject.vault.withToken(initResult.root_token).withNode(node1.address);
     await subject.eventually('node1 is active', async () => (await root.sys.health()).state === 'active');
     const config: RaftConfiguration = await root.raft.configuration();
     expect(config.servers).toEqual([
@@ -78,19 +78,19 @@ describe('a node that wants to join', () => {
     await root.raft.autopilot.configure({ server_stabilization_time: '1s' });
   });
 
-  it('is told that it joined, and is no member yet', async () => {
+  it('returns true before the node is a member', async () => {
     expect(await join(node2)).toBe(true);
     expect(await at(node2).sys.sealStatus()).toMatchObject({ initialized: true, sealed: true, t: 2, n: 3 });
     expect(await at(node2).sys.initialized()).toBe(true);
     expect(await members()).toEqual({ node1: true });
   });
 
-  it('cannot be initialized any more', async () => {
+  it('makes a later init throw ALREADY_INITIALIZED', async () => {
     const call = at(node2).sys.init({ secret_shares: 1, secret_threshold: 1 });
     await responseError('ALREADY_INITIALIZED', call);
   });
 
-  it('does not get in with the wrong shares, and may try again', async () => {
+  it('does not complete with wrong shares, and the unseal progress is reset', async () => {
     const { sys } = at(node2);
     await sys.unseal({ key: `${'11'.repeat(32)}01` });
     const error = await responseError('SERVER_ERROR', sys.unseal({ key: `${'22'.repeat(32)}02` }));
@@ -101,39 +101,39 @@ describe('a node that wants to join', () => {
     expect(await members()).toEqual({ node1: true });
   });
 
-  it('is a member once it is given the shares of the cluster, though the answer still says sealed', async () => {
+  it('completes with the shares of the cluster, although the unseal response still reports sealed', async () => {
     const { sys } = at(node2);
-    expect(await sys.unseal({ key: made.keys[0] ?? '' })).toMatchObject({ sealed: true, progress: 1 });
-    expect(await sys.unseal({ key: made.keys[1] ?? '' })).toMatchObject({ sealed: true, progress: 0 });
+    expect(await sys.unseal({ key: initResult.keys[0] ?? '' })).toMatchObject({ sealed: true, progress: 1 });
+    expect(await sys.unseal({ key: initResult.keys[1] ?? '' })).toMatchObject({ sealed: true, progress: 0 });
     expect(await members()).toHaveProperty('node2');
     await subject.eventually('node2 is unsealed', async () => !(await sys.sealStatus()).sealed);
     expect(await sys.health()).toMatchObject({ state: 'standby', status: 429, initialized: true });
   });
 
   // A retry would start a second background join, whose errors would hide the first failure in the node's log.
-  it('may go on trying in the background, through a standby too', { retry: 0 }, async () => {
+  it('retries in the background with retry: true, also through a standby', { retry: 0 }, async () => {
     const joined = await at(node3).raft.join({ leader_api_addr: node2.address, retry: true });
     expect(joined).toBe(false);
     await subject.eventually('it has begun to join', async () => await at(node3).sys.initialized());
     await unseal(node3);
   });
 
-  it('is a voter when autopilot has seen it', async () => {
-    await subject.eventually('all vote', async () => {
+  it("is followed by autopilot's promotion of the node to a voter", async () => {
+    await subject.eventually('all nodes are voters', async () => {
       const state = await root.raft.autopilot.state();
       return state?.healthy === true && state.voters.length === 3;
     });
     expect(await members()).toEqual({ node1: true, node2: true, node3: true });
   });
 
-  it('says joined whatever it is told, when it is a member already', async () => {
+  it('returns true for any address if the node is already a member', async () => {
     expect(await at(node2).raft.join({ leader_api_addr: 'http://127.0.0.1:1' })).toBe(true);
     expect(await members()).toEqual({ node1: true, node2: true, node3: true });
   });
 });
 
 describe('autopilot', () => {
-  it('tells who is there and how many may fail', async () => {
+  it('reports the servers and the failure tolerance', async () => {
     const state = await root.raft.autopilot.state();
     expect(state).toMatchObject({ healthy: true, failure_tolerance: 1, leader: 'node1' });
     expect([...(state?.voters ?? [])].sort()).toEqual(['node1', 'node2', 'node3']);
@@ -149,7 +149,7 @@ describe('autopilot', () => {
     expect(state?.servers['node2']).toMatchObject({ status: 'voter', healthy: true });
   });
 
-  it('keeps settings in whole seconds and leaves alone what is not named', async () => {
+  it('stores durations in whole seconds, and changes only the given settings', async () => {
     const { autopilot } = root.raft;
     const before = await autopilot.configuration();
     expect(before).toMatchObject({
@@ -169,7 +169,7 @@ describe('autopilot', () => {
     expect(await autopilot.configuration()).toEqual(before);
   });
 
-  it('takes a setting of Vault Enterprise, or says that it is one', async () => {
+  it('ignores an Enterprise setting on OpenBao, and rejects it on Vault Community', async () => {
     const { autopilot } = root.raft;
     const change = autopilot.configure({ disable_upgrade_migration: true });
     if (target().line === 'vault-1.21') {
@@ -182,7 +182,7 @@ describe('autopilot', () => {
     }
   });
 
-  it('has counts of 64 bits', async () => {
+  it('preserves 64-bit counts', async () => {
     const { autopilot } = root.raft;
     await autopilot.configure({ max_trailing_logs: 2n ** 62n + 1n, min_quorum: 2n ** 33n });
     expect(await autopilot.configuration()).toMatchObject({
@@ -194,7 +194,7 @@ describe('autopilot', () => {
     await autopilot.configure({ max_trailing_logs: 1000, min_quorum: 3 });
   });
 
-  it('takes zero for "as it is"', async () => {
+  it('leaves a setting unchanged if it is zero', async () => {
     const { autopilot } = root.raft;
     await autopilot.configure({ min_quorum: 0, server_stabilization_time: '0s' });
     expect(await autopilot.configuration()).toMatchObject({
@@ -203,7 +203,7 @@ describe('autopilot', () => {
     });
   });
 
-  it('refuses what would lose the cluster', async () => {
+  it('rejects a dead_server_last_contact_threshold below one minute', async () => {
     const call = root.raft.autopilot.configure({
       cleanup_dead_servers: true,
       dead_server_last_contact_threshold: '30s',
@@ -213,18 +213,18 @@ describe('autopilot', () => {
     expect((await root.raft.autopilot.configuration())?.cleanup_dead_servers).toBe(false);
   });
 
-  it('answers on a standby too', async () => {
+  it('returns its state through a standby', async () => {
     const state = await subject.vault
-      .withToken(made.root_token)
+      .withToken(initResult.root_token)
       .withNode(node2.address)
       .raft.autopilot.state();
     expect(state?.leader).toBe('node1');
   });
 });
 
-describe('the members', () => {
-  it('are listed with who is active, as far as the active node has heard from them', async () => {
-    const nodes = await subject.eventually('all were heard', async () => {
+describe('raft members', () => {
+  it('are listed by sys.haStatus, with exactly one active node', async () => {
+    const nodes = await subject.eventually('the active node lists all nodes', async () => {
       const found = await root.sys.haStatus();
       return found.length === 3 && found;
     });
@@ -236,7 +236,7 @@ describe('the members', () => {
     );
   });
 
-  it('all name the same leader', async () => {
+  it('all report the same leader', async () => {
     for (const node of subject.nodes) {
       const leader = await at(node).sys.leader();
       expect(leader).toMatchObject({ ha_enabled: true, leader_address: node1.address });
@@ -245,7 +245,7 @@ describe('the members', () => {
     }
   });
 
-  it('need a token that may, to be seen or changed', async () => {
+  it('cannot be read or changed without a token', async () => {
     for (const call of [
       () => at(node1).raft.configuration(),
       () => at(node1).raft.removePeer('node3'),
@@ -268,7 +268,7 @@ describe('the members', () => {
     expect(once.errors[0]).toContain('server is not a non-voter');
   });
 
-  it.runIf(demotes === 'no')('are neither demoted nor promoted', async () => {
+  it.runIf(demotes === 'no')('cannot be demoted or promoted on a product without non-voters', async () => {
     for (const call of [root.raft.demote.bind(root.raft), root.raft.promote.bind(root.raft)]) {
       const error = await responseError('UNSUPPORTED_BY_SERVER', call('node3'));
       expect(error.status).toBe(404);
@@ -276,7 +276,7 @@ describe('the members', () => {
     }
   });
 
-  it('are not removed without a name, and nobody minds a name that nobody has', async () => {
+  it('are unchanged by removePeer with an empty or unknown ID', async () => {
     const error = await failure(root.raft.removePeer(''));
     expect(error.message).toBe(
       'server_id: must be the node_id of a member, as the raft configuration lists it',
@@ -285,27 +285,27 @@ describe('the members', () => {
     expect(await members()).toEqual({ node1: true, node2: true, node3: true });
   });
 
-  it('that are removed are gone from the configuration at once', async () => {
+  it('leave the raft configuration at once when they are removed', async () => {
     await root.raft.removePeer('node3');
     expect(await members()).toEqual({ node1: true, node2: true });
   });
 
-  it('that are removed notice it or not', async () => {
+  it('detect their own removal or not, depending on the product', async () => {
     const wanted = fact('removedMember');
-    const health = await subject.eventually('it says what it will say', async () => {
+    const health = await subject.eventually('node3 reports the expected state', async () => {
       const found = await at(node3).sys.health();
       return found.state === wanted.state && found;
     });
     expect(health).toMatchObject({ status: wanted.status, sealed: wanted.sealed });
     const rejoin = await join(node3).then(
       () => 'joined',
-      () => 'refused',
+      () => 'rejected',
     );
     expect(rejoin).toBe(wanted.rejoin);
     expect(await members()).not.toHaveProperty('node3');
   });
 
-  it('that are removed come back when their data is wiped', async () => {
+  it('can rejoin after removal once their data is wiped', async () => {
     await node3.wipe();
     expect(await at(node3).sys.health()).toMatchObject({ state: 'uninitialized' });
     expect(await join(node3)).toBe(true);
@@ -314,8 +314,8 @@ describe('the members', () => {
     await subject.eventually('node3 votes', async () => (await members())['node3'] === true);
   });
 
-  it('keep at least one voter', async () => {
-    // Until autopilot has seen its own promotion of node3, it may repeat it and so undo a removal.
+  it('cannot lose their last voter', async () => {
+    // Until autopilot has seen its own promotion of node3, it may promote it again and so undo a removal.
     await subject.eventually('autopilot knows that node3 votes', async () =>
       (await root.raft.autopilot.state())?.voters.includes('node3'),
     );
@@ -329,7 +329,7 @@ describe('the members', () => {
 });
 
 describe('a server without integrated storage', () => {
-  it('offers nothing of it', async () => {
+  it('rejects every raft call', async () => {
     const { root: other } = await sharedNode();
     for (const call of [
       () => other.raft.configuration(),

@@ -9,14 +9,14 @@ beforeAll(async () => {
 });
 
 describe('secrets engines', () => {
-  it('are listed by their path with a slash, the built-in ones too', async () => {
+  it('are listed by path with a trailing slash, including the built-in ones', async () => {
     const mounts = await subject.root.sys.mounts.list();
     expect(Object.keys(mounts)).toEqual(expect.arrayContaining(['cubbyhole/', 'identity/', 'sys/']));
     expect(mounts['sys/']).toMatchObject({ type: 'system', local: false, seal_wrap: expect.any(Boolean) });
     for (const mount of Object.values(mounts)) expect(mount.accessor).toMatch(/^[\w-]+_[0-9a-f]{8}$/);
   });
 
-  it('are enabled and disabled, with all their data', async () => {
+  it('are enabled with their settings, and disabled', async () => {
     const { root } = subject;
     const path = unique('kv');
     await root.sys.mounts.enable(path, {
@@ -36,7 +36,7 @@ describe('secrets engines', () => {
     expect(await root.sys.mounts.list()).not.toHaveProperty([`${path}/`]);
   });
 
-  it('may be named with a slash at either end', async () => {
+  it('accept a path with a leading or trailing slash', async () => {
     const { root } = subject;
     const path = unique('kv');
     await root.sys.mounts.enable(`${path}/`, { type: 'kv' });
@@ -45,7 +45,7 @@ describe('secrets engines', () => {
     await root.sys.mounts.disable(`${path}/`);
   });
 
-  it('may lie below several segments', async () => {
+  it('can be mounted at a path of several segments', async () => {
     const { root } = subject;
     const path = `${unique('team')}/apps/kv`;
     await root.sys.mounts.enable(path, { type: 'kv', options: { version: '2' } });
@@ -54,7 +54,7 @@ describe('secrets engines', () => {
     await root.sys.mounts.disable(path);
   });
 
-  it('refuse a path that is in use', async () => {
+  it('cannot be enabled at a path that is in use', async () => {
     const { root } = subject;
     const path = unique('kv');
     await root.sys.mounts.enable(path, { type: 'kv' });
@@ -66,7 +66,7 @@ describe('secrets engines', () => {
     await root.sys.mounts.disable(path);
   });
 
-  it('refuse a type that is not there', async () => {
+  it('cannot be enabled with an unknown type', async () => {
     const call = subject.root.sys.mounts.enable(unique('x'), { type: 'no-such-engine' });
     const error = await responseError('INVALID_REQUEST', call);
     expect(error.message).toMatch(
@@ -74,11 +74,11 @@ describe('secrets engines', () => {
     );
   });
 
-  it('that are not there are disabled without a word', async () => {
+  it('that do not exist are disabled without an error', async () => {
     await subject.root.sys.mounts.disable(unique('nothing'));
   });
 
-  it('do not let the server disable itself', async () => {
+  it('cannot be disabled at sys/', async () => {
     const error = await responseError('INVALID_REQUEST', subject.root.sys.mounts.disable('sys'));
     expect(error.message).toMatch(messageLike('DELETE /sys/mounts/{+path}: 400 cannot unmount "sys/"'));
   });
@@ -106,7 +106,7 @@ describe('secrets engines', () => {
     await mounts.disable(path);
   });
 
-  it('that are not there cannot be tuned', async () => {
+  it('that do not exist cannot be tuned', async () => {
     const path = unique('nothing');
     const reading = await responseError('INVALID_REQUEST', subject.root.sys.mounts.readTune(path));
     expect(reading.message).toMatch(
@@ -119,14 +119,14 @@ describe('secrets engines', () => {
     expect(tuning.message).toContain('no mount entry found');
   });
 
-  it('need a token that may', async () => {
+  it('cannot be listed without a token', async () => {
     const error = await responseError('PERMISSION_DENIED', subject.vault.sys.mounts.list());
     expect(error.message).toBe(
       'GET /sys/mounts: 403 permission denied (no token was sent; set "token" (VAULT_TOKEN), or log in with openSession and use session.vault)',
     );
   });
 
-  it('are told apart from paths without one: a valid token sees that nothing is there', async () => {
+  it('that do not exist throw UNSUPPORTED_BY_SERVER with a token, and PERMISSION_DENIED without', async () => {
     const path = unique('nowhere');
     const error = await responseError('UNSUPPORTED_BY_SERVER', subject.root.kv1(path).read('x'));
     expect(error.name).toBe('UnsupportedByServerError');
@@ -137,7 +137,7 @@ describe('secrets engines', () => {
 });
 
 describe('auth methods', () => {
-  it('are listed by their path with a slash, the token store too', async () => {
+  it('are listed by path with a trailing slash, including the token store', async () => {
     const methods = await subject.root.sys.auth.list();
     expect(methods['token/']).toMatchObject({ type: 'token' });
   });
@@ -172,7 +172,7 @@ describe('auth methods', () => {
     expect(error.errors).toEqual(fact('deadToken'));
   });
 
-  it('refuse a path that is in use', async () => {
+  it('cannot be enabled at a path that is in use', async () => {
     const path = unique('approle');
     await subject.root.sys.auth.enable(path, { type: 'approle' });
     const again = subject.root.sys.auth.enable(path, { type: 'approle' });
@@ -183,7 +183,7 @@ describe('auth methods', () => {
     await subject.root.sys.auth.disable(path);
   });
 
-  it('need sudo to be changed or looked at closely', async () => {
+  it('need sudo for enable, disable and readTune', async () => {
     const policy = unique('no-sudo');
     await subject.root.sys.policies.write(
       policy,
@@ -204,7 +204,7 @@ describe('auth methods', () => {
     await subject.root.sys.policies.delete(policy);
   });
 
-  it('keep the token store', async () => {
+  it('cannot be disabled at token/', async () => {
     const error = await responseError('INVALID_REQUEST', subject.root.sys.auth.disable('token'));
     expect(error.message).toMatch(
       messageLike('DELETE /sys/auth/{+path}: 400 token credential backend cannot be disabled'),

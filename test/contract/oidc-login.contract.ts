@@ -7,7 +7,7 @@ import { expectSecondFactor, mountLogin } from '../support/logins/describe-login
 import { startOidcProvider } from '../support/logins/oidc-stand-in.ts';
 import { target } from './target.ts';
 
-describe('a login in a browser', () => {
+describe('an OIDC login in a browser', () => {
   let vault: VaultClient;
   let root: VaultClient;
   beforeAll(async () => {
@@ -55,14 +55,14 @@ describe('a login in a browser', () => {
   const callbackOf = async (link: string): Promise<URL> =>
     new URL((await fetch(link, { redirect: 'manual' })).headers.get('location') ?? '');
 
-  it('returns a token that can be renewed, and answers a second factor', async () => {
+  it('returns a renewable token, and supports MFA', async () => {
     const options = await mounted();
     await using session = await openSession(vault, oidc(options));
     expect((await session.vault.auth.token.renewSelf()).policies).toContain('app');
     await expectSecondFactor({ vault, root }, options.mount, oidc(options));
   });
 
-  it('ignores a tab of an earlier login, and tells the browser how it ended', async () => {
+  it('ignores the callback of an earlier login, and shows the result in the browser', async () => {
     const pages: string[] = [];
     const onLink = async (link: string) => {
       const callback = await callbackOf(link);
@@ -75,7 +75,7 @@ describe('a login in a browser', () => {
       .toMatch(/^Not found.*\n.*another login.*\nDone/);
   });
 
-  it('takes the answer as a form', async () => {
+  it('accepts a form_post callback', async () => {
     const onLink = async (link: string) => {
       const { origin, pathname, searchParams } = await callbackOf(link);
       await fetch(origin + pathname, { method: 'POST', body: searchParams });
@@ -98,7 +98,7 @@ describe('a login in a browser', () => {
     expect((await failure(openSession(vault, oidc(await mounted({ role }))))).message).toContain(words);
   });
 
-  it('takes a state once, and only with the nonce of the client that began', async () => {
+  it('accepts a state only once, and only with the original client_nonce', async () => {
     const path = `auth/${(await mounted()).mount}/oidc`;
     const begin = async () => {
       const body = { role: 'app', redirect_uri: 'http://127.0.0.1:8250/oidc/callback', client_nonce: 'mine' };
@@ -113,7 +113,7 @@ describe('a login in a browser', () => {
     expect((await failure(finish('mine'))).message).toContain('Expired or missing OAuth state');
   });
 
-  it("shows the provider's refusal without control characters", async () => {
+  it("reports the provider's error without control characters", async () => {
     const onLink = async (link: string) => {
       const callback = await callbackOf(link);
       callback.searchParams.delete('code');

@@ -38,16 +38,19 @@ async function engine(version: number): Promise<string> {
 }
 
 describe('an opened snapshot', () => {
-  it.each(seeds)('reads the random trees of seed %i as the server does, over a key rotation', async seed => {
-    const [one, two] = [unique('deep/one'), unique('two')];
-    await growTree(root, one, { version: 1, seed, steps: 32 });
-    await root.write('sys/rotate', {});
-    await growTree(root, two, { version: 2, seed, steps: 64 });
-    const backup = await open();
-    expect((await compareTree(root, backup, one, 1)).found).toBeGreaterThan(2);
-    const { found, missing } = await compareTree(root, backup, two, 2);
-    expect(Math.min(found, missing)).toBeGreaterThan(10);
-  });
+  it.each(seeds)(
+    'returns the same data as the server for the random trees of seed %i, across a key rotation',
+    async seed => {
+      const [one, two] = [unique('deep/one'), unique('two')];
+      await growTree(root, one, { version: 1, seed, steps: 32 });
+      await root.write('sys/rotate', {});
+      await growTree(root, two, { version: 2, seed, steps: 64 });
+      const backup = await open();
+      expect((await compareTree(root, backup, one, 1)).found).toBeGreaterThan(2);
+      const { found, missing } = await compareTree(root, backup, two, 2);
+      expect(Math.min(found, missing)).toBeGreaterThan(10);
+    },
+  );
 
   it('reads engines that are empty or upgraded, long paths and large values', async () => {
     const [empty, mount] = [await engine(2), await engine(1)];
@@ -70,7 +73,7 @@ describe('an opened snapshot', () => {
     expect((await failure(backup.secrets(empty).get('x'))).code).toBe('NOT_FOUND');
   });
 
-  it('has the mounts and policies of the server, and proves every record', async () => {
+  it('has the mounts and policies of the server, and prove() verifies every record', async () => {
     await root.sys.policies.write('Team/App', '# ü\npath "a/*" { capabilities = ["read"] }\n');
     await root.write(`sys/auth/${unique('login')}`, { type: 'approle' });
     const backup = await open();
@@ -97,7 +100,7 @@ describe('an opened snapshot', () => {
 });
 
 describe('recoverSecrets', () => {
-  it('plans without values, brings back what is gone, and replaces only when told to', async () => {
+  it('plans without secret values, recovers deleted secrets, and replaces others only with overwrite', async () => {
     const mount = await engine(2);
     const kv = root.kv(mount);
     for (const name of ['changed', 'deleted', 'old', 'purged', 'same'])
@@ -157,7 +160,7 @@ describe('recoverSecrets', () => {
   });
 
   it.each([1, 2])(
-    'enables an engine of version %i that is gone, and stores the same JSON text in it',
+    're-enables a disabled KV v%i engine, and stores the same JSON text in it',
     async version => {
       const mount = await engine(version);
       const text = '{"big":12345678901234567890123,"odd":9007199254740993,"price":1.50}';
@@ -215,7 +218,7 @@ describe('recoverSecrets', () => {
     await root.sys.policies.write(
       mount,
       Object.entries(rules)
-        .map(([path, may]) => `path "${path}" { capabilities = ${JSON.stringify(may)} }`)
+        .map(([path, capabilities]) => `path "${path}" { capabilities = ${JSON.stringify(capabilities)} }`)
         .join('\n'),
     );
     const vault = root.withToken(
@@ -228,7 +231,7 @@ describe('recoverSecrets', () => {
 });
 
 it.runIf(isOpenbao)(
-  'namespaces of OpenBao open with their own shares, and the proof names those that stay shut',
+  'sealed OpenBao namespaces decrypt with their own shares, and prove() lists those that do not',
   async () => {
     const team = unique('team');
     const namespaceShares: Record<string, readonly string[]> = {};
@@ -277,7 +280,7 @@ it.runIf(isOpenbao)(
   },
 );
 
-it('each snapshot opens only with the shares of its time, also with a single one', async () => {
+it('a snapshot decrypts only with the shares of its key generation, even a single share', async () => {
   const taken = [{ file: await snapshotOf(root), shares }];
   for (const count of [2, 1]) {
     const keyStore = memoryStore();

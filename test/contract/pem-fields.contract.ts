@@ -18,7 +18,7 @@ const damages: [string, (pem: string) => string][] = [
 const errorOf = async (call: Promise<unknown>) =>
   (await responseError('INVALID_REQUEST', call)).errors.join();
 
-describe('a field that takes PEM', () => {
+describe('a PEM field', () => {
   it('accepts CRLF and surrounding text in a certificate role, and rejects damaged line breaks', async () => {
     const { root } = await sharedNode();
     const mount = unique('cert');

@@ -23,7 +23,7 @@ const good = [
 ];
 
 describe('an init with PGP keys', () => {
-  it('takes every kind of key that the check takes, and gives each a message to the key it chose', async () => {
+  it('accepts every key type that checkPgpKey accepts, and encrypts to the expected subkey', async () => {
     const subject = await start({ storage: 'inmem' });
     try {
       for (const { key } of good) checkPgpKey(key, 'key');
@@ -32,14 +32,14 @@ describe('an init with PGP keys', () => {
         secret_threshold: 2,
         pgp_keys: good.map(({ key }) => key),
       };
-      const made = await initCluster({ id: 'node1', vault: subject.vault }, request, { onKeys });
-      for (const [index, hex] of made.keys.entries()) {
+      const initResult = await initCluster({ id: 'node1', vault: subject.vault }, request, { onKeys });
+      for (const [index, hex] of initResult.keys.entries()) {
         const message = Buffer.from(hex, 'hex');
-        expect(made.keys_base64[index]).toBe(message.toString('base64'));
+        expect(initResult.keys_base64[index]).toBe(message.toString('base64'));
         const start = (message[1] as number) < 192 ? 3 : 4;
         expect(message.subarray(start, start + 8).toString('hex')).toBe(good[index]?.to);
       }
-      expect(made.root_token).toMatch(fact('rootToken'));
+      expect(initResult.root_token).toMatch(fact('rootToken'));
     } finally {
       await subject.stop();
     }
@@ -52,7 +52,7 @@ describe('an init with PGP keys', () => {
     'an encryption subkey that has expired',
     'an encryption subkey that is revoked',
   ] as const;
-  it.each(unusable)('is not asked for with a key that the server would fail with: %s', async name => {
+  it.each(unusable)('is not sent with a key that the server would reject: %s', async name => {
     const { key } = keys[name];
     const subject = await start({ storage: 'inmem' });
     try {
@@ -60,8 +60,8 @@ describe('an init with PGP keys', () => {
       const request = { ...one, pgp_keys: [key] };
       const unsent = await failure(initCluster({ id: 'node1', vault }, request, { onKeys }));
       expect(unsent).toMatchObject({ code: 'INVALID_INPUT', where: 'pgp_keys[0]' });
-      const refused = await responseError('INVALID_REQUEST', vault.sys.init(request));
-      expect(refused.message).toMatch(
+      const rejection = await responseError('INVALID_REQUEST', vault.sys.init(request));
+      expect(rejection.message).toMatch(
         /error setting up encryption for PGP message: .*no valid encryption keys/,
       );
       expect(await vault.sys.initialized()).toBe(false);
@@ -70,14 +70,15 @@ describe('an init with PGP keys', () => {
     }
   });
 
-  it('is half done for ever with a key that only signs, and is told so', async () => {
+  it('with a signing-only key leaves the node half initialized, reported as INIT_HALF_DONE', async () => {
     const subject = await start();
     try {
       const node = { id: 'node1', vault: subject.vault };
       const request = { ...one, pgp_keys: [keys['ed25519 that only signs'].key] };
-      // What the check is for: the server takes the key, fails with it, and cannot be initialized any more.
-      const refused = await responseError('INVALID_REQUEST', subject.vault.sys.init(request));
-      expect(refused.message).toContain('setting up encryption');
+      // This is why the client checks keys: the server accepts this one, fails midway, and can no longer be
+      // initialized.
+      const rejection = await responseError('INVALID_REQUEST', subject.vault.sys.init(request));
+      expect(rejection.message).toContain('setting up encryption');
       expect((await subject.vault.sys.sealStatus()).initialized).toBe(false);
       const error = await failure(initCluster(node, one, { onKeys }));
       expect(error.code).toBe('INIT_HALF_DONE');
@@ -108,14 +109,14 @@ describe('the holder of a PGP key', () => {
     await subject.stop();
   });
 
-  it('opens the server with the share, and asks it with the token, that gpg decrypts', async () => {
+  it('decrypts the share and the root token with gpg, and both work', async () => {
     const { publicKey } = await gpg.makeKey('holder@example.org', 'ed25519', { algorithm: 'cv25519' });
     const request = { ...one, pgp_keys: [publicKey], root_token_pgp_key: publicKey };
-    const made = await initCluster({ id: 'node1', vault: subject.vault }, request, { onKeys });
-    const key = await gpg.decrypt(Buffer.from(made.keys[0] ?? '', 'hex'));
+    const initResult = await initCluster({ id: 'node1', vault: subject.vault }, request, { onKeys });
+    const key = await gpg.decrypt(Buffer.from(initResult.keys[0] ?? '', 'hex'));
     expect(key).toMatch(/^[0-9a-f]{64}$/);
     expect(await subject.vault.sys.unseal({ key })).toMatchObject({ sealed: false });
-    const token = await gpg.decrypt(Buffer.from(made.root_token, 'base64'));
+    const token = await gpg.decrypt(Buffer.from(initResult.root_token, 'base64'));
     const root = subject.vault.withToken(token);
     await subject.eventually('it is active', async () => (await root.sys.health()).state === 'active');
     expect((await root.auth.token.lookupSelf()).policies).toEqual(['root']);

@@ -64,7 +64,7 @@ it.for(['ec', 'rsa', 'ed25519'])(
   },
 );
 
-it('pki signs a request of openssl with an intermediate authority', async context => {
+it('pki signs a CSR from openssl with an intermediate CA', async context => {
   needsProgram(context, 'openssl');
   const { root, mount, engine } = await setUp();
   const below = unique('pki');
@@ -97,7 +97,7 @@ it('pki signs a request of openssl with an intermediate authority', async contex
   ).toContain('OK');
 });
 
-it('pki revokes a certificate that is not stored by its PEM, and none that has expired', async () => {
+it('pki revokes an unstored certificate by its PEM, and skips an expired one', async () => {
   const { engine } = await setUp({ no_store: true });
   const issued = await engine.issue('web', request);
   await responseError('NOT_FOUND', engine.readCertificate(issued.serial_number));
@@ -106,7 +106,7 @@ it('pki revokes a certificate that is not stored by its PEM, and none that has e
   expect(await engine.revoke(await engine.issue('web', { ...request, ttl: 1 }))).toBeUndefined();
 });
 
-it('pki keeps a name that follows a comma and a blank', async () => {
+it('pki keeps an alt name that follows a comma and a space', async () => {
   const { engine } = await setUp();
   const issued = await engine.issue('web', { ...request, alt_names: 'b.example.com, c.example.com' });
   expect(new X509Certificate(issued.certificate).subjectAltName).toContain('DNS:c.example.com');
@@ -122,7 +122,7 @@ it('pki replaces, lists and deletes roles', async () => {
   await responseError('NOT_FOUND', engine.readRole('web'));
 });
 
-it('certificate renews with a new key, and throws at once what the server refuses', async () => {
+it('certificate renews with a new key, and throws at once if the server rejects the request', async () => {
   const { mount, engine } = await setUp();
   const session = await logIn(mount);
   const tls = await certificate(session, { mount, role: 'web', request });
@@ -151,7 +151,7 @@ it('certificate with a lease is replaced at a new login, and revoked only with t
   await eventually('it is revoked', isRevoked);
 });
 
-it('pki names what the server left out, and passes on its warnings once', async () => {
+it('pki warns of names that the server omitted, and returns each server warning once', async () => {
   const { engine } = await setUp({ max_ttl: '2h', allowed_uri_sans: ['*'] });
   const names = {
     ...request,
@@ -164,30 +164,35 @@ it('pki names what the server left out, and passes on its warnings once', async 
     expect.stringContaining('maxTTL'),
   ]);
   for (const format of ['pem', 'der', 'pem_bundle'] as const) {
-    // Vault 2 refuses the name.
-    const said = await engine.issue('web', { ...request, format, alt_names: ['shop_api.example.com'] }).then(
-      ({ warnings }) => warnings,
-      ({ errors }) => errors,
-    );
-    expect(said).toEqual([expect.stringContaining('shop_api.example.com')]);
+    // Vault 2 rejects the name.
+    const messages = await engine
+      .issue('web', { ...request, format, alt_names: ['shop_api.example.com'] })
+      .then(
+        ({ warnings }) => warnings,
+        ({ errors }) => errors,
+      );
+    expect(messages).toEqual([expect.stringContaining('shop_api.example.com')]);
   }
 });
 
 it.for([
   [true, 'ip_sans: the server left "10.0.0.1" out'],
   [false, 'csr: the server left "b.example.com" out'],
-] as const)('pki names what a role with use_csr_sans %s did not sign', async ([use_csr_sans, warning]) => {
-  const { root, mount, engine } = await setUp({ use_csr_sans });
-  const { data } = await root.write<{ csr: string }>(`${mount}/intermediate/generate/internal`, {
-    ...request,
-    alt_names: 'b.example.com',
-    key_type: 'ec',
-  });
-  const { warnings } = await engine.sign('web', { csr: data.csr, ip_sans: ['10.0.0.1'] });
-  expect(warnings).toEqual([expect.stringContaining(warning)]);
-});
+] as const)(
+  'pki warns of the SANs that a role with use_csr_sans %s did not sign',
+  async ([use_csr_sans, warning]) => {
+    const { root, mount, engine } = await setUp({ use_csr_sans });
+    const { data } = await root.write<{ csr: string }>(`${mount}/intermediate/generate/internal`, {
+      ...request,
+      alt_names: 'b.example.com',
+      key_type: 'ec',
+    });
+    const { warnings } = await engine.sign('web', { csr: data.csr, ip_sans: ['10.0.0.1'] });
+    expect(warnings).toEqual([expect.stringContaining(warning)]);
+  },
+);
 
-it('pki treats a final dot as its product does', async () => {
+it('pki accepts or rejects a name with a trailing dot, depending on the product', async () => {
   const { engine } = await setUp({ allow_any_name: true });
   const outcome = await engine.issue('web', { ...request, alt_names: ['b.example.com.'] }).then(
     issued => new X509Certificate(issued.certificate).subjectAltName,
@@ -196,7 +201,7 @@ it('pki treats a final dot as its product does', async () => {
   expect(outcome).toContain(fact('nameWithFinalDot'));
 });
 
-it('pki lists all certificates through pages of one', async () => {
+it('pki lists all certificates with a pagination_limit of 1', async () => {
   const { root, mount, engine } = await setUp();
   let all: readonly string[] = [];
   // A wrong cursor skips serial numbers that have the same first byte.
@@ -210,7 +215,7 @@ it('pki lists all certificates through pages of one', async () => {
   expect(await pki(root.withToken(auth?.client_token), mount).listCertificates()).toEqual(all);
 });
 
-it('certificate ends with its root, also below an intermediate that was asked to outlive it', async () => {
+it('certificate expires with its root CA, even under an intermediate with a longer TTL', async () => {
   const { root } = await sharedNode();
   const [top, mount] = [unique('pki'), unique('pki')];
   for (const path of [top, mount]) await root.sys.mounts.enable(path, { type: 'pki' });

@@ -30,7 +30,7 @@ describe('policies', () => {
     expect(await policies.list()).not.toContain(name);
   });
 
-  it('that are not there: reading says NOT_FOUND, deleting says nothing', async () => {
+  it('that do not exist throw NOT_FOUND on read, and are deleted without an error', async () => {
     const name = unique('policy');
     const error = await responseError('NOT_FOUND', subject.root.sys.policies.read(name));
     expect(error.name).toBe('NotFoundError');
@@ -39,14 +39,14 @@ describe('policies', () => {
     await subject.root.sys.policies.delete(name);
   });
 
-  it('are named without regard to case', async () => {
+  it('have case-insensitive names', async () => {
     const name = unique('Mixed');
     await subject.root.sys.policies.write(name, 'path "a" { capabilities = ["read"] }');
     expect(await subject.root.sys.policies.list()).toContain(name.toLowerCase());
     expect((await subject.root.sys.policies.read(name)).name).toBe(name.toLowerCase());
   });
 
-  it('are not reached by their name with a slash, which is how a list shows a folder of policies', async () => {
+  it('cannot be written or deleted by a name with a leading or trailing slash', async () => {
     const { policies } = subject.root.sys;
     const name = unique('team');
     await policies.write(name, '# kept');
@@ -55,7 +55,7 @@ describe('policies', () => {
     expect((await policies.read(name)).policy).toBe('# kept');
   });
 
-  it('may be JSON', async () => {
+  it('can be written as JSON', async () => {
     const text = JSON.stringify({ path: { 'secret/*': { capabilities: ['list'] } } });
     const limited = await holding(text);
     expect(
@@ -68,7 +68,7 @@ describe('policies', () => {
     expect(error.status).toBe(403);
   });
 
-  it('are refused with the words of the parser', async () => {
+  it("are rejected with the parser's error message if they are invalid", async () => {
     const { policies } = subject.root.sys;
     const broken = await responseError('INVALID_REQUEST', policies.write(unique('p'), 'path "a" {'));
     expect(broken.message).toMatch(
@@ -83,7 +83,7 @@ describe('policies', () => {
     expect(empty.errors).toEqual(["'policy' parameter not supplied or empty"]);
   });
 
-  it('say whether names in templates may reach other paths, where the server has that', async () => {
+  it('store allow_slashes_in_identity_templates on OpenBao only', async () => {
     const name = unique('templates');
     const { policies } = subject.root.sys;
     await policies.write(name, { policy: 'path "a" {}', allow_slashes_in_identity_templates: true });
@@ -94,7 +94,7 @@ describe('policies', () => {
     );
   });
 
-  it('that are built in cannot be taken away', async () => {
+  it('that are built in cannot be deleted, and root cannot be updated', async () => {
     const { policies } = subject.root.sys;
     const root = await responseError('INVALID_REQUEST', policies.delete('root'));
     expect(root.errors).toEqual(['cannot delete "root" policy']);
@@ -104,7 +104,7 @@ describe('policies', () => {
     expect((await responseError('INVALID_REQUEST', update)).errors).toEqual(['cannot update "root" policy']);
   });
 
-  it('are checked and set by version where the server has versions, and not written unchecked elsewhere', async () => {
+  it('support cas on a server with policy versions, and elsewhere the client rejects cas', async () => {
     const { policies } = subject.root.sys;
     const name = unique('policy');
     const policy = 'path "a" { capabilities = ["read"] }';
@@ -118,14 +118,14 @@ describe('policies', () => {
     }
     const again = subject.root.write(`sys/policies/acl/${name}`, { policy, cas: 9 }).then(
       () => 'written',
-      () => 'refused',
+      () => 'rejected',
     );
     expect(await again).toBe(fact('policyCas').wrongVersion);
     expect((await policies.read(name)).version).toBe(fact('policyCas').version);
   });
 
-  const versioned = fact('policyCas').wrongVersion === 'refused';
-  it.runIf(versioned)('say CHECK_AND_SET_FAILED when another version is there', async () => {
+  const versioned = fact('policyCas').wrongVersion === 'rejected';
+  it.runIf(versioned)('throw CHECK_AND_SET_FAILED if cas is not the current version', async () => {
     const { policies } = subject.root.sys;
     const name = unique('policy');
     const policy = 'path "a" { capabilities = ["read"] }';
@@ -135,7 +135,7 @@ describe('policies', () => {
   });
 });
 
-describe('what a policy allows', () => {
+describe('policy enforcement', () => {
   let mount: string;
   beforeAll(async () => {
     mount = unique('kv1');
@@ -144,7 +144,7 @@ describe('what a policy allows', () => {
     for (const path of ['app/a', 'app/b', 'other', 'app/deep/c']) await kv.write(path, { path });
   });
 
-  it('is what it grants and nothing else', async () => {
+  it('allows the granted capabilities and denies everything else', async () => {
     const kv = (await holding(`path "${mount}/app/*" { capabilities = ["read", "list"] }`)).kv1(mount);
     expect(await kv.read('app/a')).toEqual({ path: 'app/a' });
     expect(await kv.list('app')).toEqual(['a', 'b', 'deep/']);
@@ -161,7 +161,7 @@ describe('what a policy allows', () => {
     expect(await subject.root.kv1(mount).read('app/a')).toEqual({ path: 'app/a' });
   });
 
-  it('is decided by the one pattern that fits best', async () => {
+  it('uses only the most specific matching pattern', async () => {
     const vault = await holding(`
       path "${mount}/app/*" { capabilities = ["read"] }
       path "${mount}/app/a" { capabilities = ["deny"] }
@@ -172,13 +172,13 @@ describe('what a policy allows', () => {
     await responseError('PERMISSION_DENIED', vault.kv1(mount).write('app/b', { x: 1 }));
   });
 
-  it('takes + as exactly one segment', async () => {
+  it('matches + with exactly one segment', async () => {
     const kv = (await holding(`path "${mount}/+/a" { capabilities = ["read"] }`)).kv1(mount);
     expect(await kv.read('app/a')).toEqual({ path: 'app/a' });
     await responseError('PERMISSION_DENIED', kv.read('app/deep/c'));
   });
 
-  it('tells a new secret from an old one', async () => {
+  it('requires create for a new secret and update for an existing one', async () => {
     const creating = (await holding(`path "${mount}/*" { capabilities = ["create"] }`)).kv1(mount);
     await creating.write(unique('new'), { x: 1 });
     await responseError('PERMISSION_DENIED', creating.write('other', { x: 1 }));
@@ -186,7 +186,7 @@ describe('what a policy allows', () => {
     await responseError('PERMISSION_DENIED', updating.write(unique('new'), { x: 1 }));
   });
 
-  it('looks at parameters', async () => {
+  it('applies allowed_parameters and denied_parameters', async () => {
     const kv = (
       await holding(`path "${mount}/*" {
         capabilities = ["create", "update"]
@@ -200,7 +200,7 @@ describe('what a policy allows', () => {
     }
   });
 
-  it('follows a policy that is changed under a living token', async () => {
+  it('applies a policy change to existing tokens', async () => {
     const policy = unique('policy');
     const { policies } = subject.root.sys;
     await policies.write(policy, `path "${mount}/other" { capabilities = ["read"] }`);
@@ -215,7 +215,7 @@ describe('what a policy allows', () => {
 });
 
 describe('capabilities', () => {
-  it('of a token are told by itself, by another, and by its accessor', async () => {
+  it('of a token are the same through self, ofToken and ofAccessor', async () => {
     const policy = unique('policy');
     const { root } = subject;
     await root.sys.policies.write(
@@ -230,11 +230,11 @@ describe('capabilities', () => {
     expect(await root.sys.capabilities.ofAccessor(accessor, paths)).toEqual(wanted);
   });
 
-  it('of root are root, also for a single path', async () => {
+  it('of the root token are ["root"], also for a single path', async () => {
     expect(await subject.root.sys.capabilities.self(['sys/seal'])).toEqual({ 'sys/seal': ['root'] });
   });
 
-  it('of nobody are an error', async () => {
+  it('throw INVALID_REQUEST for an unknown token or accessor, or without paths', async () => {
     const { capabilities } = subject.root.sys;
     const token = await responseError('INVALID_REQUEST', capabilities.ofToken('no-such-canary-token', ['a']));
     expect(token.message).toBe('POST /sys/capabilities: 400 invalid token');

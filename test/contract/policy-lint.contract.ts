@@ -20,7 +20,7 @@ beforeAll(async () => {
 
 const mounted = (text: string): string => text.replaceAll('KV', kv).replaceAll('OLD', old);
 
-/** What the lint says about a policy, and whether the server allows a request with it. */
+/** Returns the rules that `lintPolicy` reports for a policy, and whether the server allows a request with it. */
 async function verdicts(blocks: string, route: string, body?: object): Promise<[string[], boolean]> {
   const policy = policyOf(mounted(blocks));
   const findings = lintPolicy(policy, { product, mounts: await root.sys.mounts.list() });
@@ -32,7 +32,7 @@ async function verdicts(blocks: string, route: string, body?: object): Promise<[
 
 const read = 'GET /KV/data/app/db';
 
-describe('the lint reports a policy that denies what it seems to allow', () => {
+describe('lintPolicy reports a policy that denies a request that it seems to allow', () => {
   it.each([
     ['unreachable', 'KV/data/*/db read', 'KV/data/+/db read', read],
     ['unreachable', `KV/data/\${env}/db read`, 'KV/data/app/db read', read],
@@ -86,7 +86,7 @@ it.each([
   ['OLD/* list; * deny', 'OLD', 'OLD'],
   ['OLD/+/* list; * deny', 'OLD/+', 'OLD/app'],
   ['OLD/app/db/* list; OLD/app/* read', 'OLD/app/db', 'OLD/app/db'],
-])('the lint knows that %s hides a list on Vault only', async (blocks, fix, folder) => {
+])('lintPolicy reports that %s hides a list on Vault only', async (blocks, fix, folder) => {
   expect(await verdicts(blocks, `LIST /${folder}`)).toEqual(
     product === 'vault' ? [['hidden-list'], false] : [[], true],
   );
@@ -101,13 +101,13 @@ it.each([
   ['path "a" { policy = "read", policy = "read" }', product === 'openbao'],
   [policyOf('a scan'), product === 'openbao'],
   [policyOf('a subscribe'), product === 'vault'],
-])('the lint passes %j only if it can be written', async (text, stored) => {
+])('lintPolicy accepts %j only if the server does', async (text, stored) => {
   const [written] = await Promise.allSettled([root.sys.policies.write(unique('text'), text)]);
   expect(written.status).toBe(stored ? 'fulfilled' : 'rejected');
   expect(lintPolicy(text, { product })).toMatchObject(stored ? [] : [{ rule: 'refused', severity: 'error' }]);
 });
 
-describe('the lint reports a policy that allows more than it seems to', () => {
+describe('lintPolicy reports a policy that allows more than it seems to', () => {
   it.each([
     ['too-broad', '* read', 'KV/data/other/* read', read],
     ['too-broad', '+/data/* read', '+/data/other/* read', read],
@@ -129,7 +129,7 @@ describe('the lint reports a policy that allows more than it seems to', () => {
   });
 });
 
-describe('the lint reports a policy that hands out rights', () => {
+describe('lintPolicy reports a policy that allows privilege escalation', () => {
   const name = unique('granted');
 
   it.each([
@@ -148,16 +148,18 @@ describe('the lint reports a policy that hands out rights', () => {
     ['capabilities = ["update"]', false],
     ['capabilities = ["update", "sudo"]\nallowed_parameters = { ttl = [] }', false],
     ['capabilities = ["update", "sudo"]\nallowed_parameters = { "*" = [] }', true],
-  ])('auth/token/create with %j: %s', async (block, handsOut) => {
+  ])('auth/token/create with %j: %s', async (block, escalates) => {
     const policy = `path "auth/token/create" { ${block} }`;
-    expect(lintPolicy(policy).map(({ rule }) => rule)).toEqual(handsOut ? ['escalation'] : []);
+    expect(lintPolicy(policy).map(({ rule }) => rule)).toEqual(escalates ? ['escalation'] : []);
     const client = await clientWith(root, policy);
-    const [made] = await Promise.allSettled([client.auth.token.create({ policies: ['admin'], ttl: '1m' })]);
-    expect(made.status).toBe(handsOut ? 'fulfilled' : 'rejected');
+    const [created] = await Promise.allSettled([
+      client.auth.token.create({ policies: ['admin'], ttl: '1m' }),
+    ]);
+    expect(created.status).toBe(escalates ? 'fulfilled' : 'rejected');
   });
 });
 
-describe('the lint reports a policy with which a login gets the policy "admin"', () => {
+describe('lintPolicy reports a policy that can grant the policy "admin" to a login', () => {
   const mount = `${unique('team')}/ci`;
   beforeAll(() => root.sys.auth.enable(mount, { type: 'approle' }));
 
@@ -169,21 +171,21 @@ describe('the lint reports a policy with which a login gets the policy "admin"',
     ['allowed_parameters = { token_policies = ["team-a"], "*" = [] }', true],
     ['denied_parameters = { token_policies = [] }', true],
     ['denied_parameters = { token_policies = [], policies = [] }', false],
-  ])('"create" on one role with %j: %s', async (limit, handsOut) => {
+  ])('"create" on one role with %j: %s', async (limit, escalates) => {
     const path = `auth/${mount}/role/${unique('role')}`;
     const policy = `path "${path}" { capabilities = ["create"]\n${limit} }`;
-    expect(lintPolicy(policy).map(({ rule }) => rule)).toEqual(handsOut ? ['escalation'] : []);
+    expect(lintPolicy(policy).map(({ rule }) => rule)).toEqual(escalates ? ['escalation'] : []);
     const client = await clientWith(root, policy);
     for (const name of ['token_policies', 'policies'])
       await isAllowed(client, `POST /${path}`, { [name]: 'team-a,admin' });
     const role = await root.send({ route: `GET /${path}`, accept: status => status === 404 });
     expect(role).toMatchObject(
-      handsOut ? { body: { data: { token_policies: expect.arrayContaining(['admin']) } } } : { status: 404 },
+      escalates ? { body: { data: { token_policies: expect.arrayContaining(['admin']) } } } : { status: 404 },
     );
   });
 });
 
-it('the lint finds nothing in the default policy', async () => {
+it('lintPolicy reports nothing for the default policy', async () => {
   const { body } = await root.send({ route: 'GET /sys/policies/acl/default' });
   const { policy } = (body as { data: { policy: string } }).data;
   expect(lintPolicy(policy, { mounts: await root.sys.mounts.list() })).toEqual([]);

@@ -23,7 +23,7 @@ beforeAll(async () => {
   await subject.eventually('KV is ready', () => root.kv(kv).write('other', { mode: 'on' }));
 });
 
-describe('the least policy from the log of a fake', () => {
+describe('leastPolicy from the request log of a fake', () => {
   let needs: readonly Need[];
 
   async function program(vault: VaultClient): Promise<void> {
@@ -44,7 +44,7 @@ describe('the least policy from the log of a fake', () => {
     needs = readNeeds(fake.requests.needs());
   });
 
-  it('lets the program run, also twice, and allows nothing beside it', async () => {
+  it('lets the program run twice, and denies other paths', async () => {
     const policy = leastPolicy(needs);
     const client = await clientWith(root, policy);
     await program(client);
@@ -55,7 +55,7 @@ describe('the least policy from the log of a fake', () => {
     ]);
   });
 
-  it('has no capability that the program can do without', async () => {
+  it('grants no capability that the program does not need', async () => {
     const grants = needs.flatMap(({ path, capabilities }) =>
       capabilities.map(name => ({ path, capabilities: [name] })),
     );
@@ -67,7 +67,7 @@ describe('the least policy from the log of a fake', () => {
     }
   });
 
-  it('keeps odd names as they are', async () => {
+  it('matches paths with special characters literally', async () => {
     const names = ['a" { capabilities = ["sudo"] } #', 'b\\n', '$\u007bc"', 'ü 😀', 'a*b', 'a+b', '+a'];
     const client = await clientWith(
       root,
@@ -82,7 +82,7 @@ describe('assertCapabilities', () => {
   const holder = (blocks: string): Promise<VaultClient> =>
     clientWith(root, policyOf(`sys/capabilities-self update; ${blocks}`));
 
-  it('names everything that is missing, and nothing else', async () => {
+  it('reports exactly the missing capabilities', async () => {
     const client = await holder('a/* read; a/no deny; sys/audit read');
     await assertCapabilities(client, { 'a/b': ['read'], '/a/c,d': ['read'] });
     const needs = {
@@ -114,7 +114,7 @@ describe('assertCapabilities', () => {
     expect(checked.status === 'fulfilled').toBe(await isAllowed(client, `LIST /${kv}/metadata/app`));
   });
 
-  it('checks more paths than fit one request', async () => {
+  it('checks more paths than fit in one request', async () => {
     const needs = Array.from(
       { length: 600 },
       (_, index): Need => ({ path: `a/${index}`, capabilities: ['read'] }),
@@ -123,7 +123,7 @@ describe('assertCapabilities', () => {
     expect(error).toMatchObject({ missing: [{ path: 'a/99', capabilities: ['read'] }] });
   });
 
-  it('fails if the token may not ask', async () => {
+  it('throws PERMISSION_DENIED if the token cannot query sys/capabilities-self', async () => {
     const client = await clientWith(root, policyOf('a read'));
     expect(
       (await responseError('PERMISSION_DENIED', assertCapabilities(client, { a: ['read'] }))).route,

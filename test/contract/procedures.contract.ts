@@ -42,9 +42,9 @@ describe('unsealNode', () => {
     subject = await start({ storage: 'inmem' });
     node = subject.nodes[0] as SubjectNode;
     vault = subject.connect({ clock: subject.clock }).withNode(node.address);
-    const made = await vault.sys.init({ secret_shares: 5, secret_threshold: 3 });
-    keys = made.keys;
-    root = vault.withToken(made.root_token);
+    const initResult = await vault.sys.init({ secret_shares: 5, secret_threshold: 3 });
+    keys = initResult.keys;
+    root = vault.withToken(initResult.root_token);
   });
   afterAll(async () => await subject.stop());
 
@@ -55,7 +55,7 @@ describe('unsealNode', () => {
       at < 64 ? (15 - Number.parseInt(digit, 16)).toString(16) : digit,
     );
 
-  it('opens a node, counts the shares, and leaves an open one alone', async () => {
+  it('unseals a node, reports progress, and is idempotent', async () => {
     const seen: string[] = [];
     const status = await unsealNode(vault, keys.slice(0, 3), {
       onProgress: ({ progress, threshold, sealed }) =>
@@ -66,7 +66,7 @@ describe('unsealNode', () => {
     expect((await unsealNode(vault, keys.slice(0, 3))).sealed).toBe(false);
   });
 
-  it('refuses, before anything is sent, what cannot be enough', async () => {
+  it('rejects too few, duplicate or malformed shares before it sends any', async () => {
     await root.sys.seal();
     const few = await failureOf(unsealNode(vault, keys.slice(0, 2)));
     expect(few.message).toContain('shares: 2 given and 3 needed; nothing was sent');
@@ -79,7 +79,7 @@ describe('unsealNode', () => {
     expect((await vault.sys.sealStatus()).progress).toBe(0);
   });
 
-  it('says that the shares were refused when one of exactly the threshold is wrong', async () => {
+  it('throws SHARES_REJECTED if one of exactly the threshold of shares is wrong', async () => {
     const error = await failureOf(unsealNode(vault, [share(0), wrong(1), share(2)]));
     expect(error.code).toBe('SHARES_REJECTED');
     expect(error.message).toMatch(
@@ -88,19 +88,19 @@ describe('unsealNode', () => {
     expect(await vault.sys.sealStatus()).toMatchObject({ sealed: true, progress: 0 });
   });
 
-  it('begins once more when a wrong share of someone else was in', async () => {
+  it('starts over if someone else has submitted a wrong share', async () => {
     await vault.sys.unseal({ key: wrong(4) });
     expect((await unsealNode(vault, keys.slice(0, 3))).sealed).toBe(false);
     await root.sys.seal();
   });
 
-  it('builds on a right share of someone else', async () => {
+  it('continues from a correct share that someone else has submitted', async () => {
     await vault.sys.unseal({ key: share(4) });
     expect((await unsealNode(vault, keys.slice(0, 3))).sealed).toBe(false);
     await root.sys.seal();
   });
 
-  it('leaves out a wrong share when it was given more than the threshold', async () => {
+  it('skips a wrong share if it has more than the threshold', async () => {
     expect((await unsealNode(vault, [wrong(0), share(1), share(2), share(3), share(4)])).sealed).toBe(false);
   });
 });
@@ -112,7 +112,7 @@ describe('unsealNode and joinNode on a node that was never initialized', () => {
   });
   afterAll(async () => await subject.stop());
 
-  it('say what it needs, and keep two clusters apart', async () => {
+  it('throw NOT_INITIALIZED, and CLUSTER_MISMATCH once it belongs to another cluster', async () => {
     const [first, second] = subject.nodes as [SubjectNode, SubjectNode];
     const error = await failureOf(unsealNode(subject.vault.withNode(first.address), ['00'.repeat(33)]));
     expect(error.code).toBe('NOT_INITIALIZED');
@@ -120,8 +120,8 @@ describe('unsealNode and joinNode on a node that was never initialized', () => {
     const vault = subject.connect({ clock: subject.clock });
     const one = vault.withNode(first.address);
     const two = vault.withNode(second.address);
-    const made = await one.sys.init({ secret_shares: 3, secret_threshold: 2 });
-    await unsealNode(one, made.keys);
+    const initResult = await one.sys.init({ secret_shares: 3, secret_threshold: 2 });
+    await unsealNode(one, initResult.keys);
     const other = await two.sys.init({ secret_shares: 3, secret_threshold: 2 });
     await unsealNode(two, other.keys);
     await subject.eventually('both are active', async () => {
@@ -129,7 +129,10 @@ describe('unsealNode and joinNode on a node that was never initialized', () => {
       return states.every(health => health.state === 'active');
     });
     const mismatch = await failureOf(
-      joinNode(clusterNode(subject, second), { member: one.withToken(made.root_token), shares: made.keys }),
+      joinNode(clusterNode(subject, second), {
+        member: one.withToken(initResult.root_token),
+        shares: initResult.keys,
+      }),
     );
     expect(mismatch.code).toBe('CLUSTER_MISMATCH');
     expect(mismatch.message).toMatch(/belongs to another cluster .* nothing was changed on it/);
@@ -154,7 +157,7 @@ describe('bootstrapCluster', () => {
   afterAll(async () => await subject.stop());
   let keys: InitResult | undefined;
 
-  it('hands the keys over before anything else, and keeps them in its error when that fails', async () => {
+  it('calls onKeys before it unseals, and returns the keys in the error if onKeys throws', async () => {
     const broken = await failureOf(
       bootstrapCluster(nodes, {
         ...basicPlan,
@@ -169,7 +172,7 @@ describe('bootstrapCluster', () => {
     expect((await nodes[0]?.vault.sys.sealStatus())?.sealed).toBe(true);
   });
 
-  it('says exactly what is missing when it is run again with nothing', async () => {
+  it('lists what is missing when it is run again without shares or a token', async () => {
     const error = await failureOf(bootstrapCluster(nodes, { ...basicPlan, onKeys: () => {} }));
     expect(error).toBeInstanceOf(NotConvergedError);
     expect((error as NotConvergedError).missing).toEqual([
@@ -184,7 +187,7 @@ describe('bootstrapCluster', () => {
     );
   });
 
-  it('goes on from there: every node a voter, the plan applied, the root token kept when told so', async () => {
+  it('resumes, makes every node a voter, applies the plan, and honours revokeRootToken: false', async () => {
     const events: BootstrapEvent[] = [];
     let written = 0;
     const plan: BootstrapPlan = {
@@ -217,7 +220,7 @@ describe('bootstrapCluster', () => {
     expect(written).toBe(2);
   });
 
-  it('finds the audit device that the server declares, or makes it where the API may', async () => {
+  it('accepts a declared audit device, and creates another if the API allows that', async () => {
     const audit = { file: { type: 'file', options: { file_path: 'audit.log' } } };
     const plan: BootstrapPlan = { ...basicPlan, audit, onKeys: () => {}, revokeRootToken: false };
     await bootstrapCluster(nodes, plan, { token: keys?.root_token ?? '' });
@@ -236,7 +239,7 @@ describe('bootstrapCluster', () => {
     }
   });
 
-  it('keeps the root token of a plan without an administrator, and says why', async () => {
+  it('keeps the root token if the plan has no admin, and reports why', async () => {
     const report = await bootstrapCluster(
       nodes,
       { ...basicPlan, onKeys: () => {}, configure: () => {} },
@@ -258,7 +261,7 @@ describe('bootstrapCluster', () => {
     onKeys: () => {
       throw new Error('there must be no second init');
     },
-    deliver: made => void credentials.set(made.role, made),
+    deliver: issued => void credentials.set(issued.role, issued),
     admin: async vault => {
       const { role_id = '', secret_id = '' } = credentials.get('admin') ?? {};
       const { client_token } = await vault.auth.approle().login({ role_id, secret_id });
@@ -266,32 +269,32 @@ describe('bootstrapCluster', () => {
     },
   };
 
-  it('keeps the root token when the administrator cannot administer', async () => {
+  it('keeps the root token if the admin token is a root token, a child token or lacks permissions', async () => {
     const options = { token: keys?.root_token ?? '' };
-    const refused = async (admin: BootstrapPlan['admin']): Promise<string> => {
+    const missingWith = async (admin: BootstrapPlan['admin']): Promise<string> => {
       const error = await failureOf(
         bootstrapCluster(nodes, { ...lasting, deliver: undefined, admin }, options),
       );
       return (error as NotConvergedError).missing.join('; ');
     };
-    expect(await refused(root => root)).toContain('"admin" returned a root token');
+    expect(await missingWith(root => root)).toContain('"admin" returned a root token');
     const policies = ['admin'];
-    const made = async (root: VaultClient, request: TokenCreateRequest): Promise<VaultClient> =>
+    const withNewToken = async (root: VaultClient, request: TokenCreateRequest): Promise<VaultClient> =>
       root.withToken((await root.auth.token.create(request)).client_token);
-    expect(await refused(root => made(root, { policies }))).toContain(
+    expect(await missingWith(root => withNewToken(root, { policies }))).toContain(
       '"admin" has a token that is the child of another one',
     );
-    expect(await refused(root => made(root, { policies: ['root'], no_parent: true }))).toContain(
+    expect(await missingWith(root => withNewToken(root, { policies: ['root'], no_parent: true }))).toContain(
       '"admin" returned a root token',
     );
-    const weak = await refused(root => made(root, { policies: ['app'], no_parent: true }));
+    const weak = await missingWith(root => withNewToken(root, { policies: ['app'], no_parent: true }));
     expect(weak).toContain('do not allow update on sys/policies/acl/any');
     expect(weak).toContain('do not allow update, sudo on sys/auth/any');
     const { policies: own } = await nodes[0]!.vault.withToken(options.token).auth.token.lookupSelf();
     expect(own).toEqual(['root']);
   });
 
-  it('brings a cluster back that lost its power, and revokes the root token when an administrator was seen to work', async () => {
+  it('unseals a cluster after a power loss, and revokes the root token once admin is verified', async () => {
     for (const node of subject.nodes) await node.kill();
     for (const node of subject.nodes) await node.start();
     const options = { shares: keys?.keys ?? [], token: keys?.root_token ?? '' };
@@ -305,7 +308,7 @@ describe('bootstrapCluster', () => {
     expect(read.data).toEqual({ colour: 'blue' });
   });
 
-  it('runs again as the administrator when the root token is dead, and delivers nothing twice', async () => {
+  it('runs as the administrator after the root token is revoked, and delivers no credential twice', async () => {
     const before = credentials.get('app');
     const options = { shares: keys?.keys ?? [], token: keys?.root_token ?? '' };
     const report = await bootstrapCluster([...nodes].reverse(), lasting, options);
@@ -314,7 +317,7 @@ describe('bootstrapCluster', () => {
     expect(credentials.get('app')).toBe(before);
   });
 
-  it('says of a root token that an earlier run revoked that all was done by then', async () => {
+  it('reports that an earlier run revoked the root token as its last step', async () => {
     const options = { shares: keys?.keys ?? [], token: keys?.root_token ?? '' };
     const error = await failureOf(bootstrapCluster(nodes, { ...basicPlan, onKeys: () => {} }, options));
     expect((error as NotConvergedError).missing).toEqual([
@@ -322,7 +325,7 @@ describe('bootstrapCluster', () => {
     ]);
   });
 
-  it('says SEALED at once when all nodes are sealed and nobody gives key shares', async () => {
+  it('throws SEALED at once if all nodes are sealed and no shares are passed', async () => {
     for (const node of subject.nodes) await node.kill();
     for (const node of subject.nodes) await node.start();
     const error = await failureOf(bootstrapCluster(nodes, { ...lasting, onKeys: () => {} }));
@@ -336,8 +339,8 @@ describe('bootstrapCluster', () => {
   });
 });
 
-describe('an init whose answer is lost on its way', () => {
-  it('is told from one that did not happen, and is not sent again', async () => {
+describe('an init whose response is lost', () => {
+  it('throws INIT_RESULT_LOST and is not retried', async () => {
     const subject = await start({ nodes: 1 });
     try {
       let inits = 0;

@@ -4,7 +4,7 @@ import { type ReadySubject, sharedCluster, unique } from './shared.ts';
 import type { SubjectNode } from './target.ts';
 
 let subject: ReadySubject;
-/** A client whose list of nodes begins with a standby, which may be behind and may pass requests on. */
+/** A client whose first node is a standby, which can lag and can forward requests. */
 let vault: VaultClient;
 let active: SubjectNode;
 let standby: SubjectNode;
@@ -16,8 +16,8 @@ beforeAll(async () => {
   vault = subject.connect({ address: standby.address, nodes, token: subject.rootToken });
 });
 
-describe('through a standby, the next request finds', () => {
-  it('an engine that was enabled, and the secret that was written, changed and deleted there', async () => {
+describe('read-your-writes consistency through a standby', () => {
+  it('a read sees a new engine, and each write, update and delete in it', async () => {
     const mount = unique('reads');
     await vault.sys.mounts.enable(mount, { type: 'kv' });
     const kv = vault.kv1(mount);
@@ -31,7 +31,7 @@ describe('through a standby, the next request finds', () => {
     expect(await kv.list()).not.toContain('s0');
   });
 
-  it('the version that was written, for check-and-set and patch', async () => {
+  it('check-and-set and patch see the version that was just written', async () => {
     const mount = unique('reads');
     await vault.sys.mounts.enable(mount, { type: 'kv', options: { version: '2' } });
     const kv = vault.kv(mount);
@@ -44,7 +44,7 @@ describe('through a standby, the next request finds', () => {
     }
   });
 
-  it('a role that was written, and lets its fresh secret_id in', async () => {
+  it('a login works with a role and a secret ID that were just created', async () => {
     const mount = unique('reads');
     await vault.sys.auth.enable(mount, { type: 'approle' });
     const approle = vault.auth.approle(mount);
@@ -58,7 +58,7 @@ describe('through a standby, the next request finds', () => {
   });
 });
 
-it('a client of all nodes wraps answers, whichever node is asked first', async () => {
+it('response wrapping works for a client whose first node is a standby', async () => {
   const nodes = subject.nodes.map(({ address }) => address);
   const vault = subject.connect({ address: standby.address, nodes, token: subject.rootToken });
   for (let n = 0; n < 3; n++) {
@@ -68,11 +68,11 @@ it('a client of all nodes wraps answers, whichever node is asked first', async (
   const mounts = await vault.request('GET /sys/mounts', { wrapTtl: '1m' });
   const opened = await vault.sys.wrapping.unwrap<object>(mounts.wrap_info?.token ?? '');
   expect(opened.data).toHaveProperty(['sys/']);
-  const made = await vault.auth.token.createWrapped({ ttl: '10m' }, { ttl: '1m' });
-  expect((await vault.sys.wrapping.unwrap(made.token)).auth?.accessor).toBe(made.wrapped_accessor);
+  const wrapped = await vault.auth.token.createWrapped({ ttl: '10m' }, { ttl: '1m' });
+  expect((await vault.sys.wrapping.unwrap(wrapped.token)).auth?.accessor).toBe(wrapped.wrapped_accessor);
 });
 
-it('a client that reads at the leader sees what another client has just written', async () => {
+it('a client with reads: "leader" sees what another client has just written', async () => {
   const mount = unique('reads');
   const other = subject.root.withNode(active.address);
   await other.sys.mounts.enable(mount, { type: 'kv' });
@@ -83,7 +83,7 @@ it('a client that reads at the leader sees what another client has just written'
   }
 });
 
-it('a request about a node is answered by that node, whatever was written before', async () => {
+it('sys.health and sys.leader query the first node, even after a write and with reads: "leader"', async () => {
   const all = subject.connect({
     address: standby.address,
     nodes: [active.address],

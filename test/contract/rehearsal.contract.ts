@@ -9,7 +9,7 @@ import { failure } from './errors.ts';
 import { type ReadySubject, startReady } from './shared.ts';
 import type { SubjectNode } from './target.ts';
 
-/** The rekey of the product, as it stands on each node. */
+/** Returns the addresses of the nodes that have a rekey in progress. */
 async function openRekeys(root: VaultClient): Promise<readonly string[]> {
   const open: string[] = [];
   for (const address of root.nodes) {
@@ -36,7 +36,7 @@ describe('rehearseShares', () => {
   });
   afterAll(async () => await subject.stop());
 
-  it('proves every share, changes nothing and leaves nothing open', async () => {
+  it('verifies every share, changes nothing and leaves no rekey in progress', async () => {
     const before = await root.sys.keyStatus();
     const named = subject.unsealKeys.map((share, index) => ({ holder: `holder ${index + 1}`, share }));
     expect(await rehearseShares(root, named)).toEqual({
@@ -61,7 +61,7 @@ describe('rehearseShares', () => {
     expect(await openRekeys(root)).toEqual([]);
   });
 
-  it('counts a share that is cut short as wrong, unless its holder supplies it again', async () => {
+  it('counts a truncated share as wrong, unless its holder supplies it again', async () => {
     const source = async function* () {
       for (const [at, share] of subject.unsealKeys.entries()) {
         if (at >= 3) yield { holder: `h${at}`, share: share.slice(0, 40) };
@@ -71,7 +71,7 @@ describe('rehearseShares', () => {
     expect(await rehearseShares(root, source())).toEqual({ proven: ['h0', 'h1', 'h2', 'h3'], wrong: ['h4'] });
   });
 
-  it('finds all wrong when they are of another cluster, and says so when nothing is known', async () => {
+  it('verifies no share of another cluster, and throws SHARES_REJECTED if it cannot tell which is wrong', async () => {
     expect((await rehearseShares(root, foreign.slice(0, 4))).proven).toEqual([]);
     const [one = '', two = ''] = subject.unsealKeys;
     const error = await failure(rehearseShares(root, [one, two, foreign[0] as string]));
@@ -80,12 +80,12 @@ describe('rehearseShares', () => {
     expect(await openRekeys(root)).toEqual([]);
   });
 
-  it('refuses too few shares before the server hears of them', async () => {
+  it('rejects too few shares before it sends any', async () => {
     const error = await failure(rehearseShares(root, subject.unsealKeys.slice(0, 2)));
     expect(error.message).toBe('shares: 2 given and 3 needed; nothing was sent');
   });
 
-  it('leaves the rekey of someone else alone, unless it is told to take over', async () => {
+  it("does not cancel someone else's rekey without takeOver", async () => {
     const leader = root.withNode((await subject.active()).address);
     const api = (await sysKeys(leader)
       .rotate.root.status()
@@ -100,7 +100,7 @@ describe('rehearseShares', () => {
     expect(await openRekeys(root)).toEqual([]);
   });
 
-  it('goes on when the leader dies while people type', async () => {
+  it('fails over if the leader dies while the holders enter their shares', async () => {
     const leader = await subject.active();
     const typing = async function* (): AsyncGenerator<string> {
       yield* subject.unsealKeys.slice(0, 2);

@@ -12,8 +12,11 @@ import { failure } from './errors.ts';
 import { type ReadySubject, startReady } from './shared.ts';
 import { target } from './target.ts';
 
-/** `valid: 'old'` lets people throw the new shares away, so it must never be said of shares that open the cluster. */
-describe('a rekey that goes wrong', () => {
+/**
+ * `valid: 'old'` tells the holders to discard the new shares, so it must never be reported if those unseal the
+ * cluster.
+ */
+describe('a rekey with failures', () => {
   let subject: ReadySubject;
   let root: VaultClient;
   /** The shares that are valid now. */
@@ -30,7 +33,7 @@ describe('a rekey that goes wrong', () => {
   const through = (transport: Transport): VaultClient =>
     subject.connect({ clock: subject.clock, token: subject.rootToken, transport });
 
-  it('does not call the valid shares void when the plan was changed after it was done', async () => {
+  it('does not report the valid shares as invalid if the plan changed after it completed', async () => {
     const store = memoryStore();
     const old = shares;
     const plan = { shares: old, secret_shares: 7, secret_threshold: 4, keyStore: store };
@@ -41,14 +44,14 @@ describe('a rekey that goes wrong', () => {
     expect(await proven()).toBe(7);
   });
 
-  it('refuses the place of the current shares, also for a lower threshold', async () => {
+  it('rejects a key store that has the current shares, also for a lower threshold', async () => {
     const store = Object.assign(memoryStore(), { keys: { keys: shares } });
     const plan = { shares: [...shares].reverse(), secret_shares: 3, secret_threshold: 2, keyStore: store };
     const error = await failure(rekeyCluster(root, plan));
     expect(error.message).toMatch(/^keyStore: memory has the current shares; use an empty key store/);
   });
 
-  it('does not call the new shares void because a holder mistyped one', async () => {
+  it('does not report the new shares as invalid because a holder mistyped one', async () => {
     const store = envelopeStore();
     const old = shares;
     const plan = { ...scheme, shares: old, keyStore: store };
@@ -67,7 +70,7 @@ describe('a rekey that goes wrong', () => {
     expect(report.valid).toBe('new');
   });
 
-  it('does not call right shares wrong when a proxy loses the answer to the last one', async () => {
+  it('does not report correct shares as wrong if a proxy loses the response to the last one', async () => {
     let updates = 0;
     const transport: Transport = async request => {
       const response = await subject.transport(request);
@@ -80,7 +83,7 @@ describe('a rekey that goes wrong', () => {
     expect(rehearsal.proven).toHaveLength(5);
   });
 
-  it('says that the new shares are valid although its token ends right after that', async () => {
+  it('reports the new shares as valid even if its token expires right after verification', async () => {
     const store = memoryStore();
     let done = false;
     const transport: Transport = async request => {
@@ -99,7 +102,7 @@ describe('a rekey that goes wrong', () => {
     expect(await proven()).toBe(5);
   });
 
-  it('leaves the rekey alone that someone else started at the same moment', async () => {
+  it('does not cancel a rekey that someone else started concurrently', async () => {
     const sys = sysKeys(root);
     const api = target().line === 'vault-1.21' ? sys.rekey : sys.rotate.root;
     let others: string | undefined;
@@ -115,7 +118,7 @@ describe('a rekey that goes wrong', () => {
     expect({ started, nonce }).toEqual({ started: true, nonce: others });
   });
 
-  it('sends no share to a server that would make the new ones valid at once', async () => {
+  it('sends no share to a server that ignores require_verification', async () => {
     const sent: string[] = [];
     const transport: Transport = async request => {
       sent.push(request.path);
@@ -130,7 +133,7 @@ describe('a rekey that goes wrong', () => {
     expect(await proven()).toBe(5);
   });
 
-  it('shows no key in what it reports of a place that failed', async () => {
+  it('redacts the key shares in the error of a failed onKeys', async () => {
     const onKeys = ({ keys = [] }: ClusterKeys): void => {
       throw Object.assign(new Error(`cannot write ${keys[0]}`), { config: { data: JSON.stringify(keys) } });
     };

@@ -29,7 +29,7 @@ describe('rekeyCluster', () => {
   const scheme = { secret_shares: 5, secret_threshold: 3 };
   const proven = async (): Promise<number> => (await rehearseShares(root, shares)).proven.length;
 
-  it('replaces 5 shares by 7, which open a node that restarts', async () => {
+  it('replaces 5 shares with 7, which unseal a restarted node', async () => {
     const store = memoryStore();
     const events: CeremonyEvent[] = [];
     const plan = { shares, secret_shares: 7, secret_threshold: 4, keyStore: store };
@@ -53,7 +53,7 @@ describe('rekeyCluster', () => {
     expect((await unsealNode(at, shares)).sealed).toBe(false);
   });
 
-  it('leaves running standbys with the old threshold, and unsealNode says what to do with one that is sealed', async () => {
+  it('leaves running standbys with the old threshold, and unsealNode advises a restart', async () => {
     const node = (await subject.standbys())[0] as SubjectNode;
     const { t: counted } = await subject.at(node).sys.sealStatus();
     const store = memoryStore();
@@ -77,7 +77,7 @@ describe('rekeyCluster', () => {
     expect((await unsealNode(at, shares)).sealed).toBe(false);
   });
 
-  it('says so when it is run again after it was done, and keeps the date', async () => {
+  it('reports valid: "new" when it is run again, and records the date in datePolicy', async () => {
     const store = memoryStore();
     const plan = { ...scheme, shares, keyStore: store, datePolicy: 'key-shares' };
     expect((await readKeyAges(root, plan)).shares.madeAt).toBeUndefined();
@@ -94,7 +94,7 @@ describe('rekeyCluster', () => {
     expect(error.message).toMatch(/^keyStore: memory has the current shares; use an empty key store/);
   });
 
-  it('finds out what is valid when only the holders can read the new shares', async () => {
+  it('determines which shares are valid when only the holders can decrypt the new ones', async () => {
     const store = envelopeStore();
     const old = shares;
     const plan = { ...scheme, keyStore: store };
@@ -102,24 +102,24 @@ describe('rekeyCluster', () => {
     shares = store.keys?.keys ?? [];
     const unclear = await failure(rekeyCluster(root, { ...plan, shares: old.slice(0, 3) }));
     expect(unclear.message).toMatch(/memory is not empty.* pass them as "newShares"/);
-    // Shares that fail prove nothing about the store, whichever of the two they are given as.
+    // Rejected shares prove nothing about the store, whether they are passed as `shares` or as `newShares`.
     for (const newShares of [undefined, old])
       expect((await failure(rekeyCluster(root, { ...plan, shares: old, newShares }))).code).toBe(
         'NOT_CONVERGED',
       );
     expect((await rekeyCluster(root, { ...plan, shares: old, newShares: shares })).valid).toBe('new');
     const events: string[] = [];
-    const ask = async function* (who: string, answers: readonly string[]): AsyncGenerator<string> {
-      events.push(`${who} asked`);
+    const prompt = async function* (who: string, entries: readonly string[]): AsyncGenerator<string> {
+      events.push(`${who} prompted`);
       try {
-        yield* answers;
+        yield* entries;
       } finally {
         events.push(`${who} closed`);
       }
     };
-    const asking = { ...plan, shares: ask('old', old), newShares: ask('new', shares) };
-    expect((await rekeyCluster(root, asking)).valid).toBe('new');
-    expect(events).toEqual(['new asked', 'new closed', 'old asked', 'old closed']);
+    const prompting = { ...plan, shares: prompt('old', old), newShares: prompt('new', shares) };
+    expect((await rekeyCluster(root, prompting)).valid).toBe('new');
+    expect(events).toEqual(['new prompted', 'new closed', 'old prompted', 'old closed']);
 
     store.keys = { keys: old };
     expect((await rekeyCluster(root, { ...plan, shares })).valid).toBe('old');
@@ -138,7 +138,7 @@ describe('rekeyCluster', () => {
     }
   });
 
-  it('finishes, when it is run again, what waits for its verification', async () => {
+  it('completes a rekey that is waiting for verification when it is run again', async () => {
     const store = memoryStore();
     const { api } = await leaderApi();
     const { nonce = '' } = await api.start({ ...scheme, require_verification: true });
@@ -151,41 +151,46 @@ describe('rekeyCluster', () => {
     expect(await proven()).toBe(5);
   });
 
-  it('waits for all holders to read their new share back, and keeps the old ones when one cannot', async () => {
-    const made: string[] = [];
-    const onKeys = ({ keys = [] }: { readonly keys?: readonly string[] }): void => void made.push(...keys);
-    // Both may ask at the same terminal.
-    let isAsking = false;
-    const ask = async function* (answers: () => readonly string[]): AsyncGenerator<string> {
-      expect(isAsking).toBe(false);
-      isAsking = true;
+  it('keeps the old shares valid unless every holder reads back a new share', async () => {
+    const created: string[] = [];
+    const onKeys = ({ keys = [] }: { readonly keys?: readonly string[] }): void => void created.push(...keys);
+    // Both iterators may prompt at the same terminal, so they must not overlap.
+    let isPrompting = false;
+    const prompt = async function* (entries: () => readonly string[]): AsyncGenerator<string> {
+      expect(isPrompting).toBe(false);
+      isPrompting = true;
       try {
-        yield* answers();
+        yield* entries();
       } finally {
-        isAsking = false;
+        isPrompting = false;
       }
     };
-    const plan = { ...scheme, shares: ask(() => shares), onKeys, newShares: ask(() => made.slice(0, 4)) };
+    const plan = {
+      ...scheme,
+      shares: prompt(() => shares),
+      onKeys,
+      newShares: prompt(() => created.slice(0, 4)),
+    };
     const error = await failure(rekeyCluster(root, plan));
     expect(error.message).toBe('newShares: 4 of 5 were read back; the old shares are still valid');
     expect(await proven()).toBe(5);
   });
 
-  it('refuses a plan that loses keys before anything is sent', async () => {
+  it('rejects a plan that could lose the keys before it sends a request', async () => {
     const store = memoryStore();
-    const refused = async (plan: Partial<Parameters<typeof rekeyCluster>[1]>): Promise<string> =>
+    const messageFor = async (plan: Partial<Parameters<typeof rekeyCluster>[1]>): Promise<string> =>
       (await failure(rekeyCluster(root, { ...scheme, shares, ...plan }))).message;
-    expect(await refused({})).toMatch(/^keyStore: is missing/);
-    expect(await refused({ keyStore: store, secret_shares: 1, secret_threshold: 1 })).toMatch(
+    expect(await messageFor({})).toMatch(/^keyStore: is missing/);
+    expect(await messageFor({ keyStore: store, secret_shares: 1, secret_threshold: 1 })).toMatch(
       /^secret_threshold: is 1 of 1/,
     );
-    expect(await refused({ keyStore: store, secret_threshold: 6 })).toMatch(
+    expect(await messageFor({ keyStore: store, secret_threshold: 6 })).toMatch(
       /^secret_threshold: 6 is more than/,
     );
-    expect(await refused({ keyStore: store, pgp_keys: ['AAAA'] })).toMatch(/^pgp_keys/);
+    expect(await messageFor({ keyStore: store, pgp_keys: ['AAAA'] })).toMatch(/^pgp_keys/);
   });
 
-  it('changes the encryption key without touching the shares', async () => {
+  it('rotateKeyring rotates the encryption key and keeps the shares valid', async () => {
     const before = await root.sys.keyStatus();
     expect((await rotateKeyring(root)).term).toBe(before.term + 1);
     expect(await proven()).toBe(5);
@@ -205,14 +210,14 @@ describe('rekeyCluster', () => {
     });
     afterAll(async () => await gpg.stop());
 
-    it('hands out what only the holders can read, and is done when they have read it', {
-      timeout: 60_000, // gpg makes keys
+    it('returns encrypted shares, and completes when the holders have decrypted them', {
+      timeout: 60_000, // gpg generates keys.
     }, async () => {
       const names = ['anna', 'ben', 'carla'];
       const keys: string[] = [];
       for (const name of names) {
-        const made = await gpg.makeKey(`${name}@example.org`, 'ed25519', { algorithm: 'cv25519' });
-        keys.push(made.publicKey);
+        const created = await gpg.makeKey(`${name}@example.org`, 'ed25519', { algorithm: 'cv25519' });
+        keys.push(created.publicKey);
       }
       const store = memoryStore();
       const read: string[] = [];

@@ -10,7 +10,7 @@ beforeAll(async () => {
   subject = await sharedNode();
 });
 
-it('a session logs in after one renewal that is declined because the policies have changed', async () => {
+it('a session logs in again after one renewal is rejected because the policies have changed', async () => {
   const { root } = subject;
   const mount = unique('people');
   const password = 'an example';

@@ -22,7 +22,7 @@ function counting(): { vault: VaultClient; sent: () => number } {
   return { vault, sent: () => events.length };
 }
 
-describe('what is refused before anything is sent', () => {
+describe('the client rejects before sending', () => {
   const paths: readonly [path: string, problem: string][] = [
     ['../sys/seal', 'has a "." or ".." segment, which would name another path'],
     ['a/../../sys/seal', 'has a "." or ".." segment, which would name another path'],
@@ -50,7 +50,7 @@ describe('what is refused before anything is sent', () => {
     expect(sent()).toBe(0);
   });
 
-  it('a name of one segment that holds a slash', async () => {
+  it('a single-segment name that contains a slash', async () => {
     const { vault, sent } = counting();
     const error = await failure(vault.auth.token.roles.read('a/b'));
     expect(error.message).toBe('role: must not contain a slash');
@@ -64,7 +64,7 @@ describe('what is refused before anything is sent', () => {
     expect(sent()).toBe(0);
   });
 
-  it('a header that would end its line', async () => {
+  it('a header with a line break or an invalid name', async () => {
     const { vault, sent } = counting();
     const evil = vault.request('GET /sys/mounts', { headers: { 'X-A': 'canary\r\nX-Vault-Token: x' } });
     expect((await failure(evil)).message).toBe(
@@ -102,19 +102,19 @@ describe('what is refused before anything is sent', () => {
     ['unix://relative.sock', 'must have the form unix:///absolute/path'],
     ['', 'must be a URL such as https://vault.example:8200'],
   ];
-  it.each(addresses)('a client of %j', async (address, problem) => {
+  it.each(addresses)('the address %j', async (address, problem) => {
     const error = await failure(() => subject.connect({ address }));
     expect(error.message).toBe(`address: ${problem}`);
   });
 
-  it('a client of a node that is none of its nodes', async () => {
+  it('withNode for an address that is not among its nodes', async () => {
     const error = await failure(() => root.withNode('http://127.0.0.1:1'));
     expect(error.message).toMatch(
       /^address: http:\/\/127\.0\.0\.1:1 is not among the nodes of this client \(/,
     );
   });
 
-  it('a body that cannot be JSON', async () => {
+  it('a body that cannot be serialized as JSON', async () => {
     const { vault, sent } = counting();
     const loop: Record<string, unknown> = { word: 'canary-loop' };
     loop['self'] = loop;
@@ -123,7 +123,7 @@ describe('what is refused before anything is sent', () => {
     expect(sent()).toBe(0);
   });
 
-  it('a request that was called off already', async () => {
+  it('a request whose signal is already aborted', async () => {
     const { vault, sent } = counting();
     const reason = new Error('too late');
     const error = await failure(vault.kv1(mount).write('s', { n: 1 }, { signal: AbortSignal.abort(reason) }));
@@ -138,7 +138,7 @@ describe('what is refused before anything is sent', () => {
 });
 
 describe('a request', () => {
-  it('gives the whole answer below the contract: status, body and headers', async () => {
+  it('through send returns the status, body, headers and node', async () => {
     const reply = await root.send({ route: 'GET /sys/mounts' });
     expect(reply.status).toBe(200);
     expect(reply.header('content-type')).toBe('application/json');
@@ -147,13 +147,13 @@ describe('a request', () => {
     expect(reply.body).toMatchObject({ data: expect.any(Object), request_id: expect.any(String) });
   });
 
-  it('that succeeds without words gives undefined', async () => {
+  it('returns undefined for an empty response', async () => {
     expect(
       await root.request('POST /{+kv1}/{+path}', { params: { kv1: mount, path: 'quiet' }, body: { n: 1 } }),
     ).toBeUndefined();
   });
 
-  it('tells a path that is not there from an operation that is not there', async () => {
+  it('throws UNSUPPORTED_BY_SERVER with 404 for an unknown path, and 405 for an unknown operation', async () => {
     const path = await responseError('UNSUPPORTED_BY_SERVER', root.send({ route: 'GET /sys/no-such-path' }));
     expect(path.status).toBe(404);
     const operation = await responseError(
@@ -167,7 +167,7 @@ describe('a request', () => {
     }
   });
 
-  it('to a mount that does not exist says so', async () => {
+  it('to a missing mount reports that nothing is mounted there', async () => {
     const secret = await responseError('UNSUPPORTED_BY_SERVER', subject.root.kv('nowhere').get('app'));
     expect(secret.message).toMatch(
       /^GET \/nowhere\/data\/app: 404 .*no secrets engine is mounted at this path/,
@@ -179,7 +179,7 @@ describe('a request', () => {
     expect(role.message).toContain('no auth method is mounted at this path');
   });
 
-  it('names its path in the message, and keeps to its route everywhere else', async () => {
+  it('has its path in the error message, and only its route template in events and error fields', async () => {
     const events: HttpEvent[] = [];
     const vault = subject.connect({ token: subject.rootToken, onEvent: event => events.push(event) });
     const error = await responseError('NOT_FOUND', vault.kv1(mount).read('canary-path-of-a-secret'));
@@ -210,9 +210,9 @@ describe('a request', () => {
     });
   });
 
-  it('to an address where nobody listens says that nothing was sent', async () => {
-    const nobody = subject.connect({ address: 'http://127.0.0.1:9', nodes: [], retry: { attempts: 2 } });
-    const error = await failure(nobody.sys.sealStatus());
+  it('whose connection is refused reports that nothing was sent', async () => {
+    const unreachable = subject.connect({ address: 'http://127.0.0.1:9', nodes: [], retry: { attempts: 2 } });
+    const error = await failure(unreachable.sys.sealStatus());
     expect(error).toMatchObject({
       name: 'RequestFailedError',
       code: 'NETWORK',
@@ -225,7 +225,7 @@ describe('a request', () => {
     );
   });
 
-  it('goes on to the next node when nothing was sent, and stays there', async () => {
+  it('fails over to the next node if nothing was sent, and the client stays on that node', async () => {
     const events: string[] = [];
     const vault = subject.connect({
       address: 'http://127.0.0.1:9',
@@ -238,7 +238,7 @@ describe('a request', () => {
     expect(events).toEqual(['NETWORK', 'retry', 'response', 'response']);
   });
 
-  it('repeats what a server refused in a way that may pass, when that is harmless, and counts', async () => {
+  it('is retried after a 500 if it is idempotent, and the error counts the attempts', async () => {
     const events: string[] = [];
     const vault = subject.connect({ token: subject.rootToken, onEvent: event => events.push(event.type) });
     const approle = unique('approle');
@@ -255,14 +255,14 @@ describe('a request', () => {
     expect(await root.withNamespace('root').sys.mounts.list()).toHaveProperty([`${mount}/`]);
   });
 
-  it('about the node is answered whatever namespace the client has', async () => {
+  it("for node status works regardless of the client's namespace", async () => {
     const team = root.withNamespace('team');
     expect((await team.sys.health()).state).toBe('active');
     expect((await team.read('sys/init')).data).toEqual({ initialized: true });
     expect((await team.read('sys/metrics')).data).toHaveProperty('Gauges');
   });
 
-  it('in a namespace that is not there is refused, also by a client of a server without namespaces', async () => {
+  it('in a missing namespace is rejected, also for a server without namespaces', async () => {
     const error = await failure(root.withNamespace('no-such-namespace').sys.mounts.list());
     expect(error.code).toBe(fact('unknownNamespace'));
     expect(await root.withNamespace('no-such-namespace').withNamespace('').sys.mounts.list()).toHaveProperty([
@@ -270,13 +270,13 @@ describe('a request', () => {
     ]);
   });
 
-  it('may hold half a megabyte', async () => {
+  it('can have a body of 500 kB', async () => {
     const long = 'x'.repeat(500_000);
     await root.kv1(mount).write('long', { long });
     expect((await root.kv1(mount).read('long'))['long']).toBe(long);
   });
 
-  it('is served a hundred at a time', async () => {
+  it('succeeds as one of 100 concurrent requests', async () => {
     const kv = root.kv1(mount);
     await Promise.all(Array.from({ length: 100 }, (_, n) => kv.write(`many/${n}`, { n })));
     const found = await Promise.all(Array.from({ length: 100 }, (_, n) => kv.read(`many/${n}`)));
@@ -285,8 +285,8 @@ describe('a request', () => {
   });
 });
 
-describe('clients of clients', () => {
-  it('share nodes and differ in token', async () => {
+describe('clients from withToken', () => {
+  it('share the nodes of their parent and use their own token', async () => {
     const { client_token } = await root.auth.token.create({ policies: ['default'], ttl: '10m' });
     const other = root.withToken(client_token);
     expect(other.nodes).toEqual(root.nodes);

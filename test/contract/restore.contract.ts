@@ -18,8 +18,8 @@ async function startThree(options: ReadyOptions = {}): Promise<VaultClient> {
 
 /** The leader does not respond while it restores, so the fake's time has to pass during a request too. */
 async function whileTimePasses<Result>(work: Promise<Result>): Promise<Result> {
-  const hurry = setInterval(() => subject.fake?.clock.advance(100), 1);
-  return await work.finally(() => clearInterval(hurry));
+  const ticker = setInterval(() => subject.fake?.clock.advance(100), 1);
+  return await work.finally(() => clearInterval(ticker));
 }
 
 async function snapshotOf(vault: VaultClient): Promise<Uint8Array> {
@@ -77,7 +77,7 @@ async function makeMistakes(
   return { snapshot, served };
 }
 
-it('a restore names the nodes that serve old policies and mounts, and with the key shares leaves none', async () => {
+it('a restore reports the nodes with stale policies and mounts, and leaves none if it has the shares', async () => {
   const vault = await startThree({ timing: 'restore' });
   const { snapshot, served } = await makeMistakes(vault);
   const standby = fact('standbyAfterRestore');
@@ -98,7 +98,7 @@ it('a restore names the nodes that serve old policies and mounts, and with the k
   expect(await served()).toEqual([restored, restored, restored]);
 });
 
-it('a restore names a node that was down, which on OpenBao returns with its old mounts until it is restarted', async () => {
+it('a restore reports a node that was down, which on OpenBao has stale mounts until a restart', async () => {
   const vault = await startThree({ timing: 'restore' });
   const { snapshot, served } = await makeMistakes(vault);
   const [down] = (await subject.standbys()) as [SubjectNode];
@@ -146,9 +146,9 @@ it('a restore that will seal every node needs force, and then the same shares un
   // A standby of Vault polls for a new key every ten seconds.
   await subject.passTime(11_000);
 
-  const refused = await failure(restoreSnapshot(vault, snapshot));
-  expect(refused.code).toBe('RESTORE_NOT_APPLIED');
-  expect(refused.message).toContain('this restore would seal every node; nothing was changed');
+  const rejection = await failure(restoreSnapshot(vault, snapshot));
+  expect(rejection.code).toBe('RESTORE_NOT_APPLIED');
+  expect(rejection.message).toContain('this restore would seal every node; nothing was changed');
 
   const report = await whileTimePasses(restoreSnapshot(vault, snapshot, { force: true }));
   expect(report.state).toBe('restart-needed');
@@ -179,9 +179,9 @@ it('a restore needs force if the keyring has diverged from that of the snapshot 
   await vault.request('POST /sys/rotate');
   await vault.request('POST /sys/rotate');
 
-  const refused = await failure(whileTimePasses(restoreSnapshot(vault, second)));
-  expect(refused.code).toBe('RESTORE_NOT_APPLIED');
-  expect(refused.message).toContain('this restore would seal every node; nothing was changed');
+  const rejection = await failure(whileTimePasses(restoreSnapshot(vault, second)));
+  expect(rejection.code).toBe('RESTORE_NOT_APPLIED');
+  expect(rejection.message).toContain('this restore would seal every node; nothing was changed');
 
   const { nodes } = await whileTimePasses(restoreSnapshot(vault, second, { force: true }));
   expect(nodes.map(({ state }) => state)).toEqual(['sealed']);

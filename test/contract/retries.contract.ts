@@ -9,7 +9,7 @@ describe('a value that is too large', () => {
     subject = await sharedNode();
   });
 
-  it('is called so, and sent once', async () => {
+  it('throws PAYLOAD_TOO_LARGE and is not retried', async () => {
     const mount = unique('large');
     await subject.root.sys.mounts.enable(mount, { type: 'kv' });
     const statuses: number[] = [];
@@ -27,8 +27,8 @@ describe('a value that is too large', () => {
   }, 60_000);
 });
 
-describe('a cluster of which every node is sealed', () => {
-  it('says so at once', async () => {
+describe('a cluster whose nodes are all sealed', () => {
+  it('throws SEALED without backoff', async () => {
     const subject = await startReady({ nodes: 3 });
     try {
       for (const node of subject.nodes) await node.kill();

@@ -17,7 +17,7 @@ const policyPath = (): string =>
 
 describe('root tokens from key shares', () => {
   let subject: ReadySubject;
-  /** May do what the procedures need, and no more. */
+  /** Has only the permissions that the procedures need. */
   let operator: VaultClient;
   let root: VaultClient;
   beforeAll(async () => {
@@ -25,8 +25,8 @@ describe('root tokens from key shares', () => {
     root = subject.connect({ clock: subject.clock, token: subject.rootToken });
     const capabilities = '{ capabilities = ["create", "read", "update", "delete"] }';
     await root.sys.policies.write('ceremony', `path "${policyPath()}" ${capabilities}`);
-    const made = await root.auth.token.create({ policies: ['ceremony'] }, { orphan: true });
-    operator = root.withToken(made.client_token);
+    const created = await root.auth.token.create({ policies: ['ceremony'] }, { orphan: true });
+    operator = root.withToken(created.client_token);
     await subject.eventually('every node knows the operator', async () => {
       for (const address of operator.nodes) await operator.withNode(address).auth.token.lookupSelf();
       return true;
@@ -34,25 +34,25 @@ describe('root tokens from key shares', () => {
   });
   afterAll(async () => await subject.stop());
 
-  it('are made by the holders, for someone who is not root', async () => {
+  it('are generated with an operator token that is not root', async () => {
     const token = await generateRootToken(operator, subject.unsealKeys);
     expect(String(token)).toBe('[secret]');
-    const made = root.withToken(token);
-    expect((await made.auth.token.lookupSelf()).policies).toEqual(['root']);
-    await made.auth.token.revokeSelf();
+    const created = root.withToken(token);
+    expect((await created.auth.token.lookupSelf()).policies).toEqual(['root']);
+    await created.auth.token.revokeSelf();
   });
 
-  it('are made in spite of a wrong share when there is one to spare', async () => {
+  it('are generated despite a wrong share if there is a spare one', async () => {
     const [one = '', two = '', three = ''] = subject.unsealKeys;
     const shares = [wrongShare(one, two, three), one, two, three];
-    const made = root.withToken(await generateRootToken(operator, shares));
-    expect((await made.auth.token.lookupSelf()).policies).toEqual(['root']);
-    await made.auth.token.revokeSelf();
+    const created = root.withToken(await generateRootToken(operator, shares));
+    expect((await created.auth.token.lookupSelf()).policies).toEqual(['root']);
+    await created.auth.token.revokeSelf();
     const error = await failure(generateRootToken(operator, shares.slice(0, 3)));
     expect(error.code).toBe('SHARES_REJECTED');
   });
 
-  it('are not begun before the holders have typed their shares', async () => {
+  it('are not requested from the server until the holders have entered their shares', async () => {
     const sys = sysKeys(root.withNode((await subject.active()).address));
     const api = target().line === 'vault-1.21' ? sys.generateRoot : sys.generateRootToken;
     const open: boolean[] = [];
@@ -66,7 +66,7 @@ describe('root tokens from key shares', () => {
     expect(open).toEqual([false, false, false]);
   });
 
-  it('are made although a proxy loses the answer to a share', async () => {
+  it('are generated even if a proxy loses the response to a share', async () => {
     let updates = 0;
     const transport: Transport = async request => {
       const response = await subject.transport(request);
@@ -79,7 +79,7 @@ describe('root tokens from key shares', () => {
     expect(updates).toBe(5);
   });
 
-  it('are made although their first generation could not be cancelled', async () => {
+  it('are generated even if the first attempt could not be cancelled', async () => {
     let updates = 0;
     let cancels = 0;
     const transport: Transport = async request =>
@@ -97,8 +97,8 @@ describe('root tokens from key shares', () => {
     expect({ updates, cancels }).toEqual({ updates: 5, cancels: 2 });
   });
 
-  // Of three nodes, one leads again by the third time, and still has the generation that it was left with.
-  it.each([1, 2, 3])('are made although the leader steps down before the last share (%i)', async () => {
+  // With three nodes, a former leader is active again by the third run, and still has its unfinished attempt.
+  it.each([1, 2, 3])('are generated even if the leader steps down before the last share (%i)', async () => {
     // By body: a leader that has just stepped down may redirect a share, which is then sent twice.
     const updates = new Set<unknown>();
     const transport: Transport = async request => {
@@ -118,7 +118,7 @@ describe('root tokens from key shares', () => {
     expect(updates.size).toBe(6);
   });
 
-  it('are revoked at the end of the work, whatever becomes of it', async () => {
+  it('are revoked by withRootToken, whether the callback returns or throws', async () => {
     const accessors: string[] = [];
     const work = async (vault: VaultClient): Promise<string> => {
       accessors.push((await vault.auth.token.lookupSelf()).accessor);
@@ -134,15 +134,15 @@ describe('root tokens from key shares', () => {
     expect(await findRootTokens(root)).toEqual([]);
   });
 
-  it('are found while they are alive', async () => {
-    const made = root.withToken(await generateRootToken(operator, subject.unsealKeys));
-    const { accessor } = await made.auth.token.lookupSelf();
+  it('are listed by findRootTokens until they are revoked', async () => {
+    const created = root.withToken(await generateRootToken(operator, subject.unsealKeys));
+    const { accessor } = await created.auth.token.lookupSelf();
     expect(await findRootTokens(root)).toMatchObject([{ accessor, path: 'auth/token/root', ttlSeconds: 0 }]);
     await root.auth.token.revokeAccessor(accessor);
     expect(await findRootTokens(root)).toEqual([]);
   });
 
-  it('leave the generation of someone else alone, unless told to take over', async () => {
+  it("do not cancel someone else's attempt without takeOver", async () => {
     const sys = sysKeys(root.withNode((await subject.active()).address));
     const api = target().line === 'vault-1.21' ? sys.generateRoot : sys.generateRootToken;
     await api.start();
@@ -153,13 +153,13 @@ describe('root tokens from key shares', () => {
     expect((await api.status()).started).toBe(false);
   });
 
-  it('are revoked for a successor only when that one can administer', async () => {
+  it('are revoked by revokeRootToken only if the successor can administer', async () => {
     const old = root.withToken(await generateRootToken(operator, subject.unsealKeys));
     const as = async (policy: string, orphan: boolean): Promise<VaultClient> => {
       const name = unique('successor');
       await old.sys.policies.write(name, policy);
-      const made = await old.auth.token.create({ policies: [name] }, { orphan });
-      const successor = root.withToken(made.client_token);
+      const created = await old.auth.token.create({ policies: [name] }, { orphan });
+      const successor = root.withToken(created.client_token);
       await subject.eventually('it is known', async () => {
         for (const address of root.nodes) await successor.withNode(address).auth.token.lookupSelf();
         return true;
@@ -185,8 +185,8 @@ describe('root tokens from key shares', () => {
       [{ num_uses: 2 }, /^successor: has a token with a limited number of uses/],
       [{ type: 'batch' }, /^successor: has a batch token/],
     ] as const) {
-      const made = await old.auth.token.create({ policies: [admin], ...limit }, { orphan: true });
-      const successor = root.withToken(made.client_token).withReads('leader');
+      const created = await old.auth.token.create({ policies: [admin], ...limit }, { orphan: true });
+      const successor = root.withToken(created.client_token).withReads('leader');
       expect((await failure(revokeRootToken(old, { successor }))).message).toMatch(problem);
     }
     const stranger = (await sharedNode()).root;
@@ -202,13 +202,13 @@ describe('root tokens from key shares', () => {
   });
 
   it('need a token except on Vault 1, and the error names the policy and the option of the server', async () => {
-    const nobody = operator.withToken(undefined);
+    const anonymous = operator.withToken(undefined);
     if (target().id.includes('vault-1.')) {
-      const token = await generateRootToken(nobody, subject.unsealKeys);
+      const token = await generateRootToken(anonymous, subject.unsealKeys);
       await root.withToken(token).auth.token.revokeSelf();
       return;
     }
-    const error = await failure(generateRootToken(nobody, subject.unsealKeys));
+    const error = await failure(generateRootToken(anonymous, subject.unsealKeys));
     expect(error.code).toBe('UNSUPPORTED_BY_SERVER');
     expect(error.message).toContain(policyPath());
     expect(error.message).toMatch(

@@ -69,7 +69,7 @@ describe('a cluster whose nodes are all sealed', () => {
     },
   };
 
-  it.each(Object.keys(procedures))('%s says so at once', async name => {
+  it.each(Object.keys(procedures))('makes %s throw SEALED at once', async name => {
     const begunMs = subject.clock.monotonicMs();
     const error = await failure(procedures[name] as () => Promise<unknown>);
     expect(error).toMatchObject({ code: 'SEALED', retryable: false });
@@ -87,7 +87,7 @@ describe('a cluster whose nodes are all sealed', () => {
     expect(events.at(-1)).toEqual({ type: 'no-leader', sealed: members().map(node => node.address) });
   });
 
-  it('is still called sealed while someone hands in key shares, and says how far that is', async () => {
+  it('still throws SEALED while shares are being submitted, and reports the unseal progress', async () => {
     const [first] = members() as [SubjectNode];
     await subject.at(first).sys.unseal({ key: subject.unsealKeys[0] });
     const error = await failure(findLeader(cluster(), { timeoutMs: 120_000 }));
@@ -96,7 +96,7 @@ describe('a cluster whose nodes are all sealed', () => {
     expect(error.message).toContain('Unseal more than half of the members, then run this again');
   });
 
-  it('is no longer called sealed when one node is unsealed: an election is waited for', async () => {
+  it('throws a retryable NO_ACTIVE_NODE instead of SEALED once one node is unsealed', async () => {
     const [first, second] = members() as [SubjectNode, SubjectNode];
     await subject.unseal(first);
     const one = await failure(findLeader(cluster()));

@@ -39,7 +39,7 @@ describe('the lock of docs/secrets.md', () => {
     }
   });
 
-  it('goes to one of several concurrent callers, when it is new and after a release', async () => {
+  it('is acquired by one of several concurrent callers, when it is new and after a release', async () => {
     const path = unique('lock');
     for (let round = 0; round < 2; round++) {
       const results = await Promise.all([1, 2, 3, 4].map(() => tryLock(kv, path)));

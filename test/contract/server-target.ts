@@ -6,7 +6,7 @@ import { type Balancer, plainRequest, startBalancer, startCluster, waitUntil } f
 import { connector } from './connect.ts';
 import { type StartOptions, type Subject, type SubjectNode, started } from './target.ts';
 
-/** Starts real servers on loopback. They end with this process at the latest. */
+/** Starts real servers on loopback. They never outlive this process. */
 export async function startServers(flavor: FlavorId, options: StartOptions): Promise<Subject> {
   const cluster = await startCluster({ flavor, ...options });
   const nodes = cluster.nodes.map((node): SubjectNode => {
@@ -18,7 +18,7 @@ export async function startServers(flavor: FlavorId, options: StartOptions): Pro
       start: async () => await node.start(),
       async pause() {
         node.pause();
-        // A busy machine lets it answer once more before it stops.
+        // On a busy machine the node can respond once more before it freezes.
         await waitUntil(`${node.id} is frozen`, async () => {
           const probe = plainRequest(node, 'GET', 'sys/seal-status', { timeoutMs: 150 });
           return await probe.then(
@@ -48,7 +48,7 @@ export async function startServers(flavor: FlavorId, options: StartOptions): Pro
     async balancer() {
       balancer ??= startBalancer(nodes);
       const { address } = await balancer;
-      // a connection for each request, so that one test meets every node
+      // Each request has a new connection, so that one test reaches every node.
       return { address, transport: async request => await nodeTransport()(request) };
     },
     clock: systemClock,

@@ -13,9 +13,9 @@ export interface ReadySubject extends Subject {
   active(): Promise<SubjectNode>;
   /** Nodes that are standbys now. */
   standbys(): Promise<readonly SubjectNode[]>;
-  /** A client without a token of this node alone. */
+  /** Returns a client for this node only, without a token. */
   at(node: SubjectNode): VaultClient;
-  /** Gives a sealed node its shares and waits until it is unsealed. */
+  /** Submits the key shares to a sealed node and waits until it is unsealed. */
   unseal(node: SubjectNode): Promise<void>;
 }
 
@@ -26,7 +26,7 @@ export interface ReadyOptions extends StartOptions {
   readonly members?: number;
 }
 
-/** Starts and forms a subject of its own. The caller stops it. */
+/** Starts, initializes and unseals a new subject. The caller stops it. */
 export async function startReady(options: ReadyOptions = {}): Promise<ReadySubject> {
   const { shares = 3, threshold = 2, members, ...rest } = options;
   const subject = await start(rest);
@@ -48,9 +48,9 @@ async function makeReady(
   const { nodes, vault } = subject;
   const first = nodes[0] as SubjectNode;
   const at = (node: SubjectNode): VaultClient => vault.withNode(node.address);
-  const made = await at(first).sys.init({ secret_shares: shares, secret_threshold: threshold });
+  const initResult = await at(first).sys.init({ secret_shares: shares, secret_threshold: threshold });
   const unseal = async (node: SubjectNode): Promise<void> => {
-    for (const key of made.keys.slice(0, threshold)) await at(node).sys.unseal({ key });
+    for (const key of initResult.keys.slice(0, threshold)) await at(node).sys.unseal({ key });
     await subject.eventually(`${node.id} is unsealed`, async () => !(await at(node).sys.sealStatus()).sealed);
   };
   await unseal(first);
@@ -58,7 +58,7 @@ async function makeReady(
     `${first.id} is active`,
     async () => (await at(first).sys.health()).state === 'active',
   );
-  const root = vault.withToken(made.root_token);
+  const root = vault.withToken(initResult.root_token);
   if (members > 1) {
     const { autopilot } = root.withNode(first.address).raft;
     await autopilot.configure({ server_stabilization_time: '1s' });
@@ -85,16 +85,16 @@ async function makeReady(
   const options =
     members > 1 ? await entryOptions(subject, (await inState('standby'))[0]?.address ?? '') : {};
   const connect: Subject['connect'] = more => subject.connect({ ...options, ...more });
-  // one client, so that a login sees what root has just written
+  // One client is shared, so that a login sees what the root client has just written.
   const through = connect();
   return {
     ...subject,
     connect,
     vault: through,
-    unsealKeys: made.keys,
+    unsealKeys: initResult.keys,
     threshold,
-    rootToken: made.root_token,
-    root: through.withToken(made.root_token),
+    rootToken: initResult.root_token,
+    root: through.withToken(initResult.root_token),
     at,
     unseal,
     active: async () =>
@@ -107,7 +107,7 @@ let node: Promise<ReadySubject> | undefined;
 let cluster: Promise<ReadySubject> | undefined;
 
 /**
- * What all tests share which need no raft and leave it as they found it, but for names of their own: one node, or a
+ * Returns the server for tests that need no raft and only change resources with unique names. It is one node, or a
  * cluster of three in a run whose clients do not reach the active node first.
  */
 export async function sharedNode(): Promise<ReadySubject> {
@@ -116,7 +116,7 @@ export async function sharedNode(): Promise<ReadySubject> {
   return await node;
 }
 
-/** The cluster of three that all tests share which put back what they change in it. */
+/** Returns the shared cluster of three nodes. A test that uses it must undo its changes. */
 export async function sharedCluster(): Promise<ReadySubject> {
   cluster ??= startReady({ nodes: 3 });
   return await cluster;

@@ -17,7 +17,7 @@ async function setUp(): Promise<void> {
 }
 beforeAll(setUp);
 afterAll(async () => await subject.stop());
-// Vault sometimes deadlocks at the start of a restore. A second try needs servers that work.
+// Vault sometimes deadlocks at the start of a restore. A retry needs new servers.
 beforeEach(async ({ task }) => {
   if (task.result?.retryCount) await subject.stop().then(setUp);
 });
@@ -26,20 +26,20 @@ async function bytesOf(stream: ReadableStream<Uint8Array>): Promise<Uint8Array> 
   return new Uint8Array(await new Response(stream).arrayBuffer());
 }
 
-/** Waits until the restored data is served by the active node, which is mute for some seconds. */
+/** Waits until the restored data is served by the active node, which is unresponsive for some seconds. */
 async function restored(at: ReadySubject, seen: () => Promise<boolean>): Promise<void> {
   await at.eventually('the restored data is served', async () => await seen(), { everyMs: 250 });
 }
 
 describe('a snapshot', () => {
-  it('is taken, and is whole', async () => {
+  it('is complete and passes verifySnapshot', async () => {
     const snapshot = await bytesOf(await leader.raft.snapshot());
     const verdict = await verifySnapshot(snapshot);
     expect(verdict.problems).toEqual([]);
     expect(verdict.meta?.servers.map(({ id }) => id).sort()).toEqual(['node1', 'node2', 'node3']);
   });
 
-  it('is read piece by piece, and let go of in the middle', async () => {
+  it('is streamed, and the stream can be cancelled midway', async () => {
     const stream = await leader.raft.snapshot();
     const reader = stream.getReader();
     const first = await reader.read();
@@ -48,19 +48,19 @@ describe('a snapshot', () => {
     expect((await leader.sys.health()).state).toBe('active');
   });
 
-  it('is called off', async () => {
+  it('throws ABORTED if its signal is aborted', async () => {
     const error = await failure(leader.raft.snapshot({ signal: AbortSignal.abort() }));
     expect(error.code).toBe('ABORTED');
   });
 
-  it('is asked of a standby: it gives its own, or sends to the leader', async () => {
+  it('requested from a standby is complete', async () => {
     const [standby] = await subject.standbys();
     const through = subject.root.withNode(standby?.address ?? '');
     const verdict = await verifySnapshot(await bytesOf(await through.raft.snapshot()));
     expect(verdict.problems).toEqual([]);
   });
 
-  it('needs a token that may', async () => {
+  it('cannot be taken or restored with the default policy', async () => {
     const { client_token } = await leader.auth.token.create({ policies: ['default'], ttl: '10m' });
     const limited = subject.at(active).withToken(client_token);
     await responseError('PERMISSION_DENIED', limited.raft.snapshot());
@@ -69,7 +69,7 @@ describe('a snapshot', () => {
 });
 
 describe('a restore', () => {
-  it('is refused for what is no snapshot', async () => {
+  it('is rejected for data that is not a snapshot', async () => {
     const text = new TextEncoder().encode('this is no snapshot but a canary-text in some bytes');
     const error = await responseError('SERVER_ERROR', leader.raft.restore(text));
     expect(error.errors[0]).toContain('gzip: invalid header');
@@ -80,7 +80,7 @@ describe('a restore', () => {
     );
   });
 
-  it('is refused for a damaged snapshot', async () => {
+  it('is rejected for a truncated snapshot', async () => {
     const snapshot = await bytesOf(await leader.raft.snapshot());
     const error = await responseError(
       'SERVER_ERROR',
@@ -90,7 +90,7 @@ describe('a restore', () => {
     expect((await leader.sys.health()).state).toBe('active');
   });
 
-  it('is refused for a snapshot of another cluster', async () => {
+  it('is rejected for a snapshot of another cluster', async () => {
     const other = await startReady({ shares: 1, threshold: 1 });
     try {
       const foreign = await bytesOf(await other.root.raft.snapshot());
@@ -105,7 +105,7 @@ describe('a restore', () => {
     }
   });
 
-  it('brings back what was there, and takes away what came later, tokens too', async () => {
+  it('restores the earlier data, and discards later secrets and tokens', async () => {
     const mount = unique('kv1');
     await leader.sys.mounts.enable(mount, { type: 'kv' });
     const kv = leader.kv1(mount);
@@ -133,7 +133,7 @@ describe('a restore', () => {
     expect(servers.map(({ node_id }) => node_id).sort()).toEqual(['node1', 'node2', 'node3']);
   });
 
-  it('on a standby goes to the leader, or is lost and seals the standby', async () => {
+  it('on a standby reaches the leader, or is lost and seals the standby, depending on the product', async () => {
     const [standby] = await subject.standbys();
     const node = standby as SubjectNode;
     const mount = unique('kv1');
@@ -154,7 +154,7 @@ describe('a restore', () => {
     });
   });
 
-  it('of another cluster by force gives its data, under its keys', async () => {
+  it("with force restores another cluster's data, which needs that cluster's keys", async () => {
     const [one, two] = [
       await startReady({ shares: 1, threshold: 1 }),
       await startReady({ shares: 1, threshold: 1, timing: 'restore' }),

@@ -24,31 +24,34 @@ it.each([
   ['ed25519', 0, 'ecdsa'],
   ['ec', 521, 'ed25519'],
   ['rsa', 2048, 'ed25519'],
-] as const)('ssh signs with an %s authority what ssh-keygen accepts', async (key_type, key_bits, keyType) => {
-  const { engine, run, ca, public_key } = await setUp({ key_type, key_bits }, keyType);
-  expect(await engine.readCa()).toBe(ca);
-  await engine.writeRole('ops', {
-    allow_user_certificates: true,
-    allowed_users: 'ada,bob',
-    default_extensions: { 'permit-pty': '' },
-  });
-  const signed = await engine.sign('ops', {
-    public_key: `\ufeff${public_key.trim()}\r\n`,
-    valid_principals: ['ada', 'bob'],
-    critical_options: { 'force-command': 'uptime' },
-  });
-  // It checks the signature when it reads a certificate.
-  const shown = run('ssh-keygen -L -f cert', { cert: signed.signed_key }).replaceAll(/\s+/g, ' ');
-  expect(shown).toContain(
-    'Principals: ada bob Critical Options: force-command uptime Extensions: permit-pty',
-  );
-  expect(shown).toContain(`Serial: ${BigInt(`0x${signed.serial_number}`)}`);
-  for (const key of [ca, public_key])
-    expect(shown).toContain(run('ssh-keygen -l -f key', { key }).split(' ')[1]);
-  await responseError('INVALID_REQUEST', engine.sign('ops', { public_key, valid_principals: 'eve' }));
-});
+] as const)(
+  'ssh signs a user key with an %s CA, and ssh-keygen accepts the certificate',
+  async (key_type, key_bits, keyType) => {
+    const { engine, run, ca, public_key } = await setUp({ key_type, key_bits }, keyType);
+    expect(await engine.readCa()).toBe(ca);
+    await engine.writeRole('ops', {
+      allow_user_certificates: true,
+      allowed_users: 'ada,bob',
+      default_extensions: { 'permit-pty': '' },
+    });
+    const signed = await engine.sign('ops', {
+      public_key: `\ufeff${public_key.trim()}\r\n`,
+      valid_principals: ['ada', 'bob'],
+      critical_options: { 'force-command': 'uptime' },
+    });
+    // It checks the signature when it reads a certificate.
+    const shown = run('ssh-keygen -L -f cert', { cert: signed.signed_key }).replaceAll(/\s+/g, ' ');
+    expect(shown).toContain(
+      'Principals: ada bob Critical Options: force-command uptime Extensions: permit-pty',
+    );
+    expect(shown).toContain(`Serial: ${BigInt(`0x${signed.serial_number}`)}`);
+    for (const key of [ca, public_key])
+      expect(shown).toContain(run('ssh-keygen -l -f key', { key }).split(' ')[1]);
+    await responseError('INVALID_REQUEST', engine.sign('ops', { public_key, valid_principals: 'eve' }));
+  },
+);
 
-it('ssh signs host keys by a role, and never sends a private key', async () => {
+it('ssh signs host keys with a role, and never sends a private key', async () => {
   const { engine, run, read, public_key } = await setUp({ key_type: 'ed25519' }, 'ed25519');
   await engine.writeRole('hosts', {
     allow_host_certificates: true,

@@ -13,7 +13,7 @@ let mount: string;
 let active: SubjectNode;
 let standby: SubjectNode;
 let throughStandby: VaultClient;
-const stayHere = { 'X-Vault-No-Request-Forwarding': 'true' };
+const noForwarding = { 'X-Vault-No-Request-Forwarding': 'true' };
 
 beforeAll(async () => {
   subject = await sharedCluster();
@@ -25,7 +25,7 @@ beforeAll(async () => {
 });
 
 describe('a standby', () => {
-  it('says so; that is an answer, not an error', async () => {
+  it('is reported by sys.health as a state, not as an error', async () => {
     const { sys } = subject.at(standby);
     expect(await sys.health()).toMatchObject({
       state: 'standby',
@@ -38,7 +38,7 @@ describe('a standby', () => {
     expect(await sys.leader()).toMatchObject({ ha_enabled: true, leader_address: active.address });
   });
 
-  it('is told what to answer instead', async () => {
+  it('returns the health status that standbyok or standbycode selects', async () => {
     const { sys } = subject.at(standby);
     expect(await sys.health({ query: { standbyok: true } })).toMatchObject({ state: 'standby', status: 200 });
     expect(await sys.health({ query: { standbycode: 299 } })).toMatchObject({
@@ -69,7 +69,7 @@ describe('a standby', () => {
     expect(await subject.root.withNode(active.address).kv1(mount).read(path)).toEqual({ n: 1 });
   });
 
-  it('makes tokens that work everywhere', async () => {
+  it('creates tokens that work on every node', async () => {
     const { client_token } = await throughStandby.auth.token.create({ policies: ['default'], ttl: '10m' });
     for (const node of subject.nodes) {
       const own = subject.at(node).withToken(client_token);
@@ -82,7 +82,7 @@ describe('a standby', () => {
     }
   });
 
-  it('takes part in replacing a secret_id, which it hears of a moment later', async () => {
+  it('supports rotateSecretId despite replication lag', async () => {
     const path = unique('approle');
     await subject.root.sys.auth.enable(path, { type: 'approle' });
     const role = 'app';
@@ -97,16 +97,16 @@ describe('a standby', () => {
     }
   });
 
-  it('opens a wrapped answer once, wherever it is asked', async () => {
+  it('unwraps a response, which the active node then cannot unwrap again', async () => {
     const { token } = await subject.root.withNode(active.address).sys.wrapping.wrap({ n: 1 }, { ttl: '5m' });
     const opened = await subject.at(standby).sys.wrapping.unwrap(token);
     expect(opened.data).toEqual({ n: 1 });
     await responseError('WRAPPING_TOKEN_INVALID', subject.at(active).sys.wrapping.unwrap(token));
   });
 
-  it('wraps what the active node answers, and fails to wrap what it answers itself', async () => {
-    const made = await throughStandby.auth.token.createWrapped({ ttl: '5m' }, { ttl: '5m' });
-    expect(made.creation_path).toBe('auth/token/create');
+  it('wraps a forwarded response, but on OpenBao fails to wrap one that it serves locally', async () => {
+    const wrapped = await throughStandby.auth.token.createWrapped({ ttl: '5m' }, { ttl: '5m' });
+    expect(wrapped.creation_path).toBe('auth/token/create');
     const own = await throughStandby.sys.wrapping.wrap({ n: 1 }, { ttl: '5m' }).then(
       () => 'wrapped',
       error => (error as Error).message,
@@ -114,7 +114,7 @@ describe('a standby', () => {
     expect(own).toBe(fact('wrapOnStandby'));
   });
 
-  it('refuses to be sealed, or seals itself alone', async () => {
+  it('rejects sys.seal or seals only itself, depending on the product', async () => {
     const outcome = await throughStandby.sys.seal().then(
       () => 'seals itself',
       error => (error as Error).message,
@@ -149,7 +149,7 @@ describe('a redirect', () => {
     await vault.request('POST /{+kv1}/{+path}', {
       params: { kv1: mount, path },
       body: { word: 'canary-redirected' },
-      headers: stayHere,
+      headers: noForwarding,
     });
     expect(events.filter(event => event.type === 'redirect')).toEqual([
       {
@@ -164,14 +164,14 @@ describe('a redirect', () => {
     expect(written).toEqual({ word: 'canary-redirected' });
   });
 
-  it('is not followed to a node the client was not told of, and nothing goes there', async () => {
-    const asked: string[] = [];
+  it('is not followed to an unknown node, and nothing is sent there', async () => {
+    const contacted: string[] = [];
     const known = subject.connect({
       address: standby.address,
       nodes: [],
       token: subject.rootToken,
       onEvent: event => {
-        if ('node' in event) asked.push(event.node);
+        if ('node' in event) contacted.push(event.node);
       },
     });
     const path = unique('s');
@@ -179,7 +179,7 @@ describe('a redirect', () => {
       known.request('POST /{+kv1}/{+path}', {
         params: { kv1: mount, path },
         body: { word: 'canary-redirected' },
-        headers: stayHere,
+        headers: noForwarding,
       }),
     );
     expect(error).toBeInstanceOf(RedirectRefusedError);
@@ -191,7 +191,7 @@ describe('a redirect', () => {
           'of this client; add it to "nodes" if it belongs to the cluster. Nothing was sent there',
       ),
     );
-    expect(asked.filter(node => node === active.address)).toEqual([]);
+    expect(contacted.filter(node => node === active.address)).toEqual([]);
     await responseError('NOT_FOUND', subject.root.withNode(active.address).kv1(mount).read(path));
   });
 });

@@ -66,7 +66,7 @@ describe('after a setting was corrected', () => {
     expect((await audit(surveyor))(id)).toMatchObject({ result: 'pass' });
   }
 
-  it('APR-1 and APR-2 fail for each older secret ID that escapes it', async () => {
+  it('APR-1 and APR-2 fail for each older secret ID that the new setting does not cover', async () => {
     const approle = root.auth.approle('team/apps');
     const elsewhere = ['192.0.2.0/24'];
     for (const [role, id, secretId, correction] of [
@@ -139,50 +139,53 @@ describe('after a setting was corrected', () => {
   it.each([
     ['APR-4', 'auth/team/apps', appRoleMethod],
     ['AUT-3', 'auth/ci', jwtMethod],
-  ])('%s and POL-3 fail for each older token that escapes it', async (id, mount, method) => {
-    if (method.config) {
-      await root.write(`sys/${mount}`, { type: method.type });
-      await root.write(`${mount}/config`, method.config);
-    }
-    const logInAndCorrect = async (name: string, before: object, after?: object) => {
-      const path = `${mount}/role/${name}`;
-      await root.write(path, { ...method.role(name), ...before });
-      const { auth } = await subject.vault.write(`${mount}/login`, method.login(name));
-      await (after ? root.write(path, { ...method.role(name), ...after }) : root.delete(path));
-      return auth?.client_token;
-    };
-    const hoursAfterRenewal = async (token?: string) => {
-      const { auth } = await root.write('auth/token/renew', { token, increment: '99h' });
-      return Math.round((auth?.lease_duration ?? 0) / 3600);
-    };
-    const [hour, short] = [{ token_ttl: '1h' }, { token_ttl: '1h', token_max_ttl: '2h' }];
-    const capped = await logInAndCorrect('capped', hour, { token_explicit_max_ttl: '24h' });
-    const lowered = await logInAndCorrect('lowered', hour, short);
-    await logInAndCorrect('periodic', hour, { token_period: '1h', token_explicit_max_ttl: '24h' });
-    await logInAndCorrect('long', { token_ttl: '48h' }, short);
-    await logInAndCorrect('deleted', { token_ttl: '48h' });
-    await logInAndCorrect('ops', { ...short, token_policies: 'ops' }, { token_policies: 'other' });
-    await logInAndCorrect('reader', { ...short, token_policies: 'all-kv' }, { token_policies: 'other' });
+  ])(
+    '%s and POL-3 fail for each older token that the new setting does not cover',
+    async (id, mount, method) => {
+      if (method.config) {
+        await root.write(`sys/${mount}`, { type: method.type });
+        await root.write(`${mount}/config`, method.config);
+      }
+      const logInAndCorrect = async (name: string, before: object, after?: object) => {
+        const path = `${mount}/role/${name}`;
+        await root.write(path, { ...method.role(name), ...before });
+        const { auth } = await subject.vault.write(`${mount}/login`, method.login(name));
+        await (after ? root.write(path, { ...method.role(name), ...after }) : root.delete(path));
+        return auth?.client_token;
+      };
+      const hoursAfterRenewal = async (token?: string) => {
+        const { auth } = await root.write('auth/token/renew', { token, increment: '99h' });
+        return Math.round((auth?.lease_duration ?? 0) / 3600);
+      };
+      const [hour, short] = [{ token_ttl: '1h' }, { token_ttl: '1h', token_max_ttl: '2h' }];
+      const capped = await logInAndCorrect('capped', hour, { token_explicit_max_ttl: '24h' });
+      const lowered = await logInAndCorrect('lowered', hour, short);
+      await logInAndCorrect('periodic', hour, { token_period: '1h', token_explicit_max_ttl: '24h' });
+      await logInAndCorrect('long', { token_ttl: '48h' }, short);
+      await logInAndCorrect('deleted', { token_ttl: '48h' });
+      await logInAndCorrect('ops', { ...short, token_policies: 'ops' }, { token_policies: 'other' });
+      await logInAndCorrect('reader', { ...short, token_policies: 'all-kv' }, { token_policies: 'other' });
 
-    const found = await audit(surveyor);
-    const problems = (check: string) =>
-      found(check)
-        .evidence.map(line => line.split('/role/')[1])
-        .sort();
-    expect(problems(id)).toEqual([
-      'capped stays valid for up to 768h',
-      'deleted stays valid for up to 48h',
-      'long stays valid for up to 48h',
-      expect.stringContaining('ops has "default", "ops"'),
-      'periodic can be renewed forever',
-    ]);
-    expect(problems('POL-3')).toEqual(['reader can read all of kv/']);
-    expect([await hoursAfterRenewal(capped), await hoursAfterRenewal(lowered)]).toEqual([99, 2]);
+      const found = await audit(surveyor);
+      const problems = (check: string) =>
+        found(check)
+          .evidence.map(line => line.split('/role/')[1])
+          .sort();
+      expect(problems(id)).toEqual([
+        'capped stays valid for up to 768h',
+        'deleted stays valid for up to 48h',
+        'long stays valid for up to 48h',
+        expect.stringContaining('ops has "default", "ops"'),
+        'periodic can be renewed forever',
+      ]);
+      expect(problems('POL-3')).toEqual(['reader can read all of kv/']);
+      expect([await hoursAfterRenewal(capped), await hoursAfterRenewal(lowered)]).toEqual([99, 2]);
 
-    for (const check of [id, 'POL-3']) await replace(root, found(check));
-    const fixed = await audit(surveyor);
-    expect([fixed(id).result, fixed('POL-3').result]).toEqual(['pass', 'pass']);
-  });
+      for (const check of [id, 'POL-3']) await replace(root, found(check));
+      const fixed = await audit(surveyor);
+      expect([fixed(id).result, fixed('POL-3').result]).toEqual(['pass', 'pass']);
+    },
+  );
 
   it('TOK-3 finds a token whose role became periodic after the login', async () => {
     const role = { role_id: 'web', bind_secret_id: false, secret_id_bound_cidrs: '0.0.0.0/0' };
@@ -197,7 +200,7 @@ describe('after a setting was corrected', () => {
     expect(await later()).toBe('fail');
   });
 
-  it('TOK-4 and AUT-2 fail for each older token that escapes it', async () => {
+  it('TOK-4 and AUT-2 fail for each older token that the new setting does not cover', async () => {
     await root.write('auth/token/roles/ci', { allowed_policies: 'ops', token_type: 'service' });
     await root.write('auth/token/create/ci', { policies: ['ops'] });
     await root.write('auth/token/roles/ci', { allowed_policies: 'other' });
@@ -270,7 +273,7 @@ it('BKP-1 does not pass after a rekey until there is a new backup', { timeout: 1
   }
 });
 
-it("the manual's bootstrap passes with its emergency login, once the other roles are limited", {
+it("the manual's bootstrap passes the audit with its break-glass login, once other roles are limited", {
   timeout: 120_000,
 }, async () => {
   const subject = await start();

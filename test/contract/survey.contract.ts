@@ -17,15 +17,15 @@ beforeAll(async () => {
   subject = await sharedCluster();
 }, 240_000);
 
-// Anew for each try: a busy machine causes elections.
+// Each attempt takes a new survey, because a busy machine causes elections.
 beforeEach(async () => {
   survey = await subject.eventually('the leader has heard from every node', async () => {
-    const made = await surveyCluster(subject.root, { ...patient, depth: 'status' });
+    const result = await surveyCluster(subject.root, { ...patient, depth: 'status' });
     return (
-      made.unseen.length === 0 &&
-      made.haNodes.value?.length === 3 &&
-      made.autopilot.value?.healthy === true &&
-      made
+      result.unseen.length === 0 &&
+      result.haNodes.value?.length === 3 &&
+      result.autopilot.value?.healthy === true &&
+      result
     );
   });
 });
@@ -46,7 +46,7 @@ describe('a survey', () => {
     expect(planRecovery(survey).action).toBe('nothing');
   });
 
-  it('holds no token, and gives the same findings after it was stored as JSON', async () => {
+  it('contains no token, and yields the same findings after a JSON round trip', async () => {
     survey = await surveyCluster(subject.root, patient);
     const text = JSON.stringify(survey);
     expect(text.includes(subject.rootToken)).toBe(false);
@@ -54,7 +54,7 @@ describe('a survey', () => {
     expect(finding(auditCluster(survey), 'TOK-1')).toMatchObject({ result: 'fail', severity: 'critical' });
   });
 
-  it('without a token passes only what nodes tell everyone', async () => {
+  it('without a token evaluates only the checks that use unauthenticated endpoints', async () => {
     const blind = await surveyCluster(subject.vault, patient);
     expect(blind.members.unseen?.code).toBe('PERMISSION_DENIED');
     const isPublic = /^(NODE-.|SEAL-[1-5]|TIM-1|RFT-7|KEY-[23]|TLS-[135]|LSN-4|VER-.)$/;
@@ -63,7 +63,7 @@ describe('a survey', () => {
     expect(finding(judged, 'NODE-2').result).toBe('pass');
   });
 
-  it('is denied nothing with surveyPolicy', async () => {
+  it('has every permission that it needs with surveyPolicy', async () => {
     const name = unique('survey');
     const leader = subject.root.withNode((await subject.active()).address);
     await leader.write(`sys/policies/acl/${name}`, {
@@ -74,7 +74,7 @@ describe('a survey', () => {
     expect(unseen.filter(({ code }) => code === 'PERMISSION_DENIED')).toEqual([]);
   });
 
-  it('through one standby still knows the members, and that there is a leader', async () => {
+  it('through a single standby still reports the members, and that there is a leader', async () => {
     const [standby] = await subject.standbys();
     const partial = await surveyCluster(subject.root.withNode(standby?.address ?? ''), {
       ...patient,

@@ -1,14 +1,17 @@
 import type { FakeFlavor } from '../../src/testing/index.ts';
 import type { FlavorId } from '../servers/index.ts';
 
-/** A product at a version line; what the table of facts is keyed by. */
+/** A release line of a product, and the key of the table of facts. */
 export type Line = 'openbao-2.7' | 'openbao-2.6' | 'vault-1.21';
 
 export type TargetId = `fake-${FakeFlavor}` | FlavorId;
 
 /**
- * How the clients of a run reach a cluster: `leader`: its first node is the active one · `standby`: the first is a
- * standby · `balancer`: they know one address, and each connection ends at the next node.
+ * How the clients of a run reach a cluster.
+ *
+ * - `leader`: their first node is the active node.
+ * - `standby`: their first node is a standby.
+ * - `balancer`: they have one address, and each connection goes to the next node.
  */
 export type Entry = 'leader' | 'standby' | 'balancer';
 
@@ -20,7 +23,7 @@ export interface Target {
   readonly version: string;
 }
 
-/** Everything the one contract suite runs on, unchanged. */
+/** Every target that the contract suite runs on. */
 export const targets: Readonly<Record<TargetId, Target>> = {
   'fake-openbao-2.7': fake('openbao-2.7', '2.7.2'),
   'fake-openbao-2.6': fake('openbao-2.6', '2.6.2'),
@@ -35,7 +38,7 @@ export const targets: Readonly<Record<TargetId, Target>> = {
   'vault-1.21.4': server('vault-1.21.4', 'vault-1.21', '1.21.4'),
   'vault-1.21.3': server('vault-1.21.3', 'vault-1.21', '1.21.3'),
   'vault-1.21.2': server('vault-1.21.2', 'vault-1.21', '1.21.2'),
-  // Held to the facts of the nearest line.
+  // These versions use the facts of the nearest release line.
   'vault-1.19.0': server('vault-1.19.0', 'vault-1.21', '1.19.0'),
   'vault-2.0.1': server('vault-2.0.1', 'vault-1.21', '2.0.1'),
 };

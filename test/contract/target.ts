@@ -5,20 +5,20 @@ import type { Transport } from '../../src/http/transport.ts';
 import type { Fake, FakeFlavor } from '../../src/testing/index.ts';
 import { fakeFlavorOf, type Target, type TargetId, targets } from './target-ids.ts';
 
-/** One node of whatever is tested. */
+/** One node of the system under test. */
 export interface SubjectNode {
   readonly id: string;
   readonly address: string;
   /** Where it listens for the other nodes; `host:port`. */
   readonly clusterAddress: string;
-  /** Ends it at once, like a power cut. */
+  /** Kills the node at once, like a power cut. */
   kill(): Promise<void>;
-  /** Starts it again on the same data: sealed. */
+  /** Restarts the node on the same data. It starts sealed. */
   start(): Promise<void>;
-  /** Freezes it: connections stay open and nothing answers. */
+  /** Freezes the node: connections stay open, and it does not respond. */
   pause(): Promise<void>;
   resume(): void;
-  /** Ends it, removes its data and starts it as a node that never was. */
+  /** Kills the node, deletes its data and starts it uninitialized. */
   wipe(): Promise<void>;
 }
 
@@ -38,34 +38,34 @@ export interface StartOptions {
   readonly extra?: string;
 }
 
-/** What a test speaks to: nodes that were started together, uninitialized. */
+/** The system under test: nodes that were started together, uninitialized. */
 export interface Subject {
   readonly nodes: readonly SubjectNode[];
-  /** The fake, if it is one: for setting up what surrounds a real server, such as its database. */
+  /** The fake, if the target is one. Tests use it to simulate external systems, such as a database. */
   readonly fake?: Fake<FakeFlavor>;
   /** A client of all nodes, without a token. */
   readonly vault: VaultClient;
-  /** A client of its own; what it sends and says is watched for secrets. */
+  /** Creates a client whose traffic and events are checked for leaked secrets. */
   connect(options?: Partial<VaultClientOptions>): VaultClient;
-  /** What `connect` sends through, for tests that break it on the way. */
+  /** The transport that `connect` uses, for tests that wrap it to inject failures. */
   readonly transport: Transport;
   /** A load balancer in front of the nodes, and how to reach it. */
   balancer(): Promise<{ readonly address: string; readonly transport: Transport }>;
-  /** For procedures that wait: whoever waits by it moves the fake's time instead. */
+  /** The clock for procedures that wait. On a fake, waiting advances virtual time. */
   readonly clock: Clock;
   /** Reaches the nodes as the platform's `fetch` does. */
   readonly fetch: typeof globalThis.fetch;
   /** The content of the node's own audit log file `audit.log`. */
   auditLog(node?: SubjectNode): string;
-  /** Lets time pass: the fake's clock is moved, a server is waited for. */
+  /** Advances the clock of a fake, or sleeps if the target is a real server. */
   passTime(ms: number): Promise<void>;
-  /** Asks until the answer is neither `undefined` nor `false`, letting time pass in between. */
+  /** Polls until the result is neither `undefined` nor `false`, and lets time pass between polls. */
   eventually<T>(
     what: string,
     probe: () => Promise<T | undefined | false>,
     options?: { timeoutMs?: number; everyMs?: number },
   ): Promise<T>;
-  /** Shows the end of the servers' logs, secrets taken out. */
+  /** Returns the tail of the servers' logs, with secrets redacted. */
   logs(): string;
   stop(): Promise<void>;
 }
@@ -75,10 +75,10 @@ export function target(): Target {
   return targets[inject('target')];
 }
 
-/** Starts nodes of the target. They are uninitialized and know nothing of each other. */
+/** Starts nodes of the target. They are uninitialized and not joined. */
 export async function start(options: StartOptions = {}): Promise<Subject> {
   const { flavor } = target();
-  // The fake has hundreds of files, which a run on real servers does without.
+  // The imports are dynamic, so that a run on real servers does not load the hundreds of files of the fake.
   const subject =
     flavor === undefined
       ? (await import('./fake-target.ts')).startFakes(fakeFlavorOf(target()), options)
@@ -87,7 +87,7 @@ export async function start(options: StartOptions = {}): Promise<Subject> {
   return subject;
 }
 
-/** What was started and not stopped. */
+/** The subjects that are still running. */
 export const started: Set<Subject> = new Set();
 
 declare module 'vitest' {

@@ -17,7 +17,7 @@ function holder(token: string): VaultClient {
 }
 
 describe('a new token', () => {
-  it('carries what was asked for', async () => {
+  it('has the requested policies, metadata, TTLs and uses', async () => {
     const auth = await root.auth.token.create({
       policies: ['Zebra', 'ant'],
       meta: { team: 'blue' },
@@ -54,7 +54,7 @@ describe('a new token', () => {
     expect(info.ttl).toBeGreaterThan(1790);
   });
 
-  it('can be without the default policy, without a parent, or unrenewable', async () => {
+  it('can omit the default policy, be an orphan, or be non-renewable', async () => {
     const auth = await root.auth.token.create({
       policies: ['a'],
       no_default_policy: true,
@@ -78,7 +78,7 @@ describe('a new token', () => {
     expect(revoking.errors).toEqual(['batch tokens cannot be revoked']);
   });
 
-  it('has no more than its maker has', async () => {
+  it("can only have a subset of its parent's policies", async () => {
     const { client_token } = await root.auth.token.create({ policies: ['default'], ttl: '10m' });
     const policy = unique('creator');
     await root.sys.policies.write(policy, 'path "auth/token/create" { capabilities = ["update"] }');
@@ -93,18 +93,18 @@ describe('a new token', () => {
     expect(child.policies).toEqual([policy, 'default'].sort());
   });
 
-  it('is refused for what makes no sense', async () => {
+  it('is rejected for a negative ttl or num_uses, and for a batch token with num_uses', async () => {
     const { create } = { create: root.auth.token.create.bind(root.auth.token) };
-    const refused = async (call: Promise<unknown>): Promise<readonly string[]> =>
+    const errorsOf = async (call: Promise<unknown>): Promise<readonly string[]> =>
       (await responseError('INVALID_REQUEST', call)).errors;
-    expect(await refused(create({ ttl: '-5m' }))).toEqual(['ttl must be positive']);
-    expect(await refused(create({ type: 'batch', num_uses: 1, policies: ['a'] }))).toEqual([
+    expect(await errorsOf(create({ ttl: '-5m' }))).toEqual(['ttl must be positive']);
+    expect(await errorsOf(create({ type: 'batch', num_uses: 1, policies: ['a'] }))).toEqual([
       'batch tokens cannot have "num_uses" set',
     ]);
-    expect(await refused(create({ num_uses: -1 }))).toEqual(['number of uses cannot be negative']);
+    expect(await errorsOf(create({ num_uses: -1 }))).toEqual(['number of uses cannot be negative']);
   });
 
-  it('may have an id of its own, which stays out of every message', async () => {
+  it('can have a custom ID, which no error message contains', async () => {
     const id = `canary-token-${unique('id')}`;
     const auth = await root.auth.token.create({ id, policies: ['default'], ttl: '10m' });
     expect(auth.client_token).toBe(id);
@@ -119,7 +119,7 @@ describe('a new token', () => {
 });
 
 describe('looking up a token', () => {
-  it('works by itself, by its text and by its accessor', async () => {
+  it('works with lookupSelf, by token and by accessor', async () => {
     const { client_token, accessor } = await root.auth.token.create({ policies: ['default'], ttl: '10m' });
     expect((await holder(client_token).auth.token.lookupSelf()).id).toBe(client_token);
     expect((await root.auth.token.lookup(new Secret(client_token))).accessor).toBe(accessor);
@@ -127,7 +127,7 @@ describe('looking up a token', () => {
     expect(await root.auth.token.accessors()).toContain(accessor);
   });
 
-  it('shows the root token as what it is', async () => {
+  it('returns the root policy and no expiry for the root token', async () => {
     const info = await root.auth.token.lookupSelf();
     expect(info).toMatchObject({
       policies: ['root'],
@@ -142,7 +142,7 @@ describe('looking up a token', () => {
     expect(info.renewable).toBeUndefined();
   });
 
-  it('that nobody has says so, without repeating it', async () => {
+  it('that does not exist throws an error that does not contain the token', async () => {
     const unknown = await responseError('PERMISSION_DENIED', root.auth.token.lookup('canary-unknown-token'));
     expect(unknown.message).toBe('POST /auth/token/lookup: 403 bad token');
     const accessor = await responseError(
@@ -154,21 +154,21 @@ describe('looking up a token', () => {
 });
 
 describe('a request', () => {
-  it('without a token, with a dead one and with one that may not are all PERMISSION_DENIED', async () => {
+  it('throws PERMISSION_DENIED with a missing, invalid or unauthorized token', async () => {
     const { client_token } = await root.auth.token.create({ policies: ['default'], ttl: '10m' });
-    const nobody = await responseError('PERMISSION_DENIED', subject.vault.sys.policies.list());
-    expect(nobody.errors).toEqual(['permission denied']);
+    const anonymous = await responseError('PERMISSION_DENIED', subject.vault.sys.policies.list());
+    expect(anonymous.errors).toEqual(['permission denied']);
     const stranger = await responseError('PERMISSION_DENIED', holder('canary-garbage').sys.policies.list());
     expect(stranger.errors).toEqual(fact('deadToken'));
     expect(stranger.message).toContain('LIST /sys/policies/acl: 403 permission denied');
     const limited = await responseError('PERMISSION_DENIED', holder(client_token).sys.policies.list());
     expect(limited.errors).toEqual(['1 error occurred:\n\t* permission denied\n\n']);
-    for (const error of [nobody, stranger, limited]) {
+    for (const error of [anonymous, stranger, limited]) {
       expect(error).toMatchObject({ name: 'PermissionDeniedError', retryable: false, attempts: 1 });
     }
   });
 
-  it('with a token that could not stand in a header is not sent', async () => {
+  it('is not sent with a token that is not a valid header value', async () => {
     for (const token of ['', 'two words', 'canary-line\nend', 'canary-line\r\nX-Evil: 1', 'canary-ünicode']) {
       const error = await failure(() => subject.vault.withToken(token));
       expect(error.message).toMatch(
@@ -181,7 +181,7 @@ describe('a request', () => {
 });
 
 describe('renewing a token', () => {
-  it('works by itself, by its text and by its accessor', async () => {
+  it('works with renewSelf, by token and by accessor', async () => {
     const { client_token, accessor } = await root.auth.token.create({ policies: ['default'], ttl: '10m' });
     const self = await holder(client_token).auth.token.renewSelf({ increment: '20m' });
     expect(self).toMatchObject({ client_token, lease_duration: 1200, renewable: true });
@@ -196,7 +196,7 @@ describe('renewing a token', () => {
     expect((await root.auth.token.lookup(client_token)).last_renewal_time).toBeGreaterThan(0);
   });
 
-  it('gives no more than the end that was set', async () => {
+  it('is capped by explicit_max_ttl', async () => {
     const request = { policies: ['default'], ttl: '10m', explicit_max_ttl: '15m' };
     const { client_token } = await root.auth.token.create(request);
     const { lease_duration } = await holder(client_token).auth.token.renewSelf({ increment: '1h' });
@@ -204,32 +204,32 @@ describe('renewing a token', () => {
     expect(lease_duration).toBeLessThanOrEqual(900);
   });
 
-  it('gives a periodic token its whole period, whatever is asked', async () => {
+  it('resets a periodic token to its period, regardless of the increment', async () => {
     const { client_token } = await root.auth.token.create({ policies: ['default'], period: '25m' });
     const { lease_duration } = await holder(client_token).auth.token.renewSelf({ increment: '5h' });
     expect(lease_duration).toBe(1500);
     expect((await root.auth.token.lookup(client_token)).period).toBe(1500);
   });
 
-  it('is refused where there is nothing to renew', async () => {
-    const refused = async (call: Promise<unknown>): Promise<readonly string[]> =>
+  it('is rejected for a root, non-renewable or unknown token', async () => {
+    const errorsOf = async (call: Promise<unknown>): Promise<readonly string[]> =>
       (await responseError('INVALID_REQUEST', call)).errors;
-    expect(await refused(root.auth.token.renewSelf())).toEqual(['invalid lease ID']);
+    expect(await errorsOf(root.auth.token.renewSelf())).toEqual(['invalid lease ID']);
     const fixed = await root.auth.token.create({ renewable: false, policies: ['default'], ttl: '10m' });
-    expect(await refused(root.auth.token.renew(fixed.client_token))).toEqual(['lease is not renewable']);
-    expect(await refused(root.auth.token.renew('canary-no-such'))).toEqual(['token not found']);
-    const accessor = await refused(root.auth.token.renewAccessor('no-such-accessor'));
+    expect(await errorsOf(root.auth.token.renew(fixed.client_token))).toEqual(['lease is not renewable']);
+    expect(await errorsOf(root.auth.token.renew('canary-no-such'))).toEqual(['token not found']);
+    const accessor = await errorsOf(root.auth.token.renewAccessor('no-such-accessor'));
     expect(accessor).toEqual(['1 error occurred:\n\t* invalid accessor\n\n']);
   });
 });
 
-describe('a token ends', () => {
+describe('a token', () => {
   async function expectDead(token: string): Promise<void> {
     const error = await responseError('PERMISSION_DENIED', holder(token).auth.token.lookupSelf());
     expect(error.errors).toEqual(fact('deadToken'));
   }
 
-  it('when its time is over', async () => {
+  it('expires after its TTL', async () => {
     const { client_token, accessor } = await root.auth.token.create({ policies: ['default'], ttl: '1s' });
     expect((await holder(client_token).auth.token.lookupSelf()).ttl).toBeLessThanOrEqual(1);
     await subject.passTime(2200);
@@ -240,7 +240,7 @@ describe('a token ends', () => {
     expect(renewing.errors).toEqual(['token not found']);
   });
 
-  it('later when it is renewed in time', async () => {
+  it('outlives its first TTL if it is renewed in time', async () => {
     const { client_token } = await root.auth.token.create({ policies: ['default'], ttl: '2s' });
     for (let renewals = 0; renewals < 3; renewals++) {
       await subject.passTime(1000);
@@ -249,7 +249,7 @@ describe('a token ends', () => {
     expect((await holder(client_token).auth.token.lookupSelf()).ttl).toBeGreaterThan(0);
   });
 
-  it('at its explicit end although it is renewed', async () => {
+  it('expires at explicit_max_ttl even if it is renewed', async () => {
     const request = { policies: ['default'], ttl: '2s', explicit_max_ttl: '3s' };
     const { client_token } = await root.auth.token.create(request);
     await subject.passTime(1200);
@@ -259,13 +259,13 @@ describe('a token ends', () => {
     await expectDead(client_token);
   });
 
-  it('when it revokes itself', async () => {
+  it('is invalid after revokeSelf', async () => {
     const { client_token } = await root.auth.token.create({ policies: ['default'], ttl: '10m' });
     await holder(client_token).auth.token.revokeSelf();
     await expectDead(client_token);
   });
 
-  it('when another revokes it, by text or by accessor, and nobody minds that it is gone already', async () => {
+  it('is revoked by value or by accessor, and revocation is idempotent', async () => {
     const first = await root.auth.token.create({ policies: ['default'], ttl: '10m' });
     await root.auth.token.revoke(first.client_token);
     await expectDead(first.client_token);
@@ -276,7 +276,7 @@ describe('a token ends', () => {
     await root.auth.token.revokeAccessor(second.accessor);
   });
 
-  it('with its parent, unless it is an orphan', async () => {
+  it('is revoked with its parent, unless it is an orphan', async () => {
     const policy = unique('creator');
     await root.sys.policies.write(policy, 'path "auth/token/create*" { capabilities = ["update", "sudo"] }');
     const parent = await root.auth.token.create({ policies: [policy], ttl: '10m' });
@@ -294,7 +294,7 @@ describe('a token ends', () => {
     expect((await holder(orphan.client_token).auth.token.lookupSelf()).orphan).toBe(true);
   });
 
-  it('and its children stay, when they are made orphans', async () => {
+  it('leaves its children as orphans after revokeOrphan', async () => {
     const policy = unique('creator');
     await root.sys.policies.write(policy, 'path "auth/token/create" { capabilities = ["update"] }');
     const parent = await root.auth.token.create({ policies: [policy], ttl: '10m' });
@@ -302,11 +302,11 @@ describe('a token ends', () => {
     await root.auth.token.revokeOrphan(parent.client_token);
     await expectDead(parent.client_token);
     expect((await holder(child.client_token).auth.token.lookupSelf()).orphan).toBe(true);
-    const gone = await responseError('INVALID_REQUEST', root.auth.token.revokeOrphan(parent.client_token));
-    expect(gone.errors).toEqual(['token to revoke not found']);
+    const missing = await responseError('INVALID_REQUEST', root.auth.token.revokeOrphan(parent.client_token));
+    expect(missing.errors).toEqual(['token to revoke not found']);
   });
 
-  it('when its uses are spent, refused requests counted', async () => {
+  it('is invalid after num_uses requests, including denied ones', async () => {
     const { client_token } = await root.auth.token.create({ policies: ['default'], num_uses: 3, ttl: '10m' });
     const own = holder(client_token);
     expect((await own.auth.token.lookupSelf()).num_uses).toBe(2);
@@ -317,7 +317,7 @@ describe('a token ends', () => {
 });
 
 describe('token roles', () => {
-  it('that nobody has made are an empty list', async () => {
+  it('are an empty list at first, and reading a missing role throws NOT_FOUND', async () => {
     expect(await root.auth.token.roles.list()).toEqual([]);
     const error = await responseError('NOT_FOUND', root.auth.token.roles.read('no-such-role'));
     expect(error.errors).toEqual([]);

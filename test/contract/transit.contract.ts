@@ -43,7 +43,7 @@ describe('transit', () => {
     expect((await failure(engine.decryptText(key, ciphertext))).message).toContain('not UTF-8');
   });
 
-  it('makes ciphertexts that node:crypto opens with the same associated data', async () => {
+  it('creates ciphertexts that node:crypto decrypts with the same associated data', async () => {
     const key = await newKey({ exportable: true });
     const options = { associated_data: 'row 7' };
     for (const ciphertext of [
@@ -68,7 +68,7 @@ describe('transit', () => {
     ['ecdsa-p256', { marshaling_algorithm: 'jws' }, 'ieee-p1363'],
     ['rsa-2048', { signature_algorithm: 'pkcs1v15' }, 'der'],
   ] as const)(
-    'makes signatures that node:crypto accepts: %s %j',
+    'creates signatures that node:crypto verifies: %s %j',
     async (type, more, dsaEncoding) => {
       const name = await newKey({ type });
       const { keys = {} } = await engine.keys.read(name);
@@ -93,7 +93,7 @@ describe('transit', () => {
     60_000,
   );
 
-  it('makes the HMAC that node:crypto makes, and verifies it after a rotation', async () => {
+  it('computes the same HMAC as node:crypto, and verifies it after a rotation', async () => {
     const key = await newKey({ type: 'hmac', key_size: 32, exportable: true });
     const options = { algorithm: 'sha2-512', key_version: 1 } as const;
     const hmac = `vault:v1:${createHmac('sha512', await material(key, 'hmac-key'))
@@ -110,13 +110,13 @@ describe('transit', () => {
     expect(await values(engine.verifyHmacMany(key, items, options))).toEqual([true, false]);
   });
 
-  it('makes data keys that decrypt returns and logs do not show', async () => {
+  it('generates data keys that decrypt recovers, and hides their plaintext from logs', async () => {
     const key = await newKey({ derived: true });
     const options = { context: 'tenant' };
-    const made = await engine.generateDataKey(key, options);
-    expect(made.plaintext).toHaveLength(32);
-    expect(await engine.decrypt(key, made.ciphertext, options)).toEqual(made.plaintext);
-    expect(inspect(made) + JSON.stringify(made)).not.toContain('plaintext');
+    const dataKey = await engine.generateDataKey(key, options);
+    expect(dataKey.plaintext).toHaveLength(32);
+    expect(await engine.decrypt(key, dataKey.ciphertext, options)).toEqual(dataKey.plaintext);
+    expect(inspect(dataKey) + JSON.stringify(dataKey)).not.toContain('plaintext');
     const wrapped = await engine.generateWrappedDataKey(key, { ...options, bits: 512 });
     expect(await engine.decrypt(key, wrapped, options)).toHaveLength(64);
   });
@@ -142,7 +142,7 @@ describe('a transit key', () => {
     expect(await texts(engine.decryptMany(key, fresh))).toEqual(['a', 'a']);
   });
 
-  it('is deleted only when that is allowed, and comes back from a backup', async () => {
+  it('is deleted only with deletion_allowed, and is restored from a backup', async () => {
     const key = await newKey({ exportable: true, allow_plaintext_backup: true });
     const ciphertext = await engine.encrypt(key, 'a');
     const backup = await engine.keys.backup(key);
@@ -157,7 +157,7 @@ describe('a transit key', () => {
     expect(await engine.decryptText(key, ciphertext)).toBe('a');
   });
 
-  it('can be created twice, but not as another kind', async () => {
+  it('can be created twice, but not with different settings', async () => {
     const key = await newKey();
     expect((await engine.keys.create(key, { derived: false })).latest_version).toBe(1);
     expect((await failure(engine.keys.create(key, { derived: true }))).message).toContain(
@@ -209,7 +209,7 @@ describe('transit batches', () => {
   });
 });
 
-describe('an item for which servers fail the whole batch goes to onError alone', () => {
+describe('only the bad item goes to onError when the server fails the entire batch', () => {
   it('if it is a damaged ciphertext of an RSA key', async () => {
     const key = await newKey({ type: 'rsa-2048' });
     const good = await values(engine.encryptMany(key, ['a', 'b', 'c']));

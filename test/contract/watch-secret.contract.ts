@@ -2,7 +2,7 @@ import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
 import { type WatchSecretOptions, watchSecret } from '../../src/secrets/index.ts';
 import { failure, responseError } from './errors.ts';
-import { clientThatMay, clientWithHook, kvWith } from './kv-fixtures.ts';
+import { clientWithCapabilities, clientWithHook, kvWith } from './kv-fixtures.ts';
 import { sharedNode, unique } from './shared.ts';
 
 let root: VaultClient;
@@ -10,7 +10,7 @@ beforeAll(async () => {
   ({ root } = await sharedNode());
 });
 
-/** `news` looks twice, so that a change that is reported again shows. */
+/** `changes` polls twice, so that a change that is reported twice fails the test. */
 async function watching(vault: VaultClient, mount: string, options?: WatchSecretOptions) {
   const seen: unknown[] = [];
   const watch = await watchSecret<{ n: number }>(
@@ -21,75 +21,78 @@ async function watching(vault: VaultClient, mount: string, options?: WatchSecret
     { intervalMs: 3_600_000, ...options },
   );
   onTestFinished(watch.close);
-  const news = async () => {
+  const changes = async () => {
     await Promise.all([watch.check(), watch.check()]);
     return seen.splice(0);
   };
   const write = async (...numbers: number[]) => {
     for (const n of numbers) await root.secrets(mount).write('a', { n, z: 0, b: { y: 1, c: 2 } });
   };
-  return { watch, news, write };
+  return { watch, changes, write };
 }
 
 describe('watchSecret', () => {
   it.each([1, 2])('reports creation, change and deletion once each in version %i', async version => {
     const mount = await kvWith(version);
-    const { watch, news, write } = await watching(root, mount);
-    expect([watch.current, await news()]).toEqual([undefined, []]);
+    const { watch, changes, write } = await watching(root, mount);
+    expect([watch.current, await changes()]).toEqual([undefined, []]);
     for (const n of [1, 2]) {
       await write(n);
-      expect([await news(), watch.current?.data.n]).toEqual([[n], n]);
+      expect([await changes(), watch.current?.data.n]).toEqual([[n], n]);
     }
     await root.secrets(mount).delete('a');
-    expect(await news()).toEqual(['deleted']);
+    expect(await changes()).toEqual(['deleted']);
   });
 
   it('reads only metadata while the data stays the same', async () => {
     const mount = await kvWith(2, { a: { n: 1 } });
     const paths: string[] = [];
-    const { news } = await watching(await clientWithHook(({ path }) => paths.push(path)), mount);
+    const { changes } = await watching(await clientWithHook(({ path }) => paths.push(path)), mount);
     await root.kv(mount).writeMetadata('a', { max_versions: 5 });
     paths.length = 0;
-    expect(await news()).toEqual([]);
+    expect(await changes()).toEqual([]);
     expect(paths.filter(path => path.includes(mount))).toEqual(Array(2).fill(`/v1/${mount}/metadata/a`));
   });
 
-  it('catches up in order, also when an outage interrupts that', async () => {
+  it('reports missed versions in order, even if an outage interrupts the catch-up', async () => {
     const mount = await kvWith(2, { a: { n: 1 } });
     let down = true;
     const vault = await clientWithHook(({ path }) => {
       if (down && path.endsWith('version=4')) throw new Error('connection lost');
     });
-    const { watch, news, write } = await watching(vault, mount);
+    const { watch, changes, write } = await watching(vault, mount);
     const latest = await watching(root, mount, { latestOnly: true });
     await write(2, 3, 4, 5);
     await root.kv(mount).destroy('a', [3]);
     expect((await failure(watch.check())).code).toBe('NETWORK');
     down = false;
-    expect([await news(), await latest.news()]).toEqual([[2, 4, 5], [5]]);
+    expect([await changes(), await latest.changes()]).toEqual([[2, 4, 5], [5]]);
   });
 
   it('notices an undelete, and a new secret with the old version number', async () => {
     const mount = await kvWith(2, { a: { n: 1 } });
-    const { news, write } = await watching(root, mount);
+    const { changes, write } = await watching(root, mount);
     await write(2, 3);
     await root.kv(mount).delete('a');
-    expect(await news()).toEqual([2, 'deleted']);
+    expect(await changes()).toEqual([2, 'deleted']);
     await root.kv(mount).undelete('a', [3]);
-    expect(await news()).toEqual([3]);
+    expect(await changes()).toEqual([3]);
     await root.kv(mount).deleteMetadata('a');
     await write(7, 8, 9);
-    expect(await news()).toEqual([7, 8, 9]);
+    expect(await changes()).toEqual([7, 8, 9]);
   });
 
   it('works with a token that may only read the data, and fails at the start without that', async () => {
     const mount = await kvWith(2, { a: { n: 1 } });
-    const { news, write } = await watching(await clientThatMay({ [`${mount}/data/a`]: ['read'] }), mount);
+    const { changes, write } = await watching(
+      await clientWithCapabilities({ [`${mount}/data/a`]: ['read'] }),
+      mount,
+    );
     await write(2);
-    expect(await news()).toEqual([2]);
+    expect(await changes()).toEqual([2]);
     await responseError(
       'PERMISSION_DENIED',
-      watching(await clientThatMay({ [`${mount}/metadata/a`]: ['read'] }), mount),
+      watching(await clientWithCapabilities({ [`${mount}/metadata/a`]: ['read'] }), mount),
     );
   });
 
@@ -105,23 +108,23 @@ describe('watchSecret', () => {
     const { client_token } = await root.auth.token.create({ policies: [policy] });
     const paths: string[] = [];
     const vault = await clientWithHook(({ path }) => paths.push(path));
-    const { news, write } = await watching(vault.withToken(client_token), mount);
+    const { changes, write } = await watching(vault.withToken(client_token), mount);
     await allow('data');
     await write(2, 3);
-    expect(await news()).toEqual([2, 3]);
+    expect(await changes()).toEqual([2, 3]);
     await allow('data', 'metadata');
     await write(4, 5);
-    expect(await news()).toEqual([4, 5]);
+    expect(await changes()).toEqual([4, 5]);
     expect(paths.at(-1)).toBe(`/v1/${mount}/metadata/a`);
   });
 
   it('continues through an upgrade of the engine', async () => {
     const mount = await kvWith(1, { a: { n: 1 } });
-    const { news, write } = await watching(root, mount);
+    const { changes, write } = await watching(root, mount);
     await root.sys.mounts.tune(mount, { options: { version: '2' } });
     await vi.waitFor(() => root.read(`${mount}/data/a`), 30_000);
-    expect(await news()).toEqual([]);
+    expect(await changes()).toEqual([]);
     await write(2, 3);
-    expect(await news()).toEqual([2, 3]);
+    expect(await changes()).toEqual([2, 3]);
   });
 });

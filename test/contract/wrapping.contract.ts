@@ -11,20 +11,20 @@ beforeAll(async () => {
 
 const notValid = 'wrapping token is not valid or does not exist';
 
-describe('a wrapped answer', () => {
-  it('tells its origin without being opened, and opens once', async () => {
+describe('a wrapped response', () => {
+  it('can be looked up without unwrapping, and is unwrapped only once', async () => {
     const { root, vault } = subject;
     const info = await root.sys.wrapping.wrap({ password: 'canary-wrapped', n: 1 }, { ttl: '5m' });
     expect(info).toMatchObject({ ttl: 300, creation_path: 'sys/wrapping/wrap' });
-    for (let look = 0; look < 2; look++) {
+    for (let round = 0; round < 2; round++) {
       expect(await vault.sys.wrapping.lookup(info.token)).toMatchObject({
         creation_path: 'sys/wrapping/wrap',
         creation_ttl: 300,
         creation_time: info.creation_time,
       });
     }
-    const opened = await vault.sys.wrapping.unwrap(info.token);
-    expect(opened.data).toEqual({ password: 'canary-wrapped', n: 1 });
+    const unwrapped = await vault.sys.wrapping.unwrap(info.token);
+    expect(unwrapped.data).toEqual({ password: 'canary-wrapped', n: 1 });
 
     const again = await responseError('WRAPPING_TOKEN_INVALID', vault.sys.wrapping.unwrap(info.token));
     expect(again.name).toBe('InvalidRequestError');
@@ -34,49 +34,49 @@ describe('a wrapped answer', () => {
     await responseError('WRAPPING_TOKEN_INVALID', vault.sys.wrapping.lookup(info.token));
   });
 
-  it('gives back what was wrapped, or refuses it', async () => {
+  it('preserves bigint and null, and rejects data that JSON cannot represent', async () => {
     const { wrapping } = subject.root.sys;
     const error = await failure(wrapping.wrap({ a: [new Map([['b', 1]])] }, { ttl: '5m' }));
     expect(error.message).toMatch(/^data\.a\[0\]: /);
-    const whole = { n: 2n ** 60n, none: null };
-    const info = await wrapping.wrap(whole, { ttl: '5m' });
-    expect((await wrapping.unwrap(info.token)).data).toEqual(whole);
+    const exact = { n: 2n ** 60n, none: null };
+    const info = await wrapping.wrap(exact, { ttl: '5m' });
+    expect((await wrapping.unwrap(info.token)).data).toEqual(exact);
   });
 
-  it('opens for one of many who try at once', async () => {
+  it('is unwrapped by only one of several concurrent callers', async () => {
     const info = await subject.root.sys.wrapping.wrap({ n: 1 }, { ttl: '5m' });
-    const tries = await Promise.allSettled(
+    const outcomes = await Promise.allSettled(
       Array.from({ length: 8 }, () => subject.vault.sys.wrapping.unwrap(info.token)),
     );
-    const opened = tries.filter(({ status }) => status === 'fulfilled');
-    expect(opened).toHaveLength(1);
-    for (const tried of tries) {
-      if (tried.status === 'rejected') expect(isVaultError(tried.reason)).toBe(true);
+    const unwrapped = outcomes.filter(({ status }) => status === 'fulfilled');
+    expect(unwrapped).toHaveLength(1);
+    for (const outcome of outcomes) {
+      if (outcome.status === 'rejected') expect(isVaultError(outcome.reason)).toBe(true);
     }
   });
 
-  it('may be any answer of the contract', async () => {
+  it('can contain a new token or the response of any other route', async () => {
     const { root, vault } = subject;
-    const made = await root.auth.token.createWrapped({ policies: ['default'], ttl: '10m' }, { ttl: '2m' });
-    expect(made).toMatchObject({ ttl: 120, creation_path: 'auth/token/create' });
-    const inside = (await vault.sys.wrapping.unwrap(made.token)).auth;
+    const wrapped = await root.auth.token.createWrapped({ policies: ['default'], ttl: '10m' }, { ttl: '2m' });
+    expect(wrapped).toMatchObject({ ttl: 120, creation_path: 'auth/token/create' });
+    const inside = (await vault.sys.wrapping.unwrap(wrapped.token)).auth;
     expect(inside?.policies).toEqual(['default']);
-    expect(inside?.accessor).toBe(made.wrapped_accessor);
+    expect(inside?.accessor).toBe(wrapped.wrapped_accessor);
     expect((await vault.withToken(inside?.client_token).auth.token.lookupSelf()).ttl).toBeGreaterThan(500);
 
     const mounts = await root.request('GET /sys/mounts', { wrapTtl: '60s' });
     expect(mounts.data).toBeNull();
-    const opened = await vault.sys.wrapping.unwrap<object>(mounts.wrap_info?.token ?? '');
-    expect(opened.data).toHaveProperty(['sys/']);
+    const unwrapped = await vault.sys.wrapping.unwrap<object>(mounts.wrap_info?.token ?? '');
+    expect(unwrapped.data).toHaveProperty(['sys/']);
   });
 
-  it('is gone after its time', async () => {
+  it('expires after its TTL', async () => {
     const info = await subject.root.sys.wrapping.wrap({ n: 1 }, { ttl: '1s' });
     await subject.passTime(2500);
     await responseError('WRAPPING_TOKEN_INVALID', subject.vault.sys.wrapping.unwrap(info.token));
   });
 
-  it('is wrapped anew with its origin and its content kept, and the old token is dead', async () => {
+  it('keeps its creation path and data after rewrap, which invalidates the old token', async () => {
     const { root, vault } = subject;
     const first = await root.sys.wrapping.wrap({ n: 7 }, { ttl: '5m' });
     const second = await root.sys.wrapping.rewrap(first.token);
@@ -86,14 +86,14 @@ describe('a wrapped answer', () => {
     expect((await vault.sys.wrapping.unwrap(second.token)).data).toEqual({ n: 7 });
   });
 
-  it('is no use anywhere else: its token opens it and may do nothing more', async () => {
+  it('has a token that is denied on other paths, and is spent by the attempt', async () => {
     const info = await subject.root.sys.wrapping.wrap({ n: 1 }, { ttl: '5m' });
     const holder = subject.vault.withToken(info.token);
     await responseError('PERMISSION_DENIED', holder.sys.mounts.list());
     await responseError('WRAPPING_TOKEN_INVALID', subject.vault.sys.wrapping.unwrap(info.token));
   });
 
-  it('is never an ordinary token', async () => {
+  it('cannot be looked up or unwrapped with an ordinary or unknown token', async () => {
     const { client_token } = await subject.root.auth.token.create({ policies: ['default'], ttl: '10m' });
     await responseError('WRAPPING_TOKEN_INVALID', subject.vault.sys.wrapping.lookup(client_token));
     await responseError('WRAPPING_TOKEN_INVALID', subject.vault.sys.wrapping.unwrap(client_token));
@@ -103,14 +103,14 @@ describe('a wrapped answer', () => {
   it.each([
     ['zz', 'error parsing X-Vault-Wrap-TTL header: time: invalid duration "zz"'],
     ['0', 'endpoint requires response wrapping to be used'],
-  ])('is refused for the time %j, by the client and by the server', async (ttl, reason) => {
+  ])('is rejected for the TTL %j, by the client and by the server', async (ttl, reason) => {
     const { root } = subject;
     expect((await failure(root.auth.token.createWrapped({}, { ttl }))).code).toBe('INVALID_INPUT');
     const call = { route: 'POST /sys/wrapping/wrap', body: { n: 1 }, headers: { 'X-Vault-Wrap-TTL': ttl } };
     expect((await responseError('INVALID_REQUEST', root.send(call))).errors).toEqual([reason]);
   });
 
-  it('is missed when the server did not wrap', async () => {
+  it('throws PROTOCOL if the server did not wrap it', async () => {
     const { root } = subject;
     // Like a proxy that removes the header.
     const request = (route: 'POST /auth/token/create') => root.request(route, { body: { ttl: '1m' } });
@@ -121,7 +121,7 @@ describe('a wrapped answer', () => {
     );
   });
 
-  it('is not made of an error or of nothing', async () => {
+  it('is not created for a 404 response', async () => {
     const call = subject.root.request('GET /{+kv1}/{+path}', {
       params: { kv1: 'cubbyhole', path: unique('nothing') },
       wrapTtl: '1m',

@@ -9,15 +9,15 @@ import { run } from './run-command.ts';
  * Go's build cache is empty, 140 MB on disk. `minimal` keeps approle, cert, jwt, oidc, userpass, kv, pki, ssh,
  * transit and raft.
  *
- * Vault is under the Business Source License. It is built here to be tested against and stays on this machine: no
- * package, image or archive of this project may hold it.
+ * Vault is under the Business Source License. It is built only for tests and stays on this machine: no
+ * package, image or archive of this project may contain it.
  *
  * @returns the folder that holds the binary.
  */
 export async function buildVault(
   flavor: Flavor,
-  workshop: string,
-  say: (line: string) => void,
+  workDir: string,
+  log: (line: string) => void,
 ): Promise<string> {
   const go = await run('go', ['version']);
   if (go.code !== 0) {
@@ -25,10 +25,10 @@ export async function buildVault(
       `Vault is built from source and needs Go: ${go.missing ? 'no go on the PATH' : go.output}`,
     );
   }
-  say(`${flavor.id}: building it with ${go.output} (minutes, unless Go's build cache has it)`);
-  const made = join(workshop, 'made');
-  mkdirSync(made);
-  const binary = join(made, process.platform === 'win32' ? 'vault.exe' : 'vault');
+  log(`${flavor.id}: building it with ${go.output} (minutes, unless Go's build cache has it)`);
+  const outputDir = join(workDir, 'made');
+  mkdirSync(outputDir);
+  const binary = join(outputDir, process.platform === 'win32' ? 'vault.exe' : 'vault');
   const { code, output } = await run(
     'go',
     [
@@ -45,5 +45,5 @@ export async function buildVault(
     { cwd: fileURLToPath(new URL('./vault/', import.meta.url)) },
   );
   if (code !== 0) throw new Error(`go could not build Vault ${flavor.version}: ${output}`);
-  return made;
+  return outputDir;
 }

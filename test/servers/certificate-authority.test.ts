@@ -5,7 +5,7 @@ import { connect, createServer } from 'node:tls';
 import { expect, it } from 'vitest';
 import { createCertificateAuthority } from './certificate-authority.ts';
 
-it('issues certificates that chain to it and hold the names asked for', () => {
+it('the test CA issues certificates that chain to it and have the requested names', () => {
   const authority = createCertificateAuthority();
   const leaf = new X509Certificate(
     authority.issue({ commonName: 'service', dnsNames: ['bao.test'], ipAddresses: ['127.0.0.2'] })
@@ -20,7 +20,7 @@ it('issues certificates that chain to it and hold the names asked for', () => {
   expect(leaf.subjectAltName).toBe('DNS:bao.test, IP Address:127.0.0.2');
 });
 
-it('dates certificates as asked', () => {
+it('the test CA issues certificates with the requested validity period', () => {
   const { certificatePem } = createCertificateAuthority().issue({
     notBefore: new Date('2020-01-02T03:04:05Z'),
     notAfter: new Date('2020-02-03T04:05:06Z'),
@@ -30,7 +30,7 @@ it('dates certificates as asked', () => {
   expect(leaf.validTo).toBe('Feb  3 04:05:06 2020 GMT');
 });
 
-it('lets a client and a server trust each other over TLS', async () => {
+it('certificates of the test CA work for mutual TLS', async () => {
   const authority = createCertificateAuthority();
   const own = authority.issue();
   const server = createServer({

@@ -8,7 +8,7 @@ export interface IssuedCertificate {
 
 export interface CertificateAuthority {
   readonly caPem: string;
-  /** Issues for 127.0.0.1 and localhost, for servers and clients, for ten days, unless told otherwise. */
+  /** Issues a server and client certificate. By default it is for 127.0.0.1 and localhost, and valid for ten days. */
   issue(request?: {
     commonName?: string;
     dnsNames?: readonly string[];
@@ -21,7 +21,7 @@ export interface CertificateAuthority {
 const dayMs = 86_400_000;
 const ecdsaWithSha256 = sequence(oid('2a8648ce3d040302'));
 
-/** Makes a certificate authority of its own for one test cluster (P-256, X.509 v3). Nothing touches a disk. */
+/** Creates an in-memory certificate authority for one test cluster (P-256, X.509 v3). */
 export function createCertificateAuthority(commonName = 'vault-lifecycle test CA'): CertificateAuthority {
   const ca = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const issuer = name(commonName);
@@ -97,7 +97,7 @@ function certificate(parts: {
   return `-----BEGIN CERTIFICATE-----\n${base64.replace(/.{1,64}/g, '$&\n')}-----END CERTIFICATE-----\n`;
 }
 
-/** DER: a tag, the length of what follows, and what follows. */
+/** Encodes a DER element as tag, length and value. */
 function tlv(tag: number, ...parts: readonly Buffer[]): Buffer {
   const content = Buffer.concat(parts);
   const { length } = content;
@@ -122,7 +122,7 @@ function name(commonName: string): Buffer {
   return sequence(tlv(0x31, sequence(oid('550403'), tlv(0x0c, Buffer.from(commonName, 'utf8')))));
 }
 
-/** UTCTime, which holds until 2049. */
+/** Encodes a UTCTime, which works for dates up to 2049. */
 function time(date: Date): Buffer {
   const digits = date.toISOString().replaceAll(/[-:T]/g, '').slice(2, 14);
   return tlv(0x17, Buffer.from(`${digits}Z`, 'ascii'));

@@ -14,9 +14,9 @@ export interface Flavor {
   readonly version: string;
   /** Where the binary comes from. */
   readonly source: 'wheel' | 'go' | 'conda';
-  /** What `<binary> version` must print somewhere, so that a wrong binary is never tested. */
+  /** Text that `<binary> version` must print, so that a wrong binary is never tested. */
   readonly proof: string;
-  /** What it can store in. `inmem` is ready in a fifth of a second, where raft takes two. */
+  /** The supported storage backends. `inmem` is ready in a fifth of a second, and raft in two seconds. */
   readonly storages: readonly StorageKind[];
 }
 
@@ -62,10 +62,10 @@ export const flavorIds: readonly FlavorId[] = [
 /** The servers that the fake and the table of operations were recorded from. */
 export const recordedFlavorIds: readonly FlavorId[] = ['openbao-2.7.2', 'openbao-2.6.2', 'vault-1.21.0'];
 
-/** With those that run only when they are named, as the workflow `servers.yml` does. */
+/** All servers, including those that run only when they are named, as in the workflow `servers.yml`. */
 export const knownFlavorIds = Object.keys(flavors) as readonly FlavorId[];
 
-/** Where `npm run servers` puts what it gets; git does not see it. */
+/** The folder that `npm run servers` installs into. Git ignores it. */
 export const serversFolder: string = fileURLToPath(new URL('../../.servers/', import.meta.url));
 
 export function serverBinary(id: FlavorId): string {
@@ -73,7 +73,7 @@ export function serverBinary(id: FlavorId): string {
   return join(serversFolder, id, process.platform === 'win32' ? `${name}.exe` : name);
 }
 
-/** Where the last attempt to get this server wrote why it failed. */
+/** Returns the path of the file that records why the last installation of this server failed. */
 export function failureNote(id: FlavorId): string {
   return join(serversFolder, `${id}.failed.txt`);
 }
@@ -82,7 +82,7 @@ export type Availability =
   | { readonly ok: true; readonly path: string }
   | { readonly ok: false; readonly reason: string };
 
-/** Tells whether this server is here, and when not, why, in words for the end of a test run. */
+/** Returns whether this server is installed and, if not, a reason for the summary of a test run. */
 export function serverAvailable(id: FlavorId): Availability {
   const path = serverBinary(id);
   if (existsSync(path)) return { ok: true, path };
@@ -92,8 +92,8 @@ export function serverAvailable(id: FlavorId): Availability {
 }
 
 /**
- * Reads which servers this run is for: `VAULT_LIFECYCLE_SERVERS`, ids with commas between them, or `all` for
- * {@link flavorIds}. Without it, the newest OpenBao alone.
+ * Returns the servers of this run from `VAULT_LIFECYCLE_SERVERS`: comma-separated IDs, or `all` for {@link
+ * flavorIds}. The default is the newest OpenBao.
  */
 export function selectedFlavors(
   choice: string | undefined = process.env['VAULT_LIFECYCLE_SERVERS'],

@@ -3,7 +3,7 @@ import { createServer } from 'node:net';
 import { expect, it, vi } from 'vitest';
 import { freePort, returnPort } from './free-port.ts';
 
-it('gives ports that differ and that can be listened on', async () => {
+it('freePort returns distinct ports that can be bound', async () => {
   const ports = await Promise.all(Array.from({ length: 200 }, freePort));
   for (const port of ports) returnPort(port);
   expect(new Set(ports).size).toBe(200);
@@ -12,7 +12,7 @@ it('gives ports that differ and that can be listened on', async () => {
   server.close();
 });
 
-it('gives no port that another process has been given and does not listen on yet', async () => {
+it('freePort returns no port that another process has reserved but not yet bound', async () => {
   // A second copy of the module stands in for a process whose pid leads to the same slice.
   vi.resetModules();
   const other = await import('./free-port.ts');
@@ -22,6 +22,6 @@ it('gives no port that another process has been given and does not listen on yet
   expect(others.filter(port => own.includes(port))).toEqual([]);
 });
 
-it('stays below the ports that operating systems hand out by themselves', async () => {
+it('freePort stays below the ephemeral port range', async () => {
   expect(await freePort()).toBeLessThan(32_768);
 });

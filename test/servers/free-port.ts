@@ -1,21 +1,21 @@
 import { createServer, type Server } from 'node:net';
 
-// Below the ranges from which Linux (32768 up) and macOS (49152 up) hand out ports by themselves, so that no
-// outgoing connection takes the port of a node that is down and will be restarted.
+// These ports are below the ephemeral ranges of Linux (from 32768) and macOS (from 49152), so that no outgoing
+// connection takes the port of a node that is down and will be restarted.
 const firstPort = 10_240;
 const sliceSize = 500;
 const slices = 42;
 const taken = new Set<number>();
 let ownSlice: Promise<number> | undefined;
 
-/** Finds a TCP port on 127.0.0.1 that nobody listens on, and that no other caller in any process has. */
+/** Returns an unused TCP port on 127.0.0.1 that no other caller in any process has reserved. */
 export async function freePort(): Promise<number> {
   ownSlice ??= claimSlice();
   const start = await ownSlice;
   for (let attempt = 0; attempt < 4 * sliceSize; attempt++) {
     const port = start + Math.floor(Math.random() * sliceSize);
     if (taken.has(port)) continue;
-    // Before the probe, so that a caller at the same time does not draw it too.
+    // The port is reserved before the probe, so that a concurrent caller does not pick it too.
     taken.add(port);
     if (await canListen(port)) return port;
     taken.delete(port);

@@ -1,5 +1,6 @@
 /**
- * Starts real servers on this machine for tests and demos; it must not know the client under test, nor the test runner.
+ * Starts real servers on this machine for tests and demos. This module must not depend on the client under test or on
+ * the test runner.
  */
 export type { CertificateAuthority, IssuedCertificate } from './certificate-authority.ts';
 export { createCertificateAuthority } from './certificate-authority.ts';

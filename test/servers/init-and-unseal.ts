@@ -12,9 +12,9 @@ export interface InitializedCluster {
 }
 
 /**
- * Brings a started cluster to work with bare HTTP, for tests that are not about bootstrap: initializes the first
- * node, unseals it, joins and unseals the others, and waits until all are voters and autopilot calls them healthy.
- * Autopilot is told to promote at once meanwhile and has its default of 10 s again at the end.
+ * Sets up a started cluster over plain HTTP, for tests that are not about bootstrap. It initializes and unseals the
+ * first node, joins and unseals the others, and waits until all are healthy voters. Autopilot's stabilization time is
+ * zero during the setup, and back at its default of 10 s afterwards.
  */
 export async function initAndUnseal(
   cluster: ServerCluster,
@@ -22,7 +22,7 @@ export async function initAndUnseal(
 ): Promise<InitializedCluster> {
   const { shares = 1, threshold = 1, autoUnseal = false } = options;
   const { first, nodes } = cluster;
-  const answer = must(
+  const response = expectSuccess(
     'init',
     await plainRequest(first, 'PUT', 'sys/init', {
       body: autoUnseal
@@ -32,9 +32,9 @@ export async function initAndUnseal(
   ) as Record<`${'' | 'recovery_'}keys${'' | '_base64'}`, string[]> & { root_token: string };
   const field = autoUnseal ? 'recovery_keys' : 'keys';
   const initialized = {
-    keys: answer[field],
-    keysBase64: answer[`${field}_base64`],
-    rootToken: answer.root_token,
+    keys: response[field],
+    keysBase64: response[`${field}_base64`],
+    rootToken: response.root_token,
   };
   cluster.hide(...initialized.keys, ...initialized.keysBase64, initialized.rootToken);
   const enough = autoUnseal ? [] : initialized.keys.slice(0, threshold);
@@ -46,10 +46,10 @@ export async function initAndUnseal(
   return initialized;
 }
 
-/** Gives a sealed node the shares it needs and waits until it is unsealed. */
+/** Submits key shares to a sealed node and waits until it is unsealed. */
 export async function unsealWith(node: ServerNode, keys: readonly string[]): Promise<void> {
   for (const key of keys) {
-    must(`unseal ${node.id}`, await plainRequest(node, 'PUT', 'sys/unseal', { body: { key } }));
+    expectSuccess(`unseal ${node.id}`, await plainRequest(node, 'PUT', 'sys/unseal', { body: { key } }));
   }
   await waitUntil(`${node.id} is unsealed`, async () => {
     return (await plainRequest(node, 'GET', 'sys/seal-status')).body?.['sealed'] === false;
@@ -61,7 +61,7 @@ async function formCluster(cluster: ServerCluster, keys: readonly string[], toke
   const autopilot = 'sys/storage/raft/autopilot/configuration';
   const stabilize = async (time: string): Promise<void> => {
     const body = { server_stabilization_time: time };
-    must('autopilot', await plainRequest(first, 'POST', autopilot, { token, body }));
+    expectSuccess('autopilot', await plainRequest(first, 'POST', autopilot, { token, body }));
   };
   await stabilize('0s');
   await Promise.all(
@@ -70,7 +70,7 @@ async function formCluster(cluster: ServerCluster, keys: readonly string[], toke
         leader_api_addr: first.address,
         ...(caPem === undefined ? {} : { leader_ca_cert: caPem }),
       };
-      must(`join ${node.id}`, await plainRequest(node, 'POST', 'sys/storage/raft/join', { body }));
+      expectSuccess(`join ${node.id}`, await plainRequest(node, 'POST', 'sys/storage/raft/join', { body }));
       await unsealWith(node, keys);
     }),
   );
@@ -82,7 +82,7 @@ async function formCluster(cluster: ServerCluster, keys: readonly string[], toke
   await stabilize('10s');
 }
 
-function must(what: string, answer: PlainResponse): Record<string, unknown> {
-  if (answer.status === 200 || answer.status === 204) return answer.body ?? {};
-  throw new Error(`${what}: ${answer.status} ${JSON.stringify(answer.body?.['errors'] ?? '')}`);
+function expectSuccess(what: string, response: PlainResponse): Record<string, unknown> {
+  if (response.status === 200 || response.status === 204) return response.body ?? {};
+  throw new Error(`${what}: ${response.status} ${JSON.stringify(response.body?.['errors'] ?? '')}`);
 }

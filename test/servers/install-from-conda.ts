@@ -5,22 +5,22 @@ import { lockFolder } from './lock-folder.ts';
 import { run } from './run-command.ts';
 
 /**
- * Gets conda-forge's build of Vault with micromamba. About 80 MB to fetch, 400 MB on disk.
+ * Installs conda-forge's build of Vault with micromamba. About 80 MB to fetch, 400 MB on disk.
  *
  * @returns the folder that holds the binary.
  */
 export async function installFromConda(
   { id, version }: Flavor,
-  workshop: string,
-  say: (line: string) => void,
+  workDir: string,
+  log: (line: string) => void,
 ): Promise<string> {
-  const prefix = join(workshop, 'conda');
-  say(`${id}: fetching its package (80 MB) with micromamba`);
+  const prefix = join(workDir, 'conda');
+  log(`${id}: fetching its package (80 MB) with micromamba`);
   await condaCreate(prefix, 'vault', version);
-  const made = join(workshop, 'made');
-  mkdirSync(made);
-  renameSync(join(prefix, 'bin', 'vault'), join(made, 'vault'));
-  return made;
+  const outputDir = join(workDir, 'made');
+  mkdirSync(outputDir);
+  renameSync(join(prefix, 'bin', 'vault'), join(outputDir, 'vault'));
+  return outputDir;
 }
 
 /** Returns the folder with the programs of a package, which is installed beside the servers the first time. */

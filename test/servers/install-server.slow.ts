@@ -21,7 +21,7 @@ import { lockFolder } from './lock-folder.ts';
 const timeout = 60_000;
 const project = fileURLToPath(new URL('../../', import.meta.url));
 
-it('says what is missing on a machine without Python and Go, and keeps it for the test run', {
+it('the installer reports that Python and Go are missing, and saves the reasons for the test run', {
   timeout,
 }, () => {
   const bare = bareProject();
@@ -42,7 +42,7 @@ it('says what is missing on a machine without Python and Go, and keeps it for th
   ]);
 });
 
-it('passes on what pip said, word for word', { timeout }, () => {
+it("the installer reports pip's error output verbatim", { timeout }, () => {
   const bare = bareProject();
   bare.command('python3', 'case "$*" in *--version*) exit 0;; esac; echo "no matching distribution"; exit 3');
   const { status, stderr } = bare.run('openbao-2.6.2');
@@ -52,7 +52,7 @@ it('passes on what pip said, word for word', { timeout }, () => {
   expect(status).toBe(1);
 });
 
-it('installs nothing that is not the binary that was meant', { timeout }, () => {
+it('the installer rejects a binary that reports an unexpected version', { timeout }, () => {
   const bare = bareProject();
   const impostor = 'printf "#!/bin/sh\\necho OpenBao v2.6.2 of someone else\\n"';
   bare.command(
@@ -69,7 +69,7 @@ it('installs nothing that is not the binary that was meant', { timeout }, () => 
   expect(readdirSync(join(bare.folder, '.servers'))).toEqual(['openbao-2.6.2.failed.txt']);
 });
 
-it('installs once when two runs start at once, and needs nothing when the server is there', {
+it('the installer installs once for two concurrent runs, and needs no tools for an installed server', {
   timeout,
 }, async () => {
   const bare = bareProject();
@@ -92,7 +92,7 @@ it('installs once when two runs start at once, and needs nothing when the server
   expect(readdirSync(join(bare.folder, '.servers'))).toEqual(['openbao-2.7.2']);
 });
 
-it('refuses a server that it does not know', { timeout }, () => {
+it('the installer rejects an unknown server', { timeout }, () => {
   const { status, stderr } = bareProject().run('openbao-1');
   expect(stderr.trim()).toBe(
     `no server is called 'openbao-1'; there are: ${Object.keys(flavors).join(', ')}`,
@@ -100,7 +100,7 @@ it('refuses a server that it does not know', { timeout }, () => {
   expect(status).toBe(2);
 });
 
-it('takes over the lock of a process that is dead, and waits for one that is not', async () => {
+it('lockFolder takes over the lock of a dead process, and waits for a live one', async () => {
   const place = temporaryFolder();
   const lock = join(place, 'lock');
   mkdirSync(lock);
@@ -117,7 +117,7 @@ it('takes over the lock of a process that is dead, and waits for one that is not
   expect(existsSync(lock)).toBe(false);
 });
 
-/** A copy of what `npm run servers` needs, on a machine whose PATH holds node and what a test puts there. */
+/** Copies the files that `npm run servers` needs, and runs it with a PATH of a few basic tools and the test's stubs. */
 function bareProject() {
   const folder = temporaryFolder();
   for (const part of ['package.json', 'scripts', 'test/servers']) {

@@ -13,54 +13,54 @@ const installers = { wheel: installOpenBao, go: buildVault, conda: installFromCo
 export interface InstallResult {
   readonly id: FlavorId;
   readonly path: string;
-  /** What the binary says of itself, one line. */
+  /** The first line that `<binary> version` prints. */
   readonly says: string;
   readonly wasThere: boolean;
 }
 
 /**
- * Puts one server into `.servers/`, or finds it there, and proves that the binary is the one that was meant.
+ * Installs one server into `.servers/` unless it is there already, and verifies the version of the binary.
  *
- * Without network when it is there already. It is made in a folder beside its place and moved in when proved, so
- * a killed run leaves nothing half done; two runs at once wait for each other.
+ * An installed server needs no network. The binary is prepared in a temporary folder and moved into place after
+ * verification, so a killed run leaves no partial installation. Concurrent runs wait for each other.
  *
- * @throws an `Error` whose message is the exact reason, which is also kept for the end of later test runs.
+ * @throws an `Error` with the exact reason, which is also saved for the summary of later test runs.
  */
 export async function installServer(
   id: FlavorId,
-  say: (line: string) => void = () => {},
+  log: (line: string) => void = () => {},
 ): Promise<InstallResult> {
   const flavor = flavors[id];
   const path = serverBinary(id);
-  const known = await prove(flavor, path);
+  const known = await verifyBinary(flavor, path);
   if (known !== undefined) return { id, path, says: known, wasThere: true };
   mkdirSync(serversFolder, { recursive: true });
   const unlock = await lockFolder(join(serversFolder, `${id}.lock`), () =>
-    say(`${id}: another run is getting it, waiting`),
+    log(`${id}: another run is installing it, waiting`),
   );
   try {
-    const meanwhile = await prove(flavor, path);
+    const meanwhile = await verifyBinary(flavor, path);
     if (meanwhile !== undefined) return { id, path, says: meanwhile, wasThere: true };
-    return { id, path, says: await getServer(flavor, say), wasThere: false };
+    return { id, path, says: await getServer(flavor, log), wasThere: false };
   } finally {
     unlock();
   }
 }
 
-async function getServer(flavor: Flavor, say: (line: string) => void): Promise<string> {
+async function getServer(flavor: Flavor, log: (line: string) => void): Promise<string> {
   const { id } = flavor;
   const note = failureNote(id);
   rmSync(note, { force: true });
   for (const left of readdirSync(serversFolder)) {
-    // Of a run that was killed: whoever holds the lock is the only one at work.
+    // These are leftovers of a killed run, because only the holder of the lock installs.
     if (left.startsWith(`${id}.new-`)) rmSync(join(serversFolder, left), { recursive: true, force: true });
   }
-  const workshop = mkdtempSync(join(serversFolder, `${id}.new-`));
-  const clean = (): void => rmSync(workshop, { recursive: true, force: true, maxRetries: 5 });
+  const workDir = mkdtempSync(join(serversFolder, `${id}.new-`));
+  const clean = (): void => rmSync(workDir, { recursive: true, force: true, maxRetries: 5 });
   process.once('exit', clean);
   try {
-    const made = await installers[flavor.source](flavor, workshop, say);
-    const binary = join(made, flavor.product === 'openbao' ? binaryName('bao') : binaryName('vault'));
+    const outputDir = await installers[flavor.source](flavor, workDir, log);
+    const binary = join(outputDir, flavor.product === 'openbao' ? binaryName('bao') : binaryName('vault'));
     const { code, output } = await run(binary, ['version']);
     if (code !== 0 || !output.includes(flavor.proof)) {
       throw new Error(
@@ -68,7 +68,7 @@ async function getServer(flavor: Flavor, say: (line: string) => void): Promise<s
       );
     }
     rmSync(join(serversFolder, id), { recursive: true, force: true });
-    renameSync(made, join(serversFolder, id));
+    renameSync(outputDir, join(serversFolder, id));
     return firstLine(output);
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
@@ -80,8 +80,8 @@ async function getServer(flavor: Flavor, say: (line: string) => void): Promise<s
   }
 }
 
-/** What the binary says of itself when it is there and the right one. */
-async function prove(flavor: Flavor, path: string): Promise<string | undefined> {
+/** Returns the version line if the binary exists and is the expected one. */
+async function verifyBinary(flavor: Flavor, path: string): Promise<string | undefined> {
   if (!existsSync(path)) return undefined;
   const { code, output } = await run(path, ['version']);
   return code === 0 && output.includes(flavor.proof) ? firstLine(output) : undefined;

@@ -3,11 +3,11 @@ import { join } from 'node:path';
 import { waitUntil } from './wait-until.ts';
 
 /**
- * Takes a lock that several processes may want, by making a folder; gives the way to give it back.
- * A lock whose owner is dead is taken over.
+ * Acquires a cross-process lock by creating a folder, and returns a function that releases it. A lock whose owner is
+ * dead is taken over.
  */
 export async function lockFolder(folder: string, onWait: () => void): Promise<() => void> {
-  let told = false;
+  let notified = false;
   const unlock = (): void => {
     process.off('exit', unlock);
     rmSync(folder, { recursive: true, force: true });
@@ -23,8 +23,8 @@ export async function lockFolder(folder: string, onWait: () => void): Promise<()
         if (!(error instanceof Error && 'code' in error && error.code === 'EEXIST')) throw error;
       }
       if (ownerIsDead(folder)) rmSync(folder, { recursive: true, force: true });
-      else if (!told) {
-        told = true;
+      else if (!notified) {
+        notified = true;
         onWait();
       }
       return false;
@@ -40,7 +40,7 @@ function ownerIsDead(folder: string): boolean {
   try {
     pid = Number(readFileSync(join(folder, 'pid'), 'utf8'));
   } catch {
-    // Just being taken or given back.
+    // The lock is being acquired or released right now.
     return false;
   }
   if (!(pid > 0)) return false;

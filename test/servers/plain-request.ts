@@ -8,7 +8,7 @@ export interface PlainResponse {
   readonly text: string;
 }
 
-/** One bare exchange on its own connection, so that tests can look at a server without the client they test. */
+/** Sends one request on a new connection, so that tests can inspect a server without the client under test. */
 export function plainRequest(
   server: {
     readonly address: string;

@@ -39,8 +39,9 @@ export async function postgresPlugin(id: FlavorId): Promise<PostgresPlugin | und
     async register(address, token) {
       const body = { command: name, sha256: createHash('sha256').update(readFileSync(binary)).digest('hex') };
       const path = `sys/plugins/catalog/database/${name}`;
-      const answer = await plainRequest({ address }, 'POST', path, { token, body, timeoutMs: 60_000 });
-      if (answer.status >= 300) throw new Error(`${name} was not registered: ${JSON.stringify(answer.body)}`);
+      const response = await plainRequest({ address }, 'POST', path, { token, body, timeoutMs: 60_000 });
+      if (response.status >= 300)
+        throw new Error(`${name} was not registered: ${JSON.stringify(response.body)}`);
     },
   };
 }

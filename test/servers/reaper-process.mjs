@@ -1,6 +1,6 @@
-// Outlives the process that starts servers. It reads folder names from standard input, `+folder` and `-folder`,
-// one a line; when the input ends, its parent is gone, however it went. Then it kills every process whose command
-// line names a folder still on the list as its own, paused ones too, and removes the folders.
+// Cleans up after the process that starts servers. It reads `+folder` and `-folder` lines from standard input. The
+// input ends when the parent exits, for any reason. It then kills every process, paused or not, whose command line
+// names a folder that is still listed, and removes those folders.
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { createInterface } from 'node:readline';
@@ -31,11 +31,11 @@ function kill(pid) {
   try {
     process.kill(pid, 'SIGKILL');
   } catch {
-    // Ended by itself in the meantime.
+    // The process has already exited.
   }
 }
 
-/** Every process of this machine with its command line. A killed process that nobody waited for has none. */
+/** Lists every process of this machine with its command line. A zombie process has none. */
 function commandLines() {
   if (process.platform === 'linux') {
     return readdirSync('/proc')

@@ -3,13 +3,13 @@ import { spawn } from 'node:child_process';
 export interface CommandResult {
   /** `undefined` when the command could not be started or a signal ended it. */
   readonly code: number | undefined;
-  /** What it wrote, both streams as they came. */
+  /** Standard output and standard error, interleaved. */
   readonly output: string;
   /** There is no such command. */
   readonly missing: boolean;
 }
 
-/** Runs a command to its end. It never throws: a command that is not there is an answer too. */
+/** Runs a command to completion. It never throws: a missing command is reported in the result. */
 export function run(
   command: string,
   args: readonly string[],
@@ -22,22 +22,22 @@ export function run(
       ...(options.cwd === undefined ? {} : { cwd: options.cwd }),
     });
     let output = '';
-    const take = (chunk: string): void => {
+    const append = (chunk: string): void => {
       output += chunk;
     };
-    child.stdout.setEncoding('utf8').on('data', take);
-    child.stderr.setEncoding('utf8').on('data', take);
-    const endWithUs = (): void => {
+    child.stdout.setEncoding('utf8').on('data', append);
+    child.stderr.setEncoding('utf8').on('data', append);
+    const killOnExit = (): void => {
       child.kill('SIGKILL');
     };
-    process.once('exit', endWithUs);
+    process.once('exit', killOnExit);
     child.once('error', error => {
-      process.off('exit', endWithUs);
+      process.off('exit', killOnExit);
       const missing = 'code' in error && error.code === 'ENOENT';
       resolve({ code: undefined, output: error.message, missing });
     });
     child.once('close', code => {
-      process.off('exit', endWithUs);
+      process.off('exit', killOnExit);
       resolve({ code: code ?? undefined, output: output.trim(), missing: false });
     });
   });

@@ -1,6 +1,6 @@
 import type { Flavor, StorageKind } from './flavors.ts';
 
-/** Where one node lives, known before it starts. */
+/** The folder and addresses of one node, which are known before it starts. */
 export interface NodePlan {
   readonly id: string;
   readonly folder: string;
@@ -10,21 +10,21 @@ export interface NodePlan {
   readonly clusterPort: number;
 }
 
-/** HCL to add, as text or made for each node from its own plan and those of all. */
+/** Additional HCL, as text or as a function of a node's plan and the plans of all nodes. */
 type ExtraConfig = string | ((node: NodePlan, all: readonly NodePlan[]) => string);
 
 export interface ConfigOptions {
-  /** Integrated storage unless told otherwise; `inmem` and `file` hold one node. */
+  /** Default: integrated storage. `inmem` and `file` hold one node. */
   readonly storage?: StorageKind | undefined;
-  /** A file audit device declared in the configuration (OpenBao only: Vault makes audit devices through its API). */
+  /** A file audit device declared in the configuration (OpenBao only: Vault creates audit devices through its API). */
   readonly audit?: boolean | undefined;
-  /** OpenBao: lets `sys/audit` create devices, which it refuses by default. */
+  /** OpenBao: lets `sys/audit` create devices, which it rejects by default. */
   readonly allowApiAudit?: boolean | undefined;
   /** OpenBao: standbys forward reads as Vault's do. */
   readonly disableStandbyReads?: boolean | undefined;
   /**
    * `quick`, the default, is `performance_multiplier = 1`, which both products recommend for production, and an
-   * autopilot that looks twice a second instead of every ten seconds. `product` leaves every raft setting alone.
+   * autopilot that runs twice a second instead of every ten seconds. `product` keeps every raft default.
    * `restore` is for tests that restore a snapshot: like `quick`, but Vault's autopilot keeps its default pace. Vault
    * deadlocks if a round of autopilot begins just as a restore stops it, and quick rounds make that likely.
    */
@@ -82,7 +82,7 @@ export function renderServerConfig(
     `api_addr = "${node.address}"`,
     `cluster_addr = "${node.clusterAddress}"`,
     `log_level = "${logLevel}"`,
-    // Vault wants a word on memory locking with integrated storage; OpenBao no longer has it.
+    // Vault requires an explicit mlock setting with integrated storage. OpenBao has removed the setting.
     ...(flavor.product === 'vault' ? ['disable_mlock = true'] : []),
     ...onOpenBao(['disable_standby_reads = true'], options.disableStandbyReads),
     ...onOpenBao(['unsafe_allow_api_audit_creation = true'], options.allowApiAudit),

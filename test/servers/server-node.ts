@@ -29,7 +29,7 @@ export class ServerNode {
   readonly #secrets: ReadonlySet<string>;
   readonly #env: Readonly<Record<string, string>> | undefined;
   #child: ChildProcess | undefined;
-  #lastWords = '';
+  #savedLog = '';
 
   constructor(
     plan: NodePlan,
@@ -61,12 +61,12 @@ export class ServerNode {
     return this.#child?.pid;
   }
 
-  /** Starts the process and waits until it answers `sys/seal-status`. */
+  /** Starts the process and waits until it responds to `sys/seal-status`. */
   async start(): Promise<void> {
     if (this.#child !== undefined) return;
     const log = openSync(this.logPath, 'a');
     const logged = fstatSync(log).size;
-    // Nothing of this process's environment: VAULT_*, BAO_* and proxies would change what is tested.
+    // The environment is not inherited, because VAULT_*, BAO_* and proxy variables would change what is tested.
     const child = spawn(this.#binary, ['server', `-config=${this.configPath}`], {
       cwd: this.folder,
       env: { PATH: process.env['PATH'] ?? '', HOME: this.folder, ...this.#env },
@@ -81,10 +81,10 @@ export class ServerNode {
       if (this.#child === child) this.#child = undefined;
     });
     await waitUntil(
-      `${this.id} answers`,
+      `${this.id} responds`,
       async () => {
         if (this.#child !== child) throw new GiveUp(`${this.id} ended by itself:\n${this.logTail(30)}`);
-        // Only the log proves that it is this process, not another one on the same port, that will answer.
+        // Only the log proves that it is this process, not another one on the same port, that will respond.
         if (!readFileSync(this.logPath).subarray(logged).includes('server started!')) return false;
         return (await plainRequest(this, 'GET', 'sys/seal-status', { timeoutMs: 5000 })).status === 200;
       },
@@ -92,12 +92,12 @@ export class ServerNode {
     );
   }
 
-  /** Ends the process at once, like a power cut (SIGKILL). */
+  /** Kills the process at once, like a power cut (SIGKILL). */
   async kill(): Promise<void> {
     await this.#end('SIGKILL');
   }
 
-  /** Asks the process to end (SIGTERM) and waits for it; after 20 s it is killed. */
+  /** Sends SIGTERM and waits for the process to exit. After 20 s it is killed. */
   async stop(): Promise<void> {
     this.resume();
     const timer = setTimeout(() => void this.kill(), stopTimeoutMs);
@@ -116,7 +116,7 @@ export class ServerNode {
     this.#binary = serverBinary(flavor);
   }
 
-  /** Freezes the process (SIGSTOP): connections stay open and nothing answers. */
+  /** Freezes the process (SIGSTOP): connections stay open and it does not respond. */
   pause(): void {
     this.#child?.kill('SIGSTOP');
   }
@@ -130,9 +130,9 @@ export class ServerNode {
     this.#child?.kill(name);
   }
 
-  /** The last lines of the log, with secrets taken out. */
+  /** The last lines of the log, with secrets redacted. */
   logTail(lines = 40): string {
-    const all = existsSync(this.logPath) ? readFileSync(this.logPath, 'utf8') : this.#lastWords;
+    const all = existsSync(this.logPath) ? readFileSync(this.logPath, 'utf8') : this.#savedLog;
     // A node without data logs this for every status request, so polling it would push out everything else.
     const relevant = all
       .trimEnd()
@@ -141,9 +141,9 @@ export class ServerNode {
     return redactText(relevant.slice(-lines).join('\n'), this.#secrets);
   }
 
-  /** Keeps the end of the log in memory: the folder is about to go, and a failed test may still want to see it. */
+  /** Keeps the tail of the log in memory, because a failed test may need it after the folder is removed. */
   keepLog(): void {
-    this.#lastWords = this.logTail(200);
+    this.#savedLog = this.logTail(200);
   }
 
   async #end(signal: NodeJS.Signals): Promise<void> {

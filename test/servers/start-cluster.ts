@@ -11,11 +11,11 @@ import { renderServerConfig } from './server-config.ts';
 import { ServerNode } from './server-node.ts';
 
 export interface StartOptions extends ConfigOptions {
-  /** The newest OpenBao unless told otherwise. */
+  /** Default: the newest OpenBao. */
   readonly flavor?: FlavorId | undefined;
-  /** How many nodes, 1 unless told otherwise. They are not joined: that is what is tested. */
+  /** The number of nodes. Default: 1. They are not joined, because tests cover that step. */
   readonly nodes?: number | undefined;
-  /** `true` makes a certificate authority for this cluster; pass one to share it. */
+  /** `true` creates a certificate authority for this cluster; pass one to share it. */
   readonly tls?: boolean | CertificateAuthority | undefined;
   /** Returns the whole configuration of a node, in place of the one that the other options describe. */
   readonly config?: ((node: NodePlan, all: readonly NodePlan[]) => string) | undefined;
@@ -36,9 +36,9 @@ export interface ServerCluster {
   readonly caPem: string | undefined;
   readonly certificateAuthority: CertificateAuthority | undefined;
   node(id: string): ServerNode;
-  /** Makes a value known as secret: no log that this cluster shows will hold it. */
+  /** Registers secrets, so that they are redacted from the logs that this cluster returns. */
   hide(...secrets: readonly string[]): void;
-  /** The last lines of every node's log, with secrets taken out. */
+  /** The last lines of every node's log, with secrets redacted. */
   logTails(lines?: number): string;
   /** Kills every node and removes the folder. */
   stop(): Promise<void>;
@@ -48,11 +48,11 @@ export interface ServerCluster {
 const attempts = 5;
 
 /**
- * Starts servers with free ports and a temporary folder, and waits until each answers.
+ * Starts servers with free ports and a temporary folder, and waits until each responds.
  *
- * Nothing outlives this process, however it ends. A port that someone took in between costs another attempt.
+ * No server outlives this process, however it exits. If another process takes a port first, the start is retried.
  *
- * @throws when the server is not installed, or ends by itself: the message holds the end of its log.
+ * @throws if the server is not installed or exits during startup. The message contains the tail of its log.
  */
 export async function startCluster(options: StartOptions = {}): Promise<ServerCluster> {
   const flavor = flavors[options.flavor ?? 'openbao-2.7.2'];

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
-/** As much of an InfluxDB 1.8 as the database engine talks to: it knows who its users are. */
+/** The part of InfluxDB 1.8 that the database engine uses. It only tracks users. */
 export interface InfluxStandIn extends AsyncDisposable {
   readonly port: number;
   readonly users: ReadonlySet<string>;
@@ -21,8 +21,8 @@ export async function startInfluxStandIn(): Promise<InfluxStandIn> {
         return;
       }
       const query = new URL(request.url ?? '', 'http://x').searchParams.get('q');
-      const said = query ?? new URLSearchParams(body).get('q') ?? '';
-      const [, verb, name] = /^(CREATE|DROP) USER "([^"]+)"/.exec(said) ?? [];
+      const statement = query ?? new URLSearchParams(body).get('q') ?? '';
+      const [, verb, name] = /^(CREATE|DROP) USER "([^"]+)"/.exec(statement) ?? [];
       if (verb === 'CREATE') users.add(name ?? '');
       if (verb === 'DROP') users.delete(name ?? '');
       const results = [{ series: [{ columns: ['user', 'admin'], values: [['root', true]] }] }];

@@ -18,7 +18,7 @@ export interface Kubernetes {
   /** Issued the server's certificate. The common name of a client certificate is its user. */
   readonly authority: CertificateAuthority;
   readonly folder: string;
-  /** Sends a request as the administrator, and throws if it is refused. A string is YAML. */
+  /** Sends a request as the administrator, and throws if it is rejected. A string is YAML. */
   admin(method: string, path: string, body?: object | string): Promise<string>;
   stop(): Promise<void>;
 }
@@ -80,9 +80,10 @@ export async function startKubernetes(): Promise<Kubernetes> {
       sent.end(typeof body === 'object' ? JSON.stringify(body) : body),
       'response',
     );
-    const answer = await text(response);
-    if (response.statusCode >= 300) throw new Error(`${method} ${path}: ${response.statusCode} ${answer}`);
-    return answer;
+    const responseText = await text(response);
+    if (response.statusCode >= 300)
+      throw new Error(`${method} ${path}: ${response.statusCode} ${responseText}`);
+    return responseText;
   };
   const isReady = (): Promise<string> => {
     for (const server of servers) server.expectAlive();

@@ -18,7 +18,7 @@ export interface PostgresConnection extends Login {
   readonly connection_url: string;
 }
 
-/** A PostgreSQL on 127.0.0.1 that asks everybody for a password. */
+/** A PostgreSQL on 127.0.0.1 that requires a password from every user. */
 export interface Postgres extends AsyncDisposable {
   /** `host:port`. */
   readonly address: string;
@@ -112,7 +112,7 @@ export async function startPostgres(): Promise<Postgres> {
   const connection = postgresConnection(address);
   const login = `LOGIN PASSWORD '${connection.password}'`;
   try {
-    await waitUntil('PostgreSQL answers', () =>
+    await waitUntil('PostgreSQL responds', () =>
       sql(`CREATE ROLE vault SUPERUSER ${login}; CREATE ROLE legacy ${login}`),
     );
   } catch (error) {

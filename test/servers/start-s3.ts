@@ -11,7 +11,7 @@ import { createDoomedFolder, removeDoomedFolder } from './reaper.ts';
 import { GiveUp, waitUntil } from './wait-until.ts';
 
 export interface S3Server extends AsyncDisposable {
-  /** Makes an empty bucket, and returns the options for `backupBucket`. */
+  /** Creates an empty bucket, and returns the options for `backupBucket`. */
   createBucket(options?: { readonly objectLock?: boolean }): Promise<BackupBucketOptions>;
 }
 
@@ -84,7 +84,7 @@ async function minio(folder: string, port: number): Promise<Command> {
   };
 }
 
-/** Its defaults are the machine's outer address and fixed ports. */
+/** Its defaults are the machine's external address and fixed ports. */
 async function seaweedfs(folder: string, port: number): Promise<Command> {
   const keys = { accessKey: credentials.accessKeyId, secretKey: credentials.secretAccessKey };
   const identity = {

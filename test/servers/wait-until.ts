@@ -1,6 +1,6 @@
 /**
- * Asks again every few milliseconds until the answer is neither `undefined` nor `false`, and gives it back.
- * A probe that throws counts as "not yet"; its last words end up in the error when the time is over.
+ * Polls until the probe returns neither `undefined` nor `false`, and returns that result. A probe that throws is
+ * retried, and its last error becomes the cause of the timeout error.
  */
 export async function waitUntil<T>(
   what: string,
@@ -12,21 +12,21 @@ export async function waitUntil<T>(
   let lastError: unknown;
   for (;;) {
     try {
-      const answer = await probe();
-      if (answer !== undefined && answer !== false) return answer;
+      const result = await probe();
+      if (result !== undefined && result !== false) return result;
       lastError = undefined;
     } catch (error) {
       if (error instanceof GiveUp) throw error;
       lastError = error;
     }
     if (performance.now() - started >= timeoutMs) {
-      throw new Error(`waited ${timeoutMs} ms in vain until ${what}`, { cause: lastError });
+      throw new Error(`timed out after ${timeoutMs} ms waiting until ${what}`, { cause: lastError });
     }
     await new Promise(resolve => setTimeout(resolve, everyMs));
   }
 }
 
-/** Thrown by a probe that knows that waiting is pointless. */
+/** A probe throws this to stop polling at once. */
 export class GiveUp extends Error {
   override readonly name = 'GiveUp';
 }

@@ -1,6 +1,6 @@
 import { isVaultError, type VaultError } from '../../src/core/errors.ts';
 
-/** What a piece of work fails with; undefined when it does not. */
+/** Returns the reason with which a promise rejects, or `undefined` if it resolves. */
 export async function failureOf(work: Promise<unknown>): Promise<unknown> {
   return await work.then(
     () => undefined,
@@ -8,9 +8,9 @@ export async function failureOf(work: Promise<unknown>): Promise<unknown> {
   );
 }
 
-/** The error of this package that a piece of work fails with. Fails when it does not. */
+/** Returns the `VaultError` with which a promise rejects. Throws on any other outcome. */
 export async function failure(work: Promise<unknown>): Promise<VaultError> {
   const error = await failureOf(work);
-  if (!isVaultError(error)) throw new Error('it did not fail as it should', { cause: error });
+  if (!isVaultError(error)) throw new Error('expected the call to fail with a VaultError', { cause: error });
   return error;
 }

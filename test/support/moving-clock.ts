@@ -1,7 +1,7 @@
 import type { Clock } from '../../src/core/clock.ts';
 import type { Fake, FakeFlavor } from '../../src/testing/index.ts';
 
-/** Whoever waits by it moves the fake's time. Only for waiting: a time-out set by it fires at once. */
+/** A clock whose timers advance the fake's time. Use it only for delays, because a timeout on it fires at once. */
 export function movingClock(fake: Fake<FakeFlavor>): Clock {
   return {
     monotonicMs: () => fake.clock.now(),

@@ -4,7 +4,7 @@ import type { TestContext } from 'vitest';
 
 type Context = Pick<TestContext, 'skip'>;
 
-/** How the note of such a skipped test begins. The last lines of a run find it by this. */
+/** The prefix of the note of such a skipped test. The summary of a run finds the test by it. */
 export const notRunNote = 'needs ';
 
 /** Skips a test that this machine cannot run, and has it named at the end. With `CI=true` the test fails instead. */

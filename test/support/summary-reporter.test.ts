@@ -34,7 +34,7 @@ function moduleOf(
   return module as unknown as TestModule;
 }
 
-test('the totals of a run count its tests and name those that failed', () => {
+test('totals counts the tests of a run and names those that failed', () => {
   const modules = [
     moduleOf('passed', ['passed', 'passed', 'skipped']),
     moduleOf('failed', ['passed', 'failed', 'failed']),
@@ -48,7 +48,7 @@ test('the totals of a run count its tests and name those that failed', () => {
   });
 });
 
-test('what passed at a second try only is named, with what it had failed', () => {
+test('totals names a test that passed only on a retry, with its first error', () => {
   expect(totals([moduleOf('passed', ['passed'], { flaky: true })], 0)).toMatchObject({
     passed: 1,
     failed: 0,
@@ -56,7 +56,7 @@ test('what passed at a second try only is named, with what it had failed', () =>
   });
 });
 
-test('a file that does not load, a hook that breaks and an error outside of every test count as failures', () => {
+test('totals counts a load error, a hook error and an unhandled error as failures', () => {
   const errors = [new Error('cannot be found')];
   expect(totals([moduleOf('failed', [], { errors })], 0)).toMatchObject({
     passed: 0,
@@ -112,7 +112,7 @@ test("the reporter for node:test counts the site's checks, and names those that 
   });
 });
 
-test('a test that never came to an end counts as a failure', () => {
+test('totals counts a test that never finished as a failure', () => {
   expect(totals([moduleOf('passed', ['passed', 'pending'])], 0)).toMatchObject({
     passed: 1,
     failed: 1,

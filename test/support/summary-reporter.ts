@@ -3,7 +3,8 @@ import type { Reporter, TestCase, TestModule } from 'vitest/node';
 
 /**
  * Appends the totals of a run as one line of JSON to the file that `VAULT_LIFECYCLE_TOTALS` names, so that several
- * runs can be added up, with the names of what failed and of what passed at a second try only. Without it, does nothing.
+ * runs can be added up. The line names the tests that failed or passed only on a retry. Without the variable, the
+ * reporter does nothing.
  */
 export default class SummaryReporter implements Reporter {
   onTestRunEnd(modules: readonly TestModule[], unhandledErrors: readonly unknown[] = []): void {
@@ -17,13 +18,13 @@ export interface Totals {
   readonly passed: number;
   readonly failed: number;
   readonly skipped: number;
-  /** What failed, and with what. */
+  /** Each failure, with its error. */
   readonly failures: readonly string[];
-  /** What passed at a second try only, and with what it had failed. */
+  /** Each test that passed only on a retry, with its first error. */
   readonly passedLater: readonly string[];
 }
 
-/** A file that does not load and an error outside of every test count as failures: they must not read as "0 failed". */
+/** Load errors and unhandled errors count as failures, so that such a run never reports "0 failed". */
 export function totals(modules: readonly TestModule[], unhandledErrors: number): Totals {
   const counts = { passed: 0, failed: unhandledErrors, skipped: 0 };
   const failures = unhandledErrors > 0 ? [`${unhandledErrors} errors outside of every test`] : [];

@@ -7,15 +7,15 @@ interface Timer {
 }
 
 /**
- * A clock that moves only when a test moves it. `advance` stops at each timer on the way and lets everything that
- * waits for answers run before it goes on, so that months pass in milliseconds and in the right order.
+ * A clock that moves only when a test advances it. `advance` stops at each timer and lets pending promises settle
+ * before it continues, so that months pass in milliseconds and in the right order.
  */
 export class VirtualClock implements Clock {
   readonly #timers = new Set<Timer>();
   #steadyMs = 0;
   #wallMs: number;
   #order = 0;
-  /** Called whenever time has moved: others who go by this clock may have to look again. */
+  /** Called whenever time has advanced, so that other users of this clock can check their timers. */
   onMove: () => void = () => {};
 
   constructor(startMs: number = Date.UTC(2026, 0, 1)) {
@@ -41,7 +41,7 @@ export class VirtualClock implements Clock {
     return this.#timers.size;
   }
 
-  /** Lets everything run that does not wait for time. */
+  /** Runs all pending work that does not wait for a timer. */
   async settle(): Promise<void> {
     for (let round = 0; round < 2; round++) await new Promise(resolve => setImmediate(resolve));
   }
@@ -59,15 +59,15 @@ export class VirtualClock implements Clock {
     await this.settle();
   }
 
-  /** Advances in steps until it is so. Throws when it still is not after `maxMs`. */
+  /** Advances in steps until `done` returns true. Throws if that takes more than `maxMs`. */
   async advanceUntil(done: () => boolean, maxMs: number, stepMs = 100): Promise<void> {
-    for (let gone = 0; !done(); gone += stepMs) {
-      if (gone >= maxMs) throw new Error(`not so within ${maxMs} ms of virtual time`);
+    for (let elapsedMs = 0; !done(); elapsedMs += stepMs) {
+      if (elapsedMs >= maxMs) throw new Error(`the condition was not met within ${maxMs} ms of virtual time`);
       await this.advance(stepMs);
     }
   }
 
-  /** The machine sleeps: the wall goes on, the steady clock and every timer stand still. */
+  /** Simulates a suspend: the wall clock advances, while the monotonic clock and all timers stand still. */
   sleepMachine(ms: number): void {
     this.#wallMs += ms;
   }

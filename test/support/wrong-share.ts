@@ -1,10 +1,10 @@
 /**
- * A share of no cluster, as hex, at a place where none of the given ones is: two of one place are refused for another
- * reason, and where a server puts its shares is chance.
+ * Returns a wrong key share in hex, with an x coordinate that none of the given shares has. A server picks its
+ * coordinates at random, and rejects a duplicate with a different error.
  */
 export function wrongShare(...given: readonly string[]): string {
   const taken = given.map(share => share.slice(-2));
-  const place = ['fe', 'fd', 'fc', 'fb', 'fa'].find(each => !taken.includes(each));
-  if (place === undefined) throw new Error('wrongShare: more shares were given than it has places');
-  return `${'5a'.repeat(32)}${place}`;
+  const x = ['fe', 'fd', 'fc', 'fb', 'fa'].find(each => !taken.includes(each));
+  if (x === undefined) throw new Error('wrongShare: more shares were given than it has spare x coordinates');
+  return `${'5a'.repeat(32)}${x}`;
 }

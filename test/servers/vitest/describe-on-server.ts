@@ -4,8 +4,8 @@ import { flavors, selectedFlavors, serverAvailable } from '../flavors.ts';
 import { suiteSuffix } from './suite-suffix.ts';
 
 /**
- * `describe` for tests that need this server. Where it cannot be had they are skipped, hooks and all, and the
- * last lines of the run say so; with `CI=true` that is a failure.
+ * `describe` for tests that need this server. If it is unavailable, the tests and their hooks are skipped, and the
+ * summary of the run reports that. With `CI=true` the run fails instead.
  */
 export function describeOnServer(id: FlavorId, name: string, body: (flavor: Flavor) => void): void {
   const title = `${name} ${suiteSuffix(id)}`;
@@ -21,7 +21,7 @@ export function describeOnServer(id: FlavorId, name: string, body: (flavor: Flav
   });
 }
 
-/** The same tests once for each server that this run is for, see `selectedFlavors`. */
+/** Defines the same tests once for each server of this run. See `selectedFlavors`. */
 export function describeOnServers(name: string, body: (flavor: Flavor) => void): void {
   for (const id of selectedFlavors()) describeOnServer(id, name, body);
 }

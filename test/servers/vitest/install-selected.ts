@@ -1,7 +1,7 @@
 import { selectedFlavors } from '../flavors.ts';
 import { installServer } from '../install-server.ts';
 
-/** Global setup of the live tests: gets the servers that this run is for. One that cannot be had is named at the end. */
+/** The global setup of the live tests. It installs the servers of this run, and the summary names any that failed. */
 export default async function installSelected(): Promise<void> {
   for (const id of selectedFlavors()) {
     await installServer(id, line => console.log(line)).catch((error: unknown) =>

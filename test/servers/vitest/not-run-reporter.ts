@@ -4,7 +4,7 @@ import type { FlavorId } from '../flavors.ts';
 import { knownFlavorIds, serverAvailable } from '../flavors.ts';
 import { suiteSuffix } from './suite-suffix.ts';
 
-/** Ends a run with which tests did not run because a server or a program is missing. */
+/** Lists, at the end of a run, the tests that were skipped because a server or a program is missing. */
 export default class NotRunReporter implements Reporter {
   onTestRunEnd(modules: readonly TestModule[]): void {
     for (const line of notRunLines(modules)) console.log(line);
@@ -41,7 +41,7 @@ function withoutServer(skipped: readonly TestCase[]): readonly string[] {
   });
 }
 
-/** A suite made for one server says so at the end of its name, a project at the end of its own. */
+/** The name of a suite or a project that needs one server ends with the ID of that server. */
 function needs(test: TestCase, id: FlavorId): boolean {
   if (test.project.name.endsWith(`:${id}`)) return true;
   for (let parent = test.parent; parent.type === 'suite'; parent = parent.parent) {

@@ -1,7 +1,7 @@
 import { afterEach, onTestFailed } from 'vitest';
 import type { ServerCluster } from '../start-cluster.ts';
 
-/** Called inside a test: when it fails, the end of every node's log follows its error, with secrets taken out. */
+/** Call it inside a test. If the test fails, the redacted tail of every node's log follows its error. */
 export function showLogsIfThisTestFails(cluster: ServerCluster, lines = 60): void {
   onTestFailed(() => console.error(cluster.logTails(lines)));
 }

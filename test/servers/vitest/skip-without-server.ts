@@ -3,8 +3,8 @@ import type { FlavorId } from '../flavors.ts';
 import { serverAvailable } from '../flavors.ts';
 
 /**
- * For the setup file of a project whose tests all run on this server: skips every test where it cannot be had, and
- * says why; with `CI=true` every test fails instead.
+ * For the setup file of a project whose tests all run on this server. If the server is unavailable, every test is
+ * skipped with the reason. With `CI=true` every test fails instead.
  */
 export function skipWithoutServer(id: FlavorId): void {
   const available = serverAvailable(id);

@@ -1,6 +1,6 @@
 import type { FlavorId } from '../flavors.ts';
 
-/** How the name of a suite ends that needs this server; the closing lines of a run find them by it. */
+/** Returns the suffix of the name of a suite that needs this server. The summary of a run finds suites by it. */
 export function suiteSuffix(id: FlavorId): string {
   return `on ${id}`;
 }

@@ -35,7 +35,7 @@ export const googleKey: string = JSON.stringify({
   private_key: cloudIssuer.privatePem,
 });
 
-/** What the metadata services say of the one machine in each cloud. */
+/** The claims that the metadata service of each cloud returns for its one machine. */
 export const machineClaims: Readonly<Record<'gcp' | 'azure', object>> = {
   gcp: {
     sub: '1001',
@@ -152,7 +152,7 @@ export async function startClouds(): Promise<
 
 const [sts, google] = ['https://sts.example', 'https://google.example'];
 
-/** What points each method at the stand-ins, and a role. With these credentials no plugin asks a metadata service. */
+/** The configuration and roles for the stand-ins. With these credentials no plugin queries a metadata service. */
 export const cloudSettings: Readonly<
   Record<'aws' | 'azure' | 'gcp', Record<string, Record<string, unknown>>>
 > = {

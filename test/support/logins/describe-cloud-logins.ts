@@ -14,7 +14,7 @@ import { expectSecondFactor, type LoginServer, mountLogin } from './describe-log
 import { startHttpStandIn } from './http-stand-in.ts';
 import { temporaryFile } from './temporary-file.ts';
 
-/** What the logins of clouds do, on the fake and on a Vault with their plugins. */
+/** Defines the tests of the cloud logins, for the fake and for a Vault with their plugins. */
 export function describeCloudLogins(server: () => LoginServer): void {
   let metadataAddress: string;
   beforeAll(async () => {
@@ -52,7 +52,7 @@ export function describeCloudLogins(server: () => LoginServer): void {
     await expectSecondFactor(server(), mount, method);
   }
 
-  async function expectRefusal(method: AuthMethod, words: string): Promise<void> {
+  async function expectDenial(method: AuthMethod, words: string): Promise<void> {
     const { message } = await failure(openSession(server().vault, method));
     expect(message).toContain('the server denies logins');
     expect(message).toContain(words);
@@ -62,7 +62,7 @@ export function describeCloudLogins(server: () => LoginServer): void {
     const at = { ...(await mounted('aws')), stsAddress: 'https://sts.example' };
     const withKey = (accessKeyId: string) =>
       aws({ ...at, credentials: { accessKeyId, secretAccessKey: 'example' } });
-    await expectRefusal(withKey('OTHER'), 'InvalidClientTokenId');
+    await expectDenial(withKey('OTHER'), 'InvalidClientTokenId');
     await expectLogin(at.mount, withKey('AKIDEXAMPLE'), { account_id: '123456789012' });
   });
 
@@ -76,26 +76,26 @@ export function describeCloudLogins(server: () => LoginServer): void {
     await expectLogin(at.mount, gcp({ ...at, serviceAccount: 'default' }), { project_id: 'shop' });
   });
 
-  it('gcp logs in as its machine, and with an iam role only if that allows an hour', async () => {
+  it('gcp logs in with the instance identity, and with an iam role only if max_jwt_exp allows an hour', async () => {
     const at = await mounted('gcp');
-    await expectRefusal(gcp(at), 'expire within 900 seconds');
+    await expectDenial(gcp(at), 'expire within 900 seconds');
     await server().root.write(`auth/${at.mount}/role/app`, { max_jwt_exp: '1h' });
     await (await openSession(server().vault, gcp(at))).close();
     await expectLogin(at.mount, gcp({ ...at, role: 'machine' }), { instance_name: 'web' });
   });
 
-  it('azure logs in as its machine', async () => {
+  it('azure logs in with the managed identity of its VM', async () => {
     const at = await mounted('azure');
     await expectLogin(at.mount, azure(at), { vm_name: 'web', resource_group_name: 'shop' });
   });
 
-  it('azure does not take a refusal with status 500 for an outage', async () => {
+  it('azure treats a denial with status 500 as a rejected login, not as an outage', async () => {
     const at = await mounted('azure');
     const token = (claims: object) =>
       azure({ ...at, jwt: cloudIssuer.sign({ ...machineClaims.azure, ...claims }) });
-    await expectRefusal(azure({ ...at, resource: 'other' }), 'expected audience');
-    await expectRefusal(token({ exp: 1_600_000_000 }), 'token is expired');
-    await expectRefusal(token({ oid: 'other' }), 'not authorized');
-    await expectRefusal(token({}), 'resource_group_name are required');
+    await expectDenial(azure({ ...at, resource: 'other' }), 'expected audience');
+    await expectDenial(token({ exp: 1_600_000_000 }), 'token is expired');
+    await expectDenial(token({ oid: 'other' }), 'not authorized');
+    await expectDenial(token({}), 'resource_group_name are required');
   });
 }

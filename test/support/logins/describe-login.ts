@@ -29,12 +29,12 @@ export async function mountLogin(
   return mount;
 }
 
-/** What a session passes to a method, for a single login without one. */
+/** Returns the context that a session passes to an auth method, for a single login without a session. */
 export function loginContext(vault: VaultClient): LoginContext {
   return { vault, clock: vault.clock, signal: new AbortController().signal, reason: 'open', skipped() {} };
 }
 
-/** Makes a mount want a second factor, and checks that the method then logs in with one and not without. */
+/** Enforces MFA on a mount, and checks that the method then logs in only with a second factor. */
 export async function expectSecondFactor(
   { vault, root }: LoginServer,
   mount: string,
@@ -58,9 +58,9 @@ export async function expectSecondFactor(
   expect(await session.vault.auth.token.lookupSelf()).toMatchObject({ entity_id });
 }
 
-/** What every login with a password or a token does, on the fake, on built-in methods and on plugins. */
+/** Defines the tests that all password and token logins share, for the fake, built-in methods and plugins. */
 export function describeLogin(type: LoginType, server: () => LoginServer): void {
-  const { method, setUp, name, metadata, refused } = loginCases[type];
+  const { method, setUp, name, metadata, rejectionCode } = loginCases[type];
 
   async function mounted() {
     const { root, fake } = server();
@@ -73,7 +73,7 @@ export function describeLogin(type: LoginType, server: () => LoginServer): void 
   }
 
   describe(`a login with ${type}`, () => {
-    it('returns a token that can be renewed, and answers a second factor', async () => {
+    it('returns a renewable token, and supports MFA', async () => {
       const { vault, mount, right } = await mounted();
       await using session = await openSession(vault, method(mount, right));
       const { token } = session.vault.auth;
@@ -84,21 +84,21 @@ export function describeLogin(type: LoginType, server: () => LoginServer): void 
       await expectSecondFactor(server(), mount, method(mount, right));
     });
 
-    it('fails at once with wrong credentials, does not show them, and locks nobody out', async () => {
+    it('fails at once with wrong credentials, does not reveal them, and causes no lockout', async () => {
       const { vault, mount, right, wrong } = await mounted();
       const mistaken = method(mount, () => wrong);
       const error = await failure(openSession(vault, mistaken));
-      expect(error.code, error.message).toBe(refused);
+      expect(error.code, error.message).toBe(rejectionCode);
       expect(error.message).not.toMatch(/five rejected|still trying|no auth method/);
       expect(inspect(error, { depth: 9 })).not.toContain(wrong);
       for (let times = 0; times < 6; times++) {
         const again = await failure(mistaken.login(loginContext(vault)));
-        expect(again.name === 'CredentialsError').toBe(refused === 'CREDENTIALS_REJECTED');
+        expect(again.name === 'CredentialsError').toBe(rejectionCode === 'CREDENTIALS_REJECTED');
       }
       expect(await method(mount, right).login(loginContext(vault))).toMatchObject({ metadata });
     });
 
-    it('reads its file anew, and logs in by itself when the file is right again', async () => {
+    it('rereads its credential file, and logs in automatically once the file is correct again', async () => {
       const { vault, root, mount, right, wrong } = await mounted();
       const file = temporaryFile(`\uFEFF${right}\r\n`);
       await using session = await openSession(vault, method(mount, passwordFile(file, { pollMs: 10 })));
@@ -111,7 +111,7 @@ export function describeLogin(type: LoginType, server: () => LoginServer): void 
       await expect.poll(() => session.health().ready, { timeout: 14_000 }).toBe(true);
     });
 
-    it('says so if nothing is mounted at its path', async () => {
+    it('reports that no auth method is mounted at its path', async () => {
       const error = await failure(openSession(server().vault, method('nowhere', 'anything')));
       expect(error.message).toContain('there is no auth method at this mount');
     });

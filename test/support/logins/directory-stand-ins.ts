@@ -24,7 +24,7 @@ export async function startLdap(password: string): Promise<DirectoryStandIn> {
     socket
       .on('error', () => {})
       .on('data', message => {
-        const send = (answer: Buffer): boolean => socket.write(sequence(childAt(message, 0), answer));
+        const send = (response: Buffer): boolean => socket.write(sequence(childAt(message, 0), response));
         const operation = childAt(message, 1);
         const field = (index: number): string => contentOf(childAt(operation, index)).toString();
         if (operation[0] === 0x60) return send(result(0x61, field(2) === password ? 0 : 49));
@@ -69,14 +69,14 @@ export async function startRadius(password: string): Promise<DirectoryStandIn> {
 /** GitHub. Ada is in the team `ops` of `acme`. */
 export async function startGithub(token: string): Promise<DirectoryStandIn> {
   const organization = { id: 7, login: 'acme' };
-  const answers: Record<string, unknown> = {
+  const responses: Record<string, unknown> = {
     '/user': { login: 'ada' },
     '/user/orgs': [organization],
     '/user/teams': [{ name: 'ops', slug: 'ops', organization }],
   };
   const server = await startHttpStandIn(({ url, headers }) =>
     headers.authorization === `Bearer ${token}`
-      ? [200, answers[url.pathname]]
+      ? [200, responses[url.pathname]]
       : [401, { message: 'Bad credentials' }],
   );
   return { ...server, config: { organization: 'acme', organization_id: 7, base_url: server.address } };
@@ -85,7 +85,7 @@ export async function startGithub(token: string): Promise<DirectoryStandIn> {
 /** Signs the certificate of Okta's stand-in. The plugin must trust it. */
 export const oktaAuthority: CertificateAuthority = createCertificateAuthority();
 
-/** Okta. With `verify`, Ada has a second factor, and that function answers for it. */
+/** Okta. With `verify`, Ada has a second factor, and that function returns the response to its verification. */
 export async function startOkta(
   password: string,
   verify?: (code: string | undefined) => StandInResponse,

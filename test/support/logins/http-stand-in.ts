@@ -21,7 +21,7 @@ export interface HttpStandIn extends AsyncDisposable {
 
 /** Starts a web service on loopback, in place of an identity provider or a metadata service. */
 export async function startHttpStandIn(
-  answer: (request: SeenRequest) => StandInResponse | Promise<StandInResponse>,
+  respond: (request: SeenRequest) => StandInResponse | Promise<StandInResponse>,
   tls?: { readonly certificatePem: string; readonly keyPem: string },
 ): Promise<HttpStandIn> {
   const requests: SeenRequest[] = [];
@@ -34,7 +34,7 @@ export async function startHttpStandIn(
       body: await text(request),
     };
     requests.push(seen);
-    const [status, body, more] = await answer(seen);
+    const [status, body, more] = await respond(seen);
     response.writeHead(status, { 'content-type': 'application/json', ...more });
     response.end(typeof body === 'string' ? body : JSON.stringify(body));
   };

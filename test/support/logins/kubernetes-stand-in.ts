@@ -22,7 +22,7 @@ export async function startKubernetes(): Promise<KubernetesStandIn> {
     ...server,
     config: {
       kubernetes_host: server.address,
-      // The server must not use the service account of the machine that runs the tests. OpenBao then wants a CA.
+      // The server must not use the service account of the machine that runs the tests. OpenBao then requires a CA.
       disable_local_ca_jwt: true,
       kubernetes_ca_cert: createCertificateAuthority().caPem,
       pem_keys: [issuer.publicPem],

@@ -20,7 +20,7 @@ export interface LoginCase {
   readonly name: string;
   readonly metadata: Readonly<Record<string, string>>;
   /** The code for wrong credentials. Those that are `CREDENTIALS_REJECTED` are sent only once. */
-  readonly refused: 'CREDENTIALS_REJECTED' | 'LOGIN_FAILED';
+  readonly rejectionCode: 'CREDENTIALS_REJECTED' | 'LOGIN_FAILED';
 }
 
 export type LoginType = 'userpass' | 'jwt' | 'kubernetes' | 'ldap' | 'radius' | 'okta' | 'github';
@@ -31,7 +31,7 @@ const withPassword = (method: typeof userpass, more = {}): Omit<LoginCase, 'setU
   method: (mount, password) => method({ mount, username: 'ada', password }),
   name: 'ada',
   metadata: { username: 'ada', ...more },
-  refused: 'CREDENTIALS_REJECTED',
+  rejectionCode: 'CREDENTIALS_REJECTED',
 });
 const policies = ['app'];
 
@@ -69,7 +69,7 @@ export const loginCases: Readonly<Record<LoginType, LoginCase>> = {
     method: (mount, token) => github({ mount, token }),
     name: 'ada',
     metadata: { username: 'ada', org: 'acme' },
-    refused: 'LOGIN_FAILED',
+    rejectionCode: 'LOGIN_FAILED',
     async setUp() {
       const standIn = await startGithub('her-token');
       return {
@@ -84,7 +84,7 @@ export const loginCases: Readonly<Record<LoginType, LoginCase>> = {
     method: (mount, token) => jwt({ mount, jwt: token }),
     name: 'ada',
     metadata: { role: 'app' },
-    refused: 'LOGIN_FAILED',
+    rejectionCode: 'LOGIN_FAILED',
     async setUp() {
       const { sign, publicPem } = jwtIssuer();
       const config = { jwt_validation_pubkeys: [publicPem], default_role: 'app' };
@@ -106,7 +106,7 @@ export const loginCases: Readonly<Record<LoginType, LoginCase>> = {
       service_account_secret_name: '',
       service_account_uid: 'uid-default-app',
     },
-    refused: 'LOGIN_FAILED',
+    rejectionCode: 'LOGIN_FAILED',
     async setUp() {
       const standIn = await startKubernetes();
       const role = {

@@ -4,7 +4,7 @@ import { jwtIssuer } from './jwt-issuer.ts';
 
 const issuer = jwtIssuer('RS256');
 
-/** An identity provider that logs everybody in as Ada, with codes that the fake takes too. `claims` go into the ID token. */
+/** A provider that logs everybody in as Ada, with codes that the fake also accepts. `claims` go into the ID token. */
 export function startOidcProvider(claims: object = {}): Promise<HttpStandIn> {
   return startHttpStandIn(({ url: { origin, pathname, href }, body }) => {
     if (pathname === '/keys') return [200, issuer.jwks];

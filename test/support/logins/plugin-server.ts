@@ -14,7 +14,7 @@ export interface PluginServer extends AsyncDisposable {
   readonly root: VaultClient;
 }
 
-/** The Vault 1.21.0 of the tests is a minimal build. This is the nearest version that can be had with every plugin. */
+/** The Vault 1.21.0 of the tests is a minimal build. This is the nearest version that is available with every plugin. */
 export const fullVault: FlavorId = 'vault-1.21.2';
 
 const folder = fileURLToPath(new URL('../../../.servers/auth-plugins', import.meta.url));

@@ -20,7 +20,7 @@ import type { SubjectNode } from './target.ts';
 
 const scheme = { secret_shares: 5, secret_threshold: 3 };
 
-describe('what a rekey leaves behind', () => {
+describe('the effects of a rekey', () => {
   let subject: ReadySubject;
   let root: VaultClient;
   /** The shares that are valid now. */
@@ -52,7 +52,7 @@ describe('what a rekey leaves behind', () => {
   }
   const operator = () => allowed(['sys/rotate/root/*', 'sys/rekey/*', 'sys/generate-root*']);
 
-  it('is a new generation, which a rotation and a rehearsal are not', async () => {
+  it('a rekey starts a new key generation, but a keyring rotation and a rehearsal do not', async () => {
     const first = await readKeyGeneration(root);
     await rotateKeyring(root);
     await rehearseShares(root, shares);
@@ -68,14 +68,14 @@ describe('what a rekey leaves behind', () => {
     expect(nextSteps?.at(-1)).toContain('The keyring was not rotated');
   });
 
-  it('has an unknown generation for a token that may not take a snapshot', async () => {
+  it('the key generation is unknown if the token cannot take a snapshot', async () => {
     const { mark, previousMark, nextSteps } = await rekey({}, await operator());
     expect(mark).toEqual({ clusterId: expect.any(String), seal: 'shamir', shares: 5, threshold: 3 });
     expect(compareKeyGenerations(mark, previousMark)).toBe('unknown');
     expect(nextSteps?.[0]).toContain('Check that every member');
   });
 
-  it('is not taken for a second rekey, and keeps its date', async () => {
+  it('a second run of the same plan creates no new shares and keeps the recorded date', async () => {
     const { plan } = await rekey({ datePolicy: 'date' });
     const date = await root.sys.policies.read('date');
     await subject.passTime(20);
@@ -93,14 +93,14 @@ describe('what a rekey leaves behind', () => {
     expect((await root.sys.policies.read('date')).policy).toContain(undated.mark?.generation);
   });
 
-  it('never replaces a policy that has rules', async () => {
+  it('datePolicy never replaces a policy that has rules', async () => {
     const rules = 'path "a" { capabilities = ["read"] }';
     await root.sys.policies.write('in-use', rules);
     expect((await rekey({ datePolicy: 'in-use' })).nextSteps?.at(-1)).toContain('has other content');
     expect((await root.sys.policies.read('in-use')).policy).toBe(rules);
   });
 
-  it('is never stored inside the cluster, also among other stores', async () => {
+  it('the new shares are never stored inside the cluster, even as one of several key stores', async () => {
     const inside = () => vaultKeyStore(root, 'safe', 'own');
     for (const keyStore of [inside(), keyStores([memoryStore(), Promise.resolve(inside())])])
       expect((await failure(rekey({ keyStore }))).message).toContain('is inside the cluster');
@@ -110,7 +110,7 @@ describe('what a rekey leaves behind', () => {
     expect(await inside().load()).toBeUndefined();
   });
 
-  it('needs a store in Vault that may be updated, which then keeps the mark', async () => {
+  it('vaultKeyStore needs the update capability, and stores the key generation', async () => {
     const weak = await allowed(['safe/*'], ['create', 'read']);
     const path = unique('keys');
     expect((await failure(vaultKeyStore(weak, 'safe', path).prepare())).code).toBe('PERMISSION_DENIED');
@@ -121,7 +121,7 @@ describe('what a rekey leaves behind', () => {
     expect([await store.loadMark?.(), (await store.load())?.keys]).toEqual([mark, shares]);
   });
 
-  it('leaves the other fields of a secret as they are when it marks them', async () => {
+  it('saveMark keeps the other fields of the secret', async () => {
     const path = unique('keys');
     const data = { unseal_keys_hex: shares, note: 'copied from the safe' };
     const leader = root.withReads('leader');
@@ -132,7 +132,7 @@ describe('what a rekey leaves behind', () => {
   });
 
   it.each(['rehearsal', 'root token', 'old shares', 'new shares'])(
-    'is named when the token ends while people type: %s',
+    'the error reports a token that expires while shares are entered: %s',
     async moment => {
       const vault = await operator();
       const keyStore = memoryStore();
@@ -157,7 +157,7 @@ describe('what a rekey leaves behind', () => {
     },
   );
 
-  it('does not let keepUnsealed block the holders with the old shares', async () => {
+  it("keepUnsealed with the old shares does not reset the holders' unseal progress", async () => {
     const { plan } = await rekey();
     await root.sys.seal();
     const waiting = shares.slice(0, 3);
@@ -176,22 +176,22 @@ describe('what a rekey leaves behind', () => {
   });
 });
 
-it('a rekey names the node that missed it, which needs the old shares once', {
+it('rekeyCluster reports a node that missed the rekey, which needs the old shares once', {
   timeout: 180_000,
 }, async () => {
   const subject = await startReady({ nodes: 3, shares: 5, threshold: 3 });
   onTestFinished(() => subject.stop());
   const root = subject.connect({ clock: subject.clock, token: subject.rootToken });
-  const away = (await subject.standbys())[0] as SubjectNode;
-  await away.kill();
+  const offline = (await subject.standbys())[0] as SubjectNode;
+  await offline.kill();
   const keyStore = memoryStore();
   const plan = { ...scheme, secret_threshold: 4, shares: subject.unsealKeys, keyStore };
-  expect((await rekeyCluster(root, plan)).missedNodes).toEqual([away.address]);
+  expect((await rekeyCluster(root, plan)).missedNodes).toEqual([offline.address]);
   const leader = root.withNode((await subject.active()).address);
-  expect((await rekeyCluster(leader, plan)).missedNodes).toEqual([away.id]);
+  expect((await rekeyCluster(leader, plan)).missedNodes).toEqual([offline.id]);
 
-  await away.start();
-  const node = root.withNode(away.address);
+  await offline.start();
+  const node = root.withNode(offline.address);
   const { message } = await failure(unsealNode(node, keyStore.keys?.keys ?? []));
   expect(message).toContain('needs the previous shares once');
   expect(message).not.toMatch(/delete|wipe/);
@@ -199,7 +199,7 @@ it('a rekey names the node that missed it, which needs the old shares once', {
 });
 
 it.each([3, 4])(
-  'a node that missed a rekey to a threshold of %i does not keep a bootstrap from unsealing the others',
+  'bootstrapCluster unseals the other nodes if one missed a rekey to a threshold of %i',
   { timeout: 180_000 },
   async secret_threshold => {
     const subject = await startReady({ nodes: 3, shares: 5, threshold: 4 });
@@ -207,8 +207,8 @@ it.each([3, 4])(
     const root = subject.connect({ clock: subject.clock, token: subject.rootToken });
     const nodes = subject.nodes.map(({ id, address }) => ({ id, vault: root.withNode(address) }));
     // The bootstrap begins with this node.
-    const [away, ...others] = subject.nodes as readonly [SubjectNode, ...SubjectNode[]];
-    await away.kill();
+    const [offline, ...others] = subject.nodes as readonly [SubjectNode, ...SubjectNode[]];
+    await offline.kill();
     const leader = await findLeader(root, { timeoutMs: 60_000 });
     const keyStore = memoryStore();
     await rekeyCluster(leader, { ...scheme, secret_threshold, shares: subject.unsealKeys, keyStore });
@@ -226,7 +226,7 @@ it.each([3, 4])(
     expect(error.message).toContain('needs the previous shares once');
     const statuses = await Promise.all(nodes.map(({ vault }) => vault.sys.sealStatus()));
     expect(statuses.map(status => status.sealed)).toEqual([true, false, false]);
-    expect((await findLeader(root, { timeoutMs: 60_000 })).nodes).not.toContain(away.address);
+    expect((await findLeader(root, { timeoutMs: 60_000 })).nodes).not.toContain(offline.address);
   },
 );
 

@@ -5,7 +5,7 @@ import { fact } from './facts.ts';
 import { sharedNode } from './shared.ts';
 import { target } from './target.ts';
 
-it('userpass has no login for a name that no user can have', async () => {
+it('a userpass login fails for a user name that matches no route', async () => {
   const { root, connect } = await sharedNode();
   const mount = await mountLogin(root, 'userpass', {});
   const vault = connect({ retry: { attempts: 1 } });
@@ -22,7 +22,7 @@ it.skipIf(target().id === 'vault-1.21.0').for([
   ['bound_service_account_namespaces', 'namespace not authorized'],
   ['audience', 'invalid audience'],
 ] as const)(
-  'a Kubernetes renewal after a change of %s ends as its product has it',
+  'a Kubernetes token renewal after a change of %s is allowed or denied, depending on the product',
   async ([field, reason]) => {
     const { root, vault } = await sharedNode();
     await using cluster = await startKubernetes();
@@ -36,7 +36,7 @@ it.skipIf(target().id === 'vault-1.21.0').for([
     const { token } = vault.withToken(auth?.client_token).auth;
     await token.renewSelf();
     await root.write(`auth/${mount}/role/app`, { ...role, [field]: 'other' });
-    const outcomes = { allowed: 'renewed', refused: `403 failed to renew entry: ${reason}` };
+    const outcomes = { allowed: 'renewed', rejected: `403 failed to renew entry: ${reason}` };
     expect(
       await token.renewSelf().then(
         () => 'renewed',
