@@ -78,15 +78,12 @@ describe('a node that was never initialized', () => {
       { secret_shares: 2, secret_threshold: 2, pgp_keys: ['AAAA'] },
     ],
   ];
-  it.each(impossible)(
-    'is not sent an init with invalid share settings: %s %s',
-    async (where, problem, request) => {
-      const error = await failure(subject.vault.sys.init(request));
-      expect(error).toMatchObject({ name: 'InvalidInputError', code: 'INVALID_INPUT', where });
-      expect(error.message).toBe(`${where}: ${problem}`);
-      expect(await subject.vault.sys.initialized()).toBe(false);
-    },
-  );
+  it.each(impossible)('is not sent an init with an invalid %s (%s): %j', async (where, problem, request) => {
+    const error = await failure(subject.vault.sys.init(request));
+    expect(error).toMatchObject({ name: 'InvalidInputError', code: 'INVALID_INPUT', where });
+    expect(error.message).toBe(`${where}: ${problem}`);
+    expect(await subject.vault.sys.initialized()).toBe(false);
+  });
 
   it('rejects recovery shares with a Shamir seal', async () => {
     const request = { secret_shares: 1, secret_threshold: 1, recovery_shares: 1, recovery_threshold: 1 };

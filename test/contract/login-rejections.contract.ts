@@ -21,27 +21,24 @@ it.skipIf(target().id === 'vault-1.21.0').for([
   ['bound_service_account_names', 'service account name not authorized'],
   ['bound_service_account_namespaces', 'namespace not authorized'],
   ['audience', 'invalid audience'],
-] as const)(
-  'a Kubernetes token renewal after a change of %s is allowed or denied, depending on the product',
-  async ([field, reason]) => {
-    const { root, vault } = await sharedNode();
-    await using cluster = await startKubernetes();
-    const role = {
-      bound_service_account_names: 'a*',
-      bound_service_account_namespaces: 'default',
-      audience: 'vault',
-    };
-    const mount = await mountLogin(root, 'kubernetes', { config: cluster.config, 'role/app': role });
-    const { auth } = await vault.write(`auth/${mount}/login`, { role: 'app', jwt: cluster.token() });
-    const { token } = vault.withToken(auth?.client_token).auth;
-    await token.renewSelf();
-    await root.write(`auth/${mount}/role/app`, { ...role, [field]: 'other' });
-    const outcomes = { allowed: 'renewed', rejected: `403 failed to renew entry: ${reason}` };
-    expect(
-      await token.renewSelf().then(
-        () => 'renewed',
-        ({ message }) => message,
-      ),
-    ).toContain(outcomes[fact('renewalOfDroppedAccount')]);
-  },
-);
+] as const)('only OpenBao 2.7 denies a Kubernetes renewal after a change of %s', async ([field, reason]) => {
+  const { root, vault } = await sharedNode();
+  await using cluster = await startKubernetes();
+  const role = {
+    bound_service_account_names: 'a*',
+    bound_service_account_namespaces: 'default',
+    audience: 'vault',
+  };
+  const mount = await mountLogin(root, 'kubernetes', { config: cluster.config, 'role/app': role });
+  const { auth } = await vault.write(`auth/${mount}/login`, { role: 'app', jwt: cluster.token() });
+  const { token } = vault.withToken(auth?.client_token).auth;
+  await token.renewSelf();
+  await root.write(`auth/${mount}/role/app`, { ...role, [field]: 'other' });
+  const outcomes = { allowed: 'renewed', rejected: `403 failed to renew entry: ${reason}` };
+  expect(
+    await token.renewSelf().then(
+      () => 'renewed',
+      ({ message }) => message,
+    ),
+  ).toContain(outcomes[fact('renewalOfDroppedAccount')]);
+});
