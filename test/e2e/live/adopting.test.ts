@@ -16,9 +16,9 @@ import { serverBinary } from '../../servers/flavors.ts';
 import { startCluster } from '../../servers/index.ts';
 import { describeOnServers } from '../../servers/vitest/index.ts';
 
-describeOnServers('a cluster that the command line made', ({ id: flavor }) => {
+describeOnServers('a cluster that the CLI initialized', ({ id: flavor }) => {
   it.each(['table', 'json', 'yaml'])(
-    'is unsealed, rehearsed and rekeyed with its output as %s',
+    'can be unsealed, rehearsed and rekeyed from the %s output of operator init',
     async format => {
       await using server = await startCluster({ flavor, storage: 'inmem' });
       const { address } = server.first;

@@ -7,14 +7,14 @@ import { describeOnServers } from '../../servers/vitest/index.ts';
 import { readTable } from '../../unit/api/read-table.ts';
 
 describeOnServers('the table of operations', flavor => {
-  /** The table is made from three servers. Any other is compared with the nearest of them. */
+  /** The table is generated from three servers. Any other version is compared with the nearest of them. */
   const recorded = recordedFlavorIds.find(id => targets[id].line === targets[flavor.id].line);
 
   /** Vault names a community and an enterprise edition; one document has the operations of both. */
   const isOn = (on: readonly string[]): boolean =>
     on.length === 0 || on.some(id => id.split('+')[0] === recorded);
 
-  it('has what the server offers and nothing else, or the differences are on file', async () => {
+  it("matches the server's operations, except for the recorded differences", async () => {
     await using server = await startApi(flavor.id);
     const offered = Object.keys(server.operations);
     const engines = new Set(offered.map(name => partsOf(name).engine));

@@ -30,23 +30,23 @@ const timeout = 120_000;
 /** Set it to 200 for an archive of about that many megabytes. */
 const megabytes = Number(process.env['VAULT_LIFECYCLE_SNAPSHOT_MB'] ?? 8);
 
-function take(node: ServerNode, token: string): Promise<Response> {
+function requestSnapshot(node: ServerNode, token: string): Promise<Response> {
   return fetch(`${node.address}/v1/sys/storage/raft/snapshot`, { headers: { 'X-Vault-Token': token } });
 }
 
-async function taken(node: ServerNode, token: string): Promise<Uint8Array> {
-  return new Uint8Array(await (await take(node, token)).arrayBuffer());
+async function downloadSnapshot(node: ServerNode, token: string): Promise<Uint8Array> {
+  return new Uint8Array(await (await requestSnapshot(node, token)).arrayBuffer());
 }
 
-/** Hands an archive to the server and waits until it has been applied: 204 only says that it was read. */
+/** Uploads an archive and returns the status. A 204 only means that it was read, not that it has been applied. */
 async function restore(node: ServerNode, token: string, archive: Uint8Array): Promise<number> {
-  const answer = await fetch(`${node.address}/v1/sys/storage/raft/snapshot`, {
+  const response = await fetch(`${node.address}/v1/sys/storage/raft/snapshot`, {
     method: 'POST',
     headers: { 'X-Vault-Token': token },
     body: Buffer.from(archive),
   });
-  await answer.arrayBuffer();
-  return answer.status;
+  await response.arrayBuffer();
+  return response.status;
 }
 
 async function mountSecrets(node: ServerNode, token: string): Promise<void> {
@@ -57,7 +57,7 @@ async function mountSecrets(node: ServerNode, token: string): Promise<void> {
 }
 
 async function writeValue(node: ServerNode, token: string, name: string, value: string): Promise<void> {
-  await waitUntil('the mount takes a value', async () => {
+  await waitUntil('the mount accepts a write', async () => {
     return (await plainRequest(node, 'PUT', `kept/${name}`, { token, body: { value } })).status === 204;
   });
 }
@@ -67,7 +67,7 @@ async function readValue(node: ServerNode, token: string, name: string): Promise
   return (body?.['data'] as { value?: unknown } | undefined)?.value;
 }
 
-/** What `vault operator raft snapshot inspect` says; undefined where there is no Vault on this machine. */
+/** Returns the output of `vault operator raft snapshot inspect`, or undefined if Vault is not installed. */
 function inspectedByVault(archive: Uint8Array): InspectOutput | undefined {
   const vault = serverAvailable('vault-1.21.4');
   if (!vault.ok) return undefined;
@@ -80,17 +80,17 @@ function inspectedByVault(archive: Uint8Array): InspectOutput | undefined {
   return JSON.parse(execFileSync(vault.path, command, { env, encoding: 'utf8' })) as InspectOutput;
 }
 
-describeOnServers('the archives of a server', flavor => {
+describeOnServers('snapshot archives', flavor => {
   const layout: SnapshotFlavor = targets[flavor.id].line;
 
-  it('are verified from the stream, open with the shares of the cluster, and tell its members', {
+  it('verifySnapshot verifies the stream and its sealed checksums, and reports the members', {
     timeout,
   }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, nodes: 3 });
     showLogsIfThisTestFails(cluster);
     const { keysBase64, rootToken } = await initAndUnseal(cluster, { shares: 5, threshold: 3 });
     const shares = keysBase64.slice(1, 4).map(share => new Uint8Array(Buffer.from(share, 'base64')));
-    const response = await take(cluster.first, rootToken);
+    const response = await requestSnapshot(cluster.first, rootToken);
     expect(response.headers.get('content-length')).toBeNull();
     const verdict = await verifySnapshot(response.body as ReadableStream<Uint8Array>, {
       unsealKey: combine(shares),
@@ -105,7 +105,9 @@ describeOnServers('the archives of a server', flavor => {
     );
   });
 
-  it('are inspected as Vault does, and are written again byte for byte', { timeout }, async context => {
+  it("inspectSnapshot agrees with Vault's CLI, and writeSnapshot reproduces the bytes", {
+    timeout,
+  }, async context => {
     await using cluster = await startCluster({ flavor: flavor.id });
     showLogsIfThisTestFails(cluster);
     const { keysBase64, rootToken } = await initAndUnseal(cluster);
@@ -116,7 +118,7 @@ describeOnServers('the archives of a server', flavor => {
         await writeValue(cluster.first, rootToken, `${at}-${half}`, randomBytes(375_000).toString('base64'));
       }
     }
-    const archive = await taken(cluster.first, rootToken);
+    const archive = await downloadSnapshot(cluster.first, rootToken);
     expect(archive.length).toBeGreaterThan(megabytes * 1e6);
 
     const inspection = await inspectSnapshot(archive, { hasher: () => createHash('sha256') });
@@ -134,7 +136,7 @@ describeOnServers('the archives of a server', flavor => {
     const tar = gunzipSync(archive);
     const sealed = filesOf(archive).at(-1)?.data.subarray(3, 15);
     const { meta } = inspection.verdict;
-    if (meta === undefined || sealed === undefined) throw new Error('no meta, or no sealed sums');
+    if (meta === undefined || sealed === undefined) throw new Error('no meta, or no sealed checksums');
     const written = writeSnapshot({
       flavor: layout,
       meta,
@@ -147,7 +149,7 @@ describeOnServers('the archives of a server', flavor => {
       await new Response(written as ReadableStream<Uint8Array<ArrayBuffer>>).arrayBuffer(),
     );
     const [, , sums, sealedSums] = filesOf(again);
-    // servers draw the order of the two lines at random, so only what follows the first three files may differ
+    // Servers write the two checksum lines in random order, so only the bytes before the checksum files are compared.
     const untilSums = tar.length - gunzipSync(archiveOf([sums, sealedSums] as never)).length;
     expect(gunzipSync(again).subarray(0, untilSums).equals(tar.subarray(0, untilSums))).toBe(true);
 
@@ -169,7 +171,9 @@ describeOnServers('the archives of a server', flavor => {
     expect(inspectedByVault(again)).toEqual(vault);
   });
 
-  it('are restored as written by us, and with their members reversed', { timeout }, async () => {
+  it('the server restores the output of writeSnapshot, and an archive with its files reversed', {
+    timeout,
+  }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, timing: 'restore' });
     showLogsIfThisTestFails(cluster);
     const node = cluster.first;
@@ -177,7 +181,7 @@ describeOnServers('the archives of a server', flavor => {
     const unsealKey = new Uint8Array(Buffer.from(keysBase64[0] as string, 'base64'));
     await mountSecrets(node, rootToken);
     await writeValue(node, rootToken, 'canary', 'before');
-    const archive = await taken(node, rootToken);
+    const archive = await downloadSnapshot(node, rootToken);
     const entries: SnapshotEntry[] = [];
     for await (const entry of snapshotEntries(archive)) entries.push(entry);
     const { meta } = await verifySnapshot(archive);
@@ -202,18 +206,18 @@ describeOnServers('the archives of a server', flavor => {
         `${name} is applied`,
         async () => (await readValue(node, rootToken, 'canary')) === 'before',
       );
-      // Vault 1.21 was seen to hang for ever when a restore came milliseconds after the last one was applied
+      // Vault 1.21 can hang forever if a restore arrives milliseconds after the previous one was applied.
       await new Promise(resolve => setTimeout(resolve, 1000));
     }
   });
 
-  it('are refused by the server where they are refused here', { timeout }, async () => {
+  it('both the server and verifySnapshot reject each damaged archive', { timeout }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, timing: 'restore' });
     showLogsIfThisTestFails(cluster);
     const node = cluster.first;
     const { keysBase64, rootToken } = await initAndUnseal(cluster);
     const unsealKey = new Uint8Array(Buffer.from(keysBase64[0] as string, 'base64'));
-    const archive = await taken(node, rootToken);
+    const archive = await downloadSnapshot(node, rootToken);
     const [meta, state, sums, sealed] = filesOf(archive);
     if (!meta || !state || !sums || !sealed) throw new Error('not four files');
     const changed = state.data.slice();

@@ -1,4 +1,4 @@
-/** What needs the issuer routes of a PKI engine, which the fake does not support. */
+/** These tests need the issuer routes of the PKI engine, which the fake does not support. */
 import { setTimeout } from 'node:timers/promises';
 import { beforeAll, expect, it } from 'vitest';
 import { certificate, pki } from '../../../src/engines/index.ts';
@@ -8,7 +8,7 @@ import { initAndUnseal, startCluster } from '../../servers/index.ts';
 import { describeOnServers } from '../../servers/vitest/index.ts';
 import { listen, visit } from '../../unit/node/certificates/tools.ts';
 
-type Made = Record<'certificate' | 'csr' | 'key_id' | 'issuer_id', string>;
+type Issued = Record<'certificate' | 'csr' | 'key_id' | 'issuer_id', string>;
 
 describeOnServers('a certificate', flavor => {
   let root: VaultClient;
@@ -28,10 +28,10 @@ describeOnServers('a certificate', flavor => {
     await pki(root, mount).writeRole('web', { key_type: 'ec', ttl: '1h' });
     const old = await pki(root, mount).generateRoot({ common_name: 'Old Root', key_type: 'ec', ttl });
     const write = async (path: string, body: Record<string, string>) =>
-      (await root.write<Made>(`${mount}/${path}`, body)).data;
+      (await root.write<Issued>(`${mount}/${path}`, body)).data;
     const open = (vault = root) =>
       certificate(vault, { mount, role: 'web', request: { common_name: 'localhost' } });
-    async function crossSign(common_name: string, ttl: string): Promise<Made> {
+    async function crossSign(common_name: string, ttl: string): Promise<Issued> {
       const next = await write('root/rotate/internal', { common_name, key_type: 'ec', ttl: '200h' });
       const { csr } = await write('intermediate/cross-sign', { common_name, key_ref: next.key_id });
       const bridge = await write(`issuer/${old.issuer_id}/sign-intermediate`, { csr, common_name, ttl });
@@ -43,7 +43,7 @@ describeOnServers('a certificate', flavor => {
   }
 
   it.each(['New Root', 'Old Root'])(
-    'loses no handshake in a change to a cross-signed root named %s',
+    'fails no handshake during a rotation to a cross-signed root named %s',
     async name => {
       const { old, open, crossSign } = await engineWithRoot('100h');
       await using early = await open();
@@ -69,7 +69,7 @@ describeOnServers('a certificate', flavor => {
     },
   );
 
-  it('is refused below an expired root, and outlives that once there is a new one', async () => {
+  it('is rejected under an expired root, and gets its full TTL once a new root exists', async () => {
     const { old, open, write, crossSign } = await engineWithRoot('2s');
     await write('issuer/default', { leaf_not_after_behavior: 'permit' });
     await setTimeout(old.expiration * 1000 + 1100 - Date.now());
@@ -80,7 +80,7 @@ describeOnServers('a certificate', flavor => {
     expect(tls.current.warnings).toEqual([]);
   });
 
-  it('gets most of the time that is left if its policy forbids not_after', async () => {
+  it("gets most of the issuer's remaining lifetime if its policy denies not_after", async () => {
     const { mount, open } = await engineWithRoot('30m');
     const rule = 'capabilities = ["update"]\ndenied_parameters = { "not_after" = [] }';
     await root.sys.policies.write(mount, `path "${mount}/issue/web" {\n${rule}\n}`);

@@ -31,23 +31,23 @@ afterEach(() => rmSync(folder, { recursive: true }));
 async function runScript(
   cluster: ServerCluster,
   killAt?: string,
-): Promise<{ code: number | null; said: string }> {
+): Promise<{ code: number | null; output: string }> {
   const nodes = cluster.nodes.map(node => `${node.id}=${node.address}`);
   const args = ['--import', 'tsx', 'examples/01-bootstrap.ts', join(folder, 'keys.json'), ...nodes];
   const child: ChildProcess = spawn(process.execPath, args, { cwd: root, stdio: ['ignore', 'pipe', 'pipe'] });
-  let said = '';
-  const hear = (piece: Buffer): void => {
-    said += piece.toString();
-    if (killAt !== undefined && said.includes(killAt)) child.kill('SIGKILL');
+  let output = '';
+  const onOutput = (piece: Buffer): void => {
+    output += piece.toString();
+    if (killAt !== undefined && output.includes(killAt)) child.kill('SIGKILL');
   };
-  child.stdout?.on('data', hear);
-  child.stderr?.on('data', hear);
+  child.stdout?.on('data', onOutput);
+  child.stderr?.on('data', onOutput);
   const code = await new Promise<number | null>(resolve => child.once('exit', resolve));
-  return { code, said };
+  return { code, output };
 }
 
 describeOnServers('a bootstrap script', flavor => {
-  it('that is killed goes on when it is run again, and leaves its keys and a way to log in', {
+  it('resumes after being killed, and leaves stored keys and working logins', {
     timeout: 300_000,
   }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, nodes: 3 });
@@ -55,8 +55,8 @@ describeOnServers('a bootstrap script', flavor => {
     const kills = ['keys done', 'join started', 'mounts done', 'approle progress', 'revoke-root started'];
     for (const step of kills) expect(await runScript(cluster, step), step).toMatchObject({ code: null });
     for (const run of ['the last run', 'one more']) {
-      const { code, said } = await runScript(cluster);
-      expect({ run, code, said }).toMatchObject({ code: 0 });
+      const { code, output } = await runScript(cluster);
+      expect({ run, code, output }).toMatchObject({ code: 0 });
     }
 
     const keys = JSON.parse(readFileSync(join(folder, 'keys.json'), 'utf8')) as InitResult;
@@ -72,21 +72,21 @@ describeOnServers('a bootstrap script', flavor => {
       expect(policies).toContain(role);
     }
 
-    // Servers that lost their disks are no new cluster while the keys of the old one are here.
+    // Wiped servers must not be initialized again while the key file of the old cluster exists.
     for (const node of cluster.nodes) await wipe(node);
-    const { code, said } = await runScript(cluster);
+    const { code, output } = await runScript(cluster);
     expect(code).toBe(1);
-    expect(said).toContain('keys.json holds the keys of a cluster. Nothing was changed');
+    expect(output).toContain('keys.json holds the keys of a cluster. Nothing was changed');
     expect(await vault.sys.initialized()).toBe(false);
   });
 
-  it('that runs twice at once, with the nodes in another order and other addresses, makes one cluster', {
+  it('initializes only once if run twice concurrently with other node orders and addresses', {
     timeout: 120_000,
   }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, nodes: 3 });
     showLogsIfThisTestFails(cluster);
-    let made = 0;
-    const plan = { init: { secret_shares: 1, secret_threshold: 1 }, onKeys: () => void made++ };
+    let initCount = 0;
+    const plan = { init: { secret_shares: 1, secret_threshold: 1 }, onKeys: () => void initCount++ };
     const elsewhere = cluster.nodes
       .map(({ id, address }) => ({
         id,
@@ -99,12 +99,14 @@ describeOnServers('a bootstrap script', flavor => {
     ]);
     const failures = outcomes.flatMap(outcome => (outcome.status === 'rejected' ? [outcome.reason] : []));
     expect(failures).toEqual([expect.objectContaining({ code: 'ALREADY_INITIALIZED' })]);
-    expect(made).toBe(1);
+    expect(initCount).toBe(1);
   });
 });
 
 describeOnServers('a server that is killed while it joins', flavor => {
-  it('is recognized at once, and comes back with an empty disk', { timeout: 120_000 }, async () => {
+  it('is reported as INIT_HALF_DONE at once, and joins after its disk is wiped', {
+    timeout: 120_000,
+  }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, nodes: 2 });
     showLogsIfThisTestFails(cluster);
     const [leader, joining] = cluster.nodes as readonly [ServerNode, ServerNode];

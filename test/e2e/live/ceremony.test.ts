@@ -17,7 +17,7 @@ const timeout = 170_000;
 const electionMs = 20_000;
 
 describeOnServers('a rekey of three nodes from 5 shares, threshold 3, to 7, threshold 4', flavor => {
-  it('loses no write and refuses none for longer than an election, at 10 writes a second', {
+  it('loses none of 10 writes a second, and delays none for longer than an election', {
     timeout,
   }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, nodes: 3 });
@@ -37,7 +37,7 @@ describeOnServers('a rekey of three nodes from 5 shares, threshold 3, to 7, thre
     ['before', 'old'],
     ['after', 'new'],
   ] as const)(
-    'names the shares that open every node when the leader is killed %s the last verification',
+    'reports which shares are valid if the leader is killed %s the last verification',
     {
       timeout,
     },
@@ -54,15 +54,17 @@ describeOnServers('a rekey of three nodes from 5 shares, threshold 3, to 7, thre
       const { longestMs, lost } = await writes.stop();
       expect(lost).toEqual([]);
       expect(longestMs).toBeLessThan(electionMs);
-      const made = store.keys?.keys ?? [];
-      const [valid, other] = report.valid === 'new' ? [made, keys] : [keys, made];
+      const created = store.keys?.keys ?? [];
+      const [valid, other] = report.valid === 'new' ? [created, keys] : [keys, created];
       await restartAll(cluster, client(), valid, other);
     },
   );
 });
 
-describeOnServers('a cluster that a KMS unseals', flavor => {
-  it('has its recovery keys rehearsed, replaced and used for a root token', { timeout }, async () => {
+describeOnServers('a cluster with transit auto-unseal', flavor => {
+  it('has its recovery shares rehearsed, rekeyed and used to generate a root token', {
+    timeout,
+  }, async () => {
     await using kms = await startCluster({ flavor: flavor.id, storage: 'inmem' });
     const { rootToken } = await initAndUnseal(kms);
     const transit = new VaultClient({ address: kms.first.address, token: rootToken });
@@ -82,10 +84,10 @@ describeOnServers('a cluster that a KMS unseals', flavor => {
     });
     showLogsIfThisTestFails(cluster);
     const vault = new VaultClient({ address: cluster.first.address });
-    const made = await vault.sys.init({ recovery_shares: 5, recovery_threshold: 3 });
-    const root = vault.withToken(made.root_token);
+    const created = await vault.sys.init({ recovery_shares: 5, recovery_threshold: 3 });
+    const root = vault.withToken(created.root_token);
     await waitUntil('it is active', async () => (await root.sys.health()).state === 'active');
-    const old = made.recovery_keys ?? [];
+    const old = created.recovery_keys ?? [];
     expect((await rehearseShares(root, old)).proven).toHaveLength(5);
 
     const keyStore = memoryStore();
@@ -120,7 +122,7 @@ async function ready(cluster: ServerCluster): Promise<Ready> {
   return { keys, client };
 }
 
-/** Kills the leader right before, or right after, it hears of the new share that puts the rekey in force. */
+/** Kills the leader right before or right after it receives the new share that completes the rekey. */
 function killsLeaderAtVerification(
   cluster: ServerCluster,
   last: number,
@@ -143,7 +145,7 @@ function killsLeaderAtVerification(
   };
 }
 
-/** Writes a new secret every 100 ms, each one again until it is taken, as a service would. */
+/** Writes a new secret every 100 ms, and retries each write until it succeeds, as a service would. */
 async function startWriting(vault: VaultClient) {
   const kv = vault.kv1('kv');
   const running: Promise<void>[] = [];
@@ -174,7 +176,7 @@ async function startWriting(vault: VaultClient) {
   };
 }
 
-/** Ends every process, starts it on its data, and opens it with the shares that are valid; the others must not open it. */
+/** Restarts every node, and checks that the `valid` shares unseal it and the `other` shares do not. */
 async function restartAll(
   cluster: ServerCluster,
   vault: VaultClient,

@@ -9,7 +9,7 @@ import { describeOnServers, showLogsIfThisTestFails } from '../../servers/vitest
 import { failure } from '../../support/failure.ts';
 
 describeOnServers('a node whose cluster port is in use when it joins', flavor => {
-  it('stays sealed, addNode names the address, and it joins with an empty data directory', async () => {
+  it('fails addNode with an error that names cluster_addr, and joins after its disk is wiped', async () => {
     await using cluster = await startCluster({ flavor: flavor.id, nodes: 2 });
     showLogsIfThisTestFails(cluster);
     const { first } = cluster;

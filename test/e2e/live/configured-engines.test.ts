@@ -50,7 +50,7 @@ describeOnServers('a server with a plugin directory and a low request limit', fl
     expect((await catalog.list()).filter(({ builtin }) => !builtin)).toMatchObject([{ version: 'v2.0.0' }]);
   });
 
-  it('gets smaller transit batches, and only the value that is too large fails', async () => {
+  it('makes encryptMany split its batches, so that only the oversized value fails', async () => {
     await vault.sys.mounts.enable('transit', { type: 'transit' });
     const items = Array.from({ length: 40 }, (_, at) => `${at}`.padEnd(at === 7 ? 5000 : 200));
     const errors: string[] = [];

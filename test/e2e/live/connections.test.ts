@@ -8,7 +8,7 @@ import { createCertificateAuthority, type IssuedCertificate, startCluster } from
 import { describeOnServers, showLogsIfThisTestFails } from '../../servers/vitest/index.ts';
 import { failure } from '../../support/failure.ts';
 
-/** A folder that is gone when the test is over. Its path is short: a socket's may have 108 bytes. */
+/** Creates a folder that is deleted after the test. Its path is short, because a socket path has at most 108 bytes. */
 function temporaryFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'vl-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
@@ -16,7 +16,7 @@ function temporaryFolder(): string {
 }
 
 describeOnServers('a connection', flavor => {
-  it('with TLS is made when the CA is known, and refused when it is not', async () => {
+  it('over TLS succeeds with a trusted CA, and fails with an unknown CA or a wrong server name', async () => {
     await using cluster = await startCluster({ flavor: flavor.id, storage: 'inmem', tls: true });
     showLogsIfThisTestFails(cluster);
     const { address } = cluster.first;
@@ -24,12 +24,12 @@ describeOnServers('a connection', flavor => {
     const trusting = new VaultClient({ address, tls: { ca } });
     expect((await trusting.sys.sealStatus()).initialized).toBe(false);
 
-    const made = await trusting.sys.init({ secret_shares: 1, secret_threshold: 1 });
-    cluster.hide(made.root_token, ...made.keys, ...made.keys_base64);
-    expect((await trusting.sys.unseal({ key: made.keys[0] ?? '' })).sealed).toBe(false);
+    const init = await trusting.sys.init({ secret_shares: 1, secret_threshold: 1 });
+    cluster.hide(init.root_token, ...init.keys, ...init.keys_base64);
+    expect((await trusting.sys.unseal({ key: init.keys[0] ?? '' })).sealed).toBe(false);
 
-    const stranger = new VaultClient({ address, token: made.root_token });
-    const error = await failure(stranger.auth.token.lookupSelf());
+    const untrusting = new VaultClient({ address, token: init.root_token });
+    const error = await failure(untrusting.auth.token.lookupSelf());
     expect(error).toMatchObject({ code: 'NETWORK', retryable: false, unsent: true, attempts: 1 });
     expect(error.message).toMatch(
       /^GET \/auth\/token\/lookup-self: https:\S+: \S+ \(the server's certificate is not trusted; pass its CA as "tls\.ca" \(VAULT_CACERT\)\)$/,
@@ -39,25 +39,25 @@ describeOnServers('a connection', flavor => {
     expect((await failure(misnamed.sys.sealStatus())).message).toContain('ERR_TLS_CERT_ALTNAME_INVALID');
     const named = new VaultClient({ address, tls: { ca, servername: 'localhost' } });
     expect((await named.sys.sealStatus()).sealed).toBe(false);
-    const careless = new VaultClient({ address, tls: { insecureSkipVerify: true } });
-    expect((await careless.sys.sealStatus()).sealed).toBe(false);
+    const insecure = new VaultClient({ address, tls: { insecureSkipVerify: true } });
+    expect((await insecure.sys.sealStatus()).sealed).toBe(false);
   });
 
-  it('with the wrong scheme says so', async () => {
+  it('with the wrong scheme fails with an error that names the right one', async () => {
     await using secure = await startCluster({ flavor: flavor.id, storage: 'inmem', tls: true });
     await using plain = await startCluster({ flavor: flavor.id, storage: 'inmem' });
     const retry = { attempts: 1 };
     const http = new VaultClient({ address: secure.first.address.replace('https:', 'http:'), retry });
-    const spoken = await failure(http.sys.sealStatus());
-    expect(spoken.code).toBe('PROTOCOL');
-    expect(spoken.message).toContain('speaks TLS; its address must begin with https://');
+    const schemeError = await failure(http.sys.sealStatus());
+    expect(schemeError.code).toBe('PROTOCOL');
+    expect(schemeError.message).toContain('speaks TLS; its address must begin with https://');
     const https = new VaultClient({ address: plain.first.address.replace('http:', 'https:'), retry });
-    const refused = await failure(https.sys.sealStatus());
-    expect(refused).toMatchObject({ code: 'NETWORK', retryable: false });
-    expect(refused.message).toContain('the server does not speak TLS; is the address http?');
+    const tlsError = await failure(https.sys.sealStatus());
+    expect(tlsError).toMatchObject({ code: 'NETWORK', retryable: false });
+    expect(tlsError.message).toContain('the server does not speak TLS; is the address http?');
   });
 
-  it('with TLS on both sides needs a certificate of the right CA', async () => {
+  it('over mutual TLS needs a valid client certificate from the right CA', async () => {
     const authority = createCertificateAuthority();
     const folder = temporaryFolder();
     const file = (name: string, text: string): string => {
@@ -79,23 +79,25 @@ describeOnServers('a connection', flavor => {
     });
     showLogsIfThisTestFails(cluster);
     const address = `https://127.0.0.1:${port}`;
-    const ask = async (issued?: IssuedCertificate): Promise<string> => {
+    const statusWith = async (issued?: IssuedCertificate): Promise<string> => {
       const own = issued && { cert: issued.certificatePem, key: issued.keyPem };
       const vault = new VaultClient({ address, tls: { ca: authority.caPem, ...own } });
       return await vault.sys.sealStatus().then(({ initialized }) => `initialized: ${initialized}`, String);
     };
-    expect(await ask(authority.issue())).toBe('initialized: false');
-    expect(await ask()).toContain('the server asks for a client certificate; set "tls.cert" and "tls.key"');
-    expect(await ask(createCertificateAuthority('other').issue())).toContain(
+    expect(await statusWith(authority.issue())).toBe('initialized: false');
+    expect(await statusWith()).toContain(
+      'the server asks for a client certificate; set "tls.cert" and "tls.key"',
+    );
+    expect(await statusWith(createCertificateAuthority('other').issue())).toContain(
       'the server rejected the client certificate',
     );
     const past = new Date(Date.now() - 60_000);
-    expect(await ask(authority.issue({ notBefore: new Date(0), notAfter: past }))).toContain(
+    expect(await statusWith(authority.issue({ notBefore: new Date(0), notAfter: past }))).toContain(
       "the server rejected the client's certificate, which has expired on ",
     );
   });
 
-  it('by a unix socket is like any other', async () => {
+  it('over a unix socket works, and fails with NETWORK if the socket does not exist', async () => {
     const socket = join(temporaryFolder(), 's');
     await using cluster = await startCluster({
       flavor: flavor.id,
@@ -105,8 +107,8 @@ describeOnServers('a connection', flavor => {
     showLogsIfThisTestFails(cluster);
     const vault = new VaultClient({ address: `unix://${socket}` });
     expect((await vault.sys.sealStatus()).initialized).toBe(false);
-    const gone = new VaultClient({ address: `unix://${socket}-not`, retry: { attempts: 1 } });
-    const error = await failure(gone.sys.sealStatus());
+    const missing = new VaultClient({ address: `unix://${socket}-not`, retry: { attempts: 1 } });
+    const error = await failure(missing.sys.sealStatus());
     expect(error).toMatchObject({ code: 'NETWORK', unsent: true });
     expect(error.message).toContain('ENOENT');
   });

@@ -15,18 +15,18 @@ import {
 } from '../../servers/index.ts';
 
 export interface HardenedOptions extends Pick<StartOptions, 'nodes' | 'env'> {
-  /** Replaces facts of every node. */
+  /** Overrides settings of every node. */
   readonly config?: Partial<ServerConfig>;
 }
 
-/** Real servers that run on what `renderServerConfig` wrote, and on nothing else. */
+/** Real servers that run with the unmodified output of `renderServerConfig`. */
 export interface HardenedCluster extends ServerCluster {
   /** Knows all nodes and trusts their CA. It has no token. */
   readonly vault: VaultClient;
   readonly members: readonly ClusterNode[];
   /** Runs `bootstrapCluster` with 3 of 5 shares and two audit devices, unless the plan says otherwise. */
   bootstrap(plan?: Partial<BootstrapPlan>): Promise<InitResult>;
-  /** Writes a node's configuration with other facts, and restarts it. */
+  /** Rewrites a node's configuration with these changes, and restarts the node. */
   restartWith(id: string, changes: Partial<ServerConfig>): Promise<void>;
 }
 
@@ -73,7 +73,7 @@ export async function startHardenedCluster(
     vault,
     members,
     async bootstrap(plan) {
-      let made: InitResult | undefined;
+      let initResult: InitResult | undefined;
       await bootstrapCluster(members, {
         init: { secret_shares: 5, secret_threshold: 3 },
         join: { leader_ca_cert: caPem },
@@ -86,12 +86,12 @@ export async function startHardenedCluster(
         ),
         ...plan,
         onKeys(keys) {
-          made = keys;
+          initResult = keys;
           cluster.hide(...keys.keys, ...(keys.recovery_keys ?? []), keys.root_token);
         },
       });
-      if (made === undefined) throw new Error('the cluster was initialized already');
-      return made;
+      if (initResult === undefined) throw new Error('the cluster was initialized already');
+      return initResult;
     },
     async restartWith(id, changes) {
       const node = cluster.node(id);

@@ -16,7 +16,7 @@ const timeout = 90_000;
 const vitest = fileURLToPath(new URL('../../../node_modules/vitest/vitest.mjs', import.meta.url));
 
 describeOnServers('the server harness', flavor => {
-  it('starts one node and keeps its data over a kill and a restart', { timeout }, async () => {
+  it('starts one node, and keeps its data across a kill and a restart', { timeout }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, audit: true });
     showLogsIfThisTestFails(cluster);
     const { keys, rootToken } = await initAndUnseal(cluster, { shares: 3, threshold: 2 });
@@ -37,7 +37,7 @@ describeOnServers('the server harness', flavor => {
     });
   });
 
-  it('starts three nodes with TLS and makes them healthy voters', { timeout }, async () => {
+  it('starts three nodes with TLS, and joins them as voters', { timeout }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, nodes: 3, tls: true });
     showLogsIfThisTestFails(cluster);
     const { rootToken } = await initAndUnseal(cluster);
@@ -79,7 +79,7 @@ describeOnServers('the server harness', flavor => {
     expect(readFileSync(second.auditLogPath, 'utf8')).toContain('"path":"sys/policies/acl/default"');
   });
 
-  it('freezes a node and lets it go on', { timeout }, async () => {
+  it('pauses and resumes a node', { timeout }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id });
     const { first } = cluster;
     first.pause();
@@ -102,7 +102,7 @@ describeOnServers('the server harness', flavor => {
     expect(cluster.logTails(200)).toContain('server started');
   });
 
-  it('takes other ports when someone took its own', { timeout }, async () => {
+  it('picks other ports if one is already in use', { timeout }, async () => {
     const squatter = createServer(socket => socket.destroy()).listen(0, '127.0.0.1');
     await once(squatter, 'listening');
     const stolen = (squatter.address() as AddressInfo).port;
@@ -123,13 +123,13 @@ describeOnServers('the server harness', flavor => {
   });
 });
 
-describeOnServers('after a test run', flavor => {
+describeOnServers('a test run', flavor => {
   it.each([
     ['is killed', (child: Killable) => child.kill('SIGKILL')],
     ['is interrupted', (child: Killable) => child.kill('SIGINT')],
     ['is terminated', (child: Killable) => child.kill('SIGTERM')],
     ['exits without stopping its servers', (child: Killable) => child.stdin.write('exit\n')],
-  ])('no process and no folder is left when it %s', { timeout }, async (_how, end) => {
+  ])('leaves no process or folder behind if it %s', { timeout }, async (_how, end) => {
     const child = spawn(process.execPath, ['--import', 'tsx', fixture('orphan.ts'), flavor.id], {
       stdio: ['pipe', 'pipe', 'inherit'],
     });
@@ -144,7 +144,7 @@ describeOnServers('after a test run', flavor => {
     });
   });
 
-  it('no process and no folder is left when the test runner is killed', { timeout }, async () => {
+  it('leaves no process or folder behind if the test runner is killed', { timeout }, async () => {
     const place = mkdtempSync(join(tmpdir(), 'harness-note-'));
     onTestFinished(() => rmSync(place, { recursive: true, force: true }));
     const note = join(place, 'note.json');
@@ -162,7 +162,7 @@ describeOnServers('after a test run', flavor => {
     });
   });
 
-  it('a failed test has shown the log of its server without secrets', { timeout }, async () => {
+  it('prints the server log of a failed test, with secrets redacted', { timeout }, async () => {
     const run = promisify(execFile)(process.execPath, [vitest, 'run', '--root', fixture(''), 'failing'], {
       env: { PATH: process.env['PATH'], NO_COLOR: '1', VAULT_LIFECYCLE_SERVERS: flavor.id },
     });
@@ -175,10 +175,10 @@ describeOnServers('after a test run', flavor => {
   });
 });
 
-it('a run says on its last line which tests did not run, and why; with CI=true it fails', {
+it('a test run reports skipped servers on its last line, and fails for them with CI=true', {
   timeout,
 }, async () => {
-  // Where no server is installed: this project as it is, but without its .servers.
+  // A copy of this project without `.servers` simulates a machine on which no server is installed.
   const place = mkdtempSync(join(tmpdir(), 'harness-bare-'));
   onTestFinished(() => rmSync(place, { recursive: true, force: true }));
   const project = fileURLToPath(new URL('../../../', import.meta.url));
@@ -219,7 +219,7 @@ function fixture(name: string): string {
 function isAlive(pid: number | undefined): boolean {
   try {
     process.kill(pid ?? 0, 0);
-    // A killed child of a killed parent is a zombie until someone collects it.
+    // A killed child of a killed parent is a zombie until it is reaped.
     return !/^State:\s+Z/m.test(
       existsSync(`/proc/${pid}`) ? readFileSync(`/proc/${pid}/status`, 'utf8') : '',
     );

@@ -3,9 +3,9 @@ import { compareHistory, previousVersion } from '../../model/cluster/compare-his
 import { everyKind } from '../../model/cluster/history.ts';
 import { describeOnServer, describeOnServers } from '../../servers/vitest/index.ts';
 
-describeOnServers('a history', ({ id }) => {
+describeOnServers('a cluster history', ({ id }) => {
   describeOnServer(previousVersion[id] ?? id, 'that begins', first => {
-    it('keeps the invariants, and goes as on the fake', { timeout: 900_000 }, async () => {
+    it('keeps the invariants, and has the same outcomes as on the fake', { timeout: 900_000 }, async () => {
       expect(await compareHistory(first, everyKind)).toHaveLength(everyKind.length);
     });
   });

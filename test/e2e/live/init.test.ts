@@ -10,8 +10,8 @@ const timeout = 60_000;
 const clientOf = (node: ServerNode): VaultClient => new VaultClient({ address: node.address });
 const init = { secret_shares: 1, secret_threshold: 1 };
 
-describeOnServers('init', flavor => {
-  it('that is killed in the middle leaves a node that says what has to be done', { timeout }, async () => {
+describeOnServers('initCluster', flavor => {
+  it('throws INIT_HALF_DONE for a node that was killed during initialization', { timeout }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, timing: 'product' });
     showLogsIfThisTestFails(cluster);
     const node = cluster.first;
@@ -25,7 +25,7 @@ describeOnServers('init', flavor => {
     expect(isVaultError(error, 'INIT_HALF_DONE'), String(error)).toBe(true);
   });
 
-  it('goes on in the server when its client has gone, and the next one is told that the keys are lost', {
+  it('throws INIT_RESULT_LOST if the request times out and the server completes it', {
     timeout,
   }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, timing: 'product' });
@@ -36,9 +36,9 @@ describeOnServers('init', flavor => {
       address: cluster.first.address,
       transport: async request => {
         const { nodeTransport } = await import('../../../src/node/transport/node-transport.ts');
-        const gone = first && request.path === '/v1/sys/init';
-        first &&= !gone;
-        return await nodeTransport()(gone ? { ...request, timeoutMs: 300 } : request);
+        const timesOut = first && request.path === '/v1/sys/init';
+        first &&= !timesOut;
+        return await nodeTransport()(timesOut ? { ...request, timeoutMs: 300 } : request);
       },
     });
     const error = await failureOf(initCluster({ id: 'node1', vault: cut }, init, { onKeys: () => {} }));

@@ -25,7 +25,7 @@ describeOnServers('keepUnsealed', flavor => {
     expect(events).toEqual(['opened']);
   });
 
-  it('unseals a leader after SIGTERM, unless a person had sealed it', { timeout: 180_000 }, async () => {
+  it('unseals a leader after SIGTERM, unless an operator had sealed it', { timeout: 180_000 }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id });
     showLogsIfThisTestFails(cluster);
     const { keys, rootToken: token } = await initAndUnseal(cluster);

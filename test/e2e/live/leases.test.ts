@@ -26,10 +26,10 @@ async function connect(server: SessionServer, port: number): Promise<void> {
   });
 }
 
-describeOnServers('leases of a database', flavor => {
+describeOnServers('database leases', flavor => {
   // The Vault that the tests build has no database plugins.
   it.skipIf(flavor.source === 'go')(
-    'are renewed, replaced before their maximum and with their token, and credentials always work',
+    'are renewed, and replaced before their max TTL or with their token, so credentials always work',
     {
       timeout: 90_000,
     },
@@ -48,20 +48,20 @@ describeOnServers('leases of a database', flavor => {
       const events: LeaseEvent[] = [];
       const leases = new LeaseSet(session, { onEvent: event => events.push(event) });
       const held: Lease<{ username: string; password: string }>[] = [];
-      for (let made = 0; made < 5; made++) {
+      for (let issued = 0; issued < 5; issued++) {
         held.push(await leases.issue<{ username: string; password: string }>('database/creds/app'));
       }
-      let looks = 0;
+      let checks = 0;
       const dead: string[] = [];
       const endsMs = performance.now() + 25_000;
       while (performance.now() < endsMs) {
         for (const lease of held) {
-          looks++;
+          checks++;
           if (!lease.usable || !database.users.has(lease.data.username)) dead.push(lease.leaseId);
         }
         await pause(20);
       }
-      expect(looks).toBeGreaterThan(3000);
+      expect(checks).toBeGreaterThan(3000);
       expect(dead).toEqual([]);
       const count = (type: LeaseEvent['type']): number => events.filter(event => event.type === type).length;
       expect(count('renewed')).toBeGreaterThan(10);
@@ -71,7 +71,7 @@ describeOnServers('leases of a database', flavor => {
       expect(sessionLog.count('token-lost') + sessionLog.count('token-expired')).toBe(0);
       expect(sessionLog.count('login')).toBeGreaterThanOrEqual(3);
 
-      // All at once are lost with their token; each is issued anew once.
+      // Revoking the token revokes all leases at once. Each must be reissued exactly once.
       const before = count('issued');
       const old = held.map(lease => lease.data.username);
       await server.root.sys.leases.revokePrefix('auth/approle/login');

@@ -41,23 +41,23 @@ describeOnServers('migrateSeal on a single node', flavor => {
     ['the same type of seal', () => ({ to: 'shamir' }), 'INVALID_INPUT'],
     ['too few shares', () => ({ shares: shares.slice(3) }), 'INVALID_INPUT'],
     ['the shares of another key', () => ({ shares: shares.map(mistyped) }), 'SHARES_REJECTED'],
-  ])('refuses %s before any restart', async (_, changes, code) => {
+  ])('rejects %s before any restart', async (_, changes, code) => {
     const restart = vi.fn();
     await expect(migrateSeal([node], plan({ ...changes(), restart }))).rejects.toMatchObject({ code });
     expect(restart).not.toHaveBeenCalled();
   });
 
-  it('refuses to leave a member behind', async () => {
+  it('rejects a node list that omits a member', async () => {
     await expect(migrateSeal([{ ...node, id: 'other' }], plan({}))).rejects.toThrow('the members are node1');
   });
 
-  it('notices a restart that did not change the seal', async () => {
+  it('throws if a restart did not change the seal', async () => {
     await expect(migrateSeal([node], plan({ restart() {} }))).rejects.toThrow(
       'node1 has the seal "shamir" after its restart',
     );
   });
 
-  it('goes to transit and back, and names a mistyped share', async () => {
+  it('migrates to transit and back, and reports a mistyped share', async () => {
     const steps: string[] = [];
     await migrateSeal([node], plan({}), { onProgress: ({ step }) => steps.push(step) });
     expect(steps).toEqual(['shares-proven', 'restarting', 'unsealed', 'migrated', 'restarting', 'unsealed']);

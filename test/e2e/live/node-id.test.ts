@@ -32,7 +32,7 @@ async function restartAs(node: ServerNode, id: string, { wipe = true } = {}): Pr
 }
 
 describeOnServers('a node with the wrong node_id', flavor => {
-  it('is reported, on Vault before it changes a member, and the advice repairs the cluster', async () => {
+  it("is reported, on Vault before it displaces a member, and the error's advice repairs the cluster", async () => {
     await using cluster = await startCluster({ flavor: flavor.id, nodes: 4 });
     showLogsIfThisTestFails(cluster);
     const [first, second, third, copy] = cluster.nodes as Four;
@@ -70,7 +70,7 @@ describeOnServers('a node with the wrong node_id', flavor => {
     await addNode(vault, { ...named(copy), id: 'mistyped' }, { shares });
   }, 180_000);
 
-  it('is reported with the member that it has moved, under auto-unseal', async () => {
+  it('is reported with the member whose raft address it took over, under auto-unseal', async () => {
     const transit = await startTransitSeal(flavor);
     onTestFinished(() => transit.stop());
     const { type, ...settings } = transit.seal;
@@ -87,7 +87,7 @@ describeOnServers('a node with the wrong node_id', flavor => {
     expect(error.message).toContain('the raft address of the member node2 changed');
   }, 120_000);
 
-  it('ends a bootstrap in which two new nodes have one id', async () => {
+  it('fails a bootstrap in which two new nodes have the same ID', async () => {
     await using cluster = await startCluster({ flavor: flavor.id, nodes: 3 });
     showLogsIfThisTestFails(cluster);
     await restartAs(cluster.node('node3'), 'node2');
@@ -102,7 +102,7 @@ describeOnServers('an unsealed node that cannot become active', flavor => {
     ['a changed node_id', 'not part of stable configuration'],
     ['an audit file that it cannot open', 'post-unseal setup failed'],
   ])(
-    'logs the line that planRecovery gives for %s',
+    'logs the line that planRecovery quotes for %s',
     async (cause, line) => {
       await using cluster = await startCluster({ flavor: flavor.id, allowApiAudit: true });
       showLogsIfThisTestFails(cluster);

@@ -30,7 +30,7 @@ describeOnServers('a snapshot of a server with auto-unseal', flavor => {
     expect((await backup.prove()).shut).toEqual([]);
   }
 
-  it('opens with its transit key or a function, until min_decryption_version is raised', async () => {
+  it('can be decrypted with its transit key or a function, until min_decryption_version is raised', async () => {
     await using kms = await startCluster({ flavor: flavor.id, storage: 'inmem' });
     const client = { address: kms.first.address, token: (await initAndUnseal(kms)).rootToken };
     const vault = new VaultClient(client);
@@ -55,7 +55,7 @@ describeOnServers('a snapshot of a server with auto-unseal', flavor => {
     await expect(openSnapshot(file, { seal })).rejects.toThrow(/too old.*needs the key version ".*v1"/);
   });
 
-  it.runIf(flavor.id.startsWith('openbao'))('opens with the static key of OpenBao', async () => {
+  it.runIf(flavor.id.startsWith('openbao'))("can be decrypted with OpenBao's static seal key", async () => {
     const key = randomBytes(32).toString('base64');
     const { file, shares } = await snapshotUnder('static', { current_key_id: 'first', current_key: key });
     await expectToOpen(file, { seal: { type: 'static', key }, shares });

@@ -19,7 +19,9 @@ const clients: readonly { readonly id: string; readonly binary: string; readonly
   { id: 'vault-1.21.4', binary: 'vault', flavor: 'vault-1.21' },
 ];
 
-/** The real command line, talking to a URL. Gives its output; `fails` gives what it said when it ended with an error. */
+/**
+ * Runs the real CLI against a URL. `text` and `json` return its output; `fails` returns its exit code and error output.
+ */
 function cli(path: string, url: string, token: string) {
   const env = { HOME: folder, BAO_ADDR: url, VAULT_ADDR: url, BAO_TOKEN: token, VAULT_TOKEN: token };
   const json = { ...env, BAO_FORMAT: 'json', VAULT_FORMAT: 'json' };
@@ -36,7 +38,7 @@ function cli(path: string, url: string, token: string) {
   };
 }
 
-describe.each(clients)('the command line of $id, as it is', ({ id, binary, flavor }) => {
+describe.each(clients)('the unmodified CLI of $id', ({ id, binary, flavor }) => {
   const path = join(root, '.servers', id, binary);
   beforeEach(context => {
     if (!existsSync(path)) notRun(context, id);
@@ -81,7 +83,7 @@ describe.each(clients)('the command line of $id, as it is', ({ id, binary, flavo
     expect((await text('operator', 'key-status')).split('\n')[0]).toMatch(/^Key Term +1$/);
   });
 
-  test('enables audit where the product lets it', async () => {
+  test('enables an audit device on the fake of Vault, and is rejected by the fake of OpenBao', async () => {
     await using vault = createFakeVault({ flavor, rootToken: 'root' });
     const { url } = await vault.listen();
     const { text, json, fails } = cli(path, url, 'root');
@@ -93,14 +95,14 @@ describe.each(clients)('the command line of $id, as it is', ({ id, binary, flavo
         request: { path: 'sys/mounts' },
       });
     } else {
-      const refused = await fails('audit', 'enable', 'file', 'file_path=discard');
-      expect(refused.text).toContain(
+      const rejected = await fails('audit', 'enable', 'file', 'file_path=discard');
+      expect(rejected.text).toContain(
         '* cannot enable audit device via API; use declarative, config-based audit device management instead',
       );
     }
   });
 
-  test('initializes, unseals and looks after a raft cluster on the fake', async () => {
+  test('initializes, unseals, joins, backs up and restores a fake raft cluster', async () => {
     await using cluster = createFakeCluster({ flavor, seed: 3 });
     const { urls } = await cluster.listen();
     const [first = '', second = ''] = urls;
@@ -137,8 +139,8 @@ describe.each(clients)('the command line of $id, as it is', ({ id, binary, flavo
     expect(cluster.nodes.filter(({ sealed }) => sealed)).toHaveLength(2);
   });
 
-  // OpenBao's command line has no inspect
-  test.skipIf(flavor !== 'vault-1.21')('looks into a snapshot of the fake', async () => {
+  // OpenBao's CLI has no `snapshot inspect`.
+  test.skipIf(flavor !== 'vault-1.21')('inspects a snapshot of the fake', async () => {
     await using cluster = createFakeCluster({ flavor, nodes: 1 });
     const { rootToken } = cluster.initAndUnseal();
     const { url } = await cluster.listen();

@@ -5,19 +5,19 @@ import { initAndUnseal, startCluster } from '../../servers/index.ts';
 import { describeOnServers } from '../../servers/vitest/index.ts';
 import { lintRefuses, policyTexts } from '../../unit/policy/policy-texts.ts';
 
-describeOnServers('the lint', flavor => {
-  it('refuses exactly the policies that the server refuses', async () => {
+describeOnServers('lintPolicy', flavor => {
+  it('rejects exactly the policies that the server rejects', async () => {
     await using cluster = await startCluster({ flavor: flavor.id, storage: 'inmem' });
     const { rootToken } = await initAndUnseal(cluster);
     const root = new VaultClient({ address: cluster.first.address, token: rootToken });
     const wrong: string[] = [];
     for (const text of policyTexts) {
-      const refusal = await root.sys.policies.write('app', text).catch(error => {
+      const rejection = await root.sys.policies.write('app', text).catch(error => {
         if (!isVaultError(error, 'INVALID_REQUEST')) throw error;
         return error.message;
       });
-      if (lintRefuses(text, flavor.id) !== (refusal !== undefined))
-        wrong.push(`${text}: ${refusal ?? 'stored'}`);
+      if (lintRefuses(text, flavor.id) !== (rejection !== undefined))
+        wrong.push(`${text}: ${rejection ?? 'stored'}`);
     }
     expect(wrong).toEqual([]);
   });

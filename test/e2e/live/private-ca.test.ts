@@ -12,8 +12,8 @@ import { type ServerCluster, startCluster } from '../../servers/index.ts';
 import { describeOnServers, showLogsIfThisTestFails } from '../../servers/vitest/index.ts';
 import { failureOf } from '../../support/failure.ts';
 
-describeOnServers('servers whose certificates are of a private CA', flavor => {
-  it('become a cluster that is backed up and restored on others, given the CA for joining as well', {
+describeOnServers('servers with certificates from a private CA', flavor => {
+  it('are bootstrapped and backed up, and pass a restore drill, given leader_ca_cert', {
     timeout: 120_000,
   }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, nodes: 2, tls: true });
@@ -29,8 +29,8 @@ describeOnServers('servers whose certificates are of a private CA', flavor => {
     let keys = {} as InitResult;
     const plan = {
       init: { secret_shares: 1, secret_threshold: 1 },
-      onKeys: (made: InitResult) => {
-        keys = made;
+      onKeys: (initResult: InitResult) => {
+        keys = initResult;
       },
       autopilot: { server_stabilization_time: '1s' },
       mounts: { secret: { type: 'kv', options: { version: '2' } } },
@@ -52,7 +52,7 @@ describeOnServers('servers whose certificates are of a private CA', flavor => {
     const folder = mkdtempSync(join(tmpdir(), 'private-ca-'));
     onTestFinished(() => rmSync(folder, { recursive: true }));
     await saveSnapshot(vault, fileSink(join(folder, 'raft.snap')));
-    // The restored must not reach those that the snapshot is of.
+    // The restored nodes must not reach the cluster that the snapshot was taken from.
     await cluster.stop();
 
     const report = await restoreDrill({

@@ -1,11 +1,11 @@
 import type { VaultClient } from '../../../src/client.ts';
 import { isVaultError } from '../../../src/core/errors.ts';
 
-/** Two steps, the second of which needs what the first one wrote. Rejects when it does not get it. */
+/** Two steps, of which the second depends on what the first wrote. Rejects if the second step sees stale data. */
 export type Pair = (vault: VaultClient, name: string) => Promise<void>;
 
 function same(what: string, seen: unknown, wanted: unknown): void {
-  if (seen !== wanted) throw new Error(`${what}: ${String(seen)} in place of ${String(wanted)}`);
+  if (seen !== wanted) throw new Error(`${what}: ${String(seen)} instead of ${String(wanted)}`);
 }
 
 /** Needs a KV 2 engine at `secret`, a KV 1 engine at `plain` and AppRole at `approle`. */
@@ -26,7 +26,7 @@ export const pairs: Readonly<Record<string, Pair>> = {
     const { metadata } = await kv.read(name);
     await kv.write(name, { n: 1 }, { cas: metadata.version });
   },
-  'write a secret, write it with the version that came back': async (vault, name) => {
+  'write a secret, write it with the returned version': async (vault, name) => {
     const { version } = await vault.kv('secret').write(name, { n: 0 });
     await vault.kv('secret').write(name, { n: 1 }, { cas: version });
   },
@@ -40,7 +40,7 @@ export const pairs: Readonly<Record<string, Pair>> = {
     await vault.kv1('plain').delete(`${name}/a`);
     same('list', (await vault.kv1('plain').list(name)).join(), 'b');
   },
-  'write a role, make a secret_id, log in, destroy it': async (vault, name) => {
+  'write a role, create a secret_id, log in, destroy it': async (vault, name) => {
     const approle = vault.auth.approle();
     await approle.writeRole(name, { token_policies: ['default'], token_ttl: '5m' });
     const role_id = await approle.readRoleId(name);
@@ -53,7 +53,7 @@ export const pairs: Readonly<Record<string, Pair>> = {
     });
     same('lookup', found, undefined);
   },
-  'write a policy, make a token, read what it allows': async (vault, name) => {
+  'write a policy, create a token, read what it allows': async (vault, name) => {
     await vault.kv1('plain').write(name, { n: 1 });
     await vault.sys.policies.write(name, `path "plain/${name}" { capabilities = ["read"] }`);
     const { client_token } = await vault.auth.token.create({ policies: [name], ttl: '5m' });
@@ -67,7 +67,7 @@ export const pairs: Readonly<Record<string, Pair>> = {
   },
 };
 
-/** Runs a pair so many times, some at once. Resolves to what went wrong. */
+/** Runs a pair `times` times, `atOnce` of them concurrently. Returns the error messages. */
 export async function runPairs(
   pair: Pair,
   vault: VaultClient,

@@ -6,7 +6,9 @@ import { describeOnServers, showLogsIfThisTestFails } from '../../servers/vitest
 import { pairs, runPairs } from './read-pairs.ts';
 import { startTcpBalancer } from './tcp-balancer.ts';
 
-/** Makes what the pairs need. Resolves to a token, and the addresses with a standby first and the leader last. */
+/**
+ * Creates the mounts that the pairs need. Returns a token, and the addresses with a standby first and the leader last.
+ */
 async function prepare(cluster: ServerCluster): Promise<{ token: string; nodes: readonly string[] }> {
   const { rootToken: token } = await initAndUnseal(cluster);
   const all = cluster.nodes.map(({ address }) => address);
@@ -28,7 +30,7 @@ async function prepare(cluster: ServerCluster): Promise<{ token: string; nodes: 
 const times = Number(process.env['VAULT_LIFECYCLE_TRIALS'] ?? 20);
 const patience = { timeout: 120_000 + times * 1500 };
 
-/** Resolves to what went wrong. */
+/** Runs every pair, and returns the error messages. */
 async function runAll(vault: VaultClient, prefix: string): Promise<readonly string[]> {
   const wrong: string[] = [];
   for (const [index, [name, pair]] of Object.entries(pairs).entries()) {
@@ -38,8 +40,8 @@ async function runAll(vault: VaultClient, prefix: string): Promise<readonly stri
   return wrong;
 }
 
-describeOnServers('a client that asks a standby first', flavor => {
-  it('sees what it wrote, in every pair of steps', patience, async () => {
+describeOnServers('a client whose first address is a standby', flavor => {
+  it('has read-your-writes consistency in every pair of operations', patience, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, nodes: 3 });
     showLogsIfThisTestFails(cluster);
     const { token, nodes } = await prepare(cluster);
@@ -47,7 +49,7 @@ describeOnServers('a client that asks a standby first', flavor => {
     const large = vault.kv1('plain').write('large', { text: 'x'.repeat(1_200_000) });
     await expect(large).rejects.toMatchObject({ code: 'PAYLOAD_TOO_LARGE', attempts: 1 });
     expect(await runAll(vault, 'nodes')).toEqual([]);
-    // Where a balancer hides the nodes, only a server that tells its index can help.
+    // Behind a load balancer, consistency needs a server that reports its index.
     if (!flavor.id.startsWith('openbao-2.7.')) return;
     await using balancer = await startTcpBalancer(nodes);
     const balanced = new VaultClient({ address: balancer.address, token });
@@ -55,7 +57,7 @@ describeOnServers('a client that asks a standby first', flavor => {
   });
 
   it(
-    'outlasts the election after its leader was killed, and sees what it wrote all the time',
+    'survives a killed leader, and keeps read-your-writes consistency during the election',
     patience,
     async () => {
       await using cluster = await startCluster({ flavor: flavor.id, nodes: 3 });
@@ -83,7 +85,7 @@ describeOnServers('a client that asks a standby first', flavor => {
         keepWriting(counting, 'counting'),
         ...running,
         ...forwarded,
-        // These have requests that must not be repeated, and would fail if the kill took an answer.
+        // These pairs have non-idempotent requests, which would fail if the kill dropped a response.
         ...Object.entries(pairs)
           .filter(([name]) => !name.includes(' secret,'))
           .map(([, pair], index) =>
@@ -98,15 +100,22 @@ describeOnServers('a client that asks a standby first', flavor => {
   );
 });
 
-/** Writes without a pause, so that the leader dies with a write that a standby has forwarded. Resolves to what went wrong. */
-async function countWhile(goOn: () => boolean, vault: VaultClient, path: string): Promise<readonly string[]> {
+/**
+ * Writes without a pause, so that the leader dies during a forwarded write. Reports writes that were lost or applied
+ * twice.
+ */
+async function countWhile(
+  shouldContinue: () => boolean,
+  vault: VaultClient,
+  path: string,
+): Promise<readonly string[]> {
   let count = 0;
-  while (goOn()) await vault.kv('secret').write(path, { count: ++count });
+  while (shouldContinue()) await vault.kv('secret').write(path, { count: ++count });
   const { version } = (await vault.kv('secret').get(path)).metadata;
-  return version === count ? [] : [`${count} writes made ${version} versions`];
+  return version === count ? [] : [`${count} writes created ${version} versions`];
 }
 
-/** Begins a write every 100 ms for five seconds. Resolves to what went wrong. */
+/** Starts a write every 100 ms for five seconds. Returns the error messages. */
 async function keepWriting(vault: VaultClient, prefix: string): Promise<readonly string[]> {
   const ends = await Promise.allSettled(
     Array.from({ length: 50 }, (_, n) =>

@@ -12,7 +12,7 @@ import { unsealNode } from '../../../src/seal/unseal-node.ts';
 import { initAndUnseal, type ServerNode, startCluster, waitUntil } from '../../servers/index.ts';
 import { describeOnServers, showLogsIfThisTestFails } from '../../servers/vitest/index.ts';
 
-/** All nodes as an operator describes them when one is left. */
+/** Describes all nodes as an operator would if only one has survived. */
 function onlyLeft(
   left: ServerNode,
   state: TroubledNode['state'],
@@ -29,7 +29,7 @@ function onlyLeft(
 }
 
 describeOnServers('recovery', flavor => {
-  it('of the one survivor of three by peers.json keeps the data, and a new node joins it', {
+  it('of the only survivor of three with peers.json keeps the data, and a new node can join', {
     timeout: 120_000,
   }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, nodes: 3 });
@@ -54,7 +54,7 @@ describeOnServers('recovery', flavor => {
     expect(await vault.kv1('kept').read('a')).toEqual({ value: 'still here' });
     expect((await vault.raft.configuration()).servers.map(server => server.node_id)).toEqual([survivor.id]);
 
-    // A machine that comes back must come back empty.
+    // A lost node must rejoin with an empty data directory.
     const [again] = dead as [(typeof dead)[0]];
     rmSync(again.dataDir, { recursive: true });
     mkdirSync(again.dataDir);
@@ -64,7 +64,7 @@ describeOnServers('recovery', flavor => {
     expect(listed).toMatchObject({ node_id: again.id, leader: false });
   });
 
-  it('of a node that was removed brings its data back when nobody else has any', {
+  it('from a removed node restores its data if no other node has any', {
     timeout: 120_000,
   }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, nodes: 2 });
@@ -76,13 +76,16 @@ describeOnServers('recovery', flavor => {
     await root.kv1('kept').write('a', { value: 'still here' });
     const { servers } = await root.raft.configuration();
     const vault = new VaultClient({ address: removed.address, token: rootToken });
-    await waitUntil('it has the value', async () => {
+    await waitUntil('the follower has caught up', async () => {
       const [own, its] = await Promise.all([root.sys.leader(), vault.sys.leader()]);
       return Number(its.raft_applied_index) >= Number(own.raft_applied_index);
     });
     await removeNode(root, removed.id);
     if (flavor.product === 'vault')
-      await waitUntil('it knows', async () => (await vault.sys.health()).state === 'removed');
+      await waitUntil(
+        'the node reports that it was removed',
+        async () => (await vault.sys.health()).state === 'removed',
+      );
     await leader.kill();
 
     const plan = planRecovery({ nodes: onlyLeft(removed, 'removed', cluster.nodes, servers) });
@@ -94,13 +97,13 @@ describeOnServers('recovery', flavor => {
     writeFileSync(join(removed.dataDir, 'raft', 'peers.json'), plan.peersJson ?? '');
     await removed.start();
     await unsealNode(vault, keys);
-    await waitUntil('it leads', async () => (await vault.sys.health()).state === 'active');
+    await waitUntil('the node is active', async () => (await vault.sys.health()).state === 'active');
     expect(await vault.kv1('kept').read('a')).toEqual({ value: 'still here' });
     await vault.kv1('kept').write('b', { value: 'new' });
   });
 
   it.skipIf(flavor.product === 'vault')(
-    'of a member without a vote brings everything back when all voters are lost',
+    'from a non-voter restores the data if all voters are lost',
     {
       timeout: 120_000,
     },
@@ -134,7 +137,7 @@ describeOnServers('recovery', flavor => {
       await voteless.start();
       const vault = new VaultClient({ address: voteless.address, token: rootToken });
       await unsealNode(vault, keys);
-      await waitUntil('it leads', async () => (await vault.sys.health()).state === 'active');
+      await waitUntil('the node is active', async () => (await vault.sys.health()).state === 'active');
       expect(await vault.kv1('kept').read('a')).toEqual({ value: 'still here' });
       await vault.kv1('kept').write('b', { value: 'new' });
     },

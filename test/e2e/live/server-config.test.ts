@@ -7,7 +7,7 @@ import { startHardenedCluster } from './hardened-cluster.ts';
 const awkward = `a"b\\c \${ "}\\n $\${x} %{y} %{ # /* é\u2028\ue123\ufffd🔑 \${`;
 
 describeOnServers('a rendered configuration', flavor => {
-  it('makes a hardened cluster of three, whose servers read every setting as it was given', async () => {
+  it('starts a hardened three-node cluster whose servers read back the given settings', async () => {
     await using cluster = await startHardenedCluster(flavor, { config: { clusterName: awkward } });
     showLogsIfThisTestFails(cluster);
     const vault = cluster.vault.withToken((await cluster.bootstrap()).root_token);

@@ -6,7 +6,7 @@ import { eventLog, leaderOf, pause, startReaders, startSessionServer } from './s
 const timeout = 150_000;
 
 describeOnServers('a session on three nodes', flavor => {
-  it('keeps its token when the leader is killed, and reads again as soon as anyone can', {
+  it('keeps its token if the leader is killed, and reads again right after the election', {
     timeout,
   }, async () => {
     await using server = await startSessionServer({ flavor: flavor.id, nodes: 3 });
@@ -23,7 +23,7 @@ describeOnServers('a session on three nodes', flavor => {
     const electedMs = performance.now();
     await pause(3000);
     await readers.stop();
-    // Vault's standbys send reads on to a leader that is not there; failures end with the election.
+    // Vault's standbys forward reads to the dead leader, so failures last until the election ends.
     for (const { atMs } of readers.failures) {
       expect(atMs).toBeGreaterThan(killedMs - 3000);
       expect(atMs).toBeLessThan(electedMs + 2000);
@@ -34,7 +34,7 @@ describeOnServers('a session on three nodes', flavor => {
     await session.close();
   });
 
-  it('outlives a leader that stands still for 30 seconds, with tokens of 20', { timeout }, async () => {
+  it('survives a leader that is frozen for 30 s, with a token TTL of 20 s', { timeout }, async () => {
     await using server = await startSessionServer({ flavor: flavor.id, nodes: 3 });
     showLogsIfThisTestFails(server.cluster);
     const { method } = await server.role('app', { token_ttl: '20s', token_max_ttl: '20s' });

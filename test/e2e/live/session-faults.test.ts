@@ -12,8 +12,10 @@ import { eventLog, pause, startReaders, startSessionServer } from './session-set
 
 const timeout = 90_000;
 
-describeOnServers('a session whose server has trouble', flavor => {
-  it('waits while an audit device blocks everything, and goes on when it drains', { timeout }, async () => {
+describeOnServers('a session under server faults', flavor => {
+  it('is degraded while an audit device blocks all requests, and recovers when it drains', {
+    timeout,
+  }, async () => {
     await using server = await startSessionServer({ flavor: flavor.id, allowApiAudit: true });
     showLogsIfThisTestFails(server.cluster);
     const pipe = join(server.cluster.first.folder, 'audit.pipe');
@@ -30,7 +32,7 @@ describeOnServers('a session whose server has trouble', flavor => {
       const { method } = await server.role('app', { token_ttl: '10s', token_max_ttl: '60s' });
       const log = eventLog();
       const session = await openSession(server.client(), method, { onEvent: log.onEvent, operationMs: 2000 });
-      // Fill the pipe: nobody reads it.
+      // Nothing reads the pipe, so these requests fill it.
       const readers = startReaders(session.vault, 20, 5, 1000);
       await expect.poll(() => readers.failures.length, { timeout: 20_000 }).toBeGreaterThan(20);
       await expect.poll(() => log.count('renewal-failed'), { timeout: 20_000 }).toBeGreaterThan(0);
@@ -49,7 +51,7 @@ describeOnServers('a session whose server has trouble', flavor => {
     }
   });
 
-  it('lives through a rate limit without a login', { timeout }, async () => {
+  it('keeps its token while it is rate-limited', { timeout }, async () => {
     await using server = await startSessionServer({ flavor: flavor.id });
     showLogsIfThisTestFails(server.cluster);
     const { method } = await server.role('app', { token_ttl: '10s', token_max_ttl: '60s' });
@@ -74,7 +76,7 @@ describeOnServers('a session whose server has trouble', flavor => {
     await session.close();
   });
 
-  it('keeps its token while a proxy answers 502 and 503 pages', { timeout }, async () => {
+  it('keeps its token while a proxy responds with 502 and 503 pages', { timeout }, async () => {
     await using server = await startSessionServer({ flavor: flavor.id });
     const { method } = await server.role('app', { token_ttl: '9s', token_max_ttl: '10m' });
     let broken = 0;
@@ -85,9 +87,9 @@ describeOnServers('a session whose server has trouble', flavor => {
       }
       const { port } = new URL(server.cluster.first.address);
       const { method: verb, url, headers } = incoming;
-      const onward = httpRequest({ port, host: '127.0.0.1', method: verb, path: url, headers }, answer => {
-        outgoing.writeHead(answer.statusCode ?? 500, answer.headers);
-        answer.pipe(outgoing);
+      const onward = httpRequest({ port, host: '127.0.0.1', method: verb, path: url, headers }, upstream => {
+        outgoing.writeHead(upstream.statusCode ?? 500, upstream.headers);
+        upstream.pipe(outgoing);
       });
       onward.once('error', () => outgoing.destroy());
       incoming.pipe(onward);
@@ -111,7 +113,7 @@ describeOnServers('a session whose server has trouble', flavor => {
     proxy.close();
   });
 
-  it('notices connections that are half open and goes on over new ones', { timeout }, async () => {
+  it('detects half-open connections, and continues on new ones', { timeout }, async () => {
     await using server = await startSessionServer({ flavor: flavor.id });
     const { method } = await server.role('app', { token_ttl: '6s', token_max_ttl: '10m' });
     const { port } = new URL(server.cluster.first.address);
@@ -141,7 +143,7 @@ describeOnServers('a session whose server has trouble', flavor => {
     });
     const readers = startReaders(session.vault, 5, 20, 1500);
     await pause(1000);
-    // From here on nothing comes back on what is open; no end of the connection is ever seen.
+    // From here on, open connections drop all data and are never closed.
     for (const socket of sockets) cut.add(socket);
     const cutMs = performance.now();
     swallow = false;

@@ -20,15 +20,15 @@ describeOnServers('a session on three nodes', flavor => {
     await pause(60_000);
     expect(session.health()).toMatchObject({ state: 'expired', ready: false, reason: { code: 'SEALED' } });
     await Promise.all(server.cluster.nodes.map(node => unsealWith(node, server.keys.slice(0, 1))));
-    await waitUntil('the servers answer', async () => {
+    await waitUntil('the servers serve reads', async () => {
       await server.root.kv('secret').read('app', { timeoutMs: 1000 });
       return true;
     });
-    // Standbys of OpenBao answer reads before there is a leader; a login takes one.
+    // OpenBao's standbys serve reads before there is a leader, but a login needs one.
     await leaderOf(server);
-    const answeringMs = performance.now();
-    await waitUntil('the session reads', () => readers.lastGoodMs > answeringMs - 100, { everyMs: 20 });
-    expect(performance.now() - answeringMs).toBeLessThan(2000);
+    const availableMs = performance.now();
+    await waitUntil('the session reads', () => readers.lastGoodMs > availableMs - 100, { everyMs: 20 });
+    expect(performance.now() - availableMs).toBeLessThan(2000);
     await readers.stop();
     expect(session.health().ready).toBe(true);
     expect(log.count('login')).toBeLessThanOrEqual(4);

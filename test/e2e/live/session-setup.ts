@@ -15,7 +15,7 @@ export interface SessionServer extends AsyncDisposable {
   readonly keys: readonly string[];
   readonly root: VaultClient;
   client(options?: Partial<VaultClientOptions>): VaultClient;
-  /** Makes a role with these settings and gives its role_id and a secret_id. */
+  /** Creates a role with these settings, and returns its role ID and a secret ID. */
   role(name: string, settings?: AppRoleRequest): Promise<RoleOnServer>;
 }
 
@@ -24,7 +24,7 @@ export interface RoleOnServer {
   readonly roleId: string;
   readonly secretId: string;
   readonly secretIdAccessor: string;
-  /** Logs in with what was made here. */
+  /** Logs in with this role's credentials. */
   readonly method: ReturnType<typeof appRole>;
 }
 
@@ -71,7 +71,7 @@ export async function startSessionServer(options: StartOptions): Promise<Session
   }
 }
 
-/** Events by type, and how often each came. */
+/** Records session events, and counts them by type. */
 export function eventLog(): {
   onEvent: (event: SessionEvent) => void;
   all: SessionEvent[];
@@ -88,12 +88,12 @@ export function eventLog(): {
 export interface Readers {
   readonly reads: number;
   readonly failures: readonly { readonly atMs: number; readonly error: unknown }[];
-  /** When a read last began and succeeded. */
+  /** When the latest successful read began. */
   readonly lastGoodMs: number;
   stop(): Promise<void>;
 }
 
-/** So many loops that read the same secret, one read after the other. */
+/** Starts `count` loops that each read the same secret sequentially. */
 export function startReaders(vault: VaultClient, count: number, pauseMs = 20, timeoutMs = 3000): Readers {
   const failures: { atMs: number; error: unknown }[] = [];
   let running = true;
@@ -131,7 +131,7 @@ export function pause(ms: number): Promise<void> {
   return new Promise(resolve => setTimeout(resolve, ms));
 }
 
-/** Does it again until it works: a fresh KV mount upgrades itself first. */
+/** Retries until the action succeeds. A new KV mount rejects requests while it upgrades itself. */
 async function eventually(action: () => Promise<void>, limitMs = 20_000): Promise<void> {
   const endsMs = performance.now() + limitMs;
   for (;;) {
@@ -145,7 +145,7 @@ async function eventually(action: () => Promise<void>, limitMs = 20_000): Promis
   }
 }
 
-/** Waits until one of the nodes leads, and gives its id. */
+/** Waits until a node is active, and returns its ID. */
 export async function leaderOf(server: SessionServer): Promise<string> {
   return await waitUntil('there is a leader', async () => {
     for (const node of server.cluster.nodes) {

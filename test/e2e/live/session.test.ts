@@ -38,7 +38,7 @@ describeOnServers('a session on one node', flavor => {
     return (await vault.auth.token.lookupSelf()).accessor;
   }
 
-  it('lives through maximum lifetimes without a failed read, and gives every token back', {
+  it('replaces tokens at their max TTL without a failed read, and revokes each of them', {
     timeout,
   }, async () => {
     const { method } = await server.role('max', { token_ttl: '3s', token_max_ttl: '5s' });
@@ -59,14 +59,14 @@ describeOnServers('a session on one node', flavor => {
 
   it.each([
     [
-      'all tokens of the method revoked',
+      'all tokens of the auth method are revoked',
       async () => await server.root.sys.leases.revokePrefix('auth/approle/login'),
     ],
     [
-      'the token revoked by its accessor',
+      'its token is revoked by accessor',
       async (vault: VaultClient) => await server.root.auth.token.revokeAccessor(await accessorOf(vault)),
     ],
-  ])('notices %s, logs in once for everyone, and no read fails', { timeout }, async (_what, revoke) => {
+  ])('logs in once for all callers, and fails no read, after %s', { timeout }, async (_what, revoke) => {
     const { method } = await server.role('revoked', { token_ttl: '10m' });
     const log = eventLog();
     const session = await openSession(server.client(), method, { onEvent: log.onEvent });
@@ -84,21 +84,21 @@ describeOnServers('a session on one node', flavor => {
     await session.close();
   });
 
-  it('shows a denied path at once and keeps its token', { timeout }, async () => {
+  it('throws PERMISSION_DENIED for a denied path, and keeps its token', { timeout }, async () => {
     const { method } = await server.role('denied', { token_no_default_policy: true });
     const log = eventLog();
     const session = await openSession(server.client(), method, { onEvent: log.onEvent });
-    for (let tries = 0; tries < 5; tries++) {
+    for (let attempts = 0; attempts < 5; attempts++) {
       await expect(session.vault.sys.mounts.list()).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
     }
     await session.vault.kv('secret').read('app');
     expect(log.count('login')).toBe(1);
     await session.close();
-    // Such a token may not even give itself back.
+    // Without the default policy, the token may not revoke itself.
     expect(log.count('revoke-failed')).toBe(1);
   });
 
-  it('stops after one refused login when its secret_id is destroyed, and goes on with another', {
+  it('stops after one rejected login if its secret_id is destroyed, and recovers with a new one', {
     timeout,
   }, async () => {
     const { name, roleId, secretId } = await server.role('destroyed', { token_ttl: '10m' });
@@ -125,7 +125,7 @@ describeOnServers('a session on one node', flavor => {
     await session.close();
   });
 
-  it('uses its token to the end when the role is deleted, and then says that its credentials are refused', {
+  it('uses its token until it expires if the role is deleted, then throws CREDENTIALS_REJECTED', {
     timeout,
   }, async () => {
     const { name, method } = await server.role('deleted', { token_ttl: '4s', token_max_ttl: '60s' });
@@ -141,7 +141,7 @@ describeOnServers('a session on one node', flavor => {
     await session.close();
   });
 
-  it('waits out a lockout that others caused', { timeout }, async () => {
+  it('recovers after a user lockout that another client caused', { timeout }, async () => {
     const lockout = { lockout_threshold: '3', lockout_duration: '6s', lockout_counter_reset_duration: '6s' };
     const tune = (settings: Record<string, unknown>): Promise<unknown> =>
       server.root.send({ route: 'POST /sys/auth/approle/tune', body: { user_lockout_config: settings } });
@@ -152,7 +152,7 @@ describeOnServers('a session on one node', flavor => {
       onEvent: log.onEvent,
       deniedBackoff: { minMs: 2000, maxMs: 2000 },
     });
-    for (let tries = 0; tries < 3; tries++) {
+    for (let attempts = 0; attempts < 3; attempts++) {
       const wrong = { role_id: roleId, secret_id: 'wrong' };
       await expect(server.client().auth.approle().login(wrong)).rejects.toMatchObject({
         code: 'CREDENTIALS_REJECTED',
@@ -161,7 +161,7 @@ describeOnServers('a session on one node', flavor => {
     await server.root.auth.token.revokeAccessor(await accessorOf(session.vault));
     await expect(session.vault.kv('secret').read('app')).rejects.toThrow('denies logins');
     await expect.poll(() => session.health().state, { timeout: 15_000 }).toBe('fresh');
-    // Tries while it is locked do not make it longer.
+    // Login attempts during the lockout do not extend it.
     expect(log.count('login-failed')).toBeGreaterThanOrEqual(2);
     await session.close();
     await tune({ lockout_threshold: '5', lockout_duration: '15m', lockout_counter_reset_duration: '15m' });
@@ -180,7 +180,7 @@ describeOnServers('a session on one node', flavor => {
     expect(log.count('login')).toBeGreaterThanOrEqual(3);
   });
 
-  it('renews periodic tokens without end', { timeout }, async () => {
+  it('keeps renewing a periodic token without a new login', { timeout }, async () => {
     const { method } = await server.role('periodic', { token_period: '2s' });
     const log = eventLog();
     const session = await openSession(server.client(), method, { onEvent: log.onEvent });
@@ -191,7 +191,7 @@ describeOnServers('a session on one node', flavor => {
     await session.close();
   });
 
-  it('counts the uses of limited tokens, and no read fails', { timeout }, async () => {
+  it('counts the uses of a use-limited token, and fails no read', { timeout }, async () => {
     const { method } = await server.role('uses', { token_num_uses: 10 });
     const log = eventLog();
     const session = await openSession(server.client(), method, { onEvent: log.onEvent });
@@ -202,7 +202,7 @@ describeOnServers('a session on one node', flavor => {
     await session.close();
   });
 
-  it('uses a token that was given, renews it, and leaves it alive', { timeout }, async () => {
+  it('renews a token that the caller supplied, and does not revoke it on close', { timeout }, async () => {
     const { client_token, accessor } = await server.root.auth.token.create({ policies: ['app'], ttl: '3s' });
     const session = await openSession(server.client(), tokenMethod(new Secret(client_token)));
     await pause(5000);
@@ -211,7 +211,7 @@ describeOnServers('a session on one node', flavor => {
     expect(await alive(accessor)).toBe(true);
   });
 
-  it('warns of a root token', { timeout }, async () => {
+  it('warns about a root token', { timeout }, async () => {
     const log = eventLog();
     const { client_token } = await server.root.auth.token.create({ policies: ['root'] });
     const session = await openSession(server.client(), tokenMethod(client_token), { onEvent: log.onEvent });
@@ -219,7 +219,7 @@ describeOnServers('a session on one node', flavor => {
     await session.close();
   });
 
-  it('opens a wrapped secret_id once, and logs in with it again later', { timeout }, async () => {
+  it('unwraps a wrapped secret_id once, and reuses it for later logins', { timeout }, async () => {
     const { name, roleId } = await server.role('wrapped', { token_ttl: '2s', token_max_ttl: '2s' });
     const wrap = await server.root.auth.approle().createWrappedSecretId(name, {}, { ttl: '5m' });
     const secretId = wrappedSecretId({ wrappingToken: wrap.token, role: name });
@@ -237,7 +237,7 @@ describeOnServers('a session on one node', flavor => {
     });
   });
 
-  it('refuses a secret_id that somebody opened and wrapped again', { timeout }, async () => {
+  it('throws WRAP_TAMPERED for a secret_id that was unwrapped and wrapped again', { timeout }, async () => {
     const { name, roleId } = await server.role('tampered');
     const stolen = await server.root.auth.approle().createSecretId(name);
     const wrap = await server.root.sys.wrapping.wrap({ secret_id: stolen.secret_id }, { ttl: '5m' });
@@ -246,12 +246,12 @@ describeOnServers('a session on one node', flavor => {
       code: 'WRAP_TAMPERED',
       message: expect.stringContaining('was created at sys/wrapping/wrap'),
     });
-    // It was looked at, not opened.
+    // The client only looked the token up, so it can still be unwrapped.
     const other = await server.root.sys.wrapping.unwrap<{ secret_id: string }>(wrap.token);
     expect(other.data.secret_id).toBe(stolen.secret_id);
   });
 
-  it('rotates a secret_id: the new one is proved and stored before the old one goes', {
+  it('rotateSecretId verifies and stores the new secret_id before it destroys the old one', {
     timeout,
   }, async () => {
     const { name, secretId, roleId } = await server.role('rotated');
@@ -280,9 +280,9 @@ describeOnServers('a session on one node', flavor => {
     expect(await api.listSecretIdAccessors(name)).toEqual(before);
   });
 
-  // Nothing else has control groups without a licence.
+  // No other server has control groups without a licence.
   it.skipIf(!flavor.id.startsWith('openbao-2.7.'))(
-    'is told that a control group holds a read back, without a login and without asking twice',
+    'throws APPROVAL_PENDING for a read that a control group holds, without a new login',
     { timeout },
     async () => {
       const factor =

@@ -41,8 +41,8 @@ async function init(node: ServerNode, shares: number, threshold: number): Promis
   return { shares: keys.map(parseShare), texts: { hex: keys, base64: keys_base64 }, token: root_token };
 }
 
-/** Seals the node if need be and opens it again with these shares; the server itself says whether they are right. */
-async function opens(node: ServerNode, token: string, shares: readonly Uint8Array[]): Promise<void> {
+/** Seals the node if necessary, and unseals it with these shares, so that the server itself verifies them. */
+async function expectToUnseal(node: ServerNode, token: string, shares: readonly Uint8Array[]): Promise<void> {
   if ((await plainRequest(node, 'GET', 'sys/seal-status')).body?.['sealed'] === false) {
     await waitUntil(
       'the node is active',
@@ -61,7 +61,7 @@ const changed = (share: Uint8Array, at: number): Uint8Array =>
 
 describeOnServers('key shares', flavor => {
   it.each(schemes)(
-    'of an init with %i shares and threshold %i work here, and shares made here work there',
+    'with %i shares and threshold %i are interchangeable between the server and the library',
     { timeout },
     async (count, threshold) => {
       await using cluster = await startCluster({ flavor: flavor.id, storage: 'inmem' });
@@ -70,7 +70,7 @@ describeOnServers('key shares', flavor => {
       const { shares, texts, token } = await init(node, count, threshold);
       cluster.hide(...texts.hex, ...texts.base64, token);
 
-      // Both texts are the same share, and every choice of enough shares is the same key.
+      // Both encodings are the same share, and every threshold of shares gives the same key.
       expect(texts.base64.map(parseShare)).toEqual(shares);
       expect(shares.map(share => formatShare(share, 'base64'))).toEqual(texts.base64);
       const key = combine(shares, { threshold });
@@ -81,28 +81,30 @@ describeOnServers('key shares', flavor => {
       const verdict = diagnose(shares, { threshold });
       expect(verdict.status).toBe(count > threshold ? 'consistent' : 'undecided');
 
-      // The first holder lost a share: the others make it again, byte for byte, and the server takes it.
+      // The first share is lost. The others reproduce it byte for byte, and the server accepts it.
       if (count > threshold) {
         const others = shares.slice(1);
         const again = reissue(others, { threshold, x: shares[0]!.at(-1)! });
         expect(Buffer.compare(again, shares[0]!)).toBe(0);
-        await opens(node, token, [again, ...others.slice(0, threshold - 1)]);
+        await expectToUnseal(node, token, [again, ...others.slice(0, threshold - 1)]);
       }
 
-      // A share at an x coordinate that was never given out, with as many of the others as are needed.
+      // A share at an unused x coordinate works together with existing shares.
       const xs = shares.map(share => share.at(-1)!);
       const unused = Array.from({ length: 255 }, (_, at) => at + 1).find(x => !xs.includes(x))!;
-      await opens(node, token, [
+      await expectToUnseal(node, token, [
         reissue(shares, { threshold, x: unused }),
         ...shares.slice(0, threshold - 1),
       ]);
 
-      // The server combines what split makes of its key.
-      await opens(node, token, split(key, { shares: count, threshold }).slice(-threshold));
+      // The server accepts shares that `split` has created from its key.
+      await expectToUnseal(node, token, split(key, { shares: count, threshold }).slice(-threshold));
     },
   );
 
-  it('that are wrong are named, and the server opens with the ones that are left', { timeout }, async () => {
+  it('recover identifies the wrong shares, and the remaining ones unseal the server', {
+    timeout,
+  }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, storage: 'inmem' });
     await using older = await startCluster({ flavor: flavor.id, storage: 'inmem' });
     showLogsIfThisTestFails(cluster);
@@ -124,24 +126,24 @@ describeOnServers('key shares', flavor => {
       ],
     });
     expect(Buffer.compare(found.secret!, combine(shares, { threshold: 3 }))).toBe(0);
-    await opens(
+    await expectToUnseal(
       cluster.first,
       token,
       found.good.slice(0, 3).map(index => given[index]!),
     );
 
-    // The server only says that the set is wrong; here the third share is named without it.
+    // The server only rejects the set as a whole, without naming the wrong share.
     await plainRequest(cluster.first, 'PUT', 'sys/seal', { token });
-    let answer = { status: 0 };
+    let response = { status: 0 };
     for (const index of [0, 1, 2]) {
       const key = formatShare(given[index]!, 'hex');
-      answer = await plainRequest(cluster.first, 'PUT', 'sys/unseal', { body: { key } });
+      response = await plainRequest(cluster.first, 'PUT', 'sys/unseal', { body: { key } });
     }
-    expect(answer.status).not.toBe(200);
+    expect(response.status).not.toBe(200);
     expect((await plainRequest(cluster.first, 'GET', 'sys/seal-status')).body?.['sealed']).toBe(true);
   });
 
-  it('of an init with one share are the key itself, and so is what split makes for 1 and 1', {
+  it('with one share and threshold 1 are the key itself, on the server and in split', {
     timeout,
   }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, storage: 'inmem' });
@@ -150,7 +152,7 @@ describeOnServers('key shares', flavor => {
     cluster.hide(token, formatShare(shares[0]!, 'hex'));
     expect(shares[0]).toHaveLength(32);
     const key = combine(shares, { threshold: 1 });
-    await opens(cluster.first, token, split(key, { shares: 1, threshold: 1 }));
+    await expectToUnseal(cluster.first, token, split(key, { shares: 1, threshold: 1 }));
     const other = new Uint8Array(randomBytes(32));
     expect(Buffer.compare(split(other, { shares: 1, threshold: 1 })[0]!, other)).toBe(0);
   });

@@ -19,7 +19,7 @@ function clientOf(addresses: readonly string[], token: string): VaultClient {
   return new VaultClient({ address: addresses[0] as string, nodes: addresses, token });
 }
 
-/** Another way to each node: a unix socket to the first, names instead of numbers to the others. */
+/** Returns addresses that the nodes do not advertise: a unix socket for the first, and host names for the others. */
 async function unusualAddresses(cluster: ServerCluster, folder: string): Promise<readonly string[]> {
   const socket = join(folder, 'node.sock');
   const [first, ...others] = cluster.nodes.map(node => new URL(node.address));
@@ -34,16 +34,16 @@ async function unusualAddresses(cluster: ServerCluster, folder: string): Promise
   return [`unix://${socket}`, ...others.map(url => `http://localhost:${url.port}`)];
 }
 
-async function eventually(what: string, look: () => Promise<boolean>): Promise<void> {
+async function eventually(what: string, check: () => Promise<boolean>): Promise<void> {
   for (let turn = 0; turn < 300; turn++) {
-    if (await look().catch(() => false)) return;
+    if (await check().catch(() => false)) return;
     await new Promise(resolve => setTimeout(resolve, 100));
   }
-  throw new Error(`30 s passed in vain until ${what}`);
+  throw new Error(`timed out after 30 s waiting until ${what}`);
 }
 
-describeOnServers('restoring a snapshot', flavor => {
-  it('works through addresses that the servers do not know of, from a stream that comes once, and reaches a follower that was away', {
+describeOnServers('restoreSnapshot', flavor => {
+  it('works through unadvertised addresses, from a one-shot stream, and with a follower down', {
     timeout,
   }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, nodes: 3, timing: 'restore' });
@@ -65,7 +65,7 @@ describeOnServers('restoring a snapshot', flavor => {
     await leader.kv1('kv').write('canary', { value: 'later' });
     const probe = async (node: VaultClient) => (await node.kv1('kv').read('canary'))['value'] === 'kept';
 
-    // Onto all three, out of a stream.
+    // Restore from a stream while all three nodes are up.
     const once = new ReadableStream<Uint8Array>({
       async start(controller) {
         for await (const piece of fileSource(path)()) controller.enqueue(piece);
@@ -83,30 +83,32 @@ describeOnServers('restoring a snapshot', flavor => {
     ]);
     expect(readdirSync(folder).sort()).toEqual(['node.sock', 'raft.snap']);
 
-    // Onto two, one being down; it catches up when it is back.
+    // Restore while one node is down. It catches up after its restart.
     await (await findLeader(vault, { timeoutMs: 30_000 }))
       .kv1('kv')
       .write('canary', { value: 'later still' });
     const now = await findLeader(vault, { timeoutMs: 30_000 });
-    const away = addresses.findIndex(address => address !== now.nodes[0] && address !== addresses[0]);
-    const node = cluster.nodes[away];
+    const downIndex = addresses.findIndex(address => address !== now.nodes[0] && address !== addresses[0]);
+    const node = cluster.nodes[downIndex];
     if (node === undefined) throw new Error('no follower to take down');
     await node.kill();
     const two = await restoreSnapshot(vault, fileSource(path), { probe });
-    expect(two.nodes[away]).toEqual({ address: addresses[away], state: 'away' });
-    expect(two.nextSteps.join()).toContain(`${addresses[away]} was sealed or unreachable`);
+    expect(two.nodes[downIndex]).toEqual({ address: addresses[downIndex], state: 'away' });
+    expect(two.nextSteps.join()).toContain(`${addresses[downIndex]} was sealed or unreachable`);
     await node.start();
     await unsealWith(node, shares);
-    await eventually('the follower has caught up', () => probe(vault.withNode(addresses[away] as string)));
-    // What it says is its own, not the leader's: raft has given it everything.
+    await eventually('the follower has caught up', () =>
+      probe(vault.withNode(addresses[downIndex] as string)),
+    );
+    // That read may have been forwarded. The follower's own index shows that raft has replicated everything.
     const leaderIndex = (await now.sys.leader()).raft_applied_index as number;
     await eventually('its own index has caught up', async () => {
-      const own = await vault.withNode(addresses[away] as string).sys.leader();
+      const own = await vault.withNode(addresses[downIndex] as string).sys.leader();
       return Number(own.raft_applied_index) >= Number(leaderIndex);
     });
   });
 
-  it('is applied though the leader dies over it, and reaches that one when it is unsealed', {
+  it('succeeds if the leader is killed meanwhile, and that node catches up once it is unsealed', {
     timeout,
   }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, nodes: 3, timing: 'restore' });
@@ -143,13 +145,13 @@ describeOnServers('restoring a snapshot', flavor => {
     await dying.start();
     await unsealWith(dying, keysBase64.slice(0, 2));
     for (const node of cluster.nodes) {
-      await eventually(`${node.id} has it`, async () => {
+      await eventually(`${node.id} has the restored value`, async () => {
         return (await vault.withNode(node.address).kv1('kv').read('canary'))['value'] === 'kept';
       });
     }
   });
 
-  it('can be called off while it uploads, and nothing is changed', { timeout }, async () => {
+  it('can be aborted during the upload, and changes nothing', { timeout }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, nodes: 1, timing: 'restore' });
     showLogsIfThisTestFails(cluster);
     const { rootToken } = await initAndUnseal(cluster);
@@ -180,9 +182,9 @@ describeOnServers('restoring a snapshot', flavor => {
     expect(error).toMatchObject({ code: 'ABORTED' });
     await new Promise(resolve => setTimeout(resolve, 2000));
     expect(await vault.kv1('kv').read('canary')).toEqual({ value: 'later' });
-    // The mark of the restore is gone as well.
-    const marks = await vault.request('LIST /cubbyhole').catch((thrown: unknown) => thrown);
-    expect(marks).toMatchObject({ code: 'NOT_FOUND' });
+    // The restore's marker in the cubbyhole has been deleted too.
+    const markers = await vault.request('LIST /cubbyhole').catch((thrown: unknown) => thrown);
+    expect(markers).toMatchObject({ code: 'NOT_FOUND' });
   });
 
   it('names http_read_timeout when the upload takes longer, and changes nothing', { timeout }, async () => {
@@ -207,7 +209,7 @@ describeOnServers('restoring a snapshot', flavor => {
     });
   });
 
-  it('needs no mark: a batch token, which has no cubbyhole, may restore', { timeout }, async () => {
+  it('works with a batch token, which has no cubbyhole for the restore marker', { timeout }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, nodes: 1, timing: 'restore' });
     showLogsIfThisTestFails(cluster);
     const { rootToken } = await initAndUnseal(cluster);

@@ -12,15 +12,15 @@ import { combine } from '../../../src/shamir/index.ts';
 import { initAndUnseal, type ServerCluster, startCluster, unsealWith } from '../../servers/index.ts';
 import { describeOnServers, showLogsIfThisTestFails } from '../../servers/vitest/index.ts';
 
-/** Ten on demand (`VAULT_LIFECYCLE_KILLS=10`): each takes ten seconds and an election. */
+/** `VAULT_LIFECYCLE_KILLS` raises the number of kills. Each takes ten seconds and an election. */
 const kills = Number(process.env['VAULT_LIFECYCLE_KILLS'] ?? 3);
-/** Far more than what sockets hold, so that the leader dies while it is still sending. */
+/** Far more than socket buffers hold, so that the leader dies while it is still sending. */
 const mebibytes = Number(process.env['VAULT_LIFECYCLE_SNAPSHOT_MB'] ?? 64);
 
 async function fill(vault: VaultClient): Promise<void> {
   await vault.sys.mounts.enable('bulk', { type: 'kv' });
   const kv = vault.kv1('bulk');
-  // An entry of raft holds 1 MiB at most.
+  // A raft entry holds at most 1 MiB.
   const value = randomBytes(720_000).toString('base64');
   const count = Math.ceil(mebibytes * 1.07);
   for (let at = 0; at < count; at += 2) {
@@ -28,8 +28,12 @@ async function fill(vault: VaultClient): Promise<void> {
   }
 }
 
-/** Takes pieces no faster than so many megabytes a second, and says how many came. */
-function slowly(sink: SnapshotSink, megabytesPerSecond: number, came: (bytes: number) => void): SnapshotSink {
+/** Throttles a sink to this many megabytes a second, and reports the bytes received so far. */
+function slowly(
+  sink: SnapshotSink,
+  megabytesPerSecond: number,
+  onBytes: (bytes: number) => void,
+): SnapshotSink {
   return {
     async open() {
       const writing = await sink.open();
@@ -41,7 +45,7 @@ function slowly(sink: SnapshotSink, megabytesPerSecond: number, came: (bytes: nu
           bytes += piece.length;
           const aheadMs = bytes / (megabytesPerSecond * 1000) - (performance.now() - startedMs);
           if (aheadMs > 5) await new Promise(resolve => setTimeout(resolve, aheadMs));
-          came(bytes);
+          onBytes(bytes);
           await writing.write(piece);
         },
       };
@@ -49,8 +53,8 @@ function slowly(sink: SnapshotSink, megabytesPerSecond: number, came: (bytes: nu
   };
 }
 
-describeOnServers('saving a snapshot', flavor => {
-  it(`is right every time when the leader is killed in the middle, ${kills} times`, {
+describeOnServers('saveSnapshot', flavor => {
+  it(`retries and saves an intact file if the leader is killed mid-download, ${kills} times`, {
     timeout: 175_000,
   }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, nodes: 3 });
@@ -79,7 +83,7 @@ describeOnServers('saving a snapshot', flavor => {
         },
       });
       await killing;
-      // A partial file would be a hidden one, and is looked for as well.
+      // A partial file would have a hidden name.
       expect(readdirSync(folder).filter(name => name.startsWith('.'))).toEqual([]);
       const bytes = readFileSync(path);
       expect(createHash('sha256').update(bytes).digest('hex')).toBe(saved.sha256);
@@ -98,7 +102,7 @@ describeOnServers('saving a snapshot', flavor => {
       }
       await healthy(vault);
     }
-    // Killed at 5, 15, … 95 per cent of what is sent: each of them costs a second try.
+    // The kills are spread evenly over the download, and each must cause a second attempt.
     expect(second).toBe(kills);
   });
 });
@@ -108,12 +112,12 @@ function clientOf(cluster: ServerCluster, token: string): VaultClient {
   return new VaultClient({ address: nodes[0] as string, nodes, token });
 }
 
-/** Another leader may be killed only when the one before is back as a voter. */
+/** Waits until the killed node has rejoined, because killing the next leader earlier would lose the quorum. */
 async function healthy(vault: VaultClient): Promise<void> {
   for (let turn = 0; turn < 400; turn++) {
     const state = await vault.raft.autopilot.state({ timeoutMs: 5000 }).catch(() => undefined);
     const servers = Object.values(state?.servers ?? {});
-    // Autopilot waits for its own reasons before it says healthy; raft needs to hear from all three.
+    // Autopilot takes longer to report healthy. It is enough that raft has heard from all three nodes.
     if (
       servers.length === 3 &&
       servers.every(server => server.last_term === servers[0]?.last_term && Number(server.last_index) > 0)
@@ -121,5 +125,5 @@ async function healthy(vault: VaultClient): Promise<void> {
       return;
     await new Promise(resolve => setTimeout(resolve, 100));
   }
-  throw new Error('the cluster did not come together again');
+  throw new Error('the killed node did not rejoin the cluster');
 }

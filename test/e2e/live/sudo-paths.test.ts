@@ -10,8 +10,8 @@ type Paths = Record<
   { 'x-vault-sudo'?: boolean; get?: { parameters?: { name: string; required?: boolean }[] } }
 >;
 
-describeOnServers('the lint', flavor => {
-  it('asks for sudo exactly where the server does', { timeout: 120_000 }, async () => {
+describeOnServers('lintPolicy', flavor => {
+  it('requires sudo on exactly the paths where the server does', { timeout: 120_000 }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id });
     const root = new VaultClient({
       address: cluster.first.address,
@@ -31,14 +31,14 @@ describeOnServers('the lint', flavor => {
         : described.get
           ? ['GET', 'read']
           : ['POST', 'update'];
-      const asks = lintPolicy(policyOf(`${path} ${capability}`), { mounts }).some(
+      const needsSudo = lintPolicy(policyOf(`${path} ${capability}`), { mounts }).some(
         ({ rule }) => rule === 'missing-sudo',
       );
-      if (!asks && !described['x-vault-sudo']) continue;
-      // OpenBao refuses this one with a 400, see below
-      if (asks && path === 'auth/token/revoke-orphan') continue;
-      if (asks === (await isAllowed(client, `${method} /${path}`))) wrong.push(`${method} ${path}`);
-      else if (asks) denied++;
+      if (!needsSudo && !described['x-vault-sudo']) continue;
+      // OpenBao rejects this path with a 400, so it is checked separately below.
+      if (needsSudo && path === 'auth/token/revoke-orphan') continue;
+      if (needsSudo === (await isAllowed(client, `${method} /${path}`))) wrong.push(`${method} ${path}`);
+      else if (needsSudo) denied++;
     }
     expect(wrong).toEqual([]);
     expect(denied).toBeGreaterThan(20);

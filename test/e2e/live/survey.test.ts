@@ -41,21 +41,21 @@ describeOnServers('a survey', flavor => {
   });
   afterAll(() => stop?.());
 
-  it('of a dev server gives at least 8 critical or high findings', async () => {
+  it('of a dev server yields at least 8 critical or high findings', async () => {
     const found = serious(auditCluster(await surveyCluster(new VaultClient({ address, token }), patient)));
-    // TLS-1 and TOK-2 fail too. They are not counted: here they only repeat TLS-2 and TOK-1.
+    // TLS-1 and TOK-2 fail too. They are not counted, because here they duplicate TLS-2 and TOK-1.
     expect(found).toEqual(
       expect.arrayContaining(['AUD-1', 'CFG-1', 'RFT-1', 'SEAL-1', 'SEAL-2', 'TLS-2', 'TLS-4', 'TOK-1']),
     );
   });
 
-  it('sends only GET through a recording proxy, and one kind of POST with lookUpTokens', async () => {
+  it('sends only GET requests, and POSTs only to lookup-accessor with lookUpTokens', async () => {
     const sent: string[] = [];
     const proxy = createServer((incoming, outgoing) => {
       const { method, url, headers } = incoming;
       sent.push(`${method} ${url}`);
-      const onward = request(address + url, { method, headers }, answer =>
-        answer.pipe(outgoing.writeHead(answer.statusCode ?? 502, answer.headers)),
+      const onward = request(address + url, { method, headers }, upstream =>
+        upstream.pipe(outgoing.writeHead(upstream.statusCode ?? 502, upstream.headers)),
       );
       incoming.pipe(onward.on('error', () => outgoing.destroy()));
     });
@@ -74,7 +74,7 @@ describeOnServers('a survey', flavor => {
     expect(others()).toEqual(['POST /v1/auth/token/lookup-accessor']);
   });
 
-  it("shows the node's certificate each time, and no secret of its configuration", async () => {
+  it("reports the node's certificate every time, and no secret from its configuration", async () => {
     const extraListener = 'custom_response_headers { "default" = { "X-Key" = ["not-for-reports"] } }';
     await using servers = await startSurveyed(flavor, { extraListener });
     const file = new X509Certificate(readFileSync(join(servers.cluster.first.folder, 'tls-cert.pem')));

@@ -5,7 +5,7 @@ export interface TcpBalancer extends AsyncDisposable {
   readonly address: string;
 }
 
-/** Passes each connection on to the next of several servers on this machine, as a load balancer does. */
+/** Distributes connections round robin over servers on this machine, as a load balancer does. */
 export async function startTcpBalancer(addresses: readonly string[]): Promise<TcpBalancer> {
   let turn = 0;
   const open = new Set<Socket>();

@@ -64,37 +64,45 @@ async function watchBusyDay(root: VaultClient, path: string, reopen: () => void)
 describeOnServers('the audit log', flavor => {
   const isOpenBao = flavor.product !== 'vault';
 
-  it(`gives 20 alerts for 20 acts among ${ordinary} requests on the server`, patience, async context => {
-    needsProgram(context, 'logrotate');
-    await using cluster = await startCluster({ flavor: flavor.id, nodes: 1, allowApiAudit: true });
-    const { rootToken: token } = await initAndUnseal(cluster);
-    const node = cluster.first;
-    await watchBusyDay(new VaultClient({ address: node.address, token }), node.auditLogPath, () =>
-      node.signal('SIGHUP'),
-    );
-  });
+  it(
+    `raises 20 alerts for 20 suspicious operations among ${ordinary} requests on the server`,
+    patience,
+    async context => {
+      needsProgram(context, 'logrotate');
+      await using cluster = await startCluster({ flavor: flavor.id, nodes: 1, allowApiAudit: true });
+      const { rootToken: token } = await initAndUnseal(cluster);
+      const node = cluster.first;
+      await watchBusyDay(new VaultClient({ address: node.address, token }), node.auditLogPath, () =>
+        node.signal('SIGHUP'),
+      );
+    },
+  );
 
-  it(`gives 20 alerts for 20 acts among ${ordinary} requests on the fake`, patience, async context => {
-    needsProgram(context, 'logrotate');
-    const product = isOpenBao
-      ? ({ flavor: 'openbao-2.7', unsafeAllowApiAudit: true } as const)
-      : ({ flavor: 'vault-1.21' } as const);
-    const fake = createFakeVault({ ...product, storage: 'raft', rootToken: 'root' });
-    const path = join(testFolder(), 'audit.log');
-    let file = openSync(path, 'a');
-    context.onTestFinished(() => closeSync(file));
-    fake.audit.on(({ line }) => appendFileSync(file, `${line}\n`));
-    await watchBusyDay(
-      new VaultClient({ address: fake.url, transport: fake.transport, token: 'root' }),
-      path,
-      () => {
-        closeSync(file);
-        file = openSync(path, 'a');
-      },
-    );
-  });
+  it(
+    `raises 20 alerts for 20 suspicious operations among ${ordinary} requests on the fake`,
+    patience,
+    async context => {
+      needsProgram(context, 'logrotate');
+      const product = isOpenBao
+        ? ({ flavor: 'openbao-2.7', unsafeAllowApiAudit: true } as const)
+        : ({ flavor: 'vault-1.21' } as const);
+      const fake = createFakeVault({ ...product, storage: 'raft', rootToken: 'root' });
+      const path = join(testFolder(), 'audit.log');
+      let file = openSync(path, 'a');
+      context.onTestFinished(() => closeSync(file));
+      fake.audit.on(({ line }) => appendFileSync(file, `${line}\n`));
+      await watchBusyDay(
+        new VaultClient({ address: fake.url, transport: fake.transport, token: 'root' }),
+        path,
+        () => {
+          closeSync(file);
+          file = openSync(path, 'a');
+        },
+      );
+    },
+  );
 
-  it('is read from standard output with a prefix, and shows a new root token and a seal', async () => {
+  it('is parsed from stdout with a prefix, and raises alerts for a new root token and a seal', async () => {
     const extra = 'allow_audit_log_prefixing = true';
     await using cluster = await startCluster({
       flavor: flavor.id,
@@ -125,7 +133,7 @@ describeOnServers('the audit log', flavor => {
     expect([...reasons]).toEqual(['not-an-entry']);
   });
 
-  it.runIf(isOpenBao)('names paths in a namespace as the policies do', async () => {
+  it.runIf(isOpenBao)('lets leastPolicy write paths relative to the namespace of the policy', async () => {
     await using cluster = await startCluster({ flavor: flavor.id, storage: 'inmem', audit: true });
     const { address, auditLogPath } = cluster.first;
     const root = new VaultClient({ address, token: (await initAndUnseal(cluster)).rootToken });
@@ -138,8 +146,8 @@ describeOnServers('the audit log', flavor => {
       ['inner', 'team/', 'kv/a'],
     ] as const) {
       await root.write(`${home}sys/policies/acl/${policy}`, { policy: policyOf('* read') });
-      const made = await root.write(`${home}auth/token/create`, { policies: [policy] });
-      const service = root.withToken(made?.auth?.client_token ?? '');
+      const created = await root.write(`${home}auth/token/create`, { policies: [policy] });
+      const service = root.withToken(created?.auth?.client_token ?? '');
       await service.read('team/kv/a');
       const least = await leastPolicy(log(), { policy });
       expect(withoutComments(least)).toBe(leastPolicy({ [path]: ['read'] }));

@@ -29,6 +29,6 @@ it('Kubernetes accepts the CronJob of the manual', { timeout: 300_000 }, async (
   const { admin, stop } = await startKubernetes();
   onTestFinished(stop);
   const path = '/apis/batch/v1/namespaces/default/cronjobs?fieldValidation=Strict';
-  const made = await admin('POST', path, /^```yaml\n(.*?)^```/ms.exec(manual)?.[1]);
-  expect(JSON.parse(made)).toMatchObject({ kind: 'CronJob', spec: { concurrencyPolicy: 'Forbid' } });
+  const created = await admin('POST', path, /^```yaml\n(.*?)^```/ms.exec(manual)?.[1]);
+  expect(JSON.parse(created)).toMatchObject({ kind: 'CronJob', spec: { concurrencyPolicy: 'Forbid' } });
 });

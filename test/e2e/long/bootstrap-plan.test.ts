@@ -8,14 +8,16 @@ import { initAndUnseal, startCluster } from '../../servers/index.ts';
 import { describeOnServers } from '../../servers/vitest/index.ts';
 import { planEachStep } from '../../unit/lifecycle/bootstrap/planned-life.ts';
 
-describeOnServers('a dry run', flavor => {
-  it('foretells each step of a cluster', { timeout: 400_000 }, async () => {
+describeOnServers('a dry run of bootstrapCluster', flavor => {
+  it("predicts each step of a cluster's bootstrap", { timeout: 400_000 }, async () => {
     const subject = await startServers(flavor.id, { nodes: 3 });
     onTestFinished(() => subject.stop());
     await planEachStep(subject, flavor.id.startsWith('vault'));
   });
 
-  it('finds drift, and knows when a 0 for autopilot takes effect', { timeout: 400_000 }, async () => {
+  it('detects drift, and reports when an autopilot setting of 0 takes effect', {
+    timeout: 400_000,
+  }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id });
     const { rootToken: token, keys: shares } = await initAndUnseal(cluster);
     const { id, address } = cluster.first;

@@ -8,8 +8,8 @@ import { describeOnServers } from '../../servers/vitest/index.ts';
 
 const timeout = 600_000;
 
-describeOnServers('work in bulk', flavor => {
-  it('encrypts and decrypts 100,000 values and holds about 2,000 at a time', { timeout }, async () => {
+describeOnServers('bulk operations', flavor => {
+  it('encrypts and decrypts 100,000 values with at most 2,000 in memory', { timeout }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, storage: 'inmem' });
     const vault = new VaultClient({
       address: cluster.first.address,
@@ -31,7 +31,7 @@ describeOnServers('work in bulk', flavor => {
     expect(held).toBeLessThanOrEqual(2000);
   });
 
-  it('moves 200 secrets although the server is killed, and a watch reports the last one once', {
+  it('moveFolder resumes after the server is killed, and a watch reports the last of 200 secrets once', {
     timeout,
   }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id });

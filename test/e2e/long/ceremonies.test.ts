@@ -46,7 +46,7 @@ describeOnServers("the manual's ceremonies on a terminal", flavor => {
   let vault: VaultClient;
   let token: string;
   let bundle: string;
-  /** The shares that the programs have called valid. */
+  /** The shares that the programs have reported as valid. */
   let shares: readonly string[];
   showLogsOfFailedTests(() => cluster, 25);
 
@@ -130,7 +130,7 @@ describeOnServers("the manual's ceremonies on a terminal", flavor => {
       await expectOnlyValidSharesToUnseal();
     });
 
-    it('names a share that stays wrong', slow, async () => {
+    it('reports the holder whose share stays wrong', slow, async () => {
       const wrong = shares.with(1, `${'5a'.repeat(32)}${shares[1]?.slice(-2)}`);
       const shareOf = (_: string, holder: string): string => wrong[holderNames.indexOf(holder)] ?? '';
       const shown = expectSuccess(await run(program, { shareOf }));
@@ -185,8 +185,8 @@ describeOnServers("the manual's ceremonies on a terminal", flavor => {
       else ageKeys.push(...holderNames.map(() => new AgeKey()));
       const newHolders = [];
       for (const [at, name] of holderNames.entries()) {
-        const made = await gpg?.makeKey(`${name}@example.org`, 'ed25519', { algorithm: 'cv25519' });
-        newHolders.push({ name, pgp: made?.publicKey, age: ageKeys[at]?.recipient });
+        const created = await gpg?.makeKey(`${name}@example.org`, 'ed25519', { algorithm: 'cv25519' });
+        newHolders.push({ name, pgp: created?.publicKey, age: ageKeys[at]?.recipient });
       }
       program = `const oldHolders = ${JSON.stringify(holderNames)}, newHolders = ${JSON.stringify(newHolders)};
         ${programOf('keys.md', 'await rekeyCluster(')}`;
@@ -206,7 +206,10 @@ describeOnServers("the manual's ceremonies on a terminal", flavor => {
     const shareOf = (set: string, holder: string): string =>
       (set === 'new' ? newShare : currentShare)(holder);
 
-    /** Runs the program, and believes what it says about the two sets. */
+    /**
+     * Runs the program, and checks on a restarted node that the set which it reports as valid is the only one that
+     * unseals.
+     */
     async function rekey(
       people: People,
       hangsUp = false,
@@ -214,9 +217,9 @@ describeOnServers("the manual's ceremonies on a terminal", flavor => {
       const result = await run(program, { shareOf, ...people }, folder, hangsUp);
       const valid = /The (new|old) shares are valid/.exec(result.shown)?.[1];
       if (valid === undefined) return { ...result, valid };
-      const made = holderNames.map(newShare);
-      const invalid = valid === 'new' ? shares : made;
-      if (valid === 'new') shares = made;
+      const created = holderNames.map(newShare);
+      const invalid = valid === 'new' ? shares : created;
+      if (valid === 'new') shares = created;
       await expectOnlyValidSharesToUnseal(invalid);
       return { ...result, valid };
     }
@@ -230,7 +233,7 @@ describeOnServers("the manual's ceremonies on a terminal", flavor => {
       expect(valid, shown).toBe('new');
     });
 
-    it('keeps the old shares if only a threshold of the new holders has come', slow, async () => {
+    it('keeps the old shares if only a threshold of the new holders is present', slow, async () => {
       expect((await start({ present: three })).shown).toContain('the old shares are still valid');
       await expectOnlyValidSharesToUnseal(holderNames.map(newShare));
     });
@@ -254,18 +257,14 @@ describeOnServers("the manual's ceremonies on a terminal", flavor => {
       expect(valid, shown).toBe('new');
     });
 
-    it(
-      'does not call cancelled shares valid if holders enter the sets the other way round',
-      slow,
-      async () => {
-        await start({ interruptAt: 4 });
-        const swapped = (set: string, holder: string): string =>
-          shareOf(set === 'new' ? 'current' : 'new', holder);
-        const { valid, shown } = await rekey({ shareOf: swapped });
-        expect([valid, shown]).toEqual([undefined, expect.stringContaining('Keep both')]);
-        await expectOnlyValidSharesToUnseal(holderNames.map(newShare));
-      },
-    );
+    it('does not report cancelled shares as valid if holders swap the old and new sets', slow, async () => {
+      await start({ interruptAt: 4 });
+      const swapped = (set: string, holder: string): string =>
+        shareOf(set === 'new' ? 'current' : 'new', holder);
+      const { valid, shown } = await rekey({ shareOf: swapped });
+      expect([valid, shown]).toEqual([undefined, expect.stringContaining('Keep both')]);
+      await expectOnlyValidSharesToUnseal(holderNames.map(newShare));
+    });
   });
 
   describe('a seal migration', () => {

@@ -15,7 +15,7 @@ import { FaultyNetwork } from './faulty-network.ts';
 
 export interface FaultyNode {
   readonly id: string;
-  /** Through the faulty network, as all its traffic is. */
+  /** The address of the proxy through which all its traffic passes. */
   readonly address: string;
   readonly clusterAddress: string;
   readonly dataDisk: Fillable;

@@ -12,7 +12,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 
-/** A place that a server writes to, and that a test can make full. */
+/** Something that a server writes to, and that a test can fill up. */
 export interface Fillable {
   readonly path: string;
   fill(): void;
@@ -20,7 +20,7 @@ export interface Fillable {
   close(): void;
 }
 
-/** A file system of 64 MB in a mount namespace of its own. It goes away with this process. Linux only. */
+/** A file system of 64 MB in a mount namespace of its own. It is unmounted when this process exits. Linux only. */
 export async function smallDisk(mountPoint: string): Promise<Fillable> {
   mkdirSync(mountPoint);
   const script = 'mount -t tmpfs -o size=64m tmpfs "$0" && echo ready && exec cat';
@@ -34,24 +34,24 @@ export async function smallDisk(mountPoint: string): Promise<Fillable> {
   const ballast = join(path, 'ballast');
   return {
     path,
-    fill: () => repeatUntil('ENOSPC', () => appendFileSync(ballast, Buffer.alloc(1 << 20))),
+    fill: () => loopUntilError('ENOSPC', () => appendFileSync(ballast, Buffer.alloc(1 << 20))),
     free: () => rmSync(ballast, { force: true }),
     close: () => void holder.stdin.end(),
   };
 }
 
-/** A named pipe with a reader, like a log shipper's. While it is full, whoever writes to it hangs. */
+/** A named pipe with a reader, like a log shipper's. While it is full, writes to it block. */
 export function logPipe(path: string): Fillable {
   execFileSync('mkfifo', [path]);
   const fd = openSync(path, constants.O_RDWR | constants.O_NONBLOCK);
   const buffer = Buffer.alloc(1 << 16);
   let full = false;
-  const reader = setInterval(() => full || repeatUntil('EAGAIN', () => readSync(fd, buffer)), 20);
+  const reader = setInterval(() => full || loopUntilError('EAGAIN', () => readSync(fd, buffer)), 20);
   return {
     path,
     fill() {
       full = true;
-      repeatUntil('EAGAIN', () => writeSync(fd, buffer));
+      loopUntilError('EAGAIN', () => writeSync(fd, buffer));
     },
     free() {
       full = false;
@@ -63,7 +63,7 @@ export function logPipe(path: string): Fillable {
   };
 }
 
-function repeatUntil(code: string, act: () => void): void {
+function loopUntilError(code: string, act: () => void): void {
   try {
     for (let times = 0; times < 1000; times++) act();
   } catch (error) {

@@ -21,7 +21,7 @@ import {
 } from '../../unit/lifecycle/survey/surveyed-servers.ts';
 
 // The dates are the server's and the limits are the defaults. The client's clock is a day before a limit, then a day after.
-describeOnServers('a fault that comes with time', flavor => {
+describeOnServers('age-based findings', flavor => {
   let servers: SurveyedServers;
   beforeAll(async () => {
     servers = await startSurveyed(flavor, { storage: 'raft' });
@@ -36,26 +36,26 @@ describeOnServers('a fault that comes with time', flavor => {
   const changesAt = async (days: number, options?: AuditOptions): Promise<string[]> =>
     worsened(await auditIn(days - 1, options), await auditIn(days + 1, options));
 
-  it('KEY-4 alone finds a key of over a year, and its fix makes a new one', async () => {
+  it('only KEY-4 reports an encryption key older than a year, and its fix rotates the key', async () => {
     expect(await changesAt(365)).toEqual(['KEY-4']);
     await servers.mend(finding(await auditIn(366), 'KEY-4'));
     expect((await servers.root.read('sys/key-status')).data).toMatchObject({ term: 2 });
   });
 
-  it('TOK-3 alone finds a periodic orphan of over 90 days, and its fix mends it', async () => {
+  it('only TOK-3 reports a periodic orphan token older than 90 days, and its fix resolves it', async () => {
     await servers.root.write('auth/token/create-orphan', { policies: ['default'], period: '1h' });
     expect(await changesAt(90)).toEqual(['TOK-3']);
     await servers.mend(finding(await auditIn(91), 'TOK-3'));
     expect(finding(await auditIn(91), 'TOK-3').result).toBe('pass');
   });
 
-  it('BKP-1 alone finds a backup of over two days', async () => {
+  it('only BKP-1 reports a backup older than two days', async () => {
     const store = backupFolder(join(servers.cluster.folder, 'backups'));
     await takeBackup(servers.root, store);
     expect(await changesAt(2, { backups: await listBackups(store) })).toEqual(['BKP-1']);
   });
 
-  it('VER-2 alone becomes unknown when the list of defects is 180 days old', async () => {
+  it('only VER-2 becomes unknown when the list of known defects is 180 days old', async () => {
     const days = (Date.parse(tableDate) - Date.now()) / 86_400_000 + 180;
     const [before, after] = [await auditIn(days - 1), await auditIn(days + 1)];
     // LEA-1 is unknown whenever the server's metrics have just begun a new interval.
@@ -63,7 +63,7 @@ describeOnServers('a fault that comes with time', flavor => {
     expect(changed).toMatchObject([{ id: 'VER-2', result: 'unknown' }]);
   });
 
-  it('OUT-1, OUT-2, OUT-3 and OUT-4 stay manual, because no server can tell', async () => {
+  it('OUT-1 to OUT-4 stay manual, because they cannot be checked through the API', async () => {
     const outside = (await servers.audit()).filter(({ id }) => id.startsWith('OUT-'));
     expect(outside.map(({ result }) => result)).toEqual(Array(4).fill('manual'));
   });

@@ -6,7 +6,7 @@ import { describeOnServers } from '../../servers/vitest/index.ts';
 import { finding, worsened } from '../../unit/lifecycle/survey/findings.ts';
 import { type SurveyedServers, startSurveyed } from '../../unit/lifecycle/survey/surveyed-servers.ts';
 
-/** The finding, the fault, the write that makes it, and how it is undone if the finding's `fix` cannot do that. */
+/** The finding, the fault, the write that causes it, and how it is undone if the finding's `fix` cannot do that. */
 type Fault = [id: string, what: string, path: string, body: object, undo?: 'delete'];
 
 const pgpKeys = JSON.parse(
@@ -23,15 +23,20 @@ const auditTo = (file_path: string, options = {}): object => ({
 });
 
 const faults: readonly Fault[] = [
-  ['KEY-4', 'rotation that is off', 'sys/rotate/config', { enabled: false, interval: '48h' }],
+  ['KEY-4', 'disabled key rotation', 'sys/rotate/config', { enabled: false, interval: '48h' }],
   ['TOK-4', 'a token role for root', 'auth/token/roles/a', { allowed_policies: ['root'] }],
-  ['TOK-4', 'a token role for any orphan', 'auth/token/roles/b', { orphan: true }],
-  ['TOK-4', 'a token role without an end', 'auth/token/roles/c', { token_period: '1h' }],
-  ['TOK-4', 'a token role that only forbids', 'auth/token/roles/d', { disallowed_policies: 'all-kv' }],
+  ['TOK-4', 'a token role for unrestricted orphan tokens', 'auth/token/roles/b', { orphan: true }],
+  ['TOK-4', 'a token role for periodic tokens', 'auth/token/roles/c', { token_period: '1h' }],
+  [
+    'TOK-4',
+    'a token role with only disallowed_policies',
+    'auth/token/roles/d',
+    { disallowed_policies: 'all-kv' },
+  ],
   ['AUD-3', 'a raw audit log', 'sys/audit/raw', auditTo('raw.log', { log_raw: 'true' })],
   [
     'AUD-4',
-    'accessors in clear',
+    'unhashed accessors',
     'sys/audit/clear',
     auditTo('clear.log', { hmac_accessor: 'false' }),
     'delete',
@@ -49,8 +54,8 @@ const faults: readonly Fault[] = [
     { audit_non_hmac_response_keys: ['secret_id'] },
   ],
   ['CFG-2', 'a debug log', 'sys/loggers', { level: 'debug' }],
-  ['CFG-5', 'CORS for everyone', 'sys/config/cors', { allowed_origins: '*' }],
-  ['POL-1', 'sudo everywhere', 'sys/policies/acl/a', allow('*', 'read', 'sudo'), 'delete'],
+  ['CFG-5', 'CORS for all origins', 'sys/config/cors', { allowed_origins: '*' }],
+  ['POL-1', 'sudo on all paths', 'sys/policies/acl/a', allow('*', 'read', 'sudo'), 'delete'],
   [
     'POL-1',
     'a policy that can rewrite itself',
@@ -60,49 +65,49 @@ const faults: readonly Fault[] = [
   ],
   [
     'POL-3',
-    'a role for a whole mount',
+    'a role with access to an entire mount',
     'auth/approle/role/a',
     { ...role, token_policies: ['all-kv'] },
     'delete',
   ],
-  ['APR-1', 'secret IDs without an end', 'auth/approle/role/b', { ...role, secret_id_ttl: 0 }],
-  ['APR-2', 'secret IDs without a limit', 'auth/approle/role/c', { ...role, secret_id_num_uses: 0 }],
+  ['APR-1', 'secret IDs that never expire', 'auth/approle/role/b', { ...role, secret_id_ttl: 0 }],
+  ['APR-2', 'secret IDs with unlimited uses', 'auth/approle/role/c', { ...role, secret_id_num_uses: 0 }],
   [
     'APR-3',
     'a role without a secret ID',
     'auth/approle/role/d',
     { ...role, bind_secret_id: false, token_bound_cidrs: ['0.0.0.0/0'] },
   ],
-  ['APR-4', 'tokens for a week', 'auth/approle/role/e', { ...role, token_period: '168h' }],
+  ['APR-4', 'tokens with a period of a week', 'auth/approle/role/e', { ...role, token_period: '168h' }],
   ['AUT-1', 'passwords without MFA', 'sys/auth/people', { type: 'userpass' }, 'delete'],
   [
     'AUT-1',
-    'a lockout that is off',
+    'a disabled user lockout',
     'sys/auth/userpass/tune',
     { user_lockout_config: { lockout_disable: true } },
   ],
-  ['AUT-2', 'a public auth method', 'sys/auth/approle/tune', { listing_visibility: 'unauth' }],
-  ['AUT-2', 'tokens for a year', 'sys/auth/approle/tune', { max_lease_ttl: '8760h' }],
+  ['AUT-2', 'a publicly listed auth method', 'sys/auth/approle/tune', { listing_visibility: 'unauth' }],
+  ['AUT-2', 'a max token TTL of a year', 'sys/auth/approle/tune', { max_lease_ttl: '8760h' }],
   ['MNT-1', 'KV 1 with shell syntax in its name', "sys/mounts/-it's;$(false)", { type: 'kv' }],
   [
     'AUT-2',
-    'a default of a year',
+    'a default token TTL of a year',
     'sys/auth/approle/tune',
     { default_lease_ttl: '8760h', max_lease_ttl: '8760h' },
   ],
   [
     'AUT-3',
-    'JWT logins for a month',
+    'JWT tokens with a TTL of a month',
     'auth/ci/jwt/role/a',
     { role_type: 'jwt', user_claim: 'sub', bound_subject: 'a' },
   ],
   ['QTA-1', 'a rate limit for one mount only', 'sys/quotas/rate-limit/global', { rate: 500, path: 'kv/' }],
-  ['MNT-1', 'KV 1 by its old name', 'sys/mounts/old', { type: 'generic' }],
+  ['MNT-1', 'KV 1 mounted as type generic', 'sys/mounts/old', { type: 'generic' }],
   ['MNT-1', 'a deletable transit key', 'transit/keys/a/config', { deletion_allowed: true }],
   ['MNT-1', 'a PKI role for any name', 'pki/roles/a', { allow_any_name: true }],
 ];
 
-describeOnServers('a fault made through the API', flavor => {
+describeOnServers('findings for API settings', flavor => {
   let servers: SurveyedServers;
   let root: VaultClient;
   beforeAll(async () => {
@@ -128,12 +133,12 @@ describeOnServers('a fault made through the API', flavor => {
 
   async function expectOnly(
     id: string,
-    make: () => Promise<unknown>,
+    cause: () => Promise<unknown>,
     undo?: () => Promise<unknown>,
   ): Promise<void> {
     const before = await servers.audit();
     expect(finding(before, id)).toMatchObject({ result: 'pass' });
-    await make();
+    await cause();
     const after = await servers.audit();
     expect(worsened(before, after)).toEqual([id]);
     await (undo?.() ?? servers.mend(finding(after, id)));
@@ -141,33 +146,33 @@ describeOnServers('a fault made through the API', flavor => {
   }
 
   for (const [id, what, path, body, undo] of faults) {
-    it(`${id} alone finds ${what}${undo ? '' : ', and its fix mends it'}`, () =>
+    it(`only ${id} reports ${what}${undo ? '' : ', and its fix resolves it'}`, () =>
       expectOnly(id, () => root.write(path, body), undo && (() => root.delete(path))));
   }
 
   const isVault = flavor.product === 'vault';
   const rekey = isVault ? 'sys/rekey' : 'sys/rotate/root';
 
-  it('the fixes of KEY-4 and QTA-1 have kept the stricter settings', async () => {
+  it('the fixes of KEY-4 and QTA-1 preserve stricter settings', async () => {
     expect((await root.read('sys/rotate/config')).data).toMatchObject({ interval: '48h0m0s' });
     expect((await root.read('sys/quotas/rate-limit/global')).data).toMatchObject({ rate: 500, path: 'kv/' });
   });
 
   if (!isVault)
-    it('APR-1 alone finds a role in a namespace, and its fix mends it there', async () => {
+    it('only APR-1 reports a role in a namespace, and its fix resolves it there', async () => {
       await root.write('sys/namespaces/shop');
       await root.write('shop/sys/auth/approle', { type: 'approle' });
       await expectOnly('APR-1', () => root.write('shop/auth/approle/role/a', { ...role, secret_id_ttl: 0 }));
     });
 
-  it('APR-1 alone finds a secret ID from before its role was limited, and its fix destroys it', () =>
+  it("only APR-1 reports a secret ID that predates its role's limits, and its fix destroys it", () =>
     expectOnly('APR-1', async () => {
       await root.write('auth/approle/role/older', { ...role, secret_id_ttl: 0 });
       await root.write('auth/approle/role/older/secret-id');
       await root.write('auth/approle/role/older', role);
     }));
 
-  it('APR-4 alone finds a token from before its role was limited, and its fix revokes it', () =>
+  it("only APR-4 reports a token that predates its role's limits, and its fix revokes it", () =>
     expectOnly('APR-4', async () => {
       await root.write('auth/approle/role/older', {
         role_id: 'older',
@@ -179,13 +184,13 @@ describeOnServers('a fault made through the API', flavor => {
       await root.write('auth/approle/role/older', role);
     }));
 
-  it('KEY-2 alone finds a rekey that was left, and its fix mends it', () =>
+  it('only KEY-2 reports an abandoned rekey, and its fix resolves it', () =>
     expectOnly('KEY-2', () => root.write(`${rekey}/init`, { secret_shares: 3, secret_threshold: 2 })));
 
-  it('KEY-2 alone finds a root token generation that was left, and its fix mends it', () =>
+  it('only KEY-2 reports an abandoned root token generation, and its fix resolves it', () =>
     expectOnly('KEY-2', () => root.write(`sys/generate-root${isVault ? '' : '-token'}/attempt`)));
 
-  it('KEY-1 alone finds the backup of a rekey, and its fix mends it', () =>
+  it('only KEY-1 reports the key backup of a rekey, and its fix resolves it', () =>
     expectOnly('KEY-1', async () => {
       const plan = { secret_shares: 3, secret_threshold: 2, backup: true, pgp_keys: Array(3).fill(pgpKey) };
       const { body } = await root.send({ route: `POST /${rekey}/init`, body: plan });
@@ -193,7 +198,7 @@ describeOnServers('a fault made through the API', flavor => {
       for (const key of servers.keys.slice(0, 2)) await root.write(`${rekey}/update`, { key, nonce });
     }));
 
-  it('TOK-1 finds another root token, and TOK-2 too if it never expires', async () => {
+  it('TOK-1 reports another root token, and so does TOK-2 if it never expires', async () => {
     const before = await servers.audit();
     await root.write('auth/token/create', { ttl: '1h', display_name: 'short' });
     expect(worsened(before, await servers.audit())).toEqual(['TOK-1']);
@@ -201,7 +206,7 @@ describeOnServers('a fault made through the API', flavor => {
     expect(worsened(before, await servers.audit())).toEqual(['TOK-1', 'TOK-2']);
   });
 
-  it('TOK-5 alone tells a survey as root from one with surveyPolicy, which sees everything', async () => {
+  it('surveyPolicy permits a complete survey, which differs from a survey as root only in TOK-5', async () => {
     const [mounts, authMethods] = [await root.sys.mounts.list(), await root.sys.auth.list()];
     await root.write('sys/policies/acl/survey', {
       policy: surveyPolicy({ lookUpTokens: true, mounts, authMethods, namespaces: { shop: {} } }),
@@ -215,7 +220,7 @@ describeOnServers('a fault made through the API', flavor => {
     expect(worsened(auditCluster(survey), await servers.audit())).toEqual(['TOK-5']);
   });
 
-  it('POL-2 alone finds a rule that was added to the default policy', async () => {
+  it('only POL-2 reports a rule that was added to the default policy', async () => {
     const path = 'sys/policies/acl/default';
     const { policy } = (await root.read<{ policy: string }>(path)).data;
     await expectOnly(
@@ -225,19 +230,19 @@ describeOnServers('a fault made through the API', flavor => {
     );
   });
 
-  it('QTA-1 alone finds that there is no rate limit, and its fix mends it', () =>
+  it('only QTA-1 reports a missing rate limit, and its fix resolves it', () =>
     expectOnly('QTA-1', () =>
       Promise.all(['global', 'global-2'].map(name => root.delete(`sys/quotas/rate-limit/${name}`))),
     ));
 
-  it('AUD-2 alone finds a single audit device', () =>
+  it('only AUD-2 reports a single audit device', () =>
     expectOnly(
       'AUD-2',
       () => root.delete('sys/audit/two'),
       isVault ? undefined : () => root.write('sys/audit/stdout', auditTo('stdout')),
     ));
 
-  it('AUD-1 alone finds that there is no audit device', () =>
+  it('only AUD-1 reports that there is no audit device', () =>
     expectOnly(
       'AUD-1',
       () => Promise.all(['one', 'stdout'].map(name => root.delete(`sys/audit/${name}`))),

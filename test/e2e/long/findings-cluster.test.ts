@@ -20,7 +20,7 @@ import { inDays, type SurveyedServers, startSurveyed } from '../../unit/lifecycl
 const patience = { timeout: 90_000, interval: 1000 };
 
 // The tests take one cluster apart, step by step.
-describeOnServers('a fault in a cluster of three', flavor => {
+describeOnServers('findings in a three-node cluster', flavor => {
   let servers: SurveyedServers;
   let earlier: ClusterSurvey;
   let sound: readonly Finding[];
@@ -39,18 +39,18 @@ describeOnServers('a fault in a cluster of three', flavor => {
   }, 300_000);
   afterAll(() => servers?.cluster.stop());
 
-  it('RFT-5 alone finds the default of autopilot, and its fix mends it', async () => {
+  it('only RFT-5 reports the default autopilot configuration, and its fix resolves it', async () => {
     await servers.mend(finding(sound, 'RFT-5'));
     expect(worsened(await servers.audit(), sound)).toEqual(['RFT-5']);
   });
 
-  it('RFT-4 alone finds a stranger and a missing member', async () => {
+  it('only RFT-4 reports an unexpected or missing member', async () => {
     expect(await changes({ expectedMembers: ['node1', 'node2', 'node3'] })).toEqual([]);
     expect(await changes({ expectedMembers: ['node1', 'node2'] })).toEqual(['RFT-4']);
     expect(await changes({ expectedMembers: ['node1', 'node2', 'node3', 'node4'] })).toEqual(['RFT-4']);
   });
 
-  it('BKP-1 alone finds a missing backup, and BKP-2 an old drill', async () => {
+  it('only BKP-1 reports a missing backup, and only BKP-2 an old restore drill', async () => {
     expect(await changes({ backups: { backups: [] } })).toEqual(['BKP-1']);
     const store = backupFolder(join(servers.cluster.folder, 'backups'));
     await takeBackup(servers.root, store);
@@ -59,7 +59,7 @@ describeOnServers('a fault in a cluster of three', flavor => {
     expect(await changes({ lastDrillAt: inDays(-100) })).toEqual(['BKP-2']);
   });
 
-  it('RFT-7 finds a server of another cluster, and RFT-6 its version', async () => {
+  it('RFT-7 reports a server of another cluster, and RFT-6 its version', async () => {
     const other = flavors[flavor.id === 'openbao-2.7.2' ? 'openbao-2.6.2' : 'openbao-2.7.2'];
     await using stranger = await startSurveyed(other, {
       tls: servers.cluster.certificateAuthority,
@@ -71,7 +71,7 @@ describeOnServers('a fault in a cluster of three', flavor => {
     expect(planRecovery(survey).action).toBe('separate-clusters');
   });
 
-  it('NODE-1 finds a dead node, SEAL-4 a sealed one, and RFT-3 both', async () => {
+  it('NODE-1 reports a dead node, SEAL-4 a sealed node, and RFT-3 both', async () => {
     const [node] = standbys;
     await node.kill();
     await expect.poll(changes, patience).toEqual(['NODE-1', 'RFT-3']);
@@ -84,7 +84,7 @@ describeOnServers('a fault in a cluster of three', flavor => {
     expect(planRecovery(await servers.survey()).steps.join()).toContain(node.address);
   });
 
-  it('CFG-8 alone finds a node with another configuration, where standbys tell theirs', async () => {
+  it('only CFG-8 reports a standby with a different configuration, on OpenBao', async () => {
     const [node] = standbys;
     appendFileSync(node.configPath, 'max_lease_ttl = "100h"\n');
     await node.restart();
@@ -93,13 +93,13 @@ describeOnServers('a fault in a cluster of three', flavor => {
     expect(finding(await servers.audit(), 'CFG-8').result).not.toBe('pass');
   });
 
-  it('RFT-1 and RFT-2 find two voters, and NODE-1 the node that was removed', async () => {
+  it('RFT-1 and RFT-2 report two voters, and NODE-1 the removed node', async () => {
     sound = await servers.audit();
     await servers.root.write('sys/storage/raft/remove-peer', { server_id: standbys[0].id });
     await expect.poll(changes, patience).toEqual(['NODE-1', 'RFT-1', 'RFT-2', 'RFT-3']);
   });
 
-  it('NODE-2 finds a lost quorum, and the plan from the survey brings the cluster back', async () => {
+  it('NODE-2 reports a lost quorum, and the plan of planRecovery recovers the cluster', async () => {
     const [, survivor] = standbys;
     const dead = servers.cluster.nodes.filter(node => node !== survivor);
     for (const node of dead) await node.kill();

@@ -24,16 +24,20 @@ const patience = { timeout: 60_000, interval: 500 };
 
 const faults: readonly Fault[] = [
   ['SEAL-2 SEAL-3', 'a single key share', { shares: 1, threshold: 1 }],
-  ['SEAL-3', 'that no share is spare', { shares: 2, threshold: 2 }],
+  ['SEAL-3', 'a threshold without a spare share', { shares: 2, threshold: 2 }],
   ['AUD-7', 'audit prefixes', also('allow_audit_log_prefixing = true')],
   ['TLS-1 TLS-2 TLS-4', 'a server without TLS', { tls: false }],
   ['TLS-4', 'an http address in the environment', { env: { VAULT_API_ADDR: 'http://vault.invalid:8200' } }],
-  ['TLS-4', 'an address of no machine in the environment', { env: { VAULT_API_ADDR: 'https://[::]:8200' } }],
+  ['TLS-4', 'a wildcard address in the environment', { env: { VAULT_API_ADDR: 'https://[::]:8200' } }],
   ['TLS-2', 'TLS 1.0', { extraListener: 'tls_min_version = "tls10"' }],
-  ['LSN-1 LSN-4', 'public metrics', { extraListener: 'telemetry { unauthenticated_metrics_access = true }' }],
   [
     'LSN-1 LSN-4',
-    'public profiles',
+    'unauthenticated metrics',
+    { extraListener: 'telemetry { unauthenticated_metrics_access = true }' },
+  ],
+  [
+    'LSN-1 LSN-4',
+    'unauthenticated pprof access',
     { extraListener: 'profiling { unauthenticated_pprof_access = "true" }' },
   ],
   [
@@ -46,7 +50,7 @@ const faults: readonly Fault[] = [
   ],
   ['CFG-1', 'raw storage', also('raw_storage_endpoint = true')],
   ['AUT-2 CFG-3', 'leases of a year', also('max_lease_ttl = "8760h"')],
-  ['CFG-4', 'a cache that is off', also('disable_cache = true')],
+  ['CFG-4', 'a disabled cache', also('disable_cache = true')],
   [
     'CFG-6',
     'a UI without HSTS',
@@ -56,13 +60,17 @@ const faults: readonly Fault[] = [
         'custom_response_headers { "default" = { "Strict-Transport-Security" = ["max-age=0"] } }',
     },
   ],
-  ['CFG-7', 'that there is no telemetry', { extra: 'default_lease_ttl = "1h"' }],
+  ['CFG-7', 'missing telemetry', { extra: 'default_lease_ttl = "1h"' }],
 ];
 const faultsOfOpenBao: readonly Fault[] = [
-  ['KEY-3 LSN-2', 'a public rekey', { extraListener: 'disable_unauthed_rekey_endpoints = false' }],
+  [
+    'KEY-3 LSN-2',
+    'unauthenticated rekey endpoints',
+    { extraListener: 'disable_unauthed_rekey_endpoints = false' },
+  ],
 ];
 
-describeOnServers('a fault in the setup of a server', flavor => {
+describeOnServers('findings for the server configuration', flavor => {
   let sound: readonly Finding[];
   beforeAll(async () => {
     await using servers = await startSurveyed(flavor);
@@ -70,18 +78,18 @@ describeOnServers('a fault in the setup of a server', flavor => {
   }, 120_000);
 
   for (const [ids, what, options] of [...faults, ...(flavor.product === 'openbao' ? faultsOfOpenBao : [])]) {
-    it(`${ids} alone finds ${what}`, async () => {
+    it(`only ${ids} fails for ${what}`, async () => {
       await using servers = await startSurveyed(flavor, options);
       expect(worsened(sound, await servers.audit())).toEqual(ids.split(' '));
     });
   }
 
-  it('SEAL-1 alone tells storage in memory from raft', async () => {
+  it('only SEAL-1 differs between in-memory and raft storage', async () => {
     await using servers = await startSurveyed(flavor, { storage: 'raft' });
     expect(worsened(await servers.audit(), sound)).toEqual(['SEAL-1']);
   });
 
-  it('TLS-3 alone finds a reloaded certificate that ends soon or has the wrong name, despite kept connections', async () => {
+  it('only TLS-3 reports a reloaded certificate that expires soon or has the wrong name', async () => {
     const tls = lastingAuthority();
     await using servers = await startSurveyed(flavor, { tls });
     const node = servers.cluster.first;
@@ -107,7 +115,7 @@ describeOnServers('a fault in the setup of a server', flavor => {
     }
   });
 
-  it('RFT-7 and TLS-5 find two clusters with two CAs, and TIM-1 a clock that differs', async () => {
+  it('RFT-7 and TLS-5 report two clusters with two CAs, and TIM-1 reports clock skew', async () => {
     await using one = await startSurveyed(flavor);
     await using other = await startSurveyed(flavor, { tls: lastingAuthority('another CA') });
     const options = {
@@ -129,7 +137,7 @@ describeOnServers('a fault in the setup of a server', flavor => {
     ).toEqual(['TIM-1']);
   });
 
-  it('disks and swap agree with what the kernel says about this machine', async () => {
+  it("the surveyed disk space and swap match the kernel's figures", async () => {
     await using servers = await startSurveyed(flavor);
     const survey = await servers.survey();
     const [disk] = survey.nodes[0]?.settings.value?.host.value?.disks ?? [];
@@ -140,7 +148,7 @@ describeOnServers('a fault in the setup of a server', flavor => {
     );
   });
 
-  it('AUD-6 and AUD-8 find an audit device whose receiver has gone', async () => {
+  it('AUD-8 reports an audit socket that is down, and AUD-6 its failures after it is back', async () => {
     await using servers = await startSurveyed(flavor, { allowApiAudit: true });
     const sockets: Socket[] = [];
     const receiver = createServer(socket => sockets.push(socket.resume().on('error', () => {})));
@@ -162,7 +170,7 @@ describeOnServers('a fault in the setup of a server', flavor => {
 
   // Vault has no static seal, and does not initialize without recovery keys.
   if (flavor.product === 'openbao') {
-    it('SEAL-6 finds a static seal, and SEAL-5 that there are no recovery keys', async () => {
+    it('SEAL-6 reports a static seal, and SEAL-5 missing recovery keys', async () => {
       const seal = `seal "static" {\ncurrent_key_id = "a"\ncurrent_key = "${'ab'.repeat(32)}"\n}`;
       await using cluster = await startCluster({
         flavor: flavor.id,

@@ -5,8 +5,8 @@ import { serious } from '../../unit/lifecycle/survey/findings.ts';
 import { startHardenedCluster } from '../live/hardened-cluster.ts';
 import { bootstrapHardened } from './bootstrap-hardened.ts';
 
-describeOnServers('a cluster of bootstrapCluster and renderServerConfig', flavor => {
-  it('has no critical or high finding that a setting could mend', { timeout: 300_000 }, async () => {
+describeOnServers('a cluster from bootstrapCluster and renderServerConfig', flavor => {
+  it('has no critical or high finding that a setting could fix', { timeout: 300_000 }, async () => {
     await using cluster = await startHardenedCluster(flavor);
     const vault = cluster.vault.withToken((await bootstrapHardened(cluster)).token);
     const options = { adminPolicies: ['admin'], expectedMembers: cluster.nodes.map(({ id }) => id) };
@@ -23,7 +23,7 @@ describeOnServers('a cluster of bootstrapCluster and renderServerConfig', flavor
         },
         { timeout: 60_000, interval: 1000 },
       )
-      // Vault 1 cannot be told to ask for a token before a rekey.
+      // No setting makes Vault 1 require a token for a rekey.
       .toEqual({ serious: flavor.version.startsWith('1.') ? ['KEY-3', 'VER-1'] : [], unseen: [] });
   });
 });

@@ -9,7 +9,7 @@ import { type Fillable, smallDisk } from './faulty-files.ts';
 
 // The servers read their host from the folder in HOST_PROC. This one gets its own list of disks, because it would leave
 // a tmpfs out, and its own meminfo, because Linux can only turn on swap for the whole machine.
-describeOnServers('a fault of the host', flavor => {
+describeOnServers('findings for the host', flavor => {
   let proc: string;
   let disk: Fillable;
   let servers: SurveyedServers;
@@ -35,7 +35,7 @@ describeOnServers('a fault of the host', flavor => {
     removeDoomedFolder(proc);
   });
 
-  it('HST-1 alone finds a disk that fills up, and is high when it is full', async () => {
+  it('only HST-1 reports a disk that is filling up, with high severity once it is full', async () => {
     const before = await servers.audit();
     expect(finding(before, 'HST-1')).toMatchObject({ result: 'pass' });
     writeFileSync(join(disk.path, 'old.snap'), Buffer.alloc(57 << 20));
@@ -49,7 +49,7 @@ describeOnServers('a fault of the host', flavor => {
     expect(finding(await servers.audit(), 'HST-1')).toMatchObject({ result: 'fail', severity: 'high' });
   });
 
-  it('HST-2 alone finds swap', async () => {
+  it('only HST-2 reports swap', async () => {
     const before = await servers.audit();
     expect(finding(before, 'HST-2')).toMatchObject({ result: 'pass' });
     setSwap(2_000_000);

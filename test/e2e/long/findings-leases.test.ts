@@ -15,17 +15,17 @@ const slow = { timeout: 1_800_000, retry: 0 };
 
 async function untilLeases({ root }: SurveyedServers, result: string): Promise<readonly Finding[]> {
   let findings: readonly Finding[] = [];
-  const look = async (): Promise<boolean> => {
+  const check = async (): Promise<boolean> => {
     findings = auditCluster(await surveyCluster(root, { timeoutMs: 60_000 }));
     return finding(findings, 'LEA-1').result === result;
   };
-  await waitUntil(`LEA-1 is "${result}"`, look, { timeoutMs: slow.timeout, everyMs: 7000 });
+  await waitUntil(`LEA-1 is "${result}"`, check, { timeoutMs: slow.timeout, everyMs: 7000 });
   return findings;
 }
 
-describeOnServers('a fault in the leases', flavor => {
-  // The server gives up after six tries, which take about ten minutes. No setting shortens them.
-  it('LEA-1 alone finds a lease that cannot be revoked, because its database is gone', slow, async () => {
+describeOnServers('findings for leases', flavor => {
+  // The server gives up after six attempts, which take about ten minutes. No setting shortens them.
+  it('only LEA-1 reports a lease that cannot be revoked because its database is down', slow, async () => {
     const plugin = await postgresPlugin(flavor.id);
     await using servers = await startSurveyed(flavor, {
       tls: false,
@@ -50,10 +50,10 @@ describeOnServers('a fault in the leases', flavor => {
     await untilLeases(servers, 'pass');
   });
 
-  // This takes 3 GB and five minutes of a processor. The test above shows that every server tells its count.
+  // This takes 3 GB and five minutes of CPU time. The test above shows that every server reports its lease count.
   if (flavor.id !== 'openbao-2.7.2') return;
 
-  it('LEA-1 alone finds over 256 000 leases', slow, async () => {
+  it('only LEA-1 reports more than 256,000 leases', slow, async () => {
     await using servers = await startSurveyed(flavor, { tls: false, logLevel: 'error' });
     const before = await untilLeases(servers, 'pass');
     let left = 256_001;

@@ -7,8 +7,8 @@ import { startSurveyed } from '../../unit/lifecycle/survey/surveyed-servers.ts';
 /** A server with LDAP built in, and one without: that build of Vault is a minimal one. */
 const without = { 'openbao-2.6.2': 'openbao-2.7.2', 'vault-1.21.4': 'vault-1.21.0' } as const;
 
-describeOnServers('mounts', flavor => {
-  it('MNT-2 passes for the usual engines and logins', async () => {
+describeOnServers('findings for mounts', flavor => {
+  it('MNT-2 passes for the common secrets engines and auth methods', async () => {
     await using servers = await startSurveyed(flavor);
     for (const type of ['kv', 'kv-v2', 'pki', 'ssh', 'transit', 'database'])
       await servers.root.write(`sys/mounts/${type}`, { type });
@@ -20,7 +20,7 @@ describeOnServers('mounts', flavor => {
   const { id } = flavor;
   if (id !== 'openbao-2.6.2' && id !== 'vault-1.21.4') return;
 
-  it('MNT-3 warns of a plugin that an upgrade removes, and MNT-2 alone finds it afterwards', async () => {
+  it('MNT-3 warns about a plugin that an upgrade removes, and only MNT-2 reports it afterwards', async () => {
     await using servers = await startSurveyed(flavor, { storage: 'raft' });
     const { root, keys, cluster } = servers;
     await root.write('sys/auth/staff', { type: 'ldap' });

@@ -15,7 +15,7 @@ const timeout = 600_000;
 const page = (words: string): string => programOf('kubernetes.md', words);
 const connect = page('openSession(');
 
-/** What the page takes as given, before and after the cluster has a login. */
+/** The variables that the page assumes, before and after the cluster has an auth method. */
 const withClient = `${connect.slice(0, connect.indexOf('const login'))} Object.assign(globalThis, { vault, tls });`;
 const withSession = `${connect} Object.assign(globalThis, { vault, tls, session });`;
 const withLibrary = `import * as client from '@org/vault-lifecycle';

@@ -13,7 +13,7 @@ describeOnServers('histories of 15 steps', ({ id }) => {
     if (from === undefined) continue;
     describeOnServer(from, 'that begin', first => {
       it.concurrent.for(seeds)(
-        'seed %i keeps the invariants, and goes as on the fake',
+        'seed %i keeps the invariants, and has the same outcomes as on the fake',
         { timeout: 1_800_000, retry: 0 },
         async seed => {
           const outcomes = await compareHistory(first, { seed, length: 15 });

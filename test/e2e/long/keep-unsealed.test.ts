@@ -114,7 +114,7 @@ describeOnServers('keepUnsealed', flavor => {
   const alone = { restart: false, seal: false };
 
   it.for(['HTTP', 'HTTPS'])(
-    'misjudges none of 25 restarts and 10 seals in a cluster, over %s',
+    'classifies all of 25 restarts and 10 seals in a cluster correctly, over %s',
     once,
     async scheme => {
       await using cluster = await startCluster({ flavor: flavor.id, nodes: 3, tls: scheme === 'HTTPS' });
@@ -125,7 +125,7 @@ describeOnServers('keepUnsealed', flavor => {
     },
   );
 
-  it('does not take the idle timeout of the server for a restart', once, async () => {
+  it("does not mistake the server's idle timeout for a restart", once, async () => {
     await using cluster = await startCluster({
       flavor: flavor.id,
       extraListener: 'http_idle_timeout = "400ms"',
@@ -134,23 +134,27 @@ describeOnServers('keepUnsealed', flavor => {
     await play(cluster, await initAndUnseal(cluster), stepsOf(2, 3, alone));
   });
 
-  it('tells restarts from seals through a forwarded port', once, async () => {
+  it('distinguishes restarts from seals through a forwarded port', once, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, tls: true });
     showLogsIfThisTestFails(cluster);
     await using proxy = await startTcpProxy(cluster.first.address);
     await play(cluster, await initAndUnseal(cluster), stepsOf(4, 1, alone), [proxy.address]);
   });
 
-  it('tells restarts from seals through a TCP proxy that retries its connections', once, async context => {
-    needsProgram(context, 'haproxy');
-    await using cluster = await startCluster({ flavor: flavor.id });
-    showLogsIfThisTestFails(cluster);
-    // This reduces the manual's configuration to one server, without a health check.
-    await using proxy = await startHaproxy(
-      { ...cluster, nodes: Array(3).fill(cluster.first) },
-      'tcp',
-      config => config.replaceAll(/^ *(?:option|default-server|server node[23]) .*\n/gm, ''),
-    );
-    await play(cluster, await initAndUnseal(cluster), stepsOf(4, 1, alone), [proxy.address]);
-  });
+  it(
+    'distinguishes restarts from seals through a TCP proxy that retries its connections',
+    once,
+    async context => {
+      needsProgram(context, 'haproxy');
+      await using cluster = await startCluster({ flavor: flavor.id });
+      showLogsIfThisTestFails(cluster);
+      // This reduces the manual's configuration to one server, without a health check.
+      await using proxy = await startHaproxy(
+        { ...cluster, nodes: Array(3).fill(cluster.first) },
+        'tcp',
+        config => config.replaceAll(/^ *(?:option|default-server|server node[23]) .*\n/gm, ''),
+      );
+      await play(cluster, await initAndUnseal(cluster), stepsOf(4, 1, alone), [proxy.address]);
+    },
+  );
 });

@@ -27,11 +27,11 @@ const rbac = '/apis/rbac.authorization.k8s.io/v1';
 const post = async (path: string, body: object | string) =>
   JSON.parse(await kubernetes.admin('POST', path, body));
 
-/** A binding takes a moment to count. */
+/** A role binding takes a moment to take effect. */
 async function untilAllowed(user: string, namespace: string, verb = 'create'): Promise<void> {
   const spec = { user, resourceAttributes: { namespace, verb, resource: 'secrets' } };
   await waitUntil(
-    'the role counts',
+    'the role binding takes effect',
     async () => (await post('/apis/authorization.k8s.io/v1/subjectaccessreviews', { spec })).status.allowed,
   );
 }
@@ -66,7 +66,7 @@ async function newNamespace(namespace: string = randomUUID()) {
 
 keyStoreSuite(newNamespace);
 
-it('logs in with a client certificate, and finds in prepare that the namespace is missing', async () => {
+it('kubernetesKeyStore logs in with a client certificate, and prepare() reports a missing namespace', async () => {
   await post(`${rbac}/clusterrolebindings`, {
     metadata: { name: 'alice' },
     roleRef: { kind: 'ClusterRole', name: 'cluster-admin' },
@@ -83,7 +83,7 @@ it('logs in with a client certificate, and finds in prepare that the namespace i
   await expect(store.prepare()).rejects.toThrow('namespaces "mistyped" not found');
 });
 
-it('makes a secret without an owner that nobody can change, though an administrator can delete it', async () => {
+it('kubernetesKeyStore creates an immutable Secret without an owner, which an admin can delete', async () => {
   const { core, allowing } = await newNamespace();
   const store = kubernetesKeyStore('keys', await allowing('get', 'create'));
   await store.save(keysOf(1));
@@ -100,7 +100,7 @@ it('makes a secret without an owner that nobody can change, though an administra
 });
 
 describeOnServers('a cluster whose keys are in Kubernetes', flavor => {
-  it('is made with the role and the program of the manual, gets new shares, and is unsealed', {
+  it("is bootstrapped with the manual's role and program, rekeyed and unsealed", {
     timeout: 600_000,
   }, async () => {
     const { core, roles, tokenOf, allowing } = await newNamespace();

@@ -35,7 +35,7 @@ describeOnServers("logins at Vault's plugins", flavor => {
 
   const ada = { username: 'ada', password: 'her password' };
 
-  it('okta sends a code, or shows the number of a push', async () => {
+  it('okta sends a TOTP code, or passes the number of a push challenge to onChallenge', async () => {
     const shown: number[] = [];
     const factor = { _embedded: { challenge: { correctAnswer: 42 } } };
     await using provider = await startOkta(ada.password, code =>
@@ -51,7 +51,7 @@ describeOnServers("logins at Vault's plugins", flavor => {
     expect(shown).toEqual([42]);
   });
 
-  it.each(['REJECTED', 'TIMEOUT'])('okta does not repeat a push that ended as %s', async factorResult => {
+  it.each(['REJECTED', 'TIMEOUT'])('okta does not retry a push that ended as %s', async factorResult => {
     let pushes = 0;
     await using provider = await startOkta(ada.password, () => {
       pushes++;
@@ -65,7 +65,7 @@ describeOnServers("logins at Vault's plugins", flavor => {
     expect(pushes).toBe(1);
   });
 
-  it.runIf(isVault)('aws signs a request that reaches STS as it was signed', async () => {
+  it.runIf(isVault)('aws signs a request whose signature is still valid when it reaches STS', async () => {
     const credentials = {
       accessKeyId: 'AKIDEXAMPLE',
       secretAccessKey: 'example',
@@ -91,7 +91,7 @@ describeOnServers("logins at Vault's plugins", flavor => {
       ];
     });
     const { address } = sts;
-    // With keys, endpoints and an exact ARN, the plugin asks nobody but the stand-in.
+    // With keys, endpoints and an exact ARN, the plugin contacts only the stand-in.
     const mount = await mountLogin(server.root, 'aws', {
       'config/client': {
         access_key: 'unused',

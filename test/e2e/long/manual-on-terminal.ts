@@ -44,7 +44,7 @@ interface Options {
   readonly hangsUp?: boolean;
 }
 
-/** Runs a program on a pseudo-terminal, at which the holders answer its prompts. Needs python3. */
+/** Runs a program on a pseudo-terminal, where the scripted holders type at its prompts. Needs python3. */
 export function runWithHolders(
   program: string,
   { folder, bundle, holders, hangsUp }: Options,
@@ -61,12 +61,12 @@ export function runWithHolders(
   });
   return new Promise((resolve, reject) => {
     let shown = '';
-    let answered = 0;
+    let handledLength = 0;
     child.stdout.setEncoding('utf8').on('data', (text: string) => {
       shown += text.replaceAll('\r', '');
-      const prompt = shown.slice(answered);
+      const prompt = shown.slice(handledLength);
       if (!/, paste .*: $/.test(prompt)) return;
-      answered = shown.length;
+      handledLength = shown.length;
       try {
         const typed = holders.answer(prompt);
         if (hangsUp && typed === '\u0003') child.stdin.end();

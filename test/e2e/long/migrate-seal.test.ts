@@ -40,12 +40,12 @@ describeOnServers('migrateSeal on three nodes', flavor => {
     to: to.type,
     shares,
     async restart({ id }, { keepPreviousSeal }) {
-      for (const other of nodes) if (other.id !== id) await other.vault.sys.leader(); // throws if it is sealed or away
+      for (const other of nodes) if (other.id !== id) await other.vault.sys.leader(); // throws if it is sealed or unreachable
       await cluster.restartWith(id, { seal: to, previousSeal: keepPreviousSeal ? from : undefined });
     },
   });
 
-  async function expectToOpenAfterPowerCut({ type }: SealConfig): Promise<void> {
+  async function expectToUnsealAfterPowerCut({ type }: SealConfig): Promise<void> {
     await Promise.all(cluster.nodes.map(node => node.kill()));
     await Promise.all(cluster.nodes.map(node => node.start()));
     for (const { id, vault } of nodes) {
@@ -55,17 +55,17 @@ describeOnServers('migrateSeal on three nodes', flavor => {
     }
   }
 
-  /** Aborts a run after each of its restarts, until one gets past the migration itself. The last run is left alone. */
-  async function migrateInPieces(whole: SealMigrationPlan): Promise<void> {
+  /** Aborts a run after each of its restarts, until one gets past the migration itself. The last run is not aborted. */
+  async function migrateInPieces(fullPlan: SealMigrationPlan): Promise<void> {
     let runs = 0;
     for (let migrated = false; !migrated; runs++) {
       const stop = new AbortController();
       const run = migrateSeal(
         nodes,
         {
-          ...whole,
+          ...fullPlan,
           async restart(node, how) {
-            await whole.restart(node, how);
+            await fullPlan.restart(node, how);
             migrated = !how.keepPreviousSeal;
             stop.abort();
           },
@@ -75,10 +75,10 @@ describeOnServers('migrateSeal on three nodes', flavor => {
       await expect(run).rejects.toMatchObject({ code: 'ABORTED' });
     }
     expect(runs).toBeGreaterThanOrEqual(4);
-    await migrateSeal(nodes, whole);
+    await migrateSeal(nodes, fullPlan);
   }
 
-  it('restarts nothing with a token that could not make the leader step down', slow, async () => {
+  it('restarts no node if the token lacks permission for sys/step-down', slow, async () => {
     const root = cluster.vault.withToken(token);
     await root.write('sys/policies/acl/weak', {
       policy: 'path "sys/*" { capabilities = ["read", "update"] }',
@@ -92,7 +92,7 @@ describeOnServers('migrateSeal on three nodes', flavor => {
     expect(cluster.nodes.map(node => node.pid)).toEqual(pids);
   });
 
-  it('stops at one node when the new seal does not work, and the cluster still serves', slow, async () => {
+  it('stops after one node if the new seal does not work, and the cluster still serves', slow, async () => {
     await expect(migrateSeal(nodes, plan(shamir, { ...kms.seal, mount_path: 'missing/' }))).rejects.toThrow(
       'ended by itself',
     );
@@ -100,41 +100,49 @@ describeOnServers('migrateSeal on three nodes', flavor => {
     await cluster.vault.withToken(token).kv('secret').write('still', { serving: true });
   });
 
-  it('goes on to transit and back despite a wrong share, and loses no acknowledged write', slow, async () => {
-    const [first = '', ...others] = shares;
-    const oneWrong = [`${first.startsWith('0') ? '1' : '0'}${first.slice(1)}`, ...others];
-    await using writer = keepWriting(cluster.vault.withToken(token).kv('secret'));
-    expect(await migrateSeal(nodes, { ...plan(shamir, kms.seal), shares: oneWrong })).toEqual({
-      shares: 'recovery',
-      wrongShares: ['shares[0]'],
-      nextSteps: expect.arrayContaining([expect.stringContaining('Take a backup now')]),
-    });
-    await expectToOpenAfterPowerCut(kms.seal);
-    expect(await migrateSeal(nodes, { ...plan(kms.seal, shamir), shares: oneWrong })).toEqual({
-      shares: 'unseal',
-      wrongShares: ['shares[0]'],
-      nextSteps: expect.arrayContaining([expect.stringContaining('Take a backup now')]),
-    });
-    await writer.expectNothingLost();
-  });
+  it(
+    'migrates to transit and back despite a wrong share, and loses no acknowledged write',
+    slow,
+    async () => {
+      const [first = '', ...others] = shares;
+      const oneWrong = [`${first.startsWith('0') ? '1' : '0'}${first.slice(1)}`, ...others];
+      await using writer = keepWriting(cluster.vault.withToken(token).kv('secret'));
+      expect(await migrateSeal(nodes, { ...plan(shamir, kms.seal), shares: oneWrong })).toEqual({
+        shares: 'recovery',
+        wrongShares: ['shares[0]'],
+        nextSteps: expect.arrayContaining([expect.stringContaining('Take a backup now')]),
+      });
+      await expectToUnsealAfterPowerCut(kms.seal);
+      expect(await migrateSeal(nodes, { ...plan(kms.seal, shamir), shares: oneWrong })).toEqual({
+        shares: 'unseal',
+        wrongShares: ['shares[0]'],
+        nextSteps: expect.arrayContaining([expect.stringContaining('Take a backup now')]),
+      });
+      await writer.expectNothingLost();
+    },
+  );
 
-  it('continues to transit after an interruption at every node', slow, async () => {
+  it('resumes a migration to transit after an interruption at every node', slow, async () => {
     await migrateInPieces(plan(shamir, kms.seal));
-    await expectToOpenAfterPowerCut(kms.seal);
+    await expectToUnsealAfterPowerCut(kms.seal);
   });
 
   if (flavor.product === 'openbao') {
-    it('goes from one auto-unseal to another and back', slow, async () => {
+    it('migrates from one auto-unseal type to another and back', slow, async () => {
       const local: SealConfig = { type: 'static', current_key_id: 'k1', current_key: 'env://SEAL_KEY' };
       await migrateSeal(nodes, plan(kms.seal, local));
-      await expectToOpenAfterPowerCut(local);
+      await expectToUnsealAfterPowerCut(local);
       await migrateSeal(nodes, plan(local, kms.seal));
     });
   }
 
-  it('continues to Shamir after an interruption at every node, and then needs no KMS', slow, async () => {
-    await migrateInPieces(plan(kms.seal, shamir));
-    await kms.first.kill();
-    await expectToOpenAfterPowerCut(shamir);
-  });
+  it(
+    'resumes a migration to Shamir after an interruption at every node, and then needs no KMS',
+    slow,
+    async () => {
+      await migrateInPieces(plan(kms.seal, shamir));
+      await kms.first.kill();
+      await expectToUnsealAfterPowerCut(shamir);
+    },
+  );
 });

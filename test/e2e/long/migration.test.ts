@@ -25,8 +25,8 @@ beforeAll(async () => {
     expect(await run('npm', ['ci'], { cwd: join(peers, '..') })).toMatchObject({ code: 0 });
 });
 
-describeOnServers('moving from another client', ({ id: flavor }) => {
-  it('the old and the new program of each page print the same', async () => {
+describeOnServers('migrating from another client', ({ id: flavor }) => {
+  it('the old and the new program of each page print the same output', async () => {
     await using server = await startCluster({ flavor, storage: 'inmem' });
     const place = await prepare(server.first.address, (await initAndUnseal(server)).rootToken, server.folder);
     symlinkSync(peers, join(place.folder, 'node_modules'));
@@ -48,7 +48,7 @@ describeOnServers('moving from another client', ({ id: flavor }) => {
     const { address } = server.first;
     const { rootToken: token } = await initAndUnseal(server);
     const vault = new VaultClient({ address, token });
-    // The second program takes `secret/` for KV 1, the later ones for KV 2.
+    // The second program expects KV 1 at `secret/`, and the later ones expect KV 2.
     await vault.sys.mounts.enable('secret', { type: 'kv' });
     await runEdited(1, { folder: server.folder, env: { VAULT_ADDR: address, VAULT_TOKEN: token } });
 

@@ -16,7 +16,7 @@ it.for([
   ['openbao-2.6.2', 'openbao-2.7.2', fromOpenbao26],
   ['vault-1.21.4', 'vault-2.0.1', fromVault121],
 ] as const)(
-  'a cluster on its way from %s to %s does what the fake does',
+  'a cluster during an upgrade from %s to %s behaves like the fake',
   { timeout: 600_000 },
   async ([from, to, steps], { skip }) => {
     skip(!selectedFlavors().includes(from), `runs with ${from}`);

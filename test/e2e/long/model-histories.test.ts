@@ -4,7 +4,7 @@ import { serverSite } from '../../model/cluster/server-site.ts';
 import { describeOnServers } from '../../servers/vitest/index.ts';
 import { startTransitSeal, type TransitSeal } from '../live/transit-seal.ts';
 
-describeOnServers('the histories of the fake, shorter', flavor => {
+describeOnServers('short model-based histories', flavor => {
   let kms: TransitSeal;
   beforeAll(async () => {
     kms = await startTransitSeal(flavor);

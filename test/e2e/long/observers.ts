@@ -104,7 +104,7 @@ export async function observe(cluster: FaultyCluster): Promise<Observers> {
   };
 }
 
-/** The token lives for 20 s, so the session has to renew it during every fault. */
+/** The token has a TTL of 20 s, so the session has to renew it during every fault. */
 async function logIn({ root }: FaultyCluster): Promise<Session> {
   const role = 'auth/approle/role/app';
   await root.write('sys/storage/raft/autopilot/configuration', { server_stabilization_time: '1s' });
@@ -120,12 +120,12 @@ async function logIn({ root }: FaultyCluster): Promise<Session> {
 }
 
 async function backUp({ root, servers }: FaultyCluster): Promise<string> {
-  const answers = await Promise.all(
+  const responses = await Promise.all(
     servers.nodes.map(node =>
       plainRequest(node, 'GET', 'sys/leader', { timeoutMs: 5000 }).catch(() => undefined),
     ),
   );
-  const applied = Math.max(...answers.map(answer => Number(answer?.body?.['raft_applied_index'] ?? 0)));
+  const applied = Math.max(...responses.map(response => Number(response?.body?.['raft_applied_index'] ?? 0)));
   const folder = mkdtempSync(join(servers.folder, 'backups-'));
   const store = backupFolder(folder);
   try {

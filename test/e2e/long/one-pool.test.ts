@@ -5,7 +5,7 @@ import { describeOnServers } from '../../servers/vitest/index.ts';
 
 describeOnServers('one pool under pg, Drizzle and Knex', ({ id }) => {
   it.for([{ throughProxy: true }, { throughProxy: false }])(
-    'loses no query to 20 new users, the maximum TTL, a killed leader or a freeze (proxy: $throughProxy)',
+    'fails no query during 20 rotations, the max TTL, a killed leader or a freeze (proxy: $throughProxy)',
     { timeout: 900_000 },
     async ({ throughProxy }) => {
       const { queries, users } = await checkOnePool({

@@ -9,7 +9,7 @@ import { startHardenedCluster } from '../live/hardened-cluster.ts';
 import { bootstrapHardened } from './bootstrap-hardened.ts';
 
 describeOnServers('07-operator', flavor => {
-  it('does every job and prints no secret', { timeout: 300_000 }, async () => {
+  it('runs every command, and prints no secret', { timeout: 300_000 }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, nodes: 3, timing: 'product' });
     const { rootToken: token, keys } = await initAndUnseal(cluster, { shares: 3, threshold: 2 });
     await operate({

@@ -8,8 +8,8 @@ import { observe } from './observers.ts';
 const slow = { timeout: 600_000, retry: 0 };
 const lostIf = (lost: boolean): number => (lost ? Number.POSITIVE_INFINITY : 0);
 
-describeOnServers('survey, watch, session and backup report the truth', flavor => {
-  it('when the leader is cut off from the other nodes, and clients still reach it', slow, async () => {
+describeOnServers('survey, watch, session and backup reflect the state of the cluster', flavor => {
+  it('when the leader is partitioned from the other nodes, but clients still reach it', slow, async () => {
     const cluster = await startFaultyCluster(flavor, 'pipe');
     const { leader, writer, ...seen } = await observe(cluster);
     cluster.network.delayMs = (...ends) => lostIf(ends.includes(leader.id) && !ends.includes('client'));
@@ -21,7 +21,7 @@ describeOnServers('survey, watch, session and backup report the truth', flavor =
     await seen.expectRecovery();
   });
 
-  it('when the leader receives everything, and nothing that it sends arrives', slow, async () => {
+  it('when the leader can receive but not send', slow, async () => {
     const cluster = await startFaultyCluster(flavor, 'pipe');
     const { leader, writer, ...seen } = await observe(cluster);
     cluster.network.delayMs = from => lostIf(from === leader.id);
@@ -37,7 +37,7 @@ describeOnServers('survey, watch, session and backup report the truth', flavor =
     await seen.expectRecovery();
   });
 
-  it('when no node reaches another', slow, async () => {
+  it('when all nodes are partitioned from each other', slow, async () => {
     const cluster = await startFaultyCluster(flavor, 'pipe');
     const { session, ...seen } = await observe(cluster);
     cluster.network.delayMs = (...ends) => lostIf(!ends.includes('client'));
@@ -55,7 +55,7 @@ describeOnServers('survey, watch, session and backup report the truth', flavor =
     cluster.network.delayMs = (...ends) => (ends.includes('client') || ends.includes(standby.id) ? 1000 : 0);
 
     for (let count = 0; count < 3; count++) await writer.untilAcknowledged();
-    // The slow standby of Vault says itself that its connection to the leader is not healthy.
+    // A slow Vault standby reports that its connection to the leader is unhealthy.
     const cutOff = flavor.product === 'vault' ? [standby.address] : [];
     const { nodes } = await seen.untilFindings(...cutOff.map(() => 'NODE-1'));
     expect(nodes.map(node => node.state).sort()).toEqual(['active', 'standby', 'standby']);
@@ -71,7 +71,8 @@ describeOnServers('survey, watch, session and backup report the truth', flavor =
     const { leader, writer, events, ...seen } = await observe(cluster);
     leader.dataDisk.fill();
 
-    // The database has free pages at first. Then the node either falls behind or ends, by which of its two files is hit.
+    // The database has free pages at first. Then the node falls behind or exits, depending on which of its two files is
+    // hit.
     const isLost = (): boolean => events.some(({ key }) => key === `voter-lost ${leader.id}`);
     const kv = cluster.root.kv('secret');
     await kv.write('large', { bytes: randomBytes(200_000).toString('hex') }).catch(() => {});

@@ -16,7 +16,7 @@ import { startHardenedCluster } from '../live/hardened-cluster.ts';
 import { startTransitSeal } from '../live/transit-seal.ts';
 
 describeOnServers('"Nobody can log in" of docs/recovery.md', flavor => {
-  it('lets the shares alone make a root token on three nodes, and closes that way again', {
+  it('generates a root token from the shares alone on three nodes, and disables that again', {
     timeout: 600_000,
   }, async () => {
     await using cluster = await startHardenedCluster(flavor);
@@ -33,7 +33,7 @@ describeOnServers('"Nobody can log in" of docs/recovery.md', flavor => {
     }
     const listPolicies = () => withRootToken(vault, shares, root => root.sys.policies.list());
     async function expectDefault(): Promise<void> {
-      // Vault 1 never needs a token for it
+      // Vault 1 never requires a token for generate-root.
       if (flavor.id.startsWith('vault-1.')) expect(await listPolicies()).toContain('default');
       else
         await expect(listPolicies()).rejects.toThrow(
@@ -51,7 +51,7 @@ describeOnServers('"Nobody can log in" of docs/recovery.md', flavor => {
 
 describeOnServers('"Every disk is lost" of docs/recovery.md', flavor => {
   it.each(['shamir', 'transit'])(
-    'brings back three voters that have retry_join and a %s seal',
+    'restores three voters that have retry_join and a %s seal',
     { timeout: 600_000 },
     async seal => {
       await using kms = seal === 'transit' ? await startTransitSeal(flavor) : undefined;
@@ -102,7 +102,7 @@ describeOnServers('"Every disk is lost" of docs/recovery.md', flavor => {
 });
 
 describeOnServers('"With auto-unseal" of docs/recovery.md', flavor => {
-  it('a node serves while its KMS is down, and does not start again', async () => {
+  it('a node keeps serving while its KMS is down, but cannot restart', async () => {
     await using kms = await startTransitSeal(flavor);
     await using cluster = await startHardenedCluster(flavor, {
       nodes: 1,

@@ -10,7 +10,7 @@ import { startHardenedCluster } from '../live/hardened-cluster.ts';
 const policiesOf = async (vault: VaultClient) => (await vault.auth.token.lookupSelf()).policies;
 
 describeOnServers('three nodes whose tokens or shares are lost', flavor => {
-  it('generate a root token with the emergency login, and without any token after a restart of each', {
+  it('generate a root token with the break-glass login, or without a token after a rolling restart', {
     timeout: 600_000,
   }, async () => {
     await using cluster = await startHardenedCluster(flavor);

@@ -144,7 +144,7 @@ describeOnServers('a restore that replaces the raft TLS key', flavor => {
     await cluster.expectEveryNodeRestarts();
   });
 
-  it('still needs the restart after a second run', async () => {
+  it('still requires the restart after a second restore', async () => {
     const cluster = await start(flavor, 3);
     const snapshot = await saveWithOtherKey(flavor, cluster, 0);
     // The snapshot of another cluster would be that of another leader too.
@@ -155,7 +155,7 @@ describeOnServers('a restore that replaces the raft TLS key', flavor => {
     expect((await restoreSnapshot(cluster.vault, snapshot)).nextSteps[0]).toMatch(/^restart every node/);
   });
 
-  it.for([0, 2])('says to replace a node that was down, with rotation counter %i', async counter => {
+  it.for([0, 2])('advises replacing a node that was down, with rotation counter %i', async counter => {
     const cluster = await start(flavor, 3);
     await cluster.nodes[2]?.kill();
     await cluster.follow(
@@ -239,7 +239,7 @@ describeIf(hasNamespaceSeals, 'a restore of a namespace with its own seal', flav
     await expectLaterWriteSurvives();
   });
 
-  it('says to seal it first if an earlier restore removed it, because the leader still has its keyring', async () => {
+  it('advises sealing the namespace first if an earlier restore removed it but left its keyring loaded', async () => {
     const { vault, empty, snapshot, follow, unseal, expectLaterWriteSurvives } = await startWithNamespace();
     await vault.write('team/sys/rotate/keyring', {});
     await restoreSnapshot(vault, empty);

@@ -76,7 +76,7 @@ describeOnServers('backups of a cluster that was migrated to auto-unseal', flavo
   }, slow.timeout);
   afterAll(() => Promise.all([cluster?.stop(), kms?.stop()]));
 
-  it('are restored without a word about shares while those are the same', slow, async () => {
+  it('are restored without next steps if the recovery shares are unchanged', slow, async () => {
     expect(await restoreSnapshot(root, underKms)).toMatchObject({
       shares: { valid: 'same' },
       differences: [],
@@ -84,7 +84,7 @@ describeOnServers('backups of a cluster that was migrated to auto-unseal', flavo
     });
   });
 
-  it('bring old recovery shares back, and say so', slow, async () => {
+  it('make the old recovery shares valid again after a rekey, and the report says so', slow, async () => {
     const keyStore = memoryStore();
     await rekeyCluster(root, { shares, secret_shares: 5, secret_threshold: 3, keyStore });
     laterShares = keyStore.keys?.recovery_keys ?? [];
@@ -97,7 +97,7 @@ describeOnServers('backups of a cluster that was migrated to auto-unseal', flavo
   });
 
   it(
-    'pass a drill without shares and with their recovery shares, and fail it with others',
+    'pass a drill without shares or with their own recovery shares, and fail it with other shares',
     slow,
     async () => {
       expect((await drill(undefined)).steps.map(({ step }) => step)).toContain('restart');
@@ -106,18 +106,22 @@ describeOnServers('backups of a cluster that was migrated to auto-unseal', flavo
     },
   );
 
-  it('bring their seal back only by force, and the next steps lead to a working node', slow, async () => {
-    for (const [source, seal] of [
-      [underShamir, { type: 'shamir' }],
-      [underKms, kms.seal],
-    ] as const) {
-      await expect(restoreSnapshot(root, source)).rejects.toThrow('taken under another seal');
-      const report = await restoreSnapshot(root, source, { force: true });
-      expect(report).toMatchObject({ state: 'restart-needed', differences: ['seal'] });
-      expect(report.nextSteps.join()).toContain(`configure the seal "${seal.type}"`);
-      await cluster.restartWith('node1', { seal });
-      if (seal.type === 'shamir') await unsealNode(root, shares);
-      expect(await canary(await findLeader(root, { timeoutMs: 60_000 }))).toBe(true);
-    }
-  });
+  it(
+    'from another seal are restored only with force, and nextSteps leads to a working node',
+    slow,
+    async () => {
+      for (const [source, seal] of [
+        [underShamir, { type: 'shamir' }],
+        [underKms, kms.seal],
+      ] as const) {
+        await expect(restoreSnapshot(root, source)).rejects.toThrow('taken under another seal');
+        const report = await restoreSnapshot(root, source, { force: true });
+        expect(report).toMatchObject({ state: 'restart-needed', differences: ['seal'] });
+        expect(report.nextSteps.join()).toContain(`configure the seal "${seal.type}"`);
+        await cluster.restartWith('node1', { seal });
+        if (seal.type === 'shamir') await unsealNode(root, shares);
+        expect(await canary(await findLeader(root, { timeoutMs: 60_000 }))).toBe(true);
+      }
+    },
+  );
 });

@@ -10,7 +10,7 @@ import { type FaultyCluster, startFaultyCluster } from './faulty-cluster.ts';
 import type { DelayMs } from './faulty-network.ts';
 
 const slow = { timeout: 300_000, retry: 0 };
-const farAway: DelayMs = (...ends) => (ends.includes('client') ? 1000 : 0);
+const highLatency: DelayMs = (...ends) => (ends.includes('client') ? 1000 : 0);
 
 describeOnServers('for a client with a round trip of 2 s', flavor => {
   let cluster: FaultyCluster;
@@ -39,19 +39,19 @@ describeOnServers('for a client with a round trip of 2 s', flavor => {
   });
   afterAll(() => cluster?.stop());
 
-  it('one look finds the leader', slow, async () => {
-    cluster.network.delayMs = farAway;
+  it('findLeader finds the leader in a single poll', slow, async () => {
+    cluster.network.delayMs = highLatency;
     expect((await findLeader(cluster.root)).nodes).toEqual([address]);
   });
 
-  it('the end of a rekey waits for a standby that is behind', slow, async () => {
+  it('untilReplicated waits for a lagging standby', slow, async () => {
     const { root, network, servers } = cluster;
     const standby = servers.nodes.find(node => node !== leader) as ServerNode;
     const applied = async (node: ServerNode): Promise<number> =>
       Number((await plainRequest(node, 'GET', 'sys/leader')).body?.['raft_applied_index']);
     const heldUntilMs = performance.now() + 7000;
     network.delayMs = (from, to) =>
-      farAway(from, to) ||
+      highLatency(from, to) ||
       (to === standby.id && performance.now() < heldUntilMs ? Number.POSITIVE_INFINITY : 0);
     await root.withNode(address).write('cubbyhole/a', { written: true });
     const written = await applied(leader);
@@ -60,7 +60,7 @@ describeOnServers('for a client with a round trip of 2 s', flavor => {
   });
 
   it.for(['with', 'without'])(
-    'a restore by a token %s a cubbyhole is seen on every node',
+    'restoreSnapshot with a token %s a cubbyhole is confirmed on every node',
     slow,
     async kind => {
       const root = cluster.root.withNode(address);
@@ -74,7 +74,7 @@ describeOnServers('for a client with a round trip of 2 s', flavor => {
       await saveSnapshot(root, fileSink(file + kind));
       await root.write('cubbyhole/a', { saved: false });
 
-      cluster.network.delayMs = farAway;
+      cluster.network.delayMs = highLatency;
       const report = await restoreSnapshot(
         cluster.root.withToken(auth?.client_token),
         readFileSync(file + kind),
@@ -90,7 +90,7 @@ describeOnServers('for a client with a round trip of 2 s', flavor => {
     },
   );
 
-  it('a snapshot of a leader that is deposed meanwhile is refused', slow, async () => {
+  it('saveSnapshot fails if the leader steps down during the download', slow, async () => {
     const { root, network, token } = cluster;
     const depose = async (): Promise<void> => {
       await plainRequest(leader, 'PUT', 'sys/step-down', { token });
@@ -100,7 +100,7 @@ describeOnServers('for a client with a round trip of 2 s', flavor => {
       );
     };
     let deposed: Promise<void> | undefined;
-    network.delayMs = farAway;
+    network.delayMs = highLatency;
     const sink = new WritableStream<Uint8Array>({ write: () => (deposed ??= depose()) });
     await expect(saveSnapshot(root, streamSink(sink), { attempts: 1 })).rejects.toThrow(
       'lost leadership during the download',

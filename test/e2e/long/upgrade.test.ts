@@ -64,7 +64,7 @@ for (const [from, to] of upgrades) {
 
   if (selectedFlavors().includes(from))
     describeOnServer(from, `an upgrade to ${to}`, old => {
-      it('stops at a node that is cut off, can be taken back, and continues after interruptions', {
+      it('stops at a partitioned node, can be rolled back, and resumes after interruptions', {
         timeout,
       }, async () => {
         const { cluster, root, upgrader, keys, plan, restarted } = await startOldCluster(from, to);
@@ -94,7 +94,7 @@ for (const [from, to] of upgrades) {
           const isMixed = (await versionsOf(root)).includes(version);
           expect(nextSteps.join().includes(`${version} has not led`)).toBe(isMixed);
         }
-        // After a rolling restart, one of the nodes that went back leads.
+        // After a rolling restart, one of the rolled-back nodes is the leader.
         await upgradeCluster(
           upgrader,
           { shares: keys, restart: ({ id }) => cluster.node(id).restart() },
@@ -180,9 +180,14 @@ for (const [from, to] of upgrades) {
         expect(nextSteps.join()).not.toContain('does not work');
 
         const after = await catalog();
-        const gone = (kind: keyof typeof after) => before[kind].filter(name => !after[kind].includes(name));
+        const removedPlugins = (kind: keyof typeof after) =>
+          before[kind].filter(name => !after[kind].includes(name));
         const { auth = [], secret = [] } = changesBetween(product, old.version, version)[0]?.removed ?? {};
-        expect([gone('auth'), gone('secret'), gone('database')]).toEqual([auth, secret, []]);
+        expect([removedPlugins('auth'), removedPlugins('secret'), removedPlugins('database')]).toEqual([
+          auth,
+          secret,
+          [],
+        ]);
 
         for (const flavor of [from, to]) {
           await using empty = await startCluster({ flavor, timing: 'restore' });

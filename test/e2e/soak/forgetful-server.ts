@@ -7,8 +7,8 @@ interface Token {
 }
 
 /**
- * Three nodes as far as a session sees them, that keep nothing beyond what lives now: no log, no dead token. What grows
- * beside them is the client's.
+ * A minimal three-node server for a session. It keeps no log and no expired token, so that any heap growth is the
+ * client's.
  */
 export class ForgetfulServer {
   readonly nodes: readonly string[] = ['http://n1:8200', 'http://n2:8200', 'http://n3:8200'];
@@ -24,7 +24,7 @@ export class ForgetfulServer {
     this.#clock = clock;
   }
 
-  /** The leader dies and another one leads. */
+  /** Simulates the death of the leader and the election of another node. */
   nextLeader(): void {
     this.#leader = (this.#leader + 1) % this.nodes.length;
     const nowMs = this.#clock.monotonicMs();

@@ -1,7 +1,7 @@
 /**
- * Hours of a session's life on a clock that the program moves, for what grows: renewals, logins before a maximum,
- * tokens revoked, nodes that die, seals, rate limits, denied paths, callers who leave, a cache and leases. Prints the
- * heap after each hour, collected, as JSON. Run with `--expose-gc`; `hours` is the first argument.
+ * Runs a session for hours of virtual time, through renewals, logins before the max TTL, revoked tokens, dead nodes,
+ * seals, rate limits, denied paths and aborted calls, with a cache and leases. Prints the heap size after each hour and
+ * a garbage collection, as JSON. Run it with `--expose-gc`; the first argument is the number of hours.
  */
 import { subscribe } from 'node:diagnostics_channel';
 import { appRole, openSession, VaultClient } from '../../../src/index.ts';
@@ -17,7 +17,7 @@ export interface Growth {
   readonly failed: number;
   readonly logins: number;
   readonly renewals: number;
-  /** Timers of the clock that are set at the end, before the close. */
+  /** The number of pending timers at the end, before the session is closed. */
   readonly timers: number;
 }
 
@@ -28,7 +28,7 @@ if (collect === undefined) throw new Error('run with --expose-gc');
 const clock = new VirtualClock();
 const server = new ForgetfulServer(clock);
 let seed = 7;
-/** Chance that is the same in each run (mulberry32). */
+/** A seeded random generator (mulberry32), so that every run is the same. */
 const random = (): number => {
   seed = (seed + 0x6d2b79f5) >>> 0;
   let mixed = Math.imul(seed ^ (seed >>> 15), 1 | seed);
@@ -47,7 +47,7 @@ const session = await openSession(vault, appRole({ roleId: 'role', secretId: () 
     if (type === 'renewed') renewals++;
   },
 });
-// A loop that nobody reads on: what waits in it is bounded.
+// This iterator is abandoned, so its buffer must be bounded.
 const unread = session.events[Symbol.asyncIterator]();
 void unread.next();
 const cache = secretCache(session, { ttlMs: 5000, maxAgeMs: 30_000, maxEntries: 20 }).kv('secret');

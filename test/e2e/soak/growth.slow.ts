@@ -7,7 +7,7 @@ import type { SocketGrowth } from './socket-growth.ts';
 
 const timeout = 240_000;
 
-/** In a process of its own: what the test runner keeps is not what is looked for. */
+/** Runs a program in a separate process, so that the test runner's own memory is not measured. */
 async function run<Result>(program: string, ...args: string[]): Promise<Result> {
   const path = fileURLToPath(new URL(program, import.meta.url));
   const options = ['--expose-gc', '--import', 'tsx', path, ...args];
@@ -15,13 +15,15 @@ async function run<Result>(program: string, ...args: string[]): Promise<Result> 
   return JSON.parse(stdout) as Result;
 }
 
-/** What a round adds: the median, for a leak adds to every round, and a table that doubles to one. */
+/**
+ * Returns the median growth per round. A leak adds to every round, whereas a hash table that doubles adds to only one.
+ */
 function growthKib(heapKib: readonly number[]): number {
   const grown = heapKib.slice(1).map((kib, index) => kib - (heapKib[index] ?? 0));
   return grown.sort((a, b) => a - b)[grown.length >> 1] ?? Number.POSITIVE_INFINITY;
 }
 
-it('a session, a cache and leases keep nothing from hours of renewals, logins, outages and callers who left', {
+it('a session, a cache and leases do not leak over hours of renewals, logins, outages and aborts', {
   timeout,
 }, async () => {
   const { heapKib, reads, logins, renewals, timers } = await run<Growth>('growth-program.ts', '5');
@@ -33,15 +35,15 @@ it('a session, a cache and leases keep nothing from hours of renewals, logins, o
   expect(reads).toBeGreaterThan(50_000);
   // One for the session, one for the leases, one for the cache.
   expect(timers).toBeLessThanOrEqual(3);
-  // 225 logins and 17 000 reads an hour: half a kilobyte a login, or seven bytes a read, would show.
+  // At 225 logins and 17,000 reads an hour, this detects half a kilobyte per login, or seven bytes per read.
   expect(growthKib(heapKib)).toBeLessThan(110);
 });
 
-it('connections that break, hang and come back leave nothing behind', { timeout }, async () => {
+it('connections that break, hang and reconnect leak no memory or sockets', { timeout }, async () => {
   const { heapKib, reads, failed, open } = await run<SocketGrowth>('socket-growth.ts', '6');
   console.log(`heap after each 1500 reads: ${heapKib.join(', ')} KiB; ${failed} of ${reads + failed} failed`);
   expect(reads).toBeGreaterThan(8000);
-  // 70 bytes a read would show.
+  // This detects a leak of 70 bytes per read.
   expect(growthKib(heapKib)).toBeLessThan(100);
   // Idle connections are kept for the next request, as many as there were requests at a time.
   expect(open['TCPSocketWrap'] ?? 0).toBeLessThanOrEqual(50);

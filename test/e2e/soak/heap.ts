@@ -3,7 +3,7 @@ import { runInNewContext } from 'node:vm';
 import './no-optimizer.ts';
 
 export interface HeapWatch {
-  /** Kibibytes a minute: the median of the slopes between all pairs of samples, which single ones do not sway. */
+  /** KiB per minute: the median slope between all pairs of samples, which is robust against outliers. */
   slope(): number;
   readonly samples: number;
   readonly lastMiB: number;
@@ -12,9 +12,9 @@ export interface HeapWatch {
 
 export interface HeapWatchOptions {
   readonly everyMs: number;
-  /** Not measured before: what a program loads and compiles on its way is not what it loses. */
+  /** No samples are taken before this, because loading and compiling code is not a leak. */
   readonly warmUpMs: number;
-  /** Only measured while this is so: what is under way at one moment is not what is kept. */
+  /** Samples are taken only while this returns true, because work in flight is not retained memory. */
   readonly quiet: () => boolean;
 }
 
@@ -49,7 +49,7 @@ export function watchHeap({ everyMs, warmUpMs, quiet }: HeapWatchOptions): HeapW
   };
 }
 
-/** After Theil and Sen. */
+/** The Theil-Sen estimator. */
 function medianSlope(samples: readonly Sample[]): number {
   const slopes: number[] = [];
   for (const [index, { minutes, kib }] of samples.entries()) {

@@ -1,10 +1,10 @@
 import { setFlagsFromString } from 'node:v8';
 
 /**
- * What V8 optimizes, and optimizes anew, is most of what a heap gains in minutes, and no leak: snapshots at 100 s and
- * 215 s of a run differed by 532 KiB, of which four were objects. So it does not, in a program that imports this.
+ * Optimized code accounts for most of the heap's growth over minutes, and is not a leak, so importing this file turns
+ * the optimizers off. Heap snapshots at 100 s and 215 s differed by 532 KiB, of which 4 KiB were objects.
  */
 for (const flag of ['--no-opt', '--no-maglev', '--no-sparkplug']) setFlagsFromString(flag);
 
-// Nor is the source map that Node decodes and keeps when a stack trace first passes through a module.
+// Node also decodes and retains a source map when a stack trace first passes through a module.
 process.setSourceMapsEnabled(false);

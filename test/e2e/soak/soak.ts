@@ -1,14 +1,13 @@
 /**
- * A session under the worst that is still normal: three real nodes, tokens that live 20 seconds at most, 50 readers,
- * the leader killed every 30 seconds, and once all nodes sealed for a minute (a third of runs shorter than three).
+ * Runs a session on three real nodes, with a token max TTL of 20 seconds and 50 readers. The leader is killed every 30
+ * seconds, and once all nodes are sealed for a minute (or for a third of a run that is shorter than three minutes).
  *
- *   npm run soak -- --minutes 3 --server openbao-2.7.2 --readers 50
+ *     npm run soak -- --minutes 3 --server openbao-2.7.2 --readers 50
  *
- * What the servers could do is judged by witnesses that do not use the client: one reads, the other looks for an
- * active node, without which nobody can log in even where standbys answer reads. Ends with 1 when a read failed
- * while a node could answer it, when reading began again later than two seconds after one could, when there were
- * more logins than the tokens' lives and the outages forced plus one a minute, or when the heap grew. The last line is
- * the verdict with its figures.
+ * Two witnesses measure the servers' availability without the client. One reads; the other polls for an active node,
+ * which logins need even where standbys serve reads. The exit code is 1 if a read failed while a node could serve it,
+ * if reads resumed more than two seconds after an outage, if logins exceeded those forced by TTLs and outages by more
+ * than one a minute, or if the heap grew. The last line is the verdict with its figures.
  */
 import { parseArgs } from 'node:util';
 import { isVaultError, openSession, type SessionEvent } from '../../../src/index.ts';
@@ -37,7 +36,7 @@ const tokenSeconds = 20;
 const killEveryMs = 30_000;
 const sealMs = Math.min(60_000, (minutes * 60_000) / 3);
 const recoveryLimitMs = 2000;
-/** Nothing is renewed or replaced before this part of a token's life. */
+/** No token is renewed or replaced before this fraction of its TTL. */
 const earliest = 0.6;
 
 await using server = await startSessionServer({ flavor: flavorIdOf(serverName), nodes: 3 });
@@ -50,7 +49,7 @@ const { auth } = await root.request('POST /auth/token/create', { body: { policie
 
 const startedMs = performance.now();
 const endsMs = startedMs + minutes * 60_000;
-const say = (text: string): void => {
+const log = (text: string): void => {
   console.log(`${((performance.now() - startedMs) / 1000).toFixed(1).padStart(7)} s  ${text}`);
 };
 
@@ -63,30 +62,30 @@ const onEvent = (event: SessionEvent): void => {
   if (event.type === 'login') count(logins, event.reason);
   if (event.type === 'login-failed') count(failedLogins, event.code);
 };
-// Operations shorter than by default: a token of 20 seconds leaves no time for one that hangs for 10.
+// The timeout is below the default, because a TTL of 20 seconds leaves no time for an operation that hangs for 10.
 const session = await openSession(server.client(), method, { onEvent, operationMs: 3000 });
 
 interface Recovery {
   readonly outage: Outage;
-  /** After the end of the outage, when each reader read again. */
+  /** For each reader, the time from the end of the outage to its next successful read. */
   readonly afterMs: (number | undefined)[];
 }
 const recoveries: Recovery[] = [];
 const lastGoodMs = Array.from({ length: readers }, () => startedMs);
 let readsEnded = false;
 const witness = startWitness(cluster.nodes, 'secret/data/app', auth.client_token, outage => {
-  say(`no node answered reads for ${seconds(outage.untilMs - outage.fromMs)}`);
+  log(`no node served reads for ${seconds(outage.untilMs - outage.fromMs)}`);
   readsEnded = true;
   noteEnd(outage);
 });
 const leaders = startWitness(cluster.nodes, 'sys/health', undefined, outage => {
-  say(`no node was active for ${seconds(outage.untilMs - outage.fromMs)}`);
+  log(`no node was active for ${seconds(outage.untilMs - outage.fromMs)}`);
   noteEnd(outage);
 });
 
-/** Servers can do all that a session needs again: from here on the time until it reads is counted. */
+/** Starts measuring the recovery time, once the servers can do everything that a session needs. */
 function noteEnd(outage: Outage): void {
-  if (witness.dark || leaders.dark || (!readsEnded && session.health().ready)) return;
+  if (witness.isDown || leaders.isDown || (!readsEnded && session.health().ready)) return;
   readsEnded = false;
   const afterMs = lastGoodMs.map(goodMs => (goodMs >= outage.untilMs ? goodMs - outage.untilMs : undefined));
   recoveries.push({ outage, afterMs });
@@ -117,8 +116,8 @@ const loops = lastGoodMs.map(async (_, reader) => {
       if (last !== undefined) last.afterMs[reader] ??= untilMs - last.outage.untilMs;
     } catch (error) {
       const what = isVaultError(error) ? `${error.code} ${error.message}` : String(error);
-      // Those that end while no node answers need no further look; the others are judged at the end.
-      if (witness.dark) failedInOutages++;
+      // A read that fails during an outage is excused. The others are judged at the end.
+      if (witness.isDown) failedInOutages++;
       else doubtful.push({ fromMs, untilMs: performance.now(), what, tokenless: !session.health().ready });
     }
     await pause(100);
@@ -127,7 +126,7 @@ const loops = lastGoodMs.map(async (_, reader) => {
 const heap = watchHeap({
   everyMs: 3000,
   warmUpMs: (minutes * 60_000) / 3,
-  quiet: () => !witness.dark && !leaders.dark && session.health().state === 'fresh',
+  quiet: () => !witness.isDown && !leaders.isDown && session.health().state === 'fresh',
 });
 
 await disturb();
@@ -141,7 +140,7 @@ const ranMinutes = (performance.now() - startedMs) / 60_000;
 await session.close();
 report();
 
-/** Kills leaders until the time is over, and has all nodes sealed once in the middle. */
+/** Kills leaders until the time is up, and seals all nodes once in the middle. */
 async function disturb(): Promise<void> {
   let sealed = false;
   await pause(killEveryMs / 2);
@@ -159,20 +158,20 @@ async function disturb(): Promise<void> {
 
 async function killLeader(): Promise<void> {
   const leader = await findLeader();
-  say(`${leader.id}, the leader, is killed`);
+  log(`${leader.id}, the leader, is killed`);
   await leader.kill();
   await pause(8000);
   await leader.start();
   await unsealWith(leader, keys.slice(0, 1));
-  say(`${leader.id} is back`);
+  log(`${leader.id} is back`);
 }
 
 async function sealAll(): Promise<void> {
-  say(`all nodes are sealed, for ${seconds(sealMs)}`);
+  log(`all nodes are sealed, for ${seconds(sealMs)}`);
   await Promise.all(cluster.nodes.map(node => node.kill()));
   await Promise.all(cluster.nodes.map(node => node.start()));
   await pause(sealMs);
-  say(`all nodes are unsealed; the session is ${session.health().state}`);
+  log(`all nodes are unsealed; the session is ${session.health().state}`);
   await Promise.all(cluster.nodes.map(node => unsealWith(node, keys.slice(0, 1))));
 }
 
@@ -180,10 +179,10 @@ async function findLeader(): Promise<ServerNode> {
   return await waitUntil('there is a leader', async () => {
     for (const node of cluster.nodes) {
       if (node.pid === undefined) continue;
-      const answer = await plainRequest(node, 'GET', 'sys/health', { timeoutMs: 1000 }).catch(
+      const response = await plainRequest(node, 'GET', 'sys/health', { timeoutMs: 1000 }).catch(
         () => undefined,
       );
-      if (answer?.status === 200) return node;
+      if (response?.status === 200) return node;
     }
     return false;
   });
@@ -198,7 +197,7 @@ function report(): void {
   );
   const lengths = (outages: readonly Outage[]): string =>
     outages.map(outage => seconds(outage.untilMs - outage.fromMs)).join(', ') || 'none';
-  // One that was followed by the next at once is judged with that one.
+  // An outage that is directly followed by another is judged together with that one.
   const judged = recoveries.filter(({ outage }, index) => {
     const next = recoveries[index + 1];
     return next === undefined || next.outage.fromMs > outage.untilMs + recoveryLimitMs;
@@ -209,12 +208,15 @@ function report(): void {
   const loginCount = (...reasons: string[]): number =>
     reasons.reduce((sum, reason) => sum + (logins.get(reason) ?? 0), 0);
   const total = loginCount(...logins.keys());
-  // Forced: the first, those before or after the end of a token's longest life, and no more of them than lives fit in.
-  const lives = Math.ceil((ranMinutes * 60) / (tokenSeconds * earliest));
-  // A token that ended is forced by an outage; one more than there were outages is not.
+  // The first login is forced, and so are logins at a token's max TTL, up to the number of lifetimes that fit into the
+  // run.
+  const lifetimes = Math.ceil((ranMinutes * 60) / (tokenSeconds * earliest));
+  // Each outage excuses at most one expired token.
   const outages = witness.outages.length + leaders.outages.length;
   const forced =
-    loginCount('open') + Math.min(outages, loginCount('expired')) + Math.min(lives, loginCount('expiring'));
+    loginCount('open') +
+    Math.min(outages, loginCount('expired')) +
+    Math.min(lifetimes, loginCount('expiring'));
   const beyond = (total - forced) / ranMinutes;
   const slope = heap.slope();
   const slopeLimit = Math.max(50, 600 / minutes);
@@ -224,10 +226,10 @@ function report(): void {
       `${reads}, ${Math.round(reads / ranMinutes / 60)} a second, slowest ${seconds(slowestMs)}`,
       reads > 0,
     ],
-    ['reads failed while a node could answer', String(failed.length), failed.length === 0],
+    ['reads failed while a node could serve them', String(failed.length), failed.length === 0],
     ['reads failed in outages', String(failedInOutages + doubtful.length - failed.length), true],
-    ['without a node that answers reads', lengths(witness.outages), !witness.dark],
-    ['without an active node', lengths(leaders.outages), !leaders.dark],
+    ['without a node that serves reads', lengths(witness.outages), !witness.isDown],
+    ['without an active node', lengths(leaders.outages), !leaders.isDown],
     ['first read after each', first.map(seconds).join(', '), first.every(ms => ms <= recoveryLimitMs)],
     ['all 50 readers after each', all.map(seconds).join(', '), true],
     ['logins', `${total}, ${(total / ranMinutes).toFixed(2)} a minute: ${list(logins)}`, true],
@@ -252,7 +254,7 @@ function report(): void {
   const verdict = missed.length === 0 ? 'ok' : `MISSED ${missed.join(', ')}`;
   const slowest = first.length === 0 ? 'none needed' : seconds(Math.max(...first));
   console.log(
-    `soak ${cluster.flavor.id} ${ranMinutes.toFixed(1)} min: ${verdict}; ${failed.length} of ${reads} reads failed while a node could answer, ` +
+    `soak ${cluster.flavor.id} ${ranMinutes.toFixed(1)} min: ${verdict}; ${failed.length} of ${reads} reads failed while a node could serve them, ` +
       `recovery ${slowest} at most, ${beyond.toFixed(2)} logins a minute beyond those forced, heap ${slope.toFixed(1)} KiB a minute`,
   );
 }

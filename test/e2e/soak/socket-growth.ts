@@ -1,7 +1,7 @@
 /**
- * What grows with real sockets: three servers in a process of their own cut connections in the middle, let requests
- * hang, close their ports and open them again, while 50 readers read. Prints the heap after each round, collected
- * while nobody reads, and what is left open, as JSON. Run with `--expose-gc`; the rounds are the first argument.
+ * Measures heap growth with real sockets. Three servers in a child process cut connections, let requests hang, and
+ * close and reopen their ports, while 50 readers read. Prints the idle heap size after each round, and the open
+ * handles, as JSON. Run it with `--expose-gc`; the first argument is the number of rounds.
  */
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
@@ -62,23 +62,23 @@ async function measure(rounds: number): Promise<void> {
   process.exit();
 }
 
-/** Misbehaves by turns, the same way in each run. */
+/** Injects faults in a fixed rotation, so that every run is the same. */
 async function serve(): Promise<void> {
   const metadata = { version: 1, created_time: '', deletion_time: '', destroyed: false };
-  const answer = JSON.stringify({ data: { data: { password: 'x' }, metadata } });
+  const body = JSON.stringify({ data: { data: { password: 'x' }, metadata } });
   let turn = 0;
   const start = async (port: number): Promise<Server> => {
     const server = createServer((request, response) => {
       turn++;
       if (turn % 101 === 0) request.socket.destroy();
       else if (turn % 503 === 0)
-        return; // never answered
+        return; // never responds
       else if (turn % 61 === 0) response.writeHead(503).end('{"errors":["Vault is sealed"]}');
       else if (turn % 67 === 0) {
-        response.writeHead(200, { 'Content-Type': 'application/json', 'Content-Length': answer.length });
-        response.write(answer.slice(0, 20));
+        response.writeHead(200, { 'Content-Type': 'application/json', 'Content-Length': body.length });
+        response.write(body.slice(0, 20));
         response.destroy();
-      } else response.writeHead(200, { 'Content-Type': 'application/json' }).end(answer);
+      } else response.writeHead(200, { 'Content-Type': 'application/json' }).end(body);
     });
     server.listen(port, '127.0.0.1');
     await once(server, 'listening');

@@ -1,8 +1,8 @@
 import { isVaultError } from '../../../../src/core/errors.ts';
 import { dataOf } from '../cluster-state.ts';
 import type { TestbedNode } from '../testbed.ts';
+import { callUntilRecovered } from './call-until-recovered.ts';
 import { type Caller, describeError } from './caller.ts';
-import { repeatCall } from './repeat-call.ts';
 
 interface Write {
   readonly path: string;
@@ -41,7 +41,7 @@ export const casWrites: Caller = async context => {
     version = await write(path, cas);
   };
   const locks = burstMs.map((atMs, index) => timeline.at(atMs).then(() => write(`${path}-${index}`, 0)));
-  await Promise.all([repeatCall(context, update), Promise.allSettled(locks)]);
+  await Promise.all([callUntilRecovered(context, update), Promise.allSettled(locks)]);
 
   // A frozen node may apply a request after it has resumed, so the history is read last.
   return async leader => {
@@ -49,8 +49,8 @@ export const casWrites: Caller = async context => {
       for (const one of writes.filter(one => one.path === path)) {
         const versions = history.flatMap((id, index) => (id === one.id ? [index + 1] : []));
         if (agrees(one, versions)) continue;
-        const told = one.version === undefined ? describeError(one.error) : `version ${one.version}`;
-        violation(`${one.id} is in the versions [${versions}], but its caller got ${told}`);
+        const reported = one.version === undefined ? describeError(one.error) : `version ${one.version}`;
+        violation(`${one.id} is in the versions [${versions}], but its caller got ${reported}`);
       }
     }
   };

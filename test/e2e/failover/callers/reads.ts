@@ -1,8 +1,8 @@
 import { deepStrictEqual } from 'node:assert';
 import type { VaultClient } from '../../../../src/client.ts';
 import { appSecret } from '../provision.ts';
+import { type Call, callUntilRecovered, describeFailed } from './call-until-recovered.ts';
 import type { Caller, CallerContext } from './caller.ts';
-import { type Call, describeFailed, repeatCall } from './repeat-call.ts';
 
 const deadlineMs = 2000;
 
@@ -24,7 +24,7 @@ export function unexpectedFailures(calls: readonly Call[], { sealedForMs, testbe
 export const steadyReads: Caller = async context => {
   const vault = context.connect(context.credentials.token);
   await readAppSecret(vault);
-  const failed = unexpectedFailures(await repeatCall(context, () => readAppSecret(vault)), context);
+  const failed = unexpectedFailures(await callUntilRecovered(context, () => readAppSecret(vault)), context);
   if (failed.length > 0) context.violation(describeFailed(failed));
   return undefined;
 };
@@ -34,7 +34,7 @@ export const deadlineReads: Caller = async context => {
   const { testbed, timeline, servedWithinMs, violation } = context;
   const vault = context.connect(context.credentials.token);
   await readAppSecret(vault);
-  const calls = await repeatCall(context, () => {
+  const calls = await callUntilRecovered(context, () => {
     const controller = new AbortController();
     const cancel = testbed.clock.schedule(deadlineMs, () =>
       controller.abort(new DOMException('The operation was aborted due to timeout', 'TimeoutError')),

@@ -28,7 +28,7 @@ function setting(pattern: RegExp): number {
 interface BackEnd {
   readonly origin: string;
   isUp: boolean;
-  /** Each ends one running request. */
+  /** Each function aborts one request in flight. */
   readonly sessions: Set<() => void>;
 }
 
@@ -58,14 +58,14 @@ export function fakeBalancer(
     clock.schedule((index * checkEveryMs) / backEnds.length, () => void check(backEnd, 0));
 
   return async request => {
-    let refusing: BackEnd | undefined;
+    let unreachable: BackEnd | undefined;
     for (let retries = 0; retries <= connectRetries; retries++) {
       const up = backEnds.filter(({ isUp }) => isUp);
-      const others = up.filter(backEnd => backEnd !== refusing);
+      const others = up.filter(backEnd => backEnd !== unreachable);
       const backEnd = others[turn++ % others.length] ?? up[0];
       if (backEnd === undefined) break;
       // HAProxy waits before it connects to the same server again.
-      if (backEnd === refusing) await sleep(clock, 1000);
+      if (backEnd === unreachable) await sleep(clock, 1000);
       const session = new AbortController();
       const end = (): void => session.abort();
       request.signal?.throwIfAborted();
@@ -84,7 +84,7 @@ export function fakeBalancer(
           return errorPage(504, 'Gateway Time-out', "The server didn't respond in time.");
         if (code !== 'ECONNREFUSED')
           return errorPage(502, 'Bad Gateway', 'The server returned an invalid or incomplete response.');
-        refusing = backEnd;
+        unreachable = backEnd;
       } finally {
         request.signal?.removeEventListener('abort', end);
         backEnd.sessions.delete(end);

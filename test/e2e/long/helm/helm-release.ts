@@ -100,7 +100,7 @@ export class HelmRelease implements AsyncDisposable {
     this.#deletedVolumes.add(pod);
   }
 
-  /** Returns when the pod is gone. Its successor starts a few seconds later, and its name does not resolve until then. */
+  /** Returns when the pod is deleted. Its successor starts a few seconds later, and its name does not resolve until then. */
   async deletePod(name: string): Promise<void> {
     const server = this.server(name);
     await server.stop();

@@ -17,10 +17,13 @@ const watchMs = 1000;
 const patienceMs = 15_000;
 
 /**
- * Makes one call after the other, from shortly before the failure until the caller has recovered. Reports a
- * violation if it never does.
+ * Calls in a loop, from shortly before the failure until the caller has recovered. Reports a violation if it never
+ * does.
  */
-export async function repeatCall(context: CallerContext, call: () => Promise<unknown>): Promise<Call[]> {
+export async function callUntilRecovered(
+  context: CallerContext,
+  call: () => Promise<unknown>,
+): Promise<Call[]> {
   const { testbed, timeline, servedWithinMs, note } = context;
   const calls: Call[] = [];
   await timeline.at(-600);
