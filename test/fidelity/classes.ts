@@ -1,28 +1,30 @@
 import { X509Certificate } from 'node:crypto';
 import type { FakeFlavor } from '../../src/testing/wire/flavor.ts';
 
-/** Where a leaf stands. */
+/** The location of a leaf value in a response. */
 export interface Place {
   readonly flavor: FakeFlavor;
   /** The step's `do`. */
   readonly what: string;
-  /** The key the leaf stands under; that of the list for members of a list. */
+  /** The key of the leaf, or of the list that contains it. */
   readonly key: string;
 }
 
-/** A kind of values that no two servers share. The label says the form, so that a wrong form is a difference. */
+/**
+ * A class of values that differ between servers. The label names the format, so that a wrong format is a difference.
+ */
 interface VolatileClass {
   readonly form: RegExp;
   /** Only under these keys. */
   readonly key?: RegExp;
-  /** Only in answers to these steps. */
+  /** Only in responses to these steps. */
   readonly what?: RegExp;
   label(value: string): string;
 }
 
 const uuid = '[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}';
 
-/** The first that fits decides. */
+/** The first matching class applies. */
 const classes: readonly VolatileClass[] = [
   { form: new RegExp(`^${uuid}$`), label: () => 'uuid' },
   { form: /^s\.[0-9A-Za-z]{24}$/, label: () => 'token-s' },
@@ -87,11 +89,11 @@ const classes: readonly VolatileClass[] = [
     label: value => `datakey-of-${value.length}`,
   },
   { form: /^[\w+/=-]{20,}$/, what: /transit\/(byok-)?export\//, label: value => `key-of-${near(value)}` },
-  // The Vault of a test is built on the machine it runs on.
+  // The tests' Vault is built on the machine that runs them.
   { form: /^20\d\d-\d\d-\d\dT\d\d:\d\d:\d\dZ$/, key: /^build_date$/, label: () => 'build-date' },
 ];
 
-/** The blocks of a PEM text, and what each certificate says: a wrong name, key or purpose is a difference. */
+/** Summarizes the blocks of a PEM text and each certificate, so that a wrong name, key or usage is a difference. */
 function pemContents(value: string): string {
   const blocks = [...value.matchAll(/-----BEGIN ([\w ]+)-----[^-]+-----END \1-----/g)].map(([pem, kind]) => {
     if (kind !== 'CERTIFICATE') return kind;
@@ -113,13 +115,13 @@ function pemContents(value: string): string {
   return `pem-${blocks.join('-and-')}${value.endsWith('\n') ? '-newline' : ''}`.replaceAll(/\W+/g, '-');
 }
 
-/** Signatures of ECDSA and serialized keys differ by some bytes. */
+/** Rounds a length down, because ECDSA signatures and serialized keys vary by a few bytes. */
 function near(value: string): number {
   const version = /^vault:v\d+:/.exec(value)?.[0].length ?? 0;
   return Math.floor((value.length - version) / 16) * 16;
 }
 
-/** The label of a text that is volatile as a whole. */
+/** Returns the label of a string that is volatile in its entirety. */
 export function labelOf(value: string, place: Place): string | undefined {
   return classes
     .find(
@@ -133,7 +135,7 @@ export function labelOf(value: string, place: Place): string | undefined {
 
 export const timeForm: RegExp = /^[12]\d{3}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)$/;
 
-/** Numbers that are seconds since 1970. A transit key's versions have nothing else. */
+/** Whether a number is a Unix timestamp. The versions of a transit key map to nothing else. */
 export function isUnixTime(text: string, { key, what }: Place): boolean {
   if (!/^[12]\d{9}$/.test(text)) return false;
   return (
@@ -142,7 +144,7 @@ export function isUnixTime(text: string, { key, what }: Place): boolean {
   );
 }
 
-/** Numbers that tell how far a raft log is, how often the barrier was used, or how a standby hears. */
+/** Whether a number is a raft index, an encryption count, or a standby's heartbeat timing. */
 export function isRaftIndex(text: string, { key }: Place): boolean {
   return (
     /^-?\d+$/.test(text) &&
@@ -152,12 +154,12 @@ export function isRaftIndex(text: string, { key }: Place): boolean {
   );
 }
 
-/** Seconds that run down while a slower server is asked: they may be lower there, by little. */
-export function isRunningDown(key: string): boolean {
+/** Whether a key holds a remaining TTL, which may be slightly lower on a slower server. */
+export function isRemainingTtl(key: string): boolean {
   return /^(ttl|lease_duration|secret_id_ttl)$/.test(key);
 }
 
-/** What is volatile inside longer texts. */
+/** Volatile values inside longer strings. */
 export const insideText: readonly { readonly form: RegExp; label(value: string): string }[] = [
   { form: new RegExp(uuid, 'g'), label: () => 'uuid' },
   { form: /(?<=notAfter (?:of )?|CA certificate at )20\d\d-[\d:.T-]+Z/g, label: () => 'end-of-validity' },
@@ -166,14 +168,14 @@ export const insideText: readonly { readonly form: RegExp; label(value: string):
   { form: /(?<=\/)(?=[0-9]*[A-Za-z])(?=\w*[A-Z])(?=\w*[a-z])[0-9A-Za-z]{24}$/g, label: () => 'accessor' },
 ];
 
-/** Lists that come in the order of values that no two servers share. */
+/** Whether a list is sorted by values that differ between servers. */
 export function isUnordered(place: Place): boolean {
   return (
     (place.key === 'keys' && /^(LIST|GET) (auth\/token\/accessors|auth\/\S+\/secret-id)/.test(place.what)) ||
     (place.key === 'keys' && /^(LIST|GET) identity\/\S+\/(id|name)\b/.test(place.what)) ||
     (place.key === 'keys' && /^(LIST|SCAN|GET) sys\/leases\/lookup/.test(place.what)) ||
     (place.key === 'keys' && /^LIST pki\/certs/.test(place.what)) ||
-    // in the order of ids that are not shown
+    // Namespaces are sorted by IDs that the response does not show.
     (place.key === 'keys' && /^(LIST|SCAN|GET) (\S+\/)?sys\/namespaces/.test(place.what))
   );
 }

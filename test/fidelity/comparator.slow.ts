@@ -14,7 +14,7 @@ const recordings = allFlavors.map(flavor => {
 });
 
 describe('the comparator', () => {
-  it('takes every recording for equal to itself', () => {
+  it('finds no difference between a recording and itself', () => {
     for (const { flavor, scenarios: recorded } of recordings) {
       for (const { exchanges } of recorded) {
         const comparison = new Comparison(flavor);
@@ -23,7 +23,7 @@ describe('the comparator', () => {
     }
   });
 
-  it(`sees at least 99 of 100 wrong answers (seed ${seed})`, () => {
+  it(`detects at least 99% of mutated responses (seed ${seed})`, () => {
     expect(Object.keys(mutators).length).toBeGreaterThanOrEqual(40);
     const counts = recordings.flatMap(({ flavor, scenarios: recorded }) =>
       measureKills(flavor, recorded, killsEach, seed),
@@ -31,21 +31,21 @@ describe('the comparator', () => {
     const sum = (of: 'made' | 'killed'): number => counts.reduce((total, each) => total + each[of], 0);
     const rate = sum('killed') / sum('made');
     console.log(
-      `${Object.keys(mutators).length} mutators, ${sum('made')} wrong answers, ${sum('killed')} seen: ${(100 * rate).toFixed(2)} %`,
+      `${Object.keys(mutators).length} mutators, ${sum('made')} mutated responses, ${sum('killed')} detected: ${(100 * rate).toFixed(2)} %`,
     );
     for (const { mutator, survivors } of counts) {
-      for (const survivor of survivors) console.log(`not seen: ${mutator}: ${survivor.slice(0, 300)}`);
+      for (const survivor of survivors) console.log(`not detected: ${mutator}: ${survivor.slice(0, 300)}`);
     }
     for (const name of Object.keys(mutators)) {
       const made = counts
         .filter(({ mutator }) => mutator === name)
         .reduce((total, each) => total + each.made, 0);
-      expect(made, `the mutator "${name}" found places`).toBeGreaterThan(0);
+      expect(made, `the mutator "${name}" was applied`).toBeGreaterThan(0);
     }
     expect(rate).toBeGreaterThanOrEqual(0.99);
   });
 
-  it('renames no more than 15 of 100 leaves, of all and of those in bodies', () => {
+  it('replaces at most 15% of all values, and of those in bodies, with placeholders', () => {
     const counts = recordings.flatMap(({ scenarios: recorded }) => recorded.map(({ count }) => count));
     const sum = (of: keyof LeafCount): number => counts.reduce((total, each) => total + each[of], 0);
     const share = sum('renamed') / sum('leaves');
@@ -59,7 +59,7 @@ describe('the comparator', () => {
 });
 
 describe('the renamer', () => {
-  it('leaves values as they are whose keys the scenario calls exact, and counts them so', () => {
+  it('keeps values whose keys the scenario lists as exact, and does not count them as renamed', () => {
     const hmac = 'vault:v1:dGhpcyBpcyBhbiBITUFDLCBub3QgcmVhbGx5';
     const renamed = (exact?: readonly string[]) => {
       const text = JSON.stringify({ data: { hmac, other: hmac } });
@@ -75,7 +75,7 @@ describe('the renamer', () => {
   });
 });
 
-describe('the reader of scenarios', () => {
+describe('parseScenario', () => {
   const mistakes = [
     ['{', 'scenarios/a.json'],
     ['{"title":"t","server":"prod","steps":[{"do":"GET sys/health"}]}', '"server" must be'],
@@ -85,7 +85,7 @@ describe('the reader of scenarios', () => {
     ['{"title":"t","steps":[{"do":"POST a","body":1,"raw":"1"}]}', 'step 1: "raw" and "body" exclude'],
     ['{"title":"t","steps":[{"do":"GET a","after":"soon"}]}', 'step 1: "after" must be a time'],
   ] as const;
-  it.each(mistakes)('names the file and the step of a mistake in %s', (text, message) => {
+  it.each(mistakes)('names the file and the step of the error in %s', (text, message) => {
     expect(() => parseScenario('a', text)).toThrow(message);
   });
 });

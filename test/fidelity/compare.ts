@@ -1,23 +1,23 @@
 import type { FakeFlavor } from '../../src/testing/wire/flavor.ts';
-import { isRunningDown, isUnordered } from './classes.ts';
+import { isRemainingTtl, isUnordered } from './classes.ts';
 import { type JsonTree, readJson } from './json-tree.ts';
 import type { RenamedExchange } from './rename.ts';
 
 type DifferenceKind = 'status' | 'header' | 'shape' | 'value' | 'error' | 'order' | 'text';
 
-/** One place where two answers are not the same. Both sides are renamed: no secret is in it. */
+/** One difference between two responses. Both sides have placeholders, so it contains no secret. */
 export interface Difference {
   readonly kind: DifferenceKind;
-  /** Where in the answer: `status`, `header cache-control`, `data.keys.0`. */
+  /** The location in the response: `status`, `header cache-control`, `data.keys.0`. */
   readonly path: string;
   readonly fake: string;
   readonly real: string;
 }
 
-/** A side that has not the header. */
+/** The value for a side that lacks the header. */
 export const noHeader = '(none)';
 
-/** What is compared step by step over a whole scenario: a symbol of one side stands for the same symbol ever after. */
+/** Compares a scenario step by step. Once two symbols have been paired, they must stay paired. */
 export class Comparison {
   readonly #flavor: FakeFlavor;
   readonly #toFake = new Map<string, string>();
@@ -114,7 +114,7 @@ class Walk {
   }
 
   #leaves(fake: JsonTree & { text: string }, real: JsonTree & { text: string }, path: string): boolean {
-    if (fake.kind === 'number' && isRunningDown(lastKey(path)) && isCount(fake.text) && isCount(real.text)) {
+    if (fake.kind === 'number' && isRemainingTtl(lastKey(path)) && isCount(fake.text) && isCount(real.text)) {
       const later = Number(fake.text) - Number(real.text);
       return later >= 0 && later <= this.#where.slackSeconds;
     }
@@ -162,7 +162,7 @@ class Walk {
       return;
     }
     const left = [...fake];
-    // Those already known first: what is left then has no order to be told by.
+    // Match the symbols that are already paired first, because the remaining ones are interchangeable.
     const known = (item: JsonTree): boolean =>
       item.kind === 'string' && this.#all.bound(item.text) !== undefined;
     for (const item of [...real.filter(known), ...real.filter(each => !known(each))]) {
@@ -196,8 +196,8 @@ class Walk {
 }
 
 /**
- * The keys that have an order. The servers write what stands both at the top and in `data` (`sys/mounts` and its like)
- * in another order each time.
+ * Returns the keys whose order is stable. Keys that appear both at the top level and in `data`, as in `sys/mounts`,
+ * come in random order.
  */
 function fixedOrder(entries: readonly (readonly [string, JsonTree])[], path: string): string[] {
   const keys = entries.map(([key]) => (anySymbol.test(key) ? '*' : key));
@@ -208,7 +208,7 @@ function fixedOrder(entries: readonly (readonly [string, JsonTree])[], path: str
   return keys.filter((key, index) => index >= envelope || !twice.has(key));
 }
 
-/** Zero is none, not a time that ran down. */
+/** Zero means that there is no TTL, not that it has run out. */
 function isCount(text: string): boolean {
   return /^[1-9]\d*$/.test(text);
 }

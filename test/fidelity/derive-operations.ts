@@ -1,5 +1,5 @@
 /**
- * Asks the four real servers what they can be asked for and writes `operations.json`.
+ * Reads the OpenAPI documents of the four real servers, and writes `operations.json`.
  *
  *   npx tsx test/fidelity/derive-operations.ts
  */
@@ -26,15 +26,15 @@ const found = new Map<string, FakeFlavor[]>();
 for (const flavor of allFlavors) {
   const running = await realServer.start(flavor, 'dev');
   try {
-    const ask = async (method: string, path: string, body?: unknown): Promise<string> => {
+    const send = async (method: string, path: string, body?: unknown): Promise<string> => {
       const headers = { 'X-Vault-Token': running.rootToken };
       const text = body === undefined ? undefined : JSON.stringify(body);
-      const answer = await running.ask(1, { method, path, headers, body: text });
-      if (answer.status >= 300) throw new Error(`${flavor} ${method} ${path}: ${answer.status}`);
-      return answer.text;
+      const response = await running.ask(1, { method, path, headers, body: text });
+      if (response.status >= 300) throw new Error(`${flavor} ${method} ${path}: ${response.status}`);
+      return response.text;
     };
-    for (const [path, body] of Object.entries(mounts)) await ask('POST', path, body);
-    const { paths } = JSON.parse(await ask('GET', 'sys/internal/specs/openapi')) as { paths: Paths };
+    for (const [path, body] of Object.entries(mounts)) await send('POST', path, body);
+    const { paths } = JSON.parse(await send('GET', 'sys/internal/specs/openapi')) as { paths: Paths };
     for (const name of namesOf(paths)) found.set(name, [...(found.get(name) ?? []), flavor]);
   } finally {
     await running.stop();

@@ -8,21 +8,21 @@ import { fingerprint, readRecording, timeOf } from './recording.ts';
 import { readRegister } from './register.ts';
 import { readScore } from './report.ts';
 import { allFlavors, readScenarios } from './scenario.ts';
-import { fallen, score } from './score.ts';
+import { regressions, score } from './score.ts';
 import { sourceOf } from './source-of.ts';
 import { fakeInProcess, fakeOverLoopback, realIdOf } from './targets.ts';
 
 const scenarios = readScenarios();
 const register = readRegister();
 const recordings = new Map(allFlavors.map(flavor => [flavor, readRecording(flavor, scenarios)]));
-/** Replaced as a whole when a test is tried again. */
+/** A retried test replaces all verdicts of its flavor. */
 const verdicts = new Map<FakeFlavor, readonly Verdict[]>();
 
 describe.each(allFlavors)('the fake as %s', flavor => {
   const recording = recordings.get(flavor);
   const startMs = recording && timeOf(recording);
 
-  it('has a recording of the scenarios as they are', () => {
+  it('has an up-to-date recording of the scenarios', () => {
     expect(recording?.provenance.version).toBe(servers[realIdOf(flavor)].version);
     expect(recording?.provenance.source).toBe(sourceOf(realIdOf(flavor)));
     const wanted = scenarios.filter(({ flavors }) => flavors.includes(flavor));
@@ -31,7 +31,7 @@ describe.each(allFlavors)('the fake as %s', flavor => {
     expect(recording?.provenance.scenarios).toBe(fingerprint(...scenarios.map(({ text }) => text)));
   });
 
-  it('answers as the recorded server, but for what the register knows', async () => {
+  it('responds like the recorded server, except for known divergences', async () => {
     const own: Verdict[] = [];
     for (const scenario of scenarios) {
       const recorded = recording?.scenarios.get(scenario.file);
@@ -43,7 +43,7 @@ describe.each(allFlavors)('the fake as %s', flavor => {
     expect(own.flatMap(describeDifferences)).toEqual([]);
   });
 
-  it('answers the same over loopback, in the first scenario of each folder', async () => {
+  it('responds the same over loopback, in the first scenario of each folder', async () => {
     const unknown: string[] = [];
     const folders = new Set<string>();
     for (const scenario of scenarios) {
@@ -61,16 +61,16 @@ describe.each(allFlavors)('the fake as %s', flavor => {
   });
 });
 
-describe('the score', () => {
-  it('has no figure below the committed one', () => {
+describe('the fidelity score', () => {
+  it('is not below the committed score in any figure', () => {
     const counts = [...recordings.values()].flatMap(recording =>
       [...(recording?.scenarios.values() ?? [])].map(({ count }) => count),
     );
     const now = score([...verdicts.values()].flat(), scenarios, counts, readOperations());
-    expect(fallen(readScore(), now)).toEqual([]);
+    expect(regressions(readScore(), now)).toEqual([]);
   });
 
-  it('has no entry in the register that covers nothing', () => {
+  it('uses every entry of the register of known divergences', () => {
     const used = new Set(
       [...verdicts.values()].flat().flatMap(({ differences }) => differences.map(({ known }) => known)),
     );
@@ -78,8 +78,8 @@ describe('the score', () => {
   });
 });
 
-describe('the figures beside the score', () => {
-  it('have known names, and say how they were measured', () => {
+describe('the measurements in figures.json', () => {
+  it('have known names, and record their command, date and machine', () => {
     for (const [name, { figure, command, date, machine }] of Object.entries(readFigures())) {
       expect(figureNames).toContain(name);
       for (const text of [figure, command, date, machine]) expect(text).not.toBe('');
@@ -88,7 +88,7 @@ describe('the figures beside the score', () => {
 });
 
 describe('the recordings', () => {
-  it.each(allFlavors)('hold no token, no key and no id of %s', flavor => {
+  it.each(allFlavors)('of %s contain no token or UUID', flavor => {
     const secrets = /\b(?:s|b|r|hvs|hvb|hvr)\.[\w-]{20,}|\b[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-/g;
     const found = [...(recordings.get(flavor)?.scenarios.values() ?? [])].flatMap(recorded =>
       recorded.exchanges

@@ -33,7 +33,7 @@ export interface Figure {
   readonly command: string;
   /** In UTC. */
   readonly date: string;
-  /** How many cores, and which Node. */
+  /** The number of cores, and the Node version. */
   readonly machine: string;
 }
 
@@ -43,7 +43,7 @@ export function readFigures(): Partial<Record<FigureName, Figure>> {
   return JSON.parse(readFileSync(path, 'utf8')) as Partial<Record<FigureName, Figure>>;
 }
 
-/** Puts a figure into `figures.json`, when `VAULT_LIFECYCLE_FIGURES` is `write`: else a measurement changes no file. */
+/** Records a figure in `figures.json` if `VAULT_LIFECYCLE_FIGURES` is `write`. Otherwise it changes no file. */
 export function noteFigure(
   name: FigureName,
   figure: string,
@@ -68,7 +68,7 @@ export function noteFigure(
   writeFileSync(path, `${JSON.stringify(next, undefined, 2)}\n`);
 }
 
-/** As it was called, from the root of the project. */
+/** Returns the current command line, relative to the project root. */
 function calledAs(): string {
   const [, script = '', ...args] = process.argv;
   const root = fileURLToPath(new URL('../..', import.meta.url));

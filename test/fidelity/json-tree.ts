@@ -1,4 +1,4 @@
-/** JSON with everything that `JSON.parse` loses: order of keys, keys that come twice, how a number is written. */
+/** JSON with everything that `JSON.parse` loses: key order, duplicate keys, and the spelling of numbers. */
 export type JsonTree =
   | { readonly kind: 'object'; readonly entries: readonly (readonly [key: string, value: JsonTree])[] }
   | { readonly kind: 'array'; readonly items: readonly JsonTree[] }
@@ -7,11 +7,11 @@ export type JsonTree =
 
 export interface ReadJson {
   readonly tree: JsonTree;
-  /** What stands behind the value: nothing, or a new line. */
+  /** The text after the value: nothing, or a newline. */
   readonly rest: string;
 }
 
-/** Reads one value from the start of a text, or gives nothing when it is not JSON. */
+/** Parses one value from the start of a text. Returns undefined if it is not JSON. */
 export function readJson(text: string): ReadJson | undefined {
   let at = 0;
   const space = (): void => {

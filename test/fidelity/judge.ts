@@ -6,7 +6,7 @@ import { type LeafCount, type RenamedExchange, rename } from './rename.ts';
 import type { Scenario } from './scenario.ts';
 import type { Target } from './targets.ts';
 
-/** What one step showed. */
+/** The result of comparing one step. */
 export interface Verdict {
   readonly flavor: FakeFlavor;
   readonly file: string;
@@ -21,7 +21,7 @@ export interface Renamed {
   readonly count: LeafCount;
 }
 
-/** Plays a scenario on one target and renames what came back. */
+/** Plays a scenario on one target, and replaces the volatile values in its responses. */
 export async function playRenamed(
   scenario: Scenario,
   flavor: FakeFlavor,
@@ -59,7 +59,7 @@ export function judge(
   });
 }
 
-/** One block of lines for each difference of a step that the register does not know. */
+/** Formats each difference of a step that is not in the register. */
 export function describe({ flavor, file, step, what, differences }: Verdict): string[] {
   return differences
     .filter(({ known }) => known === undefined)

@@ -5,18 +5,18 @@ import type { RecordedScenario } from './recording.ts';
 import type { RenamedExchange } from './rename.ts';
 
 export const killSeed = 20_261_125;
-/** Wrong answers of each mutator and flavour. */
+/** The number of mutated responses per mutator and flavor. */
 export const killsEach = 12;
 
 export interface KillCount {
   readonly mutator: string;
   readonly made: number;
   readonly killed: number;
-  /** Wrong answers that were taken for right ones. */
+  /** Mutated responses that the comparator did not detect. */
   readonly survivors: readonly string[];
 }
 
-/** Puts wrong answers among recorded ones, one at a time, and counts how many the comparator sees. */
+/** Mutates recorded responses one at a time, and counts how many the comparator detects. */
 export function measureKills(
   flavor: FakeFlavor,
   scenarios: readonly RecordedScenario[],
@@ -28,7 +28,7 @@ export function measureKills(
     let made = 0;
     let killed = 0;
     const survivors: string[] = [];
-    for (let tries = 0; made < each && tries < each * 30; tries++) {
+    for (let attempts = 0; made < each && attempts < each * 30; attempts++) {
       const scenario = scenarios[Math.floor(draw() * scenarios.length)];
       const at = Math.floor(draw() * (scenario?.exchanges.length ?? 0));
       const right = scenario?.exchanges[at];
@@ -37,14 +37,14 @@ export function measureKills(
       const wrong = mutate(right, { draw, seen, others: scenario.exchanges });
       if (wrong === undefined) continue;
       made++;
-      if (seesIt(flavor, scenario.exchanges, at, wrong)) killed++;
+      if (isDetected(flavor, scenario.exchanges, at, wrong)) killed++;
       else survivors.push(`${scenario.file} step ${right.step}: ${wrong.body}`);
     }
     return { mutator, made, killed, survivors };
   });
 }
 
-function seesIt(
+function isDetected(
   flavor: FakeFlavor,
   right: readonly RenamedExchange[],
   at: number,

@@ -1,18 +1,18 @@
 import { type JsonTree, readJson, writeJson } from './json-tree.ts';
 import type { RenamedExchange } from './rename.ts';
 
-/** A number from 0 up to below 1, the same for the same seed. */
+/** Returns a seeded random number in [0, 1). */
 export type Draw = () => number;
 
-/** What a mutator may look at beside the answer it changes. */
+/** The context of the response that a mutator changes. */
 interface Around {
   readonly draw: Draw;
-  /** How often each symbol stands in the whole scenario. */
+  /** How often each symbol occurs in the scenario. */
   readonly seen: ReadonlyMap<string, number>;
   readonly others: readonly RenamedExchange[];
 }
 
-/** Makes a wrong answer of a right one, or nothing where it has nothing to change. */
+/** Returns a mutated response, or undefined if the mutation does not apply. */
 export type Mutator = (exchange: RenamedExchange, around: Around) => RenamedExchange | undefined;
 
 type Spot = { readonly tree: JsonTree; readonly path: readonly (string | number)[] };
@@ -54,7 +54,7 @@ function pick<T>(from: readonly T[], draw: Draw): T | undefined {
   return from[Math.floor(draw() * from.length)];
 }
 
-/** Changes one value of the body for which `change` has another. */
+/** Changes one value of the body for which `change` returns a replacement. */
 function inBody(change: (tree: JsonTree, key: string, around: Around) => JsonTree | undefined): Mutator {
   return (exchange, around) => {
     const root = readJson(exchange.body)?.tree;
@@ -128,7 +128,7 @@ const headers =
     const by = change(exchange.headers, draw);
     return by && { ...exchange, headers: by };
   };
-/** Changes one symbol that stands somewhere else too. */
+/** Changes one symbol that also occurs elsewhere. */
 const inSymbol = (
   change: (label: string, id: number, around: Around) => string | undefined,
   often = 1,
@@ -227,14 +227,14 @@ export const mutators: Readonly<Record<string, Mutator>> = {
     'text' in tree ? { kind: 'array', items: [tree] } : undefined,
   ),
   'a text changes its case': inText(value => (plain(value) ? swapCase(value) : undefined)),
-  'a text has a blank behind': inText(value => (plain(value) ? `${value} ` : undefined)),
+  'a text has a trailing space': inText(value => (plain(value) ? `${value} ` : undefined)),
   'a text is cut short': inText(value => (plain(value) ? value.slice(0, -1) : undefined)),
   'a text is another one': inText(value => (plain(value) ? 'something' : undefined)),
   'a word of an error is another': inErrors(value => value.replace(/[a-z]{3,}/, 'other')),
   'an error loses its frame': inErrors(value =>
     value.includes('occurred:') ? value.replace(/^\d+ errors? occurred:\n\t\* /, '').trimEnd() : undefined,
   ),
-  'an error has a point at its end': inErrors(value => `${value}.`),
+  'an error has a trailing period': inErrors(value => `${value}.`),
   'the errors are emptied': inBody((tree, key) =>
     key === 'errors' && tree.kind === 'array' && tree.items.length > 0 ? noItems : undefined,
   ),
@@ -255,7 +255,7 @@ export const mutators: Readonly<Record<string, Mutator>> = {
     return now.length === 0 ? undefined : now.filter((_, index) => index !== at);
   }),
   'a header is added': headers(now => [...now, ['x-extra', '1']]),
-  'Cache-Control says something else': headers(now =>
+  'Cache-Control has another value': headers(now =>
     now.map(([name, value]) => [name, name === 'cache-control' ? 'no-cache' : value]),
   ),
   'Content-Type names a charset': headers(now =>
@@ -284,7 +284,9 @@ export const mutators: Readonly<Record<string, Mutator>> = {
           draw,
         );
   }),
-  'an id is made anew': inSymbol(label => (label.startsWith('time') ? undefined : `<${label}#99999>`)),
+  'an id is replaced by a new one': inSymbol(label =>
+    label.startsWith('time') ? undefined : `<${label}#99999>`,
+  ),
   'an id is cut short': inSymbol(
     label => (label.startsWith('time') ? undefined : 'AbCdEfGhIjKlMnOpQrStUvW'),
     0,
@@ -310,7 +312,7 @@ export const mutators: Readonly<Record<string, Mutator>> = {
     key === 'warnings' && tree.kind === 'null' ? { kind: 'array', items: [text('careful')] } : undefined,
   ),
   'auth is lost': inBody((tree, key) => (key === 'auth' && tree.kind === 'object' ? nothing : undefined)),
-  'data stands beside the envelope too': inTop(entries => {
+  'data is also at the top level': inTop(entries => {
     const data = entries.find(([key]) => key === 'data')?.[1];
     return data?.kind === 'object' && data.entries.length > 0 ? [...data.entries, ...entries] : undefined;
   }),
@@ -319,7 +321,7 @@ export const mutators: Readonly<Record<string, Mutator>> = {
       ? entries.map(([key, value]) => [key, key === 'data' ? nothing : value])
       : undefined,
   ),
-  'the answer is that to another step': (exchange, around) => {
+  'the response is that of another step': (exchange, around) => {
     const other = pick(
       around.others.filter(({ body }) => shapeOf(body) !== shapeOf(exchange.body)),
       around.draw,
@@ -340,7 +342,7 @@ function shapeOf(body: string): string {
   return body.replace(symbolForm, '<$1>');
 }
 
-/** How often each symbol stands in answers of a scenario. */
+/** Counts how often each symbol occurs in the responses of a scenario. */
 export function countSymbols(exchanges: readonly RenamedExchange[]): Map<string, number> {
   const seen = new Map<string, number>();
   for (const { body } of exchanges) {

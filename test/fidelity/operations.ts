@@ -3,10 +3,10 @@ import type { FakeFlavor } from '../../src/testing/wire/flavor.ts';
 
 export type Verb = 'read' | 'list' | 'scan' | 'write' | 'patch' | 'delete';
 
-/** One thing a server can be asked for, as its own description of itself names it. */
+/** One operation from a server's OpenAPI document. */
 export interface Operation {
   readonly verb: Verb;
-  /** Below /v1/, `{name}` for what differs. The first segment of an engine's paths names its kind. */
+  /** Relative to /v1/, with `{name}` for parameters. The first segment of an engine's path is its type. */
   readonly path: string;
   readonly flavors: readonly FakeFlavor[];
 }
@@ -35,7 +35,7 @@ const verbs: Readonly<Record<string, Verb>> = {
   DELETE: 'delete',
 };
 
-/** What stands where at the start of a dev server, and of one on raft without its `secret/`. */
+/** The initial mounts of a dev server. A raft server has the same, without `secret/`. */
 const firstMounts: readonly (readonly [string, string])[] = [
   ['secret/', 'kv2/'],
   ['cubbyhole/', 'cubbyhole/'],
@@ -43,7 +43,7 @@ const firstMounts: readonly (readonly [string, string])[] = [
   ['auth/token/', 'auth/token/'],
 ];
 
-/** Finds the operation of each request of a scenario; it follows what is mounted meanwhile. */
+/** Finds the operation of each request of a scenario, and tracks the mounts that the scenario creates. */
 export class OperationFinder {
   readonly #mounts = new Map<string, string>(firstMounts);
   readonly #operations: readonly {
@@ -60,7 +60,7 @@ export class OperationFinder {
     }));
   }
 
-  /** The operation that a step's `do` asks for. */
+  /** Returns the operation that a step's `do` requests. */
   find(what: string): Operation | undefined {
     const [method = '', target = ''] = what.split(' ');
     const [given = '', query = ''] = target.split('?');
@@ -75,7 +75,7 @@ export class OperationFinder {
     return fitting[0]?.operation;
   }
 
-  /** Takes note of a mount that was made. */
+  /** Records the mount that a step creates, if any. */
   mounted(what: string, body: unknown): void {
     const found = /^(?:POST|PUT) sys\/(mounts|auth)\/([^?]+)$/.exec(what);
     if (found === null || typeof body !== 'object' || body === null) return;
@@ -98,7 +98,7 @@ export class OperationFinder {
   }
 }
 
-/** `{path}` and the like at the end take the rest, other names one segment. */
+/** A trailing `{path}` or similar matches the rest of the path. Other parameters match one segment. */
 function formOf(path: string): RegExp {
   const parts = path.split('/').map((part, index, all) => {
     const name = /^\{(\w+)\}$/.exec(part)?.[1];

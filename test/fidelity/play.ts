@@ -3,14 +3,14 @@ import type { RawRequest, RawResponse } from './raw-request.ts';
 import type { Scenario, Step, Until } from './scenario.ts';
 import type { Running, Target } from './targets.ts';
 
-/** One step and what came back. */
+/** One step and its response. */
 export interface Exchange {
   /** From 1, as in the file. */
   readonly step: number;
-  /** The step's `do`, with its names left in. */
+  /** The step's `do`, with its variables unexpanded. */
   readonly what: string;
   readonly answer: RawResponse;
-  /** Keys of values that are no one's chance. */
+  /** Keys whose values are deterministic. */
   readonly exact?: readonly string[] | undefined;
   /** Since the scenario began, by the target's clock. */
   readonly elapsedMs: number;
@@ -20,14 +20,14 @@ export interface Played {
   readonly exchanges: readonly Exchange[];
   /** When it began, by the target's clock. */
   readonly startedMs: number;
-  /** Values that stood for names: no answer may show them as they are. */
+  /** The values of the scenario's variables, which must be redacted from every response. */
   readonly saved: ReadonlyMap<string, string>;
 }
 
 const longestWaitMs = 30_000;
-const betweenTriesMs = 100;
+const pollIntervalMs = 100;
 
-/** Plays one scenario on a target: the same steps, whatever it is. */
+/** Plays one scenario on a target. The steps are the same for every target. */
 export async function play(
   scenario: Scenario,
   flavor: FakeFlavor,
@@ -62,14 +62,14 @@ export async function play(
   }
 }
 
-/** Takes one step; `saved` grows by what it saves. */
+/** Runs one step, and adds the values that it saves to `saved`. */
 export async function take(step: Step, running: Running, saved: Map<string, string>): Promise<RawResponse> {
   await running.passTime(step.after === undefined ? 1 : msOf(step.after));
   const request = requestOf(step, saved);
   const end = running.nowMs() + longestWaitMs;
   let answer = await running.ask(step.node ?? 1, request);
   while (step.until !== undefined && !matches(step.until, answer) && running.nowMs() < end) {
-    await running.passTime(betweenTriesMs);
+    await running.passTime(pollIntervalMs);
     answer = await running.ask(step.node ?? 1, request);
   }
   for (const [name, path] of Object.entries(step.save ?? {})) {

@@ -14,7 +14,9 @@ const tokens: Readonly<Record<string, readonly [object, number]>> = {
 
 export const proofNames: readonly string[] = ['googleKey', ...Object.keys(tokens)];
 
-/** What a scenario on `dev-full` may name. Tokens of Google last an hour at most, so no file can hold them. */
+/**
+ * Returns the variables of a scenario on `dev-full`. Google's tokens expire within an hour, so no file can hold them.
+ */
 export function proofsAt(nowMs: number): ReadonlyMap<string, string> {
   const proofs = new Map([['googleKey', googleKey]]);
   for (const [name, [claims, seconds]] of Object.entries(tokens))

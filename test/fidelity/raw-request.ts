@@ -1,6 +1,6 @@
 import { request } from 'node:http';
 
-/** What one exchange looks like from outside, nothing read into it. */
+/** A response as it was received, without interpretation. */
 export interface RawResponse {
   readonly status: number;
   /** Names in lower case, in order of the names. */
@@ -16,20 +16,20 @@ export interface RawRequest {
   readonly body: string | undefined;
 }
 
-/** One exchange on its own connection, with any method: LIST and SCAN too. Follows no redirect. */
-export function rawRequest(address: string, asked: RawRequest): Promise<RawResponse> {
+/** Sends one request on its own connection, with any method, including LIST and SCAN. Follows no redirect. */
+export function rawRequest(address: string, raw: RawRequest): Promise<RawResponse> {
   const { hostname, port } = new URL(address);
   return new Promise((resolve, reject) => {
     const outgoing = request(
       {
         hostname,
         port,
-        path: `/v1/${asked.path}`,
-        method: asked.method,
+        path: `/v1/${raw.path}`,
+        method: raw.method,
         agent: false,
         headers: {
-          ...asked.headers,
-          ...(asked.body !== undefined && { 'Content-Length': String(Buffer.byteLength(asked.body)) }),
+          ...raw.headers,
+          ...(raw.body !== undefined && { 'Content-Length': String(Buffer.byteLength(raw.body)) }),
         },
         timeout: 60_000,
       },
@@ -47,29 +47,29 @@ export function rawRequest(address: string, asked: RawRequest): Promise<RawRespo
       },
     );
     outgoing.on('timeout', () =>
-      outgoing.destroy(new Error(`${asked.method} ${address}: no answer in 60 s`)),
+      outgoing.destroy(new Error(`${raw.method} ${address}: no response in 60 s`)),
     );
     outgoing.on('error', reject);
-    outgoing.end(asked.body);
+    outgoing.end(raw.body);
   });
 }
 
-/** The same through a `fetch` of the fake. */
+/** Like `rawRequest`, but through a `fetch` function. */
 export async function rawFetch(
   fetch: typeof globalThis.fetch,
   address: string,
-  asked: RawRequest,
+  raw: RawRequest,
 ): Promise<RawResponse> {
-  const response = await fetch(`${address}/v1/${asked.path}`, {
-    method: asked.method,
-    headers: { ...asked.headers },
+  const response = await fetch(`${address}/v1/${raw.path}`, {
+    method: raw.method,
+    headers: { ...raw.headers },
     redirect: 'manual',
-    ...(asked.body !== undefined && { body: asked.body }),
+    ...(raw.body !== undefined && { body: raw.body }),
   });
   return { status: response.status, headers: inOrder([...response.headers]), text: await response.text() };
 }
 
-/** What belongs to the connection, not to the answer. */
+/** Headers that describe the connection, not the response. */
 const ofConnection = new Set(['date', 'connection', 'keep-alive', 'transfer-encoding']);
 
 function inOrder(headers: readonly (readonly [string, string])[]): RawResponse['headers'] {

@@ -10,13 +10,13 @@ import type { Scenario } from './scenario.ts';
 export interface Provenance {
   readonly flavor: FakeFlavor;
   readonly version: string;
-  /** What the binary says of itself. */
+  /** The output of the binary's `version` command. */
   readonly build: string;
-  /** What that binary is made from. */
+  /** The package or module that the binary was built from. */
   readonly source: string;
-  /** When it was last added to, in UTC. */
+  /** When the recording was last updated, in UTC. */
   readonly date: string;
-  /** Fingerprint of the scenario set it was made with. */
+  /** The fingerprint of the set of scenarios that was recorded. */
   readonly scenarios: string;
 }
 
@@ -39,7 +39,10 @@ export function fingerprint(...texts: readonly string[]): string {
   return hash.digest('hex').slice(0, 16);
 }
 
-/** When a fake has to live to be compared with it: what the scenarios hold may be of its time (tokens that expire). */
+/**
+ * Returns the time to which a fake's clock must be set for the comparison, because scenarios contain tokens that
+ * expire.
+ */
 export function timeOf({ provenance }: Recording): number {
   return Date.parse(provenance.date);
 }
@@ -69,7 +72,7 @@ export function writeRecording({ provenance, scenarios }: Recording): void {
   writeFileSync(path, `${[JSON.stringify(first), ...lines].join('\n')}\n`);
 }
 
-/** Reads the committed recording of a flavour. What a step asked stands in the scenario file alone. */
+/** Reads the committed recording of a flavor. The requests are stored only in the scenario files. */
 export function readRecording(flavor: FakeFlavor, all: readonly Scenario[]): Recording | undefined {
   const path = recordingPath(flavor);
   if (!existsSync(path)) return undefined;
@@ -98,7 +101,7 @@ export function readRecording(flavor: FakeFlavor, all: readonly Scenario[]): Rec
   return { provenance, scenarios };
 }
 
-/** What stands in most answers, and the sign for it in a recording. */
+/** Substrings that most responses contain, and their abbreviations in a recording. */
 const short: readonly (readonly [text: string, sign: string])[] = [
   ['","lease_id":"","renewable":false,"lease_duration":0,"data":', '§1'],
   [',"wrap_info":null,"warnings":null,"auth":null', '§2'],
@@ -107,7 +110,8 @@ const short: readonly (readonly [text: string, sign: string])[] = [
 ];
 
 function shorten(body: string): string {
-  if (body.includes('§')) throw new Error('an answer has the sign in it that recordings use');
+  if (body.includes('§'))
+    throw new Error('a response contains the character that recordings use for abbreviations');
   return short.reduce((text, [long, sign]) => text.replaceAll(long, sign), body);
 }
 

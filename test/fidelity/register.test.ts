@@ -11,8 +11,8 @@ const entry: KnownDivergence = {
 const covered = (difference: Omit<Difference, 'fake' | 'real'> & Partial<Difference>): boolean =>
   knownDivergence([entry], 'folder/file', 1, 'vault-1.21', { fake: 'a', real: 'b', ...difference }) === entry;
 
-describe('an entry of the register', () => {
-  it('covers what its leaves say, and what begins as a pattern does', () => {
+describe('an entry in the register of known divergences', () => {
+  it('covers differing values at its paths, with a trailing * as a prefix match', () => {
     expect(covered({ kind: 'value', path: 'help' })).toBe(true);
     expect(covered({ kind: 'value', path: 'openapi.paths./a.get.operationId' })).toBe(true);
     expect(covered({ kind: 'header', path: 'header content-length' })).toBe(true);
@@ -20,7 +20,7 @@ describe('an entry of the register', () => {
     expect(covered({ kind: 'value', path: 'openapi.info.title' })).toBe(false);
   });
 
-  it('never covers a status, a key, an order, or a header that one side has not', () => {
+  it('never covers a status, a missing key, a key order or a missing header', () => {
     expect(covered({ kind: 'status', path: 'status' })).toBe(false);
     expect(covered({ kind: 'shape', path: 'help', fake: '(absent)' })).toBe(false);
     expect(covered({ kind: 'shape', path: 'openapi.paths./a.get' })).toBe(false);

@@ -2,18 +2,17 @@ import { readFileSync } from 'node:fs';
 import type { FakeFlavor } from '../../src/testing/wire/flavor.ts';
 import { type Difference, noHeader } from './compare.ts';
 
-/** A divergence that is known: where it shows, and why it stands. */
+/** A known divergence: where it occurs, and why it remains. */
 export interface KnownDivergence {
   readonly id: string;
   readonly reason: string;
-  /** `<file> <step>`, or `<file> *`; a trailing `*` in the file name covers what begins so. */
+  /** `<file> <step>`, or `<file> *`. A trailing `*` in the file name matches a prefix. */
   readonly steps: readonly string[];
   /** Default all. */
   readonly flavors?: readonly FakeFlavor[];
   /**
-   * The leaves of the answer it covers, as a difference names them; a trailing `*` covers what begins so. Default all.
-   * Whatever stands here, an entry covers what a leaf says and never whether it is there: a status, a key, a header
-   * that is missing, an order.
+   * The response paths that it covers, as a difference names them. A trailing `*` matches a prefix. Default: all. An
+   * entry only covers differing values, never a status, a missing key, a missing header or an order.
    */
   readonly paths?: readonly string[];
 }
@@ -42,7 +41,7 @@ export function knownDivergence(
   );
 }
 
-/** Both sides have the leaf, and it says something else. */
+/** Whether both sides have the leaf, with different values. */
 function isOfOneLeaf({ kind, fake, real }: Difference): boolean {
   if (kind === 'header') return fake !== noHeader && real !== noHeader;
   return kind === 'value' || kind === 'error' || kind === 'text';

@@ -3,7 +3,7 @@ import { insideText, isRaftIndex, isUnixTime, labelOf, type Place, timeForm } fr
 import { type JsonTree, readJson, writeJson } from './json-tree.ts';
 import type { Exchange, Played } from './play.ts';
 
-/** An exchange with symbols in place of what no two servers share: `<token-s#1>` wherever that token stands. */
+/** An exchange with symbols in place of volatile values: `<token-s#1>` wherever that token occurs. */
 export interface RenamedExchange {
   readonly step: number;
   readonly what: string;
@@ -11,22 +11,22 @@ export interface RenamedExchange {
   readonly headers: readonly (readonly [name: string, value: string])[];
   /** JSON text, or the text as it is. */
   readonly body: string;
-  /** What stands behind the JSON. */
+  /** The text after the JSON. */
   readonly rest: string;
   /** Seconds since the scenario began. */
   readonly elapsed: number;
 }
 
-/** Status, headers and what stands in the body, with an empty list or object as one leaf. */
+/** Counts the status, the headers and the values in the body. An empty list or object is one leaf. */
 export interface LeafCount {
   readonly leaves: number;
   readonly renamed: number;
-  /** Those of the bodies alone. */
+  /** The counts for the bodies alone. */
   readonly bodyLeaves: number;
   readonly bodyRenamed: number;
 }
 
-/** Renames what one run of one scenario gave. */
+/** Replaces the volatile values in one run of a scenario with symbols. */
 export function rename(
   played: Played,
   flavor: FakeFlavor,
@@ -41,11 +41,11 @@ class Renamer {
   readonly #startedMs: number;
   readonly #symbols = new Map<string, string>();
   readonly #used = new Map<string, number>();
-  /** Saved secrets, which are never to show even where no class fits. */
+  /** Saved secrets, which must be redacted even if no class matches. */
   readonly #saved: ReadonlyMap<string, string>;
-  /** Whether the body at hand had anything renamed. */
+  /** Whether anything in the current body was renamed. */
   #touched = false;
-  /** Keys of the body at hand whose values are left as they are. */
+  /** Keys of the current body whose values are not renamed. */
   #exact: readonly string[] = [];
   #bodyLeaves = 0;
   #bodyRenamed = 0;
@@ -78,7 +78,7 @@ class Renamer {
     this.#otherLeaves += 1 + answer.headers.length;
     const headers = answer.headers.map(([name, value]): readonly [string, string] => {
       const hidden = name === 'content-length' && (bodyRenamed || answer.text === '') && value !== '0';
-      // The length of what was renamed says nothing; that there is one does.
+      // The length of a renamed body is meaningless, but the presence of the header is compared.
       const shown = hidden ? '<length@0>' : this.#text(value, { ...place, key: name });
       if (shown !== value) this.#otherRenamed++;
       return [name, shown];
@@ -131,7 +131,7 @@ class Renamer {
     this.#touched = true;
   }
 
-  /** A key names a thing by its accessor, its id or its address. */
+  /** A key can be an accessor, an ID or an address. */
   #key(key: string, place: Place): string {
     return this.#text(key, { ...place, key: 'accessor' });
   }
@@ -151,12 +151,12 @@ class Renamer {
         : `<time-s@${offset}>`;
     }
     const label = labelOf(value, place);
-    // it has a raft index in it
+    // This value contains a raft index.
     if (label === 'replication-state') return `<${label}@0>`;
     return label === undefined ? this.#inside(value) : this.#symbolFor(label, value);
   }
 
-  /** Symbols for what is volatile inside a longer text. */
+  /** Replaces the volatile values inside a longer string. */
   #inside(value: string): string {
     let text = value;
     for (const { form, label } of insideText) {
@@ -192,7 +192,9 @@ class Renamer {
     return id;
   }
 
-  /** Seconds since the scenario began. How long before it a server was started differs. */
+  /**
+   * Returns the seconds since the scenario began. Earlier times become 0, because servers take varying time to start.
+   */
   #offset(ms: number): number {
     return Math.max(0, Math.round((ms - this.#startedMs) / 1000));
   }

@@ -53,8 +53,8 @@ function reportText({
   const made = kills.reduce((total, each) => total + each.made, 0);
   const killed = kills.reduce((total, each) => total + each.killed, 0);
   const mutatorCount = new Set(kills.map(({ mutator }) => mutator)).size;
-  const asked = new Set(score.perOperation.map(({ operation }) => operation));
-  const not = operations.filter(each => !asked.has(nameOf(each)));
+  const used = new Set(score.perOperation.map(({ operation }) => operation));
+  const not = operations.filter(each => !used.has(nameOf(each)));
   return `# Fidelity of the fake
 
 This report shows how often the fake's responses equal those of real servers. \`npm run fidelity\` generates it.

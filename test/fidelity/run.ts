@@ -3,13 +3,13 @@
  *
  *   npx tsx test/fidelity/run.ts [--flavor vault-1.21] [--only scenarios/transit]
  *     --recorded   compares with the committed recordings: no server is started
- *     --record     writes what the real servers said into the recordings
+ *     --record     writes the real servers' responses into the recordings
  *     --report     writes REPORT.md, score.json and bench/fake.md (with all flavors and files)
- *     --in-process the fake without a port alone; else it is asked over loopback too
+ *     --in-process tests the fake only in process, and not over loopback too
  *     --verbose    prints every step
  *
- * A scenario that differs on a real server is played a second time, which counts.
- * Ends with 1 when there is a difference that `register.json` does not know, or a figure that fell below score.json.
+ * A scenario that differs on a real server is played again, and the second result counts.
+ * Exits with 1 if there is a difference that is not in `register.json`, or a figure that fell below score.json.
  */
 import { execFileSync } from 'node:child_process';
 import { parseArgs } from 'node:util';
@@ -24,7 +24,7 @@ import { readRegister } from './register.ts';
 import type { LeafCount } from './rename.ts';
 import { readScore, writeReport, writeScore } from './report.ts';
 import { allFlavors, readScenarios, type Scenario } from './scenario.ts';
-import { fallen, score } from './score.ts';
+import { regressions, score } from './score.ts';
 import { sourceOf } from './source-of.ts';
 import { fakeInProcess, fakeOverLoopback, realIdOf, realServer, type Target } from './targets.ts';
 import { toleratedLeaves } from './tolerated.ts';
@@ -52,12 +52,12 @@ if (scenarios.length === 0) throw new Error(`no scenario file begins with "${opt
 const register = readRegister();
 const adapters = options['in-process'] ? [fakeInProcess] : [fakeInProcess, fakeOverLoopback];
 
-const whole = options.flavor === undefined && options.only === '';
-if (options.report && !whole) throw new Error('--report takes all flavours and files');
+const isFullRun = options.flavor === undefined && options.only === '';
+if (options.report && !isFullRun) throw new Error('--report needs all flavors and files');
 
 let broken = 0;
 const counts: LeafCount[] = [];
-/** What each adapter of the fake showed. */
+/** The verdicts of each adapter of the fake. */
 const verdicts = new Map<Target, Verdict[]>(adapters.map(adapter => [adapter, []]));
 for (const flavor of flavors) await runFlavor(flavor);
 let unknown = 0;
@@ -66,11 +66,11 @@ for (const [adapter, own] of verdicts) {
   const fresh = differences.filter(({ known }) => known === undefined).length;
   unknown += fresh;
   console.log(
-    `${adapter.name}: ${own.length} steps; ${fresh} differences, ${differences.length - fresh} more that the register knows`,
+    `${adapter.name}: ${own.length} steps; ${fresh} differences, ${differences.length - fresh} more that are in the register`,
   );
 }
 if (broken > 0) console.log(`${broken} scenarios broken`);
-const worse = whole && !options.report ? adapters.flatMap(fallenOf) : [];
+const worse = isFullRun && !options.report ? adapters.flatMap(regressionsOf) : [];
 for (const text of worse) console.log(`fell: ${text}`);
 if (options.report) report();
 process.exitCode = unknown + broken + worse.length === 0 ? 0 : 1;
@@ -92,7 +92,7 @@ async function runFlavor(flavor: FakeFlavor): Promise<void> {
     for (let scenario = queue.shift(); scenario !== undefined; scenario = queue.shift()) {
       try {
         let { right, judged } = await compare(scenario);
-        // A real server has rounds and a second hand of its own, which a step may fall on: what is so is so twice.
+        // A step can coincide with a real server's background job or a clock tick. A true difference occurs twice.
         if (!options.recorded && judged.some(each => each.some(isNew))) {
           console.log(`${flavor}  scenarios/${scenario.file}.json differed, and is played once more`);
           ({ right, judged } = await compare(scenario));
@@ -118,10 +118,10 @@ function isNew({ differences }: Verdict): boolean {
   return differences.some(({ known }) => known === undefined);
 }
 
-/** What is worse than in score.json. */
-function fallenOf(adapter: Target): string[] {
+/** Lists the figures that are below those in score.json. */
+function regressionsOf(adapter: Target): string[] {
   const now = score(verdicts.get(adapter) ?? [], all, counts, readOperations());
-  return fallen(readScore(), now).map(text => `${adapter.name}: ${text}`);
+  return regressions(readScore(), now).map(text => `${adapter.name}: ${text}`);
 }
 
 async function recorded(
@@ -142,7 +142,7 @@ function record(flavor: FakeFlavor, known: ReadonlyMap<string, RecordedScenario>
   const provenance = {
     flavor,
     version: servers[id].version,
-    build: sayingsOf(execFileSync(serverBinary(id), ['version'], { encoding: 'utf8' })),
+    build: withoutBuildDate(execFileSync(serverBinary(id), ['version'], { encoding: 'utf8' })),
     source: sourceOf(id),
     date: `${new Date().toISOString().slice(0, 16)}Z`,
     scenarios: fingerprint(...all.map(({ text }) => text)),
@@ -150,8 +150,8 @@ function record(flavor: FakeFlavor, known: ReadonlyMap<string, RecordedScenario>
   writeRecording({ provenance, scenarios: new Map(kept.map(each => [each.file, each])) });
 }
 
-/** A Vault that was built from its module takes the time of day for when it was built, one year ago. */
-function sayingsOf(version: string): string {
+/** Removes the build date, which depends on when a Vault was built from its module. */
+function withoutBuildDate(version: string): string {
   return version.trim().replace(/, built \S+/, '');
 }
 

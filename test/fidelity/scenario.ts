@@ -9,33 +9,33 @@ export type ServerKind = 'dev' | 'dev-full' | 'dev-postgres' | 'raft' | 'raft-3'
 
 export interface Until {
   readonly status?: number;
-  /** Dot paths of the answer's body to the values they must have. */
+  /** Maps dot paths in the response body to the values that they must have. */
   readonly body?: Readonly<Record<string, unknown>>;
 }
 
-/** One request. `${name}` in any text stands for a value saved from an earlier answer. */
+/** One request. `${name}` in any string stands for a value saved from an earlier response. */
 export interface Step {
   /** Method and path below /v1/. */
   readonly do: string;
   /**
-   * The token: the root token unless told otherwise, none when empty. `${ceremony}` is what a rekey or a new root token
-   * needs: the root token on Vault 2, and none elsewhere.
+   * The token. Default: the root token; an empty string sends none. `${ceremony}` is the token for a rekey or a
+   * generate-root: the root token on Vault 2, and none elsewhere.
    */
   readonly as?: string;
   readonly body?: unknown;
-  /** A body as it is, in place of JSON. */
+  /** A literal body, in place of JSON. */
   readonly raw?: string;
   readonly headers?: Readonly<Record<string, string>>;
-  /** Which node is asked, from 1. */
+  /** The node that receives the request, counted from 1. */
   readonly node?: number;
-  /** Name to the dot path of a value in the answer. */
+  /** Maps a variable name to the dot path of a value in the response. */
   readonly save?: Readonly<Record<string, string>>;
-  /** Time that passes before: `2s`, `500ms`. */
+  /** The delay before the step: `2s`, `500ms`. */
   readonly after?: string;
-  /** Asks again, 30 s at most; only the last answer counts. */
+  /** Polls for at most 30 s. Only the last response is compared. */
   readonly until?: Until;
   readonly only?: readonly FakeFlavor[];
-  /** Keys of values that follow from what the scenario sent: they are compared as they are, whatever their form. */
+  /** Keys whose values follow from what the scenario sent. They are compared literally, whatever their format. */
   readonly exact?: readonly string[];
   readonly why?: string;
 }
@@ -47,7 +47,7 @@ export interface Scenario {
   readonly server: ServerKind;
   readonly flavors: readonly FakeFlavor[];
   readonly steps: readonly Step[];
-  /** The file as it is, for the fingerprint of the set. */
+  /** The content of the file, for the fingerprint of the set. */
   readonly text: string;
 }
 
@@ -77,7 +77,7 @@ export function parseScenario(file: string, text: string): Scenario {
     throw where('', error instanceof Error ? error.message : String(error));
   }
   if (!isRecord(parsed)) throw where('', 'must be an object');
-  refuseOthers(parsed, ['title', 'server', 'flavors', 'steps'], problem => where('', problem));
+  rejectUnknownKeys(parsed, ['title', 'server', 'flavors', 'steps'], problem => where('', problem));
   const { title, server = 'dev', flavors = allFlavors, steps } = parsed;
   if (typeof title !== 'string' || title === '') throw where('', '"title" must be a text');
   if (
@@ -118,7 +118,7 @@ const stepKeys = [
 
 function readStep(step: unknown, saved: Set<string>, complain: Complain): Step {
   if (!isRecord(step)) throw complain('must be an object');
-  refuseOthers(step, stepKeys, complain);
+  rejectUnknownKeys(step, stepKeys, complain);
   const { do: what, as, raw, headers, node, save, after, until, only, exact, why } = step;
   if (typeof what !== 'string' || !/^[A-Z]+ \S+$/.test(what)) {
     throw complain('"do" must be a method and a path without blanks, for example "GET sys/health"');
@@ -154,7 +154,7 @@ function readStep(step: unknown, saved: Set<string>, complain: Complain): Step {
 
 function readUntil(until: unknown, complain: Complain): void {
   if (!isRecord(until)) throw complain('"until" must be an object');
-  refuseOthers(until, ['status', 'body'], complain);
+  rejectUnknownKeys(until, ['status', 'body'], complain);
   if (until['status'] !== undefined && !Number.isInteger(until['status'])) {
     throw complain('"until.status" must be a number');
   }
@@ -163,7 +163,11 @@ function readUntil(until: unknown, complain: Complain): void {
   }
 }
 
-function refuseOthers(value: Record<string, unknown>, known: readonly string[], complain: Complain): void {
+function rejectUnknownKeys(
+  value: Record<string, unknown>,
+  known: readonly string[],
+  complain: Complain,
+): void {
   const other = Object.keys(value).find(key => !known.includes(key));
   if (other !== undefined) throw complain(`"${other}" is not known; there are: ${known.join(', ')}`);
 }

@@ -4,27 +4,27 @@ import { nameOf, type Operation, OperationFinder } from './operations.ts';
 import type { LeafCount } from './rename.ts';
 import { allFlavors, type Scenario } from './scenario.ts';
 
-/** How many of how many. */
+/** The number of equal responses, and the total. */
 export interface Share {
   readonly equal: number;
   readonly of: number;
 }
 
-/** Each counts interactions. What the register knows counts as unequal too. */
+/** Each figure counts interactions. Known divergences count as unequal. */
 export interface Figures {
   /** Equal in status, headers, kinds, values, texts and order. */
   readonly strict: Share;
   readonly status: Share;
   /** Equal in keys, kinds of values and lengths of lists. */
   readonly shape: Share;
-  /** Of those the real server refused: equal in status and body. */
+  /** Among the real server's error responses: equal in status and body. */
   readonly error: Share;
 }
 
 interface OperationScore {
   readonly operation: string;
   readonly flavors: Partial<Record<FakeFlavor, Figures>>;
-  /** Some real server did it, and some refused it. */
+  /** Whether the operation succeeded, and whether it failed, on at least one real server. */
   readonly succeeded: boolean;
   readonly failed: boolean;
 }
@@ -44,7 +44,7 @@ export interface Score {
   readonly perOperation: readonly OperationScore[];
 }
 
-/** Counts what the scenarios showed. */
+/** Computes the score from the verdicts of the scenarios. */
 export function score(
   verdicts: readonly Verdict[],
   scenarios: readonly Scenario[],
@@ -118,17 +118,17 @@ function figures(verdicts: readonly Verdict[]): Figures {
     (...kinds: readonly string[]) =>
     ({ differences }: Verdict): boolean =>
       differences.some(({ kind }) => kinds.includes(kind));
-  const refused = verdicts.filter(({ real }) => real.status >= 400);
+  const errors = verdicts.filter(({ real }) => real.status >= 400);
   return {
     strict: share(verdicts, ({ differences }) => differences.length > 0),
     status: share(verdicts, has('status')),
     shape: share(verdicts, has('shape')),
-    error: share(refused, has('status', 'error', 'shape', 'value', 'text', 'order')),
+    error: share(errors, has('status', 'error', 'shape', 'value', 'text', 'order')),
   };
 }
 
-/** Names what is worse than it was. Counts may grow; shares and coverage may not fall. */
-export function fallen(before: Score, now: Score): string[] {
+/** Lists the regressions. Counts may grow; shares and coverage may not fall. */
+export function regressions(before: Score, now: Score): string[] {
   const worse: string[] = [];
   for (const flavor of allFlavors) {
     for (const name of ['strict', 'status', 'shape', 'error'] as const) {

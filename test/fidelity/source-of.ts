@@ -7,7 +7,7 @@ import { type FlavorId, flavors } from '../servers/flavors.ts';
  */
 const vaultCommit = '818ca8b3575ea937ca48b640baf35e1b2ede1833';
 
-/** What the binary of a real server is made from: the pinned release, or the module with its hash and commit. */
+/** Describes the origin of a real server's binary: the pinned release, or the module with its hash and commit. */
 export function sourceOf(id: FlavorId): string {
   const { product, source, version } = flavors[id];
   if (source === 'conda') return `the package vault ${version} of conda-forge`;

@@ -25,11 +25,11 @@ import { proofsAt } from './proofs.ts';
 import { type RawRequest, type RawResponse, rawFetch, rawRequest } from './raw-request.ts';
 import type { ServerKind } from './scenario.ts';
 
-/** Servers for one scenario, whatever they are made of. */
+/** The servers for one scenario, real or fake. */
 export interface Running {
   /** The root token, empty while there is none. */
   readonly rootToken: string;
-  /** What else a scenario may name: the address of `postgres`. */
+  /** Further variables for the scenario, such as the address of `postgres`. */
   readonly names?: ReadonlyMap<string, string>;
   ask(node: number, request: RawRequest): Promise<RawResponse>;
   passTime(ms: number): Promise<void>;
@@ -40,7 +40,7 @@ export interface Running {
 export interface Target {
   readonly name: string;
   readonly real: boolean;
-  /** A fake's time begins at `startMs`, or now; a real server's is what it is. */
+  /** A fake's clock starts at `startMs`, or now. A real server ignores it. */
   start(flavor: FakeFlavor, kind: ServerKind, startMs?: number): Promise<Running>;
 }
 
@@ -55,7 +55,7 @@ export function realIdOf(flavor: FakeFlavor): FlavorId {
   return realIds[flavor];
 }
 
-/** The fake connects to no database and no provider. It is told the users that the stand-ins have. */
+/** The fake connects to no database or provider, so it is given the users that the stand-ins have. */
 function surroundings(
   fake: Fake<FakeFlavor>,
   kind: ServerKind,
@@ -65,10 +65,10 @@ function surroundings(
   return {
     names: proofsAt(fake.clock.now()),
     async ask(node, request) {
-      const answer = await ask(node, request);
+      const response = await ask(node, request);
       const mount = request.path.replace('sys/auth/', '');
       if (request.method === 'POST' && directories[mount]) fake.setDirectory(mount, directories[mount]);
-      return answer;
+      return response;
     },
   };
 }
@@ -78,7 +78,7 @@ export const fakeInProcess: Target = {
   name: 'fake in process',
   real: false,
   async start(flavor, kind, startMs) {
-    const { fake, urls, rootToken, fetch } = makeFake(flavor, kind, startMs);
+    const { fake, urls, rootToken, fetch } = createFake(flavor, kind, startMs);
     return {
       ...timeOf(fake),
       rootToken,
@@ -93,7 +93,7 @@ export const fakeOverLoopback: Target = {
   name: 'fake over loopback',
   real: false,
   async start(flavor, kind, startMs) {
-    const { fake, rootToken } = makeFake(flavor, kind, startMs);
+    const { fake, rootToken } = createFake(flavor, kind, startMs);
     const { urls } = await fake.listen();
     return {
       ...timeOf(fake),
@@ -104,7 +104,7 @@ export const fakeOverLoopback: Target = {
   },
 };
 
-/** The server the flavour stands for, started for one scenario. */
+/** The real server that the flavor imitates, started for one scenario. */
 export const realServer: Target = {
   name: 'real server',
   real: true,
@@ -115,20 +115,20 @@ export const realServer: Target = {
   },
 };
 
-function makeFake(
+function createFake(
   flavor: FakeFlavor,
   kind: ServerKind,
   startMs: number = Date.now(),
 ): { fake: Fake<FakeFlavor>; urls: readonly string[]; rootToken: string; fetch: typeof globalThis.fetch } {
   if (kind.startsWith('dev')) {
-    const fake = createFakeVault({ flavor, rootToken: 'root', seed: 'fidelity', now: standing(startMs) });
+    const fake = createFakeVault({ flavor, rootToken: 'root', seed: 'fidelity', now: frozenClock(startMs) });
     return { fake, urls: [fake.url], rootToken: 'root', fetch: fake.fetch };
   }
   const fake = createFakeCluster({
     flavor,
     nodes: kind === 'raft' ? 1 : 3,
     seed: 'fidelity',
-    now: standing(startMs),
+    now: frozenClock(startMs),
   });
   const urls = fake.nodes.map(node => node.url);
   const rootToken = kind === 'raft' ? '' : fake.initAndUnseal({ shares: 1, threshold: 1 }).rootToken;
@@ -138,10 +138,10 @@ function makeFake(
 }
 
 /**
- * Time stands until the player lets it pass. It begins early in a second: where the servers round the time of day to
- * seconds, what runs down on a real one is then never above what the fake says.
+ * Time is frozen until the player advances it. It starts early in a second, so that a remaining TTL is never higher on
+ * a real server, which rounds to seconds, than on the fake.
  */
-function standing(startMs: number): () => number {
+function frozenClock(startMs: number): () => number {
   const ms = Math.floor(startMs / 1000) * 1000 + 100;
   return () => ms;
 }
@@ -174,7 +174,7 @@ async function startRaft(flavor: FakeFlavor, kind: ServerKind): Promise<Running>
   }
 }
 
-/** One node after the other, so that the list of peers has an order. */
+/** Joins the nodes one at a time, so that the order of the peers is deterministic. */
 async function formInOrder(cluster: ServerCluster): Promise<string> {
   const { first } = cluster;
   const { rootToken, keys } = await initAndUnseal({ ...cluster, nodes: [first] });
@@ -206,7 +206,7 @@ async function startWithPostgres(flavor: FakeFlavor): Promise<Running> {
     ...server,
     names: new Map([['postgres', postgres.address]]),
     async stop() {
-      // ends the process of the plugin, which would outlive a killed server
+      // Sealing stops the plugin's process, which would outlive a killed server.
       await plainRequest(server, 'POST', 'sys/seal', { token: server.rootToken });
       await Promise.all([server.stop(), postgres.stop()]);
     },
@@ -258,8 +258,8 @@ async function startDev(
     await waitUntil(
       `${id} is ready`,
       async () => {
-        if (child.exitCode !== null) throw new Error(`${id} ended by itself`);
-        // The first answers come before the mount of secret/ and the chosen root token are there.
+        if (child.exitCode !== null) throw new Error(`${id} exited unexpectedly`);
+        // The server responds before `secret/` is mounted and the chosen root token exists.
         const { status } = await plainRequest({ address }, 'GET', 'secret/config', { token: 'root' });
         return status === 200;
       },

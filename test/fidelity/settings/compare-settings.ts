@@ -26,7 +26,7 @@ export interface Comparison {
   readonly differences: Difference[];
 }
 
-/** Differences that make a test on the fake give a wrong result without a sign. */
+/** Returns the differences that would silently give a test on the fake a wrong result. */
 export function untolerated({ tolerated = [] }: Area, differences: readonly Difference[]): Difference[] {
   return differences.filter(
     one => one.kind !== 'words' && one.kind !== 'unsupported' && !tolerated.some(rule => rule.matches(one)),
