@@ -47,13 +47,13 @@ async function keepCounting(path: string, address: string, login: Login) {
 
 function activeNode({ nodes }: ServerCluster): Promise<ServerNode> {
   return waitUntil('a node is active', async () => {
-    const answers = await Promise.all(nodes.map(node => plainRequest(node, 'GET', 'sys/health')));
-    return nodes[answers.findIndex(({ status }) => status === 200)];
+    const responses = await Promise.all(nodes.map(node => plainRequest(node, 'GET', 'sys/health')));
+    return nodes[responses.findIndex(({ status }) => status === 200)];
   });
 }
 
 it.concurrent.for(['openbao-2.7.2', 'vault-2.0.1'] as const)(
-  'a service behind each proxy outlasts a killed leader, a sealed node and a reload, on %s',
+  'a service behind each proxy survives a killed leader, a sealed node and a reload, on %s',
   { timeout: 300_000 },
   async (flavor, { expect }) => {
     await using cluster = await startCluster({ flavor, nodes: 3 });
@@ -78,28 +78,28 @@ it.concurrent.for(['openbao-2.7.2', 'vault-2.0.1'] as const)(
     const counters = await Promise.all(
       proxies.map(([name, { address }]) => keepCounting(name, address, login)),
     );
-    const allGoOn = () =>
+    const untilAllProgress = () =>
       Promise.all(
         counters.map(({ path, seen }) => {
           const goal = seen.written + 10;
-          return waitUntil(`${path} goes on`, () => seen.written >= goal || seen.problems.length > 0);
+          return waitUntil(`${path} makes progress`, () => seen.written >= goal || seen.problems.length > 0);
         }),
       );
 
     try {
-      await allGoOn();
+      await untilAllProgress();
       const killed = await activeNode(cluster);
       await killed.kill();
-      await allGoOn();
+      await untilAllProgress();
       await killed.start(); // it comes back sealed
-      await allGoOn();
+      await untilAllProgress();
       await unsealWith(killed, keys);
-      await allGoOn();
+      await untilAllProgress();
       await root.withNode((await activeNode(cluster)).address).sys.seal();
-      await allGoOn();
+      await untilAllProgress();
       // A reloaded balancer has forgotten which node is sealed.
       await Promise.all(proxies.map(([, proxy]) => proxy.reload()));
-      await allGoOn();
+      await untilAllProgress();
 
       for (const { path, seen, service, stop } of counters) {
         await stop();

@@ -12,7 +12,7 @@ interface Report {
   readonly isRejected?: boolean;
 }
 
-/** Raises a counter with `cas` until it is told to stop, and reports the result of each write. */
+/** Increments a counter with `cas` until the signal aborts, and reports the result of each write. */
 async function compete(kv: Kv2, path: string, name: string, reports: Report[], signal: AbortSignal) {
   for (let round = 0; !signal.aborted; round++) {
     await setTimeout(Math.random() * 150);
@@ -63,16 +63,16 @@ it.concurrent.for(['openbao-2.7.2', 'vault-2.0.1'] as const)(
       }),
     );
     const wins = (reports: Report[]) => reports.filter(({ version }) => version !== undefined).length;
-    const bothGoOn = () =>
+    const untilBothProgress = () =>
       Promise.all(
         groups.map(({ path, reports }) => {
           const goal = wins(reports) + 8;
-          return waitUntil(`${path} goes on`, () => wins(reports) >= goal);
+          return waitUntil(`${path} makes progress`, () => wins(reports) >= goal);
         }),
       );
     try {
       for (let kills = 0; kills < 3; kills++) {
-        await bothGoOn();
+        await untilBothProgress();
         const leader = await waitUntil('a node is active', async () => {
           const health = await Promise.all(
             cluster.nodes.map(node => plainRequest(node, 'GET', 'sys/health')),
@@ -80,7 +80,7 @@ it.concurrent.for(['openbao-2.7.2', 'vault-2.0.1'] as const)(
           return cluster.nodes[health.findIndex(({ status }) => status === 200)];
         });
         await leader.kill();
-        await bothGoOn();
+        await untilBothProgress();
         await leader.start();
         await unsealWith(leader, keys);
       }

@@ -10,7 +10,7 @@ import { describeOnServer } from '../../servers/vitest/index.ts';
 
 for (const flavor of ['openbao-2.7.2', 'vault-2.0.1'] as const) {
   describeOnServer(flavor, 'a static role', () => {
-    it('serves a pool through a rotation and a seal, and locks the server out if it names its user', async () => {
+    it("serves a pool through a rotation and a seal, and locks the server out if it rotates the server's own user", async () => {
       await using postgres = await startPostgres();
       await using server = await startSessionServer({ flavor, storage: 'inmem' });
       await server.root.sys.mounts.enable('database', { type: 'database' });
@@ -43,7 +43,7 @@ for (const flavor of ['openbao-2.7.2', 'vault-2.0.1'] as const) {
 }
 
 describeOnServer('openbao-2.7.2', 'a dynamic role', () => {
-  it('a pool gives up the open connections of a user that an operator has revoked', async () => {
+  it('a pool discards the open connections of a user that an operator has revoked', async () => {
     await using postgres = await startPostgres();
     await using server = await startSessionServer({ flavor: 'openbao-2.7.2', storage: 'inmem' });
     await server.root.sys.mounts.enable('database', { type: 'database' });

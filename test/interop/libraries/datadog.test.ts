@@ -84,8 +84,8 @@ async function run(node: string, command: string, useNodeHttp: boolean): Promise
   const relay: RequestListener = (incoming, response) => {
     const { method, url, headers } = incoming;
     if (url !== '/v1/sys/seal-status') arrived.push(incoming); // The tracer may start after this request.
-    const outgoing = request(address + url, { method, headers }, answer => {
-      answer.pipe(response.writeHead(answer.statusCode ?? 502, answer.headers));
+    const outgoing = request(address + url, { method, headers }, upstream => {
+      upstream.pipe(response.writeHead(upstream.statusCode ?? 502, upstream.headers));
     });
     incoming.pipe(outgoing).on('error', () => response.destroy());
   };
@@ -131,7 +131,7 @@ const commands = [
   '-r dd-trace/init bundle.cjs',
 ];
 
-describe.each(commands)('dd-trace sees every request, and no secret, of node %s', command => {
+describe.each(commands)('dd-trace records every request and no secret under node %s', command => {
   test.each([false, true])('with useNodeHttp: %s', async useNodeHttp => {
     expectSpansWithoutSecrets(await run(process.execPath, command, useNodeHttp));
   });

@@ -37,7 +37,7 @@ beforeAll(async () => {
   };
 });
 
-it('the service passes its own tests', { timeout: 300_000 }, async () => {
+it('examples/service passes its own tests', { timeout: 300_000 }, async () => {
   const { output } = await run(process.execPath, [
     '--import',
     'tsx',
@@ -47,7 +47,7 @@ it('the service passes its own tests', { timeout: 300_000 }, async () => {
   expect(output).toMatch(/^# pass 2\n# fail 0$/m);
 });
 
-it('the service queries PostgreSQL, follows its configuration, and leaves no user', {
+it('examples/service queries PostgreSQL, reloads its configuration, and drops its user on exit', {
   timeout: 300_000,
   retry: 0,
 }, async () => {
@@ -73,13 +73,13 @@ it('the service queries PostgreSQL, follows its configuration, and leaves no use
     stdio: ['ignore', 'ignore', 'inherit'],
   });
   onTestFinished(() => void service.kill('SIGKILL'));
-  const ask = async (path: string, init?: RequestInit) =>
+  const request = async (path: string, init?: RequestInit) =>
     (await fetch(`http://127.0.0.1:${PORT}${path}`, init)).text();
-  const greeting = () => ask('/greetings', { method: 'POST', body: 'Ada' });
+  const greeting = () => request('/greetings', { method: 'POST', body: 'Ada' });
   const users = () => postgres.sql("SELECT rolname FROM pg_roles WHERE rolname LIKE 'v-%'");
   const patience = { timeout: 120_000, interval: 500 };
   await expect.poll(greeting, patience).toBe('hello, Ada');
-  expect(JSON.parse(await ask('/database-user'))).toEqual({ name: await users() });
+  expect(JSON.parse(await request('/database-user'))).toEqual({ name: await users() });
   await root.kv('secret').write('orders', { greeting: 'hi' });
   await expect.poll(greeting, patience).toBe('hi, Ada');
   service.kill('SIGTERM');

@@ -6,13 +6,13 @@ import * as lifecycle from '../../../src/lifecycle/index.ts';
 import * as node from '../../../src/node/index.ts';
 
 interface Reading {
-  /** What the reader has from earlier pages. */
+  /** Variables that the reader has from earlier pages. */
   readonly given?: Record<string, unknown>;
   /** What the reader changes, such as addresses and paths. Each must occur. */
   readonly edits?: readonly (readonly [RegExp, string])[];
   /** For each prompt of the program, the lines that people type. */
   readonly typed?: readonly (() => string[])[];
-  /** An expression for what the reader takes along. */
+  /** An expression whose value is returned. */
   readonly keep?: string;
 }
 
@@ -48,7 +48,7 @@ export function runProgram(
   );
 }
 
-/** Holders open their envelopes only when they are asked. */
+/** Holders open their envelopes only when they are prompted. */
 function* linesOf(type: () => string[] = () => []) {
   for (const line of type()) yield `${line}\n`;
 }

@@ -51,7 +51,7 @@ function configure({ product }, node, all) {
 
 for (const id of ['openbao-2.7.2', 'vault-2.0.1'] as const) {
   describeOnServer(id, 'the pages on configuration, bootstrap, keys, backup and recovery', flavor => {
-    it('run one after the other, and leave no key share in clear', { timeout: 400_000 }, async context => {
+    it('run in sequence, and leave no key share in plaintext', { timeout: 400_000 }, async context => {
       needsProgram(context, 'age');
       enterEmptyFolder();
       const tls = createCertificateAuthority();
@@ -96,7 +96,7 @@ for (const id of ['openbao-2.7.2', 'vault-2.0.1'] as const) {
       const { report, manifest } = await restore();
       expect([report.shares.valid, await greeting()]).toEqual(['same', 'hello']);
 
-      // Eve leaves. The old backup would let her back in, so it needs force.
+      // Eve leaves. The old backup would make her share valid again, so restoring it needs force.
       const second = holdersOf('envelopes-2', ['Alice', 'Bob', 'Carol', 'Dan', 'Frank']);
       const rekey = {
         given: { vault, oldHolders: first.names, newHolders: second.list },

@@ -67,7 +67,7 @@ it.each([false, true])('the IAM policy in the manual is enough (Object Lock: %s)
   await expect(put(reader, 'a')).rejects.toThrow('check that these keys have s3:PutObject');
 });
 
-it('a KMS key that does not exist is named', async () => {
+it('the error for a KMS key that does not exist names encryption.keyId', async () => {
   const store = backupBucket({
     ...(await server.createBucket()),
     encryption: { type: 'aws:kms', keyId: 'other' },

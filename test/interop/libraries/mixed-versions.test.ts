@@ -28,7 +28,7 @@ it('clients read what was written during an upgrade from OpenBao 2.6 to 2.7, whi
   const running = nodes.map(client);
   await writeAndRead(running);
   await plainRequest(older.first, 'POST', 'sys/step-down', { token });
-  await waitUntil('a newer node leads, and the older one answers reads itself', async () => {
+  await waitUntil('a newer node leads, and the older one serves reads itself', async () => {
     const health = await Promise.all(upgraded.map(node => plainRequest(node, 'GET', 'sys/health')));
     const read = { route: 'GET /kv/app', headers: { 'X-Vault-No-Request-Forwarding': 'true' } };
     const { address } = older.first;

@@ -3,7 +3,7 @@ import { checkOnePool } from '../../model/credentials/one-pool.ts';
 import { describeOnServer } from '../../servers/vitest/index.ts';
 
 describeOnServer('openbao-2.7.2', 'one pool under pg, Drizzle and Knex', ({ id }) => {
-  it('loses no query to new users, the maximum TTL, a caching proxy or a freeze', {
+  it('fails no query during rotations, the max TTL or a freeze, behind a caching proxy', {
     timeout: 400_000,
   }, async () => {
     await checkOnePool({ flavor: id, nodes: 1, throughProxy: true, changes: 3, ttlSeconds: 14 });

@@ -19,7 +19,7 @@ describeOnServer('vault-2.0.1', 'a cluster without raft', ({ id: flavor }) => {
   it.each([
     ['file', 1],
     ['consul', 3],
-  ] as const)('is made, rekeyed, unsealed and surveyed on %s storage', async (storage, count) => {
+  ] as const)('is bootstrapped, rekeyed, unsealed and surveyed on %s storage', async (storage, count) => {
     await using consul = storage === 'consul' ? await startConsul() : undefined;
     const extraStorage = consul && `address = "${consul.address}"`;
     await using cluster = await startCluster({ flavor, storage, nodes: count, extraStorage });

@@ -18,14 +18,14 @@ type Query = () => PromiseLike<{ rows: { name: string | null }[] }>;
 
 /** Runs a query in a loop for each of `callers`, until `stop`. */
 function startLoad(query: Query, callers: number) {
-  const seen = { answered: 0, slowestMs: 0, failures: [] as string[], user: '' };
+  const seen = { succeeded: 0, slowestMs: 0, failures: [] as string[], user: '' };
   let running = true;
   const loops = Array.from({ length: callers }, async () => {
     while (running) {
       const startMs = performance.now();
       try {
         seen.user = (await query()).rows[0]?.name ?? seen.user;
-        seen.answered++;
+        seen.succeeded++;
       } catch (error) {
         seen.failures.push(String(error));
       }
@@ -56,7 +56,7 @@ async function inTransaction(pool: pg.Pool): Promise<pg.QueryResult> {
 
 for (const flavor of ['openbao-2.7.2', 'vault-2.0.1'] as const) {
   describeOnServer(flavor, 'a seal that outlasts the token and the lease', () => {
-    it('fails no query that a pool with fixed credentials answers', async ({ annotate }) => {
+    it('fails no query, just like a pool with fixed credentials', async ({ annotate }) => {
       await using postgres = await startPostgres();
       await using server = await startSessionServer({ flavor, storage: 'inmem' });
       await postgres.sql(
@@ -96,7 +96,7 @@ for (const flavor of ['openbao-2.7.2', 'vault-2.0.1'] as const) {
         database(session).leased('other'),
       );
       const credentials = () => other.ready({ timeoutMs: 2000 }).catch(() => other.data);
-      const asking = setInterval(credentials, 1000).unref();
+      const polling = setInterval(credentials, 1000).unref();
       const recipe = knex({
         client: 'pg',
         pool: { min: 0, max: 2, maxConnectionLifetimeMillis: 60_000 },
@@ -118,7 +118,7 @@ for (const flavor of ['openbao-2.7.2', 'vault-2.0.1'] as const) {
       const quietLoad = startLoad(() => quiet.query(text), 1);
       const dynamic = [loads.pgPool, loads.pgPoolTransactions, loads.recipe];
       try {
-        await vi.waitUntil(() => [...dynamic, quietLoad].every(({ seen }) => seen.answered > 10), patiently);
+        await vi.waitUntil(() => [...dynamic, quietLoad].every(({ seen }) => seen.succeeded > 10), patiently);
         await server.root.sys.seal();
         const sealedMs = performance.now();
         const old = { ...user.data };
@@ -151,13 +151,13 @@ for (const flavor of ['openbao-2.7.2', 'vault-2.0.1'] as const) {
         await Promise.all(Object.values(loads).map(load => load.stop()));
         const figures = Object.entries(loads).map(
           ([name, { seen }]) =>
-            `${name}: ${seen.answered} answered, ${seen.failures.length} failed, slowest ${seen.slowestMs} ms`,
+            `${name}: ${seen.succeeded} succeeded, ${seen.failures.length} failed, slowest ${seen.slowestMs} ms`,
         );
         const times = `sealed for ${Math.round(unsealedMs - sealedMs)} ms, fresh ${Math.round(freshMs - unsealedMs)} ms later`;
         await annotate([times, ...figures].join('\n'));
         expect([...Object.values(loads), quietLoad].flatMap(({ seen }) => seen.failures)).toEqual([]);
       } finally {
-        clearInterval(asking);
+        clearInterval(polling);
         await Promise.all([...Object.values(loads), quietLoad].map(load => load.stop()));
         await Promise.all([fixed.end(), ours.end(), quiet.end(), recipe.destroy()]);
       }

@@ -239,7 +239,7 @@ const cases: Record<string, Case> = {
   },
 };
 
-it.for(Object.entries(cases))('%s', async ([, { config, run, returns }]) => {
+it.for(Object.entries(cases))('pgPool behaves like pg.Pool: %s', async ([, { config, run, returns }]) => {
   const { username, password } = lease.user.data;
   const settings = { ...configFor(postgres), ...config };
   const pools = {

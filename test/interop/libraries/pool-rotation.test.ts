@@ -30,7 +30,7 @@ function recordingClient(failuresMs: number[]): typeof pg.Client {
   };
 }
 
-it('stays with the old user until the new one has logged in, and backs off', async () => {
+it('pgPool keeps the old user until the new one can log in, and retries with backoff', async () => {
   await using lease = await fakeLease(postgres, 1);
   const { user, session, revoked } = lease;
   const old = user.data.username;
@@ -54,7 +54,7 @@ it('stays with the old user until the new one has logged in, and backs off', asy
   await pool.end();
 });
 
-it('retries the first login until the user exists', async () => {
+it('pgPool retries the first login until the user exists', async () => {
   await using lease = await fakeLease(postgres, 2);
   await createUser(postgres, lease.user.data);
   // The rejections are simulated, because a busy machine may not create a user within the time for retries.
@@ -72,7 +72,7 @@ it('retries the first login until the user exists', async () => {
   await pool.end();
 });
 
-it('reports a login that stays rejected, and a closed session', async () => {
+it('pgPool throws if the login stays rejected, or the session is closed', async () => {
   await using lease = await fakeLease(postgres, 3);
   const pool = pgPool(pg.Pool, lease.user, configFor(postgres));
   await expect(userOf(pool)).rejects.toMatchObject({ code: '28P01' });
@@ -83,7 +83,7 @@ it('reports a login that stays rejected, and a closed session', async () => {
   await pool.end();
 });
 
-it('a static role uses its old password while the new one is rejected, or the server fails', async () => {
+it('pgPool with a static role uses the old password while the new one is rejected or the server fails', async () => {
   const login = { username: 'reports', password: 'old' };
   await createUser(postgres, login);
   let read = async () => login;
@@ -102,7 +102,7 @@ it('a static role uses its old password while the new one is rejected, or the se
   await pool.end();
 });
 
-it('stops using a revoked user while the server denies a new one', async () => {
+it('pgPool stops using a revoked user while the server denies a new one', async () => {
   await using lease = await fakeLease(postgres, 4);
   const { user, root } = lease;
   await createUser(postgres, user.data);
@@ -112,7 +112,7 @@ it('stops using a revoked user while the server denies a new one', async () => {
   await root.request('POST /sys/leases/revoke', { body: { lease_id: user.leaseId } });
   const denied = { code: 'PERMISSION_DENIED' };
   await expect(user.ready({ verify: true })).rejects.toMatchObject(denied);
-  // The pauses let the lease try again, which must not bring the old user back.
+  // The pauses let the lease retry, which must not bring the old user back.
   for (const pauseMs of [0, 1100, 1100]) {
     await pause(pauseMs);
     await expect(userOf(pool)).rejects.toMatchObject(denied);
@@ -126,7 +126,7 @@ it('stops using a revoked user while the server denies a new one', async () => {
   await pool.end();
 });
 
-it('a static role waits for a slow server once its last password is rejected', async () => {
+it('pgPool with a static role waits for a slow server once its last password is rejected', async () => {
   const login = { username: 'slow', password: 'old' };
   await createUser(postgres, login);
   let read = async () => login;
@@ -138,7 +138,7 @@ it('a static role waits for a slow server once its last password is rejected', a
   await pool.end();
 });
 
-it('changes the user although the database has no spare connection', async () => {
+it('pgPool rotates the user even if the database has no spare connection', async () => {
   await using lease = await fakeLease(postgres, 5);
   const { user, session, revoked } = lease;
   const old = user.data.username;
@@ -154,7 +154,7 @@ it('changes the user although the database has no spare connection', async () =>
   await pool.end();
 });
 
-it('calls `stream` only for connections that it opens', async () => {
+it('pgPool calls `stream` only for connections that it opens', async () => {
   await using lease = await fakeLease(postgres, 6);
   const { user, session } = lease;
   const old = user.data.username;

@@ -83,7 +83,7 @@ describe.each(readdirSync(kept))('the examples of %s', release => {
   const sharesIn = (file: string): string[] =>
     JSON.parse(readFileSync(join(project, 'examples', file), 'utf8')).keys;
 
-  test('01-bootstrap.ts makes a cluster and stores its keys', async () => {
+  test('01-bootstrap.ts bootstraps a cluster and stores its keys', async () => {
     const output = await node(['01-bootstrap.ts', 'keys.json', ...(await listeningCluster())]);
     expect(output).toContain('3 of 3 vote');
     // A change in CHANGELOG.md: without an `admin` in the plan, the root token is no longer revoked.
@@ -97,9 +97,12 @@ describe.each(readdirSync(kept))('the examples of %s', release => {
     ['05-key-ceremony.ts', [], /valid: the new shares.*root tokens alive: 0/s],
     ['demo.ts', [], /taken and verified/],
   ];
-  test.each(programs.filter(([file]) => has(file)))('%s does its job', async (file, args, said) => {
-    expect(await node([file, ...args])).toMatch(said);
-  });
+  test.each(programs.filter(([file]) => has(file)))(
+    '%s succeeds and prints the expected output',
+    async (file, args, expected) => {
+      expect(await node([file, ...args])).toMatch(expected);
+    },
+  );
 
   test.each(
     [
@@ -122,7 +125,7 @@ describe.each(readdirSync(kept))('the examples of %s', release => {
   });
 
   if (has('06-tls-service.ts')) {
-    test('06-tls-service.ts serves, and leaves no token behind', async () => {
+    test('06-tls-service.ts serves requests, and leaves no token behind', async () => {
       const { fake, service } = await startServiceOnFake(project);
       const load = await putLoad(service, { perSecond: 10, perConnection: 2 }, ({ users }) => users.size > 0);
       expect(load.failures).toEqual([]);

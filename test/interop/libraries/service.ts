@@ -26,7 +26,7 @@ export interface Service extends AsyncDisposable {
   close(): Promise<void>;
 }
 
-/** Gives a new cluster the mount `secret` and the role `service`. */
+/** Creates the mount `secret` and the role `service` on a new cluster. */
 export async function prepareService(root: VaultClient): Promise<Login> {
   await root.sys.mounts.enable('secret', { type: 'kv', options: { version: '2' } });
   await root.sys.auth.enable('approle', { type: 'approle' });

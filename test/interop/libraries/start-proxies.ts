@@ -99,7 +99,7 @@ async function start({ folder }: ServerCluster, program: Program): Promise<Runni
     await exited;
   };
   try {
-    await waitUntil('the proxy answers', async () => {
+    await waitUntil('the proxy responds', async () => {
       if (/^sh: .*not found/.test(log)) throw new GiveUp('it is not installed');
       return (await plainRequest({ address, caPem: undefined }, 'GET', 'sys/seal-status')).status === 200;
     });

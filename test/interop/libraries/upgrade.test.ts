@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { upgradeCluster } from '../../../src/lifecycle/upgrade/upgrade-cluster.ts';
 import { clientOfAll, startOldCluster, underLoad, versionsOf } from './upgraded-cluster.ts';
 
-// test/e2e/long has Vault, auto-unseal, HAProxy, interruptions and the way back.
+// test/e2e/long covers Vault, auto-unseal, HAProxy, interruptions and rollback.
 it('OpenBao 2.6 is upgraded to 2.7 under load, but not while it has an LDAP mount', {
   timeout: 300_000,
 }, async () => {

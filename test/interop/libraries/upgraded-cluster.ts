@@ -29,7 +29,7 @@ export interface OldCluster {
   readonly restarted: string[];
 }
 
-/** Starts a cluster that ends with the test. */
+/** Starts a cluster that is stopped after the test. */
 export async function startOldCluster(
   from: FlavorId,
   to: FlavorId,
@@ -81,7 +81,7 @@ export function versionsOf(vault: VaultClient): Promise<string[]> {
   );
 }
 
-/** Without a limit, requests pile up on a busy machine until no node can keep the lead. */
+/** Without a limit, requests pile up on a busy machine until no node can stay the leader. */
 const mostOpen = 20;
 
 /**

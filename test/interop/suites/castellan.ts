@@ -33,7 +33,7 @@ try {
   rmSync(folder, { recursive: true, force: true });
 }
 
-/** What went wrong, if anything did. */
+/** Downloads the packages. Returns an error message if that fails. */
 function download(archives: string): string | undefined {
   mkdirSync(join(archives, 'partial'), { recursive: true });
   const options = ['-y', '-qq', '--no-install-recommends', '--download-only'];
@@ -52,7 +52,7 @@ async function runAll(archives: string): Promise<void> {
     execFileSync('dpkg', ['-x', join(archives, name), unpacked]);
   }
   const results = new Map<ServerKind, readonly string[]>();
-  const told: string[] = [];
+  const summaries: string[] = [];
   for (const kind of kindsFrom(process.argv.slice(2))) {
     await using server = await startServerUnderTest(kind, false);
     const result = spawnSync('/usr/bin/python3', ['-m', 'testtools.run', module_], {
@@ -72,13 +72,13 @@ async function runAll(archives: string): Promise<void> {
     console.log(
       `${kind}: ${total - failures - skipped} of ${total}${skipped > 0 ? `, ${skipped} skipped` : ''}`,
     );
-    told.push(`${kind} ${total - failures - skipped} of ${total}`);
+    summaries.push(`${kind} ${total - failures - skipped} of ${total}`);
     const failed = [...text.matchAll(/^(?:FAIL|ERROR): (.*)$/gm)].map(([, name]) => name as string);
     for (const name of failed) console.log(`  failed: ${name}`);
     if (total === 0) throw new Error(`no test ran:\n${text.slice(-2000)}`);
     results.set(kind, failed);
   }
   const same = compareWithReal(results);
-  const whole = serverKinds.every(kind => kind === 'openbao-2.6.2' || results.has(kind));
-  if (whole) noteFigure("castellan's functional tests", told.join('; '), same);
+  const isComplete = serverKinds.every(kind => kind === 'openbao-2.6.2' || results.has(kind));
+  if (isComplete) noteFigure("castellan's functional tests", summaries.join('; '), same);
 }

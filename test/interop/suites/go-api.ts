@@ -1,5 +1,5 @@
 /**
- * Drives the fake and a real server through HashiCorp's own Go client, as it is: `go-api/main.go`.
+ * Drives the fake and a real server through HashiCorp's unmodified Go client: `go-api/main.go`.
  *
  *   npx tsx test/interop/suites/go-api.ts
  *
@@ -20,7 +20,7 @@ const here = (path: string): string => fileURLToPath(new URL(path, import.meta.u
 const folder = mkdtempSync(join(tmpdir(), 'vault-lifecycle-'));
 const program = join(folder, 'go-api');
 
-/** In a process of its own and without blocking this one: the fake answers from here. */
+/** Runs the Go program asynchronously, because this process has to serve the fake meanwhile. */
 async function drive(what: string, address: string): Promise<void> {
   const { stderr } = await run(program, [address], { env: { HOME: folder } });
   if (stderr !== '') throw new Error(stderr);

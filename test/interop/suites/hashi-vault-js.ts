@@ -30,7 +30,7 @@ try {
     cwd: folder,
     stdio: 'inherit',
   });
-  // from here, so that jest does not take it for somebody else's code
+  // Jest ignores tests inside node_modules, so they run from a copy.
   const suite = join(folder, 'suite');
   execFileSync('cp', ['-r', join(folder, 'node_modules', 'hashi-vault-js'), suite]);
   writeFileSync(
@@ -38,7 +38,7 @@ try {
     '{"testEnvironment":"node","transform":{},"testTimeout":30000}',
   );
   const results = new Map<ServerKind, readonly string[]>();
-  const told: string[] = [];
+  const summaries: string[] = [];
   for (const kind of kindsFrom(process.argv.slice(2))) {
     await using server = await startServerUnderTest(kind, true);
     const env = await prepare(server);
@@ -55,7 +55,7 @@ try {
         '--forceExit',
         `tests/${name}.test.js`,
       ];
-      // its JSON report fails on errors that point at themselves
+      // Jest's JSON report fails on circular errors, so the text output is parsed.
       const { stderr } = spawnSync(process.execPath, ['--experimental-vm-modules', jest, ...args], {
         cwd: suite,
         env: { ...process.env, ...env },
@@ -72,18 +72,18 @@ try {
       counts[name] = `${good}/${good + bad.length}`;
     }
     console.log(`${kind}: ${passed} of ${total}`, counts);
-    told.push(`${kind} ${passed} of ${total}`);
+    summaries.push(`${kind} ${passed} of ${total}`);
     for (const name of failed) console.log(`  failed: ${name}`);
     results.set(kind, failed);
   }
   const same = compareWithReal(results);
-  const whole = serverKinds.every(kind => kind === 'openbao-2.6.2' || results.has(kind));
-  if (whole) noteFigure("hashi-vault-js's own tests", told.join('; '), same);
+  const isComplete = serverKinds.every(kind => kind === 'openbao-2.6.2' || results.has(kind));
+  if (isComplete) noteFigure("hashi-vault-js's own tests", summaries.join('; '), same);
 } finally {
   rmSync(folder, { recursive: true, force: true });
 }
 
-/** What the package's own set-up script makes, without what is not about the fake. */
+/** Does what the package's own setup script does, except for features that the fake lacks. */
 async function prepare({
   call,
   rootToken,
@@ -116,10 +116,10 @@ async function prepare({
     data: { secret_id: string };
   };
   const token = async (policy: string): Promise<string> => {
-    const made = (await call('POST', 'auth/token/create', { policies: [policy] })) as unknown as {
+    const created = (await call('POST', 'auth/token/create', { policies: [policy] })) as unknown as {
       auth: { client_token: string };
     };
-    return made.auth.client_token;
+    return created.auth.client_token;
   };
   return {
     ROLE_ID: role.data.role_id,

@@ -1,5 +1,5 @@
 /**
- * Drives the npm package node-vault, as it is, against the fake: through the in-memory agent, and through a port.
+ * Drives the unmodified npm package node-vault against the fake: through the in-memory agent, and through a port.
  *
  *   npx tsx test/interop/suites/node-vault.ts
  *
@@ -15,7 +15,7 @@ import { join } from 'node:path';
 import { createFakeVault } from '../../../src/testing/index.ts';
 import { noteFigure } from '../../fidelity/figures.ts';
 
-interface Answer {
+interface VaultResponse {
   readonly data: Readonly<Record<string, unknown>>;
   readonly auth: { readonly client_token: string };
 }
@@ -26,31 +26,34 @@ interface NodeVault {
   init(options: object): Promise<{ readonly keys: readonly string[]; readonly root_token: string }>;
   unseal(options: object): Promise<{ readonly sealed: boolean }>;
   mount(options: object): Promise<unknown>;
-  write(path: string, data: object): Promise<Answer>;
-  read(path: string): Promise<Answer>;
-  list(path: string): Promise<Answer>;
+  write(path: string, data: object): Promise<VaultResponse>;
+  read(path: string): Promise<VaultResponse>;
+  list(path: string): Promise<VaultResponse>;
   enableAuth(options: object): Promise<unknown>;
   addPolicy(options: object): Promise<unknown>;
   addApproleRole(options: object): Promise<unknown>;
-  getApproleRoleId(options: object): Promise<Answer>;
-  getApproleRoleSecret(options: object): Promise<Answer>;
-  approleLogin(options: object): Promise<Answer>;
-  tokenLookupSelf(): Promise<Answer>;
+  getApproleRoleId(options: object): Promise<VaultResponse>;
+  getApproleRoleSecret(options: object): Promise<VaultResponse>;
+  approleLogin(options: object): Promise<VaultResponse>;
+  tokenLookupSelf(): Promise<VaultResponse>;
 }
 
-type MakeNodeVault = (options: { endpoint: string; requestOptions?: { httpAgent: Agent } }) => NodeVault;
+type CreateNodeVault = (options: { endpoint: string; requestOptions?: { httpAgent: Agent } }) => NodeVault;
 
 const folder = mkdtempSync(join(tmpdir(), 'vault-lifecycle-'));
 try {
   writeFileSync(join(folder, 'package.json'), '{"private":true}');
   execFileSync('npm', ['install', '--silent', '--no-audit', '--no-fund', 'node-vault'], { cwd: folder });
-  const make = createRequire(join(folder, 'package.json'))('node-vault') as MakeNodeVault;
+  const createClient = createRequire(join(folder, 'package.json'))('node-vault') as CreateNodeVault;
   for (const flavor of ['openbao-2.7', 'openbao-2.6', 'vault-2.0', 'vault-1.21'] as const) {
     for (const adapter of ['agent', 'listen'] as const) {
       await using vault = createFakeVault({ flavor, state: 'uninitialized' });
       const endpoint = adapter === 'listen' ? (await vault.listen()).url : vault.url;
       await use(
-        make({ endpoint, ...(adapter === 'agent' && { requestOptions: { httpAgent: vault.agent() } }) }),
+        createClient({
+          endpoint,
+          ...(adapter === 'agent' && { requestOptions: { httpAgent: vault.agent() } }),
+        }),
       );
       console.log(
         `${flavor}, ${adapter}: init, unseal, mount, KV with list, policy, AppRole login: as it should be`,

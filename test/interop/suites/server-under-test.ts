@@ -9,7 +9,7 @@ import { freePort } from '../../servers/free-port.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 
-/** What stands on the PATH as `bao` or `vault`: a real binary of `.servers/`, or the launcher. */
+/** What runs as `bao` or `vault`: a real binary from `.servers/`, or the launcher. */
 export const serverKinds = [
   'fake-bao',
   'fake-vault',
@@ -25,7 +25,10 @@ const realOf: Partial<Record<ServerKind, ServerKind>> = {
   'fake-vault': 'vault-1.21.4',
 };
 
-/** Prints where a fake and its real server, asked in the same run, do not fail the same tests; the exit code and what it returns tell too. */
+/**
+ * Prints whether each fake fails the same tests as its real server in this run. A mismatch sets the exit code and
+ * returns false.
+ */
 export function compareWithReal(failed: ReadonlyMap<ServerKind, readonly string[]>): boolean {
   let all = true;
   for (const [kind, own] of failed) {
@@ -49,7 +52,7 @@ export interface ServerUnderTest extends AsyncDisposable {
   readonly caFile: string;
   readonly certFile: string;
   readonly keyFile: string;
-  /** Any call of the API as root. Throws when it is refused. */
+  /** Sends a request with the root token. Throws on an error status. */
   call(method: string, path: string, body?: unknown): Promise<Record<string, never>>;
 }
 

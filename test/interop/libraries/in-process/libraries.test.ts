@@ -52,9 +52,9 @@ async function run(library: string, mode: Job['mode']): Promise<Observed & { arr
   const arrived: IncomingMessage[] = [];
   const relay: RequestListener = (incoming, response) => {
     const { method, url, headers } = incoming;
-    if (url !== '/v1/sys/leader') arrived.push(incoming); // asked only while the library is off
-    const outgoing = request(address + url, { method, headers }, answer => {
-      answer.pipe(response.writeHead(answer.statusCode ?? 502, answer.headers));
+    if (url !== '/v1/sys/leader') arrived.push(incoming); // requested only while the library is off
+    const outgoing = request(address + url, { method, headers }, upstream => {
+      upstream.pipe(response.writeHead(upstream.statusCode ?? 502, upstream.headers));
     });
     incoming.pipe(outgoing).on('error', () => response.destroy());
   };
@@ -68,8 +68,8 @@ async function run(library: string, mode: Job['mode']): Promise<Observed & { arr
   return { ...JSON.parse(stdout.trim().split('\n').at(-1) ?? ''), arrived };
 }
 
-describe.each(['first', 'later'] as const)('started %s', mode => {
-  test.each([...tracers, ...mocks, 'spies'])('%s sees every request and changes none', async library => {
+describe.each(['first', 'later'] as const)('a library that is started %s', mode => {
+  test.each([...tracers, ...mocks, 'spies'])('%s observes every request and changes none', async library => {
     const { requests, exported, arrived } = await run(library, mode);
     const lines = arrived.map(({ method, url }) => `${method} ${url?.split('?')[0]}`);
     expect(requests.toSorted()).toEqual(lines.toSorted());
@@ -89,7 +89,7 @@ describe.each(['first', 'later'] as const)('started %s', mode => {
   });
 });
 
-test.each(mocks)('%s answers the service with hand-written handlers, until it is stopped', async library => {
+test.each(mocks)('%s serves the service from hand-written handlers until it is stopped', async library => {
   const { requests, arrived } = await run(library, 'mocked');
   expect(arrived.map(({ url }) => url)).toEqual([]);
   expect(requests.filter(path => path.endsWith('/revoke-self'))).toHaveLength(2);

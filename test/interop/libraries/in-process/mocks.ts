@@ -1,13 +1,13 @@
 /** Handlers as people write them by hand, and the libraries that serve them. */
 
-type Answer = readonly [status: number, body?: object];
-type Handler = (token: unknown, body: { data?: object }) => Answer | Promise<Answer>;
+type Reply = readonly [status: number, body?: object];
+type Handler = (token: unknown, body: { data?: object }) => Reply | Promise<Reply>;
 type Route = readonly [method: 'get' | 'post', path: string, Handler];
 
 /** Starts a library. Returns a function that stops it. */
 type Mock = (origin: string, routes: readonly Route[]) => Promise<() => void>;
 
-/** What the service asks for, and nothing else. `calls` gets the path of each answered request. */
+/** Returns handlers for exactly the requests of the service. `calls` receives the path of each handled request. */
 export function handlers(calls: Set<string>): readonly Route[] {
   const stored: unknown[] = [];
   const metadata = (version = stored.length) => ({
@@ -46,7 +46,7 @@ export function handlers(calls: Set<string>): readonly Route[] {
   ]);
 }
 
-async function answer(handler: Handler, request: Request): Promise<Answer> {
+async function respond(handler: Handler, request: Request): Promise<Reply> {
   return handler(request.headers.get('x-vault-token'), JSON.parse((await request.text()) || '{}'));
 }
 
@@ -57,7 +57,7 @@ function nock(name: string): Mock {
     nock.disableNetConnect();
     for (const [method, path, handler] of routes) {
       const route = nock(origin).persist()[method](path).query(true);
-      if (name === 'nock-15') route.reply((request: Request) => answer(handler, request));
+      if (name === 'nock-15') route.reply((request: Request) => respond(handler, request));
       else {
         route.reply(function (
           this: { req: { headers: Record<string, string> } },
@@ -85,7 +85,7 @@ function msw(name: string): Mock {
     const server = setupServer(
       ...routes.map(([method, path, handler]) =>
         http[method](origin + path, async ({ request }: { request: Request }) => {
-          const [status, body] = await answer(handler, request);
+          const [status, body] = await respond(handler, request);
           return body ? HttpResponse.json(body, { status }) : new HttpResponse(null, { status });
         }),
       ),

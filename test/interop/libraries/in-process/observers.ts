@@ -22,7 +22,7 @@ const openTelemetry: Observer = async () => {
   const exporter = new InMemorySpanExporter();
   const processor = new SimpleSpanProcessor({ exporter });
   new NodeSDK({
-    autoDetectResources: false, // detectors ask the metadata services of clouds
+    autoDetectResources: false, // detectors query the metadata services of clouds
     spanProcessors: [processor],
     metricReaders: [],
     logRecordProcessors: [],
@@ -70,7 +70,7 @@ const sentry: Observer = async ([origin = '']) => {
   };
 };
 
-/** For a library that tells a listener about each request. */
+/** Adapts a library that reports each request to a listener. */
 function listening(start: (see: (method: unknown, url: unknown) => void) => unknown): Observer {
   return async () => {
     const requests: string[] = [];

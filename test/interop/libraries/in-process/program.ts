@@ -52,7 +52,7 @@ async function runService(vault: VaultClient, path: string): Promise<void> {
   assert.match(JSON.stringify(await download(service.session.vault, `secret/data/${path}`)), /"count":3/);
 }
 
-async function askCloud(): Promise<void> {
+async function queryCloud(): Promise<void> {
   const { requestProvider } = await import('../../../../src/node/logins/provider-request.ts');
   const headers = { 'x-vault-token': 'in-place-of-a-header-for-a-cloud' };
   await requestProvider('test', {
@@ -68,7 +68,7 @@ async function observed(): Promise<Observed> {
   const observe = await observers[library]!(origins);
   return await observe(async () => {
     for (const vault of connected ?? (await newClients())) await runService(vault, crypto.randomUUID());
-    await askCloud();
+    await queryCloud();
   });
 }
 
@@ -83,7 +83,7 @@ async function mocked(): Promise<Observed> {
     await assert.rejects(vault.read('unknown'), ({ attempts }) => attempts <= 4);
     const client = vault.withToken('mocked');
     await client.withNamespace('team').secrets('secret').write('counter', { count: 4 });
-    // A write that a handler has got is not repeated.
+    // A write that has reached a handler is not retried.
     await assert.rejects(client.write('hangs', {}, { timeoutMs: 500 }), { code: 'TIMEOUT', unsent: false });
     stop();
     await reachServer(vault);

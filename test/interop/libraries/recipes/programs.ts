@@ -26,7 +26,7 @@ export function block(words: string, edits: Readonly<Record<string, string>> = {
 export interface Program {
   readonly name: string;
   readonly child: ChildProcess;
-  ask(command: string): Promise<Report>;
+  send(command: string): Promise<Report>;
 }
 
 /** Waits until the program's report satisfies `done`, and returns that report. */
@@ -36,14 +36,14 @@ export async function until(
   done: (report: Report) => boolean,
 ): Promise<Report> {
   const probe = async (): Promise<Report | false> => {
-    const report = await program.ask('report');
+    const report = await program.send('report');
     return done(report) && report;
   };
   return await waitUntil(`${program.name}: ${what}`, probe, { everyMs: 250 });
 }
 
 export async function moreQueries(program: Program): Promise<Report> {
-  const before = await program.ask('report');
+  const before = await program.send('report');
   return await until(program, 'more queries succeed', ({ queries }) => queries > before.queries + 50);
 }
 
@@ -98,7 +98,7 @@ export function createProject(): Project {
       return {
         name,
         child,
-        async ask(command) {
+        async send(command) {
           if (!child.connected) throw new GiveUp(`${name} has exited: ${stderr}`);
           child.send(command);
           return await response();

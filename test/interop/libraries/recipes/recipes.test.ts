@@ -175,7 +175,7 @@ async function setUpMariaDb({ root }: SessionServer, mariaDb: MariaDb, ttl: numb
 
 async function rotate(program: Program): Promise<void> {
   const before = await until(program, 'a query succeeds', ({ queries }) => queries > 0);
-  await program.ask('rotate');
+  await program.send('rotate');
   await until(program, 'a new user is in use', ({ users }) => users.length > before.users.length);
 }
 
@@ -183,15 +183,15 @@ async function expectNoFailure(program: Program): Promise<void> {
   expect((await moreQueries(program)).failures, program.name).toEqual([]);
 }
 
-/** Starts the servers, and a service under load for each library. They end with the test. */
+/** Starts the servers, and a service under load for each library. They are stopped after the test. */
 async function startServices(flavor: FlavorId, ttl: number, without?: string) {
-  const postgres = endWithTest(await startPostgres());
+  const postgres = disposeAfterTest(await startPostgres());
   await postgres.sql('ALTER SYSTEM SET max_connections = 300');
   await postgres.restart('fast');
-  const pgBouncer = endWithTest(await startPgBouncer(postgres, block('[pgbouncer]')));
+  const pgBouncer = disposeAfterTest(await startPgBouncer(postgres, block('[pgbouncer]')));
   await postgres.sql(block('GRANT SELECT ON pg_shadow'));
-  const mariaDb = endWithTest(await startMariaDb());
-  const server = endWithTest(await startSessionServer({ flavor, nodes: 1 }));
+  const mariaDb = disposeAfterTest(await startMariaDb());
+  const server = disposeAfterTest(await startSessionServer({ flavor, nodes: 1 }));
   const project = createProject();
   onTestFinished(() => project[Symbol.dispose]());
   const env = await setUp(server, postgres, ttl);
@@ -223,7 +223,7 @@ function connectTo(port: number): Promise<string> {
     .finally(() => socket.destroy());
 }
 
-function endWithTest<T extends AsyncDisposable>(resource: T): T {
+function disposeAfterTest<T extends AsyncDisposable>(resource: T): T {
   onTestFinished(async () => await resource[Symbol.asyncDispose]());
   return resource;
 }
@@ -240,14 +240,14 @@ describeOnServer('openbao-2.7.2', 'the recipes for database libraries', ({ id: f
     );
     const kysely = programs.find(({ name }) => name === 'kysely') as Program;
     const slowQueries = () => postgres.sql(sleeping('slow_orders'));
-    await kysely.ask('startSlowQuery');
+    await kysely.send('startSlowQuery');
     await expect.poll(slowQueries, patience).toMatch(/^v-/);
 
     for (let rotation = 0; rotation < 3; rotation++) await each(rotate);
 
     // A later user cancels the query of the first.
-    expect(await slowQueries()).toBe((await kysely.ask('report')).users[0]);
-    await kysely.ask('cancel');
+    expect(await slowQueries()).toBe((await kysely.send('report')).users[0]);
+    await kysely.send('cancel');
     await expect.poll(slowQueries, patience).toBe('');
     await expect.poll(existingUsers, patience).toHaveLength(programs.length);
 
@@ -262,7 +262,7 @@ describeOnServer('openbao-2.7.2', 'the recipes for database libraries', ({ id: f
       db_name: 'shop',
       creation_statements: [`${createMariaDbUser} ACCOUNT LOCK`, grantOrders],
     });
-    await each(program => program.ask('rotate'));
+    await each(program => program.send('rotate'));
     await expect.poll(existingUsers, patience).toHaveLength(2 * programs.length);
     await each(async program => expect((await moreQueries(program)).users, program.name).toHaveLength(4));
     for (const name of lines(await postgres.sql(`${postgresUsers} AND NOT rolcanlogin`)))
@@ -276,7 +276,7 @@ describeOnServer('openbao-2.7.2', 'the recipes for database libraries', ({ id: f
     const newest = reports.map(({ users }) => users.at(-1)).sort();
     await expect.poll(async () => (await existingUsers()).sort(), patience).toEqual(newest);
     await each(expectNoFailure);
-    await each(program => program.ask('close'));
+    await each(program => program.send('close'));
     await expect.poll(existingUsers, patience).toEqual([]);
   });
 
@@ -302,7 +302,7 @@ describeOnServer('openbao-2.7.2', 'the recipes for database libraries', ({ id: f
       .toEqual([]);
     await each(async program => {
       await moreQueries(program);
-      await program.ask('forgetFailures');
+      await program.send('forgetFailures');
       await expectNoFailure(program);
     });
   });
@@ -314,7 +314,7 @@ describeOnServer('openbao-2.7.2', 'the recipes for database libraries', ({ id: f
     async function expectRecovery(program: Program): Promise<void> {
       await until(program, 'a transaction has failed', ({ failures }) => failures.length > 0);
       await moreQueries(program);
-      await program.ask('forgetFailures');
+      await program.send('forgetFailures');
       await expectNoFailure(program);
     }
     await each(moreQueries);
@@ -359,14 +359,14 @@ describeOnServer('openbao-2.7.2', 'the recipes for database libraries', ({ id: f
       await annotate(`${loss}: ${times.join(', ')}`);
       await each(async program => {
         await moreQueries(program);
-        await program.ask('forgetFailures');
+        await program.send('forgetFailures');
         await expectNoFailure(program);
       });
       await expect.poll(existingUsers, { ...patience, timeout: 90_000 }).toHaveLength(first.length);
     }
   });
 
-  it('PgBouncer ends the query of a revoked user at query_wait_timeout, and the pool then gets a new user', {
+  it("PgBouncer fails a revoked user's query at query_wait_timeout, and the pool then gets a new user", {
     timeout: 200_000,
   }, async () => {
     await using postgres = await startPostgres();

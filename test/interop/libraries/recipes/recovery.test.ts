@@ -81,7 +81,7 @@ for (const flavor of ['openbao-2.7.2', 'vault-2.0.1'] as const) {
         await until(program, `a new user after ${event}`, ({ users }) => users.at(-1) !== old);
         await annotate(`${event}: ${Math.round(performance.now() - fromMs)} ms`);
         await moreQueries(program);
-        await program.ask('forgetFailures');
+        await program.send('forgetFailures');
         expect((await moreQueries(program)).failures, event).toEqual([]);
       }
       await expectNewUser('a dropped user with open connections', name =>
@@ -111,15 +111,15 @@ for (const flavor of ['openbao-2.7.2', 'vault-2.0.1'] as const) {
       await until(program, 'the last version', ({ notes }) => notes.includes(9));
       expect((await moreQueries(program)).notes).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9]);
 
-      await program.ask('forgetNotes');
-      await program.ask('issueShort');
+      await program.send('forgetNotes');
+      await program.send('issueShort');
       program.child.kill('SIGSTOP');
       await pause(shortTtlMs * 0.87);
-      const invoked = program.ask('invokeHandler');
+      const invoked = program.send('invokeHandler');
       program.child.kill('SIGCONT');
       expect((await invoked).notes).toEqual(['accepted']);
       expect((await moreQueries(program)).failures).toEqual([]);
-      await program.ask('close');
+      await program.send('close');
     });
   });
 }

@@ -1,6 +1,5 @@
-// Drives a server through HashiCorp's own Go client, github.com/hashicorp/vault/api, as it is. Started by ../go-api.ts,
-// inside the module that test/servers/vault/go.mod describes. Ends with a message at the first answer that is not as it
-// should be.
+// Drives a server through HashiCorp's unmodified Go client, github.com/hashicorp/vault/api. Started by ../go-api.ts,
+// inside the module that test/servers/vault/go.mod describes. Exits with a message at the first unexpected response.
 package main
 
 import (
@@ -38,7 +37,7 @@ func main() {
 
 	must(client.Sys().MountWithContext(ctx, "secret", &api.MountInput{Type: "kv", Options: map[string]string{"version": "2"}}))
 	kv := client.KVv2("secret")
-	// A new mount turns requests away for a moment.
+	// A new mount rejects requests for a moment.
 	for try := 0; try < 100; try++ {
 		_, err = kv.Put(ctx, "app/db", map[string]interface{}{"colour": "blue"})
 		if err == nil || !strings.Contains(err.Error(), "Upgrading from non-versioned") {
@@ -53,7 +52,7 @@ func main() {
 	must(err)
 	expect(read.Data["colour"] == "blue" && read.Data["size"] == "7" && read.VersionMetadata.Version == 2, "kv get")
 	_, err = kv.Put(ctx, "app/db", map[string]interface{}{}, api.WithCheckAndSet(1))
-	expect(refused(err, http.StatusBadRequest), "kv put with an old version")
+	expect(hasStatus(err, http.StatusBadRequest), "kv put with an old version")
 	_, err = kv.Get(ctx, "app/none")
 	expect(errors.Is(err, api.ErrSecretNotFound), "kv get of nothing")
 	listed, err := client.Logical().ListWithContext(ctx, "secret/metadata/app")
@@ -80,7 +79,7 @@ func main() {
 	_, err = app.KVv2("secret").Get(ctx, "app/db")
 	must(err)
 	_, err = app.KVv2("secret").Put(ctx, "app/db", map[string]interface{}{})
-	expect(refused(err, http.StatusForbidden), "a write that the policy denies")
+	expect(hasStatus(err, http.StatusForbidden), "a write that the policy denies")
 	renewed, err := app.Auth().Token().RenewSelfWithContext(ctx, 600)
 	must(err)
 	expect(renewed.Auth.LeaseDuration == 600, "renew-self")
@@ -93,7 +92,7 @@ func main() {
 	must(err)
 	expect(opened.Data["data"] != nil, "unwrap")
 	_, err = logical.UnwrapWithContext(ctx, wrapped.WrapInfo.Token)
-	expect(refused(err, http.StatusBadRequest), "unwrap for the second time")
+	expect(hasStatus(err, http.StatusBadRequest), "unwrap for the second time")
 
 	peers, err := client.Sys().RaftAutopilotStateWithContext(ctx)
 	must(err)
@@ -104,18 +103,18 @@ func main() {
 	_, err = logical.WriteWithContext(ctx, "secret/data/later", map[string]any{"data": map[string]any{"n": 1}})
 	must(err)
 	must(client.Sys().RaftSnapshotRestoreWithContext(ctx, &snapshot, false))
-	expect(isGone(ctx, logical, "secret/data/later"), "a restore takes away what came later")
+	expect(isDeleted(ctx, logical, "secret/data/later"), "a restore removes later writes")
 
 	must(app.Auth().Token().RevokeSelfWithContext(ctx, ""))
 	_, err = app.Auth().Token().LookupSelfWithContext(ctx)
-	expect(refused(err, http.StatusForbidden), "lookup-self of a revoked token")
+	expect(hasStatus(err, http.StatusForbidden), "lookup-self of a revoked token")
 	must(client.Sys().SealWithContext(ctx))
 	_, err = logical.ReadWithContext(ctx, "secret/data/app/db")
-	expect(refused(err, http.StatusServiceUnavailable), "a read of a sealed server")
+	expect(hasStatus(err, http.StatusServiceUnavailable), "a read of a sealed server")
 }
 
-// A restore is applied a moment after its answer.
-func isGone(ctx context.Context, logical *api.Logical, path string) bool {
+// A restore is applied a moment after its response.
+func isDeleted(ctx context.Context, logical *api.Logical, path string) bool {
 	for try := 0; try < 300; try++ {
 		found, err := logical.ReadWithContext(ctx, path)
 		if err == nil && found == nil {
@@ -139,7 +138,7 @@ func becomesActive(ctx context.Context, client *api.Client) bool {
 	return false
 }
 
-func refused(err error, status int) bool {
+func hasStatus(err error, status int) bool {
 	var response *api.ResponseError
 	return errors.As(err, &response) && response.StatusCode == status
 }
