@@ -50,7 +50,7 @@ async function open(path: string, options: BrowserContextOptions = {}): Promise<
     request => /^http(?!:\/\/127\.0\.0\.1)/.test(request.url()) && problems.push(request.url()),
   );
   await page.goto(path);
-  // Vue marks the element when the scripts have taken over.
+  // Vue sets this property once it has hydrated the page.
   if (options.javaScriptEnabled !== false)
     await page.waitForFunction('document.querySelector("#app").__vue_app__');
   return page;

@@ -24,7 +24,7 @@ test('no link to a page, an anchor or a file of the repository is dead', context
   assert.deepEqual([...new Set(dead)], []);
 });
 
-test('every page is linked from the first page, or from that of the reference', () => {
+test('every page is linked from the home page or from the reference index', () => {
   const linked = ['', 'reference/'].flatMap(path => pages.get(path)?.links.map(({ href }) => href));
   assert.deepEqual(
     [...pages.keys()].filter(path => !linked.includes(address.href + path)),
@@ -32,7 +32,7 @@ test('every page is linked from the first page, or from that of the reference', 
   );
 });
 
-test('the link of every error leads to its code', () => {
+test('the docs link of every error code leads to an existing anchor', () => {
   const [union = ''] = /type VaultErrorCode =[^;]*/.exec(textOf('src/core/errors.ts')) ?? [];
   const links = [...union.matchAll(/'(\w+)'/g)].map(
     ([, code]) => new VaultError(code as VaultErrorCode, '').docs,
@@ -56,10 +56,10 @@ test('every finding has its anchor', () => {
   );
 });
 
-test('the map of routes has the call, the token and the retry of a route', () => {
+test('the routes page lists the method, capability and retry behaviour of a route', () => {
   const rows = [
     ['LIST /sys/policies/acl', 'vault.sys.policies.list', 'list', 'yes'],
-    // This comment has them after its example.
+    // The doc comment of this route has its labels after the example.
     ['POST /sys/policies/acl/{name}', 'vault.sys.policies.write', 'update', 'yes, unless cas is given'],
     ['GET /{kv2}/metadata/{path}', 'vault.kv().readMetadata', 'read', 'yes'],
   ];

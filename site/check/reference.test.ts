@@ -49,7 +49,7 @@ test('an export from a new folder stops the build', () => {
   );
 });
 
-test('a function opens with its main overload, and not with its dry run', () => {
+test('a function page begins with its main overload, not with its dry run', () => {
   const dryRun = /^> .*`planOnly\??`: `true`/;
   const functions = pagesWith(new RegExp(dryRun, 'm')).map(file => basename(file, '.md'));
   assert.ok(functions.includes('addNode'));
@@ -64,7 +64,7 @@ function openingOf(page: string): string {
   return page.replace(/^# .*\n\n```ts\n.*\n```\n\n(?:> .*\n\n)?/, '').split(/^(?:#|> \*\*)/m)[0] ?? '';
 }
 
-test('a function opens with one paragraph and an example, and so do the main classes', () => {
+test('pages of functions and of the main classes begin with one paragraph and an example', () => {
   const functions = [...pages.keys()].filter(file => file.includes('/functions/'));
   assert.ok(functions.length > 100);
   const names = [...functions.map(file => basename(file, '.md')), 'VaultClient', 'Kv2', 'Sys', 'LeaseSet'];
@@ -75,7 +75,7 @@ test('a function opens with one paragraph and an example, and so do the main cla
   );
 });
 
-test('the example of a method comes before its caveats too', () => {
+test('the example of a method comes before its caveats', () => {
   assert.match(pageOf('Kv2'), /^### write\(\).*\n\n> .*\n\n(?:.+\n)+\n```ts\n/m);
   assert.deepEqual(pagesWith(/^\*\*Examples?\*\*$/m), []);
 });
@@ -120,7 +120,7 @@ test('a page has the options of its function, also those of an unexported type',
   assert.doesNotMatch(pageOf('addNode'), /^\| `stepDown/m, 'its type omits this option');
 });
 
-test('an error does not repeat the fields that it inherits', () => {
+test('the page of an error class omits inherited fields', () => {
   assert.match(pageOf('VaultError'), /`retryable`/);
   assert.doesNotMatch(pageOf('SealedError'), /`retryable`/);
 });

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { type Documented, exported, program, publicApi, sources } from './public-api.ts';
 import { errorsOf, root, type Snippet } from './snippets.ts';
 
-/** What the code of an `@example` takes as given. Names that the package exports need no import there either. */
+/** Variables that the code of an `@example` may assume. Names that the package exports need no import there either. */
 const given = `
   declare const vault: import('@org/vault-lifecycle').VaultClient;
   declare const session: import('@org/vault-lifecycle').Session;
@@ -42,7 +42,7 @@ function withImports(code: string): string {
 }
 
 describe('doc comments', () => {
-  it('say in their first paragraph what each public function, class and method does', () => {
+  it('describe each public function, class and method in their first paragraph', () => {
     const api = publicApi();
     expect(api.length).toBeGreaterThan(300);
     const missing = api.filter(documented => !saysSomething(documented)).map(({ name }) => name);

@@ -12,7 +12,7 @@ const pages = ['.', 'docs', 'bench'].flatMap(folder =>
 );
 const textOf = (page: string): string => readFileSync(join(root, page), 'utf8');
 
-/** What the code of a page takes as given: the reader's own things. It imports everything else. */
+/** Variables that the code of a page may assume. It must import everything else. */
 const given: Readonly<Record<string, string>> = {
   'README.md': `
     declare const vault: import('@org/vault-lifecycle').VaultClient;`,
@@ -127,7 +127,7 @@ const isPacked = (file: string): boolean =>
   files.some(entry => new RegExp(`^${entry.replaceAll('.', '\\.').replace('*', '[^/]*')}(?:/|$)`).test(file));
 
 describe('the documents', () => {
-  it('have no code that does not compile', () => {
+  it('have only code blocks that compile', () => {
     const snippets = pages.flatMap(snippetsOf);
     expect(snippets.length).toBeGreaterThan(40);
     expect(errorsOf(snippets)).toEqual([]);
@@ -146,17 +146,17 @@ describe('the documents', () => {
     expect(dead.map(({ target }) => target)).toEqual([]);
   });
 
-  it.each(pages.filter(isPacked))('%s has no line of a program that would wrap on the site', page => {
+  it.each(pages.filter(isPacked))('%s has no line of code that would wrap on the site', page => {
     const blocks = textOf(page).match(/^( *)```(?:ts|js)\n.*?^\1```$/gms) ?? [];
     expect(blocks.flatMap(block => block.split('\n')).filter(line => line.length > 84)).toEqual([]);
   });
 
-  it('are all found from the README', () => {
+  it('are all linked from the README', () => {
     const linked = linksOf('README.md').map(({ file }) => file);
     expect(pages.filter(page => page.startsWith('docs') && !linked.includes(page))).toEqual([]);
   });
 
-  it('name every folder of the sources, and no file that does not exist', () => {
+  it('list every source folder in ARCHITECTURE.md, and no file that does not exist', () => {
     const architecture = textOf('ARCHITECTURE.md');
     const folders = ['src', 'src/testing'].flatMap(folder =>
       readdirSync(join(root, folder), { withFileTypes: true }).flatMap(entry =>
@@ -172,7 +172,7 @@ describe('the documents', () => {
     expect(named.filter(file => !places.some(place => existsSync(join(root, place, file))))).toEqual([]);
   });
 
-  it('quote messages as they are', () => {
+  it('quote error messages exactly as the sources have them', () => {
     const strings = [...sources.values()].flatMap(stringsOf);
     const quoted = pages.flatMap(page =>
       [...textOf(page).matchAll(/^\| Message \|.*\n(?:\|.*\n)+/gm)].flatMap(([table]) =>

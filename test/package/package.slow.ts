@@ -25,7 +25,7 @@ const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as
 const subpaths = Object.keys(manifest.exports).filter(subpath => subpath !== './package.json');
 const names = subpaths.map(subpath => `@org/vault-lifecycle${subpath.slice(1)}`);
 
-/** What someone who uses the package writes; every subpath is in it. */
+/** A consumer's program, which imports every subpath. */
 const consumer = `
 import { isVaultError, openSession, appRole, VaultClient, type VaultErrorCode } from '@org/vault-lifecycle';
 import { api } from '@org/vault-lifecycle/api';
@@ -64,7 +64,7 @@ beforeAll(async () => {
 afterAll(() => rmSync(project, { recursive: true, force: true }));
 
 describe('the packed package, installed into an empty project', () => {
-  it('brings nothing else with it and runs nothing on installation', () => {
+  it('has no dependencies and no install scripts', () => {
     expect(
       manifest.dependencies ?? manifest.peerDependencies ?? manifest.optionalDependencies,
     ).toBeUndefined();
@@ -112,7 +112,7 @@ describe('the packed package, installed into an empty project', () => {
     expect(stdout).toBe('true true\n');
   });
 
-  it('is imported by every subpath', async () => {
+  it('can be imported through every subpath', async () => {
     const program = names
       .map(name => `console.log(Object.keys(await import('${name}')).length > 0);`)
       .join('\n');
@@ -146,7 +146,7 @@ describe('the packed package, installed into an empty project', () => {
     // What `module: commonjs` means in TypeScript 5.
     ['node10', 'CommonJS', 'without types of Node', { ...withoutNode, ignoreDeprecations: '6.0' }],
   ])(
-    'has types that resolve and hold under %s and %s, %s',
+    'has types that resolve and compile under %s and %s, %s',
     {
       timeout: 240_000,
     },
@@ -175,7 +175,7 @@ describe('the packed package, installed into an empty project', () => {
     },
   );
 
-  it('holds what is meant to be in it and nothing that points outside', () => {
+  it('contains only the expected files, with no dead links or source map references', () => {
     const files = readdirSync(installed, { recursive: true, encoding: 'utf8' }).filter(file =>
       statSync(join(installed, file)).isFile(),
     );
@@ -187,7 +187,7 @@ describe('the packed package, installed into an empty project', () => {
     for (const guide of ['README.md', ...guides]) {
       const links = readFileSync(join(installed, guide), 'utf8').matchAll(/\]\(([^):#]+\.(?:md|ts))/g);
       const missing = [...links].filter(({ 1: to = '' }) => !existsSync(join(installed, dirname(guide), to)));
-      // Only for who works on the package itself.
+      // These pages are only for contributors.
       const ours = ['ARCHITECTURE.md', 'CONTRIBUTING.md'];
       expect(missing.map(({ 1: to = '' }) => to).filter(to => !ours.includes(to))).toEqual([]);
     }
@@ -197,7 +197,7 @@ describe('the packed package, installed into an empty project', () => {
   });
 
   it.each(names.filter(name => !/\/(?:node|testing)\b/.test(name)))(
-    '%s is bundled without Node where there is none',
+    '%s bundles for browsers without Node built-ins',
     async name => {
       const { outputFiles } = await build({
         stdin: { contents: `export * from '${name}'`, resolveDir: project },
@@ -212,14 +212,14 @@ describe('the packed package, installed into an empty project', () => {
     },
   );
 
-  it('has not jumped in its bundled size', async () => {
+  it('stays within its bundle size limits', async () => {
     const sizes = await measureSizes(`${join(installed, 'dist')}/`);
     for (const { program, gzippedBytes, boundBytes } of sizes) {
       if (boundBytes !== undefined) expect(gzippedBytes, program).toBeLessThanOrEqual(boundBytes);
     }
   });
 
-  it('has not jumped in its size on a disk', () => {
+  it('stays within its installed size limit', () => {
     const files = readdirSync(installed, { recursive: true, encoding: 'utf8' });
     const sizes = files.map(file => statSync(join(installed, file))).filter(entry => entry.isFile());
     expect(sizes.reduce((sum, { size }) => sum + size, 0)).toBeLessThanOrEqual(installedBoundBytes);

@@ -7,7 +7,7 @@ import ts from 'typescript';
 export const root: string = fileURLToPath(new URL('../..', import.meta.url));
 
 export interface Snippet {
-  /** Where the block stands, for messages. */
+  /** The location of the block, for error messages. */
   readonly place: string;
   readonly code: string;
   /** Declarations that the reader already has. */

@@ -17,7 +17,7 @@ import {
   takes,
   variantsOf,
 } from './signatures.ts';
-import { type Callee, isRefused, tryCall, verdict } from './try-call.ts';
+import { type Callee, isRejected, tryCall, verdict } from './try-call.ts';
 
 const named = <One extends Signature>(all: readonly One[]): [string, One][] =>
   all.map(one => [one.name, one]);
@@ -26,13 +26,13 @@ const namesOf = (all: readonly Signature[]): string[] => all.map(({ name }) => n
 const handles = allExports.filter(({ result }) =>
   fieldsOf(result).some(({ name }) => name === 'close' || name === 'stop'),
 );
-/** Classes such as `Sys` come from a client or a function. Programs construct only those that run on. */
+/** Classes such as `Sys` come from a client or a function. Programs construct only the long-running ones. */
 const called = allExports.filter(one => !one.isClass || handles.includes(one));
 const withClient = called.filter(
   ({ parameters: [first] }) => first && (isClient(first.type) || isSession(first.type)),
 );
 
-it('the exports and methods are found', () => {
+it('the type checker finds the exports and methods that these tests cover', () => {
   expect(namesOf(withClient)).toEqual(
     expect.arrayContaining(['transit', 'listFolder', 'LeaseSet', 'addNode', 'certificate']),
   );
@@ -56,15 +56,15 @@ describe('the first argument', () => {
     expect(String(bySession.error)).toBe(String(byClient.error));
   });
 
-  it.each(named(withClient))('of %s is refused if it is anything else', async (_, one) => {
+  it.each(named(withClient))('of %s is rejected if it is neither a client nor a session', async (_, one) => {
     for (const value of [undefined, {}, 'a string', Promise.resolve()])
       expect(
         verdict(await tryCall(one, { untilSent: true, change: { path: ['0'], value } }), 'session'),
-      ).toBe('refused');
+      ).toBe('rejected');
   });
 });
 
-describe('NaN is refused before any request', () => {
+describe('NaN is rejected before any request', () => {
   const cases = [...allExports, ...allMethods].flatMap(one =>
     optionsOf(one)
       .filter(({ name, type }) => name.endsWith('Ms') && !isFunction(type))
@@ -72,15 +72,15 @@ describe('NaN is refused before any request', () => {
   );
   it.each(cases)('as %s of %s', async (_option, _of, one, name, path) => {
     expect(verdict(await tryCall(one, { untilSent: true, change: { path, value: Number.NaN } }), name)).toBe(
-      'refused',
+      'rejected',
     );
   });
 });
 
-describe('what runs on', () => {
+describe('a long-running handle', () => {
   // A spool is a file, in which nothing happens.
   it.each(named(handles.filter(({ name }) => name !== 'spool')))(
-    '%s has close(), await using, signal and onEvent',
+    'from %s supports close(), await using, signal and onEvent',
     async (_, one) => {
       expect({
         signal: takes(one, 'signal'),
@@ -92,7 +92,7 @@ describe('what runs on', () => {
       expect(error).toBeUndefined();
       const handle = value as AsyncDisposable & { close(): unknown };
       await handle[Symbol.asyncDispose]();
-      // Closing twice does no harm.
+      // Closing is idempotent.
       await handle.close();
     },
   );
@@ -101,7 +101,7 @@ describe('what runs on', () => {
 it.each([
   ['onEvent', ['type', 'at']],
   ['onProgress', ['done']],
-])('every %s gets %j', (callback, fields) => {
+])('every %s callback receives the fields %j', (callback, fields) => {
   const found = [...allExports, ...allMethods].flatMap(one =>
     optionsOf(one)
       .filter(({ name }) => name === callback)
@@ -113,11 +113,13 @@ it.each([
   expect(namesOf(found.filter(one => !isRight(one)))).toEqual([]);
 });
 
-describe('an option that protects is obeyed or refused', () => {
+describe('a safety option is honoured or rejected, never ignored', () => {
   const placeOfOptions = ({ parameters }: Callee): string =>
     String(parameters.findLastIndex(({ type }) => has(type, 'timeoutMs')));
 
-  /** They change nothing that a dry run would spare. Every other procedure must know `planOnly`. */
+  /**
+   * These functions change nothing, so they need no dry run. Every other procedure must honour or reject `planOnly`.
+   */
   const harmless = /^(?:assert|find|list|load|read|survey|verify|watch)/;
   const procedures = called.filter(
     one =>
@@ -134,24 +136,30 @@ describe('an option that protects is obeyed or refused', () => {
         : [],
     ),
   );
-  it.each(places)('planOnly in the %s of %s', async (_place, _of, one, index) => {
+  it.each(places)('planOnly in the %s argument of %s is rejected', async (_place, _of, one, index) => {
     const outcome = await tryCall(one, {
       untilSent: true,
       change: { path: [index, 'planOnly'], value: true },
     });
-    expect(verdict(outcome, 'planOnly')).toBe('refused');
+    expect(verdict(outcome, 'planOnly')).toBe('rejected');
   });
 
-  /** The last argument also says what is wanted, so a caller may well pass options after it. */
+  /** The last argument of these is a required request object, so a caller may well pass options after it. */
   const withoutOptions = procedures.filter(
     ({ parameters }) => parameters.length === 2 && parameters[1]?.optional === false,
   );
-  it.each(named(withoutOptions))('planOnly and signal after the last argument of %s', async (_, one) => {
-    const outcome = await tryCall(one, { untilSent: true, change: { path: ['2', 'planOnly'], value: true } });
-    expect(verdict(outcome, 'planOnly')).toBe('refused');
-    const change = { path: ['2', 'signal'], value: AbortSignal.abort() };
-    expect((await tryCall(one, { untilSent: true, change })).sent).toEqual([]);
-  });
+  it.each(named(withoutOptions))(
+    'planOnly or an aborted signal after the last argument of %s prevents any request',
+    async (_, one) => {
+      const outcome = await tryCall(one, {
+        untilSent: true,
+        change: { path: ['2', 'planOnly'], value: true },
+      });
+      expect(verdict(outcome, 'planOnly')).toBe('rejected');
+      const change = { path: ['2', 'signal'], value: AbortSignal.abort() };
+      expect((await tryCall(one, { untilSent: true, change })).sent).toEqual([]);
+    },
+  );
 
   const withOption = (one: Signature, name: string, value: unknown): Change => ({
     path: [String(one.parameters.findLastIndex(({ type }) => has(type, 'signal'))), name],
@@ -161,10 +169,10 @@ describe('an option that protects is obeyed or refused', () => {
   const isDryRun = (one: Signature): boolean =>
     optionsOf(one).some(({ name, optional }) => name === 'planOnly' && !optional);
   it.each(named(procedures.filter(one => takes(one, 'signal') && !isDryRun(one))))(
-    'dryRun of %s',
+    'dryRun is rejected by %s',
     async (_, one) => {
       const outcome = await tryCall(one, { untilSent: true, change: withOption(one, 'dryRun', true) });
-      expect(verdict(outcome, 'dryRun')).toBe('refused');
+      expect(verdict(outcome, 'dryRun')).toBe('rejected');
     },
   );
 
@@ -172,7 +180,7 @@ describe('an option that protects is obeyed or refused', () => {
     one => takes(one, 'signal') && (withClient.includes(one) || procedures.includes(one)),
   );
 
-  it.each(named(sending))('a signal that has fired keeps %s from sending', async (_, one) => {
+  it.each(named(sending))('an aborted signal keeps %s from sending a request', async (_, one) => {
     const outcome = await tryCall(one, {
       untilSent: true,
       change: withOption(one, 'signal', AbortSignal.abort()),
@@ -181,29 +189,32 @@ describe('an option that protects is obeyed or refused', () => {
     if (outcome.error !== undefined) expect(outcome.error).toMatchObject({ code: 'ABORTED' });
   });
 
-  /** They return no secret that could come in clear. Any other function must know `wrapTtl`. */
+  /** These return no secret that could leak in plaintext. Every other function must reject `wrapTtl`. */
   const withoutSecrets = `addNode backupSchedule copyFolder demoteNode findLeader findRootTokens joinNode
     keepUnsealed migrateSeal moveFolder patchMetadata promoteNode readKeyAges remount removeNode replaceNode
     restoreDrill restoreSnapshot revokeRootToken surveyCluster watchCluster`.split(/\s+/);
   const withSecrets = sending.filter(({ name }) => !withoutSecrets.includes(name));
-  it.each(named(withSecrets))('wrapTtl of the function %s', async (_, one) => {
+  it.each(named(withSecrets))('wrapTtl is rejected by the function %s', async (_, one) => {
     const outcome = await tryCall(one, { untilSent: true, change: withOption(one, 'wrapTtl', '1h') });
-    expect(verdict(outcome, 'wrapTtl')).toBe('refused');
+    expect(verdict(outcome, 'wrapTtl')).toBe('rejected');
   });
 
-  it.each(named(allMethods))('planOnly and cas of %s', async (_, method) => {
-    for (const [option, value] of Object.entries({ planOnly: true, cas: 1 })) {
-      if (has(method.parameters[Number(placeOfOptions(method))]?.type as ts.Type, option)) continue;
-      const outcome = await tryCall(method, { change: { path: [placeOfOptions(method), option], value } });
-      expect(
-        outcome.sent.filter(verb => verb !== 'GET'),
-        option,
-      ).toEqual([]);
-      if (outcome.sent.length === 0) expect(verdict(outcome, option)).toBe('refused');
-    }
-  });
+  it.each(named(allMethods))(
+    'planOnly and cas never let %s write, unless it declares them',
+    async (_, method) => {
+      for (const [option, value] of Object.entries({ planOnly: true, cas: 1 })) {
+        if (has(method.parameters[Number(placeOfOptions(method))]?.type as ts.Type, option)) continue;
+        const outcome = await tryCall(method, { change: { path: [placeOfOptions(method), option], value } });
+        expect(
+          outcome.sent.filter(verb => verb !== 'GET'),
+          option,
+        ).toEqual([]);
+        if (outcome.sent.length === 0) expect(verdict(outcome, option)).toBe('rejected');
+      }
+    },
+  );
 
-  /** Anyone may ask a node for these, so there is nothing to protect. */
+  /** These endpoints are unauthenticated, so there is nothing to protect. */
   const status = /^vault\.(?:sys\.(?:initialized|sealStatus|unseal|health|leader)|raft\.join)$/;
   const returning = allMethods.filter(
     ({ name, result }) => result !== checker.getVoidType() && !status.test(name),
@@ -211,13 +222,13 @@ describe('an option that protects is obeyed or refused', () => {
   const cannotWrap =
     'This method cannot return a wrapping token. List the fields of `data` or `auth` that it reads in ' +
     "`needs`, or call checkOptions(options, { rejects: ['wrapTtl'] }) if the response may lack them";
-  it.each(named(returning))('wrapTtl of %s', async (_, method) => {
+  it.each(named(returning))('wrapTtl is sent or rejected by the method %s', async (_, method) => {
     const outcome = await tryCall(method, {
       change: { path: [placeOfOptions(method), 'wrapTtl'], value: '1h' },
     });
     const canWrap = ['wrap_info', 'creation_path', 'body'].some(name => has(method.result, name));
-    if (canWrap && !isRefused(outcome, 'wrapTtl')) expect(outcome.wrapped).toBe(true);
-    else expect(verdict(outcome, 'wrapTtl'), cannotWrap).toBe('refused');
+    if (canWrap && !isRejected(outcome, 'wrapTtl')) expect(outcome.wrapped).toBe(true);
+    else expect(verdict(outcome, 'wrapTtl'), cannotWrap).toBe('rejected');
   });
 });
 

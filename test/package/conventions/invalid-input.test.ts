@@ -16,7 +16,7 @@ import { openCluster } from '../../unit/seal/open-cluster.ts';
 
 const mistake = new InvalidInputError('query', 'is a mistake of the caller');
 
-/** Rejects the requests to a path from the `first` one on, as the client does with a wrong call. */
+/** Rejects the requests to a path from the `first` one on, as the client does for invalid input. */
 function rejecting(path: RegExp, first = 1): (send: Transport) => Transport {
   let count = 0;
   return send => async request => {
@@ -29,17 +29,17 @@ function rejecting(path: RegExp, first = 1): (send: Transport) => Transport {
 const untrimmed = { current: () => 'hvs.token\n' };
 const aboutToken = { code: 'INVALID_INPUT', where: 'token' };
 
-it('findLeader throws for an invalid token, and does not say that no node is active', async () => {
+it('findLeader throws INVALID_INPUT for an invalid token, not NO_ACTIVE_NODE', async () => {
   const vault = openCluster().vault.withAuthority(untrimmed);
   expect(await failure(findLeader(vault))).toMatchObject(aboutToken);
 });
 
-it('watchCluster throws for an invalid token, and does not blame the nodes', async () => {
+it('watchCluster throws INVALID_INPUT for an invalid token, instead of reporting nodes as down', async () => {
   const events = watchCluster(openCluster().vault.withAuthority(untrimmed))[Symbol.asyncIterator]();
   expect(await failure(events.next())).toMatchObject(aboutToken);
 });
 
-it('keepUnsealed reports an invalid token, and does not take the node for unreachable', async () => {
+it('keepUnsealed reports an invalid token, instead of treating the node as unreachable', async () => {
   let polls = 0;
   const stop = new AbortController();
   const vault = openCluster().vault.withAuthority({
@@ -53,7 +53,7 @@ it('keepUnsealed reports an invalid token, and does not take the node for unreac
   expect(stop.signal.reason).toMatchObject({ type: 'failed', error: aboutToken });
 });
 
-it('a wrong call for a snapshot is not taken for a cluster without a key generation', async () => {
+it('readKeyGeneration rethrows INVALID_INPUT, instead of reporting no key generation', async () => {
   const { vault } = openCluster(rejecting(/raft\/snapshot$/));
   expect(await failure(readKeyGeneration(await findLeader(vault)))).toBe(mistake);
 });
@@ -66,13 +66,13 @@ it('generateRootToken does not warn of a lost token when its last share was neve
 it.each([
   ['an old share', /\/update$/],
   ['a new share', /\/verify$/],
-])('rekeyCluster does not take a wrong call with %s for a change of leader', async (_, path) => {
+])('rekeyCluster rethrows INVALID_INPUT for %s, instead of assuming a leader change', async (_, path) => {
   const { vault, keys } = openCluster(rejecting(path));
   const plan = { secret_shares: 5, secret_threshold: 3, shares: keys, keyStore: memoryStore() };
   expect(await failure(rekeyCluster(vault, plan))).toBe(mistake);
 });
 
-it('rekeyCluster reports that a wrong call kept it from cancelling the rekey', async () => {
+it('rekeyCluster emits not-cancelled if INVALID_INPUT prevents it from cancelling the rekey', async () => {
   let isBroken = false;
   const { vault, keys } = openCluster(send => async request => {
     isBroken ||= request.path.endsWith('/update');
@@ -85,13 +85,13 @@ it('rekeyCluster reports that a wrong call kept it from cancelling the rekey', a
   expect(events).toContainEqual(expect.objectContaining({ step: 'not-cancelled', detail: mistake.message }));
 });
 
-it('a wrong call does not pass the lockout check of a dry run', async () => {
+it('the lockout check of a dry run rethrows INVALID_INPUT, instead of passing', async () => {
   const changes = [{ action: 'update', kind: 'policy', name: 'admin', fields: { policy: { to: '' } } }];
   const run = { ledger: { planOnly: true, changes }, call: { timeoutMs: -1 } } as unknown as BootstrapRun;
   expect((await failure(findLockout(run, openCluster().vault))).code).toBe('INVALID_INPUT');
 });
 
-it('once the keys have changed, an invalid token leaves every node unconfirmed and hides no result', async () => {
+it('untilReplicated reports every node as missed for an invalid token, instead of throwing', async () => {
   const vault = openCluster().vault.withAuthority(untrimmed);
   expect(await untilReplicated(vault)).toEqual({ missed: vault.nodes, isComplete: false });
 });

@@ -10,7 +10,7 @@ import {
   variantsOf,
 } from './signatures.ts';
 
-/** Values by `function.field`, by the name of a type, or by `field`: for what a type alone does not say. */
+/** Values by `function.field`, by type name, or by `field`, for arguments that cannot be derived from a type alone. */
 export type Samples = Readonly<Record<string, unknown>>;
 
 /** One value to set, by the position of its argument and the names that lead to it. */

@@ -1,7 +1,10 @@
 import ts from 'typescript';
 import { exported, program } from '../public-api.ts';
 
-/** The exports as the compiler sees them. The tests of this folder go by these, so they find a new export by themselves. */
+/**
+ * The exports as the compiler sees them. The tests of this folder are driven by these, so they cover a new export
+ * automatically.
+ */
 
 export const checker: ts.TypeChecker = program.getTypeChecker();
 

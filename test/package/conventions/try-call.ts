@@ -18,7 +18,7 @@ export interface Outcome {
   readonly error?: unknown;
   /** The HTTP methods of the requests that were sent. */
   readonly sent: readonly string[];
-  /** Whether the last request asked for a wrapping token. */
+  /** Whether the last request had the `X-Vault-Wrap-TTL` header. */
   readonly wrapped: boolean;
 }
 
@@ -32,7 +32,7 @@ interface Trial {
   readonly untilSent?: boolean;
 }
 
-/** Calls with sample arguments on a new fake server. What the call starts ends with the test. */
+/** Calls with sample arguments on a new fake server. Anything that the call starts is stopped after the test. */
 export async function tryCall(callee: Callee, { change, untilSent }: Trial = {}): Promise<Outcome> {
   const fake = createFakeVault({ rootToken: 'root', storage: 'raft', seed: 1 });
   const stop = new AbortController();
@@ -68,7 +68,7 @@ export async function tryCall(callee: Callee, { change, untilSent }: Trial = {})
     const returned = call(...values);
     if (!untilSent && 'close' in Object(returned)) return { value: returned, sent, wrapped };
     const value = await returned;
-    // A generator checks its arguments when it is first asked.
+    // A generator checks its arguments at the first `next()`.
     return { value: (await Object(value).next?.()) ?? value, sent, wrapped };
   } catch (error) {
     return { error, sent, wrapped };
@@ -80,18 +80,18 @@ export async function load({ file, name, isClass }: Export): Promise<Callable> {
   return isClass ? (...values) => new found(...values) : found;
 }
 
-/** Whether the call ended with `INVALID_INPUT` about this, and not about a bad sample. */
-export function isRefused({ error }: Outcome, about: string): boolean {
+/** Whether the call threw `INVALID_INPUT` for this option, and not for a bad sample. */
+export function isRejected({ error }: Outcome, about: string): boolean {
   return isVaultError(error, 'INVALID_INPUT') && error.message.includes(about);
 }
 
-/** `refused` if the call was refused before any request, otherwise what happened. */
+/** Returns `rejected` if the call was rejected before any request, and otherwise what happened. */
 export function verdict(outcome: Outcome, about: string): string {
-  if (isRefused(outcome, about) && outcome.sent.length === 0) return 'refused';
+  if (isRejected(outcome, about) && outcome.sent.length === 0) return 'rejected';
   return `${outcome.error ?? 'accepted'}, after ${outcome.sent.length} requests`;
 }
 
-/** Add a value here if a new export refuses what its types allow. */
+/** Add a value here if a new export rejects what its types allow. */
 function plainSamples(): Samples {
   const sealed = 'vault:v1:YQ==';
   return {

@@ -16,7 +16,7 @@ afterEach(() => {
 });
 
 interface Service {
-  /** All that it wrote so far. */
+  /** Its output so far. */
   readonly output: string;
   readonly ended: Promise<number | null>;
   kill(signal: NodeJS.Signals): void;
@@ -26,7 +26,7 @@ interface Service {
 
 function start(args: readonly string[], environment: Readonly<Record<string, string>> = {}): Service {
   const file = 'examples/02-approle-service.ts';
-  // In this same process, so that a signal reaches the service and no wrapper.
+  // tsx is loaded into the service's own process, so that a signal reaches the service and not a wrapper.
   const child = spawn(process.execPath, ['--import', 'tsx', file, ...args], {
     cwd: root,
     env: { PATH: process.env['PATH'] ?? '', ...environment },
@@ -75,7 +75,7 @@ function tokensOf(vault: ReturnType<typeof createFakeVault>): number {
   return vault.inspect.tokens().filter(({ policies }) => policies.includes('app')).length;
 }
 
-test('the demo of the service answers, ends by itself and leaves no token behind', {
+test('02-approle-service --demo serves requests, exits, and leaves no token behind', {
   timeout: 240_000,
 }, async () => {
   const service = start(['--demo']);
@@ -88,7 +88,7 @@ test('the demo of the service answers, ends by itself and leaves no token behind
   expect(service.output).not.toContain('demo-secret');
 });
 
-test('the service gives its token back at a SIGTERM and ends with 0', { timeout: 240_000 }, async () => {
+test('02-approle-service revokes its token on SIGTERM, and exits with 0', { timeout: 240_000 }, async () => {
   await using vault = seededVault();
   const { url } = await vault.listen();
   const service = start([], credentials(url, 'canary-secret-id'));
@@ -101,7 +101,7 @@ test('the service gives its token back at a SIGTERM and ends with 0', { timeout:
   expect(service.output).not.toContain('canary');
 });
 
-test('the service goes on answering from its cache while the server is sealed', {
+test('02-approle-service keeps serving from its cache while the server is sealed', {
   timeout: 240_000,
 }, async () => {
   await using vault = seededVault();
@@ -117,7 +117,7 @@ test('the service goes on answering from its cache while the server is sealed', 
   expect(await service.ended).toBe(0);
 });
 
-test('the service ends with an error, at once, when its secret_id is refused', {
+test('02-approle-service exits with 1 after one login if its secret_id is rejected', {
   timeout: 240_000,
 }, async () => {
   await using vault = seededVault();

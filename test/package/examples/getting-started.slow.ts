@@ -27,7 +27,7 @@ function commandWith(words: string): string {
   return command;
 }
 
-/** Starts a command with only these variables, so that it reaches no other server. It ends with the test. */
+/** Starts a command with only these variables, so that it reaches no other server. It is stopped after the test. */
 function start(command: string, variables: Record<string, string> = {}) {
   const env = {
     ...variables,

@@ -29,7 +29,7 @@ export function blockOf(page: string, words: string): { language: string; code: 
   return { language, code };
 }
 
-/** Gives an empty server and an empty folder what the programs expect. */
+/** Sets up an empty server and an empty folder as the programs expect. */
 export async function prepare(address: string, token: string, folder: string): Promise<Place> {
   const vault = new VaultClient({ address, token });
   await vault.sys.mounts.disable('secret');

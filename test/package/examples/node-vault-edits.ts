@@ -7,7 +7,7 @@ export interface EditedProgram {
   readonly prints: RegExp;
 }
 
-/** What makes the programs under "Usage" in node-vault's README work with this package, in their order there. */
+/** The edits that port the programs under "Usage" in node-vault's README to this package, in the README's order. */
 export const editedPrograms: readonly EditedProgram[] = [
   {
     name: 'init and unseal',

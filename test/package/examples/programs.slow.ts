@@ -12,7 +12,7 @@ const root = fileURLToPath(new URL('../../..', import.meta.url));
 const program = (file: string, ...args: readonly string[]) =>
   run(process.execPath, ['--import', 'tsx', `examples/${file}`, ...args], { cwd: root });
 
-test('01-bootstrap makes a cluster of three servers and stores the keys', { timeout: 240_000 }, async () => {
+test('01-bootstrap bootstraps three servers and stores the keys', { timeout: 240_000 }, async () => {
   const folder = mkdtempSync(join(tmpdir(), 'example-'));
   const cluster = createFakeCluster({ nodes: 3 });
   const { close, urls } = await cluster.listen();
@@ -33,14 +33,14 @@ test('01-bootstrap makes a cluster of three servers and stores the keys', { time
   }
 });
 
-test('04-backup saves, verifies, restores on a throw-away server and says so', {
+test('04-backup restores its backup on a throwaway server', {
   timeout: 240_000,
 }, async () => {
   const { stdout } = await program('04-backup.ts');
   expect(stdout).toMatch(/restored/i);
 });
 
-test('the demo does the whole job on the fake and prints no secret', { timeout: 240_000 }, async () => {
+test('the demo runs every step on the fake, and prints no secret', { timeout: 240_000 }, async () => {
   const { stdout } = await program('demo.ts');
   expect(stdout).toMatch(/A snapshot of \d+ bytes is taken and verified/);
   expect(stdout).toMatch(/still reads version 1, and node-?[23] takes over/);

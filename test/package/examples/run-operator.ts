@@ -5,7 +5,7 @@ import { buildSync } from 'esbuild';
 
 interface Run {
   readonly input?: string;
-  /** As a terminal does, so that a command that asks for more waits. */
+  /** Keeps stdin open as a terminal does, so that a command which reads more input blocks. */
   readonly keepsInputOpen?: boolean;
   readonly env?: Readonly<Record<string, string>>;
   readonly onStart?: (child: ChildProcess) => void;
@@ -13,7 +13,7 @@ interface Run {
 
 export interface Operator {
   run(words: string, options?: Run): Promise<{ code: unknown; out: string; err: string }>;
-  /** All that the runs have written so far. */
+  /** The output of all runs so far. */
   printed(): string;
 }
 

@@ -15,7 +15,7 @@ function handlersIn(file: string): string[] {
   return programs.filter(handlesSignal).map(() => file);
 }
 
-it('every page and example that handles a signal is among those that are sent SIGTERM', () => {
+it('every page and example that handles a signal has a SIGTERM test', () => {
   const files = ['README.md', ...filesIn('docs'), ...filesIn('examples')].filter(
     file => /\.(?:md|[cm]?[jt]sx?)$/.test(file) && !/\.(?:node-)?test\./.test(file),
   );

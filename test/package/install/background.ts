@@ -6,10 +6,10 @@ export interface Background extends AsyncDisposable {
   /** Sends SIGTERM to the command alone, as `kill $!` does. */
   kill(): void;
   /** Waits until the output matches, and returns the match. */
-  says(pattern: RegExp): Promise<string>;
+  waitForOutput(pattern: RegExp): Promise<string>;
 }
 
-/** Starts a server in a project. Disposing of it ends all that it has started. */
+/** Starts a server in a project. Disposing of it kills its process group. */
 export function background({ folder, env }: Project, line: string): Background {
   const child = spawn('sh', ['-c', `exec ${line} 2>&1`], { cwd: folder, env, detached: true });
   let output = '';
@@ -18,19 +18,19 @@ export function background({ folder, env }: Project, line: string): Background {
   });
   return {
     kill: () => child.kill(),
-    async says(pattern) {
-      await waitUntil(`${line} says ${pattern}`, async () => pattern.test(output) || child.stdout.closed, {
+    async waitForOutput(pattern) {
+      await waitUntil(`${line} prints ${pattern}`, async () => pattern.test(output) || child.stdout.closed, {
         timeoutMs: 180_000,
       });
       const found = pattern.exec(output);
-      if (found === null) throw new Error(`${line} ended without ${pattern}:\n${output}`);
+      if (found === null) throw new Error(`${line} exited without ${pattern}:\n${output}`);
       return found[0];
     },
     async [Symbol.asyncDispose]() {
       try {
         process.kill(-child.pid!, 'SIGKILL');
       } catch {
-        // All have ended.
+        // All processes have already exited.
       }
     },
   };

@@ -17,7 +17,7 @@ export const userEnv: NodeJS.ProcessEnv = {
   DENO_NO_UPDATE_CHECK: '1',
   NEXT_TELEMETRY_DISABLED: '1',
   YARN_ENABLE_TELEMETRY: '0',
-  // With `CI` set, Yarn would refuse to write the first lock file.
+  // With `CI` set, Yarn would not write the first lock file.
   YARN_ENABLE_IMMUTABLE_INSTALLS: '0',
   npm_config_audit: 'false',
   npm_config_fund: 'false',
@@ -33,7 +33,7 @@ export function shell(line: string, cwd: string, env: NodeJS.ProcessEnv = userEn
   return new Promise((resolve, reject) => {
     execFile('sh', ['-c', line], { cwd, env, timeout: 1_200_000, maxBuffer: 1 << 26 }, (error, out, err) => {
       if (error === null) resolve(out + err);
-      else reject(new Error(`${line}: ended with ${error.signal ?? error.code}\n${out}${err}`));
+      else reject(new Error(`${line}: exited with ${error.signal ?? error.code}\n${out}${err}`));
     }).stdin?.end();
   });
 }

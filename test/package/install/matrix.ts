@@ -15,7 +15,7 @@ export const matrix: Cases = {
   ...testRunners,
 };
 
-/** For every change: those that break most easily and need the smallest tools. */
+/** The cases that run for every change. They break most easily, and need the smallest tools. */
 export const quick: readonly string[] = [
   'git-npm',
   'yarn-pnp',

@@ -4,7 +4,7 @@ import { delimiter, dirname, join } from 'node:path';
 import { shell, userEnv } from './command.ts';
 import { installTool, type Tool } from './tools.ts';
 
-/** Ways to install or use the package, by name. Each throws when its way does not work. */
+/** Ways to install or use the package, by name. Each throws on failure. */
 export type Cases = Readonly<Record<string, (project: Project) => Promise<void>>>;
 
 /** A user's new project, with the programs of `fixtures/`. Its commands know `$TARBALL`, `$CHECKOUT` and `$SERVER`. */
@@ -54,7 +54,7 @@ export class Project {
     return shell(line, this.folder, this.env);
   }
 
-  /** Runs a line, which must succeed and print this: by default the last words of the fixtures. */
+  /** Runs a command line, which must succeed and print `output`. The default is the success message of the fixtures. */
   async expect(line: string, output: RegExp = /^it works$/m): Promise<void> {
     match(await this.run(line), output);
   }

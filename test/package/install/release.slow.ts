@@ -51,24 +51,24 @@ describe('the manual', () => {
     expect(listed.sort()).toEqual(installed.sort());
   });
 
-  it('begins with the oldest Node that package.json allows', () => {
+  it('lists the oldest Node that package.json allows as its first runtime', () => {
     const oldest = rowsOf('Tested runtimes')[0]?.[1]?.split('.0,')[0];
     expect(JSON.parse(textOf('package.json')).engines.node).toBe(`>=${oldest}`);
   });
 });
 
-describe('the name of the command, which is not our package,', () => {
+describe('the command name vault-fake, which is not our package on npm,', () => {
   const fetches =
     /\b(?:p?npx|bunx|dlx|(?:npm|bun) (?:x|exec|i|install)|add)\s+(?:-\S+\s+)*vault-fake\b|npm:vault-fake\b/;
 
   it.each(['npx', 'npx -y', 'npm exec --', 'pnpm dlx', 'bun x', 'npm i -g'])(
-    'is noticed after %s',
+    'is detected by this check after %s',
     runner => {
       expect(`${runner} vault-fake server`).toMatch(fetches);
     },
   );
 
-  it('goes to no package manager in any page, example, workflow or message', async context => {
+  it('is never passed to a package manager in a page, example, workflow or message', async context => {
     needsProgram(context, 'git');
     const files = (await shell("git grep -l vault-fake -- ':!test'", root)).trim().split('\n');
     expect(files).toEqual(expect.arrayContaining(['docs/install.md', 'src/testing/launcher/launch.ts']));
@@ -85,7 +85,7 @@ describe('a release', () => {
     promised: ['1.2.2', '1.2.3'],
   };
 
-  it('is accepted when everything agrees', () => {
+  it('is accepted if tag, manifest, changelog and compatibility files agree', () => {
     expect(problemsOf(ready)).toEqual([]);
   });
 
@@ -93,9 +93,9 @@ describe('a release', () => {
     ['in another repository', { repository: 'fork/vault' }, 'but this is fork/vault'],
     ['under another tag', { tag: 'v1.2.30' }, 'needs the tag v1.2.3, not v1.2.30'],
     ['with unreleased changes', { changelog: '## Unreleased\n\n## 1.2.3\n' }, 'first section is not 1.2.3'],
-    ['without its promises', { promised: ['1.2.2'] }, 'test/compat/1.2.3: is missing'],
-    ['as a preview', { manifest: { ...ready.manifest, version: '1.2.3-rc.1' } }, 'is not three numbers'],
-  ])('is refused %s', (_, change, words) => {
+    ['without its compatibility files', { promised: ['1.2.2'] }, 'test/compat/1.2.3: is missing'],
+    ['as a prerelease', { manifest: { ...ready.manifest, version: '1.2.3-rc.1' } }, 'is not three numbers'],
+  ])('is rejected %s', (_, change, words) => {
     expect(problemsOf({ ...ready, ...change })[0]).toContain(words);
   });
 });

@@ -30,7 +30,10 @@ export type Tool =
   | 'miniflare'
   | 'playwright';
 
-/** What a case can ask for. Each is installed when it is first needed: together they take more than a gigabyte. */
+/**
+ * The tools that a case can use. Each is installed when it is first needed, because together they take more than a
+ * gigabyte.
+ */
 export const packages: Readonly<Record<Tool, readonly string[]>> = {
   'node-20': [`${node}@20.19.0`],
   'node-22': [`${node}@22.24.0`],
@@ -72,7 +75,7 @@ export async function installTool(tool: Tool): Promise<string> {
   const unlock = await lockFolder(`${folder}.lock`, () => {});
   try {
     if (existsSync(complete)) return folder;
-    // npm would take what an interrupted run has left for complete packages.
+    // npm would mistake the remains of an interrupted run for complete packages.
     rmSync(join(folder, 'node_modules'), { recursive: true, force: true });
     writeFileSync(join(folder, 'package.json'), '{ "private": true }');
     await shell(`npm install --prefer-offline ${wanted}`, folder);

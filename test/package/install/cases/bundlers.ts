@@ -61,8 +61,8 @@ export const bundlers: Cases = {
     for (const runtime of runtimes) project.write({ [`app/${runtime}/route.js`]: route(runtime) });
     await project.run('next build');
     await using running = background(project, `next start -H 127.0.0.1 -p ${await freePort()}`);
-    const address = await running.says(/http:\/\/127\.0\.0\.1:\d+/);
-    await running.says(/Ready/);
+    const address = await running.waitForOutput(/http:\/\/127\.0\.0\.1:\d+/);
+    await running.waitForOutput(/Ready/);
     for (const runtime of runtimes)
       equal(await (await fetch(`${address}/${runtime}`)).text(), 'it works', runtime);
   },

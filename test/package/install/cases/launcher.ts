@@ -25,9 +25,9 @@ export const launcher: Cases = {
       'npm run fake',
     ]) {
       await using running = background(project, line);
-      await running.says(/server started!/);
+      await running.waitForOutput(/server started!/);
       running.kill();
-      await running.says(/shutdown triggered/);
+      await running.waitForOutput(/shutdown triggered/);
     }
   },
 };

@@ -7,7 +7,7 @@ import { background } from '../background.ts';
 import { copySources } from '../pack.ts';
 import type { Cases, Project } from '../project.ts';
 
-/** Makes a repository on this disk with the branch `dist`, as CI does, and names it `$REPOSITORY`. */
+/** Creates a local repository with the branch `dist`, as CI does, and puts its URL into `$REPOSITORY`. */
 async function withBranch(project: Project): Promise<void> {
   project.env['REPOSITORY'] = `git+${pathToFileURL(join(project.folder, 'repository.git'))}`;
   await project.run(
@@ -48,7 +48,7 @@ export const packageManagers: Cases = {
       project,
       `git daemon --verbose --export-all --base-path="$PWD" --listen=127.0.0.1 --port=${port}`,
     );
-    await daemon.says(/Ready/);
+    await daemon.waitForOutput(/Ready/);
     const url = `git://127.0.0.1:${port}/repository.git`;
     project.env['REPOSITORY'] = url;
     project.write({ '.yarnrc.yml': { approvedGitRepositories: [url] } });
