@@ -4,7 +4,7 @@ import { VaultClient } from '../../../src/client.ts';
 import { failure } from '../../support/failure.ts';
 import { recordingClient } from './sent-calls.ts';
 
-test('an engine stands where its type says, or where it is said to be mounted', async () => {
+test('api() routes to the default mount of an engine, or to the mount option', async () => {
   const { vault, sent } = recordingClient();
   await api(vault, 'transit').read('keys/{name}', { name: 'a' });
   await api(vault, 'transit', { mount: 'pay/ments' }).read('keys/{name}', { name: 'a' });
@@ -22,7 +22,7 @@ test('an engine stands where its type says, or where it is said to be mounted', 
   expect(sent[2]?.params).toEqual({ approle: 'apps', role_name: 'a' });
 });
 
-test('what the path does not take goes into the body of a write, and into the query of the others', async () => {
+test('fields that are not path parameters go into the body of a write and the query of a read', async () => {
   const { vault, sent } = recordingClient();
   const fields = { name: 'orders', plaintext: 'eA==' };
   await api(vault, 'transit').write('encrypt/{name}', fields);
@@ -34,7 +34,7 @@ test('what the path does not take goes into the body of a write, and into the qu
   expect(fields).toEqual({ name: 'orders', plaintext: 'eA==' });
 });
 
-test('options go with the call, and a stream is returned as it is', async () => {
+test('api() passes call options through, and returns a stream unchanged', async () => {
   const stream = new ReadableStream<Uint8Array>();
   const { vault, sent } = recordingClient(stream);
   const { signal } = new AbortController();
@@ -43,7 +43,7 @@ test('options go with the call, and a stream is returned as it is', async () => 
   expect(sent[0]).toMatchObject(options);
 });
 
-test('an answer without an envelope gets one', async () => {
+test('a response without an envelope is wrapped in one', async () => {
   const { vault } = recordingClient({ sealed: false });
   expect(await vault.read('sys/seal-status')).toMatchObject({ data: { sealed: false }, auth: null });
   const envelope = { request_id: '1', data: { a: 1 } };
@@ -51,7 +51,7 @@ test('an answer without an envelope gets one', async () => {
   expect(await recordingClient().vault.write('a/b', {})).toMatchObject({ data: null, auth: null });
 });
 
-test('a path is taken as a curl example has it', async () => {
+test('vault.read accepts a path that starts with /v1/, as in curl examples', async () => {
   const { vault, sent } = recordingClient();
   for (const path of ['/v1/secret/data/app', 'secret/data/app', 'v1/data/app']) await vault.read(path);
   expect(sent.map(({ params }) => params?.['path'])).toEqual([
@@ -62,7 +62,7 @@ test('a path is taken as a curl example has it', async () => {
   expect(sent[0]?.route).toBe('GET /{+path}');
 });
 
-test('a path that is no string is refused', async () => {
+test('vault.read rejects a path that is not a string', async () => {
   const transport = vi.fn();
   const error = await failure(
     new VaultClient({ address: 'http://127.0.0.1:1', transport }).read(undefined as unknown as string),

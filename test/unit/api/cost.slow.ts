@@ -16,7 +16,7 @@ export const encrypted = await transit.write('encrypt/{name}', { name: 'orders',
 export const issued = await api(vault, 'pki').write('issue/{role}', { role: 'web', common_name: 'a.example' });
 export const mounts = await api(vault, 'sys').read('mounts');`;
 
-/** What the compiler makes to check a program, and the files that it reads for it. */
+/** Returns how many types the compiler creates to check a program, and the files that it reads. */
 function costOf(code: string): { readonly types: number; readonly files: readonly string[] } {
   const file = join(root, 'a-program.ts');
   const options = compilerOptions();
@@ -32,7 +32,7 @@ function costOf(code: string): { readonly types: number; readonly files: readonl
 }
 
 // The compiler's memory grows with the size of the table: about 8 MB for these three calls.
-test('three typed calls cost a compiler little, and a program without them does not read the table', () => {
+test('three api() calls add under 2000 compiler types, and only api() users load the type table', () => {
   const without = costOf(client);
   const typed = costOf(client + typedCalls);
   const table = join(root, 'src/api/engines.ts');

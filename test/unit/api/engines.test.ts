@@ -4,19 +4,19 @@ import { readAnswers, readServers } from '../../../scripts/api/api-files.ts';
 import { writeTypes } from '../../../scripts/api/write-types.ts';
 import { readTable } from './read-table.ts';
 
-test('the table of types is what `npm run api-types` writes', () => {
+test('src/api/engines.ts matches the output of `npm run api-types`', () => {
   const written = readFileSync(new URL('../../../src/api/engines.ts', import.meta.url), 'utf8');
   expect(writeTypes(readServers(), readAnswers()) === written).toBe(true);
 });
 
-test('the table has every operation that was recorded, once', () => {
+test('the type table lists every recorded operation exactly once', () => {
   const names = readTable().map(({ name }) => name);
   const recorded = new Set(readServers().flatMap(({ operations }) => Object.keys(operations)));
   expect(names.length).toBeGreaterThan(1200);
   expect([...names].sort()).toEqual([...recorded].sort());
 });
 
-test('no parameter of a path is named like its engine, which is the name of the mount', () => {
+test('no path parameter has the name of its engine, which is reserved for the mount', () => {
   const wrong = readTable().filter(({ name }) => {
     const [engine = '', , path = ''] = name.split(' ');
     return path.includes(`{${engine.split('/').at(-1)}}`);
@@ -24,7 +24,7 @@ test('no parameter of a path is named like its engine, which is the name of the 
   expect(wrong).toEqual([]);
 });
 
-test('recorded answers hold no values', () => {
+test('recorded responses contain only placeholder values', () => {
   const values = (sample: unknown): unknown[] =>
     typeof sample === 'object' && sample !== null ? Object.values(sample).flatMap(values) : [sample];
   const found = new Set(Object.values(readAnswers()).flatMap(values));

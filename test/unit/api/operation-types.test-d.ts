@@ -6,7 +6,7 @@ import type { VaultClient } from '../../../src/index.ts';
 /* Checked by tsc, never run; see types.test-d.ts. */
 declare const vault: VaultClient;
 
-test('an operation takes its own fields and answers its own data', async () => {
+test('an operation has typed request fields and typed response data', async () => {
   const transit = api(vault, 'transit', { mount: 'payments' });
   const { data } = await transit.write('encrypt/{name}', { name: 'orders', plaintext: 'eA==' });
   expectTypeOf(data.ciphertext).toEqualTypeOf<string | undefined>();
@@ -20,7 +20,7 @@ test('an operation takes its own fields and answers its own data', async () => {
   void api(vault, 'transits');
 });
 
-test('only an optional field may be undefined, and a plugin may take fields of its own', async () => {
+test('only optional fields may be undefined, and a plugin accepts extra fields', async () => {
   const aws = api(vault, 'aws');
   const { data } = await aws.write('sts/{name}', { name: 'app', role_arn: undefined });
   expectTypeOf(data.access_key).toEqualTypeOf<string>();
@@ -41,21 +41,21 @@ test('logins, lists and streams have types of their own', async () => {
   void api(vault, 'sys').read('storage/raft/snapshot');
 });
 
-test('the type says which servers have an operation', () => {
+test('the type of an operation lists the servers that support it', () => {
   type Servers = Engines['sys']['write']['workflows/manage/{+path}']['on'];
   expectTypeOf<Servers>().toEqualTypeOf<'openbao-2.7.2' | 'openbao-2.6.2'>();
 });
 
-test('only engines that can stand anywhere take a mount', () => {
+test('the mount option is rejected for sys, and required for KV', () => {
   // @ts-expect-error: sys is always sys
   void api(vault, 'sys', { mount: 'x' });
-  // @ts-expect-error: where KV is, only its users know
+  // @ts-expect-error: KV has no default mount
   void api(vault, 'kv2');
   // @ts-expect-error: a secret may have a field named "path"
   void api(vault, 'kv1', { mount: 'secret' }).write('{+path}', { path: 'a', password: 'x' });
 });
 
-test('any path has the type that is asked for', () => {
+test('vault.read types its data by the type argument, and as unknown by default', () => {
   expectTypeOf(vault.read<{ a: string }>('x').then(({ data }) => data)).resolves.toEqualTypeOf<{
     a: string;
   }>();

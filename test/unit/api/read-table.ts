@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 
-/** An operation as the table has it, and the servers it is said to be on; none named means all. */
+/** An operation in the type table, and the servers that support it. An empty list means all servers. */
 export interface TableEntry {
   /** `transit write encrypt/{name}`. */
   readonly name: string;
   readonly on: readonly string[];
 }
 
-/** Reads the table of types as a text: it exists in no other form while a program runs. */
+/** Parses the source of the type table, because types do not exist at run time. */
 export function readTable(): readonly TableEntry[] {
   const text = readFileSync(new URL('../../../src/api/engines.ts', import.meta.url), 'utf8');
   const [tables = '', engines = ''] = text.split('export interface Engines {');

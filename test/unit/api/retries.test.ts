@@ -4,7 +4,7 @@ import { VaultClient } from '../../../src/index.ts';
 import { createFakeVault } from '../../../src/testing/index.ts';
 import { failureOf } from '../../support/failure.ts';
 
-/** How often a path is requested if its first answer is lost. */
+/** Returns how often a path is requested if its first response is lost. */
 async function timesSent(path: string, read: (vault: VaultClient) => Promise<unknown>): Promise<number> {
   const fake = createFakeVault({ rootToken: 'root' });
   fake.faults.on({ path }).reset('after-commit').times(1);
@@ -23,12 +23,12 @@ it.each([
   ['database/static-creds/app', 2],
   ['secret/data/creds/app', 2],
   ['sys/policies/acl/creds/app', 2],
-])('a read of %s whose answer is lost is sent %i times', async (path, times) => {
+])('a read of %s whose response is lost is sent %i times', async (path, times) => {
   expect(await timesSent(path, vault => vault.read(path))).toBe(times);
   expect(await timesSent(path, vault => vault.send({ route: `GET /${path}` }))).toBe(times);
 });
 
-it('api goes by the engine, whatever the mount and the secret are called', async () => {
+it('api() decides on a retry by the engine type, not by the mount or secret name', async () => {
   for (const mount of ['database', 'team/data']) {
     const read = (vault: VaultClient) =>
       api(vault, 'database', { mount }).read('creds/{name}', { name: 'app' });

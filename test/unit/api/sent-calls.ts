@@ -1,7 +1,7 @@
 import { VaultClient } from '../../../src/client.ts';
 import type { Call, Reply } from '../../../src/http/request/call.ts';
 
-/** A client that keeps what it is told to send, and answers with `body`, or fails with it. */
+/** A client that records its calls and responds with `body`, or throws it if it is an error. */
 export function recordingClient(body?: unknown): { readonly vault: VaultClient; readonly sent: Call[] } {
   const sent: Call[] = [];
   class Recording extends VaultClient {

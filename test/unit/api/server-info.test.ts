@@ -8,12 +8,12 @@ test.each([
   [{ version: '1.21.0', enterprise: false }, 'vault', { namespaces: false, scan: false, pages: false }],
   [{ version: '1.14.0+ent' }, 'vault', { namespaces: true }],
   [{ version: '2.0.1', enterprise: true }, 'vault', { namespaces: true, pages: false }],
-])('%o is %s', async (health, product, can) => {
+])('serverInfo identifies the health response %o as %s', async (health, product, can) => {
   const info = await serverInfo(recordingClient(health).vault);
   expect(info).toMatchObject({ product, version: health.version, can });
 });
 
-test('a client asks once, and again after a failure', async () => {
+test('serverInfo caches its result per client, but does not cache a failure', async () => {
   const good = recordingClient({ version: '2.7.2' });
   await Promise.all([serverInfo(good.vault), serverInfo(good.vault)]);
   await serverInfo(good.vault);

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { concatBytes, fromBase64, toBase64, toHex } from '../../../src/core/bytes.ts';
 
-test('hex and base64 are as Node writes them, and base64 comes back', () => {
+test('toHex and toBase64 match Buffer, and base64 round-trips with or without padding', () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 200 }), bytes => {
       expect(toHex(bytes)).toBe(Buffer.from(bytes).toString('hex'));
@@ -13,16 +13,16 @@ test('hex and base64 are as Node writes them, and base64 comes back', () => {
   );
 });
 
-test('a megabyte becomes base64 without overflowing the stack', () => {
+test('toBase64 encodes a megabyte without overflowing the stack', () => {
   const bytes = new Uint8Array(1_000_003).map((_, at) => at * 7);
   expect(toBase64(bytes)).toBe(Buffer.from(bytes).toString('base64'));
 });
 
-test.each(['a', 'ab-_', 'YQ=a', '!'])('%j is no base64', text => {
+test.each(['a', 'ab-_', 'YQ=a', '!'])('fromBase64 rejects %j', text => {
   expect(() => fromBase64(text)).toThrow();
 });
 
-test('parts are joined in their order', () => {
+test('concatBytes joins its parts in order', () => {
   expect(concatBytes([Uint8Array.of(1), new Uint8Array(), Uint8Array.of(2, 3)])).toEqual(
     Uint8Array.of(1, 2, 3),
   );

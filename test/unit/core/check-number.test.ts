@@ -8,7 +8,7 @@ import {
 
 const { POSITIVE_INFINITY: infinity, NaN: notANumber } = Number;
 
-function refusal(message: string): unknown {
+function invalidInput(message: string): unknown {
   return expect.objectContaining({ code: 'INVALID_INPUT', message });
 }
 
@@ -27,20 +27,20 @@ describe('checkNumber', () => {
     ['5', {}, 'limit: must be a number above 0'],
     [infinity, {}, 'limit: must be a number above 0'],
     [999, { min: 1000, unit: 'milliseconds' }, 'limit: must be a number of milliseconds, 1000 or more'],
-  ])('refuses %o for %o', (value, range, message) => {
-    expect(() => checkNumber('limit', value, range)).toThrow(refusal(message));
+  ])('rejects %o for %o', (value, range, message) => {
+    expect(() => checkNumber('limit', value, range)).toThrow(invalidInput(message));
   });
 });
 
-test('checkTimeLimit takes Infinity for no limit, and refuses 0', () => {
+test('checkTimeLimit accepts Infinity as no limit, and rejects 0', () => {
   expect(checkTimeLimit('timeoutMs', infinity)).toBe(infinity);
   expect(() => checkTimeLimit('timeoutMs', 0)).toThrow('timeoutMs: must be a number of milliseconds above 0');
 });
 
 describe('checkInteger', () => {
-  test('returns a whole number in the range, its ends included', () => {
-    const taken = [1, 255].map(value => checkInteger('shares', value, { min: 1, max: 255 }));
-    expect(taken).toEqual([1, 255]);
+  test('accepts the integers at both bounds of the range', () => {
+    const accepted = [1, 255].map(value => checkInteger('shares', value, { min: 1, max: 255 }));
+    expect(accepted).toEqual([1, 255]);
   });
 
   test.each<[value: unknown, range: { min: number; max?: number }, message: string]>([
@@ -49,7 +49,7 @@ describe('checkInteger', () => {
     [2 ** 53, { min: 1 }, 'shares: must be a whole number, 1 or more'],
     ['3', { min: 1 }, 'shares: must be a whole number, 1 or more'],
     [256, { min: 1, max: 255 }, 'shares: must be a whole number from 1 to 255'],
-  ])('refuses %o for %o', (value, range, message) => {
-    expect(() => checkInteger('shares', value, range)).toThrow(refusal(message));
+  ])('rejects %o for %o', (value, range, message) => {
+    expect(() => checkInteger('shares', value, range)).toThrow(invalidInput(message));
   });
 });

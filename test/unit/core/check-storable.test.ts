@@ -4,14 +4,14 @@ import { checkStorable } from '../../../src/core/check-storable.ts';
 import { parseJson, stringifyJson } from '../../../src/core/json.ts';
 import { Secret } from '../../../src/core/secret.ts';
 
-const refusal = (value: unknown, doubles = false): string => {
+const verdict = (value: unknown, doubles = false): string => {
   try {
     checkStorable('data', value, doubles);
   } catch (error) {
     expect(error).toMatchObject({ name: 'InvalidInputError', code: 'INVALID_INPUT' });
     return (error as Error).message;
   }
-  return 'taken';
+  return 'accepted';
 };
 
 class Point {
@@ -22,7 +22,7 @@ class Point {
   }
 }
 
-describe('data that JSON would change is refused', () => {
+describe('checkStorable rejects data that JSON would change', () => {
   const cycle: { list: unknown[] } = { list: [] };
   cycle.list.push(cycle);
   test.each<[string, unknown, string]>([
@@ -31,20 +31,20 @@ describe('data that JSON would change is refused', () => {
       Buffer.from([1]),
       'is binary data, which JSON cannot hold; encode it, for example as base64',
     ],
-    ['bytes', new Uint8Array(), 'is binary data'],
-    ['a buffer of bytes', new ArrayBuffer(2), 'is binary data'],
+    ['a Uint8Array', new Uint8Array(), 'is binary data'],
+    ['an ArrayBuffer', new ArrayBuffer(2), 'is binary data'],
     ['a Map', new Map([['a', 1]]), 'is a Map, which JSON writes as {}; write a plain object or an array'],
     ['a Set', new Set(), 'is a Set, which'],
     ['an error', Object.assign(new Error('x'), { code: 1 }), 'is a Error, which'],
     ['a promise', Promise.resolve(1), 'is a Promise, which'],
-    ['a pattern', /a/, 'is a RegExp, which'],
-    ['a query', new URLSearchParams('a=1'), 'is a URLSearchParams, which'],
+    ['a RegExp', /a/, 'is a RegExp, which'],
+    ['URLSearchParams', new URLSearchParams('a=1'), 'is a URLSearchParams, which'],
     ['NaN', Number.NaN, 'is NaN, which JSON cannot hold; write null or a string'],
     ['infinity', Number.NEGATIVE_INFINITY, 'is -Infinity, which'],
-    ['a date that is none', new Date('x'), 'is an invalid date'],
+    ['an invalid Date', new Date('x'), 'is an invalid date'],
     ['a function', () => 1, 'is a function, which JSON cannot hold'],
     ['a symbol', Symbol('a'), 'is a symbol, which JSON cannot hold'],
-    ['half a character', 'a\ud800', 'is not well-formed Unicode; encode it, for example as base64'],
+    ['a lone surrogate', 'a\ud800', 'is not well-formed Unicode; encode it, for example as base64'],
     [
       'an inexact number',
       2 ** 53,
@@ -53,47 +53,47 @@ describe('data that JSON would change is refused', () => {
     ['a cycle', cycle, 'is an object that contains itself'],
   ])('%s', (_what, value, problem) => {
     const path = value === cycle ? '.list[0]' : '';
-    expect(refusal({ value })).toContain(`data.value${path}: ${problem}`);
-    expect(refusal({ a: [{ 'b.c': value }] })).toContain(`data.a[0]["b.c"]${path}: ${problem}`);
+    expect(verdict({ value })).toContain(`data.value${path}: ${problem}`);
+    expect(verdict({ a: [{ 'b.c': value }] })).toContain(`data.a[0]["b.c"]${path}: ${problem}`);
   });
 
-  test('undefined, in a list', () => {
-    expect(refusal({ list: [1, undefined] })).toBe('data.list[1]: is undefined, which JSON cannot hold');
+  test('undefined in an array', () => {
+    expect(verdict({ list: [1, undefined] })).toBe('data.list[1]: is undefined, which JSON cannot hold');
   });
 
-  test('a Map in place of the object, and a name that is no Unicode', () => {
-    expect(refusal(new Map())).toContain('data: is a Map');
-    expect(refusal({ '\ud800': 1 })).toBe('data: has a field whose name is not well-formed Unicode');
+  test('a top-level Map, and a field name with a lone surrogate', () => {
+    expect(verdict(new Map())).toContain('data: is a Map');
+    expect(verdict({ '\ud800': 1 })).toBe('data: has a field whose name is not well-formed Unicode');
   });
 
-  test('nesting without an end', () => {
+  test('nesting deeper than 500 levels', () => {
     let deep: unknown = 1;
     for (let depth = 0; depth < 100_000; depth++) deep = [deep];
-    expect(refusal(deep)).toContain(': is nested more than 500 deep');
+    expect(verdict(deep)).toContain(': is nested more than 500 deep');
   });
 
-  test('what cannot write itself', () => {
+  test('an object whose toJSON throws', () => {
     const broken = {
       toJSON() {
         throw new Error('canary');
       },
     };
-    expect(refusal({ broken })).toBe('data.broken: cannot be written as JSON');
+    expect(verdict({ broken })).toBe('data.broken: cannot be written as JSON');
   });
 
-  test('integers from 2^53 on, where the server keeps doubles', () => {
+  test('integers of 2^53 or more, if the engine stores doubles', () => {
     for (const id of [2n ** 53n, -(2n ** 60n)]) {
-      expect(refusal({ id })).toBe('taken');
-      expect(refusal({ id }, true)).toBe(
+      expect(verdict({ id })).toBe('accepted');
+      expect(verdict({ id }, true)).toBe(
         'data.id: is 2^53 or more, which this engine rounds; write a string',
       );
     }
-    expect(refusal({ id: 2 ** 60 }, true)).toContain('where numbers are not exact; write a string');
-    expect(refusal({ id: 2n ** 53n - 1n, small: -5n, huge: 1e21, part: 0.1 }, true)).toBe('taken');
+    expect(verdict({ id: 2 ** 60 }, true)).toContain('where numbers are not exact; write a string');
+    expect(verdict({ id: 2n ** 53n - 1n, small: -5n, huge: 1e21, part: 0.1 }, true)).toBe('accepted');
   });
 });
 
-test('data that has a text of its own is taken', () => {
+test('checkStorable accepts objects with toJSON, class instances and shared references', () => {
   const shared = { a: 1 };
   const data = {
     date: new Date(0),
@@ -106,7 +106,7 @@ test('data that has a text of its own is taken', () => {
     twice: [shared, shared],
     empty: [{}, []],
   };
-  expect(refusal(data)).toBe('taken');
+  expect(verdict(data)).toBe('accepted');
   expect(parseJson(stringifyJson(data))).toEqual({
     date: '1970-01-01T00:00:00.000Z',
     url: 'https://a.example/',
@@ -119,7 +119,7 @@ test('data that has a text of its own is taken', () => {
   });
 });
 
-test('whatever is taken comes back as it was given', () => {
+test('every value that checkStorable accepts survives a JSON round trip', () => {
   const values = fc.anything({
     withBigInt: true,
     withDate: false,
@@ -131,19 +131,19 @@ test('whatever is taken comes back as it was given', () => {
     withUnicodeString: true,
     withBoxedValues: false,
   });
-  let taken = 0;
+  let accepted = 0;
   fc.assert(
     fc.property(values, value => {
-      if (refusal(value) !== 'taken') return;
-      taken++;
+      if (verdict(value) !== 'accepted') return;
+      accepted++;
       expect(plain(parseJson(stringifyJson(value)))).toEqual(plain(value));
     }),
     { numRuns: 3000 },
   );
-  expect(taken).toBeGreaterThan(500);
+  expect(accepted).toBeGreaterThan(500);
 });
 
-/** Leaves out what JSON does not tell apart: -0, small bigints, prototypes, fields that are undefined. */
+/** Normalizes what JSON does not distinguish: -0, small bigints, prototypes and undefined fields. */
 function plain(value: unknown): unknown {
   if (typeof value === 'bigint') return Number.isSafeInteger(Number(value)) ? Number(value) : value;
   if (Object.is(value, -0)) return 0;

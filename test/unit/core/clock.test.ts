@@ -14,27 +14,27 @@ describe('systemClock', () => {
     expect(callback).toHaveBeenCalledOnce();
   });
 
-  test('does not call back when it was called off', () => {
+  test('does not call back after it is cancelled', () => {
     const callback = vi.fn();
     systemClock.schedule(1000, callback)();
     vi.advanceTimersByTime(10_000);
     expect(callback).not.toHaveBeenCalled();
   });
 
-  test('waits 60 days for 60 days, and can be called off in between', () => {
+  test('supports a delay of 60 days, which can be cancelled midway', () => {
     const days = 86_400_000;
     const [kept, dropped] = [vi.fn(), vi.fn()];
     systemClock.schedule(60 * days, kept);
-    const callOff = systemClock.schedule(60 * days, dropped);
+    const cancel = systemClock.schedule(60 * days, dropped);
     vi.advanceTimersByTime(59 * days);
     expect(kept).not.toHaveBeenCalled();
-    callOff();
+    cancel();
     vi.advanceTimersByTime(2 * days);
     expect(kept).toHaveBeenCalledOnce();
     expect(dropped).not.toHaveBeenCalled();
   });
 
-  test('takes a negative delay for none', () => {
+  test('treats a negative delay as 0', () => {
     const callback = vi.fn();
     systemClock.schedule(-5, callback);
     vi.advanceTimersByTime(0);

@@ -23,19 +23,19 @@ test.each([
   ['7μs', 0.007],
   ['15ns', 0.000015],
   ['4.35h', 15_660_000],
-] as const)('%j is %d ms', (value, ms) => {
+] as const)('durationMs parses %j as %d ms', (value, ms) => {
   expect(durationMs(value)).toBe(ms);
 });
 
 test.each(['', ' ', 'h', '1x', '1h ', '1 h', '--1h', '1h-1m', 'Infinity', '1e3s', '0x10', '1,5s', 'never'])(
-  '%j is no duration',
+  'durationMs rejects %j',
   value => {
     expect(() => durationMs(value)).toThrow(InvalidInputError);
   },
 );
 
 test.each([Number.NaN, Number.POSITIVE_INFINITY, undefined, null, {}, [], true, 5n])(
-  '%s is refused with the name of what it was given for',
+  'durationMs rejects %s, and names the option in the error (%#)',
   value => {
     expect(() => durationMs(value as never, 'ttl')).toThrow(
       'ttl: must be a number of seconds or a string such as "1h30m"',
@@ -43,16 +43,17 @@ test.each([Number.NaN, Number.POSITIVE_INFINITY, undefined, null, {}, [], true, 
   },
 );
 
-test('a long text is refused in no time', () => {
+test('durationMs rejects a very long string quickly', () => {
   const startedMs = performance.now();
   expect(() => durationMs(`${'1'.repeat(500_000)}x`)).toThrow(InvalidInputError);
   expect(() => durationMs(`${'1s'.repeat(500_000)}x`)).toThrow(InvalidInputError);
   expect(performance.now() - startedMs).toBeLessThan(5000);
 });
 
-test('decimals are exact', () => expect(durationMs('4.35h')).toBe(15_660_000));
+test('durationMs parses decimals without rounding errors', () =>
+  expect(durationMs('4.35h')).toBe(15_660_000));
 
-test('hours, minutes and seconds add up as Go adds them', () => {
+test('durationMs sums hours, minutes and seconds as Go does', () => {
   const unit = fc.nat({ max: 10_000 });
   fc.assert(
     fc.property(unit, unit, unit, (h, m, s) => {

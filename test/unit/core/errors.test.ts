@@ -7,7 +7,7 @@ import { transform } from 'esbuild';
 import { expect, test } from 'vitest';
 import { InvalidInputError, isVaultError, VaultError } from '../../../src/core/errors.ts';
 
-test('an error carries its code, whether a repeat may help, and its cause', () => {
+test('a VaultError has a code, a retryable flag, a docs link and a cause', () => {
   const cause = new Error('why');
   const error = new VaultError('SEALED', 'GET /sys/leader: sealed', { retryable: true, cause });
   expect(error).toBeInstanceOf(Error);
@@ -21,7 +21,7 @@ test('an error carries its code, whether a repeat may help, and its cause', () =
   expect(Object.hasOwn(new VaultError('SEALED', 'x'), 'cause')).toBe(false);
 });
 
-test('JSON holds what is safe to log and no cause', () => {
+test('the JSON of an error has the fields that are safe to log, and no cause', () => {
   const error = new InvalidInputError('secret_threshold', 'must be a whole number', {
     cause: new Error('x'),
   });
@@ -34,13 +34,13 @@ test('JSON holds what is safe to log and no cause', () => {
   });
 });
 
-test('the class name opens the stack and what inspect prints', () => {
+test('inspect() of an error shows its message and code', () => {
   const error = new InvalidInputError('key', 'must be a text');
   expect(inspect(error)).toContain('key: must be a text');
   expect(inspect(error)).toContain('INVALID_INPUT');
 });
 
-test('isVaultError tells our errors from all others, and codes apart', () => {
+test('isVaultError accepts only a VaultError, and filters by code', () => {
   const error = new InvalidInputError('key', 'must be a text');
   expect(isVaultError(error)).toBe(true);
   expect(isVaultError(error, 'INVALID_INPUT')).toBe(true);
@@ -51,7 +51,7 @@ test('isVaultError tells our errors from all others, and codes apart', () => {
   }
 });
 
-test('isVaultError knows the errors of another copy of the package', async () => {
+test('isVaultError recognizes errors from another copy of the package', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'errors-'));
   try {
     const source = await readFile(new URL('../../../src/core/errors.ts', import.meta.url), 'utf8');

@@ -5,7 +5,7 @@ import { parseJson, stringifyJson } from '../../../src/core/json.ts';
 const nul = '\u0000';
 
 describe('parseJson', () => {
-  test('gives a bigint exactly where a double cannot hold the integer', () => {
+  test('returns a bigint only for integers that a double cannot hold', () => {
     expect(parseJson('[9007199254740991,9007199254740992,-9007199254740993,18446744073709551615]')).toEqual([
       9007199254740991,
       9007199254740992n,
@@ -14,18 +14,18 @@ describe('parseJson', () => {
     ]);
   });
 
-  test('leaves long digits in strings, fractions and exponents as JSON.parse gives them', () => {
+  test('parses long digit runs in strings, fractions and exponents as JSON.parse does', () => {
     const text = '{"12345678901234567890":"12345678901234567890","a":1234567890123456.5,"b":1e20,"c":-0}';
     expect(parseJson(text)).toEqual(JSON.parse(text));
   });
 
-  test('throws a SyntaxError that speaks of the text that came', () => {
+  test('throws a SyntaxError for malformed JSON', () => {
     expect(() => parseJson('{"a":12345678901234567890')).toThrow(SyntaxError);
     expect(() => parseJson('[01234567890123456789]')).toThrow(SyntaxError);
     expect(() => parseJson('')).toThrow(SyntaxError);
   });
 
-  test('takes no string for an integer, whatever it begins with', () => {
+  test('does not mistake a string that looks like its internal marker for an integer', () => {
     const values = [
       `${nul}i5`,
       `${nul}s`,
@@ -41,7 +41,7 @@ describe('parseJson', () => {
     expect(parseJson(text)).toEqual({ big: 12345678901234567890n, list: values });
   });
 
-  test('leaves keys alone, also one that begins with NUL and stands far from its colon', () => {
+  test('preserves a key that starts with NUL and has white space before its colon', () => {
     const text = `{"\\u0000i5"${' '.repeat(100)}: 12345678901234567890}`;
     expect(parseJson(text)).toEqual({ [`${nul}i5`]: 12345678901234567890n });
   });
@@ -54,7 +54,7 @@ describe('parseJson', () => {
     ]);
   });
 
-  test('gives a __proto__ key as an ordinary key', () => {
+  test('treats __proto__ as an ordinary key', () => {
     const read = parseJson('{"__proto__":{"x":12345678901234567890}}') as object;
     expect(Object.getPrototypeOf(read)).toBe(Object.prototype);
     expect(Object.keys(read)).toEqual(['__proto__']);
@@ -68,14 +68,14 @@ describe('stringifyJson', () => {
     );
   });
 
-  test('writes strings that look like its own marks as they are', () => {
+  test('preserves strings that look like its internal markers', () => {
     const value = { [`${nul}i5`]: `${nul}i5`, b: [`x"${nul}i5`, `${nul}s`, nul] };
     expect(JSON.parse(stringifyJson(value))).toEqual(value);
     expect(stringifyJson({ ...value, big: 5n })).toBe(`${JSON.stringify(value).slice(0, -1)},"big":5}`);
   });
 });
 
-test('64-bit integers survive both ways, at any depth, beside any strings', () => {
+test('64-bit integers survive a JSON round trip at any depth, beside any strings', () => {
   const int64 = fc.bigInt({ min: -(2n ** 63n), max: 2n ** 64n - 1n });
   const text = fc.oneof(
     fc.string({ unit: 'binary' }),
@@ -101,7 +101,7 @@ test('64-bit integers survive both ways, at any depth, beside any strings', () =
   );
 });
 
-/** What comes back: a bigint that a double holds is a number, and so is an integral double past 2^53 no longer. */
+/** The value after a round trip: a safe bigint becomes a number, and an integral double past 2^53 a bigint. */
 function normal(value: unknown): unknown {
   if (typeof value === 'bigint') return Number.isSafeInteger(Number(value)) ? Number(value) : value;
   if (typeof value === 'number' && /^-?\d{16,}$/.test(String(value)) && !Number.isSafeInteger(value)) {

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { onAbort } from '../../../src/core/on-abort.ts';
 import { waitFor } from '../../../src/core/wait.ts';
 
-it('a signal that many listen to has one listener, and none when nobody does', async () => {
+it('concurrent waits share one abort listener, which is removed after the last', async () => {
   const { signal } = new AbortController();
   const work = new Promise(resolve => setImmediate(resolve));
   const waiting = Array.from({ length: 20 }, () => waitFor(work, { signal, where: 'test' }));
@@ -12,7 +12,7 @@ it('a signal that many listen to has one listener, and none when nobody does', a
   expect(getEventListeners(signal, 'abort')).toHaveLength(0);
 });
 
-it('all who listen to a signal are called once, except those who have stopped', () => {
+it('onAbort calls each callback once, except those that have unsubscribed', () => {
   const controller = new AbortController();
   const calls: string[] = [];
   onAbort(controller.signal, () => calls.push('first'));

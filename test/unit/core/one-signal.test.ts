@@ -3,7 +3,7 @@ import { systemClock } from '../../../src/core/clock.ts';
 import { pollUntil } from '../../../src/core/poll.ts';
 import { sleep } from '../../../src/core/wait.ts';
 
-it('fifteen waits with one signal do not look like a leak', async () => {
+it('thirty waits on one signal cause no MaxListenersExceededWarning', async () => {
   const warnings: string[] = [];
   const onWarning = ({ name }: Error): void => void warnings.push(name);
   process.on('warning', onWarning);
@@ -26,10 +26,10 @@ it('fifteen waits with one signal do not look like a leak', async () => {
   ]).flat();
   await new Promise(resolve => setTimeout(resolve, 20));
   controller.abort();
-  const ends = await Promise.allSettled(waits);
+  const outcomes = await Promise.allSettled(waits);
   process.off('warning', onWarning);
   expect(warnings).toEqual([]);
-  expect(ends.map(end => (end.status === 'rejected' ? end.reason.code : end.status))).toEqual(
-    Array(30).fill('ABORTED'),
-  );
+  expect(
+    outcomes.map(outcome => (outcome.status === 'rejected' ? outcome.reason.code : outcome.status)),
+  ).toEqual(Array(30).fill('ABORTED'));
 });

@@ -16,24 +16,24 @@ async function pass(ms: number): Promise<void> {
 }
 
 function poll<Seen>(
-  look: (signal: AbortSignal) => Promise<Seen>,
+  check: (signal: AbortSignal) => Promise<Seen>,
   options: Partial<PollOptions<Seen>> = {},
   done: (seen: Seen) => boolean = seen => seen === true,
 ): Promise<unknown> {
   const all = { clock: systemClock, where: 'test', timeoutMs: 10_000, intervalMs: 100, missing: () => 'it' };
-  return pollUntil(look, done, { ...all, ...options }).catch((error: unknown) => error);
+  return pollUntil(check, done, { ...all, ...options }).catch((error: unknown) => error);
 }
 
-/** A node that stands still: it takes the question and never answers. */
+/** A frozen node: it accepts the request and never responds. */
 function hang(): Promise<never> {
   return new Promise(() => {});
 }
 
 describe('pollUntil', () => {
-  it('looks until it is so, and gives what it saw last', async () => {
-    let looks = 0;
+  it('polls until the condition holds, and returns the last value', async () => {
+    let polls = 0;
     const polling = poll(
-      async () => ++looks,
+      async () => ++polls,
       {},
       seen => seen === 4,
     );
@@ -41,7 +41,7 @@ describe('pollUntil', () => {
     expect(await polling).toBe(4);
   });
 
-  it('ends with what is missing when the time is over', async () => {
+  it('throws NOT_CONVERGED with the unmet condition at the timeout', async () => {
     const polling = poll(async () => false);
     await pass(10_100);
     expect(await polling).toMatchObject({
@@ -50,25 +50,25 @@ describe('pollUntil', () => {
     });
   });
 
-  it('looks no more when a look took all the time, also when the timer was early', async () => {
-    let looks = 0;
+  it('does not poll again after a poll used the entire timeout, even if the timer fired early', async () => {
+    let polls = 0;
     const clock = { ...systemClock, monotonicMs: () => performance.now() * 0.999 };
     const polling = poll(
       () => {
-        looks++;
+        polls++;
         return hang();
       },
       { clock },
     );
     await pass(15_000);
     expect(await polling).toMatchObject({ code: 'NOT_CONVERGED' });
-    expect(looks).toBe(1);
+    expect(polls).toBe(1);
   });
 
-  it('does not wait for a look beyond the time in all, and breaks it off', async () => {
+  it('aborts a hanging poll at the overall timeout', async () => {
     let signal: AbortSignal | undefined;
-    const polling = poll(look => {
-      signal = look;
+    const polling = poll(pollSignal => {
+      signal = pollSignal;
       return hang();
     });
     await pass(9999);
@@ -81,18 +81,18 @@ describe('pollUntil', () => {
     expect(signal?.aborted).toBe(true);
   });
 
-  it('abandons a poll after pollTimeoutMs and goes on with the next, which may succeed', async () => {
-    let looks = 0;
-    const polling = poll(() => (++looks === 1 ? hang() : Promise.resolve(true)), { pollTimeoutMs: 1000 });
+  it('abandons a poll after pollTimeoutMs and starts the next, which may succeed', async () => {
+    let polls = 0;
+    const polling = poll(() => (++polls === 1 ? hang() : Promise.resolve(true)), { pollTimeoutMs: 1000 });
     await pass(1100);
     expect(await polling).toBe(true);
-    expect(looks).toBe(2);
+    expect(polls).toBe(2);
   });
 
-  it('gives a look that begins at the end two seconds all the same', async () => {
-    let looks = 0;
+  it('allows two seconds for a poll that starts just before the timeout', async () => {
+    let polls = 0;
     const late = (): Promise<boolean> => new Promise(resolve => setTimeout(() => resolve(true), 1500));
-    const polling = poll(() => (++looks === 1 ? Promise.resolve(false) : late()), {
+    const polling = poll(() => (++polls === 1 ? Promise.resolve(false) : late()), {
       timeoutMs: 200,
       intervalMs: 150,
     });
@@ -100,19 +100,19 @@ describe('pollUntil', () => {
     expect(await polling).toBe(true);
   });
 
-  it('takes a time of 0 for one look, however long that takes', async () => {
+  it('polls once without a time limit if timeoutMs is 0', async () => {
     const slow = (): Promise<boolean> => new Promise(resolve => setTimeout(() => resolve(true), 60_000));
     const polling = poll(slow, { timeoutMs: 0 });
     await pass(60_000);
     expect(await polling).toBe(true);
   });
 
-  it("ends with the caller's signal in the middle of a look that hangs", async () => {
+  it("throws ABORTED if the caller's signal aborts during a hanging poll", async () => {
     const caller = new AbortController();
     let signal: AbortSignal | undefined;
     const polling = poll(
-      look => {
-        signal = look;
+      pollSignal => {
+        signal = pollSignal;
         return hang();
       },
       { signal: caller.signal },
@@ -123,15 +123,15 @@ describe('pollUntil', () => {
     expect(signal?.aborted).toBe(true);
   });
 
-  it('does not look at all when it was called off before', async () => {
-    let looks = 0;
-    const polling = poll(async () => ++looks, { signal: AbortSignal.abort() });
+  it('does not poll if the signal is already aborted', async () => {
+    let polls = 0;
+    const polling = poll(async () => ++polls, { signal: AbortSignal.abort() });
     expect(await polling).toMatchObject({ code: 'ABORTED' });
-    expect(looks).toBe(0);
+    expect(polls).toBe(0);
   });
 
-  it('ends with what a look throws', async () => {
-    const fault = new Error('no such thing');
-    expect(await poll(() => Promise.reject(fault))).toBe(fault);
+  it('rethrows the error of a poll', async () => {
+    const error = new Error('no such thing');
+    expect(await poll(() => Promise.reject(error))).toBe(error);
   });
 });

@@ -8,7 +8,7 @@ import { reveal, Secret } from '../../../src/core/secret.ts';
 const canary = 'hvs.CANARYcanaryCANARY';
 const secret = new Secret(canary);
 
-test('reveal gives the text, of a secret or of a plain string', () => {
+test('reveal returns the text of a Secret or of a plain string', () => {
   expect(secret.reveal()).toBe(canary);
   expect(reveal(secret)).toBe(canary);
   expect(reveal(canary)).toBe(canary);
@@ -28,19 +28,19 @@ test.each([
   ['format %o', () => format('%o', secret)],
   ['format %O', () => format('%O', { secret })],
   ['format %j', () => format('%j', secret)],
-])('prints as [secret] in %s', (_way, print) => {
+])('a Secret prints as [secret] in %s', (_way, print) => {
   expect(print()).toContain('[secret]');
   expect(print()).not.toContain(canary);
 });
 
-test('is nowhere among keys, entries, clones or serialized bytes', () => {
+test('a Secret does not expose its value in keys, entries, clones or serialized bytes', () => {
   expect(Reflect.ownKeys(secret)).toEqual([]);
   expect(Object.entries({ ...secret })).toEqual([]);
   expect(structuredClone(secret)).toEqual({});
   expect(serialize(secret).toString('latin1')).not.toContain(canary);
 });
 
-test('stays hidden in what a console writes', () => {
+test('a Secret stays hidden in console.log, console.table and console.dir', () => {
   const lines: string[] = [];
   const sink = new Writable({
     write(piece, _encoding, done) {

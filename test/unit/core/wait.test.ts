@@ -12,7 +12,7 @@ describe('sleep', () => {
     return { clock: { ...systemClock, schedule }, pending };
   }
 
-  test('ends when the clock says so, and leaves no listener behind', async () => {
+  test('resolves when its timer fires, and removes its abort listener', async () => {
     const { clock, pending } = manualClock();
     const controller = new AbortController();
     const removed = vi.spyOn(controller.signal, 'removeEventListener');
@@ -22,7 +22,7 @@ describe('sleep', () => {
     expect(removed).toHaveBeenCalledOnce();
   });
 
-  test('ends at once with ABORTED when the signal fires, and calls the timer off', async () => {
+  test('rejects with ABORTED and cancels its timer when the signal aborts', async () => {
     const { clock, pending } = manualClock();
     const controller = new AbortController();
     const slept = sleep(clock, 500, { signal: controller.signal, where: 'GET /sys/leader' });
@@ -35,7 +35,7 @@ describe('sleep', () => {
     expect(pending.size).toBe(0);
   });
 
-  test('does not begin when the signal has fired already', async () => {
+  test('starts no timer if the signal is already aborted', async () => {
     const { clock, pending } = manualClock();
     await expect(sleep(clock, 500, { signal: AbortSignal.abort() })).rejects.toMatchObject({
       code: 'ABORTED',
@@ -45,11 +45,11 @@ describe('sleep', () => {
 });
 
 describe('waitAtMost', () => {
-  test('returns what the work returns', async () => {
+  test('returns the value of the promise', async () => {
     expect(await waitAtMost(60_000, Promise.resolve('done'))).toEqual({ value: 'done' });
   });
 
-  test('returns undefined when the time is over first, and ignores a later failure', async () => {
+  test('returns undefined at the timeout, and ignores a later rejection', async () => {
     let fail = (_: Error): void => {};
     const work = new Promise((_, reject) => {
       fail = reject;
@@ -58,7 +58,7 @@ describe('waitAtMost', () => {
     fail(new Error('too late'));
   });
 
-  test('rejects with what the work rejects with, or with ABORTED', async () => {
+  test('rejects with the error of the promise, or with ABORTED', async () => {
     const fault = new Error('no such thing');
     await expect(waitAtMost(60_000, Promise.reject(fault))).rejects.toBe(fault);
     const signal = AbortSignal.abort();
@@ -68,7 +68,7 @@ describe('waitAtMost', () => {
   });
 });
 
-test('waitFor leaves the work to others when the signal fires', async () => {
+test('waitFor rejects with ABORTED without cancelling the awaited promise', async () => {
   const controller = new AbortController();
   let finish = (_: string): void => {};
   const work = new Promise<string>(resolve => {
@@ -81,7 +81,7 @@ test('waitFor leaves the work to others when the signal fires', async () => {
   expect(await work).toBe('done');
 });
 
-test('abortable cleans up once, also when the wait is over at once', async () => {
+test('abortable cleans up once, even if the wait resolves synchronously', async () => {
   const cleanUp = vi.fn();
   const wait = abortable<string>({}, resolve => {
     resolve('at once');

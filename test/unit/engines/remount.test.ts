@@ -6,7 +6,7 @@ import { movingClock } from '../../support/moving-clock.ts';
 
 const move = { from: 'secret', to: 'moved', timeoutMs: 5000 };
 
-function serverThatSays(status: string, times: number): VaultClient {
+function serverReporting(status: string, times: number): VaultClient {
   const fake = createFakeVault();
   fake.faults
     .on({ path: 'sys/remount/status/*' })
@@ -20,9 +20,9 @@ function serverThatSays(status: string, times: number): VaultClient {
   });
 }
 
-it('remount reports progress while the server works', async () => {
+it('remount calls onProgress while the status is in-progress', async () => {
   const onProgress = vi.fn();
-  await remount(serverThatSays('in-progress', 3), { ...move, onProgress });
+  await remount(serverReporting('in-progress', 3), { ...move, onProgress });
   expect(onProgress).toHaveBeenCalledTimes(3);
 });
 
@@ -30,5 +30,5 @@ it.each([
   ['failure', 'SERVER_ERROR'],
   ['in-progress', 'NOT_CONVERGED'],
 ])('a remount whose status stays %s throws %s', async (status, code) => {
-  await expect(remount(serverThatSays(status, 1000), move)).rejects.toMatchObject({ code });
+  await expect(remount(serverReporting(status, 1000), move)).rejects.toMatchObject({ code });
 });

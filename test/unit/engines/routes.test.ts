@@ -20,9 +20,11 @@ const variables: Readonly<Record<string, readonly string[]>> = {
 };
 
 function expand(route: string): readonly string[] {
-  const [whole, name = ''] = /\$\{(.*?)\}/.exec(route) ?? [];
-  if (whole === undefined) return [route];
-  return (variables[name] ?? ['an/unknown/variable']).flatMap(value => expand(route.replace(whole, value)));
+  const [placeholder, name = ''] = /\$\{(.*?)\}/.exec(route) ?? [];
+  if (placeholder === undefined) return [route];
+  return (variables[name] ?? ['an/unknown/variable']).flatMap(value =>
+    expand(route.replace(placeholder, value)),
+  );
 }
 
 test('every route of the engines is an operation that the servers declare', () => {
@@ -36,7 +38,7 @@ test('every route of the engines is an operation that the servers declare', () =
   expect(routes.filter(route => !isOperation(route))).toEqual([]);
 });
 
-test('a misspelt path or a wrong method is no operation', () => {
+test('the route check detects a misspelt path and a wrong method', () => {
   expect(['POST /{+transit}/encrpyt/{name}', 'GET /{+transit}/encrypt/{name}'].filter(isOperation)).toEqual(
     [],
   );

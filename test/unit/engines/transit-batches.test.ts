@@ -13,7 +13,7 @@ async function setUp() {
   return { bodies, engine: transit(vault), fault: () => fake.faults.on({ path: 'transit/*' }) };
 }
 
-it('reads a bounded way into an endless source, and closes it when aborted', async () => {
+it('encryptMany reads ahead a bounded number of items, and closes its source when aborted', async () => {
   const { engine } = await setUp();
   let [taken, handled, closed] = [0, 0, false];
   async function* endless() {
@@ -38,7 +38,7 @@ it('reads a bounded way into an endless source, and closes it when aborted', asy
   expect([handled, closed]).toEqual([42, true]);
 });
 
-it('sends no other fields of a row, and no batch that OpenBao refuses', async () => {
+it('encryptMany omits unknown fields, and splits batches that OpenBao would reject', async () => {
   const { engine, bodies } = await setUp();
   const rows = Array.from({ length: 300 }, () => ({ plaintext: 'a', associated_data: 'b', email: 'c' }));
   const progress: number[] = [];
@@ -49,7 +49,7 @@ it('sends no other fields of a row, and no batch that OpenBao refuses', async ()
   expect(bodies.join()).not.toContain('email');
 });
 
-it('retries a batch after a server error', async () => {
+it('encryptMany retries a batch after a server error', async () => {
   const { engine, fault } = await setUp();
   fault()
     .respond(500, { errors: ['internal error'] })
@@ -57,7 +57,7 @@ it('retries a batch after a server error', async () => {
   expect(await collect(engine.encryptMany('k', ['a', 'b']))).toHaveLength(2);
 });
 
-it('does not pair items with an answer that has too few results', async () => {
+it('encryptMany throws PROTOCOL if the response has too few results', async () => {
   const { engine, fault } = await setUp();
   fault().respond(200, { data: { batch_results: [{ ciphertext: 'vault:v1:AAAA' }] } });
   await expect(collect(engine.encryptMany('k', ['a', 'b']))).rejects.toMatchObject({ code: 'PROTOCOL' });

@@ -23,7 +23,7 @@ class Complete extends WithOptions {
   readonly on = vi.fn();
 }
 
-it.each([Bare, WithOptions, Complete])('a mock of Pool hands out its own client: %o', async Pool => {
+it.each([Bare, WithOptions, Complete])('pgPool returns the client of a mocked Pool: %o', async Pool => {
   const pool = pgPool(Pool, lease, {});
   expect(await pool.query()).toBe('rows');
   for (let round = 0; round < 2; round++) {
@@ -33,7 +33,7 @@ it.each([Bare, WithOptions, Complete])('a mock of Pool hands out its own client:
   }
 });
 
-it('a mock of Pool keeps its spy for `query`', async () => {
+it('pgPool preserves the `query` spy of a mocked Pool', async () => {
   class Pool extends EventEmitter {
     readonly Client = class {};
     readonly options = {};
@@ -45,7 +45,7 @@ it('a mock of Pool keeps its spy for `query`', async () => {
   expect(pool.query).toHaveBeenCalledWith('SELECT 1');
 });
 
-it('a mock of a session may return a function for every key', () => {
+it('addCleanup tolerates a mocked session that returns a function for every key', () => {
   const member = vi.fn();
   const remove = addCleanup(new Proxy({}, { get: () => member }), async () => {});
   remove();
