@@ -29,8 +29,8 @@ test.each([
   ['an empty object', { body: { data: {} } }],
   ['a redirect to a login page', { status: 302, headers: { location: 'http://login.example' } }],
   ...[401, 404, 418, 429, 500, 503].map(status => [`status ${status}`, { status }] as const),
-] as const)("calls work without a pause when the client's own questions get %s", async (_, answer) => {
-  const { vault, clock } = mocked(() => answer);
+] as const)("calls work without backoff when the client's internal lookups get %s", async (_, response) => {
+  const { vault, clock } = mocked(() => response);
   const kv = vault.kv('secret');
   await expect(kv.get('none')).rejects.toMatchObject({ code: 'NOT_FOUND' });
   await kv.delete('app');
@@ -45,7 +45,7 @@ test('vault.secrets reports a missing secret under a strict mock', async () => {
   expect(clock.delays).toEqual([]);
 });
 
-test('questions that have timed out are not waited for again', async () => {
+test('an internal lookup that has timed out does not block later calls', async () => {
   let hangs = false;
   const { vault, sent } = mocked(() => (hangs ? new Promise<never>(() => {}) : new TransportTimeout(1000)));
   const kv = vault.withReads('leader').kv('secret');
@@ -69,11 +69,11 @@ test('derived clients share the version of a mount within one namespace', async 
     vault.withNamespace('b'),
   ])
     await client.kv('secret').delete('app');
-  const asked = sent.filter(({ path }) => path.includes('/ui/mounts/'));
-  expect(asked.map(({ headers }) => headers['X-Vault-Namespace'])).toEqual(['team', 'b']);
+  const lookups = sent.filter(({ path }) => path.includes('/ui/mounts/'));
+  expect(lookups.map(({ headers }) => headers['X-Vault-Namespace'])).toEqual(['team', 'b']);
 });
 
-describe('when an outage takes the question for the version of an engine of version 1', () => {
+describe('when the version lookup for a KV v1 mount fails in an outage', () => {
   const open = (...later: ScriptedResponse[]) => {
     const transport = scriptedTransport(networkError('ECONNREFUSED', 'connect'), ...later);
     return { vault: new VaultClient({ address, transport, clock: manualClock() }), sent: transport.sent };
@@ -85,7 +85,7 @@ describe('when an outage takes the question for the version of an engine of vers
     expect(await vault.secrets('old').get('app')).toEqual({ data: { colour: 'blue' } });
   });
 
-  test('vault.secrets does not call it missing while a rate limit hides the version', async () => {
+  test('vault.secrets does not report NOT_FOUND while the version lookup is rate limited', async () => {
     const limited = { status: 429, body: { errors: ['rate limit quota exceeded'] } };
     const { vault } = open(missing, limited, limited, limited, limited, first, {
       body: { data: { colour: 'blue' } },
@@ -93,22 +93,22 @@ describe('when an outage takes the question for the version of an engine of vers
     expect(await vault.secrets('old').get('app')).toEqual({ data: { colour: 'blue' } });
   });
 
-  test('vault.secrets does not guess where to write', async () => {
+  test('vault.secrets looks up the version again before it writes', async () => {
     const { vault, sent } = open(first, { status: 204 });
     await vault.secrets('old').write('app', {});
     expect(sent.at(-1)).toMatchObject({ method: 'POST', path: '/v1/old/app' });
   });
 
-  test('a delete of vault.kv does not pass as done', async () => {
+  test('vault.kv().delete throws instead of reporting success', async () => {
     await expect(open({ status: 204 }, first).vault.kv('old').delete('app')).rejects.toThrow('use vault.kv1');
   });
 
-  test('a list of vault.kv does not pass as empty', async () => {
+  test('vault.kv().list throws instead of returning an empty list', async () => {
     await expect(open(missing, first).vault.kv('old').list()).rejects.toThrow('use vault.kv1');
   });
 });
 
-test('a KV write leaves the seeded ids of the fake as they were released', async () => {
+test('a KV write does not change the seeded IDs of the released fake', async () => {
   const { url, transport, keys } = createFakeVault({ seed: 7 });
   const vault = new VaultClient({ address: url, transport, token: keys.root });
   await vault.auth.token.create({});
@@ -127,7 +127,7 @@ describe.each([
     expect(sent.at(-1)).toMatchObject({ method: 'POST', path: '/v1/secret/data/app' });
   });
 
-  test('one mocked "sealed" is enough for SEALED', async () => {
+  test('one mocked "Vault is sealed" response is enough for SEALED', async () => {
     const transport = scriptedTransport(
       { status: 204 },
       { status: 503, body: { errors: ['Vault is sealed'] } },
@@ -147,13 +147,13 @@ describe.each<[string, ScriptedResponse | Error]>([
   ['a policy', { status: 403, body: { errors: ['permission denied'] } }],
   ['a gateway', { status: 403 }],
   ['a gateway that validates queries', { status: 400, body: { message: 'unknown parameter' } }],
-])('when %s rejects what the client adds', (_, rejection) => {
+])('when %s rejects the limit parameter that the client adds', (_, rejection) => {
   const only = (path: string, response: ScriptedResponse) => {
     const transport = scriptedTransport(request => (request.path === path ? response : rejection));
     return new VaultClient({ address, transport, clock: manualClock() });
   };
 
-  test('a list comes without the limit', async () => {
+  test('a list is retried without the limit', async () => {
     const vault = only('/v1/secret/metadata/app?list=true', {
       body: { request_id: 'id', data: { keys: ['db', 'mail'] } },
     });
@@ -161,7 +161,7 @@ describe.each<[string, ScriptedResponse | Error]>([
   });
 });
 
-test('a mock that expects the limit keeps its empty list and its denial', async () => {
+test('an empty list or a denial from a mock that expects the limit is still reported', async () => {
   const list = (response: ScriptedResponse) => {
     const transport = scriptedTransport(response, networkError('ERR_NOCK_NO_MATCH'));
     return new VaultClient({ address, transport }).list('kv');

@@ -6,7 +6,7 @@ import { ApprovalPendingError } from '../../../src/http/errors/approval-pending.
 import { manualClock } from './manual-clock.ts';
 import { type ScriptedTransport, scriptedTransport } from './scripted-transport.ts';
 
-/** As OpenBao 2.7.2 answers a read under a control group; the token is another one. */
+/** The response of OpenBao 2.7.2 to a read under a control group, with the token replaced. */
 const held = {
   request_id: '',
   lease_id: '',
@@ -28,8 +28,8 @@ function client(transport: ScriptedTransport): VaultClient {
   return new VaultClient({ address: 'http://127.0.0.1:8200', transport, clock: manualClock(), token: 't' });
 }
 
-describe('an answer that a control group holds back', () => {
-  it('is an error of its own, is not asked for again, and shows its wrapping token to nobody', async () => {
+describe('a response that a control group holds for approval', () => {
+  it('throws APPROVAL_PENDING without a retry, and hides the wrapping token', async () => {
     const transport = scriptedTransport({ body: held });
     const error: unknown = await client(transport)
       .kv('secret')
@@ -49,7 +49,7 @@ describe('an answer that a control group holds back', () => {
     expect(transport.sent.length).toBe(1);
   });
 
-  it('does not repeat in its warnings what was sent', async () => {
+  it('has request secrets redacted from its warnings', async () => {
     const transport = scriptedTransport({ body: { ...held, warnings: ['ignored: canary-password'] } });
     const error: unknown = await client(transport)
       .kv('secret')
@@ -68,7 +68,7 @@ describe('an answer that a control group holds back', () => {
       'kv/a',
       (vault: VaultClient) => vault.request('GET /{+kv1}/{+path}', { params: { kv1: 'ns1/kv', path: 'a' } }),
     ],
-    ['a list whose path has a slash behind it', 'kv/a/', vault => vault.kv1('kv').list('a')],
+    ['a list whose path has a trailing slash', 'kv/a/', vault => vault.kv1('kv').list('a')],
     ['a namespace in a header', 'kv/a', vault => vault.withNamespace('ns1').kv1('kv').read('a')],
     [
       'a namespace in a header that its path begins with',
@@ -76,22 +76,22 @@ describe('an answer that a control group holds back', () => {
       vault => vault.withNamespace('ns1').kv1('kv').read('a'),
     ],
     [
-      'a namespace of which each has a half',
+      'a namespace split between header and path',
       'ns1/sub/kv/a',
       vault =>
         vault.withNamespace('ns1').request('GET /{+kv1}/{+path}', { params: { kv1: 'sub/kv', path: 'a' } }),
     ],
   ] as readonly [string, string, (vault: VaultClient) => Promise<unknown>][])(
-    'is told apart also for %s',
-    async (_what, creation_path, ask) => {
+    'is detected for %s',
+    async (_what, creation_path, call) => {
       const body = { ...held, wrap_info: { ...held.wrap_info, creation_path } };
-      await expect(ask(client(scriptedTransport({ body })))).rejects.toMatchObject({
+      await expect(call(client(scriptedTransport({ body })))).rejects.toMatchObject({
         code: 'APPROVAL_PENDING',
       });
     },
   );
 
-  it('is no wrap without the time it lives: nobody could say until when it may be approved', async () => {
+  it('throws UNSUPPORTED_BY_SERVER if wrap_info has no ttl', async () => {
     const { ttl: _ttl, ...wrap_info } = held.wrap_info;
     const error = await client(scriptedTransport({ body: { ...held, wrap_info } }))
       .kv('secret')
@@ -103,12 +103,12 @@ describe('an answer that a control group holds back', () => {
 
   it.each([
     [
-      'was asked for',
+      'a request with wrapTtl',
       (vault: VaultClient) =>
         vault.request('GET /{+kv1}/{+path}', { params: { kv1: 'secret/data', path: 'app' }, wrapTtl: '60s' }),
     ],
-    ['is a token wrapped anew', (vault: VaultClient) => vault.sys.wrapping.rewrap('s.old')],
-  ])('is not what a wrap is taken for that %s', async (_what, ask) => {
-    expect(JSON.stringify(await ask(client(scriptedTransport({ body: held }))))).toContain('canary');
+    ['a rewrap', (vault: VaultClient) => vault.sys.wrapping.rewrap('s.old')],
+  ])('is not confused with the response to %s', async (_what, call) => {
+    expect(JSON.stringify(await call(client(scriptedTransport({ body: held }))))).toContain('canary');
   });
 });

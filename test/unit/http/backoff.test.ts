@@ -4,7 +4,7 @@ import { parseRetryAfter, retryDelayMs } from '../../../src/http/retry/backoff.t
 
 const defaultRetry = { attempts: 4, baseDelayMs: 250, maxDelayMs: 5000 };
 
-test('a wait is below its bound, the bound doubles up to the largest', () => {
+test('retryDelayMs stays below a bound that doubles up to maxDelayMs', () => {
   fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 60 }),
@@ -18,7 +18,7 @@ test('a wait is below its bound, the bound doubles up to the largest', () => {
   );
 });
 
-test('what the server asks for is a lower bound, up to the largest wait', () => {
+test('retryDelayMs waits at least for Retry-After, up to maxDelayMs', () => {
   expect(retryDelayMs(1, defaultRetry, () => 0, 1000)).toBe(1000);
   expect(retryDelayMs(1, defaultRetry, () => 0, 1e9)).toBe(5000);
   expect(retryDelayMs(3, defaultRetry, () => 0.999, 1)).toBe(999);

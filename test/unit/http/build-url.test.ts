@@ -9,8 +9,8 @@ const segments = parseRoute('GET /{+kv2}/data/{+path}');
 const role = (value: unknown): string => buildPath(oneSegment, { role: value }, undefined);
 const path = (value: unknown): string => buildPath(segments, { kv2: 'secret', path: value }, undefined);
 
-describe('a path', () => {
-  test('begins with /v1 and holds the encoded parameters', () => {
+describe('buildPath', () => {
+  test('prefixes /v1 and encodes the parameters', () => {
     expect(role('ci')).toBe('/v1/auth/token/roles/ci');
     expect(path('app/db')).toBe('/v1/secret/data/app/db');
     expect(path('a b/ü/100%/x?y#z')).toBe('/v1/secret/data/a%20b/%C3%BC/100%25/x%3Fy%23z');
@@ -19,7 +19,7 @@ describe('a path', () => {
     expect(path('a\\b')).toBe('/v1/secret/data/a%5Cb');
   });
 
-  test('takes a mount with the slash that people copy with it', () => {
+  test('accepts a mount with a trailing slash and a path with a leading slash', () => {
     expect(buildPath(segments, { kv2: 'secret/', path: '/app' }, undefined)).toBe('/v1/secret/data/app');
   });
 
@@ -38,7 +38,7 @@ describe('a path', () => {
     ['a\0', 'has a control character at position 2'],
     ['a\u007f', 'has a control character at position 2'],
     ['\ud800', 'is not well-formed Unicode'],
-  ])('refuses %j', (value, problem) => {
+  ])('rejects %j', (value, problem) => {
     expect(() => path(value)).toThrow(InvalidInputError);
     expect(() => path(value)).toThrow(`path: ${problem}`);
   });
@@ -65,7 +65,7 @@ describe('a path', () => {
     ['wide space inside', '鍵\u3000本番', 'U+3000) at position 2'],
     ['Hangul filler', 'a\u3164', 'U+3164) at position 2'],
     ['tag without a flag', 'a\u{e0061}', 'U+E0061) at position 2'],
-  ])('refuses a name with a %s', (_what, value, where) => {
+  ])('rejects a name with a %s', (_what, value, where) => {
     expect(() => path(value)).toThrow(`path: has an invisible character (${where}; type the name again`);
     if (!value.includes('/')) expect(() => role(value)).toThrow('role: has an invisible character');
   });
@@ -90,27 +90,30 @@ describe('a path', () => {
     ['Chinese', '密钥'],
     ['emoji with selectors and tones', '👩🏽/❤\ufe0f/1\ufe0f\u20e3'],
     ['spaces', ' a b '],
-  ])('takes names in %s', (_what, value) => {
+  ])('accepts names in %s', (_what, value) => {
     expect(decodeURIComponent(path(value))).toBe(`/v1/secret/data/${value}`);
   });
 
-  test.each([undefined, null, 5, true, {}, ['a'], Symbol('a')])('refuses %s, which is no text', value => {
-    expect(() => path(value)).toThrow('path: must be a string');
-    expect(() => role(value)).toThrow('role: must be a string');
-  });
+  test.each([undefined, null, 5, true, {}, ['a'], Symbol('a')])(
+    'rejects the non-string parameter %s',
+    value => {
+      expect(() => path(value)).toThrow('path: must be a string');
+      expect(() => role(value)).toThrow('role: must be a string');
+    },
+  );
 
-  test('keeps one segment one segment', () => {
+  test('rejects a slash, ".." or an empty value in a single-segment parameter', () => {
     for (const value of ['a/b', '/a', 'a/', '/'])
       expect(() => role(value)).toThrow('role: must not contain a slash');
     expect(() => role('..')).toThrow(InvalidInputError);
     expect(() => role('')).toThrow('role: must not be empty');
   });
 
-  test('refuses a parameter that is missing', () => {
+  test('rejects a missing parameter', () => {
     expect(() => buildPath(oneSegment, undefined, undefined)).toThrow('role: must be a string');
   });
 
-  test('means the same to every URL parser, whatever was put in', () => {
+  test('returns only paths that URL parsing leaves unchanged', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 30 }), value => {
         let built: string;
@@ -131,40 +134,40 @@ describe('a path', () => {
   });
 });
 
-describe('a query', () => {
+describe('the query string of buildPath', () => {
   const query = (value: object): string => buildPath(parseRoute('GET /sys/health'), undefined, value);
 
-  test('is encoded, lists repeat their key, and what is undefined is left out', () => {
+  test('is encoded, has one key per array item, and omits undefined values', () => {
     expect(query({})).toBe('/v1/sys/health');
     expect(query({ standbyok: true, a: undefined, b: 'x y&z', c: [1, 2] })).toBe(
       '/v1/sys/health?standbyok=true&b=x%20y%26z&c=1&c=2',
     );
   });
 
-  test('follows the flag of a LIST', () => {
+  test('starts with list=true for a LIST', () => {
     const list = parseRoute('LIST /sys/policies/acl');
     expect(list.method).toBe('GET');
     expect(buildPath(list, undefined, undefined)).toBe('/v1/sys/policies/acl?list=true');
     expect(buildPath(list, undefined, { limit: 5 })).toBe('/v1/sys/policies/acl?list=true&limit=5');
   });
 
-  test.each([null, {}, Symbol('x'), () => 1])('refuses %s as a value', value => {
+  test.each([null, {}, Symbol('x'), () => 1])('rejects %s as a value', value => {
     expect(() => query({ a: value })).toThrow('a: must be a string, a number or a boolean');
   });
 
-  test('refuses broken Unicode', () => {
+  test('rejects a lone surrogate', () => {
     expect(() => query({ a: '\ud800' })).toThrow('a: is not well-formed Unicode');
   });
 });
 
-describe('an address', () => {
+describe('parseAddress', () => {
   test.each([
     ['https://vault.example:8200', 'https://vault.example:8200'],
     ['https://Vault.Example:443/', 'https://vault.example'],
     ['http://127.0.0.1:8200', 'http://127.0.0.1:8200'],
     ['http://[::1]:8200', 'http://[::1]:8200'],
     ['unix:///run/bao.sock', 'unix:///run/bao.sock'],
-  ])('%s is %s', (address, origin) => {
+  ])('normalizes %s to %s', (address, origin) => {
     expect(parseAddress(address)).toBe(origin);
   });
 
@@ -188,7 +191,7 @@ describe('an address', () => {
     ['https://vault.example/#a', 'must not contain a query, a fragment or /v1'],
     ['unix://run/bao.sock', 'must have the form unix:///absolute/path'],
     ['unix:///run/bao\n.sock', 'contains a line break'],
-  ])('%j is refused, and not repeated', (address, problem) => {
+  ])('rejects %j without echoing credentials', (address, problem) => {
     expect(() => parseAddress(address, 'nodes[1]')).toThrow(`nodes[1]: ${problem}`);
     expect(() => parseAddress(address)).not.toThrow(/CANARY/);
   });

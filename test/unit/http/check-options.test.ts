@@ -25,7 +25,7 @@ const calls: [Call, string[]][] = [
 ];
 
 it.each(calls.flatMap(([call, keys]) => keys.map(key => [key, call] as const)))(
-  'the option %s is rejected before anything is changed or read',
+  'the option %s is rejected before anything is changed or read (%#)',
   async (key, call) => {
     const { vault, sent } = open();
     await expect(call(vault, { [key]: 1 } as never)).rejects.toMatchObject({
@@ -36,14 +36,14 @@ it.each(calls.flatMap(([call, keys]) => keys.map(key => [key, call] as const)))(
   },
 );
 
-it('a misspelt option is named with its right spelling', async () => {
+it('the error for a misspelt option gives the correct spelling', async () => {
   const writing = open()
     .vault.kv('secret')
     .write('app', {}, { CAS: 0 } as never);
   await expect(writing).rejects.toThrow('CAS: has no effect; the option is called "cas"');
 });
 
-it('other keys, options that are off, and the fields of a request stay harmless', async () => {
+it('unrelated keys, disabled options and request fields are not rejected as misspelt options', async () => {
   const { vault, sent } = open();
   await vault
     .kv('secret')

@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import { observed, publish } from '../../../src/http/platform.ts';
 
-it('builds no diagnostic message outside Node', () => {
+it('publish builds no diagnostics message outside Node', () => {
   const message = vi.fn(() => ({}));
   publish('request', message);
   expect(message).not.toHaveBeenCalled();

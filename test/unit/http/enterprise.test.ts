@@ -40,14 +40,14 @@ function enterprise({ allowsForwarding = false } = {}) {
 const write = (vault: VaultClient) => vault.write('kv/app', {}, { repeat: 'never' });
 const count = async (vault: VaultClient) => (await vault.kv1('kv').read('app'))['count'];
 
-test('behind one address, requests wait until the standby has the own writes', async () => {
+test("with one address, requests wait until a performance standby has the client's writes", async () => {
   const vault = enterprise().client();
   await write(vault);
   await write(vault);
   expect([await count(vault.withReads('any')), await count(vault)]).toEqual([1, 2]);
 });
 
-test("with all nodes, the active node answers: others' writes, and own ones after that", async () => {
+test("with all nodes, the active node serves reads: 'leader' and reads after a write", async () => {
   const { client, clock } = enterprise();
   const vault = client(active);
   await write(client());
@@ -56,13 +56,13 @@ test("with all nodes, the active node answers: others' writes, and own ones afte
   expect([await count(vault), clock.delays]).toEqual([2, []]);
 });
 
-test("behind one address, reads: 'leader' asks for forwarding", async () => {
+test("with one address, reads: 'leader' requests forwarding to the active node", async () => {
   const { client } = enterprise({ allowsForwarding: true });
   await write(client());
   expect(await count(client().withReads('leader'))).toBe(1);
 });
 
-test('a server that refuses to forward is asked for it once, and still shows own writes', async () => {
+test('X-Vault-Forward is sent once if the server rejects it, and read-your-writes still holds', async () => {
   const { client, sent } = enterprise();
   const vault = client().withReads('leader');
   await write(vault);
@@ -70,7 +70,7 @@ test('a server that refuses to forward is asked for it once, and still shows own
   expect(sent.filter(({ headers }) => 'X-Vault-Forward' in headers)).toHaveLength(1);
 });
 
-test('an index that a restore has undone is given up after a minute', async () => {
+test('an index that a restore has rolled back is dropped after a minute', async () => {
   const { client, writes, clock } = enterprise();
   const vault = client();
   await write(vault);

@@ -15,7 +15,7 @@ function errorOf(status: number, ...errors: string[]) {
   });
 }
 
-describe('status and words are read together', () => {
+describe('errorFromResponse classifies by status and message', () => {
   test.each([
     [503, 'Vault is sealed', 'SealedError', 'SEALED', false],
     [500, 'core is sealed', 'SealedError', 'SEALED', false],
@@ -68,8 +68,8 @@ describe('status and words are read together', () => {
     [501, undefined, 'ServerError', 'SERVER_ERROR', false],
     [502, undefined, 'ServerError', 'SERVER_ERROR', true],
     [418, undefined, 'InvalidRequestError', 'INVALID_REQUEST', false],
-  ])('%i %s is %s with %s, worth a repeat: %s', (status, words, name, code, retryable) => {
-    const error = words === undefined ? errorOf(status) : errorOf(status, words);
+  ])('%i %s is %s with %s, retryable: %s', (status, message, name, code, retryable) => {
+    const error = message === undefined ? errorOf(status) : errorOf(status, message);
     expect(error).toBeInstanceOf(VaultError);
     expect(error).toMatchObject({ name, code, retryable, status });
   });
@@ -86,16 +86,16 @@ test.each([
   [500, 'JSON input exceeds allowed nesting depth'],
   [400, 'refused JSON input due to high complexity: exceeded maximum number of strings'],
   [413, 'http: request body too large'],
-])('%i %s says that a value is too large, and is not worth a repeat', (status, words) => {
-  expect(errorOf(status, words)).toMatchObject({
+])('%i %s is PAYLOAD_TOO_LARGE and not retryable', (status, message) => {
+  expect(errorOf(status, message)).toMatchObject({
     name: 'InvalidRequestError',
     code: 'PAYLOAD_TOO_LARGE',
     retryable: false,
   });
 });
 
-test('only what was turned away before anything was done counts as unsent', () => {
-  const unsent = (status: number, ...words: string[]) => errorOf(status, ...words).unsent;
+test('an error is unsent only if the server rejected the request before processing it', () => {
+  const unsent = (status: number, ...message: string[]) => errorOf(status, ...message).unsent;
   expect(unsent(429)).toBe(true);
   expect(unsent(412)).toBe(true);
   expect(unsent(500, 'active cluster node not found')).toBe(true);
@@ -105,7 +105,7 @@ test('only what was turned away before anything was done counts as unsent', () =
   expect(unsent(500, 'boom')).toBe(false);
 });
 
-test('the message says where, what the server said, and what to do', () => {
+test("an error message has the route, the server's errors and a hint", () => {
   expect(errorOf(503, 'Vault is sealed').message).toBe(
     'GET /sys/leader: 503 Vault is sealed (unseal this node, or use another)',
   );
@@ -113,13 +113,13 @@ test('the message says where, what the server said, and what to do', () => {
   expect(errorOf(400, 'a', 'b').message).toBe('GET /sys/leader: 400 a; b');
 });
 
-test('a list over several lines becomes one line', () => {
+test('a multi-line server error is joined into one line', () => {
   expect(errorOf(403, '2 errors occurred:\n\t* permission denied\n\t* bad token\n\n').message).toBe(
     'GET /sys/leader: 403 permission denied; bad token (the token needs "read" on this path, or it has expired)',
   );
 });
 
-test('JSON and inspect hold what is known and nothing else', () => {
+test('the JSON of a response error has exactly its public fields, and inspect shows its code', () => {
   const error = errorOf(403, 'permission denied');
   expect(JSON.parse(JSON.stringify(error))).toEqual({
     name: 'PermissionDeniedError',
@@ -138,7 +138,7 @@ test('JSON and inspect hold what is known and nothing else', () => {
   expect(inspect(error)).toContain("code: 'PERMISSION_DENIED'");
 });
 
-test('a secret that happens to be a word of the refusal does not change what it is', () => {
+test("redacting a secret that is a word of the server's error does not change the code", () => {
   const fields = {
     route: 'POST /auth/{+approle}/login',
     node: 'http://127.0.0.1:8200',

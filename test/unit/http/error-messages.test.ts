@@ -29,8 +29,8 @@ it.each<[string, Step]>([
   ['a denial', denied],
   ['a refused connection', refused],
   ['a page of a gateway', { status: 404, body: '<html>' }],
-  ['a redirect to elsewhere', { status: 302, headers: { location: 'http://login.example' } }],
-])('%s names the real path, and keeps the template in route and events', async (_, step) => {
+  ['a redirect to an unknown host', { status: 302, headers: { location: 'http://login.example' } }],
+])('the error for %s names the real path, and keeps the template in route and events', async (_, step) => {
   const { error, events } = await fail(vault => vault.kv('secret/').get('shop/mail'), step);
   expect(error.message).toMatch(/^GET \/secret\/data\/shop\/mail: /);
   expect(error.stack).toContain(error.message);
@@ -59,11 +59,11 @@ it.each<[string, (vault: VaultClient) => Promise<unknown>]>([
   ['"sudo" and "read"', vault => vault.sys.audit.list()],
   ['"sudo" and "delete"', vault => vault.sys.auth.disable('team/approle')],
   ['"sudo" and "list"', vault => vault.list('sys/leases/lookup')],
-])('a 403 says that the token needs %s', async (capability, call) => {
+])('a 403 says that the token needs %s (%#)', async (capability, call) => {
   expect((await fail(call, denied)).error.message).toContain(`the token needs ${capability} on this path`);
 });
 
-it('a denied login names no capability, and does not ask for a token', async () => {
+it('the error for a denied login names no capability, and does not suggest a token', async () => {
   const { error } = await fail(vault => vault.write('auth/kubernetes/login'), bare);
   expect(error.message).toBe(
     'POST /auth/kubernetes/login: 403 permission denied (check that an auth method is mounted at this path, and the namespace)',
@@ -71,7 +71,7 @@ it('a denied login names no capability, and does not ask for a token', async () 
 });
 
 describe('a 403 for a client without a token', () => {
-  it('says that none was sent', async () => {
+  it('says that no token was sent', async () => {
     expect((await fail(vault => vault.read('kv/a'), bare)).error.message).toContain('(no token was sent; ');
   });
 
@@ -80,7 +80,7 @@ describe('a 403 for a client without a token', () => {
     expect(error.message).toContain('(the token needs "read"');
   });
 
-  it('allows for a token in the Authorization header', async () => {
+  it('suspects an expired token if the Authorization header has one', async () => {
     const vault = new VaultClient({
       address,
       headers: { authorization: 'Bearer x' },
@@ -133,7 +133,7 @@ it('a path that reads like the message of a server does not change the code', as
   expect((await fail(vault => vault.read('kv/Vault is sealed'), limited)).error.code).toBe('RATE_LIMITED');
 });
 
-describe('a credential in a path never shows', () => {
+describe('errors and events redact a credential in a path', () => {
   const echo: Step = ({ path }) => ({
     status: 404,
     body: {
@@ -174,7 +174,7 @@ describe('a credential in a path never shows', () => {
       'in an operation',
       vault => api(vault, 'sys').write('leases/renew/{+url_lease_id}', { url_lease_id: 'a/CANARY' }),
     ],
-  ] as [string, (vault: VaultClient) => Promise<unknown>][])('%#', async (name, call) => {
+  ] as [string, (vault: VaultClient) => Promise<unknown>][])('case %#', async (name, call) => {
     for (const step of [echo, refused]) expect((await fail(call, step)).logged, name).not.toContain('CANARY');
   });
 
@@ -185,12 +185,12 @@ describe('a credential in a path never shows', () => {
     'secret/data/services.example.com-production-key',
     'transit/verify/orders',
     'sys/leases/revoke-prefix/database/creds/app',
-  ])('but %s does', async path => {
+  ])('but show the harmless path %s', async path => {
     expect((await fail(vault => vault.write(path), denied)).error.message).toContain(`POST /${path}: `);
   });
 });
 
-describe('unsent', () => {
+describe('error.unsent', () => {
   const limited = { status: 429, body: { errors: ['rate limit'] } };
   const redirect = ({ origin, path }: TransportRequest) =>
     origin === address ? { status: 307, headers: { location: other + path } } : refused;

@@ -10,7 +10,7 @@ const write = (vault: VaultClient, options?: Options) => vault.write<{ node: str
 const podIp = (origin: string) => origin.replace('node', '10.0.0.');
 const login = appRole({ roleId: 'role', secretId: 'secret' });
 
-/** Lets time pass until a call ends. Returns the node that served it, or its error code, and how long it took. */
+/** Advances the clock until a call settles. Returns the node that served it, or its error code, and its duration. */
 async function outcome({ clock }: Cluster, call: Promise<unknown>) {
   const startMs = clock.monotonicMs();
   let ended: { result: string; afterMs: number; error?: Error } | undefined;
@@ -31,8 +31,8 @@ function deadline({ clock }: Cluster, ms: number) {
   return { signal: controller.signal };
 }
 
-describe('a frozen node', () => {
-  test('that is a standby is left within a second, and for good', async () => {
+describe('failover from a frozen node', () => {
+  test('a read fails over from a standby within a second, and later reads avoid it', async () => {
     const cluster = scriptedCluster();
     const vault = cluster.client({ address: two });
     cluster.states[two] = 'frozen';
@@ -41,14 +41,14 @@ describe('a frozen node', () => {
     expect(await outcome(cluster, read(vault))).toEqual({ result: one, afterMs: 0 });
   });
 
-  test('that is the leader is left within half a second after the election', async () => {
+  test('a read fails over from the leader within half a second after the election', async () => {
     const cluster = scriptedCluster();
     cluster.states[one] = 'frozen';
     cluster.clock.schedule(7100, () => cluster.elect(two));
     expect(await outcome(cluster, read(cluster.client()))).toEqual({ result: two, afterMs: 7500 });
   });
 
-  test('is left by a caller whose deadline is too short for a stall to be noticed', async () => {
+  test("the next read fails over if the caller's deadline is too short to detect a stall", async () => {
     const cluster = scriptedCluster();
     const vault = cluster.client();
     cluster.states[one] = 'frozen';
@@ -60,7 +60,7 @@ describe('a frozen node', () => {
     });
   });
 
-  test('is left by such a caller after an outage in which no node responded', async () => {
+  test('a caller with a short deadline fails over after an outage of all nodes', async () => {
     const cluster = scriptedCluster();
     const vault = cluster.client();
     Object.assign(cluster.states, { [one]: 'frozen', [two]: 'frozen', [three]: 'frozen' });
@@ -70,7 +70,7 @@ describe('a frozen node', () => {
     expect((await outcome(cluster, read(vault, deadline(cluster, 100)))).result).toBe(three);
   });
 
-  test('is left by a caller that only reads the status with a short deadline', async () => {
+  test('a caller that only polls the status with a short deadline fails over', async () => {
     const cluster = scriptedCluster();
     const vault = cluster.client();
     cluster.states[one] = 'frozen';
@@ -84,7 +84,7 @@ describe('a frozen node', () => {
     ['that has written', { reads: 'own-writes' }],
     ["with reads: 'leader'", { reads: 'leader' }],
     ['with a namespace', { namespace: 'team', reads: 'any' }],
-  ] as const)('costs a client %s one call, although it hangs in a probe of its own', async (_, options) => {
+  ] as const)('a client %s loses only one call, even if its own probe hangs', async (_, options) => {
     const cluster = scriptedCluster('openbao');
     const vault = cluster.client({ address: two, ...options });
     if (options.reads === 'own-writes') await write(vault);
@@ -94,7 +94,7 @@ describe('a frozen node', () => {
     expect(await outcome(cluster, read(vault, deadline(cluster, 1500)))).toEqual({ result: one, afterMs: 0 });
   });
 
-  test("is not avoided by sending reads: 'leader' to a former leader, which may lag", async () => {
+  test("reads: 'leader' does not fail over to a former leader, which may lag", async () => {
     const cluster = scriptedCluster('openbao');
     cluster.override = ({ path }) =>
       path.endsWith('seal-status') ? { body: { storage_type: 'raft' } } : undefined;
@@ -109,7 +109,7 @@ describe('a frozen node', () => {
     expect(cluster.requested()).toEqual([three]);
   });
 
-  test('does not get the next attempt if a search has found no leader', async () => {
+  test('the next attempt goes to another node even if no leader was found', async () => {
     const cluster = scriptedCluster('openbao');
     cluster.states[one] = 'frozen';
     cluster.override = ({ origin, path }) =>
@@ -119,7 +119,7 @@ describe('a frozen node', () => {
     expect(await outcome(cluster, read(vault))).toEqual({ result: two, afterMs: 2000 });
   });
 
-  test('delays only one read by the probe for its version', async () => {
+  test('the version probe delays only one read', async () => {
     const cluster = scriptedCluster('openbao');
     const vault = cluster.client({ address: two });
     await write(vault);
@@ -131,7 +131,7 @@ describe('a frozen node', () => {
   test.each([
     ['a renewal', 'auth/token/renew-self', 1000],
     ['an idempotent write, which could later undo a newer one,', 'kv/a', 60_000],
-  ])('keeps %s to %s for %i ms', async (_, path, afterMs) => {
+  ])('%s to %s fails over after %i ms', async (_, path, afterMs) => {
     const cluster = scriptedCluster();
     cluster.states[two] = 'frozen';
     const vault = cluster.client({ address: two, random: () => 0 });
@@ -141,21 +141,24 @@ describe('a frozen node', () => {
     });
   });
 
-  test.each(['vault', 'openbao'] as const)('of %s gets no write from a new or idle client', async product => {
-    const cluster = scriptedCluster(product);
-    const idle = cluster.client();
-    await write(idle);
-    cluster.states[one] = 'frozen';
-    cluster.elect(three);
-    await cluster.clock.advance(10_000);
-    cluster.requested();
-    expect(await outcome(cluster, write(cluster.client()))).toEqual({ result: three, afterMs: 500 });
-    expect(await outcome(cluster, write(idle))).toEqual({ result: three, afterMs: 500 });
-    expect(cluster.requested()).toEqual([three, three]);
-  });
+  test.each(['vault', 'openbao'] as const)(
+    'on %s, a new or idle client sends the node no write',
+    async product => {
+      const cluster = scriptedCluster(product);
+      const idle = cluster.client();
+      await write(idle);
+      cluster.states[one] = 'frozen';
+      cluster.elect(three);
+      await cluster.clock.advance(10_000);
+      cluster.requested();
+      expect(await outcome(cluster, write(cluster.client()))).toEqual({ result: three, afterMs: 500 });
+      expect(await outcome(cluster, write(idle))).toEqual({ result: three, afterMs: 500 });
+      expect(cluster.requested()).toEqual([three, three]);
+    },
+  );
 
   test.each(['vault', 'openbao'] as const)(
-    'of %s gets no write through the redirect of a standby',
+    "on %s, a write does not follow a standby's redirect to the node",
     async product => {
       const cluster = scriptedCluster(product);
       cluster.states[one] = 'frozen';
@@ -166,7 +169,7 @@ describe('a frozen node', () => {
     },
   );
 
-  test('keeps a write that it has received until the timeout, because the response may still come', async () => {
+  test('a write that was already sent waits for its timeout, because the response may still arrive', async () => {
     const cluster = scriptedCluster();
     const vault = cluster.client();
     await write(vault);
@@ -176,14 +179,14 @@ describe('a frozen node', () => {
     expect(ended).toMatchObject({ result: 'TIMEOUT', afterMs: 60_000, error: { unsent: false } });
   });
 
-  test('keeps a read that would not be retried', async () => {
+  test('a read with no retries left waits for its timeout', async () => {
     const cluster = scriptedCluster();
     cluster.states[two] = 'frozen';
     const vault = cluster.client({ address: two, retry: { attempts: 1 } });
     expect(await outcome(cluster, read(vault))).toMatchObject({ result: 'TIMEOUT', afterMs: 60_000 });
   });
 
-  test('causes no more probes for a hundred stalled reads than for two', async () => {
+  test('a hundred stalled reads cause no more probes than two', async () => {
     const probesFor = async (reads: number) => {
       const cluster = scriptedCluster();
       const vault = cluster.client();
@@ -196,7 +199,7 @@ describe('a frozen node', () => {
   });
 });
 
-describe('a standby of Vault, which cannot take over while it forwards a request to a frozen leader,', () => {
+describe('a Vault standby, which cannot take over while it forwards to a frozen leader', () => {
   function frozenLeader() {
     const cluster = scriptedCluster();
     cluster.holdsForwarded = true;
@@ -205,14 +208,14 @@ describe('a standby of Vault, which cannot take over while it forwards a request
     return cluster;
   }
 
-  test('is relieved of a read, which then waits for the election', async () => {
+  test('the client abandons its read there, and waits for the election', async () => {
     const cluster = frozenLeader();
     const { result, afterMs } = await outcome(cluster, read(cluster.client({ address: two })));
     expect([result, cluster.requested()]).toEqual([three, [two, three]]);
     expect(afterMs).toBeLessThanOrEqual(13_500);
   });
 
-  test('is relieved of a read that blocks its probes too', async () => {
+  test('the client abandons its read there even if the probes hang too', async () => {
     const cluster = frozenLeader();
     const reading = outcome(cluster, read(cluster.client({ address: two })));
     Object.assign(cluster.states, { [two]: 'frozen', [three]: 'frozen' });
@@ -221,13 +224,13 @@ describe('a standby of Vault, which cannot take over while it forwards a request
     await reading;
   });
 
-  test('gets no write', async () => {
+  test('the client sends it no write', async () => {
     const cluster = frozenLeader();
     await outcome(cluster, write(cluster.client({ address: two })));
     expect(cluster.requested()).toEqual([three]);
   });
 
-  test('gets a write if only the client cannot reach the leader', async () => {
+  test('the client sends it a write if only the client cannot reach the leader', async () => {
     const cluster = scriptedCluster();
     cluster.states[one] = 'frozen';
     cluster.override = ({ origin, path }) =>
@@ -281,7 +284,7 @@ test.each([
   expect((await call(cluster.client())).data.node).toBe(two);
 });
 
-test('a failed probe does not move a request about the node to another one', async () => {
+test('a failed probe does not move a node-specific request to another node', async () => {
   const cluster = scriptedCluster();
   const vault = cluster.client({ address: two });
   cluster.states[two] = 'sealed';
@@ -315,11 +318,11 @@ test('writes that wait for an election share their probes', async () => {
   expect(cluster.sent.filter(({ path }) => path === '/v1/sys/leader').length).toBeLessThan(80);
 });
 
-describe('a leader that is sealed', () => {
+describe('a sealed leader', () => {
   test.each([
     ['all nodes', [one, two, three]],
     ['two nodes', [one, two]],
-  ])('fails no request of a client that has %s, while the others hold an election', async (_, nodes) => {
+  ])('fails no request of a client that has %s, during the election', async (_, nodes) => {
     for (const call of [read, write]) {
       const cluster = scriptedCluster();
       cluster.states[one] = 'sealed';
@@ -376,7 +379,7 @@ describe('a redirect to an unknown address', () => {
     }
   });
 
-  test('keeps its code and advice if it lasts', async () => {
+  test('throws REDIRECT_REFUSED with a hint if it persists for 30 s', async () => {
     for (const call of [read, write, (vault: VaultClient) => openSession(vault, login)]) {
       const cluster = election();
       const ended = await outcome(cluster, call(cluster.client({ address: two, nodes: [] })));
@@ -385,7 +388,7 @@ describe('a redirect to an unknown address', () => {
     }
   });
 
-  test('does not make a session give up its wrapped secret ID', async () => {
+  test('does not make a session discard its wrapped secret ID', async () => {
     const cluster = scriptedCluster();
     const redirects = [{ status: 307, headers: { location: `${podIp(one)}/v1/sys/wrapping/unwrap` } }];
     cluster.override = ({ path }) => {
@@ -403,7 +406,7 @@ describe('a redirect to an unknown address', () => {
     expect((await outcome(cluster, openSession(vault, method))).error).toBeUndefined();
   });
 
-  test('fails a request that asks for redirects at once, also after others were served', async () => {
+  test('fails a request that disables forwarding at once, even after other requests succeeded', async () => {
     const cluster = scriptedCluster();
     cluster.advertised = podIp;
     const vault = cluster.client({ address: two, nodes: [] });
@@ -413,7 +416,7 @@ describe('a redirect to an unknown address', () => {
     expect(await outcome(cluster, call)).toMatchObject({ result: 'REDIRECT_REFUSED', afterMs: 0 });
   });
 
-  test('leaves a write with unsent: false, whether it lasts or the deadline passes', async () => {
+  test('fails a write with unsent: false, whether the retries or the deadline run out', async () => {
     for (const [deadlineMs, code] of [
       [60_000, 'REDIRECT_REFUSED'],
       [1100, 'ABORTED'],
@@ -518,7 +521,7 @@ describe('a request that is not idempotent', () => {
   });
 });
 
-test('a redirect takes no second use of the token', async () => {
+test('following a redirect does not fetch the token from the authority again', async () => {
   const cluster = scriptedCluster();
   const calls: string[] = [];
   const authority = {

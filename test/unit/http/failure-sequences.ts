@@ -116,7 +116,7 @@ async function play(
       throw refused();
     }
     const fault = sequence[attempts++];
-    // A standby that is told not to forward a request has not forwarded it when it redirects.
+    // A standby that redirects a request with forwarding disabled has not forwarded it.
     const isLocal = 'X-Vault-No-Request-Forwarding' in request.headers && fault?.startsWith('307');
     requests.push(`${nodes.indexOf(request.origin) + 1}:${isLocal ? 'local-307' : (fault ?? 'served')}`);
     if (fault === undefined) return await apply(request);
@@ -141,7 +141,7 @@ async function play(
   const clock = { ...movingClock(fake), nowMs: () => fake.clock.now() - behindMs };
   const [address = '', ...more] = nodes.slice(0, scenario.addresses);
   const vault = new Client({ address, nodes: more, transport, token, clock, random: () => 0.5 });
-  await vault.sys.mounts.list(); // A client is more patient with an address that has answered before.
+  await vault.sys.mounts.list(); // A client retries for longer at an address that has responded before.
   requests.length = 0;
   const result = await operations[scenario.operation](vault, path).then(
     value => (isKvWrite(scenario) ? `ok v${Object(value).version}` : 'ok'),
@@ -152,7 +152,7 @@ async function play(
 
 const isAmbiguous = (request: string): boolean => request.replace(/^\d:|!$/g, '') in ambiguous;
 
-/** Returns each way in which the result of a run is not true. */
+/** Returns the invariants that the result of a run violates. */
 export function violations(scenario: Scenario, { requests, result, applied }: Run): string[] {
   const firstLookup = requests.indexOf('?');
   const attempts = requests.filter(request => request.includes(':'));

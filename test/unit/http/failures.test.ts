@@ -92,20 +92,25 @@ test.each([
     'no response within 50 ms; the server may have applied it',
   ],
   [new TransportTimeout(50, true), 'TIMEOUT', true, true, 'no connection within 50 ms; nothing was sent'],
-] as const)('%s is %s, worth a repeat: %s, unsent: %s', (thrown, code, retryable, unsent, words) => {
-  const error = failureFromTransport(thrown, where);
-  expect(error).toMatchObject({ name: 'RequestFailedError', code, retryable, unsent });
-  expect(error.message).toContain(at + (words.startsWith('the ') || words.startsWith('or') ? '' : words));
-  expect(error.message).toContain(words);
-});
+] as const)(
+  'the transport failure %s is %s, retryable: %s, unsent: %s',
+  (thrown, code, retryable, unsent, message) => {
+    const error = failureFromTransport(thrown, where);
+    expect(error).toMatchObject({ name: 'RequestFailedError', code, retryable, unsent });
+    expect(error.message).toContain(
+      at + (message.startsWith('the ') || message.startsWith('or') ? '' : message),
+    );
+    expect(error.message).toContain(message);
+  },
+);
 
-test('several addresses that all refuse a connection mean that nothing was sent', () => {
+test('an AggregateError of connect failures counts as unsent', () => {
   const each = networkError('ETIMEDOUT', 'connect');
   const all = Object.assign(new AggregateError([each, each]), { code: 'ETIMEDOUT' });
   expect(provablyUnsent(all)).toBe(true);
 });
 
-test('a call that was called off may have been sent, whatever the reason for it says of another', () => {
+test('an aborted call is not unsent, even if the abort reason is a connect error', () => {
   for (const reason of [networkError('ECONNREFUSED', 'connect'), new TransportTimeout(50, true)]) {
     const signal = AbortSignal.abort(reason);
     expect(failureFromTransport(reason, where, signal)).toMatchObject({
@@ -115,12 +120,12 @@ test('a call that was called off may have been sent, whatever the reason for it 
   }
 });
 
-test('an error of this package stays what it is', () => {
+test('failureFromTransport returns a VaultError unchanged', () => {
   const error = new VaultError('UNSUPPORTED_BY_FAKE', 'x');
   expect(failureFromTransport(error, where)).toBe(error);
 });
 
-test('the cause keeps words and code, and drops what transports hang on it', () => {
+test('the cause keeps its message and code, and drops paths and extra properties', () => {
   const thrown = Object.assign(networkError('HPE_INVALID_CONSTANT'), {
     rawPacket: Buffer.from('CANARY'),
     socket: { CANARY: 1 },
@@ -135,7 +140,7 @@ test('the cause keeps words and code, and drops what transports hang on it', () 
   expect(inspect(cause, { depth: 9, showHidden: true })).not.toContain('CANARY');
 });
 
-test('a cause that is its own cause comes to an end', () => {
+test('failureFromTransport terminates on a circular cause', () => {
   const thrown = networkError('ECONNRESET');
   thrown.cause = thrown;
   expect(failureFromTransport(thrown, where).code).toBe('NETWORK');

@@ -23,12 +23,12 @@ async function send(origin: string, request: Partial<TransportRequest> = {}): Pr
   return await (await fetchTransport()({ ...get, origin, ...request })).text();
 }
 
-function answerOk(_request: IncomingMessage, response: ServerResponse): void {
+function respondOk(_request: IncomingMessage, response: ServerResponse): void {
   response.end('{"a":1}');
 }
 
-describe('a request', () => {
-  test('goes out as it is, and its answer comes back with status, headers and text', async () => {
+describe('a request over fetchTransport', () => {
+  test('is sent unchanged, and returns the status, headers and text of the response', async () => {
     const { origin } = await loopback(async (request, response) => {
       const { method, url, headers } = request;
       response.writeHead(418, { 'X-A': 'b' });
@@ -57,7 +57,7 @@ describe('a request', () => {
     ]);
   });
 
-  test('follows no redirect, so that no token goes where fetch would take it', async () => {
+  test('follows no redirect, so that fetch cannot send the token elsewhere', async () => {
     const { origin } = await loopback((_request, response) =>
       response.writeHead(307, { Location: 'http://127.0.0.1:1/' }).end(),
     );
@@ -67,7 +67,7 @@ describe('a request', () => {
     expect(await response.text()).toBe('');
   });
 
-  test('is seen by MSW, and goes through any fetch that is brought', async () => {
+  test('is intercepted by MSW, and uses a custom fetch if one is passed', async () => {
     const server = setupServer(http.get('https://vault.example/v1/x', () => HttpResponse.text('mocked')));
     server.listen({ onUnhandledRequest: 'error' });
     try {
@@ -75,23 +75,23 @@ describe('a request', () => {
     } finally {
       server.close();
     }
-    const brought = vi.fn(async () => new Response('brought'));
-    const response = await fetchTransport(brought)({ ...get, origin: 'https://vault.example' });
+    const customFetch = vi.fn(async () => new Response('brought'));
+    const response = await fetchTransport(customFetch)({ ...get, origin: 'https://vault.example' });
     expect(await response.text()).toBe('brought');
-    expect(brought).toHaveBeenCalledWith(
+    expect(customFetch).toHaveBeenCalledWith(
       'https://vault.example/v1/x',
       expect.objectContaining({ redirect: 'manual' }),
     );
   });
 
-  test('to a unix socket is refused', async () => {
+  test('to a unix socket is rejected', async () => {
     await expect(send('unix:///run/bao.sock')).rejects.toMatchObject({
       code: 'INVALID_INPUT',
       message: 'address: fetch does not support unix sockets; use the Node transport',
     });
   });
 
-  test('whose redirect the platform hides is refused, as in browsers', async () => {
+  test('throws REDIRECT_REFUSED for an opaque redirect, as in browsers', async () => {
     const hidden = { type: 'opaqueredirect', status: 0 } as Response;
     const transport = fetchTransport(async () => hidden);
     await expect(transport({ ...get, origin: 'https://vault.example' })).rejects.toMatchObject({
@@ -99,18 +99,18 @@ describe('a request', () => {
     });
   });
 
-  test('that nobody accepts was not sent', async () => {
-    const { origin, server } = await loopback(answerOk);
+  test('counts as unsent if the connection is refused', async () => {
+    const { origin, server } = await loopback(respondOk);
     await new Promise(resolve => server.close(resolve));
     const error = await send(origin).catch((thrown: unknown) => thrown);
     expect(provablyUnsent(error)).toBe(true);
   });
 
-  test('streams its body, no faster than it is sent', async () => {
-    let made = 0;
-    async function* pieces(): AsyncGenerator<Uint8Array> {
+  test('streams its body with backpressure', async () => {
+    let produced = 0;
+    async function* chunks(): AsyncGenerator<Uint8Array> {
       for (let at = 0; at < 300; at++) {
-        made++;
+        produced++;
         yield new Uint8Array(1e5).fill(97);
       }
     }
@@ -122,14 +122,14 @@ describe('a request', () => {
       await gate;
       response.end(String((await bodyOf(request)).length));
     });
-    const sent = send(origin, { method: 'POST', body: pieces() });
+    const sent = send(origin, { method: 'POST', body: chunks() });
     await delay(150);
-    expect(made).toBeLessThan(200);
+    expect(produced).toBeLessThan(200);
     proceed();
     expect(await sent).toBe(String(300 * 1e5));
   });
 
-  test('whose source fails is an error and closes the source', async () => {
+  test('rejects and closes its body source if the source throws', async () => {
     let ended = false;
     async function* failing(): AsyncGenerator<Uint8Array> {
       try {
@@ -144,31 +144,31 @@ describe('a request', () => {
     expect(ended).toBe(true);
   });
 
-  test.each(['called off', 'hung up on', 'refused at the head'])(
-    'that is %s reads its source no further and closes it',
+  test.each(['aborted', 'disconnected', 'denied before its body is read'])(
+    'that is %s stops reading its body source and closes it',
     async end => {
-      let [made, ended] = [0, false];
-      async function* pieces(): AsyncGenerator<Uint8Array> {
+      let [produced, ended] = [0, false];
+      async function* chunks(): AsyncGenerator<Uint8Array> {
         try {
-          for (; made < 1000; made++) yield new Uint8Array(1e5);
+          for (; produced < 1000; produced++) yield new Uint8Array(1e5);
         } finally {
           ended = true;
         }
       }
       const controller = new AbortController();
       const { origin } = await loopback((request, response) => {
-        if (end === 'called off') setTimeout(() => controller.abort(), 50);
-        else if (end === 'hung up on') setTimeout(() => request.socket.destroy(), 50);
+        if (end === 'aborted') setTimeout(() => controller.abort(), 50);
+        else if (end === 'disconnected') setTimeout(() => request.socket.destroy(), 50);
         else response.writeHead(403).end();
       });
-      await send(origin, { method: 'POST', body: pieces(), signal: controller.signal }).catch(() => {});
+      await send(origin, { method: 'POST', body: chunks(), signal: controller.signal }).catch(() => {});
       await vi.waitFor(() => expect(ended).toBe(true), patiently);
-      expect(made).toBeLessThan(200);
+      expect(produced).toBeLessThan(200);
     },
   );
 });
 
-describe('an answer that is cut off', () => {
+describe('a truncated response over fetchTransport', () => {
   test.each([
     'HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\n{"a":',
     'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n5\r\n{"a":\r\n',
@@ -182,10 +182,10 @@ describe('an answer that is cut off', () => {
   });
 });
 
-describe('time', () => {
+describe('the timeout of fetchTransport', () => {
   stopTime();
 
-  test('runs out before the head', async () => {
+  test('expires before the response headers arrive', async () => {
     const { origin, asked } = await heldBack();
     const sending = failureOf(send(origin, { timeoutMs: 50 }));
     await asked();
@@ -198,10 +198,10 @@ describe('time', () => {
   testTimeOfPieces(fetchTransport());
 });
 
-describe('an abort', () => {
-  test('before, during and after the request', async () => {
+describe('aborting fetchTransport', () => {
+  test('rejects before and during a request, and a finished request leaves no listener', async () => {
     const { origin, sockets } = await loopback((request, response) =>
-      request.url === '/v1/slow' ? controller.abort(new Error('enough')) : answerOk(request, response),
+      request.url === '/v1/slow' ? controller.abort(new Error('enough')) : respondOk(request, response),
     );
     const controller = new AbortController();
     await expect(send(origin, { signal: AbortSignal.abort(new Error('early')) })).rejects.toThrow('early');
@@ -212,7 +212,7 @@ describe('an abort', () => {
     await expect(send(origin, { path: '/v1/slow', signal: controller.signal })).rejects.toThrow('enough');
   });
 
-  test('in the middle of a stream breaks it', async () => {
+  test('in the middle of a stream rejects the pending read', async () => {
     const { origin } = await loopback((_request, response) => void response.write('x'));
     const controller = new AbortController();
     const response = await fetchTransport()({ ...get, origin, signal: controller.signal });
@@ -223,7 +223,7 @@ describe('an abort', () => {
     await expect(next).rejects.toThrow('enough');
   });
 
-  test('of the reader gives the connection up', async () => {
+  test('by cancelling the stream closes the connection', async () => {
     const { origin, sockets } = await loopback((_request, response) => void response.write('x'.repeat(1000)));
     const response = await fetchTransport()({ ...get, origin });
     await response.stream().cancel();

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { InvalidInputError } from '../../../src/core/errors.ts';
 import { checkCallHeaders, checkNamespace, checkToken } from '../../../src/http/request/headers.ts';
 
-test('a token of printable characters is taken as it is', () => {
+test('checkToken returns a token of printable characters unchanged', () => {
   expect(checkToken('hvs.CAESIJ-_=')).toBe('hvs.CAESIJ-_=');
 });
 
@@ -18,7 +18,7 @@ test.each([
   null,
   5,
   {},
-])('%j is no token, and is not repeated', token => {
+])('checkToken rejects %j without echoing it', token => {
   expect(() => checkToken(token)).toThrow(InvalidInputError);
   expect(() => checkToken(token)).toThrow(
     /^token: (?:must be a non-empty string of printable characters|.*; remove it$)/,
@@ -33,11 +33,11 @@ test.each([
   ['', ''],
   ['/', ''],
   ['v1.2', 'v1.2'],
-])('the namespace %j travels as %j', (namespace, sent) => {
+])('the namespace %j is sent as %j', (namespace, sent) => {
   expect(checkNamespace(namespace)).toBe(sent);
 });
 
-test.each(['..', 'a/../b', 'a/.', 'a//b', undefined, null, 5])('%j is no namespace', namespace => {
+test.each(['..', 'a/../b', 'a/.', 'a//b', undefined, null, 5])('checkNamespace rejects %j', namespace => {
   expect(() => checkNamespace(namespace)).toThrow(/^namespace: must be a path such as "team"/);
 });
 
@@ -48,7 +48,7 @@ test.each([
   expect(() => checkNamespace(namespace)).toThrow(`namespace: ${problem}`);
 });
 
-test('headers that a line can hold are taken', () => {
+test('checkCallHeaders accepts valid headers', () => {
   expect(() => checkCallHeaders({ 'X-Vault-Wrap-TTL': '5m', 'X-Request-Id': 'a b' })).not.toThrow();
 });
 
@@ -70,7 +70,7 @@ test.each([
   [{ Host: 'evil' }, 'headers.Host: cannot be set here'],
   [{ 'Content-Length': '0' }, 'headers.Content-Length: cannot be set here'],
   [{ 'Transfer-Encoding': 'chunked' }, 'headers.Transfer-Encoding: cannot be set here'],
-])('%j is refused, its value not repeated', (headers, message) => {
+])('checkCallHeaders rejects %j without echoing the value', (headers, message) => {
   expect(() => checkCallHeaders(headers as never)).toThrow(message);
   expect(() => checkCallHeaders(headers as never)).not.toThrow(/CANARY/);
 });

@@ -27,7 +27,7 @@ describe.each([401, 403, 404, 405])("a gateway's %i", status => {
     { message: 'no route' },
     { errors: [{ code: 1 }] },
     { request_id: '1', data: null },
-  ])('with the body %j says nothing about secrets or tokens', async body => {
+  ])('with the body %j throws PROTOCOL, not NOT_FOUND or PERMISSION_DENIED', async body => {
     const { vault, get } = open([{ status, body }]);
     for (const call of [
       get,
@@ -54,25 +54,25 @@ describe.each([
   ...[408, 502, 503, 504].map(status => ({ status, body: '<html>' })),
   { status: 500, body: { errors: ['failed to get the response: connection refused'] } },
 ])("after a proxy's $status", page => {
-  test('a read goes to the next node at once, and the next read starts there', async () => {
+  test('a read fails over at once, and the next read starts at the new node', async () => {
     const { get, sent, clock } = open([page, secret], { nodes: [two] });
     await get();
     await get();
     expect([sent.map(({ origin }) => origin), clock.delays]).toEqual([[one, two, two], []]);
   });
 
-  test('a health check goes to the next node too', async () => {
+  test('a health check fails over too', async () => {
     const { vault } = open([page, { body: { initialized: true } }], { nodes: [two] });
     expect((await vault.sys.health()).state).toBe('active');
   });
 
-  test('a read is repeated for retry.forMs', async () => {
+  test('a read is retried for retry.forMs', async () => {
     const { get, clock } = open([page], { retry: { forMs: 20_000 } });
     await expect(get()).rejects.toMatchObject({ status: page.status, retryable: true });
     expect(clock.monotonicMs()).toBe(20_000);
   });
 
-  test('a write is not repeated, and the next one goes to the next node', async () => {
+  test('a write is not retried, and the next write goes to the next node', async () => {
     const { vault, sent } = open([page, secret], { nodes: [two], reads: 'any' });
     await expect(vault.write('auth/token/create')).rejects.toMatchObject({ unsent: false });
     await vault.write('auth/token/create');
@@ -80,10 +80,10 @@ describe.each([
   });
 });
 
-describe('one address that has been working', () => {
+describe('a single address that may be a load balancer', () => {
   const sealed = { status: 503, body: { errors: ['Vault is sealed'] } };
 
-  test('is asked again after a sealed node, or a redirect to a hidden one', async () => {
+  test('a read is retried after a sealed node, or a redirect to a hidden node', async () => {
     const redirect = { status: 307, headers: { location: `${two}/v1/secret/data/app` } };
     const { get, sent } = open([secret, sealed, sealed, redirect, secret]);
     await get();
@@ -91,7 +91,7 @@ describe('one address that has been working', () => {
     expect(sent.map(({ origin }) => origin)).toEqual([one, one, one, one, one]);
   });
 
-  test('takes a KV write after two sealed nodes, and finds one that a sealing node carried out', async () => {
+  test('a KV write is retried after two sealed nodes, but not if a sealing node applied it', async () => {
     const mount = { body: { data: { options: { version: '2' } } } };
     const twice = open([mount, sealed, sealed, { body: { data: { version: 1 } } }]);
     expect(await twice.vault.kv('secret').write('app', {})).toEqual({ version: 1 });
@@ -100,7 +100,7 @@ describe('one address that has been working', () => {
     expect(midway.sent.filter(({ method }) => method === 'POST')).toHaveLength(1);
   });
 
-  test('and stays sealed is not waited for, and costs more requests only once', async () => {
+  test('a lasting seal throws SEALED without backoff, and only the first call retries', async () => {
     const { get, clock } = open([secret, sealed]);
     await get();
     await expect(get()).rejects.toMatchObject({ code: 'SEALED', attempts: 12 });
@@ -119,8 +119,8 @@ test.each([
   ).rejects.toThrow(advice);
 });
 
-describe('the headers of a client', () => {
-  test('go with its own questions and with derived clients, and give way to those of a call', async () => {
+describe('the headers option of a client', () => {
+  test('applies to internal lookups and derived clients, and call headers override it', async () => {
     const { vault, sent } = open([secret], {
       headers: { Authorization: new Secret('Bearer CANARY'), 'x-team': 'a' },
     });
@@ -136,7 +136,7 @@ describe('the headers of a client', () => {
     expect(inspect(vault, { showHidden: true, depth: 9 })).not.toContain('CANARY');
   });
 
-  test('are not shown when a gateway repeats its credentials', async () => {
+  test('has its credentials redacted when a gateway echoes them', async () => {
     const { get } = open([{ status: 401, body: { errors: ['bad: CANARY-1, CANARY-2 of billing'] } }], {
       headers: { Authorization: 'Bearer CANARY-1', 'X-Api-Key': 'CANARY-2', 'X-Team': 'billing' },
     });
@@ -167,7 +167,7 @@ test.each([302, 307])(
   },
 );
 
-test('a write that may have arrived is not called unsent because its last attempt was', async () => {
+test('a write that may have been applied is not unsent just because its last attempt was', async () => {
   const { vault } = open([{ status: 502 }, networkError('ECONNREFUSED', 'connect')]);
   await expect(vault.kv1('kv').write('a', {})).rejects.toMatchObject({ status: 502, unsent: false });
 });

@@ -22,11 +22,11 @@ function notFound(errors: string[] = [], warnings: string[] = []) {
   return Promise.reject(errorFromResponse(fields));
 }
 
-test('the names of a LIST are its keys', async () => {
+test('listKeys returns the keys of a LIST response', async () => {
   expect(await list({ data: { keys: ['a', 'b/'] } })).toEqual(['a', 'b/']);
 });
 
-test('a 404 without words is an empty list, one with words is an error', async () => {
+test('listKeys treats a bare 404 as an empty list, and a 404 with a message as an error', async () => {
   expect(await listKeys(notFound())).toEqual([]);
   await expect(listKeys(notFound(['no handler for route']))).rejects.toMatchObject({
     code: 'UNSUPPORTED_BY_SERVER',
@@ -40,7 +40,7 @@ test('a 404 without words is an empty list, one with words is an error', async (
 });
 
 test.each([undefined, {}, { data: null }, { data: {} }, { data: { keys: 'a' } }])(
-  '%j is no list',
+  'listKeys throws PROTOCOL for the body %j',
   async body => {
     await expect(list(body)).rejects.toMatchObject({ code: 'PROTOCOL' });
   },
@@ -48,17 +48,17 @@ test.each([undefined, {}, { data: null }, { data: {} }, { data: { keys: 'a' } }]
 
 const ignored = (names: string) => [`Endpoint ignored these unrecognized parameters: [${names}]`];
 
-test('an empty list that came with a warning about paging is empty', async () => {
+test('listKeys treats missing keys as an empty list if the server warns about paging parameters', async () => {
   expect(await list({ data: {}, warnings: ignored('limit') })).toEqual([]);
   await expect(list({ data: {}, warnings: ['something else'] })).rejects.toMatchObject({ code: 'PROTOCOL' });
 });
 
-describe('a list on a route with pages', () => {
-  /** A server that sorts by code points and lets a policy allow so many names at a time. */
+describe('listPages', () => {
+  /** A server that sorts by code points, with a policy that allows at most `most` names per page. */
   function server(names: readonly string[], most = Number.POSITIVE_INFINITY) {
-    const asked: PageQuery[] = [];
-    const ask = async (query: PageQuery) => {
-      asked.push(query);
+    const queries: PageQuery[] = [];
+    const requestPage = async (query: PageQuery) => {
+      queries.push(query);
       const { after, limit = 0 } = query;
       if (limit > most || (limit < 0 && most < 1000)) throw denied();
       const from = after === undefined ? 0 : names.indexOf(after) + 1;
@@ -66,7 +66,7 @@ describe('a list on a route with pages', () => {
       if (keys.length === 0) await notFound();
       return { data: { keys } } as unknown as Envelope<KeyList>;
     };
-    return { ask, asked };
+    return { requestPage, queries };
   }
 
   function denied() {
@@ -76,56 +76,56 @@ describe('a list on a route with pages', () => {
 
   const names = ['a', 'b', 'c', 'd', 'e'];
 
-  test('costs one request where no policy limits it', async () => {
-    const { ask, asked } = server(names);
-    expect(await listPages({}, ask)).toEqual(names);
-    expect(asked).toEqual([{ after: undefined, limit: -1 }]);
+  test('sends one request if no policy limits the page size', async () => {
+    const { requestPage, queries } = server(names);
+    expect(await listPages({}, requestPage)).toEqual(names);
+    expect(queries).toEqual([{ after: undefined, limit: -1 }]);
   });
 
-  test.each([1, 2, 3, 5, 6])('is whole where a policy allows %i at a time', async most => {
+  test.each([1, 2, 3, 5, 6])('returns the complete list if a policy allows %i names per page', async most => {
     const client = {};
-    const { ask, asked } = server(names, most);
-    expect(await listPages(client, ask)).toEqual(names);
-    expect(await listPages(client, ask, { limit: 4 })).toEqual(names.slice(0, 4));
-    expect(await listPages(client, ask, { after: 'b' })).toEqual(['c', 'd', 'e']);
-    // What was refused once is not asked for again.
-    expect(asked.filter(({ limit = 0 }) => limit !== 0)).toEqual([{ after: undefined, limit: -1 }]);
+    const { requestPage, queries } = server(names, most);
+    expect(await listPages(client, requestPage)).toEqual(names);
+    expect(await listPages(client, requestPage, { limit: 4 })).toEqual(names.slice(0, 4));
+    expect(await listPages(client, requestPage, { after: 'b' })).toEqual(['c', 'd', 'e']);
+    // A limit that was denied once is not requested again.
+    expect(queries.filter(({ limit = 0 }) => limit !== 0)).toEqual([{ after: undefined, limit: -1 }]);
   });
 
-  test('is denied when the pages are too', async () => {
-    const ask = () => Promise.reject(denied());
-    await expect(listPages({}, ask)).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
-    await expect(listUnordered(ask)).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
+  test('throws PERMISSION_DENIED if the pages are denied too', async () => {
+    const requestPage = () => Promise.reject(denied());
+    await expect(listPages({}, requestPage)).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
+    await expect(listUnordered(requestPage)).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
   });
 
-  test('is cut here when the server knows no pages, which is asked once', async () => {
+  test('pages on the client if the server ignores paging parameters, and sends them only once', async () => {
     const sorted = ['a', 'ab', 'b', '\uff5e', '\u{1f511}'];
-    const asked: PageQuery[] = [];
-    const ask = async (query: PageQuery) => {
-      asked.push(query);
+    const queries: PageQuery[] = [];
+    const requestPage = async (query: PageQuery) => {
+      queries.push(query);
       const unknown = Object.keys(query).filter(name => query[name as keyof PageQuery] !== undefined);
       const warnings = unknown.length > 0 ? ignored(unknown.join(' ')) : null;
       return { data: { keys: sorted }, warnings } as unknown as Envelope<KeyList>;
     };
     const client = {};
-    expect(await listPages(client, ask, { after: 'a', limit: 2 })).toEqual(['ab', 'b']);
-    expect(await listPages(client, ask, { after: '\uff5e' })).toEqual(['\u{1f511}']);
-    expect(await listPages(client, ask)).toEqual(sorted);
-    expect(asked).toEqual([{ after: 'a', limit: 2 }, {}, {}]);
+    expect(await listPages(client, requestPage, { after: 'a', limit: 2 })).toEqual(['ab', 'b']);
+    expect(await listPages(client, requestPage, { after: '\uff5e' })).toEqual(['\u{1f511}']);
+    expect(await listPages(client, requestPage)).toEqual(sorted);
+    expect(queries).toEqual([{ after: 'a', limit: 2 }, {}, {}]);
   });
 
-  test('whose pages cannot be followed is whole or refused', async () => {
-    expect(await listUnordered(server(names).ask)).toEqual(names);
-    expect(await listUnordered(server(names, 6).ask)).toEqual(names);
+  test('returns an unordered list complete, or throws PERMISSION_DENIED', async () => {
+    expect(await listUnordered(server(names).requestPage)).toEqual(names);
+    expect(await listUnordered(server(names, 6).requestPage)).toEqual(names);
     for (const most of [5, 2]) {
-      expect(await listUnordered(server(names, most).ask)).toEqual(names);
-      const ignoringAfter: RequestPage = ({ limit }) => server(names, most).ask({ limit });
+      expect(await listUnordered(server(names, most).requestPage)).toEqual(names);
+      const ignoringAfter: RequestPage = ({ limit }) => server(names, most).requestPage({ limit });
       await expect(listUnordered(ignoringAfter)).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
     }
   });
 });
 
-test('an answer that was asked for wrapped and came unwrapped is refused', () => {
+test('wrapInfo throws if a response that should be wrapped arrives unwrapped', () => {
   const info = { token: 't' };
   expect(wrapInfo({ wrap_info: info } as never)).toBe(info);
   expect(() => wrapInfo({ wrap_info: null } as never)).toThrow('arrived unwrapped, and was discarded');

@@ -1,11 +1,11 @@
 import type { Clock } from '../../../src/core/clock.ts';
 
 export interface ManualClock extends Clock {
-  /** Every delay that was asked for, in order. */
+  /** Every scheduled delay, in order. */
   readonly delays: number[];
 }
 
-/** A clock on which every delay is over at once; it tells what was waited for. */
+/** A clock that records each delay and lets it elapse at once. */
 export function manualClock(startMs = 0): ManualClock {
   let nowMs = startMs;
   const delays: number[] = [];
@@ -16,10 +16,10 @@ export function manualClock(startMs = 0): ManualClock {
     schedule(delayMs, callback) {
       delays.push(delayMs);
       nowMs += delayMs;
-      let open = true;
-      queueMicrotask(() => open && callback());
+      let isPending = true;
+      queueMicrotask(() => isPending && callback());
       return () => {
-        open = false;
+        isPending = false;
       };
     },
   };

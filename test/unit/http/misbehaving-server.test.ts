@@ -8,7 +8,7 @@ import type { Transport } from '../../../src/http/transport.ts';
 import { nodeTransport } from '../../../src/node/transport/node-transport.ts';
 import { bodyOf, loopback, rawLoopback } from '../node/loopback.ts';
 
-/* The whole client against servers that are not Vault, or are Vault no more: over a real socket, by both transports. */
+/* Tests the client against servers that are not Vault or that misbehave, over real sockets and every transport. */
 const canary = 'canary-token-of-this-file';
 const share = 'c0ffee'.repeat(11);
 
@@ -31,7 +31,7 @@ async function failure(call: Promise<unknown>): Promise<VaultError> {
   return error;
 }
 
-function answer(response: ServerResponse, status: number, type: string, body: string): void {
+function respond(response: ServerResponse, status: number, type: string, body: string): void {
   response.writeHead(status, { 'Content-Type': type }).end(body);
 }
 
@@ -41,14 +41,14 @@ describe.each<[string, () => Transport]>([
   ['node:http', () => nodeTransport()],
   ['its own HTTP/1.1', () => nodeTransport({ useNodeHttp: false })],
   ['fetch', () => fetchTransport()],
-])('over %s', (_name, makeTransport) => {
+])('over %s', (_name, createTransport) => {
   function client(origin: string, nodes: readonly string[] = []): VaultClient {
     const retry = { attempts: 2, baseDelayMs: 1 };
-    return new VaultClient({ address: origin, nodes, token: canary, transport: makeTransport(), retry });
+    return new VaultClient({ address: origin, nodes, token: canary, transport: createTransport(), retry });
   }
 
-  test.each([200, 404, 403])('a page of a web server with %i is not taken for an answer', async status => {
-    const { origin } = await loopback((_, response) => answer(response, status, 'text/html', html));
+  test.each([200, 404, 403])('an HTML page with status %i throws PROTOCOL', async status => {
+    const { origin } = await loopback((_, response) => respond(response, status, 'text/html', html));
     const error = await failure(client(origin).sys.sealStatus());
     expect(error).toMatchObject({ name: 'RequestFailedError', code: 'PROTOCOL', retryable: false });
     expect(error.message).toBe(
@@ -57,34 +57,34 @@ describe.each<[string, () => Transport]>([
     );
   });
 
-  test('a 502 page of a proxy is the failure of a server, and a read is tried again', async () => {
-    let asked = 0;
+  test("a proxy's 502 page throws SERVER_ERROR after the read is retried", async () => {
+    let requests = 0;
     const { origin } = await loopback((_, response) => {
-      asked += 1;
-      answer(response, 502, 'text/html', html);
+      requests += 1;
+      respond(response, 502, 'text/html', html);
     });
     const error = await failure(client(origin).sys.sealStatus());
     expect(error).toMatchObject({ name: 'ServerError', code: 'SERVER_ERROR', status: 502, attempts: 2 });
     expect(error.message).toBe('GET /sys/seal-status: 502 a proxy got no response from the server');
-    expect(asked).toBe(2);
+    expect(requests).toBe(2);
   });
 
   test.each([
-    ['JSON that ends early', '{"type":"shamir","initia'],
-    ['no JSON', 'OK'],
-    ['a text', '"OK"'],
+    ['truncated JSON', '{"type":"shamir","initia'],
+    ['plain text', 'OK'],
+    ['a JSON string', '"OK"'],
     ['a number', '7'],
     ['null', 'null'],
-  ])('%s is not taken for an answer', async (_what, body) => {
-    const { origin } = await loopback((_, response) => answer(response, 200, 'application/json', body));
+  ])('a response body of %s throws PROTOCOL', async (_what, body) => {
+    const { origin } = await loopback((_, response) => respond(response, 200, 'application/json', body));
     const error = await failure(client(origin).sys.sealStatus());
     expect(error).toMatchObject({ name: 'RequestFailedError', code: 'PROTOCOL', retryable: false });
     expect(error.message).toContain(`GET /sys/seal-status: ${origin} responded with status 200 and`);
   });
 
-  test('JSON of another service is told by what is missing', async () => {
+  test('JSON from another service throws PROTOCOL for the missing fields', async () => {
     const { origin } = await loopback((_, response) =>
-      answer(response, 200, 'application/json', '{"status":"UP"}'),
+      respond(response, 200, 'application/json', '{"status":"UP"}'),
     );
     const vault = client(origin);
     for (const call of [
@@ -104,7 +104,7 @@ describe.each<[string, () => Transport]>([
     }
   });
 
-  test('an answer that breaks off is a broken connection, whose work may have been done', async () => {
+  test('a truncated response throws NETWORK, and warns that the request may have been applied', async () => {
     const { origin } = await rawLoopback(socket => {
       socket.end('HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: 500\r\n\r\n{"type":');
     });
@@ -118,32 +118,32 @@ describe.each<[string, () => Transport]>([
     expect(error.message).toContain('(the connection broke; the server may have applied it)');
   });
 
-  test('an answer to init that breaks off is asked for once, and says that it may have been done', async () => {
-    let asked = 0;
+  test('init is not retried after a truncated response, and warns that it may have been applied', async () => {
+    let requests = 0;
     const { origin } = await rawLoopback(socket => {
-      asked += 1;
+      requests += 1;
       socket.end(`HTTP/1.1 200 OK\r\nContent-Length: 500\r\n\r\n{"keys":["${share}`);
     });
     const init = client(origin).sys.init({ secret_shares: 1, secret_threshold: 1 });
     const error = await failure(init);
     expect(error).toMatchObject({ code: 'NETWORK', unsent: false });
     expect(error.message).toContain('the server may have applied it');
-    expect(asked).toBe(1);
+    expect(requests).toBe(1);
   });
 
-  test('what is not HTTP is a broken connection', async () => {
+  test('a response that is not HTTP throws NETWORK', async () => {
     const { origin } = await rawLoopback(socket => socket.end('SSH-2.0-OpenSSH_9.6\r\n'));
     const error = await failure(client(origin).sys.unseal({ key: share }));
     expect(error).toMatchObject({ name: 'RequestFailedError', code: 'NETWORK', unsent: false });
   });
 
   test.each([301, 302, 307, 308])(
-    'a %i to a foreign host is refused, and nothing is sent there',
+    'a %i to an unknown host throws REDIRECT_REFUSED, and nothing is sent there',
     async status => {
       let reached = 0;
       const foreign = await loopback((_, response) => {
         reached += 1;
-        answer(response, 200, 'application/json', '{}');
+        respond(response, 200, 'application/json', '{}');
       });
       const { origin } = await loopback((request, response) => {
         response.writeHead(status, { Location: `${foreign.origin}${request.url}` }).end();
@@ -164,7 +164,7 @@ describe.each<[string, () => Transport]>([
   );
 
   test.each([301, 302, 307, 308])(
-    'a %i to a node of the client takes method, body and token along',
+    'a %i to a configured node keeps the method, body and token',
     async status => {
       const seen: string[] = [];
       const leader = await loopback((request, response) => {
@@ -182,37 +182,37 @@ describe.each<[string, () => Transport]>([
     },
   );
 
-  test('a circle of redirects comes to an end', async () => {
-    let asked = 0;
+  test('a redirect loop stops after three redirects', async () => {
+    let requests = 0;
     const { origin } = await loopback((request, response) => {
-      asked += 1;
+      requests += 1;
       response.writeHead(307, { Location: request.url }).end();
     });
     const error = await failure(client(origin).sys.sealStatus());
     expect(error.message).toBe('GET /sys/seal-status: more than 3 redirects in a row');
-    expect(asked).toBe(4);
+    expect(requests).toBe(4);
   });
 
-  test('a redirect that leads nowhere readable is refused', async () => {
+  test('a redirect to an invalid URL throws REDIRECT_REFUSED', async () => {
     const { origin } = await loopback((_, response) => {
       response.writeHead(307, { Location: 'http://[' }).end();
     });
     expect((await failure(client(origin).sys.sealStatus())).code).toBe('REDIRECT_REFUSED');
   });
 
-  test('a snapshot that is a page is not handed out', async () => {
-    const { origin } = await loopback((_, response) => answer(response, 200, 'text/html', html));
+  test('an HTML page in place of a snapshot throws PROTOCOL', async () => {
+    const { origin } = await loopback((_, response) => respond(response, 200, 'text/html', html));
     const error = await failure(client(origin).raft.snapshot());
     expect(error.code).toBe('PROTOCOL');
     expect(error.message).toContain('responded with text/html instead of a snapshot');
   });
 
-  test('words that repeat what was sent in confidence are shown without it', async () => {
+  test('a share and a token that the server echoes are redacted from the error', async () => {
     const { origin } = await loopback((request, response) => {
       void bodyOf(request).then(body => {
         const { key } = JSON.parse(body) as { key: string };
         const errors = [`refused: ${key} of ${request.headers['x-vault-token']}`];
-        answer(response, 400, 'application/json', JSON.stringify({ errors }));
+        respond(response, 400, 'application/json', JSON.stringify({ errors }));
       });
     });
     const error = await failure(client(origin).sys.unseal({ key: share }));

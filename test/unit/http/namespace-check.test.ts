@@ -20,9 +20,12 @@ function open(health: ScriptedResponse | Error) {
 
 test.each([
   ["Vault's community edition", { status: 200, body: community }],
-  ['a standby of it', { status: 429, body: community }],
-  ['an older one, which does not say so itself', { body: { version: '1.15.6', performance_standby: false } }],
-])('nothing is sent into a namespace of %s', async (_, health) => {
+  ['a community edition standby', { status: 429, body: community }],
+  [
+    'an older community edition without the enterprise field',
+    { body: { version: '1.15.6', performance_standby: false } },
+  ],
+])('a namespaced request to %s throws UNSUPPORTED_BY_SERVER, and is not sent', async (_, health) => {
   const { vault, team, paths } = open(health);
   for (const call of [team.kv1('kv').write('a', {}), team.kv1('kv').read('a'), team.sys.mounts.list()]) {
     await expect(call).rejects.toMatchObject({
@@ -41,8 +44,8 @@ test.each([
   ['OpenBao', { body: { version: '2.7.2' } }],
   ['Vault Enterprise', { body: { ...community, enterprise: true } }],
   ['an older Vault Enterprise', { body: { version: '1.15.6+ent', performance_standby: false } }],
-  ['a proxy that keeps the state of servers to itself', { status: 403, body: '<html>no</html>' }],
-])('%s is asked once whether it has namespaces', async (_, health) => {
+  ['a proxy that blocks sys/health', { status: 403, body: '<html>no</html>' }],
+])('%s is checked for namespace support only once', async (_, health) => {
   const { team, paths } = open(health);
   await team.kv1('kv').write('a', {});
   await team.withNamespace('other').kv1('kv').read('a');
@@ -68,7 +71,7 @@ test.each([
   ["a proxy's rate limit", { status: 429, body: '<html>' }],
   ["a gateway's rate limit", { status: 429, body: { message: 'slow down' } }],
   ["Vault's rate limit", { status: 429, body: { errors: ['rate limit quota exceeded'] } }],
-])('after %s in place of the answer, a write waits for it, and a read does not', async (_, outage) => {
+])('if the namespace check gets %s, a write waits for the check, and a read does not', async (_, outage) => {
   const without = inNamespace(outage, outage, { body: community });
   await expect(without.kv.write('a', {})).rejects.toMatchObject({ code: 'UNSUPPORTED_BY_SERVER' });
   expect(without.methods()).not.toContain('POST');
@@ -82,7 +85,7 @@ test.each([
   await expect(lasting.delete('a')).rejects.toMatchObject({ unsent: true, retryable: true });
 });
 
-test('a gateway that had no route at all is asked again', async () => {
+test('the namespace check runs again after a gateway returned 404 for every route', async () => {
   const { kv } = inNamespace({ status: 404 }, { status: 404 }, { body: community });
   await expect(kv.read('a')).rejects.toMatchObject({ code: 'PROTOCOL' });
   await expect(kv.write('a', {})).rejects.toMatchObject({ code: 'UNSUPPORTED_BY_SERVER' });
@@ -96,7 +99,7 @@ test('a write to a sealed node fails as it does without a namespace', async () =
   await expect(kv.write('a', {})).rejects.toMatchObject({ code: 'SEALED', attempts: 1 });
 });
 
-test('the other nodes are asked when the first does not answer', async () => {
+test('the namespace check fails over if the first node is unreachable', async () => {
   const [address, other] = ['http://node1:8200', 'http://node2:8200'];
   const transport = scriptedTransport(({ origin }) =>
     origin === other ? { body: community } : networkError('ECONNRESET'),

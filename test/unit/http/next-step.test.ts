@@ -207,7 +207,7 @@ describe.each<[string, Partial<RetryPolicy>, [string, string][]]>([
   ],
   ['a write with cas', { canVerify: true, hasCas: true }, [['redirect conflict', 'follow !conflict?']]],
   ['a once-only request with a lookup', { repeat: 'never', canVerify: true }, [['refused', '!refused']]],
-  ['a write without waits', { backsOff: false, nodes: 2 }, [['refused refused', 'fail-over !refused']]],
+  ['a write without backoff', { backsOff: false, nodes: 2 }, [['refused refused', 'fail-over !refused']]],
   [
     'a write with two attempts',
     { retry: { ...retry, attempts: 2, forMs: undefined }, nodes: 3 },
@@ -216,9 +216,13 @@ describe.each<[string, Partial<RetryPolicy>, [string, string][]]>([
       ['denied noForwarding busy busy', 'reauthenticate resend 250 !busy'],
     ],
   ],
-  ['a write with 600 ms', { retry: { ...retry, forMs: 600 } }, [['busy busy busy', '250 350 !busy']]],
-])('%s', (_, policy, table) => {
-  it.each(table)('%s: %s', (names, steps) => {
+  [
+    'a write with retry.forMs of 600',
+    { retry: { ...retry, forMs: 600 } },
+    [['busy busy busy', '250 350 !busy']],
+  ],
+])('nextStep for %s', (_, policy, table) => {
+  it.each(table)('after the attempts "%s", the steps are "%s"', (names, steps) => {
     expect(stepsAfter(names, policy)).toBe(steps);
   });
 });
@@ -228,13 +232,13 @@ it.each<[string, boolean, string, Partial<RetryPolicy>]>([
   ['a write', false, '', { repeat: 'unsent' }],
   ['a once-only request', false, '', { repeat: 'never' }],
   ['the last attempt of a read', false, 'refused', { retry: { ...retry, attempts: 2 } }],
-  ['a read that has left every node', false, 'abandoned abandoned', {}],
+  ['a read that was abandoned at every node', false, 'abandoned abandoned', {}],
 ])('%s may be abandoned: %s', (_, expected, names, policy) => {
   const history = (names ? named(names) : []).map(one => ({ ...one, step: 'fail-over', atMs: 0 }) as const);
   expect(mayAbandonAttempt(history, { ...write, repeat: 'safe', nodes: 2, ...policy })).toBe(expected);
 });
 
-describe('a lookup that fails', () => {
+describe('findLostResponse with a lookup that fails', () => {
   const aborted = attempts.aborted.error;
 
   it.each<[string, PastAttempt['step'], AttemptError, Name | 'retry']>([
@@ -256,15 +260,15 @@ describe('a lookup that fails', () => {
   });
 });
 
-describe('the error of a request', () => {
+describe('reportedError', () => {
   const { error } = attempts.refused;
   const request = (writes: boolean) => ({ writes, call: { route: 'POST /a' } });
 
-  it('says "unsent" if no attempt can have been applied', () => {
+  it('keeps "unsent" if no attempt can have been applied', () => {
     expect(reportedError(error, named('election refused'), request(true))).toBe(error);
   });
 
-  it('is that of the last interrupted attempt of a write', () => {
+  it('is the error of the last interrupted attempt of a write', () => {
     expect(nameOf(reportedError(error, named('gateway reset refused'), request(true)))).toBe('reset');
   });
 
@@ -278,14 +282,14 @@ describe('the error of a request', () => {
     expect(nameOf(reportedError(attempts.conflict.error, history, request(true)))).toBe('conflict');
   });
 
-  it('is a later rejection, which does not say "unsent"', () => {
+  it('is the denial if one follows an interrupted attempt', () => {
     expect(nameOf(reportedError(attempts.denied.error, named('reset denied'), request(true)))).toBe('denied');
   });
 
   it.each([
     ['deadLeader refused', true, 'this attempt was not sent; the request may have been applied before that'],
     ['reset refused', false, 'this attempt was not sent'],
-  ])('does not say "unsent" after %s', (names, writes, message) => {
+  ])('clears "unsent" after %s', (names, writes, message) => {
     expect(reportedError(error, named(names), request(writes))).toMatchObject({ unsent: false, message });
   });
 });

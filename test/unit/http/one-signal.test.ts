@@ -13,9 +13,11 @@ test.each([
   const vault = new VaultClient({ address, transport });
   const controller = new AbortController();
   const { signal } = controller;
-  const ends = Array.from({ length: 15 }, () => vault.sys.sealStatus({ signal }).catch(error => error.code));
-  for (const _ of ends) await asked();
+  const outcomes = Array.from({ length: 15 }, () =>
+    vault.sys.sealStatus({ signal }).catch(error => error.code),
+  );
+  for (const _ of outcomes) await asked();
   expect(getEventListeners(signal, 'abort')).toHaveLength(1);
   controller.abort();
-  expect(await Promise.all(ends)).toEqual(Array(15).fill('ABORTED'));
+  expect(await Promise.all(outcomes)).toEqual(Array(15).fill('ABORTED'));
 });

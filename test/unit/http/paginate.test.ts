@@ -18,7 +18,7 @@ function limited(stored: readonly string[], most: number, show = (name: string) 
 
 const names = fc.uniqueArray(fc.stringMatching(/^[a-f]-[a-f]$/)).map(all => all.sort());
 
-it('joins the pages of a sorted list, with their details', async () => {
+it('paginate joins the pages of a sorted list, with their key_info', async () => {
   await fc.assert(
     fc.asyncProperty(names, fc.integer({ min: 2, max: 5 }), async (stored, most) => {
       const { data } = await paginate(limited(stored, most));
@@ -27,16 +27,16 @@ it('joins the pages of a sorted list, with their details', async () => {
   );
 });
 
-it('returns all names or throws, where they are not the stored ones', async () => {
+it('paginate returns all names or throws, if the listed names differ from the stored names', async () => {
   const show = (name: string): string => name.replace('-', ':');
-  const endings = new Set<string>();
+  const statuses = new Set<string>();
   await fc.assert(
     fc.asyncProperty(names, fc.integer({ min: 1, max: 5 }), async (stored, most) => {
       const [outcome] = await Promise.allSettled([paginate(limited(stored, most, show))]);
-      endings.add(outcome.status);
+      statuses.add(outcome.status);
       if (outcome.status === 'fulfilled') expect(outcome.value.data?.keys).toEqual(stored.map(show));
       else expect(outcome.reason.message).toContain('pagination_limit');
     }),
   );
-  expect(endings.size).toBe(2);
+  expect(statuses.size).toBe(2);
 });

@@ -84,7 +84,7 @@ describe('a request', () => {
     ]);
   });
 
-  test('carries PATCH as a merge patch and bytes as they are', async () => {
+  test('sends PATCH as a merge patch, and bytes unchanged', async () => {
     const { send, sent } = open([ok]);
     await send({ route: 'PATCH /x', body: { a: null } });
     await send({ route: 'POST /x', rawBody: Uint8Array.of(1, 2) });
@@ -110,7 +110,7 @@ describe('a request', () => {
     [{ namespace: 'team/../other' }, 'namespace: must be a path'],
     [{ authority: fixed('a\r\nX: b') }, 'token: contains a carriage return'],
     [{ authority: fixed('') }, 'token: must be a non-empty string'],
-  ] as [object, string][])('%j is refused before anything is sent', async (call, message) => {
+  ] as [object, string][])('%j is rejected before anything is sent (%#)', async (call, message) => {
     const { send, sent } = open([ok]);
     await expect(send(call as Partial<Call>)).rejects.toMatchObject({
       code: 'INVALID_INPUT',
@@ -120,8 +120,8 @@ describe('a request', () => {
   });
 });
 
-describe('an answer', () => {
-  test('is decoded, 64-bit integers kept', async () => {
+describe('a response', () => {
+  test('is decoded without rounding 64-bit integers', async () => {
     const { send } = open([
       { body: '{"index":18446744073709551615}', headers: { 'content-type': 'application/json', 'x-a': 'b' } },
     ]);
@@ -135,7 +135,7 @@ describe('an answer', () => {
     expect((await send()).body).toBeUndefined();
   });
 
-  test('that was asked for as a stream is a stream, and a refusal of it is an error', async () => {
+  test("to expect: 'stream' is a stream, or an error if the request is denied", async () => {
     const { send } = open([{ body: 'bytes' }, { status: 403, body: { errors: ['permission denied'] } }]);
     const reply = await send({ expect: 'stream' });
     expect(await new Response(reply.stream).text()).toBe('bytes');
@@ -177,8 +177,8 @@ describe('an answer', () => {
     [{ status: 304 }, 'responded with status 304, which Vault never sends'],
     [{ status: 303, headers: { location: '/ui' } }, 'responded with status 303'],
     [{ status: 0 }, 'responded with status 0'],
-  ])("that is not Vault's is PROTOCOL: %j", async (answer, message) => {
-    const { send, sent, events } = open([answer]);
+  ])('that is not from Vault throws PROTOCOL: %j', async (response, message) => {
+    const { send, sent, events } = open([response]);
     await expect(send()).rejects.toMatchObject({
       code: 'PROTOCOL',
       retryable: false,
@@ -195,13 +195,13 @@ describe('an answer', () => {
     [504, 'SERVER_ERROR'],
     [429, 'RATE_LIMITED'],
     [413, 'PAYLOAD_TOO_LARGE'],
-  ])("a proxy's %i page is read by its status: %s", async (status, code) => {
+  ])("with a proxy's %i page is classified by its status: %s", async (status, code) => {
     const page = { status, body: '<html>bad gateway</html>', headers: { 'content-type': 'text/html' } };
     const { send } = open([page], { retry: { ...defaultRetry, attempts: 1 } });
     await expect(send()).rejects.toMatchObject({ code, status });
   });
 
-  test('without the fields that Vault always sends is PROTOCOL', async () => {
+  test('without a required field throws PROTOCOL', async () => {
     for (const body of [{}, { data: null }, { data: {} }, { data: 'x' }, [], { data: { keys: null } }]) {
       const { send } = open([{ body }]);
       await expect(send({ needs: ['data.keys'] })).rejects.toMatchObject({
@@ -237,7 +237,7 @@ describe('a redirect', () => {
     expect(events.map(event => event.type)).toEqual(['redirect', 'response']);
   });
 
-  test('opens a streamed body anew for each hop', async () => {
+  test('reopens a streamed body for each hop', async () => {
     const opened = vi.fn(async function* () {
       yield Uint8Array.of(1);
     });
@@ -247,7 +247,7 @@ describe('a redirect', () => {
     expect(sent[0]?.body).not.toBe(sent[1]?.body);
   });
 
-  test('to a relative place stays on the node', async () => {
+  test('to a relative URL stays on the node', async () => {
     const { send, sent } = open([to('/v1/other?list=true'), ok]);
     await send();
     expect(sent[1]).toMatchObject({ origin: one, path: '/v1/other?list=true' });
@@ -261,7 +261,7 @@ describe('a redirect', () => {
     ['file:///etc/passwd', 'redirects to null'],
     ['http://[', 'redirects to an invalid URL'],
     ['', 'without a Location'],
-  ])('to %j is refused, and nothing is sent there', async (location, message) => {
+  ])('to %j throws REDIRECT_REFUSED, and nothing is sent there', async (location, message) => {
     const { send, sent, events } = open([to(location)]);
     const error = await send({ authority: fixed('hvs.CANARY') }).catch((thrown: unknown) => thrown);
     expect(error).toMatchObject({ name: 'RedirectRefusedError', code: 'REDIRECT_REFUSED' });
@@ -270,12 +270,12 @@ describe('a redirect', () => {
     expect(events.at(-1)).toMatchObject({ type: 'failure', code: 'REDIRECT_REFUSED' });
   });
 
-  test('without a Location is refused', async () => {
+  test('without a Location is rejected', async () => {
     const { send } = open([{ status: 307 }]);
     await expect(send()).rejects.toThrow('redirects without a Location');
   });
 
-  test('from https to http is refused, also to a node of the cluster', async () => {
+  test('from https to http is rejected, even to a node of the cluster', async () => {
     const secure = 'https://node1:8200';
     const { send, sent } = open([to(`${two}/v1/sys/leader`), ok], { origins: [secure, two] });
     await expect(send({ origins: [secure], repeat: 'never' })).rejects.toThrow(
@@ -284,7 +284,7 @@ describe('a redirect', () => {
     expect(sent).toHaveLength(1);
   });
 
-  test('is followed three times in a row and no more', async () => {
+  test('is followed at most three times in a row', async () => {
     const { send, sent } = open([to(`${one}/v1/sys/leader`)]);
     await expect(send()).rejects.toMatchObject({
       code: 'REDIRECT_REFUSED',
@@ -293,7 +293,7 @@ describe('a redirect', () => {
     expect(sent).toHaveLength(4);
   });
 
-  test('to a leader that is dead means: no active node, and the next node is asked', async () => {
+  test('to a dead leader counts as NO_ACTIVE_NODE, and fails over to the next node', async () => {
     const script = (request: { origin: string }) =>
       request.origin === three ? ok : request.origin === two ? refused : to(`${two}/v1/sys/leader`);
     const { send, nodes, events } = open([script], { origins: [one, two, three] });
@@ -302,7 +302,7 @@ describe('a redirect', () => {
     expect(events[1]).toMatchObject({ type: 'failure', code: 'NO_ACTIVE_NODE', node: two });
   });
 
-  test('that is followed from a unix socket counts as the same node when it names localhost', async () => {
+  test('from a unix socket to localhost stays on the socket', async () => {
     const socket = 'unix:///run/bao.sock';
     const { send, nodes } = open([to('http://localhost/v1/x'), ok], { origins: [socket] });
     await send();
@@ -310,8 +310,8 @@ describe('a redirect', () => {
   });
 });
 
-describe('a repeat', () => {
-  test('waits at random below a bound that doubles, and gives up after the fourth try', async () => {
+describe('retries', () => {
+  test('use exponential backoff with jitter, and stop after the fourth attempt', async () => {
     const { send, clock, sent, events } = open([reset]);
     await expect(send()).rejects.toMatchObject({ code: 'NETWORK', attempts: 4 });
     expect(sent).toHaveLength(4);
@@ -341,7 +341,7 @@ describe('a repeat', () => {
     ['never', reset, 1],
     ['never', refused, 1],
     ['never', new TransportTimeout(5, true), 1],
-  ] as const)('of what is %s after %s happens %i times', async (repeat, failure, times) => {
+  ] as const)('with repeat: %s, the failure %s leads to %i attempts', async (repeat, failure, times) => {
     const { send, sent } = open([failure]);
     await expect(send({ repeat })).rejects.toMatchObject({ retryable: true });
     expect(sent).toHaveLength(times);
@@ -362,13 +362,13 @@ describe('a repeat', () => {
     ['unsent', { status: 429, body: { errors: ['rate limit quota exceeded'] } }, 4],
     ['never', noLeader, 1],
     ['never', { status: 429, body: { errors: ['rate limit quota exceeded'] } }, 1],
-  ] as const)('of what is %s after %j happens %i times', async (repeat, answer, times) => {
-    const { send, sent } = open([answer]);
+  ] as const)('with repeat: %s, the response %j leads to %i attempts', async (repeat, response, times) => {
+    const { send, sent } = open([response]);
     await expect(send({ repeat })).rejects.toThrow();
     expect(sent).toHaveLength(times);
   });
 
-  test('is decided by the verb only when the call does not say', async () => {
+  test('depend on the HTTP method if the call does not set repeat', async () => {
     for (const [route, times] of [
       ['GET /x', 4],
       ['LIST /x', 4],
@@ -382,27 +382,27 @@ describe('a repeat', () => {
     }
   });
 
-  test('waits as long as the server asks in seconds, but no longer than the bound', async () => {
+  test('wait for Retry-After in seconds, up to maxDelayMs', async () => {
     const busy = (retryAfter: string) => ({ status: 429, headers: { 'retry-after': retryAfter } });
     const { send, clock } = open([busy('2'), busy('3600'), ok]);
     await send();
     expect(clock.delays).toEqual([2000, 5000]);
   });
 
-  test('waits until the date the server names', async () => {
+  test('wait until a Retry-After date', async () => {
     const busy = { status: 503, headers: { 'retry-after': 'Thu, 01 Jan 1970 00:00:03 GMT' } };
     const { send, clock } = open([busy, busy, ok]);
     await send();
     expect(clock.delays).toEqual([3000, 250]);
   });
 
-  test('is off when attempts is 1', async () => {
+  test('are disabled when attempts is 1', async () => {
     const { send, sent } = open([reset], { retry: { ...defaultRetry, attempts: 1 } });
     await expect(send()).rejects.toMatchObject({ attempts: 1 });
     expect(sent).toHaveLength(1);
   });
 
-  test('asks for the token again, which may have been renewed meanwhile', async () => {
+  test('fetch the token again, because it may have been replaced', async () => {
     let count = 0;
     const { send, sent } = open([reset, ok]);
     await send({ authority: { current: () => `token-${++count}` } });
@@ -410,8 +410,8 @@ describe('a repeat', () => {
   });
 });
 
-describe('another node', () => {
-  test('is asked at once when one cannot be reached, and kept from then on', async () => {
+describe('failover', () => {
+  test('is immediate if a node is unreachable, and later requests stay at the new node', async () => {
     const script = (request: { origin: string }) => (request.origin === one ? refused : ok);
     const { send, clock, nodes } = open([script], { origins: [one, two, three] });
     expect((await send({ repeat: 'unsent' })).node).toBe(two);
@@ -420,7 +420,7 @@ describe('another node', () => {
     expect(clock.delays).toEqual([]);
   });
 
-  test('is asked at once when one is sealed, and SEALED is the answer when all are', async () => {
+  test('is immediate if a node is sealed, and throws SEALED if all nodes are', async () => {
     const { send, nodes } = open([sealed, sealed, ok], { origins: [one, two, three] });
     expect((await send({ repeat: 'unsent' })).node).toBe(three);
     expect(nodes()).toEqual([one, two, three]);
@@ -429,7 +429,7 @@ describe('another node', () => {
     expect(all.nodes()).toEqual([one, two, three]);
   });
 
-  test('is not asked on behalf of what is never repeated', async () => {
+  test("does not happen with repeat: 'never'", async () => {
     for (const failure of [refused, sealed]) {
       const { send, sent } = open([failure], { origins: [one, two] });
       await expect(send({ repeat: 'never' })).rejects.toThrow();
@@ -437,14 +437,14 @@ describe('another node', () => {
     }
   });
 
-  test('is not asked for a write over which one has sealed itself: it may have been done', async () => {
+  test('does not happen if the node sealed during a write, which may have been applied', async () => {
     const broken = { status: 500, body: { errors: ['core is sealed'] } };
     const { send, sent } = open([broken], { origins: [one, two] });
     await expect(send({ repeat: 'unsent' })).rejects.toMatchObject({ code: 'SEALED' });
     expect(sent).toHaveLength(1);
   });
 
-  test('stays the one in use when the failure of an earlier one comes late', async () => {
+  test('is not undone by a late failure from an earlier node', async () => {
     let release = () => {};
     const gate = new Promise<void>(resolve => {
       release = resolve;
@@ -462,14 +462,14 @@ describe('another node', () => {
     expect(nodes()).toEqual([one, one, two, three, three]);
   });
 
-  test('is asked after a wait when the first has no leader', async () => {
+  test('follows a backoff if the first node has no leader', async () => {
     const { send, clock, nodes } = open([noLeader, ok], { origins: [one, two] });
     await send();
     expect(nodes()).toEqual([one, two]);
     expect(clock.delays).toEqual([125]);
   });
 
-  test('comes once for a hundred requests that fail together', async () => {
+  test('happens once for a hundred requests that fail together', async () => {
     let release = () => {};
     const gate = new Promise<void>(resolve => {
       release = resolve;
@@ -488,13 +488,13 @@ describe('another node', () => {
     expect(nodes()).not.toContain(three);
   });
 
-  test('is not asked when the call names its node', async () => {
+  test('does not happen if the call names its node', async () => {
     const { send, nodes } = open([refused], { origins: [one, two] });
     await expect(send({ origins: [two] })).rejects.toMatchObject({ code: 'NETWORK', node: two });
     expect(new Set(nodes())).toEqual(new Set([two]));
   });
 
-  test('is not turned to because a caller gave up', async () => {
+  test('does not happen because the caller aborted', async () => {
     const controller = new AbortController();
     const script = () => {
       controller.abort();
@@ -508,7 +508,7 @@ describe('another node', () => {
 });
 
 describe('an abort', () => {
-  test('before the request means that nothing was sent', async () => {
+  test('before the request reports it as unsent', async () => {
     const { send, sent } = open([ok]);
     const reason = new Error('shutdown');
     await expect(send({ signal: AbortSignal.abort(reason) })).rejects.toMatchObject({
@@ -523,7 +523,7 @@ describe('an abort', () => {
   test.each([
     ['PUT /sys/step-down', 'aborted by the caller; the server may still apply it'],
     ['GET /sys/leader', 'aborted by the caller'],
-  ])('during %s says "%s"', async (route, words) => {
+  ])('during %s says "%s"', async (route, message) => {
     const controller = new AbortController();
     const { send } = open([
       () => {
@@ -535,11 +535,11 @@ describe('an abort', () => {
       code: 'ABORTED',
       unsent: false,
       retryable: false,
-      message: `${route}: ${words}`,
+      message: `${route}: ${message}`,
     });
   });
 
-  test('during the wait before a repeat ends the wait', async () => {
+  test('during the backoff cancels the retry', async () => {
     const controller = new AbortController();
     const clock = { ...manualClock(), schedule: () => () => {} };
     const { send, sent } = open([reset], {
@@ -550,7 +550,7 @@ describe('an abort', () => {
     expect(sent).toHaveLength(1);
   });
 
-  test('after the answer changes nothing', async () => {
+  test('after the response has no effect', async () => {
     const controller = new AbortController();
     const { send } = open([ok]);
     const reply = await send({ signal: controller.signal });
@@ -562,49 +562,49 @@ describe('an abort', () => {
 describe('the token authority', () => {
   const denied = { status: 403, body: { errors: ['permission denied'] } };
 
-  function renewing(answer: boolean) {
+  function renewing(hasNewToken: boolean) {
     let token = 'old';
-    const refusals: string[] = [];
+    const deniedTokens: string[] = [];
     return {
-      refusals,
+      deniedTokens,
       current: () => token,
       refused: async (used: string) => {
-        refusals.push(used);
+        deniedTokens.push(used);
         token = 'new';
-        return answer;
+        return hasNewToken;
       },
     };
   }
 
-  test('is asked once when its token is refused, and its new token is tried once', async () => {
+  test('is notified once of a denied token, and the request is retried with its new token', async () => {
     const authority = renewing(true);
     const { send, sent } = open([denied, ok]);
     await send({ authority, repeat: 'never' });
     expect(sent.map(request => request.headers['X-Vault-Token'])).toEqual(['old', 'new']);
-    expect(authority.refusals).toEqual(['old']);
+    expect(authority.deniedTokens).toEqual(['old']);
   });
 
-  test('is not asked again when the new token is refused too', async () => {
+  test('is not notified again if the new token is denied too', async () => {
     const authority = renewing(true);
     const { send, sent } = open([denied]);
     await expect(send({ authority })).rejects.toMatchObject({ code: 'PERMISSION_DENIED', attempts: 2 });
     expect(sent).toHaveLength(2);
-    expect(authority.refusals).toEqual(['old']);
+    expect(authority.deniedTokens).toEqual(['old']);
   });
 
-  test('that has no better token leaves the refusal as it is', async () => {
+  test('that has no new token lets the request fail with PERMISSION_DENIED', async () => {
     const { send, sent } = open([denied]);
     await expect(send({ authority: renewing(false) })).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
     expect(sent).toHaveLength(1);
   });
 
-  test('takes nothing from the tries that failures have', async () => {
+  test('does not use up a retry attempt by replacing the token', async () => {
     const { send, sent } = open([denied, reset, reset, reset, ok]);
     await send({ authority: renewing(true) });
     expect(sent).toHaveLength(5);
   });
 
-  test('is told of the end of every try, whatever came of it', async () => {
+  test('gets a settled() call after every attempt, whatever its outcome', async () => {
     const settled: string[] = [];
     const authority = { ...renewing(true), settled: (token: string) => settled.push(token) };
     await open([denied, reset, ok]).send({ authority });
@@ -618,22 +618,22 @@ describe('the token authority', () => {
   });
 });
 
-describe('an observer', () => {
+describe('an onEvent listener', () => {
   const raise = () => {
     throw new Error('observer');
   };
 
   test.each([
     ['throws', () => raise()],
-    ['fails later', async () => raise()], // left alone, it would end the process
-  ])('that %s costs no answer and hides no error', async (_, onEvent) => {
+    ['rejects', async () => raise()], // An unhandled rejection would end the process.
+  ])('that %s changes neither the response nor the error', async (_, onEvent) => {
     expect((await open([ok], { onEvent }).send()).body).toEqual(ok.body);
     await expect(open([sealed], { onEvent }).send()).rejects.toMatchObject({ code: 'SEALED' });
   });
 
-  test('hears of routes, nodes, statuses and times, and of no path, token or body', async () => {
+  test('receives routes, nodes, statuses and times, but no path, token or body', async () => {
     const { send, events, clock } = open([
-      { body: {} }, // its state, which tells that it has namespaces
+      { body: {} }, // The health response for the namespace check.
       reset,
       { body: { warnings: ['old'], data: { password: 'CANARY-body' } } },
     ]);
@@ -653,7 +653,7 @@ describe('an observer', () => {
   });
 });
 
-describe('no secret is in an error', () => {
+describe('errors and events contain no secret', () => {
   const canaries = {
     token: 'hvs.CANARYtoken',
     key: 'CANARYsharesharesharesharesharesharesharesh',
@@ -671,19 +671,19 @@ describe('no secret is in an error', () => {
   });
 
   test.each([
-    ['a refusal that repeats what was sent', { status: 400, body: { errors: [echo], warnings: [echo] } }],
-    ['a warning that repeats it', { status: 500, body: { errors: [], warnings: [echo] } }],
+    ['a server error that echoes the request', { status: 400, body: { errors: [echo], warnings: [echo] } }],
+    ['a warning that echoes the request', { status: 500, body: { errors: [], warnings: [echo] } }],
     ['broken JSON', { body: `{"data":${canaries.body}`, headers: { 'content-type': 'application/json' } }],
-    ['a page', { body: `<html>${canaries.body}</html>` }],
+    ['an HTML page', { body: `<html>${canaries.body}</html>` }],
     ['a parse error that holds the bytes', withBytes],
-    ['a fetch that names the path', withPath],
+    ['a fetch error that names the path', withPath],
     [
-      'a redirect that names it',
+      'a redirect that names the path',
       { status: 307, headers: { location: `https://evil/v1/${canaries.path}?${canaries.body}` } },
     ],
     ['a timeout', new TransportTimeout(5)],
-    ['a status that is none', { status: 304, body: canaries.body }],
-  ] as const)('in %s', async (_what, step) => {
+    ['a status that Vault never sends', { status: 304, body: canaries.body }],
+  ] as const)('after %s', async (_what, step) => {
     const { send, events } = open([step]);
     const error = await send({
       route: 'PUT /{+kv2}/data/{+path}',

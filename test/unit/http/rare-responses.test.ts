@@ -20,8 +20,8 @@ it.each([
   [503, 'namespace is sealed', 'NAMESPACE_SEALED', 'unseal this namespace'],
   [400, 'Upgrading from non-versioned to versioned data', 'INVALID_REQUEST', 'needs a moment'],
   [472, 'secondary', 'NO_ACTIVE_NODE', 'does not serve requests'],
-])('explains %i "%s"', async (status, words, code, advice) => {
-  const transport = scriptedTransport({ status, body: { errors: [words] } });
+])('the error for %i "%s" has a hint', async (status, message, code, advice) => {
+  const transport = scriptedTransport({ status, body: { errors: [message] } });
   const error = await failure(
     new VaultClient({ address, transport, clock: manualClock() }).send({ route: 'GET /sys/mounts' }),
   );
@@ -32,8 +32,8 @@ it.each([
 it.each([
   ['announces', () => new Response('{}', { headers: { 'content-length': '2000' } })],
   ['has', () => new Response(' '.repeat(2000))],
-])('refuses an answer from fetch that %s too many bytes, and does not ask again', async (_, answer) => {
-  const fetch = vi.fn(async () => answer());
+])('a fetch response that %s too many bytes is rejected without a retry', async (_, respond) => {
+  const fetch = vi.fn(async () => respond());
   const vault = new VaultClient({ address, transport: fetchTransport(fetch) });
   await expect(vault.request('GET /sys/seal-status', { maxAnswerBytes: 1000 })).rejects.toThrow(
     'request less at once',
@@ -44,8 +44,8 @@ it.each([
 describe('a list under a pagination limit', () => {
   it.each([
     ['the next page', (query: object) => 'after' in query],
-    ['the question about the limit', (query: object) => 'limit' in query],
-  ])('is not returned in part when %s fails', async (_, fails) => {
+    ['the probe for the limit', (query: object) => 'limit' in query],
+  ])('throws instead of returning a partial list when %s fails', async (_, fails) => {
     const list = paginate(async query => {
       if (query.limit === -1 || query.limit === 3) throw new VaultError('PERMISSION_DENIED', 'denied');
       if (fails(query)) throw new VaultError('SEALED', 'sealed');
@@ -55,25 +55,25 @@ describe('a list under a pagination limit', () => {
   });
 });
 
-it('does not wait for a question that a gateway drops, until it is answered again', async () => {
+it('NodeProbes does not wait for a probe that a gateway drops, until a probe succeeds again', async () => {
   const view = { is_self: true };
-  const ask = vi
+  const queryNode = vi
     .fn<QueryNode>()
-    .mockRejectedValueOnce(new VaultError('TIMEOUT', 'no answer'))
+    .mockRejectedValueOnce(new VaultError('TIMEOUT', 'no response'))
     .mockResolvedValue(view);
-  const probes = new NodeProbes(ask);
+  const probes = new NodeProbes(queryNode);
   await probes.leader(address);
   probes.requestSucceeded();
   expect(await Promise.all([probes.leader(address), probes.leader(address)])).toEqual([
     'unanswered',
     'unanswered',
   ]);
-  expect(ask).toHaveBeenCalledTimes(2);
+  expect(queryNode).toHaveBeenCalledTimes(2);
   await new Promise(setImmediate);
   expect(await probes.leader(address)).toBe(view);
 });
 
-it('remembers the highest readable index of Vault Enterprise for a minute', async () => {
+it('EnterpriseIndex keeps the highest valid index for a minute', async () => {
   const clock = new VirtualClock();
   const index = new EnterpriseIndex(clock);
   const highest = btoa('v1:cluster:10:0:');
@@ -83,7 +83,7 @@ it('remembers the highest readable index of Vault Enterprise for a minute', asyn
   expect(index.headers([address])).toBeUndefined();
 });
 
-it('does not return a list whose pages do not join', async () => {
+it('paginate throws if consecutive pages do not overlap', async () => {
   const list = paginate(async query => {
     if (query.limit === -1 || query.limit === 3) throw new VaultError('PERMISSION_DENIED', 'denied');
     return { data: { keys: 'after' in query ? ['c', 'd'] : ['a', 'b'] } } as unknown as ListResponse;
@@ -91,7 +91,7 @@ it('does not return a list whose pages do not join', async () => {
   await expect(list).rejects.toThrow('a pagination_limit may hide names');
 });
 
-it('does not return a wrapped list that a pagination limit may have cut', async () => {
+it('paginate throws for a wrapped list that a pagination limit may have truncated', async () => {
   const list = paginate(async query => {
     if (query.limit === -1) throw new VaultError('PERMISSION_DENIED', 'denied');
     return { data: null, wrap_info: { token: 'wrapping' } } as unknown as ListResponse;
@@ -99,14 +99,14 @@ it('does not return a wrapped list that a pagination limit may have cut', async 
   await expect(list).rejects.toThrow('a pagination_limit may hide names');
 });
 
-it('returns an answer that has data beside a wrap, and waits for no approval', async () => {
+it('a response with both data and wrap_info is returned, not treated as APPROVAL_PENDING', async () => {
   const wrap_info = { token: 'wrapping', accessor: 'accessor', ttl: 600, creation_path: 'sys/mounts' };
   const transport = scriptedTransport({ body: { data: { a: 1 }, wrap_info } });
   const { body } = await new VaultClient({ address, transport }).send({ route: 'GET /sys/mounts' });
   expect(body).toMatchObject({ data: { a: 1 } });
 });
 
-it('does not send back an index that names no cluster', async () => {
+it('an X-Vault-Index without a cluster ID is not sent back', async () => {
   const headers = { 'x-vault-index': btoa('{"value":"7"}') };
   const transport = scriptedTransport({ body: { data: {}, version: '2.7.2' }, headers });
   const kv = new VaultClient({ address, transport, clock: manualClock() }).kv1('kv');
@@ -119,13 +119,13 @@ it('does not send back an index that names no cluster', async () => {
 it.each([
   ['ERR_SSL_TLSV1_ALERT_UNKNOWN_CA', { message: expect.stringContaining('rejected the client certificate') }],
   ['ERR_SSL_WRONG_VERSION_NUMBER', { unsent: false }],
-])('explains %s after the handshake', async (code, expected) => {
+])('the TLS error %s after the handshake is reported accurately', async (code, expected) => {
   const transport = scriptedTransport(Object.assign(networkError(code), { unsent: false }));
   const vault = new VaultClient({ address, transport, clock: manualClock() });
   expect(await failure(vault.send({ route: 'POST /sys/seal' }))).toMatchObject(expected);
 });
 
-it('refuses two different lifetimes for one wrap, and sends nothing', async () => {
+it('wrapping.wrap rejects conflicting ttl and wrapTtl, and sends nothing', async () => {
   const transport = scriptedTransport();
   const { wrapping } = new VaultClient({ address, transport }).sys;
   const options = { ttl: '5m', wrapTtl: '1h' };
@@ -133,12 +133,12 @@ it('refuses two different lifetimes for one wrap, and sends nothing', async () =
   expect(transport.sent).toEqual([]);
 });
 
-it('goes on without an answer when a question to a node throws', async () => {
+it('NodeProbes treats a probe that throws as having no response', async () => {
   const probes = new NodeProbes(vi.fn<QueryNode>().mockRejectedValue(new RangeError('a bug')));
   expect(await probes.leader(address)).toBe('unanswered');
 });
 
-it('passes on a bug in the answer of a custom transport, and does not repeat the request', async () => {
+it("an error thrown by a custom transport's response is rethrown without a retry", async () => {
   const transport = scriptedTransport({ status: 307 });
   const bug = new RangeError('a bug');
   const odd: Transport = async request => ({
@@ -152,15 +152,15 @@ it('passes on a bug in the answer of a custom transport, and does not repeat the
   expect(transport.sent).toHaveLength(1);
 });
 
-it('keeps the first reason for which a request was broken off', () => {
-  const breakOff = vi.fn();
-  const timer = new RequestTimer({ abort: breakOff, timeoutMs: undefined, signal: undefined });
+it('RequestTimer keeps the first reason for aborting a request', () => {
+  const abort = vi.fn();
+  const timer = new RequestTimer({ abort: abort, timeoutMs: undefined, signal: undefined });
   timer.end('first');
   timer.end('second');
-  expect([timer.reason, breakOff.mock.calls]).toEqual(['first', [['first']]]);
+  expect([timer.reason, abort.mock.calls]).toEqual(['first', [['first']]]);
 });
 
-it('does not return a list whose names were deleted between two pages', async () => {
+it('paginate throws if names were deleted between two pages', async () => {
   const list = paginate(async query => {
     if (query.limit === -1 || query.limit === 3) throw new VaultError('PERMISSION_DENIED', 'denied');
     if (!('after' in query)) return { data: { keys: ['a', 'b'] } } as unknown as ListResponse;
@@ -170,7 +170,7 @@ it('does not return a list whose names were deleted between two pages', async ()
   await expect(list).rejects.toThrow('a pagination_limit may hide names');
 });
 
-it('does not remember the indexes of clusters without end', () => {
+it('Consistency keeps the indexes of a bounded number of clusters', () => {
   const consistency = new Consistency(manualClock());
   const originOf = (n: number): string => `http://node${n}:8200`;
   const indexOf = (n: number) =>

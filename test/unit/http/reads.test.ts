@@ -6,12 +6,12 @@ import { networkError, type ScriptedResponse, scriptedTransport } from './script
 
 const [one, two, three] = ['http://node1:8200', 'http://node2:8200', 'http://node3:8200'];
 const lost = networkError('ECONNRESET');
-const gone = networkError('ECONNREFUSED', 'connect');
+const unreachable = networkError('ECONNREFUSED', 'connect');
 
-type Answering = (request: TransportRequest) => ScriptedResponse | Error;
+type Responder = (request: TransportRequest) => ScriptedResponse | Error;
 
-function open(answer: Answering, options: Partial<VaultClientOptions> = {}) {
-  const transport = scriptedTransport(answer);
+function open(respond: Responder, options: Partial<VaultClientOptions> = {}) {
+  const transport = scriptedTransport(respond);
   const clock = manualClock();
   const vault = new VaultClient({
     address: one,
@@ -22,21 +22,23 @@ function open(answer: Answering, options: Partial<VaultClientOptions> = {}) {
     random: () => 0.5,
     ...options,
   });
-  /** What was sent since the last look: node, method, path, and what it says of how recent the answer must be. */
+  /** Returns the requests since the last call: node, method, path, and the consistency that each requires. */
   let seen = 0;
   const sent = () => {
-    const news = transport.sent.slice(seen);
+    const recent = transport.sent.slice(seen);
     seen = transport.sent.length;
-    return news.map(({ origin, method, path, headers }) => {
+    return recent.map(({ origin, method, path, headers }) => {
       const index = headers['X-Vault-Index'];
-      const asked = index === undefined ? undefined : JSON.parse(atob(index));
+      const required = index === undefined ? undefined : JSON.parse(atob(index));
       const stays = headers['X-Vault-No-Request-Forwarding'] === 'true' ? 'stays' : undefined;
       const forwards = headers['X-Vault-Inconsistent'] === 'forward-active-node';
       if (forwards !== (index !== undefined))
-        throw new Error('an index and the wish to forward belong together');
-      return [origin, `${method} ${path.slice(3)}`, asked ? `${asked.cluster} ${asked.value}` : stays].filter(
-        Boolean,
-      );
+        throw new Error('X-Vault-Index and X-Vault-Inconsistent must be sent together');
+      return [
+        origin,
+        `${method} ${path.slice(3)}`,
+        required ? `${required.cluster} ${required.value}` : stays,
+      ].filter(Boolean);
     });
   };
   return { vault, clock, sent };
@@ -48,8 +50,8 @@ const indexed = (value: number | string, cluster = 'a', body: object = {}): Scri
 });
 const furthest = String(2n ** 64n - 1n);
 
-describe('a server that tells the index of a write', () => {
-  test('is asked for it by every request that follows, and by none before', async () => {
+describe('read-your-writes with a server that returns X-Vault-Index', () => {
+  test('every request after a write carries its index, and none before', async () => {
     const { vault, sent } = open(() => indexed(7));
     await vault.kv1('kv').read('a');
     await vault.kv1('kv').write('a', {});
@@ -64,9 +66,9 @@ describe('a server that tells the index of a write', () => {
     ]);
   });
 
-  test('is asked for the highest, in whatever order the answers come', async () => {
-    const answers = [indexed(10), indexed(9), indexed(8)];
-    const { vault, sent } = open(() => answers.shift() ?? indexed(10));
+  test('the highest index is sent, in whatever order the responses arrive', async () => {
+    const responses = [indexed(10), indexed(9), indexed(8)];
+    const { vault, sent } = open(() => responses.shift() ?? indexed(10));
     await Promise.all(['a', 'b', 'c'].map(path => vault.kv1('kv').write(path, {})));
     sent();
     await vault.kv1('kv').read('a');
@@ -76,14 +78,14 @@ describe('a server that tells the index of a write', () => {
     ]);
   });
 
-  test('counts a read that made a lease as a write', async () => {
+  test('a read that creates a lease counts as a write', async () => {
     const { vault, sent } = open(() => indexed(5, 'a', { lease_id: 'database/creds/app/1', data: {} }));
     await vault.send({ route: 'GET /database/creds/app' });
     await vault.kv1('kv').read('a');
     expect(sent().at(-1)).toEqual([one, 'GET /kv/a', 'a 5']);
   });
 
-  test('whose log begins anew after a restore is asked for the new index', async () => {
+  test('the new, lower index is sent after a restore', async () => {
     let value = 900;
     const { vault, sent } = open(() => indexed(value));
     await vault.kv1('kv').write('a', {});
@@ -97,7 +99,7 @@ describe('a server that tells the index of a write', () => {
     ]);
   });
 
-  test('that was replaced by a new cluster gets the old index once at most', async () => {
+  test('a replacement cluster gets the old index at most once', async () => {
     let cluster = 'old';
     const { vault, sent } = open(() => indexed(5, cluster));
     await vault.kv1('kv').write('a', {});
@@ -111,7 +113,7 @@ describe('a server that tells the index of a write', () => {
     ]);
   });
 
-  test('of another cluster gets none: a node that is not known yet is asked for its cluster', async () => {
+  test('an unknown node is checked for its cluster ID, and another cluster gets no index', async () => {
     const { vault, sent } = open(({ origin, path }) => {
       const cluster = origin === one ? 'a' : 'b';
       return path === '/v1/sys/health'
@@ -132,7 +134,7 @@ describe('a server that tells the index of a write', () => {
     ]);
   });
 
-  test('is asked for more than it can have after a write that may or may not have been carried out', async () => {
+  test('the maximum index is sent after a write that may have been applied', async () => {
     const { vault, sent } = open(request => (request.path.endsWith('/lost') ? lost : indexed(7)));
     await vault.kv1('kv').write('a', {});
     await expect(vault.send({ route: 'POST /kv/lost', body: {} })).rejects.toThrow();
@@ -145,7 +147,7 @@ describe('a server that tells the index of a write', () => {
     ]);
   });
 
-  test('and cannot pass a request on behind a balancer, is asked again', async () => {
+  test('a write is retried if a node behind a load balancer redirects instead of forwarding', async () => {
     let redirects = 0;
     const { vault, sent } = open(
       () => (redirects-- > 0 ? { status: 307, headers: { location: `${two}/v1/kv/a` } } : indexed(7)),
@@ -154,14 +156,14 @@ describe('a server that tells the index of a write', () => {
     await vault.kv1('kv').write('a', {});
     redirects = 6;
     await vault.kv1('kv').write('a', {});
-    // A redirected write may have been carried out, so the last index no longer covers all writes.
+    // A redirected write may have been applied, so the last index no longer covers all writes.
     expect(sent().slice(1)).toEqual([
       [one, 'POST /kv/a', 'a 7'],
       ...Array.from({ length: 6 }, () => [one, 'POST /kv/a', `a ${furthest}`]),
     ]);
   });
 
-  test('answers for itself where one node is named, and about itself', async () => {
+  test('withNode and node-specific requests carry no index', async () => {
     const { vault, sent } = open(() => indexed(7, 'a', { sealed: false, initialized: true, data: {} }));
     await vault.withNode(two).kv1('kv').write('a', {});
     await vault.withNode(one).kv1('kv').read('a');
@@ -183,7 +185,7 @@ describe('a server whose index is not a number', () => {
   const ownRequests = (sent: () => unknown[][]) =>
     sent().filter(([, what]) => !String(what).includes('/sys/'));
 
-  test('on PostgreSQL is made to forward every request that follows a write', async () => {
+  test('on PostgreSQL is told to forward every request that follows a write', async () => {
     const { vault, sent } = open(() => indexed('0/1532D68'), { nodes: [] });
     await vault.kv1('kv').write('a', {});
     await vault.kv1('kv').read('a');
@@ -191,7 +193,7 @@ describe('a server whose index is not a number', () => {
     expect(ownRequests(sent).map(([, , index]) => index)).toEqual([undefined, forwarded, forwarded]);
   });
 
-  test("on PostgreSQL is made to forward the first request with reads: 'leader', but not one without", async () => {
+  test("on PostgreSQL is told to forward a first read only with reads: 'leader'", async () => {
     const status = { cluster_id: 'a', storage_type: 'postgresql' };
     const { vault, sent } = open(() => indexed('0/1532D68', 'a', status), { nodes: [] });
     await vault.withReads('leader').kv1('kv').read('a');
@@ -202,7 +204,7 @@ describe('a server whose index is not a number', () => {
   test.each([
     ['the active node', [two, three], two],
     ['its only address', [], one],
-  ])('of an unknown kind gets it back unchanged, at %s', async (_, nodes, node) => {
+  ])('of an unknown format gets the index back unchanged, at %s', async (_, nodes, node) => {
     const leader = older({ active: two });
     const { vault, sent } = open(
       request => (request.path === '/v1/sys/leader' ? leader(request) : indexed('x-7')),
@@ -214,8 +216,8 @@ describe('a server whose index is not a number', () => {
   });
 });
 
-/** Nodes without an index, as those of OpenBao 2.6: standbys pass writes on, or redirect when they may not. */
-function older(state: { active: string | undefined }): Answering {
+/** Nodes without an index, as in OpenBao 2.6: standbys forward writes, or redirect if forwarding is disabled. */
+function older(state: { active: string | undefined }): Responder {
   return ({ origin, path, method, headers }) => {
     if (path === '/v1/sys/leader') {
       return {
@@ -233,10 +235,10 @@ function older(state: { active: string | undefined }): Answering {
     return { body: { data: {} } };
   };
 }
-const leaderAsked = [one, two, three].map(node => [node, 'GET /sys/leader']);
+const leaderProbes = [one, two, three].map(node => [node, 'GET /sys/leader']);
 
-describe('a server that tells no index', () => {
-  test('is asked once which node is active, and that one gets what follows a write', async () => {
+describe('read-your-writes with a server that returns no index', () => {
+  test('the active node is looked up once, and gets every request after a write', async () => {
     const { vault, sent } = open(older({ active: two }));
     await vault.kv1('kv').read('a');
     await vault.kv1('kv').write('a', {});
@@ -246,33 +248,33 @@ describe('a server that tells no index', () => {
     expect(sent()).toEqual([
       [one, 'GET /kv/a'],
       [one, 'POST /kv/a'],
-      ...leaderAsked,
+      ...leaderProbes,
       [two, 'GET /kv/a', 'stays'],
       [two, 'POST /kv/b', 'stays'],
       [two, 'GET /kv/b', 'stays'],
     ]);
   });
 
-  test('is asked again when the active node has stepped down and a write was redirected', async () => {
+  test('the active node is looked up again after a step-down redirects a write', async () => {
     const state = { active: two as string };
     const { vault, sent } = open(older(state));
     await vault.kv1('kv').write('a', {});
     await vault.kv1('kv').read('a');
     state.active = three;
     sent();
-    await vault.kv1('kv').read('a'); // the old one has everything that was written until then
+    await vault.kv1('kv').read('a'); // The former leader has every write so far.
     await vault.kv1('kv').write('a', {});
     await vault.kv1('kv').read('a');
     expect(sent()).toEqual([
       [two, 'GET /kv/a', 'stays'],
       [two, 'POST /kv/a', 'stays'],
       [three, 'POST /kv/a', 'stays'],
-      ...leaderAsked,
+      ...leaderProbes,
       [three, 'GET /kv/a', 'stays'],
     ]);
   });
 
-  test('is asked again after a write that went through another node', async () => {
+  test('the active node is looked up again after a write through another node', async () => {
     const state = { active: two as string };
     const { vault, sent } = open(older(state));
     await vault.kv1('kv').write('a', {});
@@ -283,12 +285,12 @@ describe('a server that tells no index', () => {
     expect(sent().at(-1)).toEqual([three, 'GET /kv/a', 'stays']);
   });
 
-  test('is waited for during an election, and no standby is read meanwhile', async () => {
+  test('a read waits for an election instead of going to a standby', async () => {
     const state: { active: string | undefined } = { active: two };
-    const answer = older(state);
+    const respond = older(state);
     const { vault, sent, clock } = open(request => {
       if (clock.monotonicMs() > 3000) state.active = three;
-      return request.origin === two ? gone : answer(request);
+      return request.origin === two ? unreachable : respond(request);
     });
     await vault.kv1('kv').write('a', {});
     sent();
@@ -298,7 +300,7 @@ describe('a server that tells no index', () => {
     expect(clock.monotonicMs()).toBeGreaterThan(3000);
   });
 
-  test('is asked nothing when there is one address only: a balancer hides the nodes', async () => {
+  test('no leader lookup is sent to a single address, which may be a load balancer', async () => {
     const { vault, sent } = open(older({ active: two }), { nodes: [] });
     await vault.kv1('kv').write('a', {});
     await vault.kv1('kv').read('a');
@@ -308,17 +310,17 @@ describe('a server that tells no index', () => {
     ]);
   });
 
-  test('goes on as before when its active node is none of the client', async () => {
+  test("reads stay at the current node if the active node is not among the client's nodes", async () => {
     const { vault, sent } = open(older({ active: 'http://node4:8200' }));
     await vault.kv1('kv').write('a', {});
     await vault.kv1('kv').read('a');
     await vault.kv1('kv').read('a');
-    expect(sent().slice(1)).toEqual([...leaderAsked, [one, 'GET /kv/a'], [one, 'GET /kv/a']]);
+    expect(sent().slice(1)).toEqual([...leaderProbes, [one, 'GET /kv/a'], [one, 'GET /kv/a']]);
   });
 });
 
 describe('in a cluster of mixed versions', () => {
-  test('an older standby is not read, though it passes on the index of a newer leader', async () => {
+  test('an older standby serves no read, although it relays the index of a newer leader', async () => {
     const leader = older({ active: two });
     const { vault, sent } = open(request =>
       request.path === '/v1/sys/leader'
@@ -356,7 +358,7 @@ describe('in a cluster of mixed versions', () => {
     expect(sent().at(-1)).toEqual([one, 'GET /kv/a', `a ${furthest}`]);
   });
 
-  test('a newer standby forwards the read after a write that an older leader answered', async () => {
+  test('a newer standby forwards the read after a write that an older leader served', async () => {
     const { vault, sent } = open(({ path }) => (path === '/v1/kv/b' ? { body: { data: {} } } : indexed(7)));
     await vault.kv1('kv').write('a', {});
     await vault.kv1('kv').write('b', {});
@@ -365,17 +367,17 @@ describe('in a cluster of mixed versions', () => {
   });
 });
 
-test('an active node whose gateway does not pass sys/leader is found through the standbys', async () => {
-  const answer = older({ active: two });
+test('an active node whose gateway blocks sys/leader is found through the standbys', async () => {
+  const respond = older({ active: two });
   const { vault, sent } = open(request =>
-    request.origin === two && request.path === '/v1/sys/leader' ? { status: 404 } : answer(request),
+    request.origin === two && request.path === '/v1/sys/leader' ? { status: 404 } : respond(request),
   );
   await vault.kv1('kv').write('a', {});
   await vault.kv1('kv').read('a');
   expect(sent().at(-1)).toEqual([two, 'GET /kv/a', 'stays']);
 });
 
-test('Vault, whose standbys send everything on, is asked once and goes on as before', async () => {
+test('on Vault, whose standbys forward everything, one leader lookup changes no routing', async () => {
   const { vault, sent } = open(({ origin, path }) =>
     path === '/v1/sys/leader'
       ? { body: { ha_enabled: true, is_self: origin === two, performance_standby: false } }
@@ -387,7 +389,7 @@ test('Vault, whose standbys send everything on, is asked once and goes on as bef
   }
   expect(sent()).toEqual([
     [one, 'POST /kv/a'],
-    ...leaderAsked,
+    ...leaderProbes,
     [one, 'GET /kv/a'],
     [one, 'POST /kv/b'],
     [one, 'GET /kv/b'],
@@ -395,14 +397,14 @@ test('Vault, whose standbys send everything on, is asked once and goes on as bef
 });
 
 describe('withReads', () => {
-  test("('any') asks for nothing", async () => {
+  test("('any') sends no index", async () => {
     const { vault, sent } = open(() => indexed(7));
     await vault.kv1('kv').write('a', {});
     await vault.withReads('any').kv1('kv').read('a');
     expect(sent()[1]).toEqual([one, 'GET /kv/a']);
   });
 
-  test("('leader') has every read answered by the active node, also behind a balancer", async () => {
+  test("('leader') has the active node serve every read, even behind a load balancer", async () => {
     const { vault, sent } = open(
       ({ path }) => (path === '/v1/sys/health' ? { body: { cluster_id: 'a' } } : indexed(7)),
       { nodes: [], reads: 'leader' },
@@ -417,16 +419,16 @@ describe('withReads', () => {
     ]);
   });
 
-  test("('leader') asks which node is active before each read where the server tells no index", async () => {
+  test("('leader') checks the active node before each read if the server returns no index", async () => {
     const { vault, sent } = open(older({ active: two }));
     await vault.withReads('leader').kv1('kv').read('a');
     await vault.withReads('leader').kv1('kv').read('a');
     const reads = sent().filter(([, what]) => !/health|seal-status/.test(String(what)));
     const read = [two, 'GET /kv/a', 'stays'];
-    expect(reads).toEqual([...leaderAsked, read, [two, 'GET /sys/leader'], read]);
+    expect(reads).toEqual([...leaderProbes, read, [two, 'GET /sys/leader'], read]);
   });
 
-  test('refuses what it does not know', () => {
+  test('rejects an unknown mode', () => {
     const { vault } = open(() => indexed(7));
     expect(() => vault.withReads('standby' as never)).toThrow(
       "reads: must be 'own-writes', 'leader' or 'any'",

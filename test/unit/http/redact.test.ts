@@ -2,14 +2,14 @@ import { expect, test } from 'vitest';
 import { Secret } from '../../../src/core/secret.ts';
 import { redact } from '../../../src/http/errors/redact.ts';
 
-test('words without anything secret stay as they are', () => {
+test('redact leaves messages without secrets unchanged', () => {
   expect(redact(['permission denied'], { 'X-Vault-Token': 'hvs.token' }, { a: 1 })).toEqual([
     'permission denied',
   ]);
   expect(redact([], {}, undefined)).toEqual([]);
 });
 
-test('the token, and secrets of the body at any depth, are taken out', () => {
+test('redact removes the token, and secrets at any depth of the body', () => {
   const body = {
     key: 'sharesharesh',
     nested: [{ secret_id: 'id-id-id' }],
@@ -20,35 +20,35 @@ test('the token, and secrets of the body at any depth, are taken out', () => {
   ).toEqual(['t=[not shown] [not shown] [not shown] [not shown]']);
 });
 
-test('a secret that is repeated as JSON has it is taken out', () => {
+test('redact removes a secret that is echoed with JSON escapes', () => {
   const body = { data: { pem: '-----BEGIN\nMII"' } };
   expect(redact([`refused: ${JSON.stringify(body)}`], {}, body)).toEqual([
     'refused: {"data":{"pem":[not shown]}}',
   ]);
 });
 
-test('a Secret is taken out wherever it stands in the body', () => {
+test('redact removes a Secret in any field of the body', () => {
   const body = { options: { name: new Secret('hunter') } };
   expect(redact(['refused: hunter'], {}, body)).toEqual(['refused: [not shown]']);
 });
 
-test('a value that a server quotes is taken out, also over several lines', () => {
+test('redact removes a value that the server quotes, even over several lines', () => {
   expect(redact(["expected type 'string', got x, value: 'a\nb'"], {}, undefined)).toEqual([
     "expected type 'string', got x, value: [not shown]",
   ]);
 });
 
-test('what is not secret, and texts too short to be, are left', () => {
+test('redact keeps non-secret fields and very short values', () => {
   expect(redact(['role ci is missing; key a'], {}, { role: 'missing', key: 'a' })).toEqual([
     'role ci is missing; key a',
   ]);
 });
 
-test('bytes are not looked through', () => {
+test('redact does not scan a binary value', () => {
   expect(redact(['x'], {}, { data: new Uint8Array(1e6) })).toEqual(['x']);
 });
 
-test('a secret that begins another leaves nothing of that one behind', () => {
+test('redact removes all of a secret that starts with another secret', () => {
   const body = { data: { short: 'hunter', long: 'hunter-and-more' } };
   expect(redact(['refused: hunter-and-more'], {}, body)).toEqual(['refused: [not shown]']);
 });

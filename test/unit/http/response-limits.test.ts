@@ -19,7 +19,7 @@ describe.each<[string, Transport]>([
   }
 
   describe.each([[false], [undefined]])('with streams: %s', streams => {
-    test('a text that grows past its limit ends the exchange and closes its connection', async () => {
+    test('a body that exceeds maxTextBytes fails the request and closes its connection', async () => {
       const closed: Promise<unknown>[] = [];
       const { origin } = await loopback((request, response) => {
         closed.push(once(request.socket, 'close'));
@@ -38,7 +38,7 @@ describe.each<[string, Transport]>([
       expect(closed).toHaveLength(1);
     });
 
-    test('a length that is announced past the limit is refused before a byte of it has come', async () => {
+    test('a Content-Length above maxTextBytes is rejected before the body arrives', async () => {
       const { origin, sockets } = await loopback((_request, response) =>
         response.writeHead(200, { 'Content-Length': 2 ** 40 }).flushHeaders(),
       );
@@ -47,7 +47,7 @@ describe.each<[string, Transport]>([
       await vi.waitFor(() => expect(sockets.every(socket => socket.destroyed)).toBe(true), patiently);
     });
 
-    test('a text of just the limit is read, and the length that HEAD names is no text', async () => {
+    test('a body of exactly maxTextBytes is accepted, and HEAD ignores the limit', async () => {
       const { origin } = await loopback((_request, response) => response.end('x'.repeat(1000)));
       expect(await read({ origin, streams, maxTextBytes: 1000 })).toHaveLength(1000);
       expect(await read({ origin, streams, maxTextBytes: 10, method: 'HEAD' })).toBe('');
@@ -60,10 +60,10 @@ describe.each<[string, Transport]>([
     expect(await new Response(response.stream()).text()).toHaveLength(1000);
   });
 
-  test('the client says what to do about an answer that is too large, and does not ask again', async () => {
-    let asked = 0;
+  test('an oversized response throws PROTOCOL with a hint, and is not retried', async () => {
+    let requests = 0;
     const { origin } = await loopback((_request, response) => {
-      asked++;
+      requests++;
       response.end(`{"sealed":false,"x":"${'x'.repeat(1000)}"}`);
     });
     const limited: Transport = request => transport({ ...request, maxTextBytes: 100 });
@@ -76,10 +76,10 @@ describe.each<[string, Transport]>([
         `GET /sys/seal-status: ${origin}: the response is larger than 100 bytes; ` +
         'request less at once, or check that Vault is at this address',
     });
-    expect(asked).toBe(1);
+    expect(requests).toBe(1);
   });
 
-  test('an answer that drips is ended by the time in all', async () => {
+  test('totalTimeoutMs aborts a response that trickles in', async () => {
     const { origin } = await loopback((_request, response) => {
       const dripping = setInterval(() => response.write(' '), 5);
       response.once('close', () => clearInterval(dripping));
@@ -90,15 +90,15 @@ describe.each<[string, Transport]>([
     });
   });
 
-  describe('the time in all', () => {
+  describe('totalTimeoutMs', () => {
     stopTime();
 
-    test('does not end a stream', async () => {
+    test('does not abort a stream', async () => {
       const { origin, asked } = await heldBack();
-      const answering = transport({ ...get, origin, totalTimeoutMs: 100 });
+      const responding = transport({ ...get, origin, totalTimeoutMs: 100 });
       const response = await asked();
       response.write('x');
-      const reader = (await answering).stream().getReader();
+      const reader = (await responding).stream().getReader();
       await reader.read();
       const next = reader.read();
       vi.advanceTimersByTime(1000);
@@ -109,7 +109,7 @@ describe.each<[string, Transport]>([
   });
 });
 
-test('one signal for many requests is not reported as a leak', async () => {
+test('many requests on one signal cause no MaxListenersExceededWarning', async () => {
   const warnings: Error[] = [];
   const note = (warning: Error): void => void warnings.push(warning);
   process.on('warning', note);

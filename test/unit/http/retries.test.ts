@@ -22,15 +22,15 @@ function open(steps: readonly Step[], options: Partial<VaultClientOptions> = {})
 const read = (vault: VaultClient) => vault.send({ route: 'GET /kv/a' });
 const write = (vault: VaultClient) => vault.send({ route: 'POST /kv/a', body: {} });
 
-describe('by default', () => {
-  test('an election of 29 s is outlasted by reads and writes', async () => {
+describe('the default retry policy', () => {
+  test('outlasts an election of 29 s, for reads and writes', async () => {
     for (const act of [read, write]) {
       const { vault, clock } = open([() => (clock.monotonicMs() < 29_000 ? noLeader : ok)]);
       await expect(act(vault)).resolves.toMatchObject({ status: 200 });
     }
   });
 
-  test('a request is sent within a second of the end of an election, however long that took', async () => {
+  test('sends a request within a second after a long election ends', async () => {
     const { vault, clock } = open([() => (clock.monotonicMs() < 20_000 ? noLeader : ok)], {
       random: () => 1,
     });
@@ -38,14 +38,14 @@ describe('by default', () => {
     expect(clock.monotonicMs()).toBeLessThanOrEqual(21_000);
   });
 
-  test('a request is given up after 30 s, at the end of which there is one more try', async () => {
+  test('stops after a final attempt at 30 s', async () => {
     const { vault, clock, sent } = open([noLeader]);
     await expect(write(vault)).rejects.toMatchObject({ code: 'NO_ACTIVE_NODE' });
     expect(sent.length).toBeGreaterThan(10);
     expect(clock.monotonicMs()).toBe(30_000);
   });
 
-  test('three repeats are enough for what may have been carried out', async () => {
+  test('retries a read three times after a connection reset, and a write not at all', async () => {
     const { vault, sent } = open([ok, reset]);
     await read(vault);
     await expect(read(vault)).rejects.toMatchObject({ code: 'NETWORK', attempts: 4 });
@@ -53,7 +53,7 @@ describe('by default', () => {
     await expect(write(vault)).rejects.toMatchObject({ code: 'NETWORK', attempts: 1 });
   });
 
-  test('three repeats are enough for an address that never answered, and not for one that did', async () => {
+  test('retries three times at an address that never responded, and for 30 s at one that did', async () => {
     const { vault, clock } = open([refused]);
     await expect(read(vault)).rejects.toMatchObject({ code: 'NETWORK', attempts: 4 });
     expect(clock.monotonicMs()).toBeLessThan(2000);
@@ -63,13 +63,13 @@ describe('by default', () => {
     expect(known.clock.monotonicMs()).toBe(30_000);
   });
 
-  test('three repeats are enough for a node that is named', async () => {
+  test('retries three times at a node selected with withNode', async () => {
     const { vault, clock } = open([noLeader]);
     await expect(read(vault.withNode(one))).rejects.toMatchObject({ attempts: 4 });
     expect(clock.monotonicMs()).toBeLessThan(2000);
   });
 
-  test('sealed nodes are called so at once, also when one of them does not answer', async () => {
+  test('throws SEALED without backoff if every reachable node is sealed', async () => {
     const nodes = [two, three];
     for (const down of [undefined, one, three]) {
       const { vault, clock, sent } = open([({ origin }) => (origin === down ? refused : sealed)], { nodes });
@@ -80,7 +80,7 @@ describe('by default', () => {
     }
   });
 
-  test('one sealed node does not end the wait for an election among the others', async () => {
+  test('keeps waiting for an election if only one node is sealed', async () => {
     const { vault, clock } = open(
       [({ origin }) => (origin === two ? sealed : clock.monotonicMs() < 9000 ? noLeader : ok)],
       { nodes: [two, three] },
@@ -89,20 +89,20 @@ describe('by default', () => {
   });
 });
 
-describe('retry', () => {
-  test('forMs sets the time, from the first failure on and whether or not a node has answered', async () => {
+describe('the retry option', () => {
+  test('forMs sets the retry period, even if no node has ever responded', async () => {
     const { vault, clock } = open([refused], { retry: { forMs: 5000 } });
     await expect(read(vault)).rejects.toMatchObject({ code: 'NETWORK' });
     expect(clock.monotonicMs()).toBe(5000);
   });
 
-  test('attempts sets a count, whatever time they take', async () => {
+  test('attempts sets the number of attempts, however long they take', async () => {
     const { vault, sent } = open([noLeader], { retry: { attempts: 6 } });
     await expect(write(vault)).rejects.toMatchObject({ attempts: 6 });
     expect(sent).toHaveLength(6);
   });
 
-  test('ends at whichever comes first when both are set', async () => {
+  test('stops at the first limit if both attempts and forMs are set', async () => {
     const few = open([noLeader], { retry: { attempts: 2, forMs: 60_000 } });
     await expect(write(few.vault)).rejects.toMatchObject({ attempts: 2 });
     const brief = open([noLeader], { retry: { attempts: 100, forMs: 1000 } });
@@ -110,12 +110,12 @@ describe('retry', () => {
     expect(brief.clock.monotonicMs()).toBe(1000);
   });
 
-  test.each([0, -1, Number.NaN, '5'])('forMs %j is refused', forMs => {
+  test.each([0, -1, Number.NaN, '5'])('forMs %j is rejected', forMs => {
     expect(() => open([ok], { retry: { forMs: forMs as number } })).toThrow('retry.forMs: must be a number');
   });
 });
 
-test('a value that is too large is sent once', async () => {
+test('PAYLOAD_TOO_LARGE is not retried', async () => {
   const tooLarge = {
     status: 500,
     body: { errors: ['put failed due to value being too large; got 156 bytes'] },

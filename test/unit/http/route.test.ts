@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { InvalidInputError } from '../../../src/core/errors.ts';
 import { parseRoute } from '../../../src/http/request/route.ts';
 
-test('a route is taken apart once', () => {
+test('parseRoute extracts the method and parameters, and caches the result', () => {
   const parsed = parseRoute('POST /auth/{+approle}/role/{role}/secret-id');
   expect(parsed).toMatchObject({ method: 'POST', flag: undefined });
   expect(parsed.parts.filter(part => part.name !== undefined)).toEqual([
@@ -20,7 +20,7 @@ test('a route may begin with /v1, as curl examples do', () => {
   expect(parseRoute('GET /v1x/app').parts).toEqual([{ text: '/v1x/app' }]);
 });
 
-test('LIST and SCAN travel as GET', () => {
+test('LIST and SCAN are sent as GET', () => {
   expect(parseRoute('LIST /x')).toMatchObject({ method: 'GET', flag: 'list=true' });
   expect(parseRoute('SCAN /x')).toMatchObject({ method: 'GET', flag: 'scan=true' });
 });
@@ -47,16 +47,16 @@ test.each([
   'GET /sys/{}',
   'GET /sys/{a/b}',
   'GET /sys/ü',
-])('%j is refused and not repeated', route => {
+])('parseRoute rejects %j without echoing it', route => {
   expect(() => parseRoute(route)).toThrow(InvalidInputError);
   expect(() => parseRoute(route)).toThrow(/^route: must be a method and a path such as/);
 });
 
-test.each([undefined, null, 5, {}])('%s is no route', route => {
+test.each([undefined, null, 5, {}])('parseRoute rejects the non-string %s', route => {
   expect(() => parseRoute(route as never)).toThrow('route: must be a string');
 });
 
-test('ten thousand different routes are not all kept', () => {
+test('the cache of parseRoute is bounded', () => {
   const first = parseRoute('GET /many/0');
   for (let at = 1; at < 10_000; at++) parseRoute(`GET /many/${at}`);
   expect(parseRoute('GET /many/0')).toBe(first);

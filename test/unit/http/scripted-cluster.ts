@@ -17,7 +17,7 @@ type State = 'active' | 'standby' | 'sealed' | 'down' | 'frozen';
 export interface ScriptedCluster {
   readonly clock: VirtualClock;
   readonly states: Record<string, State>;
-  /** The node that the standbys take for the leader. */
+  /** The node that the standbys believe to be the leader. */
   leader: string;
   /** Returns the `api_addr` of a node. */
   advertised(origin: string): string;

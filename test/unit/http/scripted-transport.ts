@@ -2,7 +2,7 @@ import type { Transport, TransportRequest, TransportResponse } from '../../../sr
 
 export interface ScriptedResponse {
   readonly status?: number;
-  /** An object is sent as JSON, a text as it is. */
+  /** An object is sent as JSON, and a string unchanged. */
   readonly body?: object | string;
   readonly headers?: Readonly<Record<string, string>>;
 }
@@ -17,16 +17,16 @@ export interface ScriptedTransport extends Transport {
   readonly sent: TransportRequest[];
 }
 
-/** A transport that answers by a script, one step a request, the last step again and again. */
+/** A transport that plays one step of a script per request, and reuses the last step after that. */
 export function scriptedTransport(...steps: readonly Step[]): ScriptedTransport {
   const sent: TransportRequest[] = [];
   const transport = async (request: TransportRequest): Promise<TransportResponse> => {
     const step = steps[Math.min(sent.length, steps.length - 1)];
     sent.push(request);
-    const answer = typeof step === 'function' ? await step(request) : step;
-    if (answer === undefined) throw new Error('the script has no steps');
-    if (answer instanceof Error) throw answer;
-    return respond(answer);
+    const response = typeof step === 'function' ? await step(request) : step;
+    if (response === undefined) throw new Error('the script has no steps');
+    if (response instanceof Error) throw response;
+    return respond(response);
   };
   return Object.assign(transport, { sent });
 }
@@ -43,7 +43,7 @@ function respond({ status = 200, body, headers = {} }: ScriptedResponse): Transp
   };
 }
 
-/** An error as Node's sockets give it. */
+/** Creates an error like those of Node's sockets. */
 export function networkError(code: string, syscall?: string): Error {
   return Object.assign(new Error(`${syscall ?? 'read'} ${code}`), { code, ...(syscall && { syscall }) });
 }

@@ -13,7 +13,7 @@ describe.for<readonly [string, Transport]>([
   ...transports.map(([name, options]) => [name, nodeTransport(options)] as const),
   ['fetch', fetchTransport()],
 ])('over %s', ([, transport]) => {
-  test('a read leaves a node that does not respond before its timeout, and closes the connection', async () => {
+  test('a read fails over from a frozen node before its timeout, and closes the connection', async () => {
     let isClosed = false;
     const frozen = await loopback(request => {
       if (request.url === '/v1/kv/a') request.socket.on('close', () => (isClosed = true));
@@ -32,7 +32,7 @@ describe.for<readonly [string, Transport]>([
 
 test.each(transports)(
   'over %s, a probe does not queue behind the slow reads of a healthy node',
-  async (_, way) => {
+  async (_, options) => {
     const held: ServerResponse[] = [];
     let probes = 0;
     const busy = await loopback((request, response) => {
@@ -41,7 +41,7 @@ test.each(transports)(
       if (++probes === 2) for (const one of held) one.end('{}');
     });
     const active = await loopback((_request, response) => void response.end('{"is_self":true}'));
-    const transport = nodeTransport({ ...way, maxSockets: 1 });
+    const transport = nodeTransport({ ...options, maxSockets: 1 });
     // The read ends only after two probes have arrived. With one attempt, a slow machine cannot make it fail over.
     const vault = new VaultClient({
       address: busy.origin,
@@ -53,7 +53,7 @@ test.each(transports)(
   },
 );
 
-test("over the fake's transport, a read leaves a paused standby before its timeout", async () => {
+test("over the fake's transport, a read fails over from a paused standby before its timeout", async () => {
   const fake = createFakeCluster({ seed: 7 });
   const { rootToken: token } = fake.initAndUnseal();
   const [active, paused] = [fake.node('node1').url, fake.node('node2').url];

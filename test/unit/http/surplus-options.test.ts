@@ -14,13 +14,10 @@ it.each<[string, object, unknown[]]>([
   ['read', vault.kv('secret'), ['app', {}]],
   ['read', vault.kv1('cubbyhole'), ['app', {}]],
   ['get', vault.secrets('secret'), ['app', {}]],
-])(
-  '%s refuses wrapTtl after its last argument, and ignores what does no harm (%#)',
-  async (name, owner, given) => {
-    await vault.kv('secret').write('app', { a: 1 });
-    await vault.kv1('cubbyhole').write('app', { a: 1 });
-    const call = async (surplus: object) => Reflect.get(owner, name).call(owner, ...given, surplus);
-    await expect(call({ wrapTtl: '1m' })).rejects.toMatchObject({ where: 'last argument.wrapTtl' });
-    await expect(call({ colour: 'blue' })).resolves.toBeDefined();
-  },
-);
+])('%s rejects wrapTtl in a surplus argument, and ignores harmless keys (%#)', async (name, owner, given) => {
+  await vault.kv('secret').write('app', { a: 1 });
+  await vault.kv1('cubbyhole').write('app', { a: 1 });
+  const call = async (surplus: object) => Reflect.get(owner, name).call(owner, ...given, surplus);
+  await expect(call({ wrapTtl: '1m' })).rejects.toMatchObject({ where: 'last argument.wrapTtl' });
+  await expect(call({ colour: 'blue' })).resolves.toBeDefined();
+});

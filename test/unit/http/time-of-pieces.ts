@@ -3,29 +3,29 @@ import type { Transport } from '../../../src/http/transport.ts';
 import { failureOf } from '../../support/failure.ts';
 import { heldBack, whileTimePasses } from '../node/loopback.ts';
 
-/** How any transport counts time once an answer has begun; for a `describe` in which time stands still. */
+/** Tests a transport's timeout once the response has begun. Call it in a `describe` with fake timers. */
 export function testTimeOfPieces(transport: Transport): void {
   const get = { method: 'GET', path: '/v1/x', headers: {}, timeoutMs: 50 } as const;
 
-  test('runs out between two pieces, of a text and of a stream', async () => {
+  test('expires between two chunks, of a text and of a stream', async () => {
     const { origin, asked } = await heldBack();
     const sending = failureOf(
       transport({ ...get, origin, streams: false }).then(response => response.text()),
     );
     (await asked()).write('{"a":');
     expect(await whileTimePasses(sending)).toMatchObject({ code: 'TRANSPORT_TIMEOUT' });
-    const answering = transport({ ...get, origin });
+    const responding = transport({ ...get, origin });
     (await asked()).write('{"a":');
-    const text = failureOf(new Response((await answering).stream()).text());
+    const text = failureOf(new Response((await responding).stream()).text());
     expect(await whileTimePasses(text)).toMatchObject({ code: 'TRANSPORT_TIMEOUT' });
   });
 
-  test('starts anew with every piece', async () => {
+  test('restarts with every chunk', async () => {
     const { origin, asked } = await heldBack();
-    const answering = transport({ ...get, origin, timeoutMs: 120 });
+    const responding = transport({ ...get, origin, timeoutMs: 120 });
     const response = await asked();
     response.write('x');
-    const reader = (await answering).stream().getReader();
+    const reader = (await responding).stream().getReader();
     for (let count = 0; count < 6; count++) {
       expect(Buffer.from((await reader.read()).value ?? []).toString()).toBe('x');
       vi.advanceTimersByTime(100);
@@ -34,11 +34,11 @@ export function testTimeOfPieces(transport: Transport): void {
     response.end();
   });
 
-  test("that a reader takes is not the server's", async () => {
+  test('does not count the time that a slow reader takes', async () => {
     const { origin, asked } = await heldBack();
-    const answering = transport({ ...get, origin });
+    const responding = transport({ ...get, origin });
     (await asked()).end('x'.repeat(300_000));
-    const reader = (await answering).stream().getReader();
+    const reader = (await responding).stream().getReader();
     let length = 0;
     for (;;) {
       vi.advanceTimersByTime(80);
