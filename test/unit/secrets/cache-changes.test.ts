@@ -10,20 +10,23 @@ async function cached(version: '1' | '2', options?: SecretCacheOptions) {
   return { ...fake, cache: secretCache(fake.vault, options) };
 }
 
-it.each(['objects', 'bytes'] as const)('a cache of %s shows its own changes in version 2', async keep => {
-  const kv = (await cached('2', { keep })).cache.kv('kv');
-  await kv.get('app');
-  await kv.write('app', { a: 2 });
-  expect((await kv.get('app')).data).toEqual({ a: 2 });
-  await kv.patch('app', { b: 3 });
-  expect(await kv.get('app')).toMatchObject({ data: { a: 2, b: 3 }, from: 'server' });
-  expect(await kv.get('app')).toMatchObject({ data: { a: 2, b: 3 }, from: 'cache' });
-  await kv.delete('app');
-  expect((await kv.read('app')).data).toBeNull();
-  await expect(kv.get('app')).rejects.toThrow('deleted');
-});
+it.each(['objects', 'bytes'] as const)(
+  'a cache of %s reflects its own writes, patches and deletes in KV v2',
+  async keep => {
+    const kv = (await cached('2', { keep })).cache.kv('kv');
+    await kv.get('app');
+    await kv.write('app', { a: 2 });
+    expect((await kv.get('app')).data).toEqual({ a: 2 });
+    await kv.patch('app', { b: 3 });
+    expect(await kv.get('app')).toMatchObject({ data: { a: 2, b: 3 }, from: 'server' });
+    expect(await kv.get('app')).toMatchObject({ data: { a: 2, b: 3 }, from: 'cache' });
+    await kv.delete('app');
+    expect((await kv.read('app')).data).toBeNull();
+    await expect(kv.get('app')).rejects.toThrow('deleted');
+  },
+);
 
-it('shows its own changes in version 1', async () => {
+it('a cache reflects its own writes and deletes in KV v1', async () => {
   const kv = (await cached('1')).cache.kv1('kv');
   await kv.get('app');
   await kv.write('app', { a: 2 });
@@ -32,47 +35,47 @@ it('shows its own changes in version 1', async () => {
   expect((await failure(kv.get('app'))).code).toBe('NOT_FOUND');
 });
 
-it('does not keep the older version that a standby returns after a write', async () => {
-  const { cache, vault, answers } = await cached('2');
+it('a cache does not keep the older version that a standby returns after a write', async () => {
+  const { cache, vault, overrides } = await cached('2');
   const data = await vault.kv('kv').read('app');
   await cache.kv('kv').write('app', { a: 2 });
-  answers.set('GET kv/data/app', [200, { data }]);
+  overrides.set('GET kv/data/app', [200, { data }]);
   expect((await cache.kv('kv').get('app')).data).toEqual({ a: 1 });
-  answers.clear();
+  overrides.clear();
   expect((await cache.kv('kv').get('app')).data).toEqual({ a: 2 });
 });
 
-it('drops a secret that may no longer be read', async () => {
-  const { cache, clock, answers } = await cached('2', { ttlMs: 1000, maxAgeMs: 60_000 });
+it('a cache evicts a secret when its read is denied', async () => {
+  const { cache, clock, overrides } = await cached('2', { ttlMs: 1000, maxAgeMs: 60_000 });
   await cache.kv('kv').get('app');
   await clock.advance(2000);
-  answers.set('GET kv/data/app', [403, { errors: ['permission denied'] }]);
+  overrides.set('GET kv/data/app', [403, { errors: ['permission denied'] }]);
   expect((await failure(cache.kv('kv').get('app'))).code).toBe('PERMISSION_DENIED');
   expect(cache.size).toBe(0);
 });
 
-it('is closed from the start by a signal that has fired', async () => {
+it('a cache created with an aborted signal is already closed', async () => {
   const { cache } = await cached('2', { signal: AbortSignal.abort() });
   await expect(cache.kv('kv').get('app')).rejects.toThrow('this cache is closed');
 });
 
-it('makes room by dropping a secret that nobody asked for again', async () => {
+it('a full cache evicts the secret that was not read again', async () => {
   const kv = (await cached('2', { maxEntries: 2 })).cache.kv('kv');
   for (const path of ['rare', 'third']) await kv.write(path, { a: 1 });
   for (const path of ['app', 'rare', 'app', 'third']) await kv.get(path);
   expect([(await kv.get('app')).from, (await kv.get('rare')).from]).toEqual(['cache', 'server']);
 });
 
-it('does not ask for a second approval while the first is pending', async () => {
-  const { cache, answers } = await cached('2');
+it('a cache does not request a second approval while the first is pending', async () => {
+  const { cache, overrides } = await cached('2');
   const wrap_info = { token: 'wrapping', accessor: 'accessor', ttl: 600, creation_path: 'kv/data/app' };
-  answers.set('GET kv/data/app', [200, { wrap_info }]);
+  overrides.set('GET kv/data/app', [200, { wrap_info }]);
   const pending = await failure(cache.kv('kv').get('app'));
   expect(pending.code).toBe('APPROVAL_PENDING');
   expect(await failure(cache.kv('kv').get('app'))).toBe(pending);
 });
 
-it('keeps a secret that is being read while another is written', async () => {
+it('a cache keeps a secret whose read overlaps a write to another secret', async () => {
   let arrive = (): void => {};
   const arrived = new Promise<void>(resolve => {
     arrive = resolve;
@@ -97,9 +100,9 @@ it.each([
     'a pending approval',
     { wrap_info: { token: 't', accessor: 'a', ttl: 600, creation_path: 'kv/data/app' } },
   ],
-])('does not keep %s that arrives after the session became someone else', async (_, body) => {
-  const { vault, answers } = await kvOnFake('2');
-  answers.set('GET kv/data/app', [200, body]);
+])("a cache does not keep %s that arrives after the session's identity has changed", async (_, body) => {
+  const { vault, overrides } = await kvOnFake('2');
+  overrides.set('GET kv/data/app', [200, body]);
   const session = { vault, identity: 'alice', signal: new AbortController().signal, onEvent: () => () => {} };
   const cache = secretCache(session);
   const reading = cache.kv('kv').get('app');
@@ -108,7 +111,7 @@ it.each([
   expect(cache.size).toBe(0);
 });
 
-it('does not remember the versions of engines without end', async () => {
+it('knownMount remembers the KV versions of a bounded number of mounts', async () => {
   const { vault } = await kvOnFake('2');
   expect(knownMount(vault, 'kv')).toBe(knownMount(vault, 'kv'));
   const first = knownMount(vault, 'kv');

@@ -13,22 +13,22 @@ const grey = { fallback: { colour: 'grey' } };
 
 async function inOutage(outage: ScriptedResponse | Error | Promise<never>, signal?: AbortSignal) {
   const clock = new VirtualClock();
-  const server: { answer: typeof outage } = { answer: secret };
-  const transport = scriptedTransport(() => server.answer);
+  const server: { response: typeof outage } = { response: secret };
+  const transport = scriptedTransport(() => server.response);
   const vault = new VaultClient({ address: 'http://node1:8200', transport, clock, random: () => 0.5 });
   const events: CacheEvent['type'][] = [];
   const cache = secretCache(vault, { signal, onEvent: ({ type }) => events.push(type) });
   await cache.kv('secret').get('first');
-  server.answer = outage;
+  server.response = outage;
   return { clock, server, cache, events, kv: cache.kv('secret') };
 }
 
-describe('a read with a fallback', () => {
+describe('a cached read with a fallback', () => {
   it.each([
     ['hangs', new Promise<never>(() => {})],
     ['has no leader', leaderless],
-    ['is gone behind its proxy', { status: 502 }],
-  ])('waits 5 s once, and then not at all, while the server %s', async (_, outage) => {
+    ['is down behind its proxy', { status: 502 }],
+  ])('waits 5 s only the first time while the server %s', async (_, outage) => {
     const { clock, cache, kv } = await inOutage(outage);
     const first = kv.get('app', grey).then(({ from }) => [from, clock.monotonicMs()]);
     await clock.advance(6000);
@@ -58,12 +58,12 @@ describe('a read with a fallback', () => {
     cache.close();
   });
 
-  it('reports the failure behind it, and gets the secret when the server is back', async () => {
+  it('emits refresh-failed, and gets the secret once the server recovers', async () => {
     const { clock, server, kv, events } = await inOutage(refused);
     await Promise.all([kv.get('app', grey), clock.advance(31_000)]);
     expect(events).toEqual(['read', 'fallback', 'refresh-failed']);
     await kv.get('app', grey);
-    server.answer = secret;
+    server.response = secret;
     await clock.advance(1000);
     expect([(await kv.get('app', grey)).from, (await kv.get('other', grey)).from]).toEqual([
       'cache',
@@ -71,15 +71,15 @@ describe('a read with a fallback', () => {
     ]);
   });
 
-  it('gets it while a gateway redirects to a page of its own', async () => {
+  it('uses the fallback while a gateway redirects to its status page', async () => {
     const { kv } = await inOutage({ status: 302, headers: { location: 'http://status.example' } });
     expect((await kv.get('app', grey)).from).toBe('fallback');
   });
 
-  it('gets the secret while only an old request for another one hangs', async () => {
+  it('gets other secrets from the server while one old request still hangs', async () => {
     const { clock, server, kv } = await inOutage(new Promise<never>(() => {}));
     await Promise.all([kv.get('app', grey), clock.advance(6000)]);
-    server.answer = secret;
+    server.response = secret;
     await kv.get('second');
     expect([(await kv.get('app', grey)).from, (await kv.get('third', grey)).from]).toEqual([
       'fallback',
@@ -87,27 +87,27 @@ describe('a read with a fallback', () => {
     ]);
   });
 
-  it('does not take one hanging request for an outage while others get responses', async () => {
+  it('does not treat one hanging request as an outage while other requests succeed', async () => {
     const { clock, server, kv } = await inOutage(new Promise<never>(() => {}));
     const hanging = kv.get('app', grey);
     await clock.advance(1000);
-    server.answer = secret;
+    server.response = secret;
     await kv.get('second');
     await clock.advance(5000);
     expect([(await hanging).from, (await kv.get('third', grey)).from]).toEqual(['fallback', 'server']);
   });
 
-  it('that fails goes on waiting for the server', async () => {
+  it('keeps waiting for the server if the fallback fails', async () => {
     const { clock, server, kv } = await inOutage(refused);
     const read = kv.get('app', { fallback: () => Promise.reject(new Error('no file')) });
     await clock.advance(8000);
-    server.answer = secret;
+    server.response = secret;
     await clock.advance(1000);
     expect((await read).from).toBe('server');
   });
 });
 
-describe('a read with a fallback from a slow server', () => {
+describe('a cached read with a fallback from a slow server', () => {
   it.each([2000, 4900])('gets the secret over a link of %i ms, also after it has expired', async delayMs => {
     const { clock, vault } = slowFake(delayMs);
     const cache = secretCache(vault, { ttlMs: 500 });
@@ -130,12 +130,12 @@ describe('a read with a fallback from a slow server', () => {
     const { clock, server, kv } = await inOutage(leaderless);
     const reading = kv.get('app', grey);
     await clock.advance(3000);
-    server.answer = secret;
+    server.response = secret;
     await clock.advance(3000);
     expect((await reading).from).toBe('server');
   });
 
-  it('gets the secret after the read of another one failed slowly', async () => {
+  it('gets the secret after the read of another secret failed slowly', async () => {
     const { clock, fake, vault } = slowFake(2000, { attempts: 1 });
     fake.faults.on({ path: 'secret/data/b' }).respond(429, { errors: ['rate limit quota exceeded'] });
     const kv = secretCache(vault).kv('secret');
@@ -165,7 +165,7 @@ it('a read that needs a login gets its fallback as soon as the login finds the s
 });
 
 it.each(['close', 'dispose', 'signal'])(
-  '%s leaves no secret, request, timer or loop of a cache',
+  'closing a cache by %s leaves no secret, request, timer or event iterator',
   async how => {
     const controller = new AbortController();
     const { clock, cache, kv } = await inOutage(refused, controller.signal);

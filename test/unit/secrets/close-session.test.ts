@@ -49,7 +49,7 @@ async function setUp(kind: string, { policy = `${read}\n${revoke}`, options = {}
 }
 
 describe.each(['batch', 'given'])('closing a session with a %s token', kind => {
-  it('drops the database user, and a replaced one that waits for revokeAfterMs', async () => {
+  it('revokes the database user, and a replaced user that waits for revokeAfterMs', async () => {
     const { clock, events, session, users } = await setUp(kind);
     await session.login();
     await expect.poll(() => users.size).toBe(2);
@@ -60,7 +60,7 @@ describe.each(['batch', 'given'])('closing a session with a %s token', kind => {
     expect([users.size, events, clock.timers]).toEqual([0, ['revoked', 'revoked'], 0]);
   });
 
-  it('drops it when the signal of the session fires', async () => {
+  it("revokes the database user when the session's signal aborts", async () => {
     const controller = new AbortController();
     const { session, users } = await setUp(kind, { options: { signal: controller.signal } });
     controller.abort();
@@ -68,7 +68,7 @@ describe.each(['batch', 'given'])('closing a session with a %s token', kind => {
     expect(users.size).toBe(0);
   });
 
-  it('lets a set that is closing finish', async () => {
+  it('waits for a lease set that is already closing', async () => {
     const { leases, session, users } = await setUp(kind);
     await Promise.all(Array.from({ length: 20 }, () => leases.issue('database/creds/app')));
     void leases.close();
@@ -76,7 +76,7 @@ describe.each(['batch', 'given'])('closing a session with a %s token', kind => {
     expect(users.size).toBe(0);
   });
 
-  it('keeps it with revoke: false', async () => {
+  it('keeps the database user with revoke: false', async () => {
     const { events, session, users } = await setUp(kind);
     await session.close({ revoke: false });
     expect([users.size, events]).toEqual([1, []]);
@@ -88,7 +88,7 @@ describe.each(['batch', 'given'])('closing a session with a %s token', kind => {
     expect([users.size, events]).toEqual([1, ['PERMISSION_DENIED']]);
   });
 
-  it('ends within timeoutMs while the server is sealed', async () => {
+  it('resolves within timeoutMs while the server is sealed', async () => {
     const { clock, events, fake, session } = await setUp(kind);
     fake.faults.on({ path: '*' }).respond(503, { errors: ['Vault is sealed'] });
     const closing = session.close({ timeoutMs: 90 });
@@ -98,14 +98,14 @@ describe.each(['batch', 'given'])('closing a session with a %s token', kind => {
   });
 });
 
-it('closing a session with a token of its own revokes only that token', async () => {
+it('closing a session that owns its service token revokes only that token', async () => {
   const { paths, session, users } = await setUp('service');
   paths.length = 0;
   await session.close();
   expect([paths, users.size]).toEqual([['/v1/auth/token/revoke-self'], 0]);
 });
 
-it('closing a lease set waits for the revocation of replaced credentials that is under way', async () => {
+it('closing a lease set waits for an in-flight revocation of replaced credentials', async () => {
   const { clock, server, users, leases, user, rotate, timed } = await leasedUser();
   const release = user.hold();
   await rotate();

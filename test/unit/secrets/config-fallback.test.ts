@@ -11,7 +11,7 @@ function setUp(delayMs = 0) {
   return { ...slowFake(delayMs, { attempts: 1 }), options };
 }
 
-it('a service starts in an outage, and changes to its secrets afterwards', async () => {
+it('loadConfig starts on the fallback in an outage, and switches to the secrets afterwards', async () => {
   const { clock, fake, options, seal, open } = setUp();
   seal();
   const session = await open();
@@ -34,16 +34,19 @@ it('a service starts in an outage, and changes to its secrets afterwards', async
   expect(clock.timers).toBe(0);
 });
 
-it.each([900, 1900, 2500])('a service gets its secrets over a link of %i ms', async delayMs => {
-  for (const watch of [false, true]) {
-    const { clock, open, options } = setUp(delayMs);
-    const starting = loadConfig(await open(), { ...options, watch }).then(({ current }) => current);
-    await clock.advance(30_000);
-    expect([await starting, options.onError.mock.calls]).toEqual([{ n: 1 }, []]);
-  }
-});
+it.each([900, 1900, 2500])(
+  'loadConfig with a fallback gets the secrets over a link of %i ms',
+  async delayMs => {
+    for (const watch of [false, true]) {
+      const { clock, open, options } = setUp(delayMs);
+      const starting = loadConfig(await open(), { ...options, watch }).then(({ current }) => current);
+      await clock.advance(30_000);
+      expect([await starting, options.onError.mock.calls]).toEqual([{ n: 1 }, []]);
+    }
+  },
+);
 
-it('the fallback is used after 5 s of silence, and a late response replaces it, also without watch', async () => {
+it('loadConfig uses the fallback after 5 s, and a late response replaces it, even without watch', async () => {
   const { clock, vault, options } = setUp(6000);
   const loading = loadConfig(vault, options);
   await clock.advance(5000);
@@ -53,7 +56,7 @@ it('the fallback is used after 5 s of silence, and a late response replaces it, 
   expect([config.current.n, config.health().state]).toEqual([1, 'fresh']);
 });
 
-it('a fallback hides no answer of the server', async () => {
+it('the fallback of loadConfig does not hide a missing or invalid secret, or a denial', async () => {
   const { vault, options, seal, open } = setUp();
   expect((await loadConfig(await open(), options)).current.n).toBe(1);
   const codeOf = async (...args: Parameters<typeof loadConfig>) => (await failure(loadConfig(...args))).code;
@@ -69,27 +72,27 @@ it('a fallback hides no answer of the server', async () => {
 it.each([
   ['n must be a number (fallback)', () => ({ n: 'hunter2' })],
   ['fallback: ', () => JSON.parse('hunter2')],
-])('a bad fallback is reported without its values: %s', async (words, fallback) => {
+])('a bad fallback is reported without its values: %s', async (message, fallback) => {
   const { vault, options, seal } = setUp();
   seal();
   expect((await failure(loadConfig(vault, { ...options, fallback }))).code).toBe('SEALED');
-  expect(String(options.onError.mock.calls)).toContain(words);
+  expect(String(options.onError.mock.calls)).toContain(message);
   expect(String(options.onError.mock.calls)).not.toContain('hunter2');
 });
 
-it('reports the error of a fallback that reads from another server', async () => {
+it('loadConfig reports the error of a fallback that reads from another server', async () => {
   const { clock, vault, options, seal } = setUp();
   seal();
-  const denied = new VaultError('PERMISSION_DENIED', 'the other server refuses');
+  const denied = new VaultError('PERMISSION_DENIED', 'the other server denies it');
   const loading = failure(
     loadConfig(vault, { ...options, watch: true, fallback: () => Promise.reject(denied) }),
   );
   await clock.advance(1500);
   expect((await loading).code).toBe('SEALED');
-  expect(options.onError.mock.calls[0]?.[0].message).toContain('the other server refuses');
+  expect(options.onError.mock.calls[0]?.[0].message).toContain('the other server denies it');
 });
 
-it('a denied poll after a start in an outage does not settle where the mount ends', async () => {
+it('a denied poll after a start in an outage does not cache a wrong mount path', async () => {
   const { clock, fake, vault, options, seal } = setUp();
   fake.seed({ mounts: { 'teams/shop': { type: 'kv' } }, kv: { 'teams/shop/a': { n: 1 } } });
   seal();

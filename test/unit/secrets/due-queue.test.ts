@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { DueQueue } from '../../../src/secrets/leases/due-queue.ts';
 
-it('a due queue gives items in the order of their times, also after items were moved or removed', () => {
+it('DueQueue returns items in order of due time, even after items were moved or removed', () => {
   const change = fc.tuple(fc.nat(20), fc.oneof(fc.nat(1000), fc.constant(Number.POSITIVE_INFINITY)));
   fc.assert(
     fc.property(fc.array(change, { maxLength: 200 }), changes => {

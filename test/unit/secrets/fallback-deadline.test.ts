@@ -40,7 +40,7 @@ const readers: Record<string, (source: Source, options: Options) => Promise<unkn
     (await loadConfig(source, { from: 'secret/a', schema, onError() {}, ...options })).current,
 };
 
-/** Returns the result or the error code of a call, and the time at which it ended. */
+/** Returns the result or the error code of a call, and the time at which it settled. */
 async function outcome(clock: VirtualClock, call: Promise<unknown>): Promise<unknown> {
   const ended = call.catch(({ code }) => code).then(result => [result, clock.monotonicMs()]);
   await clock.advance(20_000);
@@ -121,7 +121,7 @@ describe('a cache whose reader has passed its deadline', () => {
     expect(await outcome(clock, kv.get('b', { fallback }))).toMatchObject([{ from: 'fallback' }, 5000]);
   });
 
-  it('still gets the secret from a slow server for a more patient reader', async () => {
+  it('still gets the secret from a slow server for a reader with a longer deadline', async () => {
     const { clock, vault } = slowFake(2000);
     const kv = secretCache(vault).kv('secret');
     const [hasty] = await Promise.all([

@@ -7,24 +7,26 @@ import { openCluster } from '../seal/open-cluster.ts';
 interface KvOnFake {
   readonly vault: VaultClient;
   readonly clock: VirtualClock;
-  /** Replaces the fake's answer to a request such as `GET kv/data/app`. */
-  readonly answers: Map<string, readonly [status: number, body: object]>;
+  /** Replaces the fake's response to a request such as `GET kv/data/app`. */
+  readonly overrides: Map<string, readonly [status: number, body: object]>;
 }
 
-/** A fake with `{ a: 1 }` at `kv/app`, and a client whose clock stands still. */
+/** A fake with `{ a: 1 }` at `kv/app`, and a client on a virtual clock. */
 export async function kvOnFake(version: '1' | '2'): Promise<KvOnFake> {
   const { vault: root, options } = openCluster();
   await root.sys.mounts.enable('kv', { type: 'kv', options: { version } });
   await root.secrets('kv').write('app', { a: 1 });
   const clock = new VirtualClock();
-  const answers: KvOnFake['answers'] = new Map();
+  const overrides: KvOnFake['overrides'] = new Map();
   const transport: Transport = async request => {
-    const answer = answers.get(`${request.method} ${request.path.replace('/v1/', '')}`);
-    return answer ? responseOf(answer[0], JSON.stringify(answer[1])) : await options.transport(request);
+    const replacement = overrides.get(`${request.method} ${request.path.replace('/v1/', '')}`);
+    return replacement
+      ? responseOf(replacement[0], JSON.stringify(replacement[1]))
+      : await options.transport(request);
   };
   return {
     clock,
-    answers,
+    overrides,
     vault: new VaultClient({ ...options, address: root.nodes[0] as string, transport, clock }),
   };
 }

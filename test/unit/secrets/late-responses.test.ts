@@ -6,7 +6,7 @@ import { VirtualClock } from '../../support/virtual-clock.ts';
 import { networkError, type Step, scriptedTransport } from '../http/scripted-transport.ts';
 import { openCluster } from '../seal/open-cluster.ts';
 
-it('revokes a lease that arrives after its set was closed', async () => {
+it('a lease that arrives after its set was closed is revoked', async () => {
   const clock = new VirtualClock();
   const transport = scriptedTransport(
     () => {
@@ -24,13 +24,13 @@ it('revokes a lease that arrives after its set was closed', async () => {
 });
 
 it.each([true, false])(
-  'creates a secret once when the connection breaks (carried out: %s)',
-  async carriedOut => {
+  'a KV write creates one version when the connection breaks (applied: %s)',
+  async applied => {
     let writes = 0;
     const { vault } = openCluster(send => async request => {
       if (request.method !== 'POST' || request.path !== '/v1/kv/data/app' || writes++ > 0)
         return await send(request);
-      if (carriedOut) await send(request);
+      if (applied) await send(request);
       throw networkError('ECONNRESET');
     });
     await vault.sys.mounts.enable('kv', { type: 'kv', options: { version: '2' } });
@@ -48,14 +48,14 @@ function leasesOf(...steps: Step[]) {
 
 const issued = { body: { lease_id: 'db/creds/app/1', lease_duration: 60, renewable: true, data: {} } };
 
-it('refuses a listener of a lease that is no function', async () => {
+it('lease.onChange rejects a listener that is not a function', async () => {
   const { leases } = leasesOf(issued, { status: 204 });
   const lease = await leases.issue('db/creds/app');
   expect(() => lease.onChange('reconnect' as never)).toThrow('listener: must be a function');
   await leases.close();
 });
 
-it('tries again to revoke a lease when it is asked again', async () => {
+it('a second lease.revoke() retries a revocation that failed', async () => {
   const { leases, sent } = leasesOf(issued, { status: 403, body: { errors: [] } }, { status: 204 });
   const lease = await leases.issue('db/creds/app');
   await lease.revoke();
@@ -63,7 +63,7 @@ it('tries again to revoke a lease when it is asked again', async () => {
   expect(sent.filter(({ path }) => path.includes('/revoke'))).toHaveLength(2);
 });
 
-it('fails with the refusal when a lease has expired on its way, and no other is given', async () => {
+it('issue() throws the denial if its lease expired in transit and a replacement is denied', async () => {
   const { leases, clock } = leasesOf(
     async () => {
       await new Promise<void>(resolve => clock.schedule(2000, resolve));
@@ -78,7 +78,7 @@ it('fails with the refusal when a lease has expired on its way, and no other is 
 });
 
 it.each([true, false])(
-  'does not keep alive a revoked lease that waited for its turn (renewable: %s)',
+  'a lease revoked while queued is neither renewed nor reissued (renewable: %s)',
   async renewable => {
     const clock = new VirtualClock();
     let isSlow = false;

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { leasedUser } from '../../support/leased-user.ts';
 
 describe('credentials that lease.ready() returns', () => {
-  it('are not revoked for a minute, although they are replaced', async () => {
+  it('are not revoked for a minute, even if they are replaced', async () => {
     const { clock, user, users, rotate } = await leasedUser();
     await user.ready();
     await clock.advance(20_000);
@@ -33,16 +33,19 @@ describe('credentials that lease.ready() returns', () => {
     ['a lease that cannot be renewed', { ttl: '1h', maxTtl: '1h' }],
     ['the token', { ttl: '24h', tokenTtl: '1h' }],
   ])('after a freeze for most of the TTL of %s', (_, ttls) => {
-    it.each([0.7, 0.86, 0.99, 0.9999, 1, 1.5])('work for 59 s more, at %d of the TTL', async fraction => {
-      const { clock, server, user, users, timed } = await leasedUser(ttls);
-      server.latencyMs = 50;
-      clock.freeze(3_600_000 * fraction);
-      const [name] = await timed(user.ready().then(({ username }) => username));
-      await clock.advance(59_000);
-      expect([...users]).toContain(name);
-    });
+    it.each([0.7, 0.86, 0.99, 0.9999, 1, 1.5])(
+      'credentials from ready() work for 59 s more, at %d of the TTL',
+      async fraction => {
+        const { clock, server, user, users, timed } = await leasedUser(ttls);
+        server.latencyMs = 50;
+        clock.freeze(3_600_000 * fraction);
+        const [name] = await timed(user.ready().then(({ username }) => username));
+        await clock.advance(59_000);
+        expect([...users]).toContain(name);
+      },
+    );
 
-    it('work for 59 s more if the freeze interrupted their replacement', async () => {
+    it('credentials from ready() work for 59 s more if the freeze interrupted their replacement', async () => {
       const { clock, server, user, users, timed } = await leasedUser(ttls);
       server.latencyMs = 50;
       await clock.advance(2_400_010);
@@ -54,7 +57,7 @@ describe('credentials that lease.ready() returns', () => {
   });
 });
 
-it('lease.ready() waits for the replacement at a second thaw, after the first has renewed up to the maximum TTL', async () => {
+it('lease.ready() waits for new credentials after a second freeze, once the maximum TTL is reached', async () => {
   const { clock, server, user, users, timed } = await leasedUser({ ttl: '4m', maxTtl: '4m', tokenTtl: '4m' });
   server.latencyMs = 50;
   const ready = async () => (await timed(user.ready().then(({ username }) => username)))[0];
@@ -100,7 +103,7 @@ describe('lease.ready() during a slow replacement', () => {
   });
 });
 
-it('lease.ready() returns as soon as the token is renewed that it has waited for', async () => {
+it('lease.ready() returns as soon as the token renewal that it waits for completes', async () => {
   const { fake, clock, server, user, rotate, timed } = await leasedUser();
   const role = { role_id: 'app', token_policies: ['app'], token_ttl: '100s', token_max_ttl: '1h' };
   fake.seed({ approle: { app: role } });

@@ -25,7 +25,7 @@ let leases: Map<string, ServerLease>;
 let log: string[];
 let inFlight: number;
 let mostInFlight: number;
-/** What each revocation waits for. */
+/** Each revocation waits for this promise. */
 let revocable: Promise<void>;
 let fault: (what: string) => { status: number; errors: string[] } | { held: number } | undefined;
 const engine = { ttl: 3600, maxTtl: 14_400, renewable: true };
@@ -49,7 +49,7 @@ const transport: Transport = async request => {
   inFlight--;
   const what = `${request.method} ${request.path.slice(4)}`;
   log.push(what);
-  const { status, body } = answer(what, JSON.parse(String(request.body ?? '{}')));
+  const { status, body } = respond(what, JSON.parse(String(request.body ?? '{}')));
   return {
     status,
     header: () => 'application/json',
@@ -58,14 +58,14 @@ const transport: Transport = async request => {
   };
 };
 
-function answer(
+function respond(
   what: string,
   body: { lease_id?: string; increment?: number },
 ): { status: number; body?: object } {
-  const struck = fault(what);
-  if (struck !== undefined && 'held' in struck) {
-    const token = `s.canary-wrapping-${struck.held}`;
-    const accessor = `approval-${struck.held}`;
+  const injected = fault(what);
+  if (injected !== undefined && 'held' in injected) {
+    const token = `s.canary-wrapping-${injected.held}`;
+    const accessor = `approval-${injected.held}`;
     const wrap_info = {
       token,
       accessor,
@@ -75,7 +75,7 @@ function answer(
     };
     return { status: 200, body: { data: null, wrap_info } };
   }
-  if (struck !== undefined) return { status: struck.status, body: { errors: struck.errors } };
+  if (injected !== undefined) return { status: injected.status, body: { errors: injected.errors } };
   const nowMs = clock.monotonicMs();
   if (what.startsWith('GET database/creds/')) {
     const lease_id = `${what.slice(4)}/${log.length}`;
@@ -116,7 +116,7 @@ function count(what: string): number {
 
 const hour = 3_600_000;
 
-describe('a set of leases', () => {
+describe('LeaseSet', () => {
   it('renews a lease before it expires, and issues a new one before its maximum lifetime ends', async () => {
     const set = open();
     const lease = await set.issue<{ username: string }>('database/creds/app');
@@ -137,7 +137,7 @@ describe('a set of leases', () => {
     expect(leases.size).toBe(0);
   });
 
-  it('issues new credentials once when a renewal is refused', async () => {
+  it('issues new credentials once when a renewal is rejected', async () => {
     const set = open();
     const lease = await set.issue('database/creds/app');
     leases.clear();
@@ -147,7 +147,7 @@ describe('a set of leases', () => {
     await set.close();
   });
 
-  it('repeats failed renewals, and issues no new credentials before most of the lifetime is over', async () => {
+  it('retries failed renewals, and issues no new credentials until most of the TTL has passed', async () => {
     const set = open();
     const lease = await set.issue('database/creds/app');
     fault = what => (what.includes('renew') ? { status: 500, errors: ['internal error'] } : undefined);
@@ -160,7 +160,7 @@ describe('a set of leases', () => {
     await set.close();
   });
 
-  it('reports credentials that expired before there were new ones, and goes on trying', async () => {
+  it('reports credentials that expire before they are replaced, and keeps retrying', async () => {
     const set = open();
     const lease = await set.issue('database/creds/app');
     fault = () => ({ status: 503, errors: ['Vault is sealed'] });
@@ -173,19 +173,19 @@ describe('a set of leases', () => {
     await set.close();
   });
 
-  it('requests refused credentials at least once a minute, because there can be no lockout', async () => {
+  it('retries a rejected issue at least once a minute, because there can be no lockout', async () => {
     const set = open();
     const lease = await set.issue('database/creds/app');
     leases.clear();
-    const triesMs: number[] = [];
+    const attemptsMs: number[] = [];
     fault = what => {
       if (!what.startsWith('GET')) return undefined;
-      triesMs.push(clock.monotonicMs());
+      attemptsMs.push(clock.monotonicMs());
       return { status: 400, errors: ['unknown role: app'] };
     };
     await clock.advance(3 * hour);
     expect(lease.usable).toBe(false);
-    const waitsMs = triesMs.slice(1).map((atMs, index) => atMs - (triesMs[index] ?? 0));
+    const waitsMs = attemptsMs.slice(1).map((atMs, index) => atMs - (attemptsMs[index] ?? 0));
     expect(Math.max(...waitsMs)).toBeLessThanOrEqual(60_000);
     expect(Math.max(...waitsMs)).toBeGreaterThan(30_000);
     fault = () => undefined;
@@ -199,15 +199,15 @@ describe('a set of leases', () => {
     const set = open();
     const lease = await set.issue('database/creds/app');
     const first = lease.leaseId;
-    let gone: () => void = () => {};
-    lease.onChange(() => new Promise<void>(resolve => (gone = resolve)));
-    const unsubscribe = lease.onChange(() => Promise.reject(new Error('a fault of the listener')), {
+    let finishListener: () => void = () => {};
+    lease.onChange(() => new Promise<void>(resolve => (finishListener = resolve)));
+    const unsubscribe = lease.onChange(() => Promise.reject(new Error('a bug in the listener')), {
       onError() {},
     });
     await clock.advance(0.8 * hour);
     expect(lease.leaseId).not.toBe(first);
     expect(leases.has(first)).toBe(true);
-    gone();
+    finishListener();
     await clock.settle();
     expect(leases.has(first)).toBe(true);
     unsubscribe();
@@ -216,9 +216,9 @@ describe('a set of leases', () => {
     await set.close();
   });
 
-  it('keeps 10 000 leases with one timer and no more requests at a time than allowed', async () => {
+  it('renews 10 000 leases with one timer, within the concurrency limit', async () => {
     const set = open({ concurrency: 4 });
-    for (let made = 0; made < 10_000; made++) await set.issue(`database/creds/r${made}`);
+    for (let created = 0; created < 10_000; created++) await set.issue(`database/creds/r${created}`);
     expect(set.size).toBe(10_000);
     expect(clock.timers).toBe(1);
     mostInFlight = 0;
@@ -231,9 +231,9 @@ describe('a set of leases', () => {
     expect(clock.timers).toBe(0);
   });
 
-  it('never runs more requests than allowed when revocations are slow, and revokes all old credentials', async () => {
+  it('stays within the concurrency limit when revocations are slow, and revokes all old credentials', async () => {
     const set = open({ concurrency: 4 });
-    for (let made = 0; made < 50; made++) await set.issue('database/creds/app');
+    for (let created = 0; created < 50; created++) await set.issue('database/creds/app');
     fault = what =>
       what.endsWith('renew') ? { status: 400, errors: ['lease is not renewable'] } : undefined;
     let revoke: () => void = () => {};
@@ -261,14 +261,14 @@ describe('a set of leases', () => {
 
   it.each([
     ['has no lease', { lease_id: '', lease_duration: 60, renewable: false }, 'has no lease'],
-    ['lasts a negative time', { lease_id: 'x', lease_duration: -1, renewable: false }, 'lease_duration'],
-  ])('refuses an answer that %s', async (_what, envelope, words) => {
+    ['has a negative TTL', { lease_id: 'x', lease_duration: -1, renewable: false }, 'lease_duration'],
+  ])('rejects a response that %s', async (_what, envelope, message) => {
     const set = open();
     const issue = async () => envelope as unknown as Envelope<object>;
-    await expect(set.issue({ name: 'odd', issue })).rejects.toThrow(words);
+    await expect(set.issue({ name: 'odd', issue })).rejects.toThrow(message);
   });
 
-  it('revokes a lease whose answer makes no sense, and releases the token', async () => {
+  it('revokes a lease whose response is malformed, and releases the token', async () => {
     let held = 0;
     const source = {
       vault: vault(),
@@ -288,14 +288,14 @@ describe('a set of leases', () => {
     expect([held, leases.size]).toEqual([0, 0]);
   });
 
-  it('requests credentials that people have to approve once, and keeps the error that can unwrap them', async () => {
+  it('requests credentials that need approval only once, and keeps the ApprovalPendingError', async () => {
     const set = open();
     const lease = await set.issue('database/creds/app');
     expect(lease.problem).toBeUndefined();
-    let asked = 0;
-    fault = what => (what.startsWith('GET') ? { held: ++asked } : undefined);
+    let requests = 0;
+    fault = what => (what.startsWith('GET') ? { held: ++requests } : undefined);
     await clock.advance(30 * 24 * hour);
-    expect([asked, lease.usable]).toEqual([1, false]);
+    expect([requests, lease.usable]).toEqual([1, false]);
     const failed = events.filter(({ type }) => type === 'issue-failed');
     expect(failed).toMatchObject([
       { code: 'APPROVAL_PENDING', approval: { accessor: 'approval-1', ttlSeconds: 600 } },
@@ -307,11 +307,11 @@ describe('a set of leases', () => {
     await set.close();
   });
 
-  it('requests no renewal of later leases either once one needs approval', async () => {
+  it('stops renewing later leases too once a renewal needs approval', async () => {
     const set = open();
     const lease = await set.issue('database/creds/app');
-    let asked = 0;
-    fault = what => (what.endsWith('leases/renew') ? { held: ++asked } : undefined);
+    let requests = 0;
+    fault = what => (what.endsWith('leases/renew') ? { held: ++requests } : undefined);
     await clock.advance(0.8 * hour);
     expect(events.map(({ type, approval }) => [type, approval?.accessor])).toEqual([
       ['issued', undefined],
@@ -320,54 +320,51 @@ describe('a set of leases', () => {
       ['revoked', undefined],
     ]);
     await clock.advance(20 * hour);
-    expect([asked, lease.usable, lease.problem]).toEqual([1, true, undefined]);
+    expect([requests, lease.usable, lease.problem]).toEqual([1, true, undefined]);
     await set.close();
   });
 
-  it.each(['answers', 'fails'])(
-    'tells nothing more of a renewal that was given up, and %s all the same',
-    async how => {
-      const slow = vault();
-      const late: (() => void)[] = [];
-      const request = slow.request.bind(slow);
-      (slow as { request: unknown }).request = async (...args: Parameters<typeof request>) => {
-        // Without its signal: the answer is on its way already when the renewal is broken off.
-        const answer = await request(args[0], { ...args[1], signal: undefined } as never);
-        if (!String(args[0]).includes('renew') || late.length > 0) return answer;
-        await new Promise<void>(resolve => late.push(resolve));
-        if (how === 'fails') throw new Error('too late');
-        return answer;
-      };
-      const set = new LeaseSet(slow, { onEvent: event => events.push(event) });
-      const lease = await set.issue('database/creds/app');
-      await clock.advanceUntil(() => late.length > 0, hour);
-      await clock.advance(60_000);
-      expect(events.map(({ type, code }) => code ?? type)).toEqual(['issued', 'TIMEOUT']);
-      expect(lease.problem).toMatchObject({ code: 'TIMEOUT' });
-      const believed = lease.expiresAt;
-      late[0]?.();
-      await clock.settle();
-      expect(events.length).toBe(2);
-      expect(lease.expiresAt).toEqual(believed);
-      // The next one tells, and what it tells is true.
-      await clock.advance(2000);
-      expect(events.slice(2).map(({ type }) => type)).toEqual(['renewed']);
-      expect(lease.problem).toBeUndefined();
-      const endsMs = (leases.get(lease.leaseId)?.expiresMs ?? 0) - clock.monotonicMs();
-      expect((lease.expiresAt as Date).getTime() - clock.nowMs()).toBe(endsMs);
-      await set.close();
-    },
-  );
+  it.each(['succeeds', 'fails'])('ignores a renewal that has timed out and then %s', async how => {
+    const slow = vault();
+    const late: (() => void)[] = [];
+    const request = slow.request.bind(slow);
+    (slow as { request: unknown }).request = async (...args: Parameters<typeof request>) => {
+      // The signal is dropped, as if the response were already in transit when the renewal is aborted.
+      const response = await request(args[0], { ...args[1], signal: undefined } as never);
+      if (!String(args[0]).includes('renew') || late.length > 0) return response;
+      await new Promise<void>(resolve => late.push(resolve));
+      if (how === 'fails') throw new Error('too late');
+      return response;
+    };
+    const set = new LeaseSet(slow, { onEvent: event => events.push(event) });
+    const lease = await set.issue('database/creds/app');
+    await clock.advanceUntil(() => late.length > 0, hour);
+    await clock.advance(60_000);
+    expect(events.map(({ type, code }) => code ?? type)).toEqual(['issued', 'TIMEOUT']);
+    expect(lease.problem).toMatchObject({ code: 'TIMEOUT' });
+    const believed = lease.expiresAt;
+    late[0]?.();
+    await clock.settle();
+    expect(events.length).toBe(2);
+    expect(lease.expiresAt).toEqual(believed);
+    // The next renewal is reported, with the correct expiry.
+    await clock.advance(2000);
+    expect(events.slice(2).map(({ type }) => type)).toEqual(['renewed']);
+    expect(lease.problem).toBeUndefined();
+    const endsMs = (leases.get(lease.leaseId)?.expiresMs ?? 0) - clock.monotonicMs();
+    expect((lease.expiresAt as Date).getTime() - clock.nowMs()).toBe(endsMs);
+    await set.close();
+  });
 
   it.each([
-    // With 0 no renewal would ever come short, and the credentials would end before there are new ones.
+    // With 0, no renewal would count as capped, so the credentials would expire before they are replaced.
     [{ increment: 0 }, 'increment: must be a number above 0'],
     [{ concurrency: 0 }, 'concurrency: must be a whole number, 1 or more'],
-  ])('refuses %j', (options, message) => {
+  ])('rejects the options %j', (options, message) => {
     expect(() => open(options)).toThrow(message);
   });
 
-  it('revokes a single lease, and refuses new ones after the close', async () => {
+  it('revokes a single lease, and rejects issue() after close()', async () => {
     const set = open();
     const lease = await set.issue('database/creds/app');
     await lease.revoke();
@@ -378,23 +375,23 @@ describe('a set of leases', () => {
   });
 
   it('revokes credentials that arrive for a lease that was revoked meanwhile', async () => {
-    let comes = (): void => {};
+    let deliver = (): void => {};
     const late = new Promise<void>(resolve => {
-      comes = resolve;
+      deliver = resolve;
     });
-    let asked = 0;
+    let requests = 0;
     const issue = async (): Promise<Envelope> => {
-      if (++asked === 2) await late;
+      if (++requests === 2) await late;
       const params = { kv1: 'database', path: 'creds/app' };
       return await vault().request('GET /{+kv1}/{+path}', { params });
     };
     const set = open();
     const lease = await set.issue({ name: 'app', issue });
-    leases.clear(); // no renewal works: it is issued anew
+    leases.clear(); // The renewal fails, so the lease is reissued.
     await clock.advance((2 / 3) * hour + 10_000);
-    expect(asked).toBe(2);
+    expect(requests).toBe(2);
     await lease.revoke();
-    comes();
+    deliver();
     await clock.settle();
     expect([leases.size, count('GET')]).toEqual([0, 2]);
     await set.close();
@@ -410,7 +407,7 @@ describe('a set of leases', () => {
     expect([ended, leases.size, set.size]).toEqual([2, 0, 0]);
   });
 
-  it('does not wait forever at the close for a server that is away, and reports which leases are left', async () => {
+  it('times out close() if the server hangs, and reports the leases that were not revoked', async () => {
     const set = open();
     for (let count = 0; count < 50; count++) await set.issue('database/creds/app');
     revocable = new Promise(() => {});
@@ -426,7 +423,7 @@ describe('a set of leases', () => {
     expect(clock.timers).toBe(0);
   });
 
-  it('does not revoke leases at the close with revoke: false', async () => {
+  it('does not revoke leases on close() with revoke: false', async () => {
     const set = open();
     await set.issue('database/creds/app');
     await set.close({ revoke: false });
@@ -452,7 +449,7 @@ describe('leases of a session', () => {
       token,
       holds,
       controller,
-      tell: (event: Parameters<typeof listener>[0]) => listener(event),
+      emit: (event: Parameters<typeof listener>[0]) => listener(event),
       source: {
         vault: vault(),
         signal: controller.signal,
@@ -472,19 +469,19 @@ describe('leases of a session', () => {
   }
 
   it('are issued again when the token is replaced, and keep the old token alive until then', async () => {
-    const { source, tell, holds, token } = holder();
+    const { source, emit, holds, token } = holder();
     const set = new LeaseSet(source);
     const lease = await set.issue('database/creds/app');
     const first = lease.leaseId;
     expect(new Set(holds)).toEqual(new Set([1]));
-    let gone: () => void = () => {};
-    lease.onChange(() => new Promise<void>(resolve => (gone = resolve)));
+    let finishListener: () => void = () => {};
+    lease.onChange(() => new Promise<void>(resolve => (finishListener = resolve)));
     token.current = 2;
-    tell({ type: 'login', reason: 'expiring' });
+    emit({ type: 'login', reason: 'expiring' });
     await clock.settle();
     expect(lease.leaseId).not.toBe(first);
     expect(new Set(holds)).toEqual(new Set([1, 2]));
-    gone();
+    finishListener();
     await clock.settle();
     expect(new Set(holds)).toEqual(new Set([2]));
     await set.close();
@@ -496,24 +493,24 @@ describe('leases of a session', () => {
     ['lost', [{ type: 'token-lost' }, { type: 'login', reason: 'lost' }]],
   ])(
     'are not requested again when the token is %s while a request waits for approval',
-    async (what, told) => {
-      const { source, tell, token, holds } = holder();
+    async (what, sessionEvents) => {
+      const { source, emit, token, holds } = holder();
       const set = new LeaseSet(source);
       const lease = await set.issue('database/creds/app');
-      let asked = 0;
-      fault = asking => (asking.startsWith('GET') ? { held: ++asked } : undefined);
+      let requests = 0;
+      fault = route => (route.startsWith('GET') ? { held: ++requests } : undefined);
       token.current = 2;
-      tell({ type: 'login', reason: 'expiring' });
+      emit({ type: 'login', reason: 'expiring' });
       await clock.settle();
-      expect(asked).toBe(1);
+      expect(requests).toBe(1);
       token.current = 3;
-      for (const event of told) tell(event);
+      for (const event of sessionEvents) emit(event);
       await clock.advance(2 * hour);
-      // The old lease is renewed on, as long as its token lives.
+      // The old lease is still renewed as long as its token is valid.
       const renewed = log.filter(line => line.endsWith('leases/renew')).length > 1;
       expect([lease.usable, renewed]).toEqual(what === 'replaced' ? [true, true] : [false, false]);
       await clock.advance(10 * hour);
-      expect(asked).toBe(1);
+      expect(requests).toBe(1);
       expect(lease.problem).toMatchObject({ accessor: 'approval-1' });
       await set.close();
       expect(holds).toEqual([]);
@@ -521,14 +518,14 @@ describe('leases of a session', () => {
   );
 
   it('are issued again once when the token is revoked', async () => {
-    const { source, tell, token } = holder();
+    const { source, emit, token } = holder();
     const set = new LeaseSet(source, { onEvent: event => events.push(event) });
     const lease = await set.issue('database/creds/app');
     leases.clear();
     await clock.advance(60_000);
-    tell({ type: 'token-lost' });
+    emit({ type: 'token-lost' });
     token.current = 2;
-    tell({ type: 'login', reason: 'lost' });
+    emit({ type: 'login', reason: 'lost' });
     await clock.settle();
     expect(count('GET')).toBe(2);
     expect(lease.usable).toBe(true);
@@ -537,26 +534,26 @@ describe('leases of a session', () => {
   });
 
   it('are issued again once when the token expired before the next login', async () => {
-    const { source, tell, token } = holder();
+    const { source, emit, token } = holder();
     const set = new LeaseSet(source);
     const lease = await set.issue('database/creds/app');
-    tell({ type: 'token-expired' });
+    emit({ type: 'token-expired' });
     token.current = 2;
-    // The reason is that of the first try, from before the end.
-    tell({ type: 'login', reason: 'expiring' });
+    // The reason is that of the first attempt, which began before the expiry.
+    emit({ type: 'login', reason: 'expiring' });
     await clock.settle();
     expect(count('GET')).toBe(2);
     expect(lease.usable).toBe(true);
     await set.close();
   });
 
-  it('are requested until there are new ones, because the old ones end with the old token', async () => {
-    const { source, tell, token, holds } = holder();
+  it('are requested until they are replaced, because the old leases expire with the old token', async () => {
+    const { source, emit, token, holds } = holder();
     const set = new LeaseSet(source);
     const lease = await set.issue('database/creds/app');
-    fault = what => (what.startsWith('GET') ? { status: 500, errors: ['the database is away'] } : undefined);
+    fault = what => (what.startsWith('GET') ? { status: 500, errors: ['the database is down'] } : undefined);
     token.current = 2;
-    tell({ type: 'login', reason: 'expiring' });
+    emit({ type: 'login', reason: 'expiring' });
     await clock.advance(10_000);
     fault = () => undefined;
     await clock.advance(60_000);
@@ -566,16 +563,16 @@ describe('leases of a session', () => {
   });
 
   it('are issued again when the token is replaced during the first request', async () => {
-    const { source, tell, holds, token } = holder();
+    const { source, emit, holds, token } = holder();
     const slow = source.vault;
     const send = slow.send.bind(slow);
     (slow as { send: unknown }).send = async (...args: Parameters<typeof send>) => {
-      const answer = await send(...args);
+      const response = await send(...args);
       if (count('GET') === 1) {
         token.current = 2;
-        tell({ type: 'login', reason: 'expiring' });
+        emit({ type: 'login', reason: 'expiring' });
       }
-      return answer;
+      return response;
     };
     const set = new LeaseSet(source);
     const lease = await set.issue('database/creds/app');
@@ -587,19 +584,19 @@ describe('leases of a session', () => {
     expect(holds).toEqual([]);
   });
 
-  it('age while the machine sleeps: they are then renewed at once, or issued again if they expired', async () => {
-    const { source, tell } = holder();
+  it('are renewed at once after the machine slept, or issued again if they expired', async () => {
+    const { source, emit } = holder();
     const set = new LeaseSet(source);
     const lease = await set.issue('database/creds/app');
-    tell({ type: 'clock-jumped', byMs: 0.9 * hour });
+    emit({ type: 'clock-jumped', byMs: 0.9 * hour });
     await clock.settle();
     expect([count('POST sys/leases/renew'), count('GET')]).toEqual([0, 2]);
     const end = lease.expiresAt;
     expect(end).toEqual(new Date(clock.nowMs() + hour));
-    tell({ type: 'clock-jumped', byMs: 0.7 * hour });
+    emit({ type: 'clock-jumped', byMs: 0.7 * hour });
     await clock.settle();
     expect([count('POST sys/leases/renew'), count('GET')]).toEqual([1, 2]);
-    tell({ type: 'clock-jumped', byMs: 8 * hour });
+    emit({ type: 'clock-jumped', byMs: 8 * hour });
     await clock.settle();
     expect(count('GET')).toBe(3);
     expect(lease.usable).toBe(true);
@@ -627,7 +624,7 @@ describe('leases of a session', () => {
     await session.close();
   });
 
-  it('end with the session', async () => {
+  it('are dropped, with their timer, when the session closes', async () => {
     const { source, controller } = holder();
     const set = new LeaseSet(source);
     await set.issue('database/creds/app');
@@ -637,7 +634,7 @@ describe('leases of a session', () => {
   });
 
   it('are issued again when the token is replaced during a renewal', async () => {
-    const { source, tell, token } = holder();
+    const { source, emit, token } = holder();
     const set = new LeaseSet(source);
     const lease = await set.issue('database/creds/app');
     const first = lease.leaseId;
@@ -649,11 +646,11 @@ describe('leases of a session', () => {
       if (String(args[0]).includes('renew')) await new Promise<void>(resolve => release.push(resolve));
       return await request(...args);
     };
-    // No further: a renewal that takes longer than a minute is given up and tried again.
+    // The clock stops here, because a renewal that takes over a minute is aborted and retried.
     await clock.advanceUntil(() => release.length > 0, 0.05 * hour);
     expect(release.length).toBe(1);
     token.current = 2;
-    tell({ type: 'login', reason: 'expiring' });
+    emit({ type: 'login', reason: 'expiring' });
     release[0]?.();
     await clock.settle();
     expect(lease.leaseId).not.toBe(first);

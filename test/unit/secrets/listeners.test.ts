@@ -16,9 +16,9 @@ it('a watch calls a listener until it unsubscribes', async () => {
   expect(types).toEqual(['changed']);
 });
 
-it('a lease set gives the same event to a listener and to a loop', async () => {
-  const { vault, answers } = await kvOnFake('2');
-  answers.set('GET db/creds/app', [
+it('a lease set delivers the same event to a listener and to an async iterator', async () => {
+  const { vault, overrides } = await kvOnFake('2');
+  overrides.set('GET db/creds/app', [
     200,
     { lease_id: 'db/creds/app/1', lease_duration: 60, renewable: true, data: {} },
   ]);

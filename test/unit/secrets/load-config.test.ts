@@ -18,7 +18,7 @@ async function loaded<Config>(schema: StandardSchema<Config>, ...secrets: Secret
   return await loadConfig(root, { from: secrets.map((_, at) => `secret/${at}`), schema });
 }
 
-it('has the output type of its schema, and shows no value in a log', async () => {
+it('loadConfig has the output type of its schema, and shows no value in a log', async () => {
   const data = { port: '80', key: 'hunter2' };
   const zod = await loaded(z.object({ port: z.coerce.number(), key: z.string() }), data);
   const valibot = await loaded(v.objectAsync({ port: v.pipe(v.string(), v.transform(Number)) }), data);
@@ -28,7 +28,7 @@ it('has the output type of its schema, and shows no value in a log', async () =>
   expect(shown(zod)).not.toContain('hunter2');
 });
 
-it('merges objects, and replaces lists and everything else', async () => {
+it('loadConfig merges objects across secrets, and replaces arrays and other values', async () => {
   const { current } = await loaded(
     z.unknown(),
     { a: { b: 1, c: 1 }, list: [1, 2], gone: { x: 1 }, reset: { x: 1 } },
@@ -53,7 +53,7 @@ it.each<[string, StandardSchema]>([
       urls: v.array(v.pipe(v.string(), v.url())),
     }),
   ],
-])('one error names every wrong field and its secret with %s', async (_, schema) => {
+])('one ConfigError names every invalid field and its secret, with %s', async (_, schema) => {
   const error = await failure(
     loaded(
       schema,
@@ -78,29 +78,35 @@ it.each<[string, StandardSchema]>([
 const numbers = z.record(z.string(), z.number());
 
 it.each<[string, StandardSchema]>([
-  ['changes and quotes it', v.object({ a: v.pipe(v.string(), v.toUpperCase(), v.email()) })],
-  ['names it as what it expected', v.object({ a: v.pipe(v.string(), v.notValue('hunter2')) })],
-  ['has a message of its own', z.object({ a: z.number({ error: ({ input }) => `bad ${input}` }) })],
-  ['throws it', z.object({ a: z.string().transform(text => JSON.parse(text)) })],
-  ['makes it a key', z.object({ a: z.preprocess(text => ({ [`${text}`]: '' }), numbers) })],
-  ['makes it a key of its parent', z.preprocess(({ a }: { a: string }) => ({ [a]: '' }), numbers)],
+  ['transforms and quotes the value', v.object({ a: v.pipe(v.string(), v.toUpperCase(), v.email()) })],
+  ['quotes the value as its expectation', v.object({ a: v.pipe(v.string(), v.notValue('hunter2')) })],
   [
-    'makes a part of it a key of its parent',
+    'has a custom message with the value',
+    z.object({ a: z.number({ error: ({ input }) => `bad ${input}` }) }),
+  ],
+  ['throws an error with the value', z.object({ a: z.string().transform(text => JSON.parse(text)) })],
+  ['turns the value into a key', z.object({ a: z.preprocess(text => ({ [`${text}`]: '' }), numbers) })],
+  [
+    'turns the value into a key of its parent',
+    z.preprocess(({ a }: { a: string }) => ({ [a]: '' }), numbers),
+  ],
+  [
+    'turns part of the value into a key of its parent',
     z.preprocess(({ list }: { list: string }) => ({ [list.slice(2).toUpperCase()]: '' }), numbers),
   ],
-])('the error has no value although the schema %s', async (_, schema) => {
+])('a ConfigError contains no value, even if the schema %s', async (_, schema) => {
   const error = await failure(loaded(schema, { a: 'hunter2', list: 'x,hunter2-b' }));
   expect(error.name).toBe('ConfigError');
   expect(shown(error)).not.toMatch(/hunter2/i);
 });
 
-it('names a missing field whose name is also in a value', async () => {
+it('a ConfigError names a missing field whose name also occurs in a value', async () => {
   const schema = z.object({ port: z.coerce.number(), env: z.enum(['test']) });
   const error = await failure(loaded(schema, { dsn: 'host=envoy port=5432' }));
   expect(error).toMatchObject({ fields: [{ field: 'port' }, { field: 'env' }] });
 });
 
-it('reads all secrets at once, and only their data without watch', async () => {
+it('loadConfig reads all secrets concurrently, and only their data without watch', async () => {
   const held: (() => void)[] = [];
   const { vault, fake } = hookedFake(async ({ path }, send) => {
     if (path.startsWith('/v1/secret/')) await new Promise<void>(resolve => held.push(resolve));
@@ -109,11 +115,11 @@ it('reads all secrets at once, and only their data without watch', async () => {
   fake.seed({ kv: { 'secret/a': { n: 1 }, 'secret/b': { n: 2 } } });
   const loading = loadConfig(vault, { ...numbered, from: ['secret/a', 'secret/b'] });
   await vi.waitFor(() => expect(held).toHaveLength(2), 30_000);
-  for (const answer of held.toReversed()) answer();
+  for (const release of held.toReversed()) release();
   expect((await loading).current).toEqual({ n: 2 });
 });
 
-it('outlasts a bad update, an outage and a failing listener, and ends with its session', async () => {
+it('a watched config survives a bad update, an outage and a failing listener, until its session closes', async () => {
   const clock = new VirtualClock();
   const { fake, root, vault } = hookedFake(undefined, { clock, retry: { attempts: 1 } });
   const write = (n: number | string) => root.kv('secret').write('0', { n });
@@ -158,7 +164,7 @@ it('outlasts a bad update, an outage and a failing listener, and ends with its s
   expect(clock.timers).toBe(0);
 });
 
-it('a hundred checks at once cost two reads', async () => {
+it('a hundred concurrent config.check() calls send two reads', async () => {
   const { root, fake } = hookedFake();
   fake.seed({ kv: { 'secret/0': { n: 1 } } });
   const config = await loadConfig(root, numbered);
@@ -180,7 +186,7 @@ it.each([
   ['watch', { watch: 'false' }],
   ['onChange', { onChange: true }],
   ['intervalMs', { intervalMs: Number.NaN }],
-])('refuses a bad %s before it sends anything', async (where, options) => {
+])('loadConfig rejects an invalid %s before it sends anything (%#)', async (where, options) => {
   const { root, fake } = hookedFake();
   await expect(loadConfig(root, { ...numbered, ...options } as never)).rejects.toMatchObject({ where });
   expect(fake.requests.match({})).toEqual([]);

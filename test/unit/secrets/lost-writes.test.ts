@@ -18,9 +18,9 @@ const setUp = (retry?: { attempts: number }) => {
     random,
     retry,
   });
-  const loseAnswer = (method: string, phase: 'before' | 'after-commit' = 'after-commit') =>
+  const loseResponse = (method: string, phase: 'before' | 'after-commit' = 'after-commit') =>
     fake.faults.on({ method, path: 'secret/data/app' }).reset(phase).times(1);
-  return { fake, vault, kv: vault.kv('secret'), loseAnswer };
+  return { fake, vault, kv: vault.kv('secret'), loseResponse };
 };
 
 /** A fake with frozen time, and clients whose first write is reset. `meanwhile` runs before they notice. */
@@ -59,7 +59,7 @@ describe.each([0, 30, 400, 5000, 3_600_000, -150, -400, -950, -5000, -3_600_000]
     /** The server's clock counts whole seconds, so each case runs at several points within a second. */
     const phasesMs = [0, 250, 500, 750, 990];
 
-    it('is found', async () => {
+    it('is recognized as applied', async () => {
       for (const phaseMs of phasesMs) {
         const { fake, client } = interrupted('after-commit');
         fake.clock.advance(1000 - (fake.clock.now() % 1000) + phaseMs);
@@ -73,7 +73,7 @@ describe.each([0, 30, 400, 5000, 3_600_000, -150, -400, -950, -5000, -3_600_000]
       [1100, 2, 'CHECK_AND_SET_FAILED'],
       [5000, 2, 'CHECK_AND_SET_FAILED'],
       [3_600_000, 2, 'CHECK_AND_SET_FAILED'],
-    ])('is not the equal data of %i ms before the call', async (ageMs, ...expected) => {
+    ])('is not confused with equal data written %i ms before the call', async (ageMs, ...expected) => {
       for (const phaseMs of phasesMs) {
         const results = [{}, { cas: 0 }].map(async options => {
           const { fake, kv, client } = interrupted('before');
@@ -92,7 +92,7 @@ describe.each([0, 30, 400, 5000, 3_600_000, -150, -400, -950, -5000, -3_600_000]
   },
 );
 
-describe('the age of a version', () => {
+describe('the age of a version in the lookup of a lost write', () => {
   /** A gateway that sets its own `Date` header, or none, and may block the health of the node. */
   const gateway =
     (fake: Fake, aheadMs: number | undefined, blocksHealth: boolean): Transport =>
@@ -170,39 +170,39 @@ describe('the age of a version', () => {
   });
 });
 
-describe('a KV write whose answer is lost', () => {
-  it('is found when it was carried out, and makes one version', async () => {
-    const { kv, loseAnswer } = setUp();
-    loseAnswer('POST');
+describe('a KV write whose response is lost', () => {
+  it('is recognized if it was applied, and creates one version', async () => {
+    const { kv, loseResponse } = setUp();
+    loseResponse('POST');
     expect(
       await kv.write('app', { colour: 'blue', gone: undefined, list: [1, { b: 2, a: 1 }] }),
     ).toMatchObject({
       version: 1,
     });
-    loseAnswer('POST');
+    loseResponse('POST');
     expect(await kv.write('app', { colour: 'red' }, { cas: 1 })).toMatchObject({ version: 2 });
     expect((await kv.readMetadata('app')).current_version).toBe(2);
   });
 
-  it('is sent again when it was not carried out', async () => {
-    const { kv, loseAnswer } = setUp();
+  it('is retried if it was not applied', async () => {
+    const { kv, loseResponse } = setUp();
     await kv.write('app', { colour: 'blue' });
-    loseAnswer('POST', 'before');
+    loseResponse('POST', 'before');
     expect(await kv.write('app', { colour: 'red' }, { cas: 1 })).toMatchObject({ version: 2 });
     expect((await kv.read('app')).data).toEqual({ colour: 'red' });
   });
 
-  it('is a lost check-and-set when someone else wrote', async () => {
-    const { kv, loseAnswer } = setUp();
+  it('throws CHECK_AND_SET_FAILED if another client wrote first', async () => {
+    const { kv, loseResponse } = setUp();
     await kv.write('app', { colour: 'blue' });
     await kv.write('app', { colour: 'green' });
-    loseAnswer('POST', 'before');
+    loseResponse('POST', 'before');
     await expect(kv.write('app', { colour: 'red' }, { cas: 1 })).rejects.toMatchObject({
       code: 'CHECK_AND_SET_FAILED',
     });
   });
 
-  it('is found below the newer versions of others, without replacing them', async () => {
+  it('is recognized below newer versions from other clients, without overwriting them', async () => {
     for (const options of [{}, { cas: 0 }]) {
       const { kv, client } = interrupted('after-commit', async () => {
         for (const colour of ['green', 'grey']) await kv.write('app', { colour });
@@ -215,7 +215,7 @@ describe('a KV write whose answer is lost', () => {
   it.each([
     ['deleted', (kv: Kv2) => kv.delete('app', { versions: [1] })],
     ['pruned', (kv: Kv2) => kv.writeConfig({ max_versions: 1 })],
-  ])('has an unknown outcome, and is no conflict, if its version was %s', async (_, remove) => {
+  ])('has an unknown outcome, not a conflict, if its version was %s', async (_, remove) => {
     for (const options of [{}, { cas: 0 }]) {
       const { kv, client } = interrupted('after-commit', async () => {
         await remove(kv);
@@ -227,62 +227,62 @@ describe('a KV write whose answer is lost', () => {
     }
   });
 
-  it("is not another client's patch that kept the same fields", async () => {
+  it("is not confused with another client's patch that kept the same fields", async () => {
     const { kv, fake, client } = interrupted('before', () => kv.patch('app', { size: 2 }));
     await kv.write('app', { colour: 'red' });
     fake.clock.advance('5s');
     expect(await client().patch('app', { colour: 'red' })).toMatchObject({ version: 3 });
   });
 
-  it('is found although the server dropped a null from a list', async () => {
+  it('is recognized although the server dropped a null from a list', async () => {
     const { kv, client } = interrupted('after-commit');
     await kv.write('app', {});
     expect(await client().patch('app', { users: [{ name: 'a', mail: null }] })).toMatchObject({ version: 2 });
   });
 
-  it('is not the version that the same client wrote a moment ago', async () => {
-    const { fake, kv, loseAnswer } = setUp();
+  it('is not confused with a version that the same client wrote a moment ago', async () => {
+    const { fake, kv, loseResponse } = setUp();
     fake.clock.freeze();
     await kv.write('app', { colour: 'blue' });
     await kv.write('app', { colour: 'red' });
-    loseAnswer('POST', 'before');
+    loseResponse('POST', 'before');
     expect(await kv.write('app', { colour: 'blue' })).toMatchObject({ version: 3 });
   });
 
-  it('is not the version that another call of the same client wrote meanwhile', async () => {
-    const { kv, loseAnswer } = setUp();
-    loseAnswer('POST', 'before');
+  it('is not confused with the version of a concurrent call of the same client', async () => {
+    const { kv, loseResponse } = setUp();
+    loseResponse('POST', 'before');
     const claims = await Promise.allSettled([1, 2].map(() => kv.write('app', { taken: true }, { cas: 0 })));
     expect(claims.map(({ status }) => status).sort()).toEqual(['fulfilled', 'rejected']);
   });
 
-  it('is found after the secret was removed and its versions began again', async () => {
-    const { fake, kv, loseAnswer } = setUp();
+  it('is recognized after the secret was deleted and its versions restarted at 1', async () => {
+    const { fake, kv, loseResponse } = setUp();
     await kv.write('app', { colour: 'blue' });
     await kv.deleteMetadata('app');
     fake.clock.advance('1s');
-    loseAnswer('POST');
+    loseResponse('POST');
     expect(await kv.write('app', { colour: 'blue' })).toMatchObject({ version: 1 });
   });
 
-  it('is found although the caller has changed its object since', async () => {
+  it('is recognized although the caller has since mutated its data', async () => {
     const data = { count: 1 };
     const { client } = interrupted('after-commit', async () => data.count++);
     expect(await client().write('app', data)).toMatchObject({ version: 1 });
   });
 
-  it('is found by the fields that a patch changed', async () => {
-    const { kv, loseAnswer } = setUp();
+  it('is recognized by the fields that a patch changed', async () => {
+    const { kv, loseResponse } = setUp();
     await kv.write('app', { colour: 'blue', size: { x: 1, y: 2 }, old: 'yes' });
-    loseAnswer('PATCH');
+    loseResponse('PATCH');
     expect(await kv.patch('app', { size: { y: 3 }, old: null })).toMatchObject({ version: 2 });
     expect((await kv.read('app')).data).toEqual({ colour: 'blue', size: { x: 1, y: 3 } });
     expect((await kv.readMetadata('app')).current_version).toBe(2);
   });
 
-  it('fails where retries are switched off, or the secret cannot be read', async () => {
-    const { kv, loseAnswer } = setUp({ attempts: 1 });
-    loseAnswer('POST');
+  it('throws NETWORK if retries are disabled or the secret cannot be read', async () => {
+    const { kv, loseResponse } = setUp({ attempts: 1 });
+    loseResponse('POST');
     await expect(kv.write('app', { colour: 'blue' })).rejects.toMatchObject({ code: 'NETWORK' });
 
     const other = setUp();
@@ -294,7 +294,7 @@ describe('a KV write whose answer is lost', () => {
       policies: ['write'],
       no_default_policy: true,
     });
-    other.loseAnswer('POST');
+    other.loseResponse('POST');
     const writing = other.vault.withToken(client_token).kv('secret').write('app', { colour: 'blue' });
     await expect(writing).rejects.toMatchObject({ code: 'NETWORK' });
   });
@@ -303,7 +303,7 @@ describe('a KV write whose answer is lost', () => {
 describe.each([
   ['the client', new TransportTimeout(1000)],
   ['a proxy', { status: 504 }],
-])('a KV write that is still under way when %s stops waiting', (_, timeout) => {
+])('a KV write that is still in flight when %s times out', (_, timeout) => {
   /** The first write reaches the server after this many later requests. */
   function overtakenBy(requests: number) {
     const { fake, kv } = setUp();
@@ -322,19 +322,19 @@ describe.each([
     return { kv: vault.kv('secret'), arrive, versions: async () => (await kv.get('app')).metadata.version };
   }
 
-  it('is found although a read overtook it', async () => {
+  it('is recognized although the lookup overtook it', async () => {
     const { kv, versions } = overtakenBy(1);
     expect([(await kv.write('app', {})).version, await versions()]).toEqual([1, 1]);
   });
 
-  it('is not sent again', async () => {
+  it('is not retried without cas', async () => {
     const { kv, arrive, versions } = overtakenBy(100);
     await expect(kv.write('app', {})).rejects.toMatchObject({ unsent: false });
     await arrive();
     expect(await versions()).toBe(1);
   });
 
-  it('is sent again with cas, which lets only one of the two through', async () => {
+  it('is retried with cas, which lets only one of the two attempts apply', async () => {
     const { kv, arrive, versions } = overtakenBy(100);
     await kv.write('app', {}, { cas: 0 });
     await arrive();
@@ -344,7 +344,7 @@ describe.each([
 
 describe.each([
   ['that the client knows', ['http://leader:8200']],
-  ['behind a balancer', []],
+  ['behind a load balancer', []],
 ])('a KV write that a standby redirects to a dead leader %s', (_, nodes) => {
   /** Returns an engine whose next write is redirected, after the standby has forwarded it or not. */
   async function redirectedOnce({
@@ -357,7 +357,7 @@ describe.each([
     await root.sys.policies.write('app', policy);
     const { client_token: token } = await root.auth.token.create({ policies: ['app'] });
     await kv.write('app', { colour: 'blue' });
-    // The client's clock stands still, so a write would seem older than its call if the server's ran on.
+    // The client's clock is frozen, so a write would seem older than its call if the server's kept running.
     fake.clock.freeze();
     fake.clock.advance('5s');
     let redirected = false;
@@ -377,30 +377,30 @@ describe.each([
     return vault.kv('secret');
   }
 
-  it('is not doubled if the leader had stored it', async () => {
+  it('is not duplicated if the leader had stored it', async () => {
     const kv = await redirectedOnce({ forwarded: true });
     expect(await kv.write('app', { colour: 'red' })).toMatchObject({ version: 2 });
     expect((await kv.readMetadata('app')).current_version).toBe(2);
   });
 
-  it.each(['red', 'blue'])('is sent again if it was not stored, also with the old data: %s', async colour => {
+  it.each(['red', 'blue'])('is retried if it was not stored, even with unchanged data: %s', async colour => {
     const kv = await redirectedOnce({});
     expect(await kv.write('app', { colour })).toMatchObject({ version: 2 });
   });
 
-  it('is sent again if the client has just written the same data', async () => {
+  it('is retried if the client has just written the same data', async () => {
     const kv = await redirectedOnce({ passes: 1 });
     await kv.write('app', { colour: 'red' });
     expect(await kv.write('app', { colour: 'red' })).toMatchObject({ version: 3 });
   });
 
-  it('fails, and is not sent again, if the server fails the read', async () => {
+  it('fails without a retry if the lookup fails', async () => {
     const kv = await redirectedOnce({ forwarded: true, failedReads: 4 });
     await expect(kv.write('app', { colour: 'red' })).rejects.toMatchObject({ code: 'NO_ACTIVE_NODE' });
     expect((await kv.readMetadata('app')).current_version).toBe(2);
   });
 
-  it('is sent again by a token that may not read', async () => {
+  it('is retried if the token may not read the secret', async () => {
     const kv = await redirectedOnce({ policy: 'path "*" { capabilities = ["update"] }' });
     expect(await kv.write('app', { colour: 'red' })).toMatchObject({ version: 2 });
   });
@@ -452,7 +452,7 @@ describe('a KV write that a standby redirects to a live leader', () => {
     await expect(write).rejects.toMatchObject(unknown);
   });
 
-  it("does not take a competitor's equal data for its own write", async () => {
+  it("does not mistake a competitor's equal data for its own write", async () => {
     await expect(claim(redirected({ rival: ours }).vault)).rejects.toMatchObject(unknown);
   });
 
@@ -463,12 +463,12 @@ describe('a KV write that a standby redirects to a live leader', () => {
 });
 
 it('a conflict is not reported if the lookup of the lost write comes from a stale standby', async () => {
-  const { fake, loseAnswer } = setUp();
+  const { fake, loseResponse } = setUp();
   const stale = scriptedTransport({ status: 404, body: { errors: [] } });
   const transport: Transport = request =>
     request.method === 'GET' && request.path.includes('/data/') ? stale(request) : fake.transport(request);
   const vault = new VaultClient({ address: fake.url, transport, token: fake.keys.root, random: () => 0 });
-  loseAnswer('POST');
+  loseResponse('POST');
   const claim = vault.kv('secret').write('app', { owner: 'us' }, { cas: 0 });
   await expect(claim).rejects.toMatchObject({ code: 'NETWORK', unsent: false });
 });

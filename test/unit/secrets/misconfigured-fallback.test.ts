@@ -36,9 +36,9 @@ describe.each(Object.entries(readers))('the fallback of %s', (_, read) => {
     [400, 'role "ap" could not be found'],
     [400, 'invalid role name "ap"'],
     [403, 'service account name not authorized'],
-  ])('does not hide a login that is rejected with %i: %s', async (status, words) => {
+  ])('does not hide a login that is rejected with %i: %s', async (status, message) => {
     const { fake, vault } = slowFake(0);
-    fake.faults.on({ method: 'POST', path: 'auth/jwt/login' }).respond(status, { errors: [words] });
+    fake.faults.on({ method: 'POST', path: 'auth/jwt/login' }).respond(status, { errors: [message] });
     fake.faults
       .on({ method: 'GET', path: 'auth/jwt/login' })
       .respond(405, { errors: ['unsupported operation'] });
@@ -50,9 +50,9 @@ describe.each(Object.entries(readers))('the fallback of %s', (_, read) => {
     [403, 'permission denied'],
     [400, 'error validating token: error verifying token signature: fetching keys oidc: get keys failed'],
     [400, 'ldap operation failed: failed to connect to LDAP server'],
-  ])('is used if the identity provider may be down, after %i: %s', async (status, words) => {
+  ])('is used if the identity provider may be down, after %i: %s', async (status, message) => {
     const { fake, vault } = slowFake(0);
-    fake.faults.on({ method: 'POST', path: 'auth/jwt/login' }).respond(status, { errors: [words] });
+    fake.faults.on({ method: 'POST', path: 'auth/jwt/login' }).respond(status, { errors: [message] });
     fake.faults
       .on({ method: 'GET', path: 'auth/jwt/login' })
       .respond(405, { errors: ['unsupported operation'] });

@@ -3,11 +3,11 @@ import { moveFolder } from '../../../src/secrets/index.ts';
 import { failureOf } from '../../support/failure.ts';
 import { openCluster } from '../seal/open-cluster.ts';
 
-it('does not purge a version that is written just after the original was deleted', async () => {
+it('moveFolder does not purge a version that is written just after the original was deleted', async () => {
   const { vault } = openCluster(send => async request => {
-    const answer = await send(request);
+    const response = await send(request);
     if (request.path === '/v1/kv/delete/old/app') await vault.kv('kv').write('old/app', { a: 2 });
-    return answer;
+    return response;
   });
   await vault.sys.mounts.enable('kv', { type: 'kv', options: { version: '2' } });
   await vault.kv('kv').write('old/app', { a: 1 });

@@ -17,9 +17,9 @@ it.each([
   ['2', false],
   ['2', true],
 ])(
-  'a move in version %s (purge: %s) that is cut off at any request loses nothing, and a second one finishes',
+  'a move in KV v%s (purge: %s) interrupted at any request loses nothing, and a rerun completes it',
   async (version, purge) => {
-    for (const carriedOut of [false, true]) {
+    for (const applied of [false, true]) {
       let cut = 0;
       for (let finished = false; !finished; cut++) {
         let sent = 0;
@@ -27,7 +27,7 @@ it.each([
           async (_, send) => {
             const number = sent++;
             if (number < cut) return await send();
-            if (number === cut && carriedOut) await send();
+            if (number === cut && applied) await send();
             throw new Error('connection lost');
           },
           { retry: { attempts: 1 } },
@@ -62,7 +62,7 @@ it('a move keeps the original if the target acknowledges a write that it did not
   expect(await root.kv1('kv').read('a/x')).toEqual({ name: 'x' });
 });
 
-it('an aborted move says what is left', async () => {
+it('an aborted move reports how many secrets remain', async () => {
   const { root } = hookedFake();
   await fill(root, '2', ['x', 'y', 'z']);
   const stop = new AbortController();
@@ -78,7 +78,7 @@ it('an aborted move says what is left', async () => {
   });
 });
 
-it('a move to another cluster sends as many requests at a time as it may, and no more', async () => {
+it('a move to another cluster reaches its concurrency limit, and does not exceed it', async () => {
   let [running, most] = [0, 0];
   const { root, vault } = hookedFake(async (_, send) => {
     most = Math.max(most, ++running);

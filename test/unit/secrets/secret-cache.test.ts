@@ -46,7 +46,7 @@ function reads(): number {
 const sealed = { status: 503, errors: ['Vault is sealed'] } as const;
 
 describe('a secret cache', () => {
-  it('asks the server once while a secret is fresh, and says where each answer comes from', async () => {
+  it('sends one request while a secret is fresh, and reports the source of each result', async () => {
     const kv = (await cache({ ttlMs: 1000 })).kv('secret');
     expect(await kv.read('app')).toMatchObject({ from: 'server', ageMs: 0, data: { password: 'first' } });
     await clock.advance(900);
@@ -78,7 +78,7 @@ describe('a secret cache', () => {
     expect(reads()).toBe(1);
   });
 
-  it('lets one reader abort, and still answers the others', async () => {
+  it('aborts one reader without sending the shared request again', async () => {
     const kv = (await cache()).kv('secret');
     server.fault = () => 'hang';
     const controller = new AbortController();
@@ -91,7 +91,7 @@ describe('a secret cache', () => {
     expect(reads()).toBe(1);
   });
 
-  it('lets one signal end any number of reads without a report of a leak', async () => {
+  it('adds at most one listener to a signal that many reads share', async () => {
     const kv = (await cache()).kv('secret');
     const { signal } = new AbortController();
     const all = Array.from({ length: 20 }, () => kv.read('app', { signal }));
@@ -161,9 +161,9 @@ describe('a secret cache', () => {
   it('counts the age from before the request was sent', async () => {
     const slow = server.client({
       transport: async request => {
-        const answer = await server.transport(request);
+        const response = await server.transport(request);
         await clock.advance(700);
-        return answer;
+        return response;
       },
     });
     const { client_token } = await slow.auth
@@ -174,7 +174,7 @@ describe('a secret cache', () => {
     expect(await kv.read('app')).toMatchObject({ from: 'cache', ageMs: 700 });
   });
 
-  it('does not keep a denial, and removes the secret after one', async () => {
+  it('does not cache a denial, and evicts the secret after one', async () => {
     const kv = (await cache({ ttlMs: 1000, maxAgeMs: 60_000 })).kv('secret');
     await expect(kv.read('denied')).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
     await expect(kv.read('denied')).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
@@ -188,7 +188,7 @@ describe('a secret cache', () => {
     await expect(kv.read('app', { stale: true })).rejects.toMatchObject({ code: 'SEALED' });
   });
 
-  it('removes a secret after a denial in the background, too', async () => {
+  it('evicts a secret when a background refresh returns NOT_FOUND', async () => {
     const kv = (await cache({ ttlMs: 1000, maxAgeMs: 60_000 })).kv('secret');
     await kv.read('app');
     await clock.advance(2000);
@@ -198,18 +198,18 @@ describe('a secret cache', () => {
     await expect(kv.read('app', { stale: true })).rejects.toMatchObject({ code: 'NOT_FOUND' });
   });
 
-  describe('of a read that people have to approve', () => {
-    let asked: number;
+  describe('with a read that needs control group approval', () => {
+    let requests: number;
 
     beforeEach(() => {
-      asked = 0;
+      requests = 0;
     });
 
     function holdBack(): void {
-      server.fault = what => (what === 'GET secret/data/app' ? { held: ++asked } : undefined);
+      server.fault = what => (what === 'GET secret/data/app' ? { held: ++requests } : undefined);
     }
 
-    it('keeps the error of the one request for all readers, until its wrapping token expires', async () => {
+    it('throws the same APPROVAL_PENDING to all readers, until the wrapping token expires', async () => {
       const secrets = await cache({ ttlMs: 1000, maxAgeMs: 60_000 });
       const kv = secrets.kv('secret');
       holdBack();
@@ -220,7 +220,7 @@ describe('a secret cache', () => {
         });
         await clock.advance(59_000);
       }
-      expect(asked).toBe(1);
+      expect(requests).toBe(1);
       await clock.advance(20_000);
       expect([secrets.size, clock.timers]).toEqual([0, 0]);
       await expect(kv.read('app')).rejects.toMatchObject({ accessor: 'approval-2' });
@@ -237,41 +237,44 @@ describe('a secret cache', () => {
         { status: 403, errors: ['1 error occurred:\n\t* permission denied\n\n'] },
         'PERMISSION_DENIED',
       ],
-      ['got no answer', { code: 'ECONNRESET' }, 'NETWORK'],
-    ] as const)('is kept when an older read that %s ends after it', async (_, fault, code) => {
-      let reads = 0;
-      let answer = (): void => {};
-      const answered = new Promise<void>(resolve => {
-        answer = resolve;
-      });
-      const transport: Transport = async request => {
-        if (request.method !== 'GET' || !request.path.includes('secret/data/app'))
-          return server.transport(request);
-        if (reads++ > 0) return server.transport(request);
-        const older = server.transport(request);
-        older.catch(() => {});
-        await answered;
-        return older;
-      };
-      server.fault = what => {
-        if (what !== 'GET secret/data/app') return undefined;
-        return ++asked === 1 ? fault : { held: asked };
-      };
-      const login = { role_id: server.roleId, secret_id: 'canary-secret-id-1' };
-      const vault = server.client({ transport, retry: { attempts: 1 } });
-      const { client_token } = await vault.auth.approle().login(login);
-      const kv = secretCache(vault.withToken(client_token), {}).kv('secret');
-      const older = kv.read('app', { stale: true }).catch((error: unknown) => error);
-      await clock.settle();
-      await kv.write('app', { password: 'second' });
-      await expect(kv.read('app')).rejects.toMatchObject({ accessor: 'approval-2' });
-      answer();
-      expect(await older).toMatchObject({ code });
-      await expect(kv.read('app')).rejects.toMatchObject({ accessor: 'approval-2' });
-      expect(asked).toBe(2);
-    });
+      ['got no response', { code: 'ECONNRESET' }, 'NETWORK'],
+    ] as const)(
+      'keeps the pending approval when an older read that %s settles later',
+      async (_, fault, code) => {
+        let reads = 0;
+        let release = (): void => {};
+        const released = new Promise<void>(resolve => {
+          release = resolve;
+        });
+        const transport: Transport = async request => {
+          if (request.method !== 'GET' || !request.path.includes('secret/data/app'))
+            return server.transport(request);
+          if (reads++ > 0) return server.transport(request);
+          const older = server.transport(request);
+          older.catch(() => {});
+          await released;
+          return older;
+        };
+        server.fault = what => {
+          if (what !== 'GET secret/data/app') return undefined;
+          return ++requests === 1 ? fault : { held: requests };
+        };
+        const login = { role_id: server.roleId, secret_id: 'canary-secret-id-1' };
+        const vault = server.client({ transport, retry: { attempts: 1 } });
+        const { client_token } = await vault.auth.approle().login(login);
+        const kv = secretCache(vault.withToken(client_token), {}).kv('secret');
+        const older = kv.read('app', { stale: true }).catch((error: unknown) => error);
+        await clock.settle();
+        await kv.write('app', { password: 'second' });
+        await expect(kv.read('app')).rejects.toMatchObject({ accessor: 'approval-2' });
+        release();
+        expect(await older).toMatchObject({ code });
+        await expect(kv.read('app')).rejects.toMatchObject({ accessor: 'approval-2' });
+        expect(requests).toBe(2);
+      },
+    );
 
-    it('reports it in an event and in the error of the next read, if it happened in the background', async () => {
+    it('reports a background APPROVAL_PENDING in an event and in the error of the next read', async () => {
       const kv = (await cache({ ttlMs: 1000, maxAgeMs: 60_000 })).kv('secret');
       await kv.read('app');
       holdBack();
@@ -287,10 +290,10 @@ describe('a secret cache', () => {
       const error = await kv.read('app', { stale: true }).catch((thrown: unknown) => thrown);
       expect(error).toBeInstanceOf(ApprovalPendingError);
       expect(reveal((error as ApprovalPendingError).token)).toBe('s.canary-wrapping-token-1');
-      expect(asked).toBe(1);
+      expect(requests).toBe(1);
     });
 
-    it('does not keep other secrets longer than allowed', async () => {
+    it('still expires other secrets on time', async () => {
       const secrets = await cache({ ttlMs: 1000 });
       server.secrets.set('other', { version: 1, data: {} });
       holdBack();
@@ -316,14 +319,14 @@ describe('a secret cache', () => {
     await expect(kv.read('app')).rejects.toMatchObject({ code: 'NOT_FOUND' });
   });
 
-  it('does not keep an answer that is older than a write', async () => {
+  it('does not cache a response that is older than a write', async () => {
     let release: () => void = () => {};
     let slow = true;
     const vault = server.client({
       transport: async request => {
-        const answer = await server.transport(request);
+        const response = await server.transport(request);
         if (slow && request.method === 'GET') await new Promise<void>(resolve => (release = resolve));
-        return answer;
+        return response;
       },
     });
     const { client_token } = await vault.auth
@@ -339,7 +342,7 @@ describe('a secret cache', () => {
     expect(await kv.read('app')).toMatchObject({ from: 'server', data: { password: 'mine' } });
   });
 
-  it('removes a secret after a failed write, which the server may have carried out', async () => {
+  it('evicts a secret after a failed write, which the server may have applied', async () => {
     const kv = (await cache()).kv('secret');
     await kv.read('app');
     server.fault = what => (what.startsWith('POST') ? { code: 'ECONNRESET' } : undefined);
@@ -347,7 +350,7 @@ describe('a secret cache', () => {
     expect(await kv.read('app')).toMatchObject({ from: 'server' });
   });
 
-  it('returns a fallback only if there is one and the server is away, with an event each time', async () => {
+  it('returns a fallback only if one is set and the server is unavailable, with an event each time', async () => {
     const kv = (await cache()).kv('secret');
     const fallback = { password: 'from-the-file' };
     expect(await kv.read('app', { fallback })).toMatchObject({ from: 'server' });
@@ -381,7 +384,7 @@ describe('a secret cache', () => {
     expect(JSON.stringify(events)).not.toContain('canary');
   });
 
-  it('lets a reader abort a fallback that never ends', async () => {
+  it('lets a reader abort a fallback that hangs', async () => {
     const kv = (await cache()).kv('secret');
     server.fault = () => sealed;
     const controller = new AbortController();
@@ -395,7 +398,7 @@ describe('a secret cache', () => {
     await expect(reading).rejects.toMatchObject({ code: 'ABORTED' });
   });
 
-  it('keeps maxEntries secrets at most, and removes unused ones first', async () => {
+  it('keeps at most maxEntries secrets, and evicts unused ones first', async () => {
     const kept = await cache({ maxEntries: 3 });
     const kv = kept.kv('secret');
     for (const name of ['a', 'b', 'c', 'd']) server.secrets.set(name, { version: 1, data: { name } });
@@ -410,7 +413,7 @@ describe('a secret cache', () => {
   });
 
   it.each(['objects', 'bytes'] as const)(
-    'gives what it read though all it holds was used (%s)',
+    'caches a new secret even if every entry was used recently (%s)',
     async keep => {
       const kept = await cache({ maxEntries: 2, keep });
       const kv = kept.kv('secret');
@@ -422,7 +425,7 @@ describe('a secret cache', () => {
     },
   );
 
-  it('removes secrets that are too old with one timer, and has no timer when it is empty', async () => {
+  it('evicts expired secrets with one timer, and has no timer when it is empty', async () => {
     const kept = await cache({ ttlMs: 1000, maxAgeMs: 5000 });
     await kept.kv('secret').read('app');
     expect(clock.timers).toBe(1);
@@ -452,7 +455,7 @@ describe('a secret cache', () => {
     expect(wiped[0]?.every(byte => byte === 0)).toBe(true);
   });
 
-  it('shares frozen objects, so that no reader can change them for the others', async () => {
+  it('shares frozen objects, so that no reader can change them for other readers', async () => {
     const kv = (await cache()).kv('secret');
     const { data } = await kv.read('app');
     expect(() => Object.assign(data as object, { password: 'x' })).toThrow(TypeError);
@@ -473,7 +476,7 @@ describe('a secret cache', () => {
     expect(await kept.kv('secret', { namespace: '' }).read('app')).toMatchObject({ from: 'server' });
   });
 
-  it('of a session returns no secrets of another identity, and is cleared at the close', async () => {
+  it('of a session returns no secrets of another identity, and is cleared on close', async () => {
     const session = await openSession(
       server.client(),
       appRole({ roleId: server.roleId, secretId: 'canary-secret-id-1' }),
@@ -517,7 +520,7 @@ describe('a secret cache', () => {
   });
 
   it.each([
-    ['is away', sealed],
+    ['is sealed', sealed],
     ['denies logins', { status: 403, errors: ['permission denied'] }],
   ] as const)(
     'of a session still works when the token has expired and the server %s',
@@ -544,7 +547,7 @@ describe('a secret cache', () => {
     [{ ttlMs: 100, maxAgeMs: 50 }, 'maxAgeMs: must be a number, 100 or more'],
     [{ maxEntries: 0 }, 'maxEntries: must be a number, 1 or more'],
     [{ ttlMs: Number.NaN }, 'ttlMs: must be a number, 0 or more'],
-  ])('refuses %j', async (options, message) => {
+  ])('rejects the options %j', async (options, message) => {
     await expect(cache(options)).rejects.toThrow(message);
   });
 });

@@ -9,7 +9,7 @@ import { createFakeCluster, createFakeVault } from '../../../src/testing/index.t
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { hookedFake } from '../engines/hooked-fake.ts';
 
-it('a watch outlasts an outage and a listener that throws, and ends with its session', async () => {
+it('a watch survives an outage and a listener that throws, and closes with its session', async () => {
   const clock = new VirtualClock();
   const { fake, root, vault } = hookedFake(undefined, { clock, retry: { attempts: 1 } });
   const session = await openSession(vault, tokenMethod(fake.keys.root));
@@ -46,7 +46,7 @@ it('a watch reports a version that expires by itself, and nothing after it is cl
   expect(seen).toEqual([undefined, { n: 2 }]);
 });
 
-it('a watch has events and health, and ends with its block', async () => {
+it('a watch has events and health, and is closed by `await using`', async () => {
   const { fake, root, vault } = hookedFake(undefined, { retry: { attempts: 1 } });
   const types: string[] = [];
   {
@@ -68,7 +68,7 @@ it('a watch has events and health, and ends with its block', async () => {
   expect(types).toEqual(['check-failed', 'changed', 'onChange', 'closed']);
 });
 
-it('a watch of session.vault warns once of an outage that nobody listens for, and ends with the session', async () => {
+it('a watch of session.vault without onError warns once of an outage, and closes with the session', async () => {
   const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
   const clock = new VirtualClock();
   const { fake, vault } = hookedFake(undefined, { clock, retry: { attempts: 1 } });
@@ -82,7 +82,7 @@ it('a watch of session.vault warns once of an outage that nobody listens for, an
 });
 
 it.each([{ intervalMs: Number.NaN }, { intervalMs: '5s' }, { timeoutMs: Number.NaN }, { wrapTtl: 60 }])(
-  'a watch refuses %o in either argument, and sends nothing',
+  'a watch rejects %o in either argument, and sends nothing',
   async options => {
     const { fake, root } = hookedFake();
     const secret = { mount: 'secret', path: 'a', onChange() {} };
@@ -93,7 +93,7 @@ it.each([{ intervalMs: Number.NaN }, { intervalMs: '5s' }, { timeoutMs: Number.N
   },
 );
 
-it('a watch behind a load balancer ignores a lagging standby of OpenBao 2.6, and follows it if it stays', async () => {
+it('a watch behind a load balancer ignores an older version from an OpenBao 2.6 standby unless it persists', async () => {
   const clock = new VirtualClock();
   const cluster = createFakeCluster({ flavor: 'openbao-2.6' });
   const { rootToken: token } = cluster.initAndUnseal();

@@ -29,19 +29,19 @@ it.each<[string, (vault: VaultClient) => Promise<unknown>]>([
     'signal: must be an AbortSignal',
     vault => watchSecret(vault, 'kv', 'app', () => {}, { signal: new AbortController() as never }),
   ],
-])('says "%s"', async (message, call) => {
+])('invalid input is rejected with "%s"', async (message, call) => {
   const { vault } = await kvOnFake('1');
   await expect(call(vault)).rejects.toThrow(message);
 });
 
-it('notices a mistyped folder without the right to read a secret of its name', async () => {
-  const { vault, answers } = await kvOnFake('2');
-  answers.set('GET kv/data/typo', [403, { errors: ['permission denied'] }]);
+it('moveFolder detects a mistyped folder without permission to read a secret of that name', async () => {
+  const { vault, overrides } = await kvOnFake('2');
+  overrides.set('GET kv/data/typo', [403, { errors: ['permission denied'] }]);
   const move = { from: { mount: 'kv', path: 'typo' }, to: { mount: 'kv', path: 'new' } };
   await expect(moveFolder(vault, move)).rejects.toThrow('holds no secret, and neither does the target');
 });
 
-it('names an unknown field of a configuration, and never a value', async () => {
+it('validateLayers names an unknown field, and never a value', async () => {
   const layers = [{ secret: 'kv/app', value: { pasword: 'canary' } }];
   const unknown = await failure(validateLayers(z.object({}).strict(), layers));
   expect(unknown.message).toContain('pasword');
@@ -50,40 +50,40 @@ it('names an unknown field of a configuration, and never a value', async () => {
   expect(unknown.message + refined.message).not.toContain('canary');
 });
 
-it('refuses a configuration whose mount the server names otherwise', async () => {
-  const { vault, answers } = await kvOnFake('2');
-  answers.set('GET sys/internal/ui/mounts/kv/app', [200, { data: { type: 'kv', path: 'other/' } }]);
+it('loadConfig rejects a path if the server reports a mount that is not its prefix', async () => {
+  const { vault, overrides } = await kvOnFake('2');
+  overrides.set('GET sys/internal/ui/mounts/kv/app', [200, { data: { type: 'kv', path: 'other/' } }]);
   await expect(loadConfig(vault, { from: 'kv/app', schema: z.object({}) })).rejects.toThrow(
     'must be a mount and the path of a secret',
   );
 });
 
-it('does not take a secret of version 1 for the settings of version 2', async () => {
-  const { vault, answers } = await kvOnFake('2');
-  answers.set('GET kv/config', [200, { data: { a: 1 } }]);
+it('readConfig does not mistake a KV v1 secret for the KV v2 configuration', async () => {
+  const { vault, overrides } = await kvOnFake('2');
+  overrides.set('GET kv/config', [200, { data: { a: 1 } }]);
   await expect(vault.kv('kv').readConfig()).rejects.toThrow('not a KV engine of version 2');
 });
 
-it('says where a write went when a server hides that its engine is of version 1', async () => {
-  const { vault, answers } = await kvOnFake('2');
-  answers.set('POST kv/data/app', [200, {}]);
+it('a KV v2 write that lands on a KV v1 mount throws, and says where the data was stored', async () => {
+  const { vault, overrides } = await kvOnFake('2');
+  overrides.set('POST kv/data/app', [200, {}]);
   await expect(vault.kv('kv').write('app', { a: 2 })).rejects.toThrow('stored there below "data/"');
 });
 
-it('does not call a folder empty when the server fails to say whether it is a secret', async () => {
-  const { vault, answers } = await kvOnFake('1');
-  answers.set('GET kv/typo', [400, { errors: ['out of order'] }]);
+it("moveFolder throws the server's error if it cannot check whether an empty folder is a secret", async () => {
+  const { vault, overrides } = await kvOnFake('1');
+  overrides.set('GET kv/typo', [400, { errors: ['out of order'] }]);
   const move = { from: { mount: 'kv', path: 'typo' }, to: { mount: 'kv', path: 'new' } };
   await expect(moveFolder(vault, move)).rejects.toThrow('out of order');
 });
 
-it('stops reading a folder at a secret that is denied', async () => {
-  const { vault, answers } = await kvOnFake('2');
-  answers.set('GET kv/data/app', [403, { errors: ['permission denied'] }]);
+it('readFolder throws PERMISSION_DENIED at a denied secret', async () => {
+  const { vault, overrides } = await kvOnFake('2');
+  overrides.set('GET kv/data/app', [403, { errors: ['permission denied'] }]);
   expect((await failure(readFolder(vault, 'kv').next())).code).toBe('PERMISSION_DENIED');
 });
 
-it('reports a folder without a name, and walks a folder once that is listed twice', async () => {
+it('walkFolders reports a folder without a name, and walks a duplicate folder once', async () => {
   const list = async (folder: string) => (folder === '' ? ['/', 'a/', 'a/'] : ['b']);
   const onError = vi.fn();
   const paths: string[] = [];
@@ -92,7 +92,7 @@ it('reports a folder without a name, and walks a folder once that is listed twic
   expect(onError.mock.calls).toEqual([[expect.objectContaining({ code: 'INVALID_INPUT' }), '/']]);
 });
 
-it('passes on a bug during a move, and keeps the source', async () => {
+it('moveFolder rethrows an unexpected error, and keeps the source', async () => {
   const { vault } = await kvOnFake('2');
   await vault.kv('kv').write('old/app', { a: 1 });
   const bug = new RangeError('a bug');
@@ -102,7 +102,7 @@ it('passes on a bug during a move, and keeps the source', async () => {
   expect((await vault.kv('kv').get('old/app')).data).toEqual({ a: 1 });
 });
 
-it('says that a session is closed before it knows the version of an engine', async () => {
+it('vault.secrets throws SESSION_CLOSED if the session closed before the version lookup', async () => {
   const server = new ScriptedServer(new VirtualClock());
   const method = appRole({ roleId: server.roleId, secretId: 'canary-secret-id-1' });
   const session = await openSession(server.client(), method);
