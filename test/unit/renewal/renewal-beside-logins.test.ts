@@ -12,23 +12,29 @@ function periodic(seconds: number) {
   const clock = new VirtualClock();
   const server = new ScriptedServer(clock);
   server.role.period = seconds;
-  const away = (fromMinute: number, toMinute: number) => {
+  const downBetween = (fromMinute: number, toMinute: number) => {
     const now = clock.monotonicMs() / minute;
     return now > fromMinute && now < toMinute ? ({ code: 'ECONNREFUSED' } as const) : undefined;
   };
   const events: string[] = [];
-  return { clock, server, away, events, onEvent: ({ type }: { type: string }) => void events.push(type) };
+  return {
+    clock,
+    server,
+    downBetween,
+    events,
+    onEvent: ({ type }: { type: string }) => void events.push(type),
+  };
 }
 
 describe('a renewable token is renewed while logins fail', () => {
-  it('when its file gets a token that the server does not know', async () => {
+  it('when the token file changes to an unknown token', async () => {
     const { clock, server, events, onEvent } = periodic(3600);
     const first = await openSession(server.client(), appRole({ roleId: server.roleId, secretId }));
     await first.close({ revoke: false });
     let token = [...server.tokens.keys()][0] as string;
     let changed = (): void => {};
-    const watch = (tell: () => void): (() => void) => {
-      changed = tell;
+    const watch = (notify: () => void): (() => void) => {
+      changed = notify;
       return () => {};
     };
     const session = await openSession(server.client(), tokenMethod({ read: () => token, watch }), {
@@ -45,15 +51,15 @@ describe('a renewable token is renewed while logins fail', () => {
   });
 
   it.each([
-    ['refused', { status: 400, errors: ['invalid role or secret ID'] }],
-    ['turned away', { status: 403, errors: ['permission denied'] }],
-    ['answered with 500', { status: 500, errors: ['internal error'] }],
-  ])('when the server was away for too long and its logins are %s', async (_, answer) => {
-    const { clock, server, away, events, onEvent } = periodic(3600);
+    ['rejected with 400', { status: 400, errors: ['invalid role or secret ID'] }],
+    ['denied with 403', { status: 403, errors: ['permission denied'] }],
+    ['failing with 500', { status: 500, errors: ['internal error'] }],
+  ])('after a long outage, when logins are %s', async (_, response) => {
+    const { clock, server, downBetween, events, onEvent } = periodic(3600);
     const method = appRole({ roleId: server.roleId, secretId: () => secretId });
     const session = await openSession(server.client(), method, { identity: 'x', onEvent });
-    // two thirds of its life pass, and the last call for a renewal
-    server.fault = what => (what.includes('approle/login') ? answer : away(35, 51.6));
+    // The outage covers the renewal at two thirds of the TTL, and its last retry.
+    server.fault = what => (what.includes('approle/login') ? response : downBetween(35, 51.6));
     await clock.advance(200 * minute);
     expect(events).not.toContain('token-expired');
     expect(events.filter(type => type === 'renewed').length).toBeGreaterThanOrEqual(4);
@@ -67,8 +73,8 @@ describe('a renewable token is renewed while logins fail', () => {
     let changed = (): void => {};
     const source = {
       read: () => current,
-      watch: (tell: () => void) => {
-        changed = tell;
+      watch: (notify: () => void) => {
+        changed = notify;
         return () => {};
       },
     };
@@ -90,8 +96,8 @@ describe('a renewable token is renewed while logins fail', () => {
     await session.close();
   });
 
-  it('until a renewal is refused; after that only logins can help', async () => {
-    const { clock, server, away } = periodic(3600);
+  it('until the server rejects a renewal, after which only a login recovers', async () => {
+    const { clock, server, downBetween } = periodic(3600);
     const method = appRole({ roleId: server.roleId, secretId: () => secretId });
     const session = await openSession(server.client(), method, { identity: 'x' });
     server.fault = what => {
@@ -99,7 +105,7 @@ describe('a renewable token is renewed while logins fail', () => {
       const now = clock.monotonicMs() / minute;
       return what.includes('renew-self') && now > 51
         ? { status: 400, errors: ['lease is not renewable'] }
-        : away(35, 51);
+        : downBetween(35, 51);
     };
     await clock.advance(59 * minute);
     const renewals = server.count('POST auth/token/renew-self');
@@ -112,7 +118,7 @@ describe('a renewable token is renewed while logins fail', () => {
   });
 });
 
-it('a request that a listener sends after another one closed the session is refused', async () => {
+it('a request from a listener throws SESSION_CLOSED if an earlier listener closed the session', async () => {
   const { clock, server } = periodic(3600);
   const session = await openSession(server.client(), appRole({ roleId: server.roleId, secretId }));
   const read = () =>

@@ -25,7 +25,7 @@ const config: RenewalConfig = {
 
 type Event = PlainRenewalEvent;
 
-/** A run of the machine at given times; jitter is a half and nobody waits unless said so. */
+/** Runs the state machine at given times. By default, jitter is 0.5 and no request waits. */
 class Run {
   state: RenewalState = initialRenewal;
   readonly config: RenewalConfig;
@@ -85,7 +85,7 @@ describe('the renewal state machine', () => {
     expect(renewalFraction(1)).toBeCloseTo(0.7333, 3);
   });
 
-  it('counts the lifetime from when the login was sent, not from its answer', () => {
+  it('counts the lifetime from when the login was sent, not from its response', () => {
     const run = new Run();
     run.at(0, { type: 'open' });
     run.at(4000, { type: 'loginDone', work: 1, grant: granted(0, { ttlMs: 10_000 }) });
@@ -109,7 +109,7 @@ describe('the renewal state machine', () => {
     ]);
   });
 
-  it('takes a renewal of 0 seconds for the end, not for a token that never expires', () => {
+  it('treats a renewal of 0 seconds as expiry, not as a token that never expires', () => {
     const run = new Run();
     run.open({});
     const at = run.state.wakeMs;
@@ -157,7 +157,7 @@ describe('the renewal state machine', () => {
   });
 
   it.each(['PERMISSION_DENIED', 'INVALID_REQUEST', 'NOT_FOUND'] as const)(
-    'logs in at once when a renewal is refused with %s, and keeps the old token meanwhile',
+    'logs in at once when a renewal is rejected with %s, and keeps the old token meanwhile',
     code => {
       const run = new Run();
       run.open({});
@@ -171,7 +171,7 @@ describe('the renewal state machine', () => {
     },
   );
 
-  it('repeats a renewal with growing delays while the server is away, then alternates between logins and renewals', () => {
+  it('retries a renewal with exponential backoff in an outage, then alternates logins and renewals', () => {
     const run = new Run();
     run.open({});
     const failure = { kind: 'transient', code: 'SEALED' } as const;
@@ -190,9 +190,9 @@ describe('the renewal state machine', () => {
     expect(waits.slice(0, 4)).toEqual([125, 250, 500, 1000]);
     expect(Math.max(...waits)).toBe(15_000);
     expect(actions[0]).toBe('renew');
-    const byTurns = actions.slice(actions.indexOf('login'));
-    expect(byTurns.length).toBeGreaterThan(20);
-    expect(byTurns).toEqual(byTurns.map((_, index) => (index % 2 === 0 ? 'login' : 'renew')));
+    const alternating = actions.slice(actions.indexOf('login'));
+    expect(alternating.length).toBeGreaterThan(20);
+    expect(alternating).toEqual(alternating.map((_, index) => (index % 2 === 0 ? 'login' : 'renew')));
     run.at(hour, { type: 'tick' });
     expect(run.state.condition).toBe('expired');
   });
@@ -213,7 +213,7 @@ describe('the renewal state machine', () => {
   });
 
   it.each([60, 120, 3600])(
-    'retries the renewal of a token of %i seconds until just before that login',
+    'retries the renewal of a token of %i seconds until just before the fallback login',
     seconds => {
       const run = new Run();
       run.open({ ttlMs: seconds * 1000 });
@@ -249,7 +249,7 @@ describe('the renewal state machine', () => {
     expect(run.state.wakeMs).toBe(900_000);
   });
 
-  it('logs in at once when somebody calls login(), also during the delay after a lockout', () => {
+  it('logs in at once on login(), even during the backoff after a lockout', () => {
     const run = new Run();
     run.at(0, { type: 'open' });
     run.at(0, { type: 'loginFailed', work: 1, failure: { kind: 'denied', code: 'PERMISSION_DENIED' } });
@@ -266,7 +266,7 @@ describe('the renewal state machine', () => {
     ]);
   });
 
-  it('looks up and renews a token that somebody else made when the clock jumps past its end, and keeps it', () => {
+  it('looks up and renews an externally issued token when the clock jumps past its expiry', () => {
     const run = new Run();
     run.open({ replaceable: false });
     expect(run.at(1, { type: 'jumped', byMs: 2 * hour })).toEqual([
@@ -275,12 +275,12 @@ describe('the renewal state machine', () => {
     ]);
   });
 
-  it('tries sooner while requests wait, but not before a rate limit ends', () => {
+  it('retries sooner while requests wait, but not before a rate limit ends', () => {
     const run = new Run();
     run.at(0, { type: 'open' });
     const failure = { kind: 'transient', code: 'SEALED' } as const;
     let at = 0;
-    for (let tries = 0; tries < 20; tries++) {
+    for (let attempt = 0; attempt < 20; attempt++) {
       run.at(
         at,
         { type: 'loginFailed', work: run.state.lastWork, failure },
@@ -312,7 +312,7 @@ describe('the renewal state machine', () => {
     expect(run.state.wakeMs).toBe(failedAt + 1000);
   });
 
-  it('rejects requests at once when the credentials are refused, and then only asks their source', () => {
+  it('fails requests at once after the credentials are rejected, without another login', () => {
     const run = new Run();
     run.at(0, { type: 'open' });
     const failure = { kind: 'rejected', code: 'CREDENTIALS_REJECTED' } as const;
@@ -321,7 +321,7 @@ describe('the renewal state machine', () => {
     expect(kinds(run.at(1, { type: 'wanted' }, { waiting: true }))).toEqual(['refuseCallers']);
   });
 
-  it('plans nothing after fixed credentials were refused, until somebody calls login()', () => {
+  it('schedules no login after fixed credentials are rejected, until login() is called', () => {
     const run = new Run();
     run.at(0, { type: 'open' });
     run.at(0, { type: 'loginFailed', work: 1, failure: { kind: 'hopeless', code: 'CREDENTIALS_REJECTED' } });
@@ -330,9 +330,9 @@ describe('the renewal state machine', () => {
   });
 
   it.each([
-    ['ends', 'tick'],
-    ['is found dead', 'lost'],
-  ] as const)('plans no login after a hopeless failure because the token %s', (_what, type) => {
+    ['expires', 'tick'],
+    ['is found revoked', 'lost'],
+  ] as const)('schedules no login after a permanent login failure, even when the token %s', (_what, type) => {
     const run = new Run();
     run.open({ renewable: false });
     run.at(run.state.wakeMs, { type: 'tick' });
@@ -350,7 +350,7 @@ describe('the renewal state machine', () => {
     expect(kinds(run.at(3 * hour, { type: 'changed' }))).toEqual(['login']);
   });
 
-  it('goes on renewing a token after a hopeless login, and keeps the reason until somebody calls login()', () => {
+  it('keeps renewing after a permanent login failure, and keeps the error until login() is called', () => {
     const run = new Run();
     run.open({});
     run.at(1000, { type: 'ask' });
@@ -370,7 +370,7 @@ describe('the renewal state machine', () => {
       lastFailure: failure,
       loginsRejected: true,
     } satisfies Partial<RenewalState>);
-    // The renewal gave less: a login would be next.
+    // The renewal granted a shorter TTL, so a login would normally be next.
     expect(run.state.wakeMs).toBe(hour * 1.45);
     expect(kinds(run.at(hour * 1.45, { type: 'tick' }))).toEqual(['retire', 'expired']);
     expect(kinds(run.at(hour * 2, { type: 'ask' }))).toEqual(['login']);
@@ -383,7 +383,7 @@ describe('the renewal state machine', () => {
   });
 
   it.each(['transient', 'rejected', 'denied', 'hopeless'] as const)(
-    'goes on renewing a token that works when a login that someone asked for failed as %s',
+    'keeps renewing a valid token after an explicit login() fails as %s',
     kind => {
       const run = new Run();
       run.open({});
@@ -394,7 +394,7 @@ describe('the renewal state machine', () => {
     },
   );
 
-  it('requests no renewal of later tokens either once one needs approval', () => {
+  it('stops renewing later tokens too once a renewal needs approval', () => {
     const run = new Run();
     run.open({});
     run.at(run.state.wakeMs, { type: 'tick' });
@@ -407,7 +407,7 @@ describe('the renewal state machine', () => {
     }
   });
 
-  it('aborts a renewal when somebody calls login()', () => {
+  it('aborts a renewal when login() is called', () => {
     const run = new Run();
     run.open({});
     expect(kinds(run.at(hour * 0.7, { type: 'tick' }))).toEqual(['renew']);
@@ -424,7 +424,7 @@ describe('the renewal state machine', () => {
     run.at(0, { type: 'open' });
     let at = 0;
     const waits: number[] = [];
-    for (let tries = 0; tries < 8; tries++) {
+    for (let attempt = 0; attempt < 8; attempt++) {
       const failure = { kind: 'denied', code: 'PERMISSION_DENIED' } as const;
       run.at(at, { type: 'loginFailed', work: run.state.lastWork, failure }, { waiting: true });
       run.at(at, { type: 'wanted' }, { waiting: true });
@@ -436,7 +436,7 @@ describe('the renewal state machine', () => {
     expect(waits.at(-1)).toBe(225_000);
   });
 
-  it('logs in at once when a token dies, and with growing delays when the next ones die soon too', () => {
+  it('logs in at once when a token is revoked, and backs off if new tokens are revoked early too', () => {
     const run = new Run();
     run.open({});
     let at = 60_000;
@@ -460,8 +460,8 @@ describe('the renewal state machine', () => {
   it.each([
     ['a token that was replaced in time', { renewable: false }],
     ['a token that was renewed', {}],
-    ['a token that ended', { renewable: false }],
-  ])('logs in at once again when %s lies between two that died soon', (what, grant) => {
+    ['a token that expired', { renewable: false }],
+  ])('resets the backoff if %s comes between two early revocations', (what, grant) => {
     const run = new Run();
     const ttlMs = 20_000;
     run.open({ ttlMs, ...grant });
@@ -471,7 +471,7 @@ describe('the renewal state machine', () => {
     run.at(atMs, { type: 'tick' });
     const work = run.state.lastWork;
     const { kind } = run.state.work ?? {};
-    if (what === 'a token that ended') {
+    if (what === 'a token that expired') {
       run.at(atMs, { type: 'loginFailed', work, failure: { kind: 'transient', code: 'SEALED' } });
       run.at(40_000, { type: 'tick' });
       const next = { type: 'loginDone', work: run.state.lastWork, grant: granted(40_000) } as const;
@@ -484,7 +484,7 @@ describe('the renewal state machine', () => {
     expect(kinds(run.at(41_000, { type: 'lost', serial: lastSerial }))).toContain('login');
   });
 
-  it('looks up a refused token once, however many requests were refused', () => {
+  it('looks up a denied token once, however many requests were denied', () => {
     const run = new Run();
     run.open({});
     expect(kinds(run.at(1, { type: 'refused', serial: 1 }))).toEqual(['probe']);
@@ -495,7 +495,7 @@ describe('the renewal state machine', () => {
     expect(run.state.condition).toBe('fresh');
   });
 
-  it('ends a lookup when its token was replaced meanwhile', () => {
+  it('discards a lookup if its token was replaced meanwhile', () => {
     const run = new Run();
     run.open({});
     run.at(1, { type: 'refused', serial: 1 });
@@ -517,13 +517,13 @@ describe('the renewal state machine', () => {
     expect(run.state.token?.expiresMs).toBe(hour);
   });
 
-  it('logs in when the machine slept past the end of the token', () => {
+  it('logs in when the machine slept past the expiry of the token', () => {
     const run = new Run();
     run.open({});
     expect(kinds(run.at(1000, { type: 'jumped', byMs: 8 * hour }))).toEqual(['retire', 'expired', 'login']);
   });
 
-  it('aborts a login that never ends and tries again later', () => {
+  it('aborts a login that hangs, and schedules a retry', () => {
     const run = new Run();
     run.at(0, { type: 'open' });
     expect(run.state.wakeMs).toBe(10_000);
@@ -540,14 +540,14 @@ describe('the renewal state machine', () => {
     expect(run.at(3, { type: 'close' })).toEqual([]);
   });
 
-  it('keeps a token that somebody else made until it expires, and asks its source only then', () => {
+  it('keeps an externally issued token until it expires, and only then reads its source again', () => {
     const run = new Run();
     run.open({ replaceable: false, renewable: false });
     expect(run.state.wakeMs).toBe(hour);
     expect(kinds(run.at(hour, { type: 'tick' }))).toEqual(['retire', 'expired', 'login']);
   });
 
-  it('asks for the given increment, and does not log in early because of it', () => {
+  it('does not treat a renewal as capped just because it grants less than the increment', () => {
     const run = new Run({ incrementMs: 10 * hour });
     run.open({});
     const at = run.state.wakeMs;
@@ -556,7 +556,7 @@ describe('the renewal state machine', () => {
     expect(run.state.token?.capped).toBe(false);
   });
 
-  it('doubles the longest delay, up to the maximum', () => {
+  it('backoffMs doubles its upper bound, up to the maximum', () => {
     expect([1, 2, 3, 4, 5].map(failures => backoffMs(failures, 100, 1000, 0.999))).toEqual([
       99.9, 199.8, 399.6, 799.2, 999,
     ]);
@@ -568,10 +568,10 @@ describe('the renewal state machine', () => {
 const trials = Number(process.env['VAULT_LIFECYCLE_TRIALS'] ?? 3000);
 const seed = Number(process.env['VAULT_LIFECYCLE_SEED'] ?? 20_261_125);
 
-/** What the world does next: time passes, work ends well or badly or not at all, tokens die, callers come. */
-const happening = fc.record({
+/** The next event: time passes, work succeeds, fails or hangs, a token is revoked, or a request arrives. */
+const randomEvent = fc.record({
   afterMs: fc.oneof(
-    { weight: 4, arbitrary: fc.constant(-1) }, // until the machine wants to be woken
+    { weight: 4, arbitrary: fc.constant(-1) }, // Until the state machine's next timer.
     fc.integer({ min: 0, max: 5000 }),
     fc.integer({ min: 0, max: 20 * 60_000 }),
   ),
@@ -608,10 +608,10 @@ const happening = fc.record({
   byMs: fc.integer({ min: 2000, max: 3_600_000 }),
 });
 
-type Happening = typeof happening extends fc.Arbitrary<infer Value> ? Value : never;
+type RandomEvent = typeof randomEvent extends fc.Arbitrary<infer Value> ? Value : never;
 
-function eventOf(happened: Happening, state: RenewalState, nowMs: number): Event | undefined {
-  const { what, failure, ttlMs, renewable, uses, batch, replaceable } = happened;
+function eventOf(drawn: RandomEvent, state: RenewalState, nowMs: number): Event | undefined {
+  const { what, failure, ttlMs, renewable, uses, batch, replaceable } = drawn;
   const { work, token, probe } = state;
   const grant = { sentMs: nowMs, ttlMs, renewable: renewable && !batch, uses, batch, replaceable };
   switch (what) {
@@ -637,16 +637,16 @@ function eventOf(happened: Happening, state: RenewalState, nowMs: number): Event
         : { type: what, serial: token.serial, uses: token.uses - 1 };
     case 'probeDone':
       return (
-        probe && { type: what, serial: probe.serial, alive: happened.alive, grant: { sentMs: nowMs, ttlMs } }
+        probe && { type: what, serial: probe.serial, alive: drawn.alive, grant: { sentMs: nowMs, ttlMs } }
       );
     case 'jumped':
-      return { type: what, byMs: happened.byMs };
+      return { type: what, byMs: drawn.byMs };
     default:
       return { type: what };
   }
 }
 
-/** `expect` costs more than the machine: an invariant is checked some hundred times in each run. */
+/** `expect` is slower than the state machine, and each run checks hundreds of invariants. */
 function must(holds: boolean, invariant: string): void {
   if (!holds) throw new Error(`broken: ${invariant}`);
 }
@@ -656,7 +656,7 @@ describe(`the invariants of the renewal state machine, in ${trials} runs`, () =>
     console.log(`renewal invariants: ${trials} runs, seed ${seed}`);
     fc.assert(
       fc.property(
-        fc.array(happening, { minLength: 1, maxLength: 60 }),
+        fc.array(randomEvent, { minLength: 1, maxLength: 60 }),
         fc.double({ min: 0, max: 0.999, noNaN: true }),
         (history, phase) => {
           const run = new Run({ phase });
@@ -664,14 +664,18 @@ describe(`the invariants of the renewal state machine, in ${trials} runs`, () =>
           let running: 'login' | 'renew' | undefined;
           let closed = false;
           let hopeless = false;
-          const take = (effects: readonly RenewalEffect[], before: RenewalState, event: string): void => {
+          const checkEffects = (
+            effects: readonly RenewalEffect[],
+            before: RenewalState,
+            event: string,
+          ): void => {
             for (const effect of effects) {
               if (closed && event !== 'close') must(effect.type === 'discard', 'no effect after close');
               if (effect.type === 'abort') running = undefined;
               if (effect.type === 'login') {
-                must(!hopeless, 'no login by itself after one without hope');
+                must(!hopeless, 'no automatic login after a permanent failure');
                 must(running === undefined, 'never two logins in flight');
-                must(nowMs >= run.state.notBeforeMs, 'no login before the time that the server named');
+                must(nowMs >= run.state.notBeforeMs, 'no login before Retry-After has passed');
                 running = 'login';
               }
               if (effect.type === 'renew') {
@@ -688,58 +692,59 @@ describe(`the invariants of the renewal state machine, in ${trials} runs`, () =>
               if (effect.type === 'adopt' && before.token !== undefined && before.token.expiresMs > nowMs) {
                 must(
                   effects.some(other => other.type === 'retire' && other.serial === before.token?.serial),
-                  'a replaced token is given back',
+                  'a replaced token is retired',
                 );
               }
             }
           };
-          take(run.at(0, { type: 'open' }), initialRenewal, 'open');
-          for (const happened of history) {
-            // A tick comes when it was asked for: nothing passes the machine's own deadline unseen.
-            const askedMs = Math.min(run.state.wakeMs, nowMs + 1e12);
-            const untilMs = happened.afterMs < 0 ? askedMs : nowMs + happened.afterMs;
+          checkEffects(run.at(0, { type: 'open' }), initialRenewal, 'open');
+          for (const drawn of history) {
+            // Ticks are punctual, so no deadline of the state machine passes unnoticed.
+            const nextTickMs = Math.min(run.state.wakeMs, nowMs + 1e12);
+            const untilMs = drawn.afterMs < 0 ? nextTickMs : nowMs + drawn.afterMs;
             while (run.state.wakeMs <= untilMs && nowMs <= run.state.wakeMs && !closed) {
               nowMs = Math.max(nowMs, run.state.wakeMs);
               const before = run.state;
-              take(run.at(nowMs, { type: 'tick' }, happened), before, 'tick');
-              if (run.state.wakeMs <= nowMs) throw new Error('woken for nothing, again and again');
+              checkEffects(run.at(nowMs, { type: 'tick' }, drawn), before, 'tick');
+              if (run.state.wakeMs <= nowMs) throw new Error('a tick did not advance wakeMs');
             }
             nowMs = Math.max(nowMs, untilMs);
             const before = run.state;
-            const event = eventOf(happened, before, nowMs);
+            const event = eventOf(drawn, before, nowMs);
             if (event === undefined) continue;
             if (
               ['loginDone', 'loginFailed', 'renewDone', 'renewFailed'].includes(event.type) &&
-              happened.what !== 'oldWorkDone'
+              drawn.what !== 'oldWorkDone'
             )
               running = undefined;
             if (event.type === 'ask' || event.type === 'changed') hopeless = false;
-            const effects = run.at(nowMs, event, happened);
-            if (event.type === 'loginFailed' && happened.what === 'workFailed')
+            const effects = run.at(nowMs, event, drawn);
+            if (event.type === 'loginFailed' && drawn.what === 'workFailed')
               hopeless = event.failure.kind === 'hopeless';
             if (event.type === 'close') closed = true;
-            take(effects, before, event.type);
+            checkEffects(effects, before, event.type);
             const { state } = run;
             if (closed) {
               must(state.wakeMs === Number.POSITIVE_INFINITY, 'no timer after close');
               continue;
             }
-            must(state.work?.kind === running, 'the machine knows what is under way');
+            must(state.work?.kind === running, 'state.work matches the work in flight');
             const { token, plan } = state;
             if (usable(token, nowMs) && token.expiresMs < Infinity && state.work === undefined) {
               const can = token.renewable && mayLookUp(token) && !token.capped && !state.renewalNeedsApproval;
               const isPlanned =
                 (plan.action === 'renew' && plan.atMs < Infinity) || state.renewAtMs < Infinity;
-              must(
-                !can || isPlanned,
-                'a token that can be renewed is going to be, whatever becomes of logins',
-              );
+              must(!can || isPlanned, 'a renewable token has a renewal scheduled, even if logins fail');
             }
-            // A token that works, or a login on the way, or a stated reason why there is none.
+            // There is a usable token, a pending login, or a recorded failure.
             if (!usable(state.token, nowMs)) {
-              const onTheWay = state.work?.kind === 'login' || state.plan.atMs < Number.POSITIVE_INFINITY;
-              must(onTheWay || state.loginsRejected, 'never stuck without a token');
-              must(onTheWay || state.lastFailure !== undefined, 'no token has a stated reason');
+              const isLoginPending =
+                state.work?.kind === 'login' || state.plan.atMs < Number.POSITIVE_INFINITY;
+              must(isLoginPending || state.loginsRejected, 'never stuck without a token');
+              must(
+                isLoginPending || state.lastFailure !== undefined,
+                'a missing token has a recorded failure',
+              );
             }
             if (event.type === 'loginFailed') {
               const again = effects.some(({ type }) => type === 'login' || type === 'renew');
@@ -748,14 +753,14 @@ describe(`the invariants of the renewal state machine, in ${trials} runs`, () =>
             if (
               event.type === 'loginFailed' &&
               state.plan.atMs < Number.POSITIVE_INFINITY &&
-              // A login that someone asked for is not repeated: what is planned is what the token needs.
+              // An explicit login is not retried, so the plan is the one that the current token needs.
               state.plan.reason !== 'expiring' &&
               !state.loginsRejected
             ) {
               const bound = Math.max(
                 run.config.maxDelayMs,
                 state.notBeforeMs - nowMs,
-                happened.waiting ? 0 : run.config.maxDelayMs,
+                drawn.waiting ? 0 : run.config.maxDelayMs,
               );
               must(state.plan.atMs - nowMs <= bound, 'backoff within bounds');
               must(state.plan.atMs > nowMs, 'never a retry at once');

@@ -24,7 +24,7 @@ describe('appRole', () => {
     ['a function', () => 'canary-secret-id-1'],
     ['an async function', async () => new Secret('canary-secret-id-1')],
     ['a source', { read: () => 'canary-secret-id-1' }],
-  ])('takes the secret_id as %s', async (_how, secretId) => {
+  ])('accepts the secret_id as %s', async (_how, secretId) => {
     const { server } = start();
     const session = await openSession(server.client(), appRole({ roleId: server.roleId, secretId }));
     await session.close();
@@ -33,13 +33,13 @@ describe('appRole', () => {
 
   it.each([
     ['an empty string', '', 'secretId: must be a non-empty string'],
-    ['a line end', 'x\n', 'secretId: contains white space; does it include a trailing newline?'],
+    ['a trailing newline', 'x\n', 'secretId: contains white space; does it include a trailing newline?'],
     ['a number', 7, 'secretId: must be a string, a function that returns one, or a source with "read"'],
-  ])('refuses %s before anything is sent', (_what, secretId, message) => {
+  ])('rejects %s before anything is sent', (_what, secretId, message) => {
     expect(() => appRole({ roleId: 'r', secretId: secretId as string })).toThrow(message);
   });
 
-  it('takes credentials under the names that Vault gives them', async () => {
+  it("accepts credentials under Vault's names, role_id and secret_id", async () => {
     const { server } = start();
     const credentials = { role_id: server.roleId, secret_id: new Secret('canary-secret-id-1') };
     await (await openSession(server.client(), appRole(credentials))).close();
@@ -49,7 +49,7 @@ describe('appRole', () => {
     expect(server.count('POST auth/approle/login')).toBe(3);
   });
 
-  it('refuses two different values under both names, before anything is sent', async () => {
+  it('rejects conflicting secretId and secret_id before anything is sent', async () => {
     const { server } = start();
     const twice = { role_id: 'r', secretId: 'canary-1', secret_id: new Secret('canary-2') };
     expect(() => appRole(twice)).toThrow(
@@ -62,7 +62,7 @@ describe('appRole', () => {
     expect(server.log).toEqual([]);
   });
 
-  it('reads a source, reports to it that its secret_id worked, and stops watching it at the close', async () => {
+  it('reads a source, calls its accepted() after the login, and stops watching it on close', async () => {
     const { server } = start();
     let accepted = 0;
     let watched = 0;
@@ -86,8 +86,8 @@ describe('appRole', () => {
 
   it.each([
     ['throws', () => Promise.reject(new Error('the file cannot be deleted'))],
-    ['never ends', () => new Promise<void>(() => {})],
-  ])('keeps the token when a source that hears of it %s', async (_how, accepted) => {
+    ['hangs', () => new Promise<void>(() => {})],
+  ])("keeps the token when the source's accepted() %s", async (_how, accepted) => {
     const { server } = start();
     const secretId = { read: () => 'canary-secret-id-1', accepted };
     const session = await openSession(server.client(), appRole({ roleId: server.roleId, secretId }));
@@ -95,22 +95,22 @@ describe('appRole', () => {
     await session.close();
   });
 
-  it('sends a new secret_id from a function once more, because a standby learns of it late', async () => {
+  it('retries a new secret_id from a function once, because a standby may lag', async () => {
     const { clock, server } = start();
-    let made = 0;
+    let created = 0;
     const secretId = () => {
-      const id = `canary-made-${++made}`;
+      const id = `canary-made-${++created}`;
       clock.schedule(120, () => server.secretIds.add(id));
       return id;
     };
     const opening = openSession(server.client(), appRole({ roleId: server.roleId, secretId }));
     await clock.advance(1000);
     await (await opening).close();
-    expect([made, server.count('POST auth/approle/login')]).toEqual([1, 2]);
+    expect([created, server.count('POST auth/approle/login')]).toEqual([1, 2]);
     const wrong = openSession(server.client(), appRole({ roleId: server.roleId, secretId: () => 'wrong' }));
-    const refusal = expect(wrong).rejects.toMatchObject({ code: 'CREDENTIALS_REJECTED' });
+    const rejection = expect(wrong).rejects.toMatchObject({ code: 'CREDENTIALS_REJECTED' });
     await clock.advance(60_000);
-    await refusal;
+    await rejection;
     expect(server.count('POST auth/approle/login')).toBe(4);
   });
 
@@ -150,7 +150,7 @@ describe('tokenMethod', () => {
     return (await server.client().auth.approle().login(login)).client_token;
   }
 
-  it('renews a renewable token, and does not revoke it at the close', async () => {
+  it('renews a renewable token, and does not revoke it on close', async () => {
     const { clock, server } = start();
     server.role.maxTtl = 0;
     const session = await openSession(server.client(), tokenMethod(await token(server)));
@@ -161,7 +161,7 @@ describe('tokenMethod', () => {
     expect(server.revoked).toEqual([]);
   });
 
-  it('says that a token has expired and that there is no other', async () => {
+  it('reports an expired token, and that the session will not retry', async () => {
     const { clock, server } = start();
     const session = await openSession(server.client(), tokenMethod(await token(server)));
     await clock.advance(86_400_000);
@@ -173,7 +173,7 @@ describe('tokenMethod', () => {
     await session.close();
   });
 
-  it('changes to another token when its source has one', async () => {
+  it('switches to a new token when its source changes', async () => {
     const { clock, server } = start();
     let value = await token(server);
     let changed = (): void => {};
@@ -198,7 +198,7 @@ describe('tokenMethod', () => {
     await session.close();
   });
 
-  it('uses a token to its last use, one of which is spent by the lookup at the opening', async () => {
+  it('spends every use of a token, including one for the lookup in openSession', async () => {
     const { server } = start();
     server.role.uses = 4;
     const session = await openSession(server.client(), tokenMethod(await token(server)));
@@ -214,7 +214,7 @@ describe('tokenMethod', () => {
     });
   });
 
-  it('fails at once if another service answers', async () => {
+  it('throws PROTOCOL at once if another service responds', async () => {
     const { server } = start();
     server.fault = () => ({ status: 200, errors: [] });
     await expect(openSession(server.client(), tokenMethod('s.x'))).rejects.toMatchObject({
@@ -222,7 +222,7 @@ describe('tokenMethod', () => {
     });
   });
 
-  it('has another identity for each token that may not look itself up', async () => {
+  it('has a different identity for each token that may not look itself up', async () => {
     const { clock, server } = start();
     let value = await token(server);
     let changed = (): void => {};
@@ -230,8 +230,8 @@ describe('tokenMethod', () => {
       changed = callback;
       return () => {};
     };
-    const refusal = { status: 403, errors: ['1 error occurred:\n\t* permission denied\n\n'] };
-    server.fault = what => (what.endsWith('lookup-self') ? refusal : undefined);
+    const denial = { status: 403, errors: ['1 error occurred:\n\t* permission denied\n\n'] };
+    server.fault = what => (what.endsWith('lookup-self') ? denial : undefined);
     const session = await openSession(server.client(), tokenMethod({ read: () => value, watch }));
     const before = session.identity;
     value = await token(server);
@@ -241,7 +241,7 @@ describe('tokenMethod', () => {
     await session.close();
   });
 
-  it('is refused at the opening when the server does not know the token', async () => {
+  it('makes openSession throw CREDENTIALS_REJECTED for an unknown token', async () => {
     const { server } = start();
     await expect(openSession(server.client(), tokenMethod('s.unknown'))).rejects.toMatchObject({
       code: 'CREDENTIALS_REJECTED',
@@ -257,9 +257,9 @@ describe('firstOf', () => {
 
   it('uses the first method that works and reports why others were skipped', async () => {
     const { server, events, onEvent } = start();
-    const refused = appRole({ roleId: server.roleId, secretId: 'canary-wrong' });
+    const rejected = appRole({ roleId: server.roleId, secretId: 'canary-wrong' });
     const good = appRole({ roleId: server.roleId, secretId: 'canary-secret-id-1' });
-    const session = await openSession(server.client(), firstOf(empty, refused, good), { onEvent });
+    const session = await openSession(server.client(), firstOf(empty, rejected, good), { onEvent });
     expect(events).toMatchObject([
       { type: 'method-skipped', method: 'empty', message: 'empty: there is nothing to log in with' },
       {
@@ -272,7 +272,7 @@ describe('firstOf', () => {
     await session.close();
   });
 
-  it('does not skip a method because the server is away', async () => {
+  it('does not skip a method because the server is sealed', async () => {
     const { clock, server, events, onEvent } = start();
     const good = appRole({ roleId: server.roleId, secretId: 'canary-secret-id-1' });
     server.fault = () => ({ status: 503, errors: ['Vault is sealed'] });
@@ -287,13 +287,13 @@ describe('firstOf', () => {
 
   it('lists every reason when no method works', async () => {
     const { server } = start();
-    const refused = appRole({ roleId: server.roleId, secretId: 'canary-wrong' });
-    await expect(openSession(server.client(), firstOf(empty, refused))).rejects.toThrow(
+    const rejected = appRole({ roleId: server.roleId, secretId: 'canary-wrong' });
+    await expect(openSession(server.client(), firstOf(empty, rejected))).rejects.toThrow(
       /firstOf\(empty, approle\)\): none of the methods worked: empty: there is nothing to log in with; POST .*invalid role or secret ID/,
     );
   });
 
-  it('must have a method', () => {
+  it('requires at least one method', () => {
     expect(() => firstOf()).toThrow('methods: must name at least one');
   });
 });

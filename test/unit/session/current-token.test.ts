@@ -6,7 +6,7 @@ import { slowFake } from '../secrets/slow-fake.ts';
 
 const login = (secretId = 'right') => appRole({ roleId: 'app', secretId });
 
-it('waits for the login, follows the next one, and outlives a close without revocation', async () => {
+it('currentToken waits for the login, follows a new login, and stays valid after revoke: false', async () => {
   const { vault } = slowFake(0);
   const session = await openSession(vault, login(), { openWithinMs: 0 });
   const first = await session.currentToken();
@@ -19,7 +19,7 @@ it('waits for the login, follows the next one, and outlives a close without revo
   expect((await failure(session.currentToken())).code).toBe('SESSION_CLOSED');
 });
 
-it('fails as a request does, and can be aborted', async () => {
+it('currentToken throws the error of a rejected login, and can be aborted', async () => {
   const { vault, seal } = slowFake(0);
   await using rejected = await openSession(vault, login('wrong'), { openWithinMs: 0 });
   expect((await failure(rejected.currentToken())).code).toBe('CREDENTIALS_REJECTED');
@@ -31,7 +31,7 @@ it('fails as a request does, and can be aborted', async () => {
   expect((await token).code).toBe('ABORTED');
 });
 
-it('is optional for the types of implementations and mocks', () => {
+it('currentToken is optional in the Session type, for implementations and mocks', () => {
   type Earlier = Omit<Session, 'currentToken'>;
   expectTypeOf<Earlier>().toExtend<Session>();
   expectTypeOf<Earlier>().toExtend<Awaited<ReturnType<typeof openSession>>>();

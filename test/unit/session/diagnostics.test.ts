@@ -13,13 +13,13 @@ import { ScriptedServer } from './scripted-server.ts';
 const names = ['request', 'retry', 'login', 'renewal', 'cache', 'lease'].map(
   name => `@org/vault-lifecycle:${name}`,
 );
-let heard: { channel: string; message: unknown }[];
+let messages: { channel: string; message: unknown }[];
 const listener = (message: unknown, channel: string | symbol): void => {
-  heard.push({ channel: String(channel).replace('@org/vault-lifecycle:', ''), message });
+  messages.push({ channel: String(channel).replace('@org/vault-lifecycle:', ''), message });
 };
 
 beforeEach(() => {
-  heard = [];
+  messages = [];
   for (const name of names) subscribe(name, listener);
 });
 
@@ -46,19 +46,20 @@ it('diagnostics channels report requests, retries, logins, renewals and the cach
   await clock.advance(3_600_000);
   await session.close();
 
-  const told = (channel: string) => heard.filter(one => one.channel === channel).map(one => one.message);
-  expect(told('request')).toContainEqual(
+  const messagesOn = (channel: string) =>
+    messages.filter(one => one.channel === channel).map(one => one.message);
+  expect(messagesOn('request')).toContainEqual(
     expect.objectContaining({ type: 'response', route: 'POST /auth/{+approle}/login', status: 200 }),
   );
-  expect(told('retry')).toMatchObject([{ type: 'retry', code: 'NO_ACTIVE_NODE', attempt: 1 }]);
-  expect(told('login')).toMatchObject([
+  expect(messagesOn('retry')).toMatchObject([{ type: 'retry', code: 'NO_ACTIVE_NODE', attempt: 1 }]);
+  expect(messagesOn('login')).toMatchObject([
     { type: 'login', method: 'approle', reason: 'open' },
     { type: 'token-revoked' },
     { type: 'closed' },
   ]);
-  expect(told('renewal')).toMatchObject([{ type: 'renewed', capped: false }]);
-  expect(told('cache')).toMatchObject([{ type: 'read', mount: 'secret', path: 'app' }]);
-  expect(inspect(heard, { depth: 9 }) + JSON.stringify(heard)).not.toContain('canary-');
+  expect(messagesOn('renewal')).toMatchObject([{ type: 'renewed', capped: false }]);
+  expect(messagesOn('cache')).toMatchObject([{ type: 'read', mount: 'secret', path: 'app' }]);
+  expect(inspect(messages, { depth: 9 }) + JSON.stringify(messages)).not.toContain('canary-');
 });
 
 /** The fields of each message, as docs/service.md names them. */
@@ -119,7 +120,7 @@ const fields: Readonly<Record<string, readonly string[]>> = {
   ),
 };
 
-it('every message has the documented fields and no other, whatever goes wrong, and a server that repeats secrets is not repeated', async () => {
+it('every diagnostics message has exactly its documented fields, and no secret that the server echoes', async () => {
   const clock = new VirtualClock();
   const server = new ScriptedServer(clock);
   const vault = server.client({ nodes: ['http://127.0.0.1:8201'], retry: { attempts: 2 } });
@@ -142,14 +143,15 @@ it('every message has the documented fields and no other, whatever goes wrong, a
   };
   let issued = 0;
   const leases = new LeaseSet(session);
-  const answer = () => ({
+  const issueResponse = () => ({
     lease_id: `creds/canary-lease-${++issued}`,
     lease_duration: 60,
     renewable: true,
     data: { password: 'canary-password' },
   });
   let issues = true;
-  const issue = async () => (issues ? (answer() as never) : Promise.reject(new Error('canary-password')));
+  const issue = async () =>
+    issues ? (issueResponse() as never) : Promise.reject(new Error('canary-password'));
   await leases.issue({ name: 'creds/app', issue });
   await read();
   server.secrets.set('other', { version: 1, data: { password: 'canary-password' } });
@@ -162,7 +164,7 @@ it('every message has the documented fields and no other, whatever goes wrong, a
       : undefined;
   await read();
   await read({ stale: true });
-  /** A server that repeats what the request held. */
+  /** A server that echoes the tokens in its error. */
   const echo = () => [`${[...server.tokens.keys()].join(' and ')} will not do`];
   server.fault = what =>
     what.includes('data/app') ? { status: 500, errors: echo() } : { code: 'ECONNRESET' };
@@ -170,7 +172,7 @@ it('every message has the documented fields and no other, whatever goes wrong, a
   await read({ fallback: { password: 'canary-fallback' } });
   await read({ fallback: () => Promise.reject(new Error('canary-fallback')) });
   issues = false;
-  await clock.advance(3_600_000); // all has ended
+  await clock.advance(3_600_000); // The token and the lease expire.
   server.fault = what =>
     what.includes('login') ? { status: 400, errors: ['canary-secret-id-1 will not do'] } : undefined;
   changed();
@@ -191,7 +193,7 @@ it('every message has the documented fields and no other, whatever goes wrong, a
   await closing;
 
   const seen = new Map<string, readonly string[]>();
-  for (const { channel, message } of heard) {
+  for (const { channel, message } of messages) {
     const kind = `${channel} ${(message as { type: string }).type}`;
     seen.set(kind, Object.keys(message as object));
     // Only some events of a lease have `stale`.
@@ -199,7 +201,7 @@ it('every message has the documented fields and no other, whatever goes wrong, a
     expect([kind, names.sort()]).toEqual([kind, [...(fields[kind] ?? [])].sort()]);
   }
   expect(Object.keys(fields).filter(kind => !seen.has(kind))).toEqual([]);
-  expect(inspect(heard, { depth: 9 }) + JSON.stringify(heard)).not.toContain('canary-');
+  expect(inspect(messages, { depth: 9 }) + JSON.stringify(messages)).not.toContain('canary-');
   const docs = await readFile(new URL('../../../docs/service.md', import.meta.url), 'utf8');
   for (const name of new Set(Object.values(fields).flat())) expect(docs).toContain(`\`${name}\``);
 });

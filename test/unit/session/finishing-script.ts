@@ -11,7 +11,7 @@ const { address, wrappingToken, roleId, useNodeHttp, hasTwoNodes, watches } = JS
   process.env['SERVICE'] as string,
 );
 const minute = 60_000;
-// No timeout ends a request while the test is running.
+// No request times out while the test is running.
 const long = 1000 * minute;
 const clock = new VirtualClock(Date.now());
 const transport = nodeTransport({ useNodeHttp });

@@ -35,7 +35,7 @@ function scripted(...steps: Step[]) {
 describe('okta', () => {
   const user = { username: 'alice', password: 'canary' };
 
-  it('asks for the number of the challenge until there is one', async () => {
+  it('polls for the challenge number until there is one', async () => {
     let tap = (): void => {};
     const tapped = new Promise<void>(resolve => {
       tap = resolve;
@@ -54,7 +54,7 @@ describe('okta', () => {
     expect(context.sent[2]?.path).toBe(`/v1/auth/okta/verify/${nonce}`);
   });
 
-  it('stops asking when the login ends without a challenge', async () => {
+  it('stops polling when the login completes without a challenge', async () => {
     const context = scripted(granted);
     await okta({ ...user, onChallenge() {} }).login(context);
     await context.clock.advance(5000);
@@ -62,7 +62,7 @@ describe('okta', () => {
   });
 });
 
-it('does not send a rejected password again that is a word of the rejection', async () => {
+it('userpass does not resend a rejected password, even if it is a word of the error', async () => {
   const context = scripted({ status: 400, body: { errors: ['invalid username or password'] } });
   const method = userpass({ username: 'alice', password: 'username' });
   expect((await failure(method.login(context))).code).toBe('CREDENTIALS_REJECTED');
@@ -70,7 +70,7 @@ it('does not send a rejected password again that is a word of the rejection', as
   expect(context.sent).toHaveLength(1);
 });
 
-it('lets a custom method make typed requests', async () => {
+it('loginClient lets a custom login method send typed requests', async () => {
   const { vault } = scripted({ body: { initialized: true } });
   expect(await vault.request('GET /sys/init')).toEqual({ initialized: true });
 });
@@ -78,9 +78,9 @@ it('lets a custom method make typed requests', async () => {
 describe('firstOf', () => {
   const failing = (error: Error) => ({ name: 'failing', login: vi.fn(() => Promise.reject(error)) });
 
-  it('asks a person who declined again only on request', async () => {
+  it('prompts a user who declined again only on an explicit login()', async () => {
     const person = { ...failing(new CredentialsError('declined', { remedy: 'none' })), loginMs: 1000 };
-    const method = firstOf(person, failing(new ProviderUnavailable('TIMEOUT', 'no answer')));
+    const method = firstOf(person, failing(new ProviderUnavailable('TIMEOUT', 'no response')));
     expect(await failure(method.login(scripted()))).toMatchObject({ code: 'TIMEOUT', retryable: true });
     await failure(method.login(scripted()));
     expect(person.login).toHaveBeenCalledOnce();
@@ -107,7 +107,7 @@ describe('wrappedSecretId', () => {
   it.each([
     ['origin', [empty]],
     ['secret_id', [lookup, empty]],
-  ])('refuses a wrap without %s, and does not send it again', async (_, steps) => {
+  ])('rejects a wrapping token without %s, and does not send it again', async (_, steps) => {
     const context = scripted(...steps);
     const source = wrappedSecretId(options);
     await expect(source.read(context)).rejects.toMatchObject({ code: 'WRAP_TAMPERED' });
@@ -115,7 +115,7 @@ describe('wrappedSecretId', () => {
     expect(context.sent).toHaveLength(steps.length);
   });
 
-  it('sends a wrap again that never reached the server', async () => {
+  it('retries an unwrap that never reached the server', async () => {
     let isDown = true;
     const context = scripted(({ path }) => {
       if (path.endsWith('lookup')) return lookup;
@@ -131,7 +131,7 @@ describe('wrappedSecretId', () => {
     expect(reveal(opened)).toBe('canary');
   });
 
-  it('looks a wrap up again after an election that may have used it', async () => {
+  it('looks up the wrapping token again after an election that may have consumed it', async () => {
     const election = { status: 503, body: { errors: ['no active Vault instance found'] } };
     const context = scripted(lookup, election, lookup, { body: { data: { secret_id: 'canary' } } });
     const source = wrappedSecretId(options);
@@ -139,7 +139,7 @@ describe('wrappedSecretId', () => {
     expect(reveal(await source.read(context))).toBe('canary');
   });
 
-  it('tells the source of the wrap that a login worked, and hears of a new wrap', () => {
+  it('forwards accepted() and watch() to the source of the wrapping token', () => {
     const stop = vi.fn();
     const wrappingToken = {
       read: () => 'wrapping',
@@ -155,13 +155,13 @@ describe('wrappedSecretId', () => {
     for (const called of [changed, wrappingToken.accepted, stop]) expect(called).toHaveBeenCalledOnce();
   });
 
-  it('warns of theft when the wrap was used already', async () => {
+  it('warns of theft when the wrapping token was already used', async () => {
     const errors = ['wrapping token is not valid or does not exist'];
     const context = scripted({ status: 400, body: { errors } });
     await expect(wrappedSecretId(options).read(context)).rejects.toThrow('somebody else has the secret_id');
   });
 
-  it('keeps a refused secret_id until there is a new wrap', async () => {
+  it('keeps a rejected secret_id until there is a new wrapping token', async () => {
     const context = scripted(lookup, { body: { data: { secret_id: 'canary' } } });
     const source = wrappedSecretId(options);
     const first = await source.read(context);
@@ -170,7 +170,7 @@ describe('wrappedSecretId', () => {
   });
 });
 
-it('names a wrong argument of a login', async () => {
+it('login methods and openSession name an invalid argument', async () => {
   expect(() => userpass('alice' as never)).toThrow('takes an object of options');
   expect(() => userpass({ username: '', password: 'canary' })).toThrow(
     'username: must be a non-empty string',
@@ -188,7 +188,7 @@ it.each([
     '/v1/auth/radius/login/alice',
     { password: 'canary' },
   ],
-])('%s logs in at its usual mount', async (_, method, path, body) => {
+])('%s logs in at its default mount', async (_, method, path, body) => {
   const context = scripted(granted);
   expect((await method.login(context)).client_token).toBe('token');
   expect(context.sent.map(sent => [sent.path, JSON.parse(String(sent.body))])).toEqual([[path, body]]);

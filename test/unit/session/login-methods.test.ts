@@ -17,8 +17,8 @@ import { type StandInResponse, startHttpStandIn } from '../../support/logins/htt
 import { temporaryFile } from '../../support/logins/temporary-file.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 
-async function answering(answer: StandInResponse) {
-  const server = await startHttpStandIn(() => answer);
+async function serverResponding(response: StandInResponse) {
+  const server = await startHttpStandIn(() => response);
   onTestFinished(async () => await server[Symbol.asyncDispose]());
   const clock = new VirtualClock();
   return { ...server, clock, vault: new VaultClient({ address: server.address, clock }) };
@@ -36,15 +36,15 @@ it.each<[string, () => unknown]>([
   ['region: must be a name', () => aws({ region: 'Ireland', environment: {} })],
   ['metadataAddress: must be an address', () => gcp({ role: 'app', metadataAddress: '', environment: {} })],
   ['certFile: ', () => clientCertificateFiles({ certFile: temporaryFile('x'), keyFile: temporaryFile('x') })],
-])('refuses bad options at once: %s', (words, make) => {
-  expect(make).toThrow(words);
+])('a login method rejects invalid options at once: %s', (message, create) => {
+  expect(create).toThrow(message);
 });
 
 it.each([
   ['ldap operation failed: failed to connect', 2],
   ['ldap operation failed: failed to bind as user', 1],
-])('after "%s", two logins send a password %d times', async (words, times) => {
-  const { vault, requests } = await answering([400, { errors: [words] }]);
+])('after "%s", two logins send a password %d times', async (message, times) => {
+  const { vault, requests } = await serverResponding([400, { errors: [message] }]);
   const method = ldap({ username: 'ada', password: 'user' });
   await failure(method.login(loginContext(vault)));
   await failure(method.login(loginContext(vault)));
@@ -72,7 +72,7 @@ describe('on the fake', () => {
     expect((await session.vault.auth.token.lookupSelf()).meta).toEqual({ username: 'ada' });
   });
 
-  it('a directory must be set, and is asked again at a renewal', async () => {
+  it('ldap needs setDirectory, and a renewal checks the directory again', async () => {
     const mount = await mountLogin(root, 'ldap', {
       config: { userdn: 'ou=people' },
       'groups/ops': { policies: 'app' },
@@ -90,8 +90,8 @@ describe('on the fake', () => {
 describe('oidc', () => {
   const link: StandInResponse = [200, { data: { auth_url: 'https://provider.example/?state=s&nonce=n' } }];
 
-  it('waits longer than other logins, gives up in time, and frees its port', async () => {
-    const { vault, clock } = await answering(link);
+  it('waits 120 s for the user, then times out and frees its port', async () => {
+    const { vault, clock } = await serverResponding(link);
     const links: string[] = [];
     const method = oidc({ port: await freePort(), onLink: link => links.push(link) });
     const opening = failure(openSession(vault, firstOf(method)));
@@ -109,8 +109,8 @@ describe('oidc', () => {
     expect((await second).code).toBe('ABORTED');
   });
 
-  it('is not started again by firstOf after it has failed, until somebody asks', async () => {
-    const { vault, requests } = await answering(link);
+  it('is not restarted by firstOf after a failure, until login() is called', async () => {
+    const { vault, requests } = await serverResponding(link);
     const method = firstOf(
       tokenMethod(envCredential('TOKEN', {})),
       oidc({ port: 0, onLink: () => Promise.reject(new Error()) }),
@@ -123,14 +123,14 @@ describe('oidc', () => {
     expect(requests).toHaveLength(2);
   });
 
-  it('shows no link that is not for the web', async () => {
-    const { vault } = await answering([200, { data: { auth_url: 'file:///x?state=s&nonce=n' } }]);
+  it('rejects an auth_url that is not a web link', async () => {
+    const { vault } = await serverResponding([200, { data: { auth_url: 'file:///x?state=s&nonce=n' } }]);
     expect((await failure(oidc({ port: 0 }).login(loginContext(vault)))).message).toContain('no web link');
   });
 });
 
 it.each(['vault-1.21', 'openbao-2.7'] as const)(
-  'on %s, a name that no user can have is no outage',
+  'on %s, an invalid userpass username is a denial, not an outage',
   async flavor => {
     const fake = createFakeVault({ flavor });
     const vault = new VaultClient({ address: fake.url, transport: fake.transport, token: fake.keys.root });

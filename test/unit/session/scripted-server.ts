@@ -11,7 +11,7 @@ interface Token {
   uses: number;
 }
 
-/** How tokens of a login are made. Seconds. */
+/** The settings of the tokens that a login creates. Times are in seconds. */
 export interface Role {
   ttl: number;
   maxTtl: number;
@@ -28,8 +28,8 @@ export type Fault =
   | 'hang';
 
 /**
- * As much of a server as a session talks to, on a clock that the test moves, with faults at will: it is here so that
- * each fault is one line in the test that is about it. What real servers answer is tested on real servers.
+ * The part of a server that a session uses, on a virtual clock. A test injects each fault with one line. The
+ * responses of real servers are tested on real servers.
  */
 export class ScriptedServer {
   readonly clock: VirtualClock;
@@ -39,7 +39,7 @@ export class ScriptedServer {
   readonly tokens: Map<string, Token> = new Map();
   readonly log: { readonly atMs: number; readonly what: string; readonly status: number | string }[] = [];
   readonly revoked: string[] = [];
-  /** Gives a fault for a request, or `undefined` to serve it. */
+  /** Returns a fault for a request, or `undefined` to serve it. */
   fault: (what: string) => Fault | undefined = () => undefined;
   readonly secrets: Map<string, { version: number; data: Record<string, unknown> }> = new Map([
     ['app', { version: 1, data: { password: 'first' } }],
@@ -94,21 +94,21 @@ export class ScriptedServer {
       this.#note(what, 'held');
       return response(heldBack(path, fault.held));
     }
-    const answer =
+    const reply =
       fault === undefined
         ? this.#serve(request, path)
         : { status: fault.status, body: { errors: fault.errors }, headers: fault.headers };
-    this.#note(what, answer.status);
-    return response(answer);
+    this.#note(what, reply.status);
+    return response(reply);
   };
 
-  #serve(request: TransportRequest, path: string): Answer {
+  #serve(request: TransportRequest, path: string): Reply {
     const body =
       typeof request.body === 'string' ? (JSON.parse(request.body) as Record<string, unknown>) : {};
     if (path === 'auth/approle/login')
-      return request.method === 'POST' ? this.#login(body) : refusal(500, 'missing role_id');
+      return request.method === 'POST' ? this.#login(body) : errorReply(500, 'missing role_id');
     const token = this.tokens.get(request.headers['X-Vault-Token'] ?? '');
-    if (token === undefined || !this.#works(token)) return refusal(403, this.plainDenial);
+    if (token === undefined || !this.#works(token)) return errorReply(403, this.plainDenial);
     if (token.uses > 0 && --token.uses === 0) this.tokens.delete(token.text);
     switch (`${request.method} ${path}`) {
       case 'POST auth/token/renew-self':
@@ -141,13 +141,13 @@ export class ScriptedServer {
         return { status: 204 };
     }
     if (path.startsWith('secret/data/denied')) {
-      return refusal(403, '1 error occurred:\n\t* permission denied\n\n');
+      return errorReply(403, '1 error occurred:\n\t* permission denied\n\n');
     }
     if (path.startsWith('secret/data/')) return this.#secret(request.method, path.slice(12), body);
-    return refusal(404);
+    return errorReply(404);
   }
 
-  #secret(method: string, name: string, body: Record<string, unknown>): Answer {
+  #secret(method: string, name: string, body: Record<string, unknown>): Reply {
     const known = this.secrets.get(name);
     if (method === 'POST') {
       const version = (known?.version ?? 0) + 1;
@@ -158,17 +158,17 @@ export class ScriptedServer {
       this.secrets.delete(name);
       return { status: 204 };
     }
-    if (known === undefined) return refusal(404);
+    if (known === undefined) return errorReply(404);
     const { version, data } = known;
     const metadata = { version, created_time: '', deletion_time: '', destroyed: false };
     return { status: 200, body: { data: { data, metadata } } };
   }
 
-  #login(body: Record<string, unknown>): Answer {
-    if (this.#failures >= 5) return refusal(403, 'permission denied');
+  #login(body: Record<string, unknown>): Reply {
+    if (this.#failures >= 5) return errorReply(403, 'permission denied');
     if (body['role_id'] !== this.roleId || !this.secretIds.has(String(body['secret_id']))) {
       this.#failures++;
-      return refusal(400, 'invalid role or secret ID');
+      return errorReply(400, 'invalid role or secret ID');
     }
     const { ttl, maxTtl, renewable, type, uses, period } = this.role;
     const serial = ++this.#serial;
@@ -186,13 +186,13 @@ export class ScriptedServer {
     return { status: 200, body: { auth: this.#auth(token, seconds, renewable && type !== 'batch') } };
   }
 
-  #renew(token: Token, increment: unknown): Answer {
-    if (token.type === 'batch') return refusal(400, 'batch tokens cannot be renewed');
-    if (!this.role.renewable) return refusal(400, 'lease is not renewable');
+  #renew(token: Token, increment: unknown): Reply {
+    if (token.type === 'batch') return errorReply(400, 'batch tokens cannot be renewed');
+    if (!this.role.renewable) return errorReply(400, 'lease is not renewable');
     const nowMs = this.clock.monotonicMs();
-    const asked =
+    const requested =
       this.role.period || (increment === undefined ? this.role.ttl : Number.parseInt(String(increment), 10));
-    const seconds = Math.min(asked, Math.floor((token.endsMs - nowMs) / 1000));
+    const seconds = Math.min(requested, Math.floor((token.endsMs - nowMs) / 1000));
     token.expiresMs = nowMs + seconds * 1000;
     return { status: 200, body: { auth: this.#auth(token, seconds, true) } };
   }
@@ -220,24 +220,24 @@ export class ScriptedServer {
   }
 }
 
-interface Answer {
+interface Reply {
   readonly status: number;
   readonly body?: object;
   readonly headers?: Record<string, string> | undefined;
 }
 
-/** As a control group answers: 200, and a wrap in place of the answer. */
-function heldBack(creation_path: string, serial: number): Answer {
+/** The response of a control group: status 200, with a wrapping token in place of the data. */
+function heldBack(creation_path: string, serial: number): Reply {
   const token = `s.canary-wrapping-token-${serial}`;
   const wrap_info = { token, accessor: `approval-${serial}`, ttl: 600, creation_time: '', creation_path };
   return { status: 200, body: { data: null, wrap_info } };
 }
 
-function refusal(status: number, ...errors: string[]): Answer {
+function errorReply(status: number, ...errors: string[]): Reply {
   return { status, body: { errors } };
 }
 
-function response({ status, body, headers = {} }: Answer): TransportResponse {
+function response({ status, body, headers = {} }: Reply): TransportResponse {
   return {
     status,
     header: name => headers[name] ?? (name === 'content-type' ? 'application/json' : undefined),

@@ -21,14 +21,14 @@ import {
 } from '../../../src/testing/index.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 
-/** As the comment of `AuthMethod` has it. */
+/** The example from the doc comment of `AuthMethod`. */
 const userpass = (name: string, password: () => Promise<string>): AuthMethod => {
-  let refused: string | undefined;
+  let rejected: string | undefined;
   return {
     name: 'userpass',
     async login({ vault, signal, reason }) {
       const text = await password();
-      if (text === refused && reason !== 'asked') throw new CredentialsError('userpass: rejected already');
+      if (text === rejected && reason !== 'asked') throw new CredentialsError('userpass: rejected already');
       try {
         const { body } = await vault.send({
           route: 'POST /auth/userpass/login/{name}',
@@ -39,7 +39,7 @@ const userpass = (name: string, password: () => Promise<string>): AuthMethod => 
         });
         return (body as { auth: GrantedToken }).auth;
       } catch (error) {
-        if (isVaultError(error, 'CREDENTIALS_REJECTED')) refused = text;
+        if (isVaultError(error, 'CREDENTIALS_REJECTED')) rejected = text;
         throw error;
       }
     },
@@ -50,7 +50,7 @@ const hour = 3_600_000;
 const day = 24 * hour;
 const policy = 'path "secret/data/app" { capabilities = ["read"] }';
 
-/** Months and years of virtual time take seconds of a machine that does other things as well. */
+/** Months of virtual time take seconds on a busy machine. */
 const timeout = 60_000;
 
 describe.each(['openbao-2.7', 'openbao-2.6', 'vault-1.21'] as const)(
@@ -210,7 +210,7 @@ describe.each(['openbao-2.7', 'openbao-2.6', 'vault-1.21'] as const)(
       expect(count('revoke-failed')).toBe(1);
     });
 
-    it('is refused once when its secret_id is destroyed, never locks the role, and takes a new one', async () => {
+    it('sends a destroyed secret_id only once, so the role is not locked, and picks up a new one', async () => {
       role();
       let secretId = 'secret-1';
       const session = await open(appRole({ roleId: 'role-1', secretId: () => secretId }));
@@ -229,7 +229,7 @@ describe.each(['openbao-2.7', 'openbao-2.6', 'vault-1.21'] as const)(
     it('logs in again after a lockout', async () => {
       role();
       const session = await open();
-      for (let tries = 0; tries < 5; tries++) {
+      for (let attempt = 0; attempt < 5; attempt++) {
         const wrong = client().auth.approle().login({ role_id: 'role-1', secret_id: 'wrong' });
         await expect(wrong).rejects.toMatchObject({ code: 'CREDENTIALS_REJECTED' });
       }
@@ -276,7 +276,7 @@ describe.each(['openbao-2.7', 'openbao-2.6', 'vault-1.21'] as const)(
       await session.close();
     });
 
-    it('replaces batch tokens, counts the uses of limited ones', async () => {
+    it('replaces batch tokens, and counts the uses of limited-use tokens', async () => {
       role({ token_type: 'batch' });
       const batch = await open();
       for (let hours = 0; hours < 48; hours++) {
@@ -294,7 +294,7 @@ describe.each(['openbao-2.7', 'openbao-2.6', 'vault-1.21'] as const)(
       await limited.close();
     });
 
-    it('does not revoke a token that somebody else made', async () => {
+    it('does not revoke an externally issued token', async () => {
       role();
       const { client_token, accessor } = await root.auth.token.create({ policies: ['app'], ttl: '1h' });
       const session = await open(tokenMethod(client_token));
@@ -304,7 +304,7 @@ describe.each(['openbao-2.7', 'openbao-2.6', 'vault-1.21'] as const)(
       expect((await root.auth.token.lookupAccessor(accessor)).ttl).toBeGreaterThan(0);
     });
 
-    it('unwraps a secret_id once, and refuses one that was wrapped again', async () => {
+    it('unwraps a secret_id once, and rejects a used or forged wrapping token', async () => {
       role();
       const wrap = await root.auth.approle().createWrappedSecretId('app', {}, { ttl: '5m' });
       const session = await open(
@@ -323,7 +323,7 @@ describe.each(['openbao-2.7', 'openbao-2.6', 'vault-1.21'] as const)(
       });
     });
 
-    it('unwraps a secret_id at the second attempt when the first one was refused', async () => {
+    it('retries the unwrap of a secret_id after an election', async () => {
       role();
       const { token } = await root.auth.approle().createWrappedSecretId('app', {}, { ttl: '5m' });
       const unwrapping = fake.faults.on({ path: 'sys/wrapping/unwrap' });
@@ -337,7 +337,7 @@ describe.each(['openbao-2.7', 'openbao-2.6', 'vault-1.21'] as const)(
       await (await opening).close();
     });
 
-    it('unwraps a secret_id once for all logins, also when the server takes longer than a login may', async () => {
+    it('unwraps a secret_id once for all logins, even if the unwrap outlasts the login timeout', async () => {
       role();
       const { token } = await root.auth.approle().createWrappedSecretId('app', {}, { ttl: '5m' });
       fake.faults.on({ path: 'sys/wrapping/unwrap' }).delay('15s');
@@ -356,7 +356,7 @@ describe.each(['openbao-2.7', 'openbao-2.6', 'vault-1.21'] as const)(
       role();
       fake.faults.on(match).respond(500, { errors: ['internal error'] });
       const store = (): void => {
-        throw new Error('must not come so far');
+        throw new Error('store must not be called');
       };
       const rotating = rotateSecretId(client({ token: 'root' }), {
         role: 'app',
@@ -379,7 +379,7 @@ describe.each(['openbao-2.7', 'openbao-2.6', 'vault-1.21'] as const)(
       await (await open()).close();
     });
 
-    it('rotates into a KV engine: what is stored there is the secret_id, not what a Secret prints as', async () => {
+    it('rotateSecretId into KV stores the secret_id, not the redacted form of a Secret', async () => {
       role();
       const kv = root.kv('secret');
       await rotateSecretId(root, {
@@ -391,7 +391,7 @@ describe.each(['openbao-2.7', 'openbao-2.6', 'vault-1.21'] as const)(
       await (await open(appRole({ roleId: 'role-1', secretId: data?.secret_id ?? '' }))).close();
     });
 
-    it('rotates: the new one works, the old one does not; one that works once is proved by a lookup', async () => {
+    it('rotateSecretId replaces the old secret_id, and verifies a single-use one by a lookup', async () => {
       role();
       const stored: string[] = [];
       const store = (secretId: Parameters<Parameters<typeof rotateSecretId>[1]['store']>[0]): void => {
@@ -412,20 +412,20 @@ describe.each(['openbao-2.7', 'openbao-2.6', 'vault-1.21'] as const)(
     });
 
     it.each([
-      ['answers 502 pages', () => fake.faults.on({}).respond(502, 'Bad Gateway')],
+      ['returns 502 pages', () => fake.faults.on({}).respond(502, 'Bad Gateway')],
       ['limits the rate', () => fake.faults.on({}).respond(429, { errors: ['rate limit quota exceeded'] })],
-      ['cuts every connection', () => fake.faults.on({}).reset('before')],
-      ['cuts answers off', () => fake.faults.on({}).reset({ midBody: 10 })],
-      ['does the work and then cuts the connection', () => fake.faults.on({}).reset('after-commit')],
-      ['never answers', () => fake.faults.on({}).hang()],
+      ['resets every connection', () => fake.faults.on({}).reset('before')],
+      ['truncates responses', () => fake.faults.on({}).reset({ midBody: 10 })],
+      ['applies requests and then resets the connection', () => fake.faults.on({}).reset('after-commit')],
+      ['never responds', () => fake.faults.on({}).hang()],
       ['has no audit device that works', () => fake.faults.auditFailure('all')],
-    ])('keeps its token while the server %s, and goes on after', async (_how, strike) => {
+    ])('keeps its token while the server %s, and recovers afterwards', async (_how, injectFault) => {
       role();
       if (flavor === 'vault-1.21') {
         await root.sys.audit.enable('file', { type: 'file', options: { file_path: 'stdout' } });
       }
       const session = await open();
-      strike();
+      injectFault();
       await clock.advance(0.8 * hour);
       expect(session.health().ready).toBe(true);
       fake.faults.clear();
@@ -496,7 +496,7 @@ describe.each(['openbao-2.7', 'openbao-2.6', 'vault-1.21'] as const)(
       await session.close();
     });
 
-    it('survives a leader that hangs for 30 seconds, with tokens that live 20', async () => {
+    it('survives a leader that hangs for 30 s, with a token TTL of 20 s', async () => {
       const session = await open('20s');
       const leader = cluster.leader()?.id ?? '';
       cluster.pause(leader);

@@ -6,7 +6,7 @@ import { expect, it } from 'vitest';
 const script = fileURLToPath(new URL('waiting-script.ts', import.meta.url));
 
 function run(mode: string): Promise<{ stdout: string }> {
-  // Port 9 is the discard port: nothing answers there.
+  // Port 9 is the discard port, so nothing responds there.
   return promisify(execFile)(process.execPath, ['--import', 'tsx', script, '9', mode], { timeout: 120_000 });
 }
 

@@ -57,7 +57,7 @@ function types(): string[] {
   return events.map(({ type }) => type);
 }
 
-/** What a promise came to, once nothing waits for anything but time. */
+/** Advances the clock by `ms`, and returns 'pending', 'done' or the error of the promise. */
 async function outcome(promise: Promise<unknown>, ms = 0): Promise<unknown> {
   let result: unknown = 'pending';
   promise.then(
@@ -90,7 +90,7 @@ describe('a session', () => {
       await read(session);
     }
     const logins = server.count('POST auth/approle/login');
-    // A maximum of four hours; one login comes before the end of each.
+    // The maximum TTL is four hours, and one login precedes each expiry.
     expect(logins).toBeGreaterThanOrEqual(180 * 6);
     expect(logins).toBeLessThanOrEqual((180 * 24) / 3);
     expect(server.log.filter(({ status }) => status === 403)).toEqual([]);
@@ -111,7 +111,7 @@ describe('a session', () => {
     await session.close();
   });
 
-  it('has at most one timer while no request is running, and none after the close', async () => {
+  it('has at most one timer while no request is running, and none after close()', async () => {
     const session = await open();
     await read(session);
     expect(clock.timers).toBe(1);
@@ -121,7 +121,7 @@ describe('a session', () => {
     expect(clock.timers).toBe(0);
   });
 
-  it('asks for the given increment', async () => {
+  it('renews with the increment option', async () => {
     const session = await open({ increment: '30m' });
     await clock.advance(0.75 * hour);
     const renewed = events.find(event => event.type === 'renewed');
@@ -137,11 +137,11 @@ describe('a session', () => {
       await read(session);
     }
     await session.close();
-    const asked = new Set(server.log.map(({ what }) => what));
-    expect(asked).toEqual(new Set(['POST auth/approle/login', 'GET secret/data/app']));
+    const routes = new Set(server.log.map(({ what }) => what));
+    expect(routes).toEqual(new Set(['POST auth/approle/login', 'GET secret/data/app']));
   });
 
-  it("replaces a dead batch token because of the server's message alone, and reports a denied path at once", async () => {
+  it('detects a revoked batch token from the error message alone, and reports a denied path at once', async () => {
     Object.assign(server.role, { type: 'batch', renewable: false });
     const session = await open();
     await expect(read(session, 'denied')).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
@@ -156,13 +156,13 @@ describe('a session', () => {
   it('keeps a batch token when a 403 has another reason, whatever its message', async () => {
     Object.assign(server.role, { type: 'batch', renewable: false });
     const session = await open();
-    // The refusal says `1 error occurred`, of which the value that was sent is a word: it is not shown.
+    // The denial starts with `1 error occurred`. The value that was sent is a word of it, so it is redacted.
     const writing = session.vault.kv('secret').write('denied', { level: 'error' });
     await expect(writing).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
     server.fault = what =>
       what.endsWith('token/lookup') ? { status: 403, errors: ['bad token'] } : undefined;
-    const looking = session.vault.auth.token.lookup('s.of-a-visitor');
-    await expect(looking).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
+    const lookup = session.vault.auth.token.lookup('s.of-a-visitor');
+    await expect(lookup).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
     expect(server.count('POST auth/approle/login')).toBe(1);
     await session.close();
   });
@@ -199,7 +199,7 @@ describe('a session', () => {
   });
 
   it('survives a server whose clock is hours off', async () => {
-    // Lifetimes are spans; no date of the server is ever read.
+    // TTLs are durations, so the client never reads a date from the server.
     const off = new VirtualClock(Date.UTC(2031, 5, 1));
     const other = new ScriptedServer(off);
     const session = await openSession(
@@ -212,7 +212,7 @@ describe('a session', () => {
 });
 
 describe('a 403', () => {
-  it('of a dead token costs one lookup and one login for 1000 requests, and none of them fails', async () => {
+  it('for a revoked token causes one lookup and one login for 1000 requests, and none fails', async () => {
     const session = await open();
     server.killTokens();
     const reads = await Promise.allSettled(Array.from({ length: 1000 }, () => read(session)));
@@ -223,7 +223,7 @@ describe('a 403', () => {
     await session.close();
   });
 
-  it('never comes for an expired token: 1000 requests wait for one login', async () => {
+  it('is avoided for an expired token: 1000 requests wait for one login', async () => {
     server.role.renewable = false;
     const session = await open();
     server.fault = what => (what.includes('login') ? { code: 'ECONNREFUSED' } : undefined);
@@ -240,7 +240,7 @@ describe('a 403', () => {
     await session.close();
   });
 
-  it('of a denied path is thrown at once, without a login', async () => {
+  it('for a denied path is thrown at once, without a login', async () => {
     const session = await open();
     await expect(read(session, 'denied')).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
     expect(server.count('POST auth/approle/login')).toBe(1);
@@ -250,27 +250,27 @@ describe('a 403', () => {
   });
 
   it('that arrives after the token was replaced is retried without a lookup', async () => {
-    let comes = (): void => {};
+    let deliver = (): void => {};
     const late = new Promise<void>(resolve => {
-      comes = resolve;
+      deliver = resolve;
     });
     let reads = 0;
     const transport: Transport = async request => {
-      const answer = await server.transport(request);
+      const response = await server.transport(request);
       if (request.path.includes('/data/') && ++reads === 1) await late;
-      return answer;
+      return response;
     };
     const session = await openSession(server.client({ transport }), role());
     server.killTokens();
     const first = read(session);
     await read(session);
-    comes();
+    deliver();
     await first;
     expect(server.count('POST auth/approle/login')).toBe(2);
     await session.close();
   });
 
-  it('is not taken for a dead token when a policy denies the lookup too', async () => {
+  it('is not treated as a revoked token when a policy denies the lookup too', async () => {
     const session = await open();
     const denial = '1 error occurred:\n\t* permission denied\n\n';
     server.fault = what => (what.includes('lookup-self') ? { status: 403, errors: [denial] } : undefined);
@@ -279,7 +279,7 @@ describe('a 403', () => {
     await session.close();
   });
 
-  it('is thrown when the lookup gets no answer', async () => {
+  it('is thrown when the token lookup gets no response', async () => {
     const session = await open();
     server.fault = what => (what.includes('lookup-self') ? 'hang' : undefined);
     const failed = outcome(read(session, 'denied'), 11_000);
@@ -288,7 +288,7 @@ describe('a 403', () => {
     await session.close();
   });
 
-  it('is retried when its token is replaced before the lookup has an answer', async () => {
+  it('is retried when its token is replaced before the lookup responds', async () => {
     const session = await open();
     server.fault = what => (what.endsWith('lookup-self') ? 'hang' : undefined);
     const reading = read(session, 'denied').catch((error: unknown) => error);
@@ -306,15 +306,15 @@ describe('a 403', () => {
     const transport = server.transport;
     const slow = server.client({
       transport: async request => {
-        const answer = await transport(request);
+        const response = await transport(request);
         if (request.path.includes('lookup-self')) await new Promise<void>(resolve => (release = resolve));
-        return answer;
+        return response;
       },
     });
     await session.close();
     const other = await openSession(slow, role());
     const denied = read(other, 'denied').catch((error: unknown) => error);
-    await clock.settle(); // its lookup has seen the token alive, the answer is on the way
+    await clock.settle(); // Its lookup found the token valid, and the response is in transit.
     server.killTokens();
     const second = read(other);
     await clock.settle();
@@ -328,7 +328,7 @@ describe('a 403', () => {
   });
 
   it.each(['service', 'batch'] as const)(
-    'of one new %s token after another is explained by token_bound_cidrs',
+    'for one new %s token after another is explained by token_bound_cidrs',
     async type => {
       server.role.type = type;
       const session = await open({ waitMs: 100 });
@@ -353,7 +353,7 @@ describe('a 403', () => {
     },
   );
 
-  it('leads to fewer and fewer logins when every new token is dead', async () => {
+  it('causes logins with backoff when every new token is rejected', async () => {
     const session = await open();
     const transportFault = (what: string) =>
       what.includes('secret') || what.includes('lookup')
@@ -371,7 +371,7 @@ describe('a 403', () => {
   });
 });
 
-describe('while the server is away', () => {
+describe('a session during an outage', () => {
   it.each([
     ['sealed', { status: 503, errors: ['Vault is sealed'] }],
     [
@@ -381,19 +381,22 @@ describe('while the server is away', () => {
     ['unreachable', { code: 'ECONNREFUSED' }],
     ['failing', { status: 500, errors: ['internal error'] }],
     ['silent', 'hang'],
-  ] as const)('%s, the token is kept, the state is degraded, and all is well after', async (_how, fault) => {
-    const session = await open();
-    server.fault = what => (what.includes('auth/') ? fault : undefined);
-    await clock.advance(0.8 * hour);
-    expect(session.health()).toMatchObject({ state: 'degraded', ready: true });
-    await read(session);
-    expect(server.count('POST auth/approle/login')).toBe(1);
-    server.fault = () => undefined;
-    await clock.advance(60_000);
-    expect(session.health().state).toBe('fresh');
-    expect(types().filter(type => type === 'renewal-failed').length).toBeGreaterThan(3);
-    await session.close();
-  });
+  ] as const)(
+    'keeps its token and is degraded while the server is %s, and then recovers',
+    async (_how, fault) => {
+      const session = await open();
+      server.fault = what => (what.includes('auth/') ? fault : undefined);
+      await clock.advance(0.8 * hour);
+      expect(session.health()).toMatchObject({ state: 'degraded', ready: true });
+      await read(session);
+      expect(server.count('POST auth/approle/login')).toBe(1);
+      server.fault = () => undefined;
+      await clock.advance(60_000);
+      expect(session.health().state).toBe('fresh');
+      expect(types().filter(type => type === 'renewal-failed').length).toBeGreaterThan(3);
+      await session.close();
+    },
+  );
 
   it('obeys Retry-After', async () => {
     const session = await open();
@@ -407,7 +410,7 @@ describe('while the server is away', () => {
     await session.close();
   });
 
-  it('answers within two seconds after the server is back', async () => {
+  it('serves a request within two seconds after the server recovers', async () => {
     const session = await openSession(server.client({ random: Math.random }), role());
     server.fault = () => ({ status: 503, errors: ['Vault is sealed'] });
     await clock.advance(6 * hour);
@@ -417,7 +420,7 @@ describe('while the server is away', () => {
     await session.close();
   });
 
-  it('a request without a token waits for waitMs, then says why', async () => {
+  it('a request without a token waits for waitMs, then throws SESSION_EXPIRED with the cause', async () => {
     const session = await open({ waitMs: 5000 });
     server.fault = () => ({ status: 503, errors: ['Vault is sealed'] });
     await clock.advance(6 * hour);
@@ -442,7 +445,7 @@ describe('while the server is away', () => {
     await session.close();
   });
 
-  it('a login that never answers is aborted and repeated', async () => {
+  it('a login that hangs is aborted and retried', async () => {
     const session = await open();
     server.killTokens();
     server.fault = what => (what.includes('login') ? 'hang' : undefined);
@@ -465,7 +468,7 @@ describe('while the server is away', () => {
     expect(moments.size).toBeGreaterThan(17);
   });
 
-  it('a hundred processes whose server was away return at different times, each with one login', async () => {
+  it('a hundred processes spread their logins after the outage, with one login each', async () => {
     server.role.ttl = 60;
     server.role.maxTtl = 60;
     let state = 7;
@@ -493,15 +496,17 @@ describe('while the server is away', () => {
       perSecond.set(second, (perSecond.get(second) ?? 0) + 1);
     }
     expect(Math.max(...perSecond.values())).toBeLessThanOrEqual(20);
-    // While it was away, each knocked ever less often.
-    const knocks = server.log.filter(({ what, atMs }) => what === 'POST auth/approle/login' && atMs < backMs);
-    expect(knocks.length).toBeLessThan(100 * 30);
+    // During the outage, each process backed off.
+    const attempts = server.log.filter(
+      ({ what, atMs }) => what === 'POST auth/approle/login' && atMs < backMs,
+    );
+    expect(attempts.length).toBeLessThan(100 * 30);
     await Promise.all(sessions.map(session => session.close()));
   });
 });
 
-describe('the clocks', () => {
-  it('show that the token expired while the machine slept, and the next request waits for a login', async () => {
+describe('a session after a clock jump', () => {
+  it('detects that the token expired while the machine slept, and logs in before the next request', async () => {
     const session = await open();
     clock.sleepMachine(8 * hour);
     server.killTokens();
@@ -511,18 +516,18 @@ describe('the clocks', () => {
     await session.close();
   });
 
-  it('show a short sleep, and a lookup returns the remaining lifetime', async () => {
+  it('looks up the remaining TTL after a short sleep', async () => {
     const session = await open();
     clock.sleepMachine(600_000);
     await read(session);
     await clock.settle();
     expect(server.count('GET auth/token/lookup-self')).toBe(1);
-    // The script's own clock did not sleep: the lookup puts right what was supposed.
+    // The server's clock did not sleep, so the lookup corrects the estimate.
     expect(session.expiresAt?.getTime()).toBe(clock.nowMs() + hour);
     await session.close();
   });
 
-  it('may go backwards', async () => {
+  it('keeps its token if the clock goes backwards', async () => {
     const session = await open();
     clock.sleepMachine(-5 * hour);
     await read(session);
@@ -533,19 +538,19 @@ describe('the clocks', () => {
   });
 });
 
-describe('a refused login', () => {
-  it('fails the opening at once and is not repeated', async () => {
+describe('a rejected login', () => {
+  it('fails openSession at once and is not retried', async () => {
     const opening = open({}, role('canary-wrong'));
     await expect(opening).rejects.toMatchObject({ code: 'CREDENTIALS_REJECTED' });
     expect(server.count('POST auth/approle/login')).toBe(1);
     expect(clock.timers).toBe(0);
   });
 
-  it('is never repeated with the same secret_id, and the source is asked until it returns another one', async () => {
-    let asked = 0;
+  it('is never retried with the same secret_id, and the source is polled for a new one', async () => {
+    let polls = 0;
     let secretId = 'canary-secret-id-1';
     const method = role(({ refused }) => {
-      if (refused) asked++;
+      if (refused) polls++;
       return secretId;
     });
     const session = await open({}, method);
@@ -554,7 +559,7 @@ describe('a refused login', () => {
     expect(await outcome(read(session))).toMatchObject({ code: 'CREDENTIALS_REJECTED' });
     await clock.advance(hour);
     expect(server.count('POST auth/approle/login')).toBe(2);
-    expect(asked).toBeGreaterThan(50);
+    expect(polls).toBeGreaterThan(50);
     expect(await outcome(read(session))).toMatchObject({ code: 'CREDENTIALS_REJECTED' });
     expect(session.health()).toMatchObject({
       state: 'revoked',
@@ -568,7 +573,7 @@ describe('a refused login', () => {
     await session.close();
   });
 
-  it('is not repeated with a fixed secret_id, says so, and login() still works', async () => {
+  it('is not retried with a fixed secret_id, but login() still works', async () => {
     const session = await open();
     server.secretIds.clear();
     server.killTokens();
@@ -592,7 +597,7 @@ describe('a refused login', () => {
     });
   });
 
-  it('that may be a lockout says so, and is repeated after it', async () => {
+  it('that may be a lockout mentions it, and is retried until the lockout ends', async () => {
     const session = await open();
     server.killTokens();
     let locked = true;
@@ -611,23 +616,23 @@ describe('a refused login', () => {
     await session.close();
   });
 
-  describe('that people have to approve', () => {
-    let asked: number;
+  describe('that needs control group approval', () => {
+    let requests: number;
 
     beforeEach(() => {
-      asked = 0;
+      requests = 0;
     });
 
     function holdBack(route = 'POST auth/approle/login'): void {
-      server.fault = what => (what === route ? { held: ++asked } : undefined);
+      server.fault = what => (what === route ? { held: ++requests } : undefined);
     }
 
-    it('is requested once, even after the token expired and for months, and every request throws its error', async () => {
+    it('is requested only once, even months after the token expired, and every request throws its error', async () => {
       server.role.renewable = false;
       const session = await open();
       holdBack();
       await clock.advance(60 * day);
-      expect(asked).toBe(1);
+      expect(requests).toBe(1);
       const failed = events.filter(({ type }) => type === 'login-failed');
       expect(failed).toMatchObject([
         {
@@ -645,7 +650,7 @@ describe('a refused login', () => {
         const { accessor, token } = error as ApprovalPendingError;
         expect([accessor, reveal(token)]).toEqual(['approval-1', 's.canary-wrapping-token-1']);
       }
-      expect(asked).toBe(1);
+      expect(requests).toBe(1);
       await expect(session.login()).rejects.toMatchObject({ accessor: 'approval-2' });
       server.fault = () => undefined;
       await session.login();
@@ -653,13 +658,13 @@ describe('a refused login', () => {
       await session.close();
     });
 
-    it('of the opening is the error of openSession', async () => {
+    it('makes openSession throw APPROVAL_PENDING', async () => {
       holdBack();
       await expect(open()).rejects.toMatchObject({ code: 'APPROVAL_PENDING', accessor: 'approval-1' });
-      expect([asked, clock.timers]).toEqual([1, 0]);
+      expect([requests, clock.timers]).toEqual([1, 0]);
     });
 
-    it('is still reported after renewals of the old token failed and succeeded, and the token died', async () => {
+    it("is still reported after the old token's renewals fail and succeed, and after its revocation", async () => {
       const session = await open();
       holdBack();
       await expect(session.login()).rejects.toBeInstanceOf(ApprovalPendingError);
@@ -682,7 +687,7 @@ describe('a refused login', () => {
       await session.close();
     });
 
-    it('is requested again when there are other credentials', async () => {
+    it('is requested again when the credentials change', async () => {
       let changed = (): void => {};
       const source = {
         read: () => 'canary-secret-id-1',
@@ -697,24 +702,24 @@ describe('a refused login', () => {
       await clock.advance(2 * hour);
       changed();
       await clock.advance(2 * hour);
-      expect(asked).toBe(2);
+      expect(requests).toBe(2);
       await session.close();
     });
 
-    it('is not skipped by firstOf, which would request it again and again', async () => {
+    it('is not skipped by firstOf, which would request a new approval each time', async () => {
       holdBack();
-      const next: AuthMethod = { name: 'next', login: () => Promise.reject(new Error('not asked')) };
+      const next: AuthMethod = { name: 'next', login: () => Promise.reject(new Error('must not be called')) };
       const opening = open({}, firstOf(role(), next));
       await expect(opening).rejects.toMatchObject({ accessor: 'approval-1' });
-      expect([asked, types()]).toEqual([1, ['login-failed', 'closed']]);
+      expect([requests, types()]).toEqual([1, ['login-failed', 'closed']]);
     });
 
-    it('concerns renewals too: later tokens are not renewed once a renewal needs approval', async () => {
+    it('a renewal that needs approval stops the renewal of later tokens', async () => {
       const session = await open();
       holdBack('POST auth/token/renew-self');
       await clock.advance(10 * hour);
       await read(session);
-      expect(asked).toBe(1);
+      expect(requests).toBe(1);
       expect(server.count('POST auth/approle/login')).toBeGreaterThan(10);
       await session.close();
     });
@@ -733,7 +738,7 @@ describe('a refused login', () => {
     await session.close();
   });
 
-  it('waits during the opening while the server is away', async () => {
+  it('openSession keeps retrying while the server is sealed', async () => {
     server.fault = () => ({ status: 503, errors: ['Vault is sealed'] });
     const opening = open();
     opening.catch(() => {});
@@ -743,7 +748,7 @@ describe('a refused login', () => {
     await (await opening).close();
   });
 
-  it('ends the opening after openWithinMs, with the reason', async () => {
+  it('openSession throws LOGIN_FAILED with the cause after openWithinMs', async () => {
     server.fault = () => ({ status: 503, errors: ['Vault is sealed'] });
     const opening = open({ openWithinMs: 4000 });
     const error = await outcome(opening, 5000);
@@ -751,7 +756,7 @@ describe('a refused login', () => {
     expect(clock.timers).toBe(0);
   });
 
-  it('ends the opening when its signal fires', async () => {
+  it('openSession throws ABORTED when its signal aborts', async () => {
     server.fault = () => 'hang';
     const controller = new AbortController();
     const opening = open({ signal: controller.signal });
@@ -763,30 +768,34 @@ describe('a refused login', () => {
   });
 });
 
-describe('what a login method returns', () => {
-  const answering = (answer: unknown): AuthMethod => ({
+describe('the result of a login method', () => {
+  const methodReturning = (response: unknown): AuthMethod => ({
     name: 'odd',
-    login: async () => answer as GrantedToken,
+    login: async () => response as GrantedToken,
   });
 
   it.each([
     ['nothing', undefined, 'returned no token'],
     ['an empty object', {}, 'returned no token'],
     ['an empty token', { client_token: '', lease_duration: 60, renewable: true }, 'returned no token'],
-    ['a token with a line end', { client_token: 's.x\n', lease_duration: 60, renewable: true }, 'header'],
+    [
+      'a token with a trailing newline',
+      { client_token: 's.x\n', lease_duration: 60, renewable: true },
+      'header',
+    ],
     ['a negative lifetime', { client_token: 's.x', lease_duration: -1, renewable: true }, 'lease_duration'],
     [
-      'a lifetime that is none',
+      'a non-numeric lifetime',
       { client_token: 's.x', lease_duration: 'soon', renewable: true },
       'lease_duration',
     ],
-  ])('must be a token, not %s', async (_what, answer, words) => {
-    const error = await outcome(open({}, answering(answer)));
+  ])('is rejected with PROTOCOL if it is %s', async (_what, response, message) => {
+    const error = await outcome(open({}, methodReturning(response)));
     expect(error).toMatchObject({ code: 'PROTOCOL' });
-    expect((error as Error).message).toContain(words);
+    expect((error as Error).message).toContain(message);
   });
 
-  it('may live longer than any timer, and is still renewed in time', async () => {
+  it('may have a TTL beyond the maximum timer delay, and is still renewed in time', async () => {
     const lease = 2 ** 31; // seconds: 68 years
     server.role.ttl = lease;
     server.role.maxTtl = 0;
@@ -798,7 +807,7 @@ describe('what a login method returns', () => {
     await session.close();
   });
 
-  it('may be nonsense at a renewal: the token is used until it expires, and replaced as soon as a login works', async () => {
+  it('stays in use until it expires if renewal responses are malformed, and is then replaced', async () => {
     const session = await open();
     server.fault = what => (what.startsWith('POST auth/') ? { status: 200, errors: [] } : undefined);
     await clock.advance(0.9 * hour);
@@ -814,7 +823,7 @@ describe('what a login method returns', () => {
     await session.close();
   });
 
-  it('may be longer than any timer at a renewal too', async () => {
+  it('may be renewed to a TTL beyond the maximum timer delay', async () => {
     server.role.maxTtl = 0;
     const session = await open();
     server.role.ttl = 2 ** 40; // seconds: 34 865 years
@@ -827,9 +836,9 @@ describe('what a login method returns', () => {
     await session.close();
   });
 
-  it('may arrive late: a token that is no longer needed is revoked', async () => {
-    let give: (token: GrantedToken) => void = () => {};
-    const method: AuthMethod = { name: 'late', login: () => new Promise(resolve => (give = resolve)) };
+  it('is revoked if it arrives after openSession has timed out', async () => {
+    let deliver: (token: GrantedToken) => void = () => {};
+    const method: AuthMethod = { name: 'late', login: () => new Promise(resolve => (deliver = resolve)) };
     const opening = open({ openWithinMs: 2000 }, method);
     opening.catch(() => {});
     await clock.advance(2500);
@@ -837,7 +846,7 @@ describe('what a login method returns', () => {
       .client()
       .auth.approle()
       .login({ role_id: server.roleId, secret_id: 'canary-secret-id-1' });
-    give(granted);
+    deliver(granted);
     await clock.settle();
     expect(server.revoked).toEqual([granted.accessor]);
   });
@@ -845,14 +854,14 @@ describe('what a login method returns', () => {
   it.each([
     ['throws', () => Promise.reject(new Error('canary-secret-id-1 is in here'))],
     [
-      'throws at once',
+      'throws synchronously',
       () => {
         throw new Error('canary-secret-id-1 is in here');
       },
     ],
     ['hangs', () => new Promise<never>(() => {})],
   ])(
-    'may not come at all when a callback %s: the session goes on trying and shows nothing of it',
+    "is requested again if a credential callback %s, and the callback's error is not shown",
     async (_how, secretId) => {
       let broken = true;
       const session = await open(
@@ -873,7 +882,7 @@ describe('what a login method returns', () => {
 });
 
 describe('login()', () => {
-  it('logs in although the token works, and replaces it', async () => {
+  it('replaces a token that is still valid', async () => {
     const session = await open();
     await session.login();
     await clock.settle();
@@ -882,7 +891,7 @@ describe('login()', () => {
     await session.close();
   });
 
-  it('throws the error of the login method, also when that throws synchronously', async () => {
+  it('rejects, and keeps the token, if the login method throws synchronously', async () => {
     let broken = false;
     const good = role();
     const method: AuthMethod = {
@@ -900,8 +909,8 @@ describe('login()', () => {
   });
 
   it.each([
-    ['turned away', { status: 403, errors: ['permission denied'] }],
-    ['not answered', { status: 503, errors: ['Vault is sealed'] }],
+    ['denied', { status: 403, errors: ['permission denied'] }],
+    ['sent to a sealed server', { status: 503, errors: ['Vault is sealed'] }],
   ])('mentions no missing token and no next attempt when it is %s', async (_how, fault) => {
     Object.assign(server.role, { ttl: 0, maxTtl: 0 });
     const session = await open();
@@ -913,8 +922,8 @@ describe('login()', () => {
   });
 });
 
-describe('the end of a session', () => {
-  it('revokes the token, and closing it several times is the same as once', async () => {
+describe('closing a session', () => {
+  it('revokes the token, and is idempotent', async () => {
     const session = await open();
     await Promise.all([session.close(), session.close(), session[Symbol.asyncDispose]()]);
     expect(server.revoked).toEqual(['accessor-1']);
@@ -923,7 +932,7 @@ describe('the end of a session', () => {
     expect(session.signal.aborted).toBe(true);
   });
 
-  it('refuses later requests', async () => {
+  it('rejects later requests with SESSION_CLOSED', async () => {
     const session = await open();
     await session.close();
     await expect(read(session)).rejects.toMatchObject({ code: 'SESSION_CLOSED' });
@@ -939,12 +948,12 @@ describe('the end of a session', () => {
 
   it('waits for running requests before it revokes the token', async () => {
     const session = await open();
-    let answer: () => void = () => {};
+    let release: () => void = () => {};
     const transport = server.transport;
     const slow = await openSession(
       server.client({
         transport: async request => {
-          if (request.path.includes('secret')) await new Promise<void>(resolve => (answer = resolve));
+          if (request.path.includes('secret')) await new Promise<void>(resolve => (release = resolve));
           return await transport(request);
         },
       }),
@@ -955,14 +964,14 @@ describe('the end of a session', () => {
     const closing = slow.close();
     await clock.settle();
     expect(server.revoked).toEqual([]);
-    answer();
+    release();
     expect(await reading).toMatchObject({ data: { password: 'first' } });
     await closing;
     expect(server.revoked).toEqual(['accessor-2']);
     await session.close();
   });
 
-  it('does not wait forever, neither for requests nor for a server that is away', async () => {
+  it('resolves within timeoutMs even if requests and the server hang', async () => {
     const session = await open();
     server.fault = () => 'hang';
     const reading = read(session);
@@ -985,24 +994,24 @@ describe('the end of a session', () => {
     expect(clock.timers).toBe(0);
   });
 
-  it.each(['the opening', 'login()'])(
-    'gives back the token that the server makes in the middle of %s',
+  it.each(['openSession()', 'login()'])(
+    'revokes a token that the server issues while %s is in flight',
     async when => {
-      let answerMs = 0;
+      let responseMs = 0;
       const slow = server.client({
         transport: async request => {
-          const answer = await server.transport(request);
-          if (request.path.endsWith('login')) await sleep(clock, answerMs, { signal: request.signal });
-          return answer;
+          const response = await server.transport(request);
+          if (request.path.endsWith('login')) await sleep(clock, responseMs, { signal: request.signal });
+          return response;
         },
       });
       const controller = new AbortController();
       const { signal } = controller;
-      if (when === 'the opening') answerMs = 1000;
+      if (when === 'openSession()') responseMs = 1000;
       const opening = openSession(slow, role(), { signal });
       if (when === 'login()') {
         await clock.advance(1);
-        answerMs = 1000;
+        responseMs = 1000;
         void outcome((await opening).login());
       }
       void outcome(opening);
@@ -1015,7 +1024,7 @@ describe('the end of a session', () => {
     },
   );
 
-  it('comes when the signal of openSession fires', async () => {
+  it('happens when the signal of openSession aborts', async () => {
     const controller = new AbortController();
     const session = await open({ signal: controller.signal });
     controller.abort();
@@ -1038,14 +1047,14 @@ describe('the end of a session', () => {
     expect(clock.timers).toBe(0);
   });
 
-  it('may be requested again by a listener of the end itself', async () => {
+  it('may be requested again by an abort listener of session.signal', async () => {
     const session = await open();
     session.signal.addEventListener('abort', () => void session.close());
     expect(await outcome(session.close())).toBe('done');
     expect(types()).toEqual(['login', 'token-revoked', 'closed']);
   });
 
-  it('aborts a revocation that takes too long, and says so', async () => {
+  it('aborts a revocation that hangs, and emits revoke-failed', async () => {
     const session = await open();
     server.fault = what => (what.includes('revoke') ? 'hang' : undefined);
     expect(await outcome(session.close({ timeoutMs: 3000 }), 1000)).toBe('done');
@@ -1054,18 +1063,18 @@ describe('the end of a session', () => {
     expect(clock.timers).toBe(0);
   });
 
-  it('counts a token that is dead already as revoked', async () => {
+  it('reports token-revoked for a token that was already revoked', async () => {
     const session = await open();
     server.killTokens();
     await session.close();
     expect(types()).toEqual(['login', 'token-revoked', 'closed']);
   });
 
-  it('comes although the login method throws when it should stop watching', async () => {
+  it('revokes the token even if the login method throws when it stops watching', async () => {
     const broken: AuthMethod = {
       ...role(),
       watch: () => () => {
-        throw new Error('a fault of the method');
+        throw new Error('a bug in the method');
       },
     };
     const session = await open({}, broken);
@@ -1073,7 +1082,7 @@ describe('the end of a session', () => {
     expect(server.revoked).toEqual(['accessor-1']);
   });
 
-  it('reports an event when the token cannot be revoked', async () => {
+  it('emits revoke-failed when the token cannot be revoked', async () => {
     const session = await open();
     server.fault = what =>
       what.includes('revoke') ? { status: 503, errors: ['Vault is sealed'] } : undefined;
@@ -1083,14 +1092,14 @@ describe('the end of a session', () => {
 });
 
 describe('a token that is replaced', () => {
-  it('is revoked only when its requests have ended', async () => {
+  it('is revoked only after its in-flight requests have settled', async () => {
     server.role.renewable = false;
-    let answer: () => void = () => {};
+    let release: () => void = () => {};
     const transport = server.transport;
     const session = await openSession(
       server.client({
         transport: async request => {
-          if (request.path.includes('slow')) await new Promise<void>(resolve => (answer = resolve));
+          if (request.path.includes('slow')) await new Promise<void>(resolve => (release = resolve));
           return await transport(request);
         },
       }),
@@ -1101,14 +1110,14 @@ describe('a token that is replaced', () => {
     await clock.advance(0.8 * hour);
     expect(server.count('POST auth/approle/login')).toBe(2);
     expect(server.revoked).toEqual([]);
-    answer();
+    release();
     await reading;
     await clock.settle();
     expect(server.revoked).toEqual(['accessor-1']);
     await session.close();
   });
 
-  it('is kept while somebody holds it', async () => {
+  it('is not revoked until session.hold() is released', async () => {
     server.role.renewable = false;
     const session = await open();
     const release = session.hold();
@@ -1131,8 +1140,8 @@ describe('a token that is replaced', () => {
   });
 });
 
-describe('events', () => {
-  it('can be read in a loop that ends with the session', async () => {
+describe('session events', () => {
+  it('can be read with for await until the session closes', async () => {
     const session = await open();
     const seen: string[] = [];
     const loop = (async () => {
@@ -1148,10 +1157,10 @@ describe('events', () => {
     [
       'throws',
       () => {
-        throw new Error('a fault of the listener');
+        throw new Error('a bug in the listener');
       },
     ],
-    ['fails later', async () => await Promise.reject(new Error('a fault of the listener'))],
+    ['rejects', async () => await Promise.reject(new Error('a bug in the listener'))],
   ])('survive a listener that %s', async (_how, onEvent) => {
     const session = await open({ onEvent });
     await clock.advance(hour);
@@ -1173,15 +1182,15 @@ describe('events', () => {
   });
 });
 
-describe('a session that is closed', () => {
-  it('refuses a time limit that is no number, and stays open', async () => {
+describe('session.close()', () => {
+  it('rejects a timeoutMs of NaN, and leaves the session open', async () => {
     const session = await open();
     await expect(session.close({ timeoutMs: Number.NaN })).rejects.toThrow('timeoutMs: must be a number');
     expect(server.alive()).toHaveLength(1);
     await session.close();
   });
 
-  it('does not log in when its credentials change afterwards', async () => {
+  it('prevents a login when the credentials change afterwards', async () => {
     let change = (): void => {};
     const watch = (changed: () => void) => {
       change = changed;
@@ -1194,7 +1203,7 @@ describe('a session that is closed', () => {
     expect(server.count('POST auth/approle/login')).toBe(1);
   });
 
-  it('passes on the refusal of a running request, and does not look its token up', async () => {
+  it('lets an in-flight request throw its denial, without a token lookup', async () => {
     const session = await open();
     let closing: Promise<void> | undefined;
     server.fault = () => {
@@ -1208,7 +1217,7 @@ describe('a session that is closed', () => {
     expect(server.count('GET auth/token/lookup-self')).toBe(0);
   });
 
-  it('reports no renewal whose answer comes afterwards', async () => {
+  it('suppresses the event of a renewal whose response arrives afterwards', async () => {
     const session = await open();
     server.fault = what => {
       if (what === 'POST auth/token/renew-self') void session.close();
@@ -1219,7 +1228,7 @@ describe('a session that is closed', () => {
     expect(events.map(({ type }) => type)).not.toContain('renewed');
   });
 
-  it('does not send a renewal that was due in the same moment', async () => {
+  it('cancels a renewal that was due at the same moment', async () => {
     const session = await open();
     clock.onMove = () => {
       clock.onMove = () => {};
@@ -1230,7 +1239,7 @@ describe('a session that is closed', () => {
     expect(server.alive()).toEqual([]);
   });
 
-  it('revokes the token of a login that was asked for just before', async () => {
+  it('revokes the token of a login() that was called just before', async () => {
     const session = await open();
     const login = session.login();
     await Promise.allSettled([login, session.close()]);
@@ -1239,13 +1248,13 @@ describe('a session that is closed', () => {
   });
 });
 
-it('tries the first login again when a login method throws an error of its own', async () => {
+it('openSession retries the first login when a login method throws a custom error', async () => {
   const method = role();
-  let tries = 0;
+  let attempts = 0;
   const login: AuthMethod['login'] = context =>
-    tries++ === 0 ? Promise.reject(new RangeError('not yet')) : method.login(context);
+    attempts++ === 0 ? Promise.reject(new RangeError('not yet')) : method.login(context);
   const opening = open({}, { ...method, login });
   await clock.advance(10_000);
   await (await opening).close();
-  expect(tries).toBe(2);
+  expect(attempts).toBe(2);
 });

@@ -1,4 +1,4 @@
-/** A script that does nothing but wait for a session whose server is not there: see session-process.test.ts. */
+/** A script that only opens a session whose server is unreachable: see session-process.test.ts. */
 import { openSession, VaultClient } from '../../../src/index.ts';
 
 const [port, mode] = process.argv.slice(2);
@@ -7,7 +7,7 @@ const method = {
   login: async () => ({ client_token: 's.test', lease_duration: 3600, renewable: true }),
 };
 if (mode === 'idle') {
-  // Nobody waits: an open session alone lets the process end.
+  // Nothing is waiting, and an open session alone lets the process exit.
   await openSession(new VaultClient({ address: `http://127.0.0.1:${port}` }), method);
   console.log('opened');
 } else {
