@@ -28,9 +28,9 @@ export function fakeAgent(harness: Harness, options: AgentOptions): Agent {
     const node = nodeAt(harness, url);
     ports = ports === 65_535 ? 49_152 : ports + 1;
     const [client, server] = MemorySocket.pair(ports, Number(url.port));
-    const gone = harness.life.refusal('agent');
-    if (gone !== undefined || node === undefined || !node.state.alive) {
-      connected?.(gone ?? networkError('ECONNREFUSED', url), client);
+    const disposedError = harness.life.refusal('agent');
+    if (disposedError !== undefined || node === undefined || !node.state.alive) {
+      connected?.(disposedError ?? networkError('ECONNREFUSED', url), client);
       return undefined;
     }
     open.add(server);

@@ -19,8 +19,8 @@ export function fakeFetch(
   return async (input, init) => {
     harness.life.check('fetch');
     const node = typeof home === 'function' ? home() : home;
-    const asked = await readRequest(input, init, node.url);
-    return await send(harness, asked, 0, anyHost ? { origin: asked.url.origin, node } : undefined);
+    const request = await readRequest(input, init, node.url);
+    return await send(harness, request, 0, anyHost ? { origin: request.url.origin, node } : undefined);
   };
 }
 
@@ -30,7 +30,7 @@ interface Front {
   readonly node: FakeNode;
 }
 
-interface Asked {
+interface FetchRequest {
   readonly url: URL;
   readonly method: string;
   readonly headers: Readonly<Record<string, string>>;
@@ -41,30 +41,30 @@ interface Asked {
 
 async function send(
   harness: Harness,
-  asked: Asked,
+  request: FetchRequest,
   redirects: number,
   front: Front | undefined,
 ): Promise<Response> {
-  const { url, signal } = asked;
+  const { url, signal } = request;
   if (signal?.aborted) throw signal.reason;
   const node = harness.nodeAt(url.origin) ?? (url.origin === front?.origin ? front.node : undefined);
   if (node === undefined) throw failed(networkError('ECONNREFUSED', url));
-  const outcome = await untilLeft(harness.exchange(node, toWire(asked), signal), signal);
+  const outcome = await keepAliveUntil(harness.exchange(node, toWire(request), signal), signal);
   if (outcome.kind === 'cut') {
     const { partial, code, chance } = outcome;
     if (partial)
-      return toResponse(harness, partial.response, asked, redirects, { bytes: partial.bytes, chance });
+      return toResponse(harness, partial.response, request, redirects, { bytes: partial.bytes, chance });
     throw failed(networkError(code, url, chance));
   }
   const { response } = outcome;
   const location = response.headers.find(([name]) => name.toLowerCase() === 'location')?.[1];
   const moves = [301, 302, 303, 307, 308].includes(response.status) && location !== undefined;
-  if (!moves || asked.redirect === 'manual') return toResponse(harness, response, asked, redirects);
-  if (asked.redirect === 'error') throw failed(new Error('unexpected redirect'));
+  if (!moves || request.redirect === 'manual') return toResponse(harness, response, request, redirects);
+  if (request.redirect === 'error') throw failed(new Error('unexpected redirect'));
   if (redirects >= most) throw failed(new Error('redirect count exceeded'));
   return await send(
     harness,
-    redirected(asked, response.status, new URL(location, url)),
+    redirected(request, response.status, new URL(location, url)),
     redirects + 1,
     front,
   );
@@ -74,7 +74,7 @@ async function send(
  * Keeps the process alive while a request waits that its caller can abort, as an open connection would. The timer of
  * `AbortSignal.timeout` alone does not.
  */
-async function untilLeft<T>(outcome: T | Promise<T>, signal: AbortSignal | undefined): Promise<T> {
+async function keepAliveUntil<T>(outcome: T | Promise<T>, signal: AbortSignal | undefined): Promise<T> {
   if (signal === undefined || !(outcome instanceof Promise)) return outcome;
   const connection = setInterval(() => {}, 60_000);
   try {
@@ -84,22 +84,26 @@ async function untilLeft<T>(outcome: T | Promise<T>, signal: AbortSignal | undef
   }
 }
 
-function redirected(asked: Asked, status: number, url: URL): Asked {
+function redirected(request: FetchRequest, status: number, url: URL): FetchRequest {
   const becomesGet =
-    status === 303 ? asked.method !== 'HEAD' : (status === 301 || status === 302) && asked.method === 'POST';
-  const headers: Record<string, string> = { ...asked.headers };
-  if (url.origin !== asked.url.origin) {
+    status === 303
+      ? request.method !== 'HEAD'
+      : (status === 301 || status === 302) && request.method === 'POST';
+  const headers: Record<string, string> = { ...request.headers };
+  if (url.origin !== request.url.origin) {
     delete headers['authorization'];
     delete headers['cookie'];
   }
-  return becomesGet ? { ...asked, url, headers, method: 'GET', body: noBody } : { ...asked, url, headers };
+  return becomesGet
+    ? { ...request, url, headers, method: 'GET', body: noBody }
+    : { ...request, url, headers };
 }
 
 async function readRequest(
   input: string | URL | Request,
   init: RequestInit | undefined,
   base: string,
-): Promise<Asked> {
+): Promise<FetchRequest> {
   if (input instanceof Request) {
     const merged = init === undefined ? input : new Request(input, init);
     return {
@@ -161,7 +165,7 @@ async function readBody(body: BodyInit, headers: Record<string, string>): Promis
   return new Uint8Array(await response.arrayBuffer());
 }
 
-function toWire({ url, method, headers, body }: Asked): WireRequest {
+function toWire({ url, method, headers, body }: FetchRequest): WireRequest {
   return {
     method,
     target: url.pathname + url.search,
@@ -173,7 +177,7 @@ function toWire({ url, method, headers, body }: Asked): WireRequest {
 }
 
 /** Where a body is cut off, and whether `buggify` did it. */
-interface BreaksOff {
+interface BodyCut {
   readonly bytes: number;
   readonly chance: string | undefined;
 }
@@ -181,16 +185,16 @@ interface BreaksOff {
 function toResponse(
   { clock }: Harness,
   wire: WireResponse,
-  asked: Asked,
+  request: FetchRequest,
   redirects: number,
-  upTo?: BreaksOff,
+  upTo?: BodyCut,
 ): Response {
   const headers = new Headers(wire.headers as [string, string][]);
   headers.set('Date', new Date(clock.now()).toUTCString());
-  const unsized = asked.method === 'HEAD' && wire.body.length === 0;
+  const unsized = request.method === 'HEAD' && wire.body.length === 0;
   if (!wire.chunked && !bodiless.has(wire.status) && !unsized)
     headers.set('Content-Length', String(wire.body.length));
-  const empty = bodiless.has(wire.status) || asked.method === 'HEAD';
+  const empty = bodiless.has(wire.status) || request.method === 'HEAD';
   const body = empty
     ? null
     : upTo === undefined
@@ -198,14 +202,14 @@ function toResponse(
       : cutStream(wire.body, upTo);
   const response = new Response(body, { status: wire.status, headers });
   Object.defineProperties(response, {
-    url: { value: asked.url.href },
+    url: { value: request.url.href },
     redirected: { value: redirects > 0 },
   });
   return response;
 }
 
 /** A body that breaks off after this many bytes. */
-function cutStream(body: Uint8Array, { bytes, chance }: BreaksOff): ReadableStream<Uint8Array> {
+function cutStream(body: Uint8Array, { bytes, chance }: BodyCut): ReadableStream<Uint8Array> {
   let sent = false;
   return new ReadableStream<Uint8Array>({
     pull(controller) {

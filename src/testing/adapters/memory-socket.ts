@@ -56,12 +56,12 @@ export class MemorySocket extends Duplex {
     const peer = this.#peer;
     this.#peer = undefined;
     this._read();
-    if (peer !== undefined) queueMicrotask(() => peer.#peerIsGone());
+    if (peer !== undefined) queueMicrotask(() => peer.#onPeerClosed());
     done(error);
   }
 
   /** Behaves like a socket whose other side was closed. */
-  #peerIsGone(): void {
+  #onPeerClosed(): void {
     this.#peer = undefined;
     if (!this.destroyed && !this.readableEnded) this.push(null);
     this._read();

@@ -39,10 +39,10 @@ export function mswHandlers<Handler>(
   const places = nodes.map(node => [new URL(node.url).origin, node] as const);
   const [first] = nodes;
   if (origin !== undefined && first !== undefined) places.unshift([new URL(origin).origin, first]);
-  return places.map(([place, node]) => http.all(`${place}/*`, ({ request }) => answer(node, request)));
+  return places.map(([place, node]) => http.all(`${place}/*`, ({ request }) => respond(node, request)));
 }
 
-async function answer(node: MswNode, request: Request): Promise<Response> {
+async function respond(node: MswNode, request: Request): Promise<Response> {
   const { pathname, search } = new URL(request.url);
   const body = request.body === null ? undefined : await request.arrayBuffer();
   try {

@@ -10,10 +10,10 @@ import type { Connection } from '../http1/index.ts';
 import { serveHttp } from './serve-http.ts';
 
 /** How long the servers wait for clients. */
-const patience = { nothing: Infinity, next: 5 * 60_000, head: 10_000, body: 30_000 } as const;
-const lookEveryMs = 250;
+const timeoutsMs = { nothing: Infinity, next: 5 * 60_000, head: 10_000, body: 30_000 } as const;
+const pollIntervalMs = 250;
 const tlsHandshake = 0x16;
-const plainAnswer = 'HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n';
+const plainHttpResponse = 'HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n';
 
 interface Place {
   readonly host: string;
@@ -50,9 +50,9 @@ export class NodeListener {
     }
     this.#unlisten = [
       harness.events.listen(event => {
-        if (event.node === node.id) this.#lookAtNode();
+        if (event.node === node.id) this.#followNode();
       }),
-      harness.resets.listen(() => this.#lookAtNode()),
+      harness.resets.listen(() => this.#followNode()),
     ];
   }
 
@@ -79,11 +79,11 @@ export class NodeListener {
     if (this.#closed) return;
     this.#closed = true;
     for (const unlisten of this.#unlisten) unlisten();
-    await this.#shut();
+    await this.#stopListening();
   }
 
   /** Stops listening and ends all connections. */
-  #shut(): Promise<void> {
+  #stopListening(): Promise<void> {
     const server = this.#server;
     this.#server = undefined;
     clearInterval(this.#watch);
@@ -98,8 +98,8 @@ export class NodeListener {
     });
   }
 
-  #lookAtNode(): void {
-    if (!this.#node.state.alive) void this.#shut();
+  #followNode(): void {
+    if (!this.#node.state.alive) void this.#stopListening();
     this.#openAgain();
     // a listener that is called later may start it again
     queueMicrotask(() => this.#openAgain());
@@ -115,7 +115,7 @@ export class NodeListener {
 
   #accept(socket: Socket): void {
     this.#sockets.set(socket, { openedMs: Date.now(), connection: undefined });
-    this.#watch ??= setInterval(() => this.#look(), lookEveryMs).unref();
+    this.#watch ??= setInterval(() => this.#closeTimedOut(), pollIntervalMs).unref();
     socket.on('error', () => {});
     socket.once('close', () => {
       this.#sockets.delete(socket);
@@ -131,7 +131,7 @@ export class NodeListener {
   #startTls(socket: Socket, first: Buffer): void {
     if (first[0] !== tlsHandshake) {
       if (/^(?:GET \/|HEAD |POST |PUT \/|OPTIO)/.test(first.toString('latin1', 0, 5)))
-        socket.end(plainAnswer);
+        socket.end(plainHttpResponse);
       socket.destroySoon();
       return;
     }
@@ -168,15 +168,15 @@ export class NodeListener {
   }
 
   /** Ends connections of clients that take too long. */
-  #look(): void {
+  #closeTimedOut(): void {
     const now = Date.now();
     for (const [socket, { openedMs, connection }] of this.#sockets) {
       if (connection === undefined) {
-        if (now - openedMs > patience.head) socket.destroy();
+        if (now - openedMs > timeoutsMs.head) socket.destroy();
         continue;
       }
       const waiting = connection.waiting(now);
-      if (waiting.ms > patience[waiting.for]) connection.timeOut(timeoutText(socket));
+      if (waiting.ms > timeoutsMs[waiting.for]) connection.timeOut(timeoutText(socket));
     }
   }
 }

@@ -242,10 +242,10 @@ export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
     const { listen } = await import('../adapters/listen.ts');
     const listening = await listen(this.world, options, () => this.#listening.delete(listening));
     this.#listening.add(listening);
-    const gone = this.world.life.refusal('listen');
-    if (gone !== undefined) {
+    const disposedError = this.world.life.refusal('listen');
+    if (disposedError !== undefined) {
       await listening.close();
-      throw gone;
+      throw disposedError;
     }
     return listening;
   }

@@ -95,10 +95,10 @@ export function inspector(harness: Harness): Inspector {
         );
       const isList = operation === 'list' || operation === 'scan';
       const plain = path.replace(/^\/?(v1\/)?/, '');
-      const asked = isList && !plain.endsWith('/') ? `${plain}/` : plain;
-      const verdict = core.acl(entry).explain({ operation, path: asked, data, wrapTtl: 0 });
+      const requestPath = isList && !plain.endsWith('/') ? `${plain}/` : plain;
+      const verdict = core.acl(entry).explain({ operation, path: requestPath, data, wrapTtl: 0 });
       const its = core.of(entry.namespace);
-      const needs = needsOf(its, operation, asked);
+      const needs = needsOf(its, operation, requestPath);
       if (needs === 'nothing') return { ...verdict, allowed: true, reason: 'the path needs no token' };
       if (its.identity.isBarred(entry.entity_id))
         return {

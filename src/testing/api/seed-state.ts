@@ -102,7 +102,7 @@ function withRoot(node: FakeNode, work: (write: Write) => void): void {
     work((method, path, body) => {
       const clean = path.replace(/\/{2,}/g, '/');
       checkFields(node, clean, body);
-      const response = answerTo(node, clean, {
+      const response = responseTo(node, clean, {
         method,
         target: `/v1/${clean.split('/').map(encodeURIComponent).join('/')}`,
         headers: { 'x-vault-token': entry.id, 'content-type': 'application/json' },
@@ -120,7 +120,7 @@ function withRoot(node: FakeNode, work: (write: Write) => void): void {
   }
 }
 
-function answerTo(node: FakeNode, path: string, wire: WireRequest): WireResponse {
+function responseTo(node: FakeNode, path: string, wire: WireRequest): WireResponse {
   try {
     return serveMounted(node, wire, path);
   } catch (error) {

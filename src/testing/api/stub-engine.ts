@@ -10,7 +10,7 @@ import type { Mount } from '../records/mount.ts';
 import type { TokenEntry } from '../records/token.ts';
 import { rawHandler } from '../sys/raw-handlers.ts';
 import type { Json, JsonObject } from '../wire/json.ts';
-import { Refusal } from '../wire/server-error.ts';
+import { ErrorResponse } from '../wire/server-error.ts';
 
 /** A request to a stub engine. The fake has already validated the token and checked its policies. */
 export interface StubRequest {
@@ -185,7 +185,7 @@ function engineOf(stub: StubEngine, type: string, isAuth: boolean): Engine {
         freeForm: true,
         only: undefined,
         exists: exists && (call => exists.call(stub, requestOf(call))),
-        run: call => answerOf(stub.handle(requestOf(call)), call),
+        run: call => responseOf(stub.handle(requestOf(call)), call),
       };
     }
   };
@@ -195,10 +195,10 @@ function engineOf(stub: StubEngine, type: string, isAuth: boolean): Engine {
     class: isAuth ? 'auth' : 'secret',
     routes,
     leaseRenewed({ increment, ...lease }) {
-      const said = stub.renew?.({ ...viewOf(lease), increment });
-      if (said === undefined) return undefined;
-      if ('error' in said) throw new Refusal(said.status ?? 400, said.error);
-      return limitsOf(said);
+      const result = stub.renew?.({ ...viewOf(lease), increment });
+      if (result === undefined) return undefined;
+      if ('error' in result) throw new ErrorResponse(result.status ?? 400, result.error);
+      return limitsOf(result);
     },
     leaseRevoked: lease => stub.revoke?.(viewOf(lease)),
   };
@@ -229,14 +229,14 @@ function callerOf(token: TokenEntry, { core }: Call): StubCaller {
   };
 }
 
-function answerOf(said: StubAnswer | undefined, call: Call): LogicalResponse | undefined {
-  if (said === undefined) return undefined;
-  if (said instanceof Promise)
+function responseOf(result: StubAnswer | undefined, call: Call): LogicalResponse | undefined {
+  if (result === undefined) return undefined;
+  if (result instanceof Promise)
     throw new InvalidInputError('stubEngine', 'the handler must return its response; it must not be async');
-  if ('error' in said) throw new Refusal(said.status ?? 400, said.error);
-  if (said.auth !== undefined && call.mount.class !== 'auth')
+  if ('error' in result) throw new ErrorResponse(result.status ?? 400, result.error);
+  if (result.auth !== undefined && call.mount.class !== 'auth')
     throw new InvalidInputError('stubEngine', 'only a mount below auth/ can respond with "auth"');
-  const { data, warnings, lease, auth } = said;
+  const { data, warnings, lease, auth } = result;
   return {
     // copied as JSON: dates become strings, and later changes by the handler have no effect
     ...(data !== undefined && { data: parseJson(stringifyJson(data)) as JsonObject | null }),

@@ -30,17 +30,18 @@ export function outcomeOf(event: AuditEvent, facts: Facts): Outcome {
     const hasResponse = facts.openbao || answer !== undefined || event.wrapInfo !== undefined;
     return { ...base, hasResponse, routed: true, auth: isLogin ? 'granted' : 'caller' };
   }
-  const answered = { ...base, dataError: error, hasResponse: true };
+  const withResponse = { ...base, dataError: error, hasResponse: true };
   const isMulti = /^\d+ errors? occurred:/.test(error);
   if (denied && error.startsWith('error converting input'))
-    return { ...answered, error: multiError('invalid request') };
-  if (denied) return { ...answered, error: isMulti ? error : multiError(error) };
-  if (request.mount.path === '') return { ...answered, error: multiError('unsupported path'), routed: false };
+    return { ...withResponse, error: multiError('invalid request') };
+  if (denied) return { ...withResponse, error: isMulti ? error : multiError(error) };
+  if (request.mount.path === '')
+    return { ...withResponse, error: multiError('unsupported path'), routed: false };
   if (isMulti) return { ...base, hasResponse: facts.openbao };
   if (error === 'invalid role or secret ID' || error === 'invalid username or password') {
-    return { ...answered, error: 'invalid credentials', auth: 'nobody' };
+    return { ...withResponse, error: 'invalid credentials', auth: 'nobody' };
   }
-  return { ...answered, error: errorBehind(error, request) };
+  return { ...withResponse, error: errorBehind(error, request) };
 }
 
 /** How a standby's own attempt ends. The code that creates tokens hides the storage error in the hashed data. */

@@ -149,7 +149,7 @@ function displayName({ answer, request }: AuditEvent): string {
     const user = answer?.auth?.metadata?.['username'];
     return user === undefined ? where : `${where}-${user}`;
   }
-  const asked = request.data['display_name'];
-  if (typeof asked !== 'string' || asked === '') return 'token';
-  return `token-${asked.replace(/[^a-zA-Z0-9-]/g, '-').replace(/-+$/, '')}`;
+  const requested = request.data['display_name'];
+  if (typeof requested !== 'string' || requested === '') return 'token';
+  return `token-${requested.replace(/[^a-zA-Z0-9-]/g, '-').replace(/-+$/, '')}`;
 }

@@ -106,7 +106,7 @@ function dataOf(event: AuditEvent, outcome: Outcome, style: AuditStyle): JsonObj
   const { answer } = event;
   if (outcome.dataError !== undefined) return { error: outcome.dataError };
   if (answer?.raw !== undefined) return rawData(answer, answer.raw);
-  if (answer !== undefined && isWrittenByEngine(answer)) return writtenAnswer(event, style);
+  if (answer !== undefined && isWrittenByEngine(answer)) return writtenResponse(event, style);
   return answer?.data ?? undefined;
 }
 
@@ -120,7 +120,7 @@ function rawData({ status }: LogicalResponse, raw: NonNullable<LogicalResponse['
 }
 
 /** An answer with its own status is logged as the text that the engine wrote. */
-function writtenAnswer({ request, answer }: AuditEvent, { facts }: AuditStyle): JsonObject {
+function writtenResponse({ request, answer }: AuditEvent, { facts }: AuditStyle): JsonObject {
   const warnings = (answer?.warnings ?? []).filter(warning => !isFrameWarning(warning));
   const envelope: JsonObject = {
     request_id: request.id,

@@ -1,6 +1,6 @@
 import { InvalidInputError } from '../../core/errors.ts';
 import { type AuditSpec, enableAudit } from '../server/enable-audit.ts';
-import { Refusal } from '../wire/server-error.ts';
+import { ErrorResponse } from '../wire/server-error.ts';
 import type { FakeNode } from './world.ts';
 
 /** Applies the audit devices of the configuration when a node becomes active. */
@@ -22,8 +22,8 @@ export function applyDeclaredAudit(node: FakeNode): void {
 function declare(core: FakeNode['core'], spec: AuditSpec): void {
   try {
     enableAudit(core, spec, true);
-  } catch (refusal) {
-    if (!(refusal instanceof Refusal)) throw refusal;
-    throw new InvalidInputError(`audit ${spec.path}`, `the server rejects this device: ${refusal.text}`);
+  } catch (error) {
+    if (!(error instanceof ErrorResponse)) throw error;
+    throw new InvalidInputError(`audit ${spec.path}`, `the server rejects this device: ${error.text}`);
   }
 }

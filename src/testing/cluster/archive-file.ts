@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { bytesField, delimited, readBlob, readVarint, writeBlob } from '../storage/protobuf.ts';
 import { openBytes, sealBytes } from '../storage/seal-bytes.ts';
 import type { Facts } from '../wire/flavor.ts';
-import { refuse, refuseMulti } from '../wire/server-error.ts';
+import { errorResponse, multiErrorResponse } from '../wire/server-error.ts';
 import type { RawEntry } from './snapshot-entries.ts';
 
 export interface ArchiveMeta {
@@ -40,12 +40,12 @@ export function writeArchive(
     Size: state.length,
   })}\n`;
   const metaBytes = Buffer.from(metaText);
-  const sums = Buffer.from(`${sha256(metaBytes)}  meta.json\n${sha256(state)}  state.bin\n`);
-  const blob = writeBlob(sealBytes(unsealKey, sums), { wrapped: !facts.openbao });
+  const checksums = Buffer.from(`${sha256(metaBytes)}  meta.json\n${sha256(state)}  state.bin\n`);
+  const blob = writeBlob(sealBytes(unsealKey, checksums), { wrapped: !facts.openbao });
   const tar = Buffer.concat([
     tarMember('meta.json', metaBytes, modifiedMs),
     tarMember('state.bin', state, modifiedMs),
-    tarMember('SHA256SUMS', sums, modifiedMs),
+    tarMember('SHA256SUMS', checksums, modifiedMs),
     tarMember('SHA256SUMS.sealed', blob, modifiedMs),
     Buffer.alloc(1024),
   ]);
@@ -66,10 +66,13 @@ export function readArchive(
   },
 ): RawEntry[] {
   const members = tarMembers(unzip(file), options.facts);
-  const sums = members.get('SHA256SUMS');
-  if (sums !== undefined) checkSums(members, sums);
-  if (!options.force && !sealedSumsFit(members.get('SHA256SUMS.sealed'), sums, options.unsealKey)) {
-    throw refuse(
+  const checksums = members.get('SHA256SUMS');
+  if (checksums !== undefined) verifyChecksums(members, checksums);
+  if (
+    !options.force &&
+    !sealedChecksumsMatch(members.get('SHA256SUMS.sealed'), checksums, options.unsealKey)
+  ) {
+    throw errorResponse(
       `could not verify hash file, possibly the snapshot is using a different ${options.byKms ? 'autoseal key' : 'set of unseal keys'}; use the snapshot-force API to bypass this check`,
     );
   }
@@ -77,11 +80,11 @@ export function readArchive(
 }
 
 /** Every line must match a file, and every file must have a line. */
-function checkSums(members: ReadonlyMap<string, Buffer>, sums: Buffer): void {
+function verifyChecksums(members: ReadonlyMap<string, Buffer>, checksums: Buffer): void {
   const wrong = (reason: string) =>
-    refuseMulti(`failed to read snapshot file: failed checking integrity of snapshot: ${reason}`);
+    multiErrorResponse(`failed to read snapshot file: failed checking integrity of snapshot: ${reason}`);
   const listed = new Set<string>();
-  for (const line of sums.toString().split('\n')) {
+  for (const line of checksums.toString().split('\n')) {
     const [, sum, name = ''] = /^([0-9a-f]{64})\s+(.+)$/.exec(line) ?? [];
     if (sum === undefined) continue;
     const content = name.startsWith('SHA256SUMS') ? undefined : members.get(name);
@@ -95,7 +98,7 @@ function checkSums(members: ReadonlyMap<string, Buffer>, sums: Buffer): void {
 }
 
 function unzip(file: Uint8Array): Buffer {
-  const bad = (reason: string) => refuseMulti(`failed to decompress snapshot: ${reason}`);
+  const bad = (reason: string) => multiErrorResponse(`failed to decompress snapshot: ${reason}`);
   if (file.length === 0) throw bad('EOF');
   if (file.length < 10) throw bad('unexpected EOF');
   if (file[0] !== 0x1f || file[1] !== 0x8b) throw bad('gzip: invalid header');
@@ -104,7 +107,7 @@ function unzip(file: Uint8Array): Buffer {
     const { constants, inflateRawSync } = process.getBuiltinModule('node:zlib');
     return inflateRawSync(file.subarray(headerEnd(file)), { finishFlush: constants.Z_SYNC_FLUSH });
   } catch {
-    throw refuseMulti(
+    throw multiErrorResponse(
       'failed to read snapshot file: failed reading snapshot: flate: corrupt input before offset 1',
     );
   }
@@ -120,7 +123,7 @@ function headerEnd(file: Uint8Array): number {
 }
 
 function tarMembers(tar: Buffer, facts: Facts): Map<string, Buffer> {
-  const wrong = (reason: string) => refuseMulti(`failed to read snapshot file: ${reason}`);
+  const wrong = (reason: string) => multiErrorResponse(`failed to read snapshot file: ${reason}`);
   const members = new Map<string, Buffer>();
   let at = 0;
   for (;;) {
@@ -148,10 +151,14 @@ function tarMembers(tar: Buffer, facts: Facts): Map<string, Buffer> {
   }
 }
 
-function sealedSumsFit(blob: Buffer | undefined, sums: Buffer | undefined, unsealKey: Uint8Array): boolean {
+function sealedChecksumsMatch(
+  blob: Buffer | undefined,
+  checksums: Buffer | undefined,
+  unsealKey: Uint8Array,
+): boolean {
   const sealed = blob && readBlob(blob);
   const plain = sealed && openBytes(unsealKey, sealed);
-  return plain !== undefined && sums?.equals(plain) === true;
+  return plain !== undefined && checksums?.equals(plain) === true;
 }
 
 function readEntries(state: Buffer): RawEntry[] {

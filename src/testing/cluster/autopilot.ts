@@ -103,7 +103,7 @@ export function autopilotState(world: World, group: RaftGroup): JsonObject {
     if (healthy && peer.voter) healthyVoters++;
     const knownTerm = leads || (reported && (downMs === undefined || healthy));
     const node = world.nodes.find(({ id }) => id === peer.id);
-    const away = node?.group === group && !node.state.fed;
+    const isCutOff = node?.group === group && !node.state.fed;
     servers[peer.id] = struct({
       id: peer.id,
       name: peer.id,
@@ -111,7 +111,7 @@ export function autopilotState(world: World, group: RaftGroup): JsonObject {
       node_status: 'alive',
       last_contact: goDuration(lastContactMs),
       last_term: knownTerm ? state.term : 0,
-      last_index: knownTerm ? (away ? raftIndex(node) : group.index()) : 0,
+      last_index: knownTerm ? (isCutOff ? raftIndex(node) : group.index()) : 0,
       healthy,
       stable_since: goTime(Math.min(peer.stableSinceMs ?? state.activeSinceMs, now)),
       status: leads ? 'leader' : peer.voter ? 'voter' : 'non-voter',

@@ -38,7 +38,7 @@ export function elect(world: World, group: RaftGroup, atMs: number, forced?: str
     node => node === winner || !world.faults.brokenDisk(node.id),
   ).length;
   if (broken === 'full' || (forced === undefined && votes < group.quorum())) {
-    state.electionAtMs = whenMissed(world, atMs);
+    state.electionAtMs = electionTimeMs(world, atMs);
     return;
   }
   if (forced === undefined && candidates.length > 1 && world.buggifies('split-vote')) {
@@ -77,14 +77,14 @@ export function loseLog(world: World, active: FakeNode): void {
   const now = world.clock.now();
   group.state.activeId = undefined;
   group.state.leaseEndsMs = undefined;
-  group.state.electionAtMs = whenMissed(world, now);
+  group.state.electionAtMs = electionTimeMs(world, now);
   active.state.knows = undefined;
   active.core.forget();
   world.onEvent({ atMs: now, kind: 'stepped-down', node: active.id });
 }
 
 /** When a server that misses its leader stands for election. */
-function whenMissed({ timing, random }: World, atMs: number): number {
+function electionTimeMs({ timing, random }: World, atMs: number): number {
   return atMs + timing.heartbeatMs + random.int(Math.max(timing.electionMs, 1));
 }
 

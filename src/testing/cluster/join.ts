@@ -1,5 +1,5 @@
 import { sealConfig, sealType } from '../storage/barrier.ts';
-import { Refusal, refuse } from '../wire/server-error.ts';
+import { ErrorResponse, errorResponse } from '../wire/server-error.ts';
 import { sameBytes } from './key-ceremony.ts';
 import { kmsKey } from './kms.ts';
 import type { PendingJoin } from './node-state.ts';
@@ -7,31 +7,32 @@ import { hasQuorum } from './quorum.ts';
 import { statusChanged } from './status-changed.ts';
 import type { FakeNode } from './world.ts';
 
-export interface JoinAsked {
+export interface JoinRequest {
   readonly leader: string;
   readonly retry: boolean;
   readonly nonVoter: boolean;
 }
 
 /** Answers a request to join. The node becomes a member when it is unsealed. */
-export function join(node: FakeNode, asked: JoinAsked): { readonly joined: boolean } {
+export function join(node: FakeNode, request: JoinRequest): { readonly joined: boolean } {
   const { state, world } = node;
-  if (world.storageType !== 'raft') throw refuse('raft backend not in use', 500);
+  if (world.storageType !== 'raft') throw errorResponse('raft backend not in use', 500);
   if (state.removed) {
-    throw refuse(
+    throw errorResponse(
       'node has been removed from the HA cluster. All vault data for this node must be cleaned up before it can be added back',
       500,
     );
   }
   if (state.group !== undefined) return { joined: true };
-  if (asked.retry) {
-    state.retryJoin = { leader: asked.leader, nonVoter: asked.nonVoter, nextMs: world.clock.now() + 50 };
+  if (request.retry) {
+    state.retryJoin = { leader: request.leader, nonVoter: request.nonVoter, nextMs: world.clock.now() + 50 };
     return { joined: false };
   }
-  const pending = challenge(node, asked.leader, false);
-  if (pending === undefined) throw refuse('failed to join raft cluster: failed to get raft challenge', 500);
+  const pending = challenge(node, request.leader, false);
+  if (pending === undefined)
+    throw errorResponse('failed to join raft cluster: failed to get raft challenge', 500);
   if (!takeChallenge(node, pending))
-    throw refuse('failed to join raft cluster: failed to send answer to raft leader node', 500);
+    throw errorResponse('failed to join raft cluster: failed to send answer to raft leader node', 500);
   return { joined: true };
 }
 
@@ -60,8 +61,8 @@ function takeChallenge(node: FakeNode, pending: PendingJoin): boolean {
   try {
     if (serviceKey) finishJoin(node, serviceKey);
     return true;
-  } catch (refusal) {
-    if (!(refusal instanceof Refusal)) throw refusal;
+  } catch (error) {
+    if (!(error instanceof ErrorResponse)) throw error;
     node.state.pendingJoin = undefined;
     return false;
   }
@@ -93,15 +94,15 @@ export function finishJoin(node: FakeNode, key: Uint8Array): void {
   const pending = state.pendingJoin as PendingJoin;
   const group = world.groups[pending.group];
   if (group === undefined || !sameBytes(key, pending.key)) {
-    throw refuse(
+    throw errorResponse(
       world.facts.openbao
         ? 'error decrypting challenge: cipher: message authentication failed'
         : 'error decrypting challenge: error decrypting seal wrapped value\nerror decrypting using seal shamir: cipher: message authentication failed',
       500,
     );
   }
-  const apiError = (code: number, text: string): Refusal =>
-    refuse(
+  const apiError = (code: number, text: string): ErrorResponse =>
+    errorResponse(
       `Error making API request.\n\nURL: PUT ${pending.leader}/v1/sys/storage/raft/bootstrap/answer\nCode: ${code}. Errors:\n\n* ${text}`,
       500,
     );
@@ -147,7 +148,7 @@ export function removePeer(active: FakeNode, id: string): void {
   const peer = group?.peer(id);
   if (group === undefined || peer === undefined) return;
   if (peer.voter && group.voters().length === 1) {
-    throw new Refusal(500, '1 error occurred:\n\t* need at least one voter in configuration: {[]}\n\n');
+    throw new ErrorResponse(500, '1 error occurred:\n\t* need at least one voter in configuration: {[]}\n\n');
   }
   group.state.peers = group.state.peers.filter(one => one !== peer);
   const now = world.clock.now();

@@ -8,7 +8,7 @@ import type { ServerCore } from '../server/server-core.ts';
 import { type KeyringTerm, openKeyring, openRootKey } from '../storage/barrier.ts';
 import type { Storage } from '../storage/storage.ts';
 import type { Json } from '../wire/json.ts';
-import { refuseMulti } from '../wire/server-error.ts';
+import { multiErrorResponse } from '../wire/server-error.ts';
 import type { FakeNode } from './world.ts';
 
 /** For each entry that was encrypted with a key from before a restore, the storage has that key below this prefix. */
@@ -69,7 +69,7 @@ class EncryptedStorage implements Storage {
     const used = this.#lost.get<KeyringTerm>(key);
     const known = used && this.#loaded[used.term - 1];
     if (used === undefined || known?.key === used.key) return this.#entries.get<T>(key);
-    throw refuseMulti(
+    throw multiErrorResponse(
       known
         ? 'read failed: decryption failed: cipher: message authentication failed'
         : `read failed: no decryption key available for term ${used.term}`,

@@ -10,7 +10,7 @@ import {
   sealConfig,
 } from '../storage/barrier.ts';
 import type { JsonObject } from '../wire/json.ts';
-import { refuse } from '../wire/server-error.ts';
+import { errorResponse } from '../wire/server-error.ts';
 import { sameBytes } from './key-ceremony.ts';
 import type { NamespaceSeal } from './node-state.ts';
 import type { FakeNode } from './world.ts';
@@ -90,14 +90,16 @@ export function addNamespacePart(
   namespaceSeals[namespace.id] = { ...closed, wasOpen };
   const combined = combineParts(parts, threshold);
   if ('problem' in combined) {
-    throw refuse(`invalid key: failed to compute combined key: ${combined.problem}`);
+    throw errorResponse(`invalid key: failed to compute combined key: ${combined.problem}`);
   }
   const { key } = combined;
   if (![16, 24, 32].includes(key.length)) {
-    throw refuse(`invalid key: failed to setup unseal key: crypto/aes: invalid key size ${key.length}`);
+    throw errorResponse(
+      `invalid key: failed to setup unseal key: crypto/aes: invalid key size ${key.length}`,
+    );
   }
   if (openRootKey(store, key) === undefined) {
-    throw refuse(
+    throw errorResponse(
       'unable to retrieve stored keys: invalid key: failed to decrypt keys from storage: cipher: message authentication failed',
     );
   }

@@ -14,7 +14,7 @@ export function onActive(
   if (known === undefined) {
     return errorsReply(500, 'local node not active but active cluster node not found');
   }
-  const asksFor307 = (wire.headers['x-vault-no-request-forwarding'] ?? '') !== '';
-  if (active === undefined || asksFor307) return redirectReply(307, known.url + wire.target);
+  const requestsRedirect = (wire.headers['x-vault-no-request-forwarding'] ?? '') !== '';
+  if (active === undefined || requestsRedirect) return redirectReply(307, known.url + wire.target);
   return serve(active, wire);
 }

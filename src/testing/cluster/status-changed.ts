@@ -69,9 +69,9 @@ function notePeers(world: World, group: RaftGroup, active: FakeNode | undefined,
   const threshold = group.autopilot().last_contact_threshold * 1000;
   for (const peer of group.state.peers) {
     const node = world.nodes.find(one => one.id === peer.id && one.group === group);
-    const heard =
+    const isReachable =
       node?.running && (!node.state.sealed || node.state.unsealAtMs !== undefined) && active.reaches(node);
-    if (!heard) {
+    if (!isReachable) {
       if (peer.reportsMs > atMs) peer.reportsMs = Number.POSITIVE_INFINITY;
       peer.downSinceMs ??= atMs;
     } else if (peer.downSinceMs !== undefined) {

@@ -1,6 +1,6 @@
 import { combineParts, isRecoveryKey, openRootKey } from '../storage/barrier.ts';
 import { wrongRecoveryKey } from '../storage/recover-root-key.ts';
-import { refuse } from '../wire/server-error.ts';
+import { errorResponse } from '../wire/server-error.ts';
 import { finishJoin } from './join.ts';
 import { sameBytes } from './key-ceremony.ts';
 import { ownDisk } from './local-seal-records.ts';
@@ -21,7 +21,8 @@ export function addUnsealPart(node: FakeNode, part: Uint8Array): void {
   const { parts } = state;
   dropUnsealParts(node);
   const combined = combineParts(parts, threshold);
-  if ('problem' in combined) throw refuse(`invalid key: failed to compute combined key: ${combined.problem}`);
+  if ('problem' in combined)
+    throw errorResponse(`invalid key: failed to compute combined key: ${combined.problem}`);
   if (state.pendingJoin) finishJoin(node, combined.key);
   else openSeal(node, combined.key);
 }
@@ -33,15 +34,17 @@ export function dropUnsealParts({ state }: FakeNode): void {
 
 function openSeal(node: FakeNode, key: Uint8Array): void {
   const { group, world } = node;
-  if (group === undefined) throw refuse('Vault is not initialized');
+  if (group === undefined) throw errorResponse('Vault is not initialized');
   const serviceKey = kmsKeyOfData(node);
   if (serviceKey && !isRecoveryKey(ownDisk(node), serviceKey, key))
-    throw refuse(`invalid key: failed to verify recovery key: ${wrongRecoveryKey}`);
+    throw errorResponse(`invalid key: failed to verify recovery key: ${wrongRecoveryKey}`);
   if (![16, 24, 32].includes(key.length))
-    throw refuse(`invalid key: failed to setup unseal key: crypto/aes: invalid key size ${key.length}`);
+    throw errorResponse(
+      `invalid key: failed to setup unseal key: crypto/aes: invalid key size ${key.length}`,
+    );
   const rootKey = openRootKey(ownDisk(node), serviceKey ?? key);
   if (rootKey === undefined) {
-    throw refuse(
+    throw errorResponse(
       world.facts.openbao
         ? 'unable to retrieve stored keys: invalid key: failed to decrypt keys from storage: cipher: message authentication failed'
         : 'unable to retrieve stored keys: invalid key: failed to decrypt keys from storage: error decrypting seal wrapped value\nerror decrypting using seal shamir: cipher: message authentication failed',

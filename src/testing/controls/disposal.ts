@@ -10,12 +10,12 @@ export class Life {
 
   /** Throws if the fake was disposed. `where` names the function that was called. */
   check(where: string): void {
-    if (this.#over) throw gone(where);
+    if (this.#over) throw disposedError(where);
   }
 
   /** The same error, returned. */
   refusal(where: string): InvalidInputError | undefined {
-    return this.#over ? gone(where) : undefined;
+    return this.#over ? disposedError(where) : undefined;
   }
 
   /** Calls `listener` when the fake is disposed. Returns a function that unsubscribes it. */
@@ -27,11 +27,11 @@ export class Life {
   end(): void {
     if (this.#over) return;
     this.#over = true;
-    for (const listener of [...this.#listeners]) listener(gone);
+    for (const listener of [...this.#listeners]) listener(disposedError);
     this.#listeners.clear();
   }
 }
 
-function gone(where: string): InvalidInputError {
+function disposedError(where: string): InvalidInputError {
   return new InvalidInputError(where, 'this fake was disposed; create a new one');
 }

@@ -119,21 +119,21 @@ export class FakeClock {
   /** Makes all pending timers check the clock again, in the order of their due times. */
   wake(): void {
     const inTurn = [...this.#sleepers].sort(([, one], [, other]) => one - other);
-    for (const [look] of inTurn) if (this.#sleepers.has(look)) look();
+    for (const [check] of inTurn) if (this.#sleepers.has(check)) check();
   }
 
   /** The only place that sets timers: one for each waiter. */
   #schedule(untilMs: number, callback: () => void, holds: 'process' | 'nothing' = 'process'): () => void {
     let timer: ReturnType<typeof setTimeout> | undefined;
     const arm = (delayMs: number): void => {
-      timer = setTimeout(look, delayMs);
+      timer = setTimeout(check, delayMs);
       if (holds === 'nothing') timer.unref();
     };
     const cancel = (): void => {
       clearTimeout(timer);
-      this.#sleepers.delete(look);
+      this.#sleepers.delete(check);
     };
-    const look = (): void => {
+    const check = (): void => {
       clearTimeout(timer);
       const left = untilMs - this.now();
       if (left <= 0) {
@@ -143,9 +143,9 @@ export class FakeClock {
         arm(Math.min(Math.ceil(left), 2 ** 30));
       }
     };
-    this.#sleepers.set(look, untilMs);
+    this.#sleepers.set(check, untilMs);
     arm(0);
-    if (untilMs > this.now()) look();
+    if (untilMs > this.now()) check();
     return cancel;
   }
 }

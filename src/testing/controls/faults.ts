@@ -91,8 +91,8 @@ export class Faults {
     checkMatch('faults.on', match, nodes);
     return faultKinds(effect => {
       life.check('faults.on');
-      const fault = this.#make(gone => {
-        this.#requestFaults = this.#requestFaults.filter(one => one !== gone);
+      const fault = this.#make(removed => {
+        this.#requestFaults = this.#requestFaults.filter(one => one !== removed);
       });
       const made = Object.assign(fault, { match, effect });
       this.#requestFaults = [...this.#requestFaults, made];
@@ -111,8 +111,8 @@ export class Faults {
     checkArgument('faults.auditFailure', device, aString);
     if (phase !== undefined) checkArgument('faults.auditFailure phase', phase, oneOf('request', 'response'));
     this.#checkDevice(device);
-    const fault = this.#make(gone => {
-      this.#auditFaults = this.#auditFaults.filter(one => one !== gone);
+    const fault = this.#make(removed => {
+      this.#auditFaults = this.#auditFaults.filter(one => one !== removed);
     });
     const made = Object.assign(fault, { device: device === 'all' ? device : withSlash(device), phase });
     this.#auditFaults = [...this.#auditFaults, made];
@@ -162,8 +162,8 @@ export class Faults {
         'mode',
         `"${mode}" needs raft storage, or file storage of OpenBao 2.6; create the fake with { storage: 'raft' }`,
       );
-    const fault = this.#make(gone => {
-      this.#storageFaults = this.#storageFaults.filter(one => one !== gone);
+    const fault = this.#make(removed => {
+      this.#storageFaults = this.#storageFaults.filter(one => one !== removed);
     });
     const made = Object.assign(fault, { mode, node, ms: stepMs(by) });
     this.#storageFaults = [...this.#storageFaults, made];
@@ -178,8 +178,8 @@ export class Faults {
   rateLimit(perSecond: number): Fault {
     this.#servers.life.check('faults.rateLimit');
     checkArgument('faults.rateLimit perSecond', perSecond, positive);
-    const fault = this.#make(gone => {
-      this.#rateFaults = this.#rateFaults.filter(one => one !== gone);
+    const fault = this.#make(removed => {
+      this.#rateFaults = this.#rateFaults.filter(one => one !== removed);
     });
     const made = Object.assign(fault, { id: ++this.#made, perSecond });
     this.#rateFaults = [...this.#rateFaults, made];

@@ -1,12 +1,12 @@
 import type { LogicalResponse, WrapInfo } from '../endpoint/logical-response.ts';
-import type { Refusal } from '../wire/server-error.ts';
+import type { ErrorResponse } from '../wire/server-error.ts';
 import type { LogicalExchange } from './logical-exchange.ts';
 
 /** What became of a request, for its second line in the audit log. */
 export interface Audited {
-  readonly answer?: LogicalResponse | undefined;
+  readonly response?: LogicalResponse | undefined;
   readonly wrapInfo?: WrapInfo | undefined;
-  readonly refusal?: Refusal | undefined;
+  readonly rejection?: ErrorResponse | undefined;
   readonly isForwarded?: boolean | undefined;
 }
 
@@ -14,7 +14,7 @@ export interface Audited {
 export function auditExchange(
   exchange: LogicalExchange,
   phase: 'request' | 'response',
-  { answer, wrapInfo, refusal, isForwarded }: Audited,
+  { response, wrapInfo, rejection, isForwarded }: Audited,
 ): void {
   const { caller, core, decision, request } = exchange;
   core.audit.log({
@@ -24,9 +24,9 @@ export function auditExchange(
     decision,
     policies: caller ? core.tokens.policiesOf(caller) : [],
     identityPolicies: caller ? core.identity.policiesOf(caller.entity_id) : [],
-    answer,
+    answer: response,
     wrapInfo,
-    error: refusal === undefined ? undefined : (refusal.text ?? ''),
+    error: rejection === undefined ? undefined : (rejection.text ?? ''),
     isForwarded,
   });
 }

@@ -1,7 +1,7 @@
 import { endpointOf } from '../endpoint/route-index.ts';
 import type { Decision } from '../policy/decision.ts';
 import { inCidrs } from '../server/cidr.ts';
-import { multiError, Refusal, refuseMulti } from '../wire/server-error.ts';
+import { ErrorResponse, multiError, multiErrorResponse } from '../wire/server-error.ts';
 import type { LogicalExchange } from './logical-exchange.ts';
 import { neededAccess } from './needed-access.ts';
 
@@ -12,7 +12,7 @@ const open: Decision = { allowed: true, root: false, sudo: false, granting: [] }
  * Finds the token and checks whether its policies allow the request. Returns a refusal instead of throwing it,
  * because it is audited first.
  */
-export function checkAccess(exchange: LogicalExchange): Refusal | undefined {
+export function checkAccess(exchange: LogicalExchange): ErrorResponse | undefined {
   const { core, input, mount } = exchange;
   // Without the engine, nobody knows which paths need a token. The next step says that the fake lacks it.
   if (
@@ -25,38 +25,38 @@ export function checkAccess(exchange: LogicalExchange): Refusal | undefined {
   return checkToken(exchange) ?? checkPolicies(exchange);
 }
 
-function checkToken(exchange: LogicalExchange): Refusal | undefined {
+function checkToken(exchange: LogicalExchange): ErrorResponse | undefined {
   const { core, hit, input, mount, wire } = exchange;
   const { tokens, facts } = core;
   const { clientToken, path } = input;
   const needsNoToken = endpointOf(hit)?.unauthenticated === true;
   const isLogin = needsNoToken && mount?.class === 'auth';
   if (isLogin || (clientToken === '' && needsNoToken)) return undefined;
-  if (clientToken === '') return new Refusal(403, 'permission denied');
+  if (clientToken === '') return new ErrorResponse(403, 'permission denied');
   const found = tokens.find(clientToken);
   const unreadable = found && found.namespace.path !== '' && core.namespaces.unreadable(found.namespace);
-  if (unreadable) return new Refusal(503, `error performing token check: ${unreadable}`);
+  if (unreadable) return new ErrorResponse(503, `error performing token check: ${unreadable}`);
   if (found && found.entity_id !== '' && core.of(found.namespace).identity.isBarred(found.entity_id))
-    return new Refusal(403, 'permission denied');
+    return new ErrorResponse(403, 'permission denied');
   const isBound = found !== undefined && found.bound_cidrs.length > 0;
   if (found === undefined || (isBound && !inCidrs(wire.remoteAddress, found.bound_cidrs))) {
     // most paths that need no token ignore a wrong one; on Vault, those for the web interface check it
     const ignoresToken = facts.openbao || !/^sys\/internal\/(ui\/(mounts|namespaces)|specs\/)/.test(path);
     if (needsNoToken && ignoresToken) return undefined;
-    if (found !== undefined || !facts.invalidTokenText) return new Refusal(403, 'permission denied');
-    return new Refusal(403, multiError('permission denied', 'invalid token'));
+    if (found !== undefined || !facts.invalidTokenText) return new ErrorResponse(403, 'permission denied');
+    return new ErrorResponse(403, multiError('permission denied', 'invalid token'));
   }
   // a path that needs no token does not count its uses
   exchange.caller = needsNoToken ? found : tokens.use(found);
   return undefined;
 }
 
-function checkPolicies(exchange: LogicalExchange): Refusal | undefined {
+function checkPolicies(exchange: LogicalExchange): ErrorResponse | undefined {
   const { core, hit, input } = exchange;
   const endpoint = endpointOf(hit);
   if (exchange.operation === 'update' && hit.kind === 'hit' && hit.endpoint.exists) {
-    const converted = orRefusal(() => exchange.inputFor(hit));
-    if (converted instanceof Refusal) return converted;
+    const converted = catchErrorResponse(() => exchange.inputFor(hit));
+    if (converted instanceof ErrorResponse) return converted;
     if (!hit.endpoint.exists(exchange.callWith(converted))) exchange.operation = 'create';
   }
   if (endpoint?.unauthenticated) {
@@ -64,26 +64,26 @@ function checkPolicies(exchange: LogicalExchange): Refusal | undefined {
     return undefined;
   }
   const { caller, operation } = exchange;
-  if (caller === undefined) return new Refusal(403, 'permission denied');
+  if (caller === undefined) return new ErrorResponse(403, 'permission denied');
   const path = core.pathFor(caller, input.path);
-  if (path === undefined) return refuseMulti('permission denied', 403);
+  if (path === undefined) return multiErrorResponse('permission denied', 403);
   const { data, wrapTtl } = input;
-  const decision = orRefusal(() => core.acl(caller).decide({ operation, path, data, wrapTtl }));
-  if (decision instanceof Refusal) return decision;
+  const decision = catchErrorResponse(() => core.acl(caller).decide({ operation, path, data, wrapTtl }));
+  if (decision instanceof ErrorResponse) return decision;
   const needsSudo = endpoint?.sudo === true && operation !== 'help';
   const isAllowed = decision.allowed && (!needsSudo || decision.root || decision.sudo);
   exchange.decision = isAllowed ? decision : denied;
-  if (!isAllowed) return refuseMulti('permission denied', 403);
+  if (!isAllowed) return multiErrorResponse('permission denied', 403);
   const access = neededAccess(exchange, caller, path);
   if (access) exchange.node.world.onAllowed(access);
   return undefined;
 }
 
-function orRefusal<T>(work: () => T): T | Refusal {
+function catchErrorResponse<T>(work: () => T): T | ErrorResponse {
   try {
     return work();
   } catch (error) {
-    if (error instanceof Refusal) return error;
+    if (error instanceof ErrorResponse) return error;
     throw error;
   }
 }

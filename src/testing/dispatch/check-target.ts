@@ -1,9 +1,9 @@
 import type { FakeNode } from '../cluster/world.ts';
-import { asksForHelp } from '../server/read-request.ts';
+import { isHelpRequest } from '../server/read-request.ts';
 import type { WireRequest, WireResponse } from '../wire/message.ts';
 import { checkBody, mostBodyBytes } from '../wire/parse-body.ts';
 import { errorReply, errorsReply } from '../wire/reply.ts';
-import { Refusal } from '../wire/server-error.ts';
+import { ErrorResponse } from '../wire/server-error.ts';
 import { helpOutside, movedReply, outsideReply } from './outside-api.ts';
 
 /** Paths where Go's router expects a trailing slash. */
@@ -25,13 +25,13 @@ export function checkTarget(wire: WireRequest, { facts, world: { ui } }: FakeNod
     try {
       checkBody(body, facts);
     } catch (error) {
-      if (error instanceof Refusal) return errorReply(error);
+      if (error instanceof ErrorResponse) return errorReply(error);
       throw error;
     }
   }
   if (facts.vault2 && cleanPath(path) !== path)
     return errorsReply(400, 'vault request paths must be canonical and not relative');
-  const help = asksForHelp(wire);
+  const help = isHelpRequest(wire);
   const clean = help ? encoded : cleanPath(encoded);
   if (clean !== encoded) return movedReply(method, clean + query);
   if (path === '/v1/sys' && !help) return movedReply(method, `/v1/sys/${query}`);

@@ -1,6 +1,6 @@
 import { raftIndex } from '../cluster/applied-write.ts';
 import type { FakeNode } from '../cluster/world.ts';
-import { asksForHelp } from '../server/read-request.ts';
+import { isHelpRequest } from '../server/read-request.ts';
 import type { WireRequest, WireResponse } from '../wire/message.ts';
 import { errorsReply } from '../wire/reply.ts';
 
@@ -11,7 +11,7 @@ import { errorsReply } from '../wire/reply.ts';
 export function wantedIndex(node: FakeNode, wire: WireRequest): WireResponse | 'forward' | undefined {
   const { 'x-vault-index': index, 'x-vault-inconsistent': otherwise } = wire.headers;
   if (index === undefined && otherwise === undefined) return undefined;
-  if (!node.facts.tellsRaftIndex || asksForHelp(wire)) return undefined;
+  if (!node.facts.sendsRaftIndex || isHelpRequest(wire)) return undefined;
   if (otherwise !== undefined && otherwise !== 'fail' && otherwise !== 'forward-active-node')
     return errorsReply(400, 'unknown value for "X-Vault-Inconsistent" header');
   const wanted = index ? readIndex(index) : {};
@@ -22,8 +22,8 @@ export function wantedIndex(node: FakeNode, wire: WireRequest): WireResponse | '
   if (wanted.cluster !== group.cluster().id || !/^\d+$/.test(wanted.value ?? '')) return undefined;
   if (BigInt(wanted.value as string) <= BigInt(raftIndex(node))) return undefined;
   if (otherwise === 'forward-active-node') return 'forward';
-  const refusal = errorsReply(429);
-  return { ...refusal, headers: [...refusal.headers, ['Retry-After', '1']] };
+  const response = errorsReply(429);
+  return { ...response, headers: [...response.headers, ['Retry-After', '1']] };
 }
 
 interface Index {

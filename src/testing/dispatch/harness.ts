@@ -218,7 +218,7 @@ export class Harness implements World {
     const strike = this.faults.strike(request, () => kvMountOf(node, wire, request.path));
     const served = this.#serve({ node, wire, request, strike });
     return served.outcome.kind === 'wait' || served.lateMs > 0
-      ? this.#answerLater(
+      ? this.#respondLater(
           { node, wire, request, strike },
           served,
           typeof signal === 'function' ? signal() : signal,
@@ -227,7 +227,7 @@ export class Harness implements World {
   }
 
   /** The request was served already, unless the server has to wait: nothing of it happens after a reset. */
-  async #answerLater(
+  async #respondLater(
     { node, wire, request, strike }: Sent,
     served: Served,
     signal: AbortSignal | undefined,

@@ -12,7 +12,7 @@ import type { LogicalInput } from '../server/read-request.ts';
 import type { ServerCore } from '../server/server-core.ts';
 import type { Storage } from '../storage/storage.ts';
 import type { WireRequest } from '../wire/message.ts';
-import { Refusal } from '../wire/server-error.ts';
+import { ErrorResponse } from '../wire/server-error.ts';
 
 /** A route of an engine that matches path and operation. */
 export type Hit = RouteHit & { readonly kind: 'hit' };
@@ -87,13 +87,13 @@ export class LogicalExchange {
   }
 }
 
-const answerIds = new WeakMap<ServerCore, Random>();
+const bootstrapRequestIds = new WeakMap<ServerCore, Random>();
 
 /** `joinNode` sends answers to check a node_id. Their ids have a stream of their own, so that they shift no seeded id. */
 function requestId(core: ServerCore, path: string): string {
   if (path !== 'sys/storage/raft/bootstrap/answer') return core.random.uuid();
-  const random = answerIds.get(core) ?? seededRandom(path);
-  answerIds.set(core, random);
+  const random = bootstrapRequestIds.get(core) ?? seededRandom(path);
+  bootstrapRequestIds.set(core, random);
   return random.uuid();
 }
 
@@ -122,7 +122,7 @@ class EndpointCall implements Call {
 
   get caller(): TokenEntry {
     const { token } = this.request;
-    if (token === undefined) throw new Refusal(403, 'permission denied');
+    if (token === undefined) throw new ErrorResponse(403, 'permission denied');
     return token;
   }
 

@@ -18,7 +18,11 @@ const rootOnly = /^sys\/(audit|audit-hash|host-info|quotas|config|loggers)(\/.*)
  * Checks the namespace of a request to an unsealed OpenBao. Returns the refusal, or `undefined` if the request may
  * pass.
  */
-export function namespaceRefusal(node: FakeNode, wire: WireRequest, path: string): WireResponse | undefined {
+export function namespaceErrorReply(
+  node: FakeNode,
+  wire: WireRequest,
+  path: string,
+): WireResponse | undefined {
   const named = namespaceHeader(wire);
   if (named === '' && !node.core.namespaces.any) return undefined;
   if (named !== '' && everywhere.test(path)) return undefined;

@@ -2,7 +2,7 @@ import type { WireResponse } from '../wire/message.ts';
 import { errorsReply, redirectReply } from '../wire/reply.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
 
-export interface OutsideAnswers {
+export interface OutsideSettings {
   readonly openbao: boolean;
   /** Whether the web interface is on: `ui = true`, or dev mode. */
   readonly ui: boolean;
@@ -13,7 +13,11 @@ export interface OutsideAnswers {
 /**
  * Answers paths outside `/v1/`: the web interface, or 404. Throws {@link UnsupportedByFake} for the interface itself.
  */
-export function outsideReply(method: string, path: string | undefined, server: OutsideAnswers): WireResponse {
+export function outsideReply(
+  method: string,
+  path: string | undefined,
+  server: OutsideSettings,
+): WireResponse {
   const { openbao, ui, query } = server;
   const isPage = path !== undefined && (path.startsWith('/ui/') || (openbao && path === '/robots.txt'));
   if (isPage && ui) throw new UnsupportedByFake(`${method} ${path} (the web interface)`);

@@ -11,7 +11,7 @@ import {
 import { readRequest } from '../server/read-request.ts';
 import type { WireRequest, WireResponse } from '../wire/message.ts';
 import { errorsReply } from '../wire/reply.ts';
-import { Refusal } from '../wire/server-error.ts';
+import { ErrorResponse } from '../wire/server-error.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
 import { parseGoBool } from '../wire/weak-decode.ts';
 import { auditExchange } from './audit-exchange.ts';
@@ -19,12 +19,12 @@ import { LogicalExchange } from './logical-exchange.ts';
 
 export interface RateVerdict {
   /** The answer if the request is over the limit. */
-  readonly refusal: WireResponse | undefined;
+  readonly rejection: WireResponse | undefined;
   /** Headers about the limit, if the configuration turns them on. */
   readonly headers: readonly (readonly [name: string, value: string])[];
 }
 
-const unlimited: RateVerdict = { refusal: undefined, headers: [] };
+const unlimited: RateVerdict = { rejection: undefined, headers: [] };
 
 /** Counts a request against the rate limit of its path. Each node counts on its own, and only the active one has faults. */
 export function countRequest(node: FakeNode, wire: WireRequest, path: string): RateVerdict {
@@ -39,18 +39,18 @@ export function countRequest(node: FakeNode, wire: WireRequest, path: string): R
     throw new UnsupportedByFake('rate limits of requests in a namespace');
   }
   const config = quotaConfig(core.store);
-  const asked = isListing(wire) && !path.endsWith('/') ? `${path}/` : path;
-  if (isExempt(config, asked)) return unlimited;
+  const requestPath = isListing(wire) && !path.endsWith('/') ? `${path}/` : path;
+  if (isExempt(config, requestPath)) return unlimited;
   const verdict =
     overFault(node, faults, wire.remoteAddress) ??
-    overRule(node, rules, { asked, address: wire.remoteAddress });
+    overRule(node, rules, { requestPath, address: wire.remoteAddress });
   if (verdict === undefined) return unlimited;
   const { allowed, headers } = verdict;
   const shown = config.responseHeaders ? headers : [];
-  if (allowed) return { refusal: undefined, headers: shown };
-  const text = `request path ${JSON.stringify(asked)}: rate limit quota exceeded`;
+  if (allowed) return { rejection: undefined, headers: shown };
+  const text = `request path ${JSON.stringify(requestPath)}: rate limit quota exceeded`;
   if (config.auditLogging && core.audit.on) auditRejection(node, wire, path, text);
-  return { refusal: errorsReply(429, text), headers: shown };
+  return { rejection: errorsReply(429, text), headers: shown };
 }
 
 /** The request is rejected before its token and its mount are looked up, so its only line has neither. */
@@ -62,10 +62,10 @@ function auditRejection(node: FakeNode, wire: WireRequest, path: string, text: s
       mount: undefined,
       hit: { kind: 'no-path' },
     });
-    auditExchange(exchange, 'request', { refusal: new Refusal(429, text) });
+    auditExchange(exchange, 'request', { rejection: new ErrorResponse(429, text) });
   } catch (error) {
     // The response is 429 also if the body is malformed or no device works.
-    if (!(error instanceof Refusal)) throw error;
+    if (!(error instanceof ErrorResponse)) throw error;
   }
 }
 
@@ -79,9 +79,9 @@ interface Taken {
 function overRule(
   node: FakeNode,
   rules: readonly QuotaRule[],
-  { asked, address }: { readonly asked: string; readonly address: string },
+  { requestPath, address }: { readonly requestPath: string; readonly address: string },
 ): Taken | undefined {
-  const rule = ruleFor(rules, node.core.mounts.matching(asked), asked);
+  const rule = ruleFor(rules, node.core.mounts.matching(requestPath), requestPath);
   return rule && take(node, rule, address);
 }
 

@@ -5,9 +5,9 @@ import type { LogicalResponse } from '../endpoint/logical-response.ts';
 import { frameWarnings } from '../endpoint/parameter-warnings.ts';
 import { endpointOf } from '../endpoint/route-index.ts';
 import { checkOwnSeal } from '../server/in-namespace.ts';
-import { Refusal, refuse, refuseMulti } from '../wire/server-error.ts';
+import { ErrorResponse, errorResponse, multiErrorResponse } from '../wire/server-error.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
-import { answerHelp } from './help/path-help.ts';
+import { helpResponse } from './help/path-help.ts';
 import type { Hit, LogicalExchange } from './logical-exchange.ts';
 
 /** Calls the endpoint that the path leads to. Throws the server's refusal if there is none. */
@@ -15,16 +15,19 @@ export function runEndpoint(exchange: LogicalExchange): LogicalResponse | undefi
   const { core, hit, input, mount, node, operation, wire } = exchange;
   const { path } = input;
   if (mount === undefined || isAboutClosedNamespace(exchange))
-    throw refuse(`no handler for route ${JSON.stringify(path)}. route entry not found.`, 404);
+    throw errorResponse(`no handler for route ${JSON.stringify(path)}. route entry not found.`, 404);
   if (mount.dead)
-    throw refuse(`no handler for route ${JSON.stringify(path)}. route entry found, but backend is nil.`, 404);
+    throw errorResponse(
+      `no handler for route ${JSON.stringify(path)}. route entry found, but backend is nil.`,
+      404,
+    );
   const engine = core.servingEngineOf(mount, path);
   if (engine === undefined) throw new UnsupportedByFake(`${wire.method} /${path} (a ${mount.type} mount)`);
   const isStub = core.stubOf(mount, path) !== undefined;
   if (operation === 'help') {
     const { facts } = node;
     const { storageType, diagnostics } = node.world;
-    return answerHelp({
+    return helpResponse({
       facts,
       mount,
       engine,
@@ -37,14 +40,14 @@ export function runEndpoint(exchange: LogicalExchange): LogicalResponse | undefi
   if (core.namespace.path !== '') checkOwnSeal(path, namespaceKeys(node, core) !== undefined);
   if (hit.kind === 'hit') {
     if (core.facts.vault2 && !isStub) checkNewFields(exchange);
-    const answer = hit.endpoint.run(exchange.callWith(checkedInput(exchange, hit)));
-    return withParameterWarnings(exchange, hit, answer);
+    const response = hit.endpoint.run(exchange.callWith(checkedInput(exchange, hit)));
+    return withParameterWarnings(exchange, hit, response);
   }
   if (engine.unmatched && operation !== 'header') return engine.unmatched(exchange.callWith(input.data));
-  if (hit.kind === 'no-path' && !engine.unmatched) throw refuseMulti('unsupported path', 404);
+  if (hit.kind === 'no-path' && !engine.unmatched) throw multiErrorResponse('unsupported path', 404);
   throw endpointOf(hit)?.unauthenticated
-    ? refuse('unsupported operation', 405)
-    : refuseMulti('unsupported operation', 405);
+    ? errorResponse('unsupported operation', 405)
+    : multiErrorResponse('unsupported operation', 405);
 }
 
 /** Whether a request is about a token of a sealed namespace. */
@@ -68,7 +71,7 @@ function checkedInput(exchange: LogicalExchange, hit: Hit): Call['input'] {
   try {
     return exchange.inputFor(hit);
   } catch (error) {
-    throw error instanceof Refusal ? refuse(`Field validation failed: ${error.text}`) : error;
+    throw error instanceof ErrorResponse ? errorResponse(`Field validation failed: ${error.text}`) : error;
   }
 }
 
@@ -76,14 +79,16 @@ function checkedInput(exchange: LogicalExchange, hit: Hit): Call['input'] {
 function withParameterWarnings(
   { input: { data } }: LogicalExchange,
   { endpoint, params }: Hit,
-  answer: LogicalResponse | undefined,
+  response: LogicalResponse | undefined,
 ): LogicalResponse | undefined {
   const names = Object.keys(data);
-  if (answer === undefined || answer.raw || names.length === 0) return answer;
+  if (response === undefined || response.raw || names.length === 0) return response;
   const replaced = names.filter(name => Object.hasOwn(params, name)).sort();
   const ignored = endpoint.freeForm
     ? []
     : ignoredNames(endpoint.fields, data).filter(name => !Object.hasOwn(params, name));
   const warnings = frameWarnings(ignored, replaced);
-  return warnings.length === 0 ? answer : { ...answer, warnings: [...(answer.warnings ?? []), ...warnings] };
+  return warnings.length === 0
+    ? response
+    : { ...response, warnings: [...(response.warnings ?? []), ...warnings] };
 }

@@ -3,7 +3,7 @@ import { namespaceHeader } from '../server/namespace-target.ts';
 import { readRequest } from '../server/read-request.ts';
 import type { WireRequest, WireResponse } from '../wire/message.ts';
 import { errorReply, errorsReply } from '../wire/reply.ts';
-import { Refusal } from '../wire/server-error.ts';
+import { ErrorResponse } from '../wire/server-error.ts';
 import { parseGoBool } from '../wire/weak-decode.ts';
 
 /**
@@ -19,7 +19,7 @@ export function sealedReply(node: FakeNode, wire: WireRequest, path: string): Wi
       readRequest(wire, path, path.startsWith('sys/storage/raft/snapshot'), facts);
     else checkList(wire);
   } catch (error) {
-    if (error instanceof Refusal) return errorReply(error);
+    if (error instanceof ErrorResponse) return errorReply(error);
     throw error;
   }
   return errorsReply(503, 'Vault is sealed');
@@ -29,5 +29,5 @@ function checkList({ method, target }: WireRequest): void {
   const mark = target.indexOf('?');
   if (method !== 'GET' || mark === -1) return;
   const list = new URLSearchParams(target.slice(mark + 1)).get('list') ?? '';
-  if (list !== '' && parseGoBool(list) === undefined) throw new Refusal(400, null);
+  if (list !== '' && parseGoBool(list) === undefined) throw new ErrorResponse(400, null);
 }

@@ -1,7 +1,7 @@
 import { ForwardToActive } from '../cluster/forward-to-active.ts';
 import { hasStandbyReads } from '../cluster/standby-reads.ts';
 import type { FakeNode, World } from '../cluster/world.ts';
-import { asksForHelp, clientToken } from '../server/read-request.ts';
+import { clientToken, isHelpRequest } from '../server/read-request.ts';
 import type { ServerCore } from '../server/server-core.ts';
 import type { WireRequest, WireResponse } from '../wire/message.ts';
 import { errorsReply, redirectReply } from '../wire/reply.ts';
@@ -26,19 +26,19 @@ export function serveOnStandby(
 ): WireResponse {
   const readsOwnCopy = hasStandbyReads(node.world);
   const ownLimit = readsOwnCopy && node.hasRateLimits ? countRequest(node, wire, path) : undefined;
-  if (ownLimit?.refusal) return withLimit(ownLimit.refusal, ownLimit);
-  if (readsOwnCopy && asksForHelp(wire)) return helpOnStandby(node, wire, path, serve);
+  if (ownLimit?.rejection) return withLimit(ownLimit.rejection, ownLimit);
+  if (readsOwnCopy && isHelpRequest(wire)) return helpOnStandby(node, wire, path, serve);
   const active = node.reachableActive();
   const known = node.world.nodes.find(one => one.id === node.state.knows);
   if (path === 'sys/wrapping/wrap' && readsOwnCopy && wire.method !== 'GET') {
     // the server takes this for a read, and fails when it has to store the token
     return errorsReply(500, 'internal error');
   }
-  const own = ownAnswer(node, wire, path, serve);
+  const own = serveLocally(node, wire, path, serve);
   if (typeof own === 'object') return withLimit(own, ownLimit);
   if (readsOwnCopy && ofTheNode.test(path) && wire.method === 'GET')
     return errorsReply(400, 'cannot forward local-only request');
-  const wants307 = asksFor307(node, wire, path);
+  const wants307 = requestsRedirect(node, wire, path);
   if (known === undefined) {
     return wants307 && !neverForwarded(path, node.world)
       ? errorsReply(503, 'no active Vault instance found')
@@ -48,7 +48,7 @@ export function serveOnStandby(
   const limit = active.hasRateLimits ? countRequest(active, wire, path) : undefined;
   const forward = (): WireResponse => serve(active, active.core, wire, path);
   const response =
-    limit?.refusal ??
+    limit?.rejection ??
     (own === 'attempted' ? forward() : auditForwarded({ standby: node, active }, wire, forward));
   return withLimit(response, limit);
 }
@@ -58,7 +58,7 @@ function withLimit(response: WireResponse, limit: RateVerdict | undefined): Wire
 }
 
 /** Answers from the standby's own copy. Returns `attempted` if that needed a write, and `undefined` if it did not try. */
-function ownAnswer(
+function serveLocally(
   node: FakeNode,
   wire: WireRequest,
   path: string,
@@ -86,11 +86,11 @@ function helpOnStandby(node: FakeNode, wire: WireRequest, path: string, serve: S
 }
 
 /** Whether a standby can answer without the active node. */
-export function answersHere(node: FakeNode, wire: WireRequest, path: string): boolean {
-  return readsHere(node, wire, path) || (hasStandbyReads(node.world) && asksForHelp(wire));
+export function servesLocally(node: FakeNode, wire: WireRequest, path: string): boolean {
+  return readsHere(node, wire, path) || (hasStandbyReads(node.world) && isHelpRequest(wire));
 }
 
-export function asksFor307(node: FakeNode, wire: WireRequest, path: string): boolean {
+export function requestsRedirect(node: FakeNode, wire: WireRequest, path: string): boolean {
   return (wire.headers['x-vault-no-request-forwarding'] ?? '') !== '' || neverForwarded(path, node.world);
 }
 

@@ -5,7 +5,7 @@ import { rawHandler } from '../sys/raw-handlers.ts';
 import { openMetrics } from '../sys/status/metrics.ts';
 import type { WireRequest, WireResponse } from '../wire/message.ts';
 import { errorReply } from '../wire/reply.ts';
-import { Refusal } from '../wire/server-error.ts';
+import { ErrorResponse } from '../wire/server-error.ts';
 import { onFaultyStorage } from './faulty-storage.ts';
 
 /**
@@ -23,7 +23,7 @@ export function serveRaw(node: FakeNode, wire: WireRequest, path: string): WireR
     const response = onFaultyStorage(node, () => handler(node, wire));
     return rawPath === path ? response : withoutNewline(response);
   } catch (error) {
-    if (error instanceof Refusal) return errorReply(error);
+    if (error instanceof ErrorResponse) return errorReply(error);
     if (error instanceof StorageFailure) throw error.unsupported(`${wire.method} /${path}`);
     throw error;
   }

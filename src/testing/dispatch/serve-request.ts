@@ -9,14 +9,14 @@ import { type RouteHit, routeIndexOf } from '../endpoint/route-index.ts';
 import { checkLeaseId } from '../server/check-lease-id.ts';
 import { checkInNamespace } from '../server/in-namespace.ts';
 import { namespaceTarget } from '../server/namespace-target.ts';
-import { asksForHelp, type LogicalInput, readRequest } from '../server/read-request.ts';
+import { isHelpRequest, type LogicalInput, readRequest } from '../server/read-request.ts';
 import type { ServerCore } from '../server/server-core.ts';
 import { StorageFailure } from '../server/storage-failure.ts';
 import { wrappingToken } from '../server/wrapping.ts';
 import { isCeremony } from '../sys/keys/ceremonies-with-token.ts';
 import type { WireOutcome, WireRequest, WireResponse } from '../wire/message.ts';
 import { emptyReply, errorReply, errorsReply } from '../wire/reply.ts';
-import { Refusal, refuse, refuseMulti } from '../wire/server-error.ts';
+import { ErrorResponse, errorResponse, multiErrorResponse } from '../wire/server-error.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
 import { type Audited, auditExchange } from './audit-exchange.ts';
 import { checkAccess } from './check-access.ts';
@@ -26,15 +26,15 @@ import { wantedIndex } from './consistency-headers.ts';
 import { onFaultyStorage } from './faulty-storage.ts';
 import { helpHit } from './help/path-help.ts';
 import { LogicalExchange, unmounted } from './logical-exchange.ts';
-import { namespaceRefusal } from './namespace-error.ts';
+import { namespaceErrorReply } from './namespace-error.ts';
 import { countRequest } from './rate-limit.ts';
 import { runEndpoint } from './run-endpoint.ts';
 import { sealedReply } from './sealed-reply.ts';
-import { answersHere, serveOnStandby } from './serve-on-standby.ts';
+import { serveOnStandby, servesLocally } from './serve-on-standby.ts';
 import { serveRaw } from './serve-raw.ts';
 import { stallForwarding } from './stall-forwarding.ts';
-import { waitForCluster, waitForLines } from './wait-for-cluster.ts';
-import { isEmpty, isSnapshotPath, writeAnswer } from './write-response.ts';
+import { waitForCluster, waitForUnclog } from './wait-for-cluster.ts';
+import { isEmpty, isSnapshotPath, writeLogicalResponse } from './write-response.ts';
 
 /**
  * What happens to a request that has reached a server, step by step. Each step answers the request or lets it pass to
@@ -44,16 +44,16 @@ export function serveRequest(node: FakeNode, wire: WireRequest): WireOutcome {
   const { state, world } = node;
 
   // 1. A process that was killed refuses connections, a paused one does not answer.
-  if (!state.alive) return refused;
+  if (!state.alive) return connectionRefused;
   if (state.paused) return { kind: 'wait' };
 
   // 2. What has fallen due since the last request happens now: elections, promotions, expired tokens and leases.
   settle(world);
-  if (!state.alive) return refused;
+  if (!state.alive) return connectionRefused;
 
   // 3. A request from a web page needs an allowed origin.
   const cors = wire.headers['origin'] ? corsVerdict(node, wire) : undefined;
-  const outcome = cors?.instead ? answered(cors.instead) : serveTarget(node, wire);
+  const outcome = cors?.instead ? responded(cors.instead) : serveTarget(node, wire);
 
   const namespace = wire.headers['x-vault-namespace'];
   const echoesNamespace = namespace && !(outcome.kind === 'response' && outcome.response.status === 413);
@@ -69,13 +69,13 @@ function serveTarget(node: FakeNode, wire: WireRequest): WireOutcome {
   // 4. A standby that has not yet applied the writes the client wants to see refuses, or forwards.
   if (headers['x-vault-index'] !== undefined || headers['x-vault-inconsistent'] !== undefined) {
     const wanted = wantedIndex(node, wire);
-    if (wanted === 'forward') return forwardWhole(node, wire);
-    if (wanted) return answered(wanted);
+    if (wanted === 'forward') return forwardUnchanged(node, wire);
+    if (wanted) return responded(wanted);
   }
 
   // 5. The HTTP server in front refuses unreadable paths, redirects to clean ones, and answers outside of /v1/.
   const path = checkTarget(wire, node);
-  if (typeof path !== 'string') return answered(path);
+  if (typeof path !== 'string') return responded(path);
 
   // 6. A server that loads a restored snapshot does not answer until it is done.
   if (node.state.muteUntilMs > node.world.clock.now())
@@ -83,39 +83,39 @@ function serveTarget(node: FakeNode, wire: WireRequest): WireOutcome {
 
   // 7. The active server counts the request against its rate limits.
   const limit = node.isActive && node.hasRateLimits ? countRequest(node, wire, path) : undefined;
-  const outcome = limit?.refusal ? answered(limit.refusal) : servePath(node, wire, path);
+  const outcome = limit?.rejection ? responded(limit.rejection) : servePath(node, wire, path);
   return limit ? withHeaders(outcome, limit.headers) : outcome;
 }
 
 function servePath(node: FakeNode, wire: WireRequest, path: string): WireOutcome {
   // 8. The namespace exists, is neither sealed nor locked, and has this path.
-  const closed = node.isOpen && mayBeInNamespace(node.core, wire) && namespaceRefusal(node, wire, path);
-  if (closed) return answered(closed);
+  const closed = node.isOpen && mayBeInNamespace(node.core, wire) && namespaceErrorReply(node, wire, path);
+  if (closed) return responded(closed);
 
-  if (asksForHelp(wire)) {
-    if (!node.isOpen) return answered(errorsReply(503, 'Vault is sealed'));
-    const untilMs = waitForLines(node, wire, path);
-    return untilMs === undefined ? answered(serveMounted(node, wire, path)) : { kind: 'wait', untilMs };
+  if (isHelpRequest(wire)) {
+    if (!node.isOpen) return responded(errorsReply(503, 'Vault is sealed'));
+    const untilMs = waitForUnclog(node, wire, path);
+    return untilMs === undefined ? responded(serveMounted(node, wire, path)) : { kind: 'wait', untilMs };
   }
 
   // 9. Some endpoints of sys/ also work on a sealed server: init, unseal, health and others.
   // For a rekey and a root token, the version of the active server decides whether they are among them.
   if (isCeremony(path) && node.reachableActive()?.facts.vault2 === !node.facts.vault2)
-    return forwardWhole(node, wire);
+    return forwardUnchanged(node, wire);
   const raw = path.includes('sys/') ? serveRaw(node, wire, path) : undefined;
-  if (raw) return answered(raw);
+  if (raw) return responded(raw);
 
   // 10. All others need an unsealed server.
-  if (!node.isOpen) return answered(sealedReply(node, wire, path));
+  if (!node.isOpen) return responded(sealedReply(node, wire, path));
 
   // 11. A write waits for a quorum, a forwarded request for the connection to the active server.
   const isSteady = node.isActive && node.group?.state.leaseEndsMs === undefined;
   const untilMs = isSteady ? undefined : waitForCluster(node, wire, path);
   if (untilMs === Number.POSITIVE_INFINITY) return { kind: 'wait' };
   if (untilMs !== undefined) return { kind: 'wait', untilMs };
-  const stalled = isSteady || answersHere(node, wire, path) ? undefined : stallForwarding(node, wire, path);
+  const stalled = isSteady || servesLocally(node, wire, path) ? undefined : stallForwarding(node, wire, path);
 
-  return stalled ?? answered(serveMounted(node, wire, path));
+  return stalled ?? responded(serveMounted(node, wire, path));
 }
 
 /** Serves a request for a mounted engine: on the active server, or on a standby, which may forward it or redirect. */
@@ -145,7 +145,7 @@ export function serveLogical(
     if (input.path.startsWith('sys/leases/')) checkLeaseId(input, core.facts);
     exchange = findEndpoint({ node, core: coreFor(core, target.namespace, input), wire }, input);
   } catch (error) {
-    if (error instanceof Refusal) return errorReply(error);
+    if (error instanceof ErrorResponse) return errorReply(error);
     throw error;
   }
   try {
@@ -162,18 +162,18 @@ export function serveLogical(
 function respond(exchange: LogicalExchange): WireResponse {
   const { core } = exchange;
   try {
-    return writeAnswer(exchange, answerOf(exchange));
+    return writeLogicalResponse(exchange, responseOf(exchange));
   } catch (error) {
-    if (error instanceof Refusal) return errorReply(error);
+    if (error instanceof ErrorResponse) return errorReply(error);
     // the only write before the endpoint runs counts the uses of a token
-    if (error instanceof StorageFailure) return errorReply(refuseMulti('internal error'));
+    if (error instanceof StorageFailure) return errorReply(multiErrorResponse('internal error'));
     throw error;
   } finally {
     if (exchange.caller?.num_uses === -1) core.tokens.revoke(exchange.caller);
   }
 }
 
-function answerOf(exchange: LogicalExchange): LogicalResponse | undefined {
+function responseOf(exchange: LogicalExchange): LogicalResponse | undefined {
   const { core, input, mount, node } = exchange;
   const audit = (phase: 'request' | 'response', what: Audited): void => {
     if (core.audit.on) auditExchange(exchange, phase, what);
@@ -181,33 +181,34 @@ function answerOf(exchange: LogicalExchange): LogicalResponse | undefined {
   checkFirst(exchange);
 
   // 14. The token is valid, and its policies allow the request.
-  const refusal = checkAccess(exchange);
+  const rejection = checkAccess(exchange);
 
   // 15. The request is audited, also when it is refused.
-  audit('request', { refusal });
-  if (refusal) {
-    audit('response', { refusal });
-    throw refusal;
+  audit('request', { rejection });
+  if (rejection) {
+    audit('response', { rejection });
+    throw rejection;
   }
   try {
     // 16. The endpoint runs.
     const writes = node.group?.store.writes;
-    let answer = runEndpoint(exchange);
+    let response = runEndpoint(exchange);
     if (mount && writes !== node.group?.store.writes) crashStandbysWithout(mount, node);
-    if (answer && exchange.isList) answer = withoutEmptyKeys(answer);
+    if (response && exchange.isList) response = withoutEmptyKeys(response);
 
     // 17. A login gets its token, a secret its lease, and the answer is wrapped if the client asked for it.
-    if (answer?.login || answer?.lease) answer = issueWhatWasGranted(exchange, answer);
-    const asksToWrap = input.wrapTtl > 0 && answer !== undefined && !isEmpty(answer) && !answer.wrapInfo;
-    const wrapInfo = asksToWrap ? wrap(exchange, answer as LogicalResponse) : answer?.wrapInfo;
+    if (response?.login || response?.lease) response = issueWhatWasGranted(exchange, response);
+    const shouldWrap =
+      input.wrapTtl > 0 && response !== undefined && !isEmpty(response) && !response.wrapInfo;
+    const wrapInfo = shouldWrap ? wrap(exchange, response as LogicalResponse) : response?.wrapInfo;
 
     // 18. The answer is audited before the client gets it.
-    audit('response', { answer, wrapInfo });
-    return asksToWrap && wrapInfo ? { wrapInfo } : answer;
+    audit('response', { response, wrapInfo });
+    return shouldWrap && wrapInfo ? { wrapInfo } : response;
   } catch (thrown) {
     if (thrown instanceof ForwardToActive) audit('response', { isForwarded: true });
-    const error = thrown instanceof StorageFailure ? unwritten(exchange, thrown) : thrown;
-    if (error instanceof Refusal) audit('response', { refusal: error });
+    const error = thrown instanceof StorageFailure ? storageErrorResponse(exchange, thrown) : thrown;
+    if (error instanceof ErrorResponse) audit('response', { rejection: error });
     throw error;
   }
 }
@@ -216,7 +217,7 @@ function answerOf(exchange: LogicalExchange): LogicalResponse | undefined {
 function checkFirst({ core, input, isList, operation }: LogicalExchange): void {
   const { clientToken, data, path } = input;
   if ((operation === 'update' || operation === 'patch') && path.endsWith('/'))
-    throw refuse("cannot write to a path ending in '/'");
+    throw errorResponse("cannot write to a path ending in '/'");
   if (/^sys\/wrapping\/(lookup|unwrap|rewrap)$/.test(path) && !isList)
     wrappingToken(core, clientToken, data['token']);
 }
@@ -254,35 +255,35 @@ function mayBeInNamespace({ facts, hasNamespaces }: ServerCore, { headers }: Wir
 }
 
 /** The server's refusal when its storage did not take a write. */
-function unwritten(exchange: LogicalExchange, failure: StorageFailure): Refusal {
+function storageErrorResponse(exchange: LogicalExchange, failure: StorageFailure): ErrorResponse {
   const { core, input, isList, mount = unmounted, operation, wire } = exchange;
-  if ((operation === 'read' || isList) && input.wrapTtl > 0) return new Refusal(500, 'internal error');
+  if ((operation === 'read' || isList) && input.wrapTtl > 0) return new ErrorResponse(500, 'internal error');
   const type = mount.type === 'kv' ? `kv${mount.options?.['version'] ?? 1}` : mount.type;
-  return failure.refusal(`${operation} ${type}/${input.path.slice(mount.path.length)}`, {
-    asked: `${wire.method} /${input.path}`,
+  return failure.toErrorResponse(`${operation} ${type}/${input.path.slice(mount.path.length)}`, {
+    requestLine: `${wire.method} /${input.path}`,
     openbao: core.facts.openbao,
   });
 }
 
 /** Forwards a request unchanged, even if it is about this server. */
-function forwardWhole(node: FakeNode, wire: WireRequest): WireOutcome {
+function forwardUnchanged(node: FakeNode, wire: WireRequest): WireOutcome {
   let outcome = stallForwarding(node, wire, '');
   if (outcome) return outcome;
   const response = onActive(node, wire, active => {
     outcome = serveTarget(active, wire);
     return emptyReply(200);
   });
-  return outcome ?? answered(response);
+  return outcome ?? responded(response);
 }
 
-const refused: WireOutcome = { kind: 'cut', code: 'ECONNREFUSED' };
+const connectionRefused: WireOutcome = { kind: 'cut', code: 'ECONNREFUSED' };
 
-function answered(response: WireResponse): WireOutcome {
+function responded(response: WireResponse): WireOutcome {
   return { kind: 'response', response };
 }
 
 function withHeaders(outcome: WireOutcome, headers: WireResponse['headers']): WireOutcome {
   if (outcome.kind !== 'response' || headers.length === 0) return outcome;
   const { response } = outcome;
-  return answered({ ...response, headers: [...response.headers, ...headers] });
+  return responded({ ...response, headers: [...response.headers, ...headers] });
 }

@@ -2,7 +2,7 @@ import { settle } from '../cluster/settle.ts';
 import type { FakeNode } from '../cluster/world.ts';
 import type { WireOutcome, WireRequest } from '../wire/message.ts';
 import { errorsReply, redirectReply } from '../wire/reply.ts';
-import { asksFor307 } from './serve-on-standby.ts';
+import { requestsRedirect } from './serve-on-standby.ts';
 
 /**
  * Holds a request that a standby forwards to a frozen leader. It is served if the leader resumes first. Otherwise the
@@ -10,7 +10,7 @@ import { asksFor307 } from './serve-on-standby.ts';
  */
 export function stallForwarding(node: FakeNode, wire: WireRequest, path: string): WireOutcome | undefined {
   const frozen = knownLeader(node);
-  if (!frozen?.state.paused || asksFor307(node, wire, path)) return undefined;
+  if (!frozen?.state.paused || requestsRedirect(node, wire, path)) return undefined;
   // A restart replaces the state, so this one keeps telling whether the process that holds the request is alive.
   const { state, world } = node;
   const resume = (): WireOutcome | undefined => {

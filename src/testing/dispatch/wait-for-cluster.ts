@@ -1,10 +1,10 @@
 import type { FakeNode } from '../cluster/world.ts';
 import type { WireRequest } from '../wire/message.ts';
-import { answersHere, asksFor307 } from './serve-on-standby.ts';
+import { requestsRedirect, servesLocally } from './serve-on-standby.ts';
 
 /** When a request can be served that has to wait for the cluster. `undefined`: now. `Infinity`: nobody knows. */
 export function waitForCluster(node: FakeNode, wire: WireRequest, path: string): number | undefined {
-  return waitForQuorum(node, wire) ?? waitForLines(node, wire, path);
+  return waitForQuorum(node, wire) ?? waitForUnclog(node, wire, path);
 }
 
 /** A write to a leader without a quorum waits until the leader gives up. */
@@ -15,11 +15,11 @@ function waitForQuorum(node: FakeNode, { method }: WireRequest): number | undefi
 }
 
 /** A forwarded request waits while the traffic between the two nodes is clogged. */
-export function waitForLines(node: FakeNode, wire: WireRequest, path: string): number | undefined {
+export function waitForUnclog(node: FakeNode, wire: WireRequest, path: string): number | undefined {
   const known = node.world.nodes.find(({ id }) => id === node.state.knows);
   if (known === undefined || known === node || !known.isActive || known.group !== node.group)
     return undefined;
   if (!node.isConnectedTo(known) || !node.isCloggedWith(known)) return undefined;
-  if (asksFor307(node, wire, path) || answersHere(node, wire, path)) return undefined;
+  if (requestsRedirect(node, wire, path) || servesLocally(node, wire, path)) return undefined;
   return Math.max(node.state.cloggedUntilMs ?? 0, known.state.cloggedUntilMs ?? 0);
 }

@@ -10,43 +10,46 @@ import { emptyReply, errorsReply, jsonReply, rawReply, textReply } from '../wire
 import type { LogicalExchange } from './logical-exchange.ts';
 
 /** Writes what an endpoint answered as HTTP: status, headers and the JSON that every answer has around its data. */
-export function writeAnswer(exchange: LogicalExchange, answer: LogicalResponse | undefined): WireResponse {
-  const response = writeBody(exchange, answer);
+export function writeLogicalResponse(
+  exchange: LogicalExchange,
+  response: LogicalResponse | undefined,
+): WireResponse {
+  const reply = writeBody(exchange, response);
   const { facts } = exchange.core;
-  const hasIndex = facts.tellsRaftIndex && exchange.node.world.storageType === 'raft';
-  return hasIndex ? withRaftIndex(exchange, response, answer?.raw !== undefined) : response;
+  const hasIndex = facts.sendsRaftIndex && exchange.node.world.storageType === 'raft';
+  return hasIndex ? withRaftIndex(exchange, reply, response?.raw !== undefined) : reply;
 }
 
-function writeBody(exchange: LogicalExchange, answer: LogicalResponse | undefined): WireResponse {
+function writeBody(exchange: LogicalExchange, response: LogicalResponse | undefined): WireResponse {
   const { core, operation } = exchange;
-  if (operation === 'help' && answer?.data) return jsonReply(200, answer.data);
-  if (answer?.wrapInfo) return textReply(200, `${wrappedEnvelope(answer.wrapInfo, core.facts)}\n`);
-  if (answer?.raw) return rawReply(answer.status ?? 200, answer.raw);
-  if (answer === undefined || isEmpty(answer)) {
-    if (answer?.status) return answer.status === 404 ? errorsReply(404) : emptyReply(answer.status);
+  if (operation === 'help' && response?.data) return jsonReply(200, response.data);
+  if (response?.wrapInfo) return textReply(200, `${wrappedEnvelope(response.wrapInfo, core.facts)}\n`);
+  if (response?.raw) return rawReply(response.status ?? 200, response.raw);
+  if (response === undefined || isEmpty(response)) {
+    if (response?.status) return response.status === 404 ? errorsReply(404) : emptyReply(response.status);
     const reads = ['read', 'list', 'scan', 'patch'].includes(operation);
     return reads ? errorsReply(404) : emptyReply(204);
   }
-  if (!answer.status && isEmptyList(exchange, answer)) {
+  if (!response.status && isEmptyList(exchange, response)) {
     // an empty list is 404, an empty scan is not
     if (operation === 'list') return errorsReply(404);
-    return textReply(200, `${envelope(exchange, { ...answer, data: {} })}\n`);
+    return textReply(200, `${envelope(exchange, { ...response, data: {} })}\n`);
   }
   // an answer with its own status is written by the engine: without some warnings, and without a newline
-  return answer.status === undefined
-    ? textReply(200, `${envelope(exchange, answer)}\n`)
-    : textReply(answer.status, envelope(exchange, withoutFrameWarnings(answer)));
+  return response.status === undefined
+    ? textReply(200, `${envelope(exchange, response)}\n`)
+    : textReply(response.status, envelope(exchange, withoutFrameWarnings(response)));
 }
 
 /** Whether there is nothing to write. */
-export function isEmpty(answer: LogicalResponse): boolean {
+export function isEmpty(response: LogicalResponse): boolean {
   return (
-    answer.data === undefined &&
-    answer.auth === undefined &&
-    answer.leaseId === undefined &&
-    answer.raw === undefined &&
-    answer.wrapInfo === undefined &&
-    !answer.warnings?.length
+    response.data === undefined &&
+    response.auth === undefined &&
+    response.leaseId === undefined &&
+    response.raw === undefined &&
+    response.wrapInfo === undefined &&
+    !response.warnings?.length
   );
 }
 
@@ -59,21 +62,23 @@ export function isEmptyList(
   return keys === undefined || keys === null || (Array.isArray(keys) && keys.length === 0);
 }
 
-function withoutFrameWarnings(answer: LogicalResponse): LogicalResponse {
-  const { warnings } = answer;
-  return warnings ? { ...answer, warnings: warnings.filter(warning => !isFrameWarning(warning)) } : answer;
+function withoutFrameWarnings(response: LogicalResponse): LogicalResponse {
+  const { warnings } = response;
+  return warnings
+    ? { ...response, warnings: warnings.filter(warning => !isFrameWarning(warning)) }
+    : response;
 }
 
 /** The JSON around every answer: request id, lease, data, warnings, auth. */
-export function envelope({ core, hit, mount, request }: LogicalExchange, answer: LogicalResponse): string {
-  const { data = null, leaseId = '', renewable = false, leaseDuration = 0, auth } = answer;
-  const warnings = answer.warnings?.length ? answer.warnings : answer.listsNoWarnings ? [] : null;
-  let text = `{${answer.onTop && data ? onTop(data) : ''}"request_id":"${request.id}"`;
+export function envelope({ core, hit, mount, request }: LogicalExchange, response: LogicalResponse): string {
+  const { data = null, leaseId = '', renewable = false, leaseDuration = 0, auth } = response;
+  const warnings = response.warnings?.length ? response.warnings : response.listsNoWarnings ? [] : null;
+  let text = `{${response.onTop && data ? onTop(data) : ''}"request_id":"${request.id}"`;
   text += `,"lease_id":${writeGoJson(leaseId)},"renewable":${renewable},"lease_duration":${leaseDuration}`;
   text += `,"data":${writeGoJson(data)},"wrap_info":null,"warnings":${writeGoJson(warnings)}`;
   text += `,"auth":${auth ? writeGoJson(authMember(auth)) : 'null'}`;
   if (!core.facts.mountType) return `${text}}`;
-  const isNameless = answer.status !== undefined || endpointOf(hit)?.unauthenticated;
+  const isNameless = response.status !== undefined || endpointOf(hit)?.unauthenticated;
   return `${text},"mount_type":${writeGoJson(isNameless ? '' : (mount?.type ?? ''))}}`;
 }
 

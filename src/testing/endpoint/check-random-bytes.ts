@@ -1,10 +1,10 @@
 import type { Facts } from '../wire/flavor.ts';
-import { refuse } from '../wire/server-error.ts';
+import { errorResponse } from '../wire/server-error.ts';
 
 /** Refuses a number of random bytes that the server does not hand out. */
 export function checkRandomBytes(count: number, { openbao, vault2 }: Facts): void {
   const name = openbao ? "'bytes'" : '"bytes"';
   const most = vault2 ? 10_485_760 : 131_072;
-  if (count < 1) throw refuse(`${name} cannot be less than 1`);
-  if (count > most) throw refuse(`${name} ${vault2 ? 'must' : 'should'} be less than ${most}`);
+  if (count < 1) throw errorResponse(`${name} cannot be less than 1`);
+  if (count > most) throw errorResponse(`${name} ${vault2 ? 'must' : 'should'} be less than ${most}`);
 }

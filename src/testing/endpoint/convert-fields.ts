@@ -2,12 +2,12 @@ import type { Facts } from '../wire/flavor.ts';
 import { DurationError, fieldSeconds } from '../wire/go-duration.ts';
 import type { Json, JsonObject } from '../wire/json.ts';
 import { anyNames } from '../wire/null-prototype.ts';
-import { refuse } from '../wire/server-error.ts';
+import { errorResponse } from '../wire/server-error.ts';
 import { timeProblem } from '../wire/time-problem.ts';
 import {
+  DecodeFailure,
   frameDecoder,
   itemsOf,
-  Refused,
   toBool,
   toFloat,
   toInt,
@@ -25,8 +25,8 @@ export function convertFields(fields: Fields, data: JsonObject, freeForm: boolea
     const type = Object.hasOwn(fields, name) ? fields[name] : undefined;
     if (value === undefined || (type === undefined && !freeForm)) continue;
     const result = type === undefined ? value : convert(type, value, name, facts);
-    if (result instanceof Refused) {
-      throw refuse(`error converting input for field "${name}": ${result.text}`);
+    if (result instanceof DecodeFailure) {
+      throw errorResponse(`error converting input for field "${name}": ${result.text}`);
     }
     if (result !== undefined) made[name] = result;
   }
@@ -41,7 +41,7 @@ export function ignoredNames(fields: Fields, data: JsonObject): string[] {
 }
 
 /** `null` is the zero value of its type. For durations it counts as not sent. */
-function convert(type: FieldType, value: Json, name: string, facts: Facts): Json | Refused | undefined {
+function convert(type: FieldType, value: Json, name: string, facts: Facts): Json | DecodeFailure | undefined {
   const decoder = frameDecoder(facts);
   switch (type) {
     case 'any':
@@ -50,13 +50,13 @@ function convert(type: FieldType, value: Json, name: string, facts: Facts): Json
       return toText(value, '', decoder);
     case 'lower-string': {
       const text = toText(value, '', decoder);
-      return text instanceof Refused ? text : text.toLowerCase();
+      return text instanceof DecodeFailure ? text : text.toLowerCase();
     }
     case 'name': {
       const text = toText(value, '', decoder);
-      return text instanceof Refused || /^\w(([\w-.]+)?\w)?$/.test(text)
+      return text instanceof DecodeFailure || /^\w(([\w-.]+)?\w)?$/.test(text)
         ? text
-        : new Refused('field validation failed');
+        : new DecodeFailure('field validation failed');
     }
     case 'int':
     case 'int64':
@@ -86,17 +86,17 @@ function convert(type: FieldType, value: Json, name: string, facts: Facts): Json
   }
 }
 
-function toSeconds(value: Json, signed: boolean): number | Refused {
+function toSeconds(value: Json, signed: boolean): number | DecodeFailure {
   if (value !== null && (typeof value === 'object' || typeof value === 'boolean'))
-    return new Refused('could not parse duration from input');
+    return new DecodeFailure('could not parse duration from input');
   let seconds: number;
   try {
     seconds = Math.trunc(fieldSeconds(String(value)));
   } catch (error) {
-    if (error instanceof DurationError) return new Refused(error.message);
+    if (error instanceof DurationError) return new DecodeFailure(error.message);
     throw error;
   }
-  if (seconds < 0 && !signed) return new Refused(`cannot provide negative value '${seconds}'`);
+  if (seconds < 0 && !signed) return new DecodeFailure(`cannot provide negative value '${seconds}'`);
   return seconds;
 }
 
@@ -105,28 +105,29 @@ function splitAtCommas(value: Json): Json {
   return value === '' ? [] : value.split(',');
 }
 
-function toCommaTexts(value: Json): readonly string[] | Refused {
+function toCommaTexts(value: Json): readonly string[] | DecodeFailure {
   const texts = toList(splitAtCommas(value), toText, 'old');
-  return texts instanceof Refused ? texts : texts.map(text => text.trim());
+  return texts instanceof DecodeFailure ? texts : texts.map(text => text.trim());
 }
 
 /** An object of strings, or a list of `name=value`. */
-function toPairs(value: Json, name: string, facts: Facts): JsonObject | Refused {
+function toPairs(value: Json, name: string, facts: Facts): JsonObject | DecodeFailure {
   const decoder = frameDecoder(facts);
   const map = toMap(value, '', decoder);
   const made = anyNames<string>();
-  if (!(map instanceof Refused)) {
+  if (!(map instanceof DecodeFailure)) {
     const texts = Object.entries(map).map(
       ([key, member]) => [key, toText(member ?? null, '', decoder)] as const,
     );
-    if (!texts.some(([, text]) => text instanceof Refused)) return Object.fromEntries(texts) as JsonObject;
+    if (!texts.some(([, text]) => text instanceof DecodeFailure))
+      return Object.fromEntries(texts) as JsonObject;
   }
   const pairs = toList(value, toText, decoder);
-  if (pairs instanceof Refused) return pairs;
+  if (pairs instanceof DecodeFailure) return pairs;
   for (const [index, pair] of pairs.entries()) {
     const at = pair.indexOf('=');
     if (at === -1) {
-      return new Refused(
+      return new DecodeFailure(
         facts.flavor === 'openbao-2.7'
           ? `invalid key pair at index ${index} in field "${name}"`
           : `invalid key pair ${JSON.stringify(pair)}`,
@@ -137,11 +138,11 @@ function toPairs(value: Json, name: string, facts: Facts): JsonObject | Refused 
   return made;
 }
 
-function toTime(value: Json): string | Refused {
+function toTime(value: Json): string | DecodeFailure {
   if (typeof value === 'number') return new Date(value * 1000).toISOString().replace('.000Z', 'Z');
   if (typeof value === 'string') {
     if (/^\d+$/.test(value)) return toTime(Number(value));
     if (timeProblem(value) === undefined) return value;
   }
-  return new Refused('could not parse string as date and time');
+  return new DecodeFailure('could not parse string as date and time');
 }

@@ -1,9 +1,9 @@
-import { refuseMulti } from '../wire/server-error.ts';
+import { multiErrorResponse } from '../wire/server-error.ts';
 
 /** For paths that accept a trailing `/` but cannot be listed. */
 export const noList: { readonly fields: Record<never, never>; run(): never } = {
   fields: {},
   run() {
-    throw refuseMulti('unsupported operation', 405);
+    throw multiErrorResponse('unsupported operation', 405);
   },
 };

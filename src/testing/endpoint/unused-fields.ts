@@ -1,4 +1,4 @@
-import { Refusal, refuse } from '../wire/server-error.ts';
+import { ErrorResponse, errorResponse } from '../wire/server-error.ts';
 import { convertFields } from './convert-fields.ts';
 import type { Call } from './engine.ts';
 import type { Fields, InputOf } from './fields.ts';
@@ -11,6 +11,6 @@ export function unusedInput<F extends Fields>(
   try {
     return convertFields(fields, request.data, false, core.facts) as InputOf<F>;
   } catch (error) {
-    throw error instanceof Refusal ? refuse(`Field validation failed: ${error.text}`) : error;
+    throw error instanceof ErrorResponse ? errorResponse(`Field validation failed: ${error.text}`) : error;
   }
 }

@@ -1,5 +1,5 @@
 import type { Random } from '../controls/seeded-random.ts';
-import { refuse } from '../wire/server-error.ts';
+import { errorResponse } from '../wire/server-error.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
 import { toPem } from '../x509/pem.ts';
 import { curvePem, newScalar } from './ecdsa.ts';
@@ -13,12 +13,13 @@ export function keyBits({ key_type = 'rsa', key_bits = 0 }: KeyKind): number {
   if (key_type === 'ed25519' || key_type === 'any') return key_bits;
   if (key_type === 'ec') {
     if ([0, 224, 256, 384, 521].includes(key_bits)) return key_bits || 256;
-    throw refuse(`unsupported bit length for EC key: ${key_bits}`);
+    throw errorResponse(`unsupported bit length for EC key: ${key_bits}`);
   }
-  if (key_type !== 'rsa') throw refuse(`unknown key type ${key_type}`);
+  if (key_type !== 'rsa') throw errorResponse(`unknown key type ${key_type}`);
   if ([0, 2048, 3072, 4096, 8192].includes(key_bits)) return key_bits || 2048;
-  if (key_bits < 2048) throw refuse(`RSA keys < 2048 bits are unsafe and not supported: got ${key_bits}`);
-  throw refuse(`unsupported bit length for RSA key: ${key_bits}`);
+  if (key_bits < 2048)
+    throw errorResponse(`RSA keys < 2048 bits are unsafe and not supported: got ${key_bits}`);
+  throw errorResponse(`unsupported bit length for RSA key: ${key_bits}`);
 }
 
 /** A new key as PEM. The same seed gives the same key. */

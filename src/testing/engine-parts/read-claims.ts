@@ -1,5 +1,5 @@
 import type { Json, JsonObject } from '../wire/json.ts';
-import { refuse } from '../wire/server-error.ts';
+import { errorResponse } from '../wire/server-error.ts';
 
 /** A claim by name, or by JSON pointer if the name starts with `/`. */
 export function claimAt(claims: JsonObject, name: string): Json | undefined {
@@ -37,6 +37,6 @@ export function audiencesOf(claims: JsonObject): readonly string[] {
   throw invalidToken('go-jose/go-jose/jwt: expected string or array value to unmarshal to Audience');
 }
 
-export function invalidToken(text: string): ReturnType<typeof refuse> {
-  return refuse(`error validating token: ${text}`);
+export function invalidToken(text: string): ReturnType<typeof errorResponse> {
+  return errorResponse(`error validating token: ${text}`);
 }

@@ -2,7 +2,7 @@ import { constants, type KeyObject, verify } from 'node:crypto';
 import { GoSyntaxError, parseGoJson } from '../wire/go-json-parse.ts';
 import { goQuote } from '../wire/go-quote.ts';
 import type { JsonObject } from '../wire/json.ts';
-import { type Refusal, refuse } from '../wire/server-error.ts';
+import { type ErrorResponse, errorResponse } from '../wire/server-error.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
 
 /** The algorithms that a configuration may allow. Default: all. */
@@ -34,7 +34,7 @@ export interface ParsedJwt {
   verified(): VerifiedJwt;
 }
 
-type Malformed = (why: string) => Refusal;
+type Malformed = (why: string) => ErrorResponse;
 
 /** Parses a compact token and verifies its signature, unless `any` key will do. Throws the server's refusal. */
 export function verifyJwt(text: string, keys: readonly KeyObject[] | 'any'): VerifiedJwt {
@@ -126,6 +126,6 @@ function parseClaims(text: string): JsonObject {
   throw new UnsupportedByFake('a signed JWT whose claims are not a JSON object');
 }
 
-export function badSignature(text: string): Refusal {
-  return refuse(`error validating token: error verifying token signature: ${text}`);
+export function badSignature(text: string): ErrorResponse {
+  return errorResponse(`error validating token: error verifying token signature: ${text}`);
 }

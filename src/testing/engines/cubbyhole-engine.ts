@@ -3,7 +3,7 @@ import type { Call, Engine } from '../endpoint/engine.ts';
 import type { LogicalResponse } from '../endpoint/logical-response.ts';
 import type { Storage } from '../storage/storage.ts';
 import type { JsonObject } from '../wire/json.ts';
-import { refuse, refuseMulti } from '../wire/server-error.ts';
+import { errorResponse, multiErrorResponse } from '../wire/server-error.ts';
 import { folderOf } from './list-page.ts';
 
 /** The part of the storage that belongs to the caller. */
@@ -11,7 +11,7 @@ function own(call: Call): Storage {
   if (call.caller.type === 'batch') {
     const { openbao, vault2 } = call.core.facts;
     const service = openbao ? "'service'" : `"service"${vault2 ? ' or enterprise' : ''}`;
-    throw refuse(`cubbyhole operations are only supported by ${service} type tokens`);
+    throw errorResponse(`cubbyhole operations are only supported by ${service} type tokens`);
   }
   return call.storage.below(`${call.caller.id}/`);
 }
@@ -48,7 +48,7 @@ const routes = endpoints({
       call.caller.type !== 'batch' && call.storage.get(`${call.caller.id}/${call.params.path}`) !== undefined,
     run(call) {
       const storage = own(call);
-      if (Object.keys(call.request.data).length === 0) throw refuseMulti('missing data fields');
+      if (Object.keys(call.request.data).length === 0) throw multiErrorResponse('missing data fields');
       storage.put(call.params.path, call.request.data);
       return undefined;
     },
@@ -75,9 +75,9 @@ export const cubbyholeEngine: Engine = {
   class: 'secret',
   routes,
   unmatched({ request }) {
-    if (request.operation === 'read') throw refuseMulti('missing path');
+    if (request.operation === 'read') throw multiErrorResponse('missing path');
     if (request.operation === 'delete') return undefined;
-    throw refuseMulti('unsupported operation', 405);
+    throw multiErrorResponse('unsupported operation', 405);
   },
   tokenRevoked(entry, storage) {
     storage.deletePrefix(`${entry.id}/`);

@@ -3,12 +3,13 @@ import type { LoginGrant } from '../endpoint/logical-response.ts';
 import type { TokenEntry } from '../records/token.ts';
 import { inCidrs } from '../server/cidr.ts';
 import { sanitizePolicies } from '../server/sanitize-policies.ts';
-import { type Refusal, refuse, refuseMulti } from '../wire/server-error.ts';
+import { type ErrorResponse, errorResponse, multiErrorResponse } from '../wire/server-error.ts';
 import type { TokenSettings } from './token-fields.ts';
 
 /** Denies a login from an address that the role does not allow. */
 export function checkAddress({ request }: Pick<Call, 'request'>, settings: TokenSettings): void {
-  if (!inCidrs(request.remoteAddress, settings.token_bound_cidrs)) throw refuse('permission denied', 403);
+  if (!inCidrs(request.remoteAddress, settings.token_bound_cidrs))
+    throw errorResponse('permission denied', 403);
 }
 
 /** The part of a login that follows from the token settings of its role. */
@@ -35,8 +36,12 @@ export function limitsOf(settings: TokenSettings): Pick<LoginGrant, 'ttl' | 'max
 }
 
 /** Refuses a renewal if a login would now get other policies than the token has. */
-export function checkSamePolicies(entry: TokenEntry, policies: readonly string[], refusal?: Refusal): void {
+export function checkSamePolicies(
+  entry: TokenEntry,
+  policies: readonly string[],
+  error?: ErrorResponse,
+): void {
   const listed = (names: readonly string[]): string => sanitizePolicies(names, true).join('\n');
   if (listed(entry.policies) !== listed(policies))
-    throw refusal ?? refuseMulti('failed to renew entry: policies have changed, not renewing');
+    throw error ?? multiErrorResponse('failed to renew entry: policies have changed, not renewing');
 }

@@ -1,17 +1,17 @@
 import type { Call } from '../endpoint/engine.ts';
 import { goDuration } from '../wire/go-time.ts';
 import type { JsonObject } from '../wire/json.ts';
-import { type Refusal, refuse } from '../wire/server-error.ts';
+import { type ErrorResponse, errorResponse } from '../wire/server-error.ts';
 import type { UnsupportedByFake } from '../wire/unsupported.ts';
 import type { TokenSettings } from './token-fields.ts';
 
 /** The result of one rule, written as `isBroken && problem`. A string is the message of a 400 response. */
-export type Problem = string | Refusal | UnsupportedByFake | false | 0 | null | undefined;
+export type Problem = string | ErrorResponse | UnsupportedByFake | false | 0 | null | undefined;
 
 /** Rejects a write with the first problem, so rules are listed in the order in which a server checks them. */
 export function rejectFirst(problems: readonly Problem[]): void {
   const problem = problems.find(Boolean);
-  if (problem) throw typeof problem === 'string' ? refuse(problem) : problem;
+  if (problem) throw typeof problem === 'string' ? errorResponse(problem) : problem;
 }
 
 /** How one auth method words the limits of its tokens. It does not check a limit that has no message. */

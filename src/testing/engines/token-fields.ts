@@ -2,7 +2,7 @@ import type { FieldValue } from '../endpoint/fields.ts';
 import { type Facts, type FakeFlavor, vaultFlavors } from '../wire/flavor.ts';
 import { goQuote } from '../wire/go-quote.ts';
 import type { JsonObject } from '../wire/json.ts';
-import { refuse } from '../wire/server-error.ts';
+import { errorResponse } from '../wire/server-error.ts';
 import { AddressError, parseAddresses } from './parse-addresses.ts';
 
 /** The token settings that roles of all auth methods share. */
@@ -61,7 +61,7 @@ export function addressesOf(texts: readonly string[], where = ''): readonly stri
     return parseAddresses(texts);
   } catch (error) {
     if (!(error instanceof AddressError)) throw error;
-    throw refuse(where + error.message);
+    throw errorResponse(where + error.message);
   }
 }
 
@@ -87,19 +87,19 @@ export function mergeTokenSettings(
     token_type: type ?? before.token_type,
   };
   if (merged.token_strictly_bind_ip && merged.token_bound_cidrs.length > 0) {
-    throw refuse("'token_strictly_bind_ip' conflicts with 'token_bound_cidrs'; set only one");
+    throw errorResponse("'token_strictly_bind_ip' conflicts with 'token_bound_cidrs'; set only one");
   }
   if (!/^(default|service|batch)$/.test(merged.token_type)) {
-    throw refuse(`invalid 'token_type' value ${goQuote(merged.token_type)}`);
+    throw errorResponse(`invalid 'token_type' value ${goQuote(merged.token_type)}`);
   }
-  if (merged.token_num_uses < 0) throw refuse("'token_num_uses' cannot be negative");
+  if (merged.token_num_uses < 0) throw errorResponse("'token_num_uses' cannot be negative");
   if (merged.token_type === 'batch') {
     const cannot = "'token_type' cannot be 'batch' or 'default_batch' when set to generate";
-    if (merged.token_period !== 0) throw refuse(`${cannot} periodic tokens`);
-    if (merged.token_num_uses !== 0) throw refuse(`${cannot} tokens with limited use count`);
+    if (merged.token_period !== 0) throw errorResponse(`${cannot} periodic tokens`);
+    if (merged.token_num_uses !== 0) throw errorResponse(`${cannot} tokens with limited use count`);
   }
   if (merged.token_max_ttl > 0 && merged.token_ttl > merged.token_max_ttl) {
-    throw refuse("'token_ttl' cannot be greater than 'token_max_ttl'");
+    throw errorResponse("'token_ttl' cannot be greater than 'token_max_ttl'");
   }
   return merged;
 }

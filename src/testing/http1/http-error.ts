@@ -1,5 +1,5 @@
 /** A request that is refused before any handler runs. The connection ends after the answer. */
-export class HttpRefusal {
+export class HttpError {
   readonly status: number;
   /** Added to the status text, which is also the body. */
   readonly detail: string | undefined;
@@ -22,4 +22,4 @@ export class BrokenBody {
   }
 }
 
-export const malformed: HttpRefusal = new HttpRefusal(400);
+export const malformed: HttpError = new HttpError(400);

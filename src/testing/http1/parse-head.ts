@@ -1,4 +1,4 @@
-import { HttpRefusal, malformed } from './http-error.ts';
+import { HttpError, malformed } from './http-error.ts';
 
 /** A parsed request line with its headers. */
 export interface RequestHead {
@@ -19,13 +19,13 @@ export interface RequestHead {
 
 const token = /^[!#$%&'*+\-.^_`|~0-9A-Za-z]+$/;
 const tokenOrSpace = /^[!#$%&'*+\-.^_`|~0-9A-Za-z ]+$/;
-const refusedInValue = /[\x00-\x08\x0a-\x1f\x7f]/;
+const invalidInValue = /[\x00-\x08\x0a-\x1f\x7f]/;
 const host = /^[A-Za-z0-9!$%&'()*+,\-.:;=[\]_~]*$/;
 const mostLength = 2n ** 63n;
 /** Headers that Go reads with `Header.Get`: only the first one counts. */
 const firstOnly = /^(?:x-vault-.*|authorization|content-type)$/;
 
-/** Parses the bytes up to the empty line. Throws an {@link HttpRefusal}. */
+/** Parses the bytes up to the empty line. Throws an {@link HttpError}. */
 export function parseHead(bytes: Buffer): RequestHead {
   let text = bytes.toString('latin1');
   if (/[\x80-\xff]/.test(text)) text = bytes.toString();
@@ -35,13 +35,13 @@ export function parseHead(bytes: Buffer): RequestHead {
   const { hosts, encodings, lengths } = checkFields(fields);
   if (hosts.length > 1) throw malformed;
   if (line.version === '1.1' && hosts.length === 0 && line.method !== 'CONNECT' && line.method !== 'PRI') {
-    throw new HttpRefusal(400, 'missing required Host header');
+    throw new HttpError(400, 'missing required Host header');
   }
-  if (!host.test(hosts[0] ?? '')) throw new HttpRefusal(400, 'malformed Host header');
+  if (!host.test(hosts[0] ?? '')) throw new HttpError(400, 'malformed Host header');
   const headers = joined(fields);
   if (line.host !== undefined) headers['host'] = line.host;
   const connection = headers['connection']?.toLowerCase() ?? '';
-  const says = (word: string): boolean =>
+  const hasOption = (word: string): boolean =>
     connection !== '' && connection.split(',').some(part => part.trim() === word);
   const expect = headers['expect'];
   return {
@@ -54,8 +54,8 @@ export function parseHead(bytes: Buffer): RequestHead {
       line.method === 'PRI'
         ? false
         : line.version === '1.1'
-          ? !says('close')
-          : says('keep-alive') && !says('close'),
+          ? !hasOption('close')
+          : hasOption('keep-alive') && !hasOption('close'),
     expect:
       expect === undefined || expect === '' || line.version === '1.0'
         ? 'nothing'
@@ -82,7 +82,7 @@ function parseRequestLine(line: string): RequestLine {
   if (!token.test(method) || version === null) throw malformed;
   const place = parseTarget(uri, method);
   const isPreface = method === 'PRI' && uri === '*' && version[0] === 'HTTP/2.0';
-  if (version[1] !== '1' && !isPreface) throw new HttpRefusal(505, 'unsupported protocol version');
+  if (version[1] !== '1' && !isPreface) throw new HttpError(505, 'unsupported protocol version');
   return { method, ...place, version: version[2] === '0' && !isPreface ? '1.0' : '1.1' };
 }
 
@@ -144,7 +144,7 @@ function checkFields(fields: readonly Field[]): Framing {
   const lengths: string[] = [];
   let spaced = false;
   for (const [name, value] of fields) {
-    if (refusedInValue.test(value)) throw malformed;
+    if (invalidInValue.test(value)) throw malformed;
     if (name === 'host') hosts.push(value);
     else if (name === 'transfer-encoding') encodings.push(value);
     else if (name === 'content-length') lengths.push(value);
@@ -153,7 +153,7 @@ function checkFields(fields: readonly Field[]): Framing {
       spaced = true;
     }
   }
-  if (spaced) throw new HttpRefusal(400, 'invalid header name');
+  if (spaced) throw new HttpError(400, 'invalid header name');
   return { hosts, encodings, lengths };
 }
 
@@ -175,7 +175,7 @@ function bodyOf(
 ): RequestHead['body'] {
   if (encodings.length > 0 && version === '1.1') {
     if (encodings.length > 1 || encodings[0]?.toLowerCase() !== 'chunked') {
-      throw new HttpRefusal(501, undefined, 'Unsupported transfer encoding');
+      throw new HttpError(501, undefined, 'Unsupported transfer encoding');
     }
     return { kind: 'chunked' };
   }

@@ -1,6 +1,6 @@
 import { type BodyReader, ChunkedBody, LengthBody } from './body-reader.ts';
 import { ByteQueue } from './byte-queue.ts';
-import { BrokenBody, HttpRefusal, malformed } from './http-error.ts';
+import { BrokenBody, HttpError, malformed } from './http-error.ts';
 import { parseHead, type RequestHead } from './parse-head.ts';
 
 export interface RequestLimits {
@@ -22,7 +22,7 @@ export type ReadStep =
   | { readonly kind: 'request'; readonly request: ReadRequest }
   /** The client waits for `100 Continue` before it sends the body. */
   | { readonly kind: 'continue' }
-  | { readonly kind: 'refused'; readonly refusal: HttpRefusal }
+  | { readonly kind: 'refused'; readonly refusal: HttpError }
   | { readonly kind: 'broken'; readonly head: RequestHead; readonly text: string }
   /** Nothing until more bytes arrive. */
   | undefined;
@@ -69,7 +69,7 @@ export class RequestReader {
     } catch (error) {
       const head = this.#head;
       this.stop();
-      if (error instanceof HttpRefusal) return { kind: 'refused', refusal: error };
+      if (error instanceof HttpError) return { kind: 'refused', refusal: error };
       if (error instanceof BrokenBody && head) return { kind: 'broken', head, text: error.text };
       throw error;
     }
@@ -96,13 +96,13 @@ export class RequestReader {
   #readHead(): ReadStep {
     const end = this.#endOfHead();
     if (end === -1) {
-      if (this.#queue.length > this.#limits.headBytes) throw new HttpRefusal(431);
+      if (this.#queue.length > this.#limits.headBytes) throw new HttpError(431);
       return undefined;
     }
-    if (end > this.#limits.headBytes) throw new HttpRefusal(431);
+    if (end > this.#limits.headBytes) throw new HttpError(431);
     this.#scanned = 0;
     const head = this.#parse(this.#queue.take(end));
-    if (head.expect === 'something else') throw new HttpRefusal(417);
+    if (head.expect === 'something else') throw new HttpError(417);
     const { body } = head;
     if (body.kind === 'none') return request(head, noBody, true);
     const most = this.#limits.bodyBytes(head.target);

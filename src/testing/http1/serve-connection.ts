@@ -1,9 +1,9 @@
 import type { Duplex } from 'node:stream';
 import type { WireResponse } from '../wire/message.ts';
-import type { HttpRefusal } from './http-error.ts';
+import type { HttpError } from './http-error.ts';
 import type { RequestHead } from './parse-head.ts';
 import { type ReadRequest, type ReadStep, type RequestLimits, RequestReader } from './request-reader.ts';
-import { continueBytes, type WrittenResponse, writeRefusal, writeResponse } from './write-response.ts';
+import { continueBytes, type WrittenResponse, writeHttpError, writeResponse } from './write-response.ts';
 
 /** The outcome of a request: an answer, or the end of the connection, possibly after a part of the answer. */
 type ConnectionOutcome =
@@ -44,7 +44,7 @@ export interface Connection {
 const { setImmediate } = globalThis;
 
 /** How many bytes of the next requests are read while one is answered. */
-const mostAhead = 64 * 1024;
+const maxReadAhead = 64 * 1024;
 
 /** Serves the requests of one connection in their order. */
 export function serveConnection(socket: Duplex, options: ConnectionOptions): Connection {
@@ -55,8 +55,8 @@ class ServedConnection implements Connection {
   readonly #socket: Duplex;
   readonly #options: ConnectionOptions;
   readonly #reader: RequestReader;
-  readonly #gone: AbortController = new AbortController();
-  #answering = false;
+  readonly #disconnected: AbortController = new AbortController();
+  #responding = false;
   /** Set while a request is being answered. */
   #exchanging = false;
   #ended = false;
@@ -76,21 +76,21 @@ class ServedConnection implements Connection {
     socket.on('close', () => {
       this.#closing = true;
       this.#reader.stop();
-      this.#gone.abort();
+      this.#disconnected.abort();
     });
   }
 
   waiting(nowMs: number): { readonly for: 'nothing' | 'next' | 'head' | 'body'; readonly ms: number } {
-    if (this.#answering || this.#closing) return { for: 'nothing', ms: 0 };
+    if (this.#responding || this.#closing) return { for: 'nothing', ms: 0 };
     const ms = nowMs - this.#sinceMs;
     const { place } = this.#reader;
     return { for: place === 'between' ? (this.#served ? 'next' : 'head') : place, ms };
   }
 
   timeOut(text: string): void {
-    if (this.#closing || this.#answering) return;
+    if (this.#closing || this.#responding) return;
     const place = this.#reader.place;
-    if (place === 'body') this.#answerBroken(text, undefined);
+    if (place === 'body') this.#respondToBrokenBody(text, undefined);
     else {
       const step = this.#reader.end();
       if (step === undefined) this.destroy();
@@ -107,21 +107,21 @@ class ServedConnection implements Connection {
     if (this.#closing) return;
     if (this.#served && this.#reader.place === 'between') this.#sinceMs = Date.now();
     this.#reader.push(chunk);
-    if (!this.#answering) this.#pump();
-    else if (this.#reader.waiting > mostAhead) this.#socket.pause();
+    if (!this.#responding) this.#pump();
+    else if (this.#reader.waiting > maxReadAhead) this.#socket.pause();
   }
 
   #onEnd(): void {
     this.#ended = true;
-    if (!this.#answering && !this.#closing) this.#pump();
+    if (!this.#responding && !this.#closing) this.#pump();
     // an answer that is being written is still sent, one that is not there yet is not
-    else if (this.#exchanging) setImmediate(() => this.#exchanging && this.#gone.abort());
+    else if (this.#exchanging) setImmediate(() => this.#exchanging && this.#disconnected.abort());
   }
 
   /** Continues until a request is being answered or more bytes are needed. */
   #pump(): void {
     let corked = false;
-    while (!this.#answering && !this.#closing) {
+    while (!this.#responding && !this.#closing) {
       const step = this.#reader.next() ?? (this.#ended ? this.#reader.end() : undefined);
       if (step === undefined) break;
       // answers to requests that arrived together are sent together
@@ -132,7 +132,7 @@ class ServedConnection implements Connection {
       this.#take(step);
     }
     if (corked) this.#socket.uncork();
-    if (this.#ended && !this.#answering && !this.#closing) this.#finish();
+    if (this.#ended && !this.#responding && !this.#closing) this.#finish();
   }
 
   #take(step: Exclude<ReadStep, undefined>): void {
@@ -141,36 +141,36 @@ class ServedConnection implements Connection {
         this.#socket.write(continueBytes);
         return;
       case 'refused':
-        this.#refuse(step.refusal);
+        this.#reject(step.refusal);
         return;
       case 'broken':
-        this.#answerBroken(step.text, step.head);
+        this.#respondToBrokenBody(step.text, step.head);
         return;
       case 'request':
-        this.#answer(step.request);
+        this.#respond(step.request);
     }
   }
 
-  #refuse(refusal: HttpRefusal): void {
+  #reject(error: HttpError): void {
     this.#reader.stop();
-    this.#socket.write(writeRefusal(refusal));
+    this.#socket.write(writeHttpError(error));
     this.#finish();
   }
 
-  #answerBroken(text: string, head: RequestHead | undefined): void {
+  #respondToBrokenBody(text: string, head: RequestHead | undefined): void {
     this.#reader.stop();
     // if the body is only too short, the server does not announce the end
     const short = head?.body.kind === 'length';
-    const answered = { method: 'POST', version: head?.version ?? '1.1', keepAlive: short };
-    this.#write(writeResponse(this.#options.brokenBody(text), answered));
+    const info = { method: 'POST', version: head?.version ?? '1.1', keepAlive: short };
+    this.#write(writeResponse(this.#options.brokenBody(text), info));
     this.#finish();
   }
 
-  #answer(request: ReadRequest): void {
-    this.#answering = true;
+  #respond(request: ReadRequest): void {
+    this.#responding = true;
     let outcome: ConnectionOutcome | Promise<ConnectionOutcome>;
     try {
-      outcome = this.#options.exchange(request, this.#gone.signal);
+      outcome = this.#options.exchange(request, this.#disconnected.signal);
     } catch (error) {
       this.#reset(error);
       return;
@@ -185,7 +185,7 @@ class ServedConnection implements Connection {
         this.#exchanging = false;
         if (this.#closing) return;
         this.#send(request, made);
-        if (!this.#answering) this.#pump();
+        if (!this.#responding) this.#pump();
       },
       error => {
         this.#exchanging = false;
@@ -197,24 +197,24 @@ class ServedConnection implements Connection {
   /** Writes an answer. Reads no further request until the client has taken it. */
   #send({ head, complete }: ReadRequest, outcome: ConnectionOutcome): void {
     const keepAlive = head.keepAlive && complete;
-    const answered = { method: head.method, version: head.version, keepAlive, atMs: this.#options.nowMs?.() };
+    const info = { method: head.method, version: head.version, keepAlive, atMs: this.#options.nowMs?.() };
     if (outcome.kind === 'cut') {
       const { partial } = outcome;
       if (partial)
-        this.#write(writeResponse(partial.response, answered, partial.bytes), () =>
+        this.#write(writeResponse(partial.response, info, partial.bytes), () =>
           // if bytes and a reset arrive together, the client sees a normal end
           setImmediate(() => setImmediate(() => this.#reset(undefined))),
         );
       else this.#reset(undefined);
       return;
     }
-    const written = writeResponse(outcome.response, answered);
+    const written = writeResponse(outcome.response, info);
     if (this.#write(written)) this.#sent(written.closes);
     else {
       void this.#drained().then(() => {
         if (this.#closing) return;
         this.#sent(written.closes);
-        if (!this.#answering && !this.#closing) this.#pump();
+        if (!this.#responding && !this.#closing) this.#pump();
       });
     }
   }
@@ -224,7 +224,7 @@ class ServedConnection implements Connection {
       this.#finish();
       return;
     }
-    this.#answering = false;
+    this.#responding = false;
     this.#served = true;
     this.#sinceMs = Date.now();
     if (this.#socket.isPaused()) this.#socket.resume();
@@ -236,23 +236,23 @@ class ServedConnection implements Connection {
     const [first, second] = bytes;
     if (first && second === undefined) return socket.write(first, sent);
     socket.cork();
-    let room = true;
+    let hasCapacity = true;
     for (const [index, part] of bytes.entries()) {
-      room = socket.write(part, index === bytes.length - 1 ? sent : undefined);
+      hasCapacity = socket.write(part, index === bytes.length - 1 ? sent : undefined);
     }
     socket.uncork();
-    return room;
+    return hasCapacity;
   }
 
   #drained(): Promise<void> {
     return new Promise(resolve => {
       const done = (): void => {
         this.#socket.off('drain', done);
-        this.#gone.signal.removeEventListener('abort', done);
+        this.#disconnected.signal.removeEventListener('abort', done);
         resolve();
       };
       this.#socket.once('drain', done);
-      this.#gone.signal.addEventListener('abort', done, { once: true });
+      this.#disconnected.signal.addEventListener('abort', done, { once: true });
     });
   }
 

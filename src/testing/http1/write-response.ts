@@ -1,5 +1,5 @@
 import type { WireResponse } from '../wire/message.ts';
-import type { HttpRefusal } from './http-error.ts';
+import type { HttpError } from './http-error.ts';
 import { statusText } from './status-text.ts';
 
 export interface WrittenResponse {
@@ -9,7 +9,7 @@ export interface WrittenResponse {
   readonly closes: boolean;
 }
 
-export interface AnsweredRequest {
+export interface ServedRequestInfo {
   /** When it is answered. Default: now. */
   readonly atMs?: number | undefined;
   readonly method: string;
@@ -28,7 +28,7 @@ const endOfChunks = Buffer.from('0\r\n\r\n');
 /** Writes an answer as bytes. Header order is Go's: the handler's headers by name, then the server's own. */
 export function writeResponse(
   response: WireResponse,
-  request: AnsweredRequest,
+  request: ServedRequestInfo,
   onlyBodyBytes?: number,
 ): WrittenResponse {
   const { status, body } = response;
@@ -74,7 +74,7 @@ function joined(head: string, body: Uint8Array): Buffer {
 }
 
 /** The answer to a refused request. */
-export function writeRefusal({ status, detail, body }: HttpRefusal): Uint8Array {
+export function writeHttpError({ status, detail, body }: HttpError): Uint8Array {
   const text = `${status} ${statusText(status)}${detail === undefined ? '' : `: ${detail}`}`;
   if (status === 417) {
     return Buffer.from(

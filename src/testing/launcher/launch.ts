@@ -1,7 +1,7 @@
 import { type Facts, factsOf, flavors } from '../wire/flavor.ts';
 import { calledAs } from './flavor-of-name.ts';
 import { type LauncherIo, LauncherProblem } from './launcher-io.ts';
-import { asksToDecode, runDecode } from './run-decode.ts';
+import { isDecodeCommand, runDecode } from './run-decode.ts';
 import { runLink } from './run-link.ts';
 import { findRealCli, runRealCli } from './run-real-cli.ts';
 import { runServer } from './run-server.ts';
@@ -26,7 +26,7 @@ export async function launch(path: string, args: readonly string[], io: Launcher
         'To choose, set VAULT_FAKE_FLAVOR or use the commands that "npx @org/vault-lifecycle link FOLDER" writes.\n',
     );
   }
-  if (asksToDecode(args)) return await runDecode(rest.slice(1), facts, io);
+  if (isDecodeCommand(args)) return await runDecode(rest.slice(1), facts, io);
   try {
     switch (command) {
       case 'version':

@@ -8,7 +8,7 @@ import { statusHeaders } from './status-headers.ts';
 import { storedToken } from './store-token.ts';
 
 /** Whether the arguments are those of `operator generate-root -decode`. */
-export function asksToDecode([command, subcommand, ...flags]: readonly string[]): boolean {
+export function isDecodeCommand([command, subcommand, ...flags]: readonly string[]): boolean {
   return (
     command === 'operator' &&
     subcommand === 'generate-root' &&

@@ -23,7 +23,7 @@ export function runLink(args: readonly string[], launcher: string, io: LauncherI
     flavor,
   }));
   try {
-    for (const { file } of commands) refuseForeign(file);
+    for (const { file } of commands) checkNotForeign(file);
     const quoted = `'${realpathSync(launcher).replaceAll("'", `'\\''`)}'`;
     mkdirSync(folder, { recursive: true });
     for (const { name, file, flavor } of commands) {
@@ -45,7 +45,7 @@ export function isLinkScript(file: string): boolean {
 }
 
 /** It may be the real binary, or a link to it. */
-function refuseForeign(file: string): void {
+function checkNotForeign(file: string): void {
   if (lstatSync(file, { throwIfNoEntry: false }) === undefined || isLinkScript(file)) return;
   throw new LauncherProblem(`vault-fake: ${file} already exists; remove it or choose another folder`);
 }

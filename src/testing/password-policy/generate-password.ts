@@ -29,7 +29,7 @@ export function generatePassword(
  * Tries a new policy out, as the servers do when it is written: with the minimum of each rule, then at random. A rule
  * without characters and minimum is accepted, and the server's handler crashes on it.
  */
-export function tryOut({ length, rules }: PasswordPolicy, random: Random): void {
+export function testPolicy({ length, rules }: PasswordPolicy, random: Random): void {
   const isEmpty = ({ charset }: CharsetRule): boolean => charset.length === 0;
   if (!rules.some(isEmpty)) return;
   let left = length;

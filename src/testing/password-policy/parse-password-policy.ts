@@ -83,9 +83,9 @@ class Reader {
   #int(from: GoMap, name: string, problems: string[]): number {
     const value = memberOf(from, name);
     if (value === undefined) return 0;
-    const whole = wholeOf(value, 64);
-    if (whole === undefined) problems.push(this.#unconvertible(name, 'int', value));
-    return Number(whole ?? 0n);
+    const integer = integerOf(value, 64);
+    if (integer === undefined) problems.push(this.#unconvertible(name, 'int', value));
+    return Number(integer ?? 0n);
   }
 
   /** The characters of a string, or of a list of their numbers. */
@@ -98,7 +98,7 @@ class Reader {
       return [];
     }
     return value.items.map((item, index) => {
-      const point = wholeOf(item, 32);
+      const point = integerOf(item, 32);
       if (point === undefined) problems.push(this.#unconvertible(`${name}[${index}]`, 'int32', item));
       return runeOf(Number(point ?? 0n));
     });
@@ -143,7 +143,7 @@ function memberOf({ members }: GoMap, name: string): GoValue | undefined {
 }
 
 /** Cuts off fractions. A number that is too large wraps around or becomes the smallest one. */
-function wholeOf(value: GoValue, bits: 32 | 64): bigint | undefined {
+function integerOf(value: GoValue, bits: 32 | 64): bigint | undefined {
   if (typeof value !== 'object') return undefined;
   if (value.kind === 'int') return BigInt.asIntN(bits, value.value);
   if (value.kind !== 'float64') return undefined;

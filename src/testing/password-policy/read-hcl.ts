@@ -118,11 +118,11 @@ function typeOf(node: Node): string {
   return node.kind === 'objects' ? '*ast.ObjectList' : goTypeOf(node);
 }
 
-const wholeForm = /^[+-]?(0[xX][0-9a-fA-F]+|0[bB][01]+|0[oO]?[0-7]*|[1-9](_?[0-9])*)$/;
+const integerForm = /^[+-]?(0[xX][0-9a-fA-F]+|0[bB][01]+|0[oO]?[0-7]*|[1-9](_?[0-9])*)$/;
 
 function goInt(text: string): GoInt {
   const fails = (why: string): HclError => new HclError(`strconv.ParseInt: parsing ${goQuote(text)}: ${why}`);
-  if (!wholeForm.test(text)) throw fails('invalid syntax');
+  if (!integerForm.test(text)) throw fails('invalid syntax');
   const digits = text
     .replace(/^[+-]/, '')
     .replaceAll('_', '')

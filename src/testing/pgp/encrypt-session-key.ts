@@ -34,8 +34,8 @@ function encryptRsa(rsa: RsaKey, block: Uint8Array, random: Random): Uint8Array 
   const key = rsaObject(rsa);
   const size = rsa.modulus.length;
   const padding = Uint8Array.from({ length: size - block.length - 3 }, () => 1 + random.int(255));
-  const whole = Buffer.concat([Uint8Array.of(0, 2), padding, Uint8Array.of(0), block]);
-  return mpi(publicEncrypt({ key, padding: constants.RSA_NO_PADDING }, whole));
+  const padded = Buffer.concat([Uint8Array.of(0, 2), padding, Uint8Array.of(0), block]);
+  return mpi(publicEncrypt({ key, padding: constants.RSA_NO_PADDING }, padded));
 }
 
 /** See RFC 6637, section 8. */

@@ -1,6 +1,6 @@
 import { UnsupportedByFake } from '../wire/unsupported.ts';
 import { ByteReader } from './byte-reader.ts';
-import { invalidData, PassedOver, PgpProblem } from './pgp-problem.ts';
+import { IgnoredPacket, invalidData, PgpProblem } from './pgp-problem.ts';
 import { type PublicKey, readPublicKey } from './public-key.ts';
 import { readSignature, type Signature } from './signature.ts';
 
@@ -57,7 +57,7 @@ export class Packets {
       if (packet.kind !== 'other') this.#at = body.at;
       return packet;
     } catch (error) {
-      if (error instanceof PassedOver) return undefined;
+      if (error instanceof IgnoredPacket) return undefined;
       throw error;
     }
   }
@@ -77,7 +77,7 @@ function readPacket(tag: number, body: ByteReader, declaredEnd: number): Packet 
       body.take(declaredEnd - body.at);
       return { kind: 'other' };
     case 12:
-      throw new PassedOver();
+      throw new IgnoredPacket();
     case 5:
     case 7:
       throw new UnsupportedByFake('a secret PGP key in place of a public one');
@@ -86,5 +86,5 @@ function readPacket(tag: number, body: ByteReader, declaredEnd: number): Packet 
     throw new UnsupportedByFake(`a PGP key with a packet of type ${tag}`);
   }
   if (tag < 40) throw new PgpProblem(`openpgp: unknown critical packet type: ${tag}`);
-  throw new PassedOver();
+  throw new IgnoredPacket();
 }

@@ -8,7 +8,7 @@ export class PgpProblem {
 }
 
 /** Thrown for a packet type that the library ignores. */
-export class PassedOver {}
+export class IgnoredPacket {}
 
 export function invalidData(text: string): PgpProblem {
   return new PgpProblem(`openpgp: invalid data: ${text}`);

@@ -2,7 +2,7 @@ import { createHash, ECDH } from 'node:crypto';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
 import type { ByteReader } from './byte-reader.ts';
 import { type Curve, curveOf } from './curves.ts';
-import { PassedOver, PgpProblem } from './pgp-problem.ts';
+import { IgnoredPacket, PgpProblem } from './pgp-problem.ts';
 
 /** Numbers from RFC 4880 that the fake uses. */
 export const algorithms = {
@@ -46,7 +46,7 @@ export function readPublicKey(reader: ByteReader): PublicKey {
   const head = reader.take(6);
   const [version] = head;
   if (version === 6) throw new UnsupportedByFake('a PGP key of version 6');
-  if (version !== 4) throw new PassedOver();
+  if (version !== 4) throw new IgnoredPacket();
   const createdSeconds = Buffer.from(head).readUInt32BE(1);
   const algorithm = head[5] as number;
   const rsa = isRsa(algorithm) ? readRsa(reader) : undefined;
@@ -79,7 +79,7 @@ export function canEncrypt({ algorithm }: PublicKey): boolean {
 function readRsa(reader: ByteReader): RsaKey {
   const modulus = reader.mpi();
   const exponent = reader.mpi();
-  if (exponent.length > 3) throw new PassedOver();
+  if (exponent.length > 3) throw new IgnoredPacket();
   if (modulus.length < 128) throw new UnsupportedByFake('a PGP key of RSA with less than 1024 bits');
   return { modulus, exponent };
 }
@@ -102,7 +102,7 @@ function readOther(reader: ByteReader, algorithm: number): EcKey | undefined {
     case 28:
       throw new UnsupportedByFake(`a PGP key of algorithm ${algorithm}`);
     default:
-      throw new PassedOver();
+      throw new IgnoredPacket();
   }
 }
 
@@ -110,9 +110,9 @@ function readEcdh(reader: ByteReader): EcKey {
   const { oid, curve } = readCurve(reader);
   const point = reader.mpi();
   const kdf = readShort(reader);
-  if (curve.kind === 'ed25519' || kdf.length < 3 || kdf[0] !== 1) throw new PassedOver();
+  if (curve.kind === 'ed25519' || kdf.length < 3 || kdf[0] !== 1) throw new IgnoredPacket();
   const [hash, cipher] = [kdf[1] as number, kdf[2] as number];
-  if (![8, 9, 10, 11, 12, 14].includes(hash) || ![2, 3, 7, 8, 9].includes(cipher)) throw new PassedOver();
+  if (![8, 9, 10, 11, 12, 14].includes(hash) || ![2, 3, 7, 8, 9].includes(cipher)) throw new IgnoredPacket();
   // whether the point is on the curve is checked at encryption
   if (curve.kind === 'x25519' && !isPoint(curve, point)) {
     throw new PgpProblem('ecdh: failed to parse EC point');
@@ -123,17 +123,17 @@ function readEcdh(reader: ByteReader): EcKey {
 function readEcdsa(reader: ByteReader): EcKey {
   const { oid, curve } = readCurve(reader);
   const point = reader.mpi();
-  if (curve.kind !== 'weierstrass') throw new PassedOver();
+  if (curve.kind !== 'weierstrass') throw new IgnoredPacket();
   if (!isPoint(curve, point)) throw new PgpProblem('ecdsa: failed to parse EC point');
   return { curve, oid, point, kdf: undefined };
 }
 
 function readEddsa(reader: ByteReader): EcKey {
   const { oid, curve } = readCurve(reader);
-  if (curve.kind !== 'ed25519') throw new PassedOver();
+  if (curve.kind !== 'ed25519') throw new IgnoredPacket();
   const point = reader.mpi();
   if (point.length === 0) throw new PgpProblem('openpgp: invalid data: empty EdDSA public key');
-  if (point[0] !== 0x40) throw new PassedOver();
+  if (point[0] !== 0x40) throw new IgnoredPacket();
   if (!isPoint(curve, point)) throw new PgpProblem('eddsa: failed to parse EC point');
   return { curve, oid, point, kdf: undefined };
 }
@@ -141,7 +141,7 @@ function readEddsa(reader: ByteReader): EcKey {
 function readCurve(reader: ByteReader): { readonly oid: Uint8Array; readonly curve: Curve } {
   const oid = readShort(reader);
   const curve = curveOf(oid);
-  if (curve === undefined) throw new PassedOver();
+  if (curve === undefined) throw new IgnoredPacket();
   if (curve.kind === 'not-here') throw new UnsupportedByFake(`a PGP key on the curve ${curve.name}`);
   return { oid, curve };
 }
@@ -149,7 +149,7 @@ function readCurve(reader: ByteReader): { readonly oid: Uint8Array; readonly cur
 /** Bytes with their length before them. 0 and 255 are reserved. */
 function readShort(reader: ByteReader): Uint8Array {
   const length = reader.number(1);
-  if (length === 0 || length === 255) throw new PassedOver();
+  if (length === 0 || length === 255) throw new IgnoredPacket();
   return reader.take(length);
 }
 

@@ -1,6 +1,6 @@
 import { UnsupportedByFake } from '../wire/unsupported.ts';
 import { ByteReader } from './byte-reader.ts';
-import { invalidData, PassedOver } from './pgp-problem.ts';
+import { IgnoredPacket, invalidData } from './pgp-problem.ts';
 import { algorithms, isRsa, keyIdOf, type PublicKey } from './public-key.ts';
 
 /** A version 4 signature. Its unhashed part is not trusted. */
@@ -33,7 +33,7 @@ export function readSignature(reader: ByteReader): Signature {
   const start = reader.at;
   const version = reader.number(1);
   if (version === 6) throw new UnsupportedByFake('a PGP signature of version 6');
-  if (version !== 4) throw new PassedOver();
+  if (version !== 4) throw new IgnoredPacket();
   const [type = 0, algorithm = 0, hash = 0] = reader.take(3);
   const length = reader.number(2);
   checkKnown(algorithm, hash);
@@ -119,7 +119,7 @@ function readSubpacket(reader: ByteReader, found: Subpackets, isHashed: boolean)
       found.lifeSeconds = number();
       return;
     case 4:
-      if (value[0] === 0) throw new PassedOver();
+      if (value[0] === 0) throw new IgnoredPacket();
       return;
     case 9:
       found.keyLifeSeconds = number();
@@ -148,7 +148,7 @@ function readSubpacket(reader: ByteReader, found: Subpackets, isHashed: boolean)
       found.issuerKeyId = value.subarray(13);
       return;
     default:
-      if ((head & 0x80) !== 0 && !known.includes(kind)) throw new PassedOver();
+      if ((head & 0x80) !== 0 && !known.includes(kind)) throw new IgnoredPacket();
   }
 }
 
@@ -164,8 +164,8 @@ function checkKnown(algorithm: number, hash: number): void {
     throw new UnsupportedByFake(`a PGP signature of algorithm ${algorithm}`);
   }
   const { rsa, rsaSign, ecdsa, eddsa } = algorithms;
-  if (![rsa, rsaSign, ecdsa, eddsa].some(each => each === algorithm)) throw new PassedOver();
-  if (hashName(hash) === undefined) throw new PassedOver();
+  if (![rsa, rsaSign, ecdsa, eddsa].some(each => each === algorithm)) throw new IgnoredPacket();
+  if (hashName(hash) === undefined) throw new IgnoredPacket();
 }
 
 /** The name of a hash in node:crypto. `undefined` if the library does not accept it. */

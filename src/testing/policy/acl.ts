@@ -10,7 +10,7 @@ import type { JsonObject } from '../wire/json.ts';
 import { anyNames } from '../wire/null-prototype.ts';
 import { firstRule, mergeRule, type Rule, type Verdict } from './acl-rule.ts';
 import type { AclQuestion, Operation } from './decision.ts';
-import { refusalOf } from './denial-reason.ts';
+import { denialReason } from './denial-reason.ts';
 import type { Capability, Permissions } from './policy.ts';
 import { shownRule } from './rule-json.ts';
 
@@ -101,8 +101,8 @@ export class CompiledAcl {
     const rule = this.#ruleFor(request.path, request.operation);
     if (rule === undefined) return noMatch;
     const needed = neededFor[request.operation] ?? 'update';
-    const refusal = refusalOf(rule, needed, request, this.#flavor);
-    return refusal === undefined ? allowing(rule, needed) : refusing(rule, refusal);
+    const reason = denialReason(rule, needed, request, this.#flavor);
+    return reason === undefined ? allowing(rule, needed) : denying(rule, reason);
   }
 
   /** What `sys/capabilities` answers for a path: a sorted list, or `["deny"]`. */
@@ -201,7 +201,7 @@ function allowing(rule: Rule, needed: Capability): Verdict {
   return verdict;
 }
 
-function refusing(rule: Rule, reason: string): Verdict {
+function denying(rule: Rule, reason: string): Verdict {
   const sudo = rule.capabilities.has('sudo');
   return { allowed: false, root: false, sudo, granting: [], pattern: rule.pattern, reason };
 }

@@ -1,7 +1,7 @@
 import { pathPattern } from '../../hcl/path-pattern.ts';
 import type { Facts, FakeFlavor } from '../wire/flavor.ts';
 import type { JsonObject } from '../wire/json.ts';
-import { refuse } from '../wire/server-error.ts';
+import { errorResponse } from '../wire/server-error.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
 import { type AclBlock, CompiledAcl } from './acl.ts';
 import type { Verdict } from './acl-rule.ts';
@@ -52,7 +52,7 @@ export function parsePolicy(name: string, text: string, facts: Facts, flags: Pol
     const read: ReadPolicy = { name, blocks: blocksOf(text, facts.flavor), flags };
     return read;
   } catch (error) {
-    throw error instanceof PolicyError ? refuse(error.message) : error;
+    throw error instanceof PolicyError ? errorResponse(error.message) : error;
   }
 }
 
@@ -142,6 +142,6 @@ function guard(value: string, flags: PolicyFlags, facts: Facts): string | undefi
     (/[*+]/.test(value) && flags.allow_wildcards_in_identity_templates !== true) ||
     (value.includes('/') && flags.allow_slashes_in_identity_templates !== true);
   if (!wide) return value;
-  if (facts.flavor === 'openbao-2.7') throw refuse('Forbidden');
+  if (facts.flavor === 'openbao-2.7') throw errorResponse('Forbidden');
   return undefined;
 }

@@ -2,14 +2,14 @@ import type { FakeFlavor } from '../wire/flavor.ts';
 import type { JsonObject } from '../wire/json.ts';
 import type { Rule } from './acl-rule.ts';
 import type { AclQuestion, Operation } from './decision.ts';
-import { looksInsideLists, parameterAllowed, parameterDenied } from './parameters.ts';
+import { checksListItems, parameterAllowed, parameterDenied } from './parameters.ts';
 import type { Capability } from './policy.ts';
 
 /** The operations whose parameters are checked. */
 const checksParameters: ReadonlySet<Operation> = new Set<Operation>(['read', 'update', 'create', 'patch']);
 
 /** Why a rule refuses a request. `undefined` if it does not. */
-export function refusalOf(
+export function denialReason(
   rule: Rule,
   needed: Capability,
   { operation, data, wrapTtl }: AclQuestion,
@@ -32,10 +32,10 @@ export function refusalOf(
   for (const name of rule.requiredParameters) {
     if (data[name.toLowerCase()] === undefined) return `${where} requires the parameter "${name}"`;
   }
-  return parameterRefusal(rule, data, where, flavor);
+  return parameterDenialReason(rule, data, where, flavor);
 }
 
-function parameterRefusal(
+function parameterDenialReason(
   rule: Rule,
   data: JsonObject,
   where: string,
@@ -43,13 +43,13 @@ function parameterRefusal(
 ): string | undefined {
   const names = Object.keys(data);
   if (names.length === 0) return undefined;
-  const looksInside = looksInsideLists(flavor);
+  const checksItems = checksListItems(flavor);
   const { deniedParameters: denied, allowedParameters: allowed } = rule;
   if (denied !== undefined && denied.size > 0) {
     if (denied.has('*')) return `${where} denies every parameter`;
     for (const name of names) {
       const values = denied.get(name.toLowerCase());
-      if (values !== undefined && parameterDenied(data[name], values, looksInside)) {
+      if (values !== undefined && parameterDenied(data[name], values, checksItems)) {
         return `${where} denies the parameter "${name}"`;
       }
     }
@@ -59,7 +59,7 @@ function parameterRefusal(
   if (anyName && allowed.size === 1) return undefined;
   for (const name of names) {
     const values = allowed.get(name.toLowerCase());
-    if (values === undefined ? !anyName : !parameterAllowed(data[name], values, looksInside)) {
+    if (values === undefined ? !anyName : !parameterAllowed(data[name], values, checksItems)) {
       return `${where} does not allow the parameter "${name}"`;
     }
   }
@@ -68,6 +68,6 @@ function parameterRefusal(
 
 function withinLimit(value: unknown, limit: number): boolean {
   if (value === undefined) return true;
-  const asked = typeof value === 'string' || typeof value === 'number' ? Number(value) : Number.NaN;
-  return Number.isInteger(asked) && asked >= 0 && asked <= limit;
+  const requested = typeof value === 'string' || typeof value === 'number' ? Number(value) : Number.NaN;
+  return Number.isInteger(requested) && requested >= 0 && requested <= limit;
 }

@@ -3,7 +3,7 @@ import { type FakeFlavor, vaultFlavors } from '../wire/flavor.ts';
 import type { Json } from '../wire/json.ts';
 
 /** Vault checks each item of a list, or of a string with commas. OpenBao checks the whole value. */
-export function looksInsideLists(flavor: FakeFlavor): boolean {
+export function checksListItems(flavor: FakeFlavor): boolean {
   return vaultFlavors.includes(flavor);
 }
 
@@ -11,10 +11,10 @@ export function looksInsideLists(flavor: FakeFlavor): boolean {
 export function parameterAllowed(
   value: Json | undefined,
   listed: readonly HclPlain[],
-  looksInside: boolean,
+  checksItems: boolean,
 ): boolean {
   if (listed.length === 0 || isListed(value, listed)) return true;
-  const elements = looksInside ? elementsOf(value) : undefined;
+  const elements = checksItems ? elementsOf(value) : undefined;
   return elements?.every(element => isListed(element, listed)) ?? false;
 }
 
@@ -22,10 +22,10 @@ export function parameterAllowed(
 export function parameterDenied(
   value: Json | undefined,
   listed: readonly HclPlain[],
-  looksInside: boolean,
+  checksItems: boolean,
 ): boolean {
   if (listed.length === 0 || isListed(value, listed)) return true;
-  const elements = looksInside ? elementsOf(value) : undefined;
+  const elements = checksItems ? elementsOf(value) : undefined;
   return elements?.some(element => isListed(element, listed)) ?? false;
 }
 

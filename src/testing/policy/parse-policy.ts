@@ -32,14 +32,14 @@ interface Dialect {
   readonly capabilities: ReadonlySet<string>;
   /** 2.7 adds `path "x": ` to every error in a block. */
   readonly prefixesEveryError: boolean;
-  readonly refusesDuplicates: boolean;
+  readonly rejectsDuplicates: boolean;
 }
 
 const vault: Dialect = {
   blockKeys: new Set(blockKeys['vault-1.21']),
   capabilities: new Set(capabilityNames['vault-1.21']),
   prefixesEveryError: false,
-  refusesDuplicates: true,
+  rejectsDuplicates: true,
 };
 
 const dialects: Readonly<Record<FakeFlavor, Dialect>> = {
@@ -47,13 +47,13 @@ const dialects: Readonly<Record<FakeFlavor, Dialect>> = {
     blockKeys: new Set(blockKeys['openbao-2.7']),
     capabilities: new Set(capabilityNames['openbao-2.7']),
     prefixesEveryError: true,
-    refusesDuplicates: false,
+    rejectsDuplicates: false,
   },
   'openbao-2.6': {
     blockKeys: new Set(blockKeys['openbao-2.6']),
     capabilities: new Set(capabilityNames['openbao-2.6']),
     prefixesEveryError: false,
-    refusesDuplicates: false,
+    rejectsDuplicates: false,
   },
   'vault-2.0': vault,
   'vault-1.21': vault,
@@ -65,7 +65,7 @@ const topKeys: ReadonlySet<string> = new Set(['name', 'path']);
 export function parsePolicyText(text: string, flavor: FakeFlavor): PathBlock[] {
   const dialect = dialects[flavor];
   try {
-    const items = parseHcl(text, dialect.refusesDuplicates);
+    const items = parseHcl(text, dialect.rejectsDuplicates);
     const wrongKeys = unknownKeys(items, topKeys);
     if (wrongKeys.length > 0) throw new HclError(multiError(...wrongKeys));
     for (const value of valuesOf(items, 'name')) decodeString('root.name', value);

@@ -3,7 +3,7 @@ import { auditHash, formatAuditLine } from '../audit/index.ts';
 import type { AuditDevice, AuditedHeaders } from '../records/audit-device.ts';
 import type { CoreStore } from '../storage/store.ts';
 import type { Facts } from '../wire/flavor.ts';
-import { refuse } from '../wire/server-error.ts';
+import { errorResponse } from '../wire/server-error.ts';
 
 const prefix = 'core/audit/';
 const headersKey = 'core/audited-headers';
@@ -102,7 +102,7 @@ export class AuditBroker {
       else this.write({ device, headers, event });
       written++;
     }
-    if (written === 0) throw refuse('internal error', 500);
+    if (written === 0) throw errorResponse('internal error', 500);
   }
 
   write({ device, headers, event }: AuditRecord): void {

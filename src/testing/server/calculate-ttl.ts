@@ -1,7 +1,7 @@
 import { shortDuration } from '../wire/go-time.ts';
-import { refuse } from '../wire/server-error.ts';
+import { errorResponse } from '../wire/server-error.ts';
 
-export interface TtlQuestion {
+export interface TtlRequest {
   /** Seconds. 0 or absent: not asked for. */
   readonly increment?: number;
   readonly ttl: number;
@@ -18,7 +18,7 @@ export interface TtlQuestion {
 }
 
 /** The TTL of a token or lease, with the server's warnings if it is shorter than asked for. */
-export function calculateTtl(question: TtlQuestion): {
+export function calculateTtl(question: TtlRequest): {
   readonly ttl: number;
   readonly warnings: readonly string[];
 } {
@@ -45,7 +45,7 @@ export function calculateTtl(question: TtlQuestion): {
 
   const now = Math.round(question.nowMs / 1000);
   const left = Math.round(question.startMs / 1000) + max - now;
-  if (left <= 0) throw refuse('past the max TTL, cannot renew');
+  if (left <= 0) throw errorResponse('past the max TTL, cannot renew');
   if (ttl > left) {
     warnings.push(
       `TTL of ${JSON.stringify(shortDuration(ttl))} exceeded the effective max_ttl of ${JSON.stringify(shortDuration(left))}; TTL value is capped accordingly`,

@@ -1,7 +1,7 @@
 import type { Facts } from '../wire/flavor.ts';
 import { DurationError, fieldSeconds } from '../wire/go-duration.ts';
 import { goQuote } from '../wire/go-quote.ts';
-import { multiError, refuse } from '../wire/server-error.ts';
+import { errorResponse, multiError } from '../wire/server-error.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
 
 type Options = Readonly<Record<string, string>>;
@@ -17,17 +17,19 @@ export function checkSocketOptions(options: Options, facts: Facts): void {
     openbao ? (options[name] ?? absent) : options[name] || absent;
   const { address } = options;
   if (address === undefined)
-    throw refuse(
+    throw errorResponse(
       openbao ? 'address is required' : `${notCreated}: "address" is required: invalid configuration`,
     );
   if (address === '' && !openbao)
-    throw refuse(`${notCreated}: "address" cannot be empty: invalid configuration`);
+    throw errorResponse(`${notCreated}: "address" cannot be empty: invalid configuration`);
   const network = option('socket_type', 'tcp');
   const problem = dialProblem(network, address, timeoutSeconds(option('write_timeout', '2s'), facts));
   if (problem === undefined || options['skip_test'] === 'true') return;
-  if (openbao) throw refuse(`${notTested}: ${multiError(problem, problem)}`);
+  if (openbao) throw errorResponse(`${notTested}: ${multiError(problem, problem)}`);
   const attempt = `error connecting to ${goQuote(network)} address ${goQuote(address)}: ${problem}`;
-  throw refuse(`${notTested}: error writing to socket ${goQuote(address)}: ${multiError(attempt, attempt)}`);
+  throw errorResponse(
+    `${notTested}: error writing to socket ${goQuote(address)}: ${multiError(attempt, attempt)}`,
+  );
 }
 
 function timeoutSeconds(text: string, { openbao }: Facts): number {
@@ -36,7 +38,7 @@ function timeoutSeconds(text: string, { openbao }: Facts): number {
   } catch (error) {
     if (!(error instanceof DurationError)) throw error;
     const start = openbao ? '' : `${notCreated}: unable to parse max duration: invalid parameter: `;
-    throw refuse(start + error.message);
+    throw errorResponse(start + error.message);
   }
 }
 
@@ -51,7 +53,7 @@ function dialProblem(network: string, address: string, seconds: number): string 
 
 /** The server's messages for invalid values quote Go's parsers, which the fake does not have. */
 export function checkHttpOptions({ uri, headers = '{}' }: Options): void {
-  if (uri === undefined) throw refuse('uri is required');
+  if (uri === undefined) throw errorResponse('uri is required');
   if (!/^(https?|env|file):\/\/./i.test(uri))
     throw new UnsupportedByFake('an http audit device whose uri is not an HTTP URL');
   if (!/^(env|file):\/\//.test(headers) && !isHeaderMap(headers))

@@ -1,6 +1,6 @@
 import { DroppedConnection } from '../wire/dropped-connection.ts';
 import type { Facts } from '../wire/flavor.ts';
-import { refuse } from '../wire/server-error.ts';
+import { errorResponse } from '../wire/server-error.ts';
 import type { LogicalInput } from './read-request.ts';
 
 /**
@@ -14,7 +14,7 @@ export function checkLeaseId({ operation, path, data }: LogicalInput, facts: Fac
   const [, , name = '', ...rest] = path.split('/');
   if (facts.openbao) {
     const reads = name === 'lookup' ? rest.length === 0 : name === 'renew' || name === 'revoke';
-    if (reads) throw refuse('invalid lease ID');
+    if (reads) throw errorResponse('invalid lease ID');
   } else if (/^(lookup|renew|revoke)$/.test(name) && rest.length === 0) {
     throw new DroppedConnection('the lease id is no text');
   }

@@ -1,7 +1,7 @@
 import type { LogicalRequest } from '../endpoint/logical-request.ts';
 import type { Decision } from '../policy/decision.ts';
 import type { WireRequest } from '../wire/message.ts';
-import { multiError, Refusal, refuse, refuseMulti } from '../wire/server-error.ts';
+import { ErrorResponse, errorResponse, multiError, multiErrorResponse } from '../wire/server-error.ts';
 import { inCidrs } from './cidr.ts';
 import { clientToken } from './read-request.ts';
 import { rootNamespace } from './root-namespace.ts';
@@ -14,20 +14,21 @@ import type { ServerCore } from './server-core.ts';
 export function checkPrivileged(core: ServerCore, wire: WireRequest, path: string): void {
   const text = clientToken(wire.headers);
   const found = core.tokens.find(text);
-  if (text === '') throw new Refusal(403, 'permission denied');
+  if (text === '') throw new ErrorResponse(403, 'permission denied');
   if (found === undefined) {
-    throw new Refusal(
+    throw new ErrorResponse(
       403,
       core.facts.invalidTokenText ? multiError('permission denied', 'invalid token') : 'permission denied',
     );
   }
-  if (core.identity.isBarred(found.entity_id)) throw new Refusal(403, 'permission denied');
-  if (!inCidrs(wire.remoteAddress, found.bound_cidrs)) throw new Refusal(403, 'permission denied');
+  if (core.identity.isBarred(found.entity_id)) throw new ErrorResponse(403, 'permission denied');
+  if (!inCidrs(wire.remoteAddress, found.bound_cidrs)) throw new ErrorResponse(403, 'permission denied');
   const caller = core.tokens.use(found);
   try {
     const decision = core.acl(caller).decide({ operation: 'update', path, data: {}, wrapTtl: 0 });
     auditRequest(core, wire, path, caller, decision);
-    if (!decision.root && !(decision.allowed && decision.sudo)) throw refuseMulti('permission denied', 403);
+    if (!decision.root && !(decision.allowed && decision.sudo))
+      throw multiErrorResponse('permission denied', 403);
   } finally {
     if (caller.num_uses === -1) core.tokens.revoke(caller);
   }
@@ -71,7 +72,7 @@ function auditRequest(
       error: undefined,
     });
   } catch (error) {
-    if (error instanceof Refusal) throw refuse('failed to audit request, cannot continue', 500);
+    if (error instanceof ErrorResponse) throw errorResponse('failed to audit request, cannot continue', 500);
     throw error;
   }
 }

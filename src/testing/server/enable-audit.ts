@@ -1,5 +1,5 @@
 import type { AuditDevice } from '../records/audit-device.ts';
-import { type Refusal, refuse } from '../wire/server-error.ts';
+import { type ErrorResponse, errorResponse } from '../wire/server-error.ts';
 import { parseGoBool } from '../wire/weak-decode.ts';
 import { checkHttpOptions, checkSocketOptions } from './check-audit-target.ts';
 import type { ServerCore } from './server-core.ts';
@@ -21,7 +21,7 @@ export function enableAudit(core: ServerCore, spec: AuditSpec, declared: boolean
   const options = spec.options ?? {};
   const invalid = facts.openbao ? '' : ': invalid configuration';
   if (facts.openbao ? options['prefix'] !== undefined : options['prefix']) {
-    throw refuse(
+    throw errorResponse(
       facts.openbao
         ? 'audit log prefixing is not allowed'
         : 'audit prefixing is not enabled in configuration, audit prefixing may not be configured for file sinks',
@@ -29,16 +29,16 @@ export function enableAudit(core: ServerCore, spec: AuditSpec, declared: boolean
   }
   for (const device of audit.devices()) {
     if (device.path.startsWith(path) || path.startsWith(device.path))
-      throw refuse(`path already in use${invalid}`);
+      throw errorResponse(`path already in use${invalid}`);
   }
   if (!types.has(spec.type) && !(facts.openbao && spec.type === 'http')) {
-    throw refuse(`unknown backend type: ${JSON.stringify(spec.type)}${invalid}`);
+    throw errorResponse(`unknown backend type: ${JSON.stringify(spec.type)}${invalid}`);
   }
   if (!facts.openbao && ['filter', 'fallback', 'exclude'].some(name => options[name] !== undefined)) {
-    throw refuse('enterprise-only options supplied: invalid configuration');
+    throw errorResponse('enterprise-only options supplied: invalid configuration');
   }
   if (!facts.openbao && parseGoBool(options['skip_test'] || 'false') === undefined)
-    throw refuse("cannot parse supplied 'skip_test' setting: invalid configuration");
+    throw errorResponse("cannot parse supplied 'skip_test' setting: invalid configuration");
   checkOptions(core, spec.type, options);
   const device: AuditDevice = {
     path,
@@ -57,10 +57,10 @@ export function enableAudit(core: ServerCore, spec: AuditSpec, declared: boolean
 
 function checkOptions(core: ServerCore, type: string, options: Readonly<Record<string, string>>): void {
   const { facts } = core;
-  const vault = (text: string): Refusal => refuse(`unable to create new audit backend: ${text}`);
+  const vault = (text: string): ErrorResponse => errorResponse(`unable to create new audit backend: ${text}`);
   const format = facts.openbao ? options['format'] : options['format']?.trim().toLowerCase();
   if (format !== undefined && format !== 'json' && !(format === 'jsonx' && !facts.openbao)) {
-    throw refuse(
+    throw errorResponse(
       format === 'jsonx'
         ? 'jsonx formatting has been removed, consider switching to json by omitting "format" or setting it to "json"'
         : facts.openbao
@@ -72,7 +72,7 @@ function checkOptions(core: ServerCore, type: string, options: Readonly<Record<s
     const text = options[name];
     if (text === undefined || parseGoBool(text) !== undefined) continue;
     throw facts.openbao
-      ? refuse(`strconv.ParseBool: parsing ${JSON.stringify(text)}: invalid syntax`)
+      ? errorResponse(`strconv.ParseBool: parsing ${JSON.stringify(text)}: invalid syntax`)
       : vault(`unable to parse ${JSON.stringify(name)}: invalid configuration`);
   }
   if (type === 'socket') checkSocketOptions(options, facts);
@@ -81,13 +81,13 @@ function checkOptions(core: ServerCore, type: string, options: Readonly<Record<s
   const file = options['file_path'] ?? options['path'] ?? '';
   if (file === '')
     throw facts.openbao
-      ? refuse('file_path is required')
+      ? errorResponse('file_path is required')
       : vault('"file_path" is required: invalid configuration');
   const mode = facts.openbao ? options['mode'] : options['mode'] || undefined;
   const isOctal = /^[0-7]+$/.test(mode ?? '0');
   if (mode !== undefined && (!isOctal || Number.parseInt(mode, 8) >= 2 ** 32)) {
     throw facts.openbao
-      ? refuse(
+      ? errorResponse(
           `strconv.ParseUint: parsing ${JSON.stringify(mode)}: ${isOctal ? 'value out of range' : 'invalid syntax'}`,
         )
       : vault(`invalid mode: ${mode}`);
@@ -98,5 +98,5 @@ function checkOptions(core: ServerCore, type: string, options: Readonly<Record<s
   }
   // Vault compares only this option, so two devices without it collide too
   if (core.audit.devices().some(device => device.options?.['file_path'] === options['file_path']))
-    throw refuse('file_path already in use: invalid configuration');
+    throw errorResponse('file_path already in use: invalid configuration');
 }

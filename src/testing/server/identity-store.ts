@@ -5,7 +5,7 @@ import type { Entity, EntityAlias, Group } from '../records/identity.ts';
 import type { Mount } from '../records/mount.ts';
 import type { CoreStore } from '../storage/store.ts';
 import type { Facts } from '../wire/flavor.ts';
-import { refuse } from '../wire/server-error.ts';
+import { errorResponse } from '../wire/server-error.ts';
 import { entityByAlias, entityOfToken, putEntity, reread } from './entity-records.ts';
 import { addMember, allGroups, directGroups, inheritedGroups, removeMember } from './group-records.ts';
 
@@ -52,7 +52,7 @@ export class IdentityStore implements Identity {
   /** The entity of a login's alias. Creates it at the first login, and refuses a disabled one. */
   atLogin(mount: Mount, name: string, metadata: EntityAlias['metadata'] | undefined): Entity {
     const known = entityByAlias(this.#store, mount.accessor, name);
-    if (known?.disabled) throw refuse('permission denied', 403);
+    if (known?.disabled) throw errorResponse('permission denied', 403);
     if (known) return this.#withMetadata(known, mount, name, metadata ?? null);
     // the token has the time of the request; entity and alias are created before it
     const nowMs = this.#clock.now() - 2 * momentMs;

@@ -1,4 +1,4 @@
-import { refuse, refuseMulti } from '../wire/server-error.ts';
+import { errorResponse, multiErrorResponse } from '../wire/server-error.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
 import type { LogicalInput } from './read-request.ts';
 
@@ -21,7 +21,7 @@ export function checkOwnSeal(path: string, hasOwnSeal: boolean): void {
   if (hasOwnSeal && ceremonies.test(path)) throw new UnsupportedByFake(`/${path} in a namespace with a seal`);
   if (hasOwnSeal) return;
   if (path === 'sys/rotate/root') {
-    throw refuseMulti('failed to rotate barrier root key: namespace is not sealable');
+    throw multiErrorResponse('failed to rotate barrier root key: namespace is not sealable');
   }
-  if (ofSealed.test(path)) throw refuse('namespace is not sealable');
+  if (ofSealed.test(path)) throw errorResponse('namespace is not sealable');
 }

@@ -5,7 +5,7 @@ import type { AuthBlock, LogicalResponse } from '../endpoint/logical-response.ts
 import { DroppedConnection } from '../wire/dropped-connection.ts';
 import { struct } from '../wire/go-json-write.ts';
 import type { Json, JsonObject } from '../wire/json.ts';
-import { multiError, refuse } from '../wire/server-error.ts';
+import { errorResponse, multiError } from '../wire/server-error.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
 import {
   type LoginEnforcement,
@@ -21,7 +21,7 @@ import { totpCode } from './totp.ts';
 const pending = 'sys/mfa/login/';
 const attemptsOf = 'sys/mfa/attempts/';
 /** How long a login waits for its second factor. */
-const patienceMs = 300_000;
+const mfaTimeoutMs = 300_000;
 
 /** A login that waits for its second factor. */
 interface Waiting {
@@ -100,10 +100,11 @@ function unfinished(requirement: JsonObject): AuthBlock {
 
 /** Completes a login with the codes for its methods, given by id or name. Throws the server's refusal. */
 export function completeLogin(core: ServerCore, id: string, payload: JsonObject): LogicalResponse {
-  if (id === '') throw refuse('missing request ID');
+  if (id === '') throw errorResponse('missing request ID');
   const waiting = core.root.get(pending + id) as unknown as Waiting | undefined;
-  if (waiting === undefined || core.now() - waiting.atMs >= patienceMs) throw refuse('invalid request ID');
-  if (Object.values(payload).some(codes => !Array.isArray(codes))) throw refuse('invalid mfa payload');
+  if (waiting === undefined || core.now() - waiting.atMs >= mfaTimeoutMs)
+    throw errorResponse('invalid request ID');
+  if (Object.values(payload).some(codes => !Array.isArray(codes))) throw errorResponse('invalid mfa payload');
   for (const name of waiting.enforcements) {
     const enforcement = loginEnforcement(core.root, name);
     if (enforcement) satisfy(core, enforcement, waiting.spec.entityId ?? '', payload);
@@ -120,15 +121,15 @@ function satisfy(
   payload: JsonObject,
 ): void {
   const failed = (text: string): never => {
-    throw refuse(`failed to satisfy enforcement ${name}. error: ${text}`, 403);
+    throw errorResponse(`failed to satisfy enforcement ${name}. error: ${text}`, 403);
   };
   const methods = ids.flatMap(id => mfaMethod(core.root, id) ?? []);
   const codesOf = (method: TotpMethod): Json | undefined => {
     const key = [method.id, method.name].find(one => one !== '' && Object.hasOwn(payload, one));
     return key === undefined ? undefined : payload[key];
   };
-  const answered = methods.filter(method => codesOf(method) !== undefined);
-  if (answered.length === 0) {
+  const withCodes = methods.filter(method => codesOf(method) !== undefined);
+  if (withCodes.length === 0) {
     const missing = methods.map(
       method =>
         `failed to find MFA credentials associated with an MFA method ID ${method.id}, method name ${method.name}`,
@@ -136,7 +137,7 @@ function satisfy(
     failed(`failed to sanitize MFA creds, ${multiError(...missing)}`);
   }
   const problems: string[] = [];
-  for (const method of answered) {
+  for (const method of withCodes) {
     const problem = problemOf(core, method, entityId, codesOf(method) as readonly Json[]);
     if (problem === undefined) return;
     problems.push(problem);

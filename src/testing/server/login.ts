@@ -2,7 +2,7 @@ import type { TokenSpec } from '../endpoint/core.ts';
 import type { LogicalRequest } from '../endpoint/logical-request.ts';
 import type { LogicalResponse, LoginGrant } from '../endpoint/logical-response.ts';
 import type { Mount } from '../records/mount.ts';
-import { refuse } from '../wire/server-error.ts';
+import { errorResponse } from '../wire/server-error.ts';
 import { secondFactorFor } from './login-mfa.ts';
 import type { ServerCore } from './server-core.ts';
 
@@ -10,14 +10,14 @@ import type { ServerCore } from './server-core.ts';
 export function login(
   core: ServerCore,
   request: LogicalRequest,
-  answer: LogicalResponse,
+  response: LogicalResponse,
   grant: LoginGrant,
 ): LogicalResponse {
   const { mount } = request;
   const entity = grant.alias && core.identity.atLogin(mount, grant.alias.name, grant.alias.metadata);
   if (entity) core.identity.joinExternalGroups(entity.id, mount, grant.groupAliases ?? []);
   const policies = grant.noDefaultPolicy ? grant.policies : [...grant.policies, 'default'];
-  if (policies.includes('root')) throw refuse('auth methods cannot create root tokens');
+  if (policies.includes('root')) throw errorResponse('auth methods cannot create root tokens');
   const spec: TokenSpec = {
     policies,
     path: request.path,
@@ -36,11 +36,11 @@ export function login(
     namespace: request.namespace,
     ...(grant.internal && { internal: grant.internal }),
   };
-  const { login: _login, ...rest } = answer;
+  const { login: _login, ...rest } = response;
   const secondFactor = entity && secondFactorFor(core, request, spec);
   if (secondFactor) return { ...rest, ...secondFactor };
   const { auth, warnings } = core.tokens.issue(spec);
-  return { ...rest, auth, warnings: [...(answer.warnings ?? []), ...warnings] };
+  return { ...rest, auth, warnings: [...(response.warnings ?? []), ...warnings] };
 }
 
 /** In a namespace, it includes the path of the namespace. */
@@ -51,9 +51,12 @@ function displayName({ namespace }: LogicalRequest, grant: LoginGrant): string {
 }
 
 /** The role decides, unless the mount does. */
-function tokenType(asked: string | undefined, mount: Mount): 'service' | 'batch' {
+function tokenType(requested: string | undefined, mount: Mount): 'service' | 'batch' {
   if (mount.config.token_type === 'service' || mount.config.token_type === 'batch')
     return mount.config.token_type;
-  const type = asked === undefined || asked === 'default' || asked === '' ? mount.config.token_type : asked;
+  const type =
+    requested === undefined || requested === 'default' || requested === ''
+      ? mount.config.token_type
+      : requested;
   return type === 'batch' || type === 'default-batch' ? 'batch' : 'service';
 }

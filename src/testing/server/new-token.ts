@@ -32,8 +32,8 @@ export function newToken(
   let ttl = spec.ttl ?? 0;
   let warnings: readonly string[] = [];
   if (!spec.uncapped && (period > 0 || ttl > 0 || !isRoot)) {
-    const asked = { ttl, period, maxTtl: spec.maxTtl ?? 0, explicitMaxTtl, ...limits };
-    ({ ttl, warnings } = calculateTtl({ ...asked, startMs: nowMs, nowMs }));
+    const requested = { ttl, period, maxTtl: spec.maxTtl ?? 0, explicitMaxTtl, ...limits };
+    ({ ttl, warnings } = calculateTtl({ ...requested, startMs: nowMs, nowMs }));
   } else if (ttl === 0 && explicitMaxTtl > 0) {
     ttl = explicitMaxTtl;
   }

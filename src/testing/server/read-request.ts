@@ -4,7 +4,7 @@ import { DurationError, fieldSeconds } from '../wire/go-duration.ts';
 import type { JsonObject } from '../wire/json.ts';
 import type { WireRequest } from '../wire/message.ts';
 import { parseLogicalBody, queryMembers } from '../wire/parse-body.ts';
-import { Refusal, refuse, refuseMulti } from '../wire/server-error.ts';
+import { ErrorResponse, errorResponse, multiErrorResponse } from '../wire/server-error.ts';
 import { parseGoBool } from '../wire/weak-decode.ts';
 
 /** What a request to a mounted engine asks for. */
@@ -25,9 +25,9 @@ export function readRequest(wire: WireRequest, path: string, rawBody: boolean, f
   const { method, headers } = wire;
   const mark = wire.target.indexOf('?');
   const query = mark === -1 ? noQuery : new URLSearchParams(wire.target.slice(mark + 1));
-  if (asksForHelp(wire)) return helpInput(wire, path, query, facts);
+  if (isHelpRequest(wire)) return helpInput(wire, path, query, facts);
   const { operation, data } = readOperation(wire, query, rawBody, facts);
-  if (facts.openbao && hasDotSegment(path)) throw refuse('relative paths not supported');
+  if (facts.openbao && hasDotSegment(path)) throw errorResponse('relative paths not supported');
   const folder = operation === 'list' || operation === 'scan';
   return {
     operation,
@@ -40,7 +40,7 @@ export function readRequest(wire: WireRequest, path: string, rawBody: boolean, f
 }
 
 /** Whether a request asks for help: with `?help=1`, or with the method HELP. */
-export function asksForHelp({ method, target }: WireRequest): boolean {
+export function isHelpRequest({ method, target }: WireRequest): boolean {
   if (method === 'HELP') return true;
   const mark = target.indexOf('?');
   if (mark === -1) return false;
@@ -51,7 +51,7 @@ export function asksForHelp({ method, target }: WireRequest): boolean {
 /** Help needs only path and token. List parameters are checked anyway. */
 function helpInput(wire: WireRequest, path: string, query: URLSearchParams, facts: Facts): LogicalInput {
   if (wire.method === 'GET') listFlags(query, facts);
-  if (facts.openbao && hasDotSegment(path)) throw refuse('relative paths not supported');
+  if (facts.openbao && hasDotSegment(path)) throw errorResponse('relative paths not supported');
   const token = clientToken(wire.headers);
   return { operation: 'help', path, data: {}, clientToken: token, wrapTtl: 0, wrapFormat: '' };
 }
@@ -59,7 +59,7 @@ function helpInput(wire: WireRequest, path: string, query: URLSearchParams, fact
 function listFlags(query: URLSearchParams, facts: Facts): { readonly list: boolean; readonly scan: boolean } {
   const list = readFlag(query, 'list') ?? false;
   const scan = (facts.openbao && readFlag(query, 'scan')) || false;
-  if (list && scan) throw new Refusal(400, null);
+  if (list && scan) throw new ErrorResponse(400, null);
   return { list, scan };
 }
 
@@ -90,7 +90,7 @@ function readOperation(
     case 'LIST':
       return { operation: 'list', data: queryMembers(query) };
     case 'SCAN':
-      if (!facts.openbao) throw new Refusal(405, null);
+      if (!facts.openbao) throw new ErrorResponse(405, null);
       return { operation: 'scan', data: queryMembers(query) };
     case 'POST':
     case 'PUT':
@@ -102,7 +102,10 @@ function readOperation(
       const type = headers['content-type'];
       const media = mediaType(type ?? '');
       if (media !== 'application/merge-patch+json') {
-        throw refuse(`PATCH requires Content-Type of application/merge-patch+json, provided ${media}`, 415);
+        throw errorResponse(
+          `PATCH requires Content-Type of application/merge-patch+json, provided ${media}`,
+          415,
+        );
       }
       return { operation: 'patch', data: parseLogicalBody(wire.body, '', facts) };
     }
@@ -110,10 +113,10 @@ function readOperation(
       return { operation: 'delete', data: {} };
     case 'OPTIONS':
       throw facts.openbao
-        ? refuse('cannot handle internal-only request operation')
-        : refuseMulti('unsupported operation', 405);
+        ? errorResponse('cannot handle internal-only request operation')
+        : multiErrorResponse('unsupported operation', 405);
     default:
-      throw new Refusal(405, null);
+      throw new ErrorResponse(405, null);
   }
 }
 
@@ -122,13 +125,13 @@ function mediaType(text: string): string {
   const [media = '', ...parameters] = text.split(';');
   const [, type = '', slash = '', subtype = '', rest = ''] =
     /^([!#$%&'*+\-.^_`|~0-9A-Za-z]*)(\/?)([!#$%&'*+\-.^_`|~0-9A-Za-z]*)(.*)$/s.exec(media.trim()) ?? [];
-  if (type === '') throw refuse('mime: no media type');
-  if (slash === '' && rest !== '') throw refuse('mime: expected slash after first token');
-  if (slash !== '' && subtype === '') throw refuse('mime: expected token after slash');
-  if (rest !== '') throw refuse('mime: unexpected content after media subtype');
+  if (type === '') throw errorResponse('mime: no media type');
+  if (slash === '' && rest !== '') throw errorResponse('mime: expected slash after first token');
+  if (slash !== '' && subtype === '') throw errorResponse('mime: expected token after slash');
+  if (rest !== '') throw errorResponse('mime: unexpected content after media subtype');
   const isWrong = (parameter: string, at: number): boolean =>
     parameter.trim() === '' ? at < parameters.length - 1 : !/^[^=]+=./.test(parameter);
-  if (parameters.some(isWrong)) throw refuse('mime: invalid media parameter');
+  if (parameters.some(isWrong)) throw errorResponse('mime: invalid media parameter');
   return (type + slash + subtype).toLowerCase();
 }
 
@@ -136,7 +139,7 @@ function readFlag(query: URLSearchParams, name: string): boolean | undefined {
   const text = query.get(name);
   if (text === null || text === '') return undefined;
   const flag = parseGoBool(text);
-  if (flag === undefined) throw new Refusal(400, null);
+  if (flag === undefined) throw new ErrorResponse(400, null);
   return flag;
 }
 
@@ -155,10 +158,10 @@ function readWrapTtl(header: string | undefined): number {
   try {
     seconds = fieldSeconds(header);
   } catch (error) {
-    if (error instanceof DurationError) throw refuse(start + error.message);
+    if (error instanceof DurationError) throw errorResponse(start + error.message);
     throw error;
   }
-  if (seconds < 0) throw refuse(`${start}requested wrap ttl cannot be negative`);
+  if (seconds < 0) throw errorResponse(`${start}requested wrap ttl cannot be negative`);
   return Math.trunc(seconds);
 }
 

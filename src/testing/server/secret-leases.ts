@@ -6,7 +6,7 @@ import type { Mount } from '../records/mount.ts';
 import type { TokenEntry } from '../records/token.ts';
 import type { CoreStore } from '../storage/store.ts';
 import type { JsonObject } from '../wire/json.ts';
-import { Refusal, refuse } from '../wire/server-error.ts';
+import { ErrorResponse, errorResponse } from '../wire/server-error.ts';
 import { calculateTtl } from './calculate-ttl.ts';
 import type { MountTable } from './mount-table.ts';
 
@@ -62,8 +62,8 @@ export class SecretLeases {
     const nowMs = this.#parts.now();
     const maxTtl = spec.maxTtl ?? 0;
     const limits = mounts.ttls(request.mount);
-    const asked = { ttl: spec.ttl, maxTtl, period: 0, explicitMaxTtl: 0, ...limits };
-    const granted = calculateTtl({ ...asked, startMs: nowMs, nowMs });
+    const requested = { ttl: spec.ttl, maxTtl, period: 0, explicitMaxTtl: 0, ...limits };
+    const granted = calculateTtl({ ...requested, startMs: nowMs, nowMs });
     // ends with the batch token
     const left =
       caller.type === 'batch'
@@ -96,10 +96,10 @@ export class SecretLeases {
     lease: StoredLease,
     increment: number,
   ): { readonly lease: StoredLease; readonly warnings: readonly string[] } {
-    if (!lease.renewable) throw refuse('lease is not renewable');
+    if (!lease.renewable) throw errorResponse('lease is not renewable');
     const mount = this.#mountOf(lease);
     const engine = mount && this.#parts.engineOf(mount, lease.path);
-    if (mount === undefined) throw refuse('lease not found');
+    if (mount === undefined) throw errorResponse('lease not found');
     const nowMs = this.#parts.now();
     const { ttl: wanted = lease.ttl, maxTtl = lease.maxTtl } =
       engine?.leaseRenewed?.({ ...lease, increment }, this.#parts.placeOf(mount)) ?? {};
@@ -128,7 +128,7 @@ export class SecretLeases {
     try {
       this.#parts.engineOf(mount, lease.path)?.leaseRevoked?.(lease, this.#parts.placeOf(mount));
     } catch (error) {
-      if (!(error instanceof Refusal)) throw error;
+      if (!(error instanceof ErrorResponse)) throw error;
       if (!mayFail) return;
       this.#add(lease);
       throw error;

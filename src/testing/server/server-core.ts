@@ -138,8 +138,8 @@ export class ServerCore implements Core {
 
   /** A path of this namespace, as seen from the namespace of a caller. `undefined` if it is outside. */
   pathFor({ namespace }: TokenEntry, path: string): string | undefined {
-    const whole = this.namespace.path + path;
-    return whole.startsWith(namespace.path) ? whole.slice(namespace.path.length) : undefined;
+    const fullPath = this.namespace.path + path;
+    return fullPath.startsWith(namespace.path) ? fullPath.slice(namespace.path.length) : undefined;
   }
 
   /** Called when the storage was replaced: drops what was cached. */

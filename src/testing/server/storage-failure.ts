@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { StorageFaultMode } from '../controls/faults.ts';
 import type { Storage } from '../storage/storage.ts';
-import { type Refusal, refuse, refuseMulti } from '../wire/server-error.ts';
+import { type ErrorResponse, errorResponse, multiErrorResponse } from '../wire/server-error.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
 
 /** Thrown when a write to the storage fails. The client sees different errors, depending on what was written. */
@@ -18,18 +18,18 @@ export class StorageFailure {
   }
 
   /** The server's refusal. `written` names the operation, such as `update kv1/app/db`. */
-  refusal(
+  toErrorResponse(
     written: string,
-    { asked, openbao }: { readonly asked: string; readonly openbao: boolean },
-  ): Refusal {
+    { requestLine, openbao }: { readonly requestLine: string; readonly openbao: boolean },
+  ): ErrorResponse {
     const { key, text, isLog } = this.#what;
     const wording = wordings.find(one => one.of.test(written) && (one.key?.test(key) ?? true));
-    if (wording === undefined) throw this.unsupported(asked);
-    return wording.say(text, { openbao, isLog });
+    if (wording === undefined) throw this.unsupported(requestLine);
+    return wording.toError(text, { openbao, isLog });
   }
 
-  unsupported(asked: string): UnsupportedByFake {
-    return new UnsupportedByFake(`${asked} on a disk that is ${this.#mode}`);
+  unsupported(requestLine: string): UnsupportedByFake {
+    return new UnsupportedByFake(`${requestLine} on a disk that is ${this.#mode}`);
   }
 }
 
@@ -68,54 +68,66 @@ interface Wording {
   readonly of: RegExp;
   /** What failed to be written first. Absent: anything. */
   readonly key?: RegExp;
-  readonly say: (text: string, server: { readonly openbao: boolean; readonly isLog: boolean }) => Refusal;
+  readonly toError: (
+    text: string,
+    server: { readonly openbao: boolean; readonly isLog: boolean },
+  ) => ErrorResponse;
 }
 
-const plain: Wording['say'] = text => refuseMulti(text);
+const plain: Wording['toError'] = text => multiErrorResponse(text);
 
 const login = /^(create|update) (userpass\/login\/[^/]+|approle\/login)$/;
 
 /** Observed with raft on OpenBao 2.7.2 and Vault 1.21.0, and with files on OpenBao 2.6.2. */
 const wordings: readonly Wording[] = [
-  { of: login, key: /^sys\/(token|expire)\//, say: () => refuse('internal error', 500) },
+  { of: login, key: /^sys\/(token|expire)\//, toError: () => errorResponse('internal error', 500) },
   {
     of: login,
     key: /^identity\//,
-    say: (text, { openbao }) =>
-      refuse(openbao ? `failed to persist packed storage entry: ${text}` : 'internal error', 500),
+    toError: (text, { openbao }) =>
+      errorResponse(openbao ? `failed to persist packed storage entry: ${text}` : 'internal error', 500),
   },
-  { of: /^(create|update) (kv1|cubbyhole)\//, say: text => refuseMulti(`failed to write: ${text}`) },
-  { of: /^delete (kv1|cubbyhole)\//, say: plain },
-  { of: /^(create|update|patch|delete) kv2\/data\//, say: plain },
-  { of: /^(create|update) kv2\/(delete|destroy|metadata)\//, say: plain },
-  { of: /^delete kv2\/metadata\//, say: plain },
-  { of: /^(create|update) transit\/keys\/[^/]+(\/rotate)?$/, say: plain },
-  { of: /^(create|update) userpass\/users\/[^/]+$/, say: plain },
-  { of: /^(create|update) approle\/role\/[^/]+$/, say: plain },
+  {
+    of: /^(create|update) (kv1|cubbyhole)\//,
+    toError: text => multiErrorResponse(`failed to write: ${text}`),
+  },
+  { of: /^delete (kv1|cubbyhole)\//, toError: plain },
+  { of: /^(create|update|patch|delete) kv2\/data\//, toError: plain },
+  { of: /^(create|update) kv2\/(delete|destroy|metadata)\//, toError: plain },
+  { of: /^delete kv2\/metadata\//, toError: plain },
+  { of: /^(create|update) transit\/keys\/[^/]+(\/rotate)?$/, toError: plain },
+  { of: /^(create|update) userpass\/users\/[^/]+$/, toError: plain },
+  { of: /^(create|update) approle\/role\/[^/]+$/, toError: plain },
   {
     of: /^(create|update) system\/policies\/acl\//,
-    say: text => refuse(`failed to persist policy: ${text}`),
+    toError: text => errorResponse(`failed to persist policy: ${text}`),
   },
-  { of: /^delete system\/policies\/acl\//, say: text => refuse(`failed to delete policy: ${text}`) },
+  {
+    of: /^delete system\/policies\/acl\//,
+    toError: text => errorResponse(`failed to delete policy: ${text}`),
+  },
   {
     of: /^delete system\/mounts\/[^/]+$/,
-    say: (text, { isLog }) =>
-      refuse(
+    toError: (text, { isLog }) =>
+      errorResponse(
         isLog ? 'failed to remove entry from mounts table' : `failed to taint entry in mounts table: ${text}`,
       ),
   },
-  { of: /^(create|update) system\/mounts\/[^/]+$/, say: () => refuse('failed to update mount table') },
+  {
+    of: /^(create|update) system\/mounts\/[^/]+$/,
+    toError: () => errorResponse('failed to update mount table'),
+  },
   {
     of: /^(create|update) token\/create$/,
-    say: text => refuse(`failed to persist accessor index entry: ${text}`),
+    toError: text => errorResponse(`failed to persist accessor index entry: ${text}`),
   },
   {
     of: /^(create|update) token\/renew(-self)?$/,
-    say: text => refuseMulti(`failed to persist lease entry: ${text}`),
+    toError: text => multiErrorResponse(`failed to persist lease entry: ${text}`),
   },
   {
     of: /^(create|update) token\/revoke$/,
-    say: text =>
-      refuseMulti(`failed to revoke token: failed to revoke entry: failed to persist entry: ${text}`),
+    toError: text =>
+      multiErrorResponse(`failed to revoke token: failed to revoke entry: failed to persist entry: ${text}`),
   },
 ];

@@ -7,7 +7,7 @@ import type { Namespace } from '../records/namespace.ts';
 import type { TokenEntry } from '../records/token.ts';
 import type { CoreStore } from '../storage/store.ts';
 import type { Facts } from '../wire/flavor.ts';
-import { refuse } from '../wire/server-error.ts';
+import { errorResponse } from '../wire/server-error.ts';
 import { calculateTtl } from './calculate-ttl.ts';
 import type { IdentityStore } from './identity-store.ts';
 import type { MountTable } from './mount-table.ts';
@@ -165,14 +165,14 @@ export class TokenStore implements Tokens {
     increment: number,
   ): { readonly auth: AuthBlock; readonly warnings: readonly string[] } {
     const { clock, realm } = this.#parts;
-    if (entry.type === 'batch') throw refuse('batch tokens cannot be renewed');
-    if (entry.lease === null) throw refuse('invalid lease ID');
-    if (!entry.lease.renewable) throw refuse('lease is not renewable');
+    if (entry.type === 'batch') throw errorResponse('batch tokens cannot be renewed');
+    if (entry.lease === null) throw errorResponse('invalid lease ID');
+    if (!entry.lease.renewable) throw errorResponse('lease is not renewable');
     const granted = this.#parts.onRenewal(entry);
     const nowMs = clock.now();
     const { mounts, store } = realm(entry.namespace);
     const mount = mounts.matching(entry.path) ?? mounts.at('auth/token/');
-    if (mount === undefined) throw refuse('lease not found');
+    if (mount === undefined) throw errorResponse('lease not found');
     const limits = mounts.ttls(mount);
     const { ttl, warnings } = calculateTtl({
       increment,

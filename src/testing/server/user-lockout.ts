@@ -1,6 +1,6 @@
 import type { Call } from '../endpoint/engine.ts';
 import type { Storage } from '../storage/storage.ts';
-import { refuse } from '../wire/server-error.ts';
+import { errorResponse } from '../wire/server-error.ts';
 
 type Failures = { readonly count: number; readonly lastMs: number };
 
@@ -14,7 +14,7 @@ const keyOf = (alias: string): string => `lockout/${alias}`;
 export function checkLockout({ storage, core }: Call, alias: string): void {
   const failures = storage.get<Failures>(keyOf(alias));
   if (failures === undefined || failures.count < threshold) return;
-  if (core.now() - failures.lastMs < lockoutMs) throw refuse('permission denied', 403);
+  if (core.now() - failures.lastMs < lockoutMs) throw errorResponse('permission denied', 403);
   storage.delete(keyOf(alias));
 }
 

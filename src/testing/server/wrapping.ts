@@ -5,7 +5,7 @@ import type { Namespace } from '../records/namespace.ts';
 import type { TokenEntry } from '../records/token.ts';
 import { goTime } from '../wire/go-time.ts';
 import type { Json } from '../wire/json.ts';
-import { Refusal, refuse } from '../wire/server-error.ts';
+import { ErrorResponse, errorResponse } from '../wire/server-error.ts';
 import type { ServerCore } from './server-core.ts';
 
 /** What is behind a wrapping token. */
@@ -23,16 +23,16 @@ export type Wrapped = {
 const prefix = 'sys/wrapping/';
 
 /** Stores an answer behind a single-use token. */
-export function wrapAnswer(
+export function wrapResponse(
   core: ServerCore,
   request: LogicalRequest,
-  answer: LogicalResponse,
+  response: LogicalResponse,
   body: string,
 ): WrapInfo {
-  const accessor = answer.wrappedAccessor ?? answer.auth?.accessor;
+  const accessor = response.wrappedAccessor ?? response.auth?.accessor;
   return keepWrapped(core, request.mount, request.namespace, {
     body,
-    ...(answer.status !== undefined && { status: answer.status }),
+    ...(response.status !== undefined && { status: response.status }),
     // slightly later than the wrapped answer
     creation_time: goTime(core.now() + 0.125),
     creation_path: request.path,
@@ -66,27 +66,27 @@ export function keepWrapped(
 
 /** Checks the token that a wrapping endpoint is about, before anything else. Throws the server's refusal. */
 export function wrappingToken(core: ServerCore, clientToken: string, inBody: Json | undefined): TokenEntry {
-  const refused = (problem: string): Refusal =>
-    new Refusal(403, `error validating wrapping token: ${problem}`);
-  if (inBody === '') throw refused('empty token in request body');
+  const invalid = (problem: string): ErrorResponse =>
+    new ErrorResponse(403, `error validating wrapping token: ${problem}`);
+  if (inBody === '') throw invalid('empty token in request body');
   if (inBody !== undefined && inBody !== null && typeof inBody !== 'string') {
-    throw refused('could not decode token in request body');
+    throw invalid('could not decode token in request body');
   }
   const text = inBody ?? clientToken;
-  if (text === '') throw refused('token is empty');
+  if (text === '') throw invalid('token is empty');
   const entry = core.tokens.find(text);
   const unreadable = entry && core.namespaces.unreadable(entry.namespace);
   if (unreadable) {
-    throw inBody ? refused(unreadable) : refuse(`error performing token check: ${unreadable}`, 503);
+    throw inBody ? invalid(unreadable) : errorResponse(`error performing token check: ${unreadable}`, 503);
   }
   if (entry === undefined || core.of(entry.namespace).store.get(prefix + entry.id) === undefined) {
-    throw refuse('wrapping token is not valid or does not exist');
+    throw errorResponse('wrapping token is not valid or does not exist');
   }
   return entry;
 }
 
 export function wrappedBy(core: ServerCore, entry: TokenEntry): Wrapped {
   const wrapped = core.of(entry.namespace).store.get<Wrapped>(prefix + entry.id);
-  if (wrapped === undefined) throw refuse('wrapping token is not valid or does not exist');
+  if (wrapped === undefined) throw errorResponse('wrapping token is not valid or does not exist');
   return wrapped;
 }

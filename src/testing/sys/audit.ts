@@ -4,7 +4,7 @@ import type { RouteTable } from '../endpoint/engine.ts';
 import type { Covering } from '../endpoint/route-coverage.ts';
 import { enableAudit } from '../server/enable-audit.ts';
 import type { Json } from '../wire/json.ts';
-import { refuse } from '../wire/server-error.ts';
+import { errorResponse } from '../wire/server-error.ts';
 
 /** The routes of the contract that this table implements. */
 export type AuditRoutes = `${string} /sys/audit${string}` | `${string} /sys/config/auditing${string}`;
@@ -28,7 +28,7 @@ const routes = endpoints({
       const { facts } = nodeOf(call);
       const { unsafeAllowApiAudit } = nodeOf(call).world;
       if (facts.openbao && !unsafeAllowApiAudit) {
-        throw refuse(
+        throw errorResponse(
           'cannot enable audit device via API; use declarative, config-based audit device management instead',
         );
       }
@@ -46,7 +46,7 @@ const routes = endpoints({
     run(call) {
       const { audit } = coreOf(call);
       const path = withSlash(call.params.path);
-      if (audit.at(path)?.declared) throw refuse('cannot disable configuration-managed audit device');
+      if (audit.at(path)?.declared) throw errorResponse('cannot disable configuration-managed audit device');
       audit.remove(path);
       return undefined;
     },
@@ -56,10 +56,10 @@ const routes = endpoints({
     run(call) {
       const { audit } = coreOf(call);
       const { input = '' } = call.input;
-      if (input === '') throw refuse('the "input" parameter is empty');
+      if (input === '') throw errorResponse('the "input" parameter is empty');
       const path = withSlash(call.params.path);
       const device = audit.at(path);
-      if (device === undefined) throw refuse(`unknown audit backend ${JSON.stringify(path)}`);
+      if (device === undefined) throw errorResponse(`unknown audit backend ${JSON.stringify(path)}`);
       return { data: { hash: audit.hash(device, input) }, onTop: true };
     },
   },
@@ -75,7 +75,7 @@ const routes = endpoints({
       const { header } = call.params;
       const headers = coreOf(call).audit.headers();
       const found = Object.hasOwn(headers, header.toLowerCase()) ? headers[header.toLowerCase()] : undefined;
-      if (found === undefined) throw refuse('Could not find header in config');
+      if (found === undefined) throw errorResponse('Could not find header in config');
       return { data: { [header]: found }, onTop: true };
     },
   },
@@ -96,7 +96,7 @@ const routes = endpoints({
     sudo: true,
     run(call) {
       const { audit } = coreOf(call);
-      const { [call.params.header.toLowerCase()]: _gone, ...rest } = audit.headers();
+      const { [call.params.header.toLowerCase()]: _removed, ...rest } = audit.headers();
       audit.setHeaders(rest);
       return undefined;
     },

@@ -6,7 +6,7 @@ import type { Covering } from '../endpoint/route-coverage.ts';
 import type { TokenEntry } from '../records/token.ts';
 import type { Json } from '../wire/json.ts';
 import { anyNames } from '../wire/null-prototype.ts';
-import { refuse, refuseMulti } from '../wire/server-error.ts';
+import { errorResponse, multiErrorResponse } from '../wire/server-error.ts';
 
 const pathFields = { paths: 'comma-strings', path: 'comma-strings' } as const;
 
@@ -22,13 +22,13 @@ const routes = endpoints({
     fields: { ...pathFields, token: 'string' },
     run(call) {
       const { token = '' } = call.input;
-      if (token === '') throw refuseMulti('no token found');
-      const paths = askedPaths(call.input);
+      if (token === '') throw multiErrorResponse('no token found');
+      const paths = requestedPaths(call.input);
       const entry = coreOf(call).tokens.find(token);
       const unreadable = entry && coreOf(call).namespaces.unreadable(entry.namespace);
-      if (unreadable) throw refuseMulti(unreadable, 503);
+      if (unreadable) throw multiErrorResponse(unreadable, 503);
       if (entry === undefined || coreOf(call).identity.isBarred(entry.entity_id))
-        throw refuseMulti('invalid token', 400);
+        throw multiErrorResponse('invalid token', 400);
       return capabilities(call, entry, { paths });
     },
   },
@@ -36,9 +36,9 @@ const routes = endpoints({
     fields: { ...pathFields, accessor: 'string' },
     run(call) {
       const { accessor = '' } = call.input;
-      if (accessor === '') throw refuse('missing accessor');
+      if (accessor === '') throw errorResponse('missing accessor');
       const entry = coreOf(call).tokens.findByAccessor(accessor);
-      if (entry === undefined) throw refuseMulti('invalid accessor', 400);
+      if (entry === undefined) throw multiErrorResponse('invalid accessor', 400);
       return capabilities(call, entry, call.input);
     },
   },
@@ -46,26 +46,26 @@ const routes = endpoints({
 
 export const capabilityRoutes: RouteTable = routes;
 
-interface Asked {
+interface PathsInput {
   readonly paths?: readonly string[];
   readonly path?: readonly string[];
 }
 
-function askedPaths(input: Asked): readonly string[] {
+function requestedPaths(input: PathsInput): readonly string[] {
   const paths = input.paths?.length ? input.paths : (input.path ?? []);
-  if (paths.length === 0) throw refuse('paths must be supplied');
+  if (paths.length === 0) throw errorResponse('paths must be supplied');
   return paths;
 }
 
-function capabilities(call: Pick<Call, 'core'>, entry: TokenEntry, input: Asked): LogicalResponse {
+function capabilities(call: Pick<Call, 'core'>, entry: TokenEntry, input: PathsInput): LogicalResponse {
   const core = coreOf(call);
   const acl = core.acl(entry);
   const capabilitiesAt = (path: string): readonly string[] => {
     const within = core.pathFor(entry, path);
     return within === undefined ? ['deny'] : acl.capabilities(within);
   };
-  const paths = askedPaths(input);
-  if (paths.includes('')) throw refuseMulti('missing path', 400);
+  const paths = requestedPaths(input);
+  if (paths.includes('')) throw multiErrorResponse('missing path', 400);
   const data = anyNames<Json>();
   for (const path of paths) data[path] = capabilitiesAt(path.replace(/^\//, ''));
   const [only] = paths;

@@ -1,7 +1,7 @@
 import { type CorsConfig, corsKey } from '../cluster/cors.ts';
 import { endpoints } from '../endpoint/endpoints.ts';
 import type { RouteTable } from '../endpoint/engine.ts';
-import { refuseMulti } from '../wire/server-error.ts';
+import { multiErrorResponse } from '../wire/server-error.ts';
 
 /** Headers that scripts in a browser may always send, in each product's order. */
 const openbaoHeaders = [
@@ -55,9 +55,9 @@ const routes = endpoints({
     run({ core, input }) {
       const { allowed_origins = [], allowed_headers = [] } = input;
       if (allowed_origins.length === 0)
-        throw refuseMulti('at least one origin or the wildcard must be provided');
+        throw multiErrorResponse('at least one origin or the wildcard must be provided');
       if (allowed_origins.includes('*') && allowed_origins.length > 1)
-        throw refuseMulti("to allow all origins the '*' must be the only value for allowed_origins");
+        throw multiErrorResponse("to allow all origins the '*' must be the only value for allowed_origins");
       const always = core.facts.openbao ? openbaoHeaders : vaultHeaders;
       core.root.put(corsKey, { allowed_origins, allowed_headers: [...always, ...allowed_headers] });
       return undefined;

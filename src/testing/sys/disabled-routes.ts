@@ -2,7 +2,7 @@ import { coreOf, nodeOf } from '../cluster/node-of.ts';
 import { endpoints } from '../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../endpoint/engine.ts';
 import { completeLogin } from '../server/login-mfa.ts';
-import { refuse, refuseMulti } from '../wire/server-error.ts';
+import { errorResponse, multiErrorResponse } from '../wire/server-error.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
 
 const openbao = ['openbao-2.7', 'openbao-2.6'] as const;
@@ -20,15 +20,16 @@ const routes = endpoints({
     fields: { log_level: 'string', log_format: 'string' },
     run({ input }) {
       const { log_level: level = 'info', log_format: format = 'standard' } = input;
-      if (!/^(trace|debug|info|warn|error)$/i.test(level)) throw refuse('unknown log level');
-      if (format !== 'standard' && format !== 'json') throw refuse('unknown log format');
+      if (!/^(trace|debug|info|warn|error)$/i.test(level)) throw errorResponse('unknown log level');
+      if (format !== 'standard' && format !== 'json') throw errorResponse('unknown log format');
       throw new UnsupportedByFake('GET /sys/monitor (a stream of log lines)');
     },
   },
   'POST /sys/config/reload/{subsystem}': {
     fields: {},
     run({ core, params }) {
-      if (core.facts.openbao || params.subsystem !== 'license') throw refuseMulti('unsupported path', 404);
+      if (core.facts.openbao || params.subsystem !== 'license')
+        throw multiErrorResponse('unsupported path', 404);
       return undefined;
     },
   },
@@ -44,6 +45,6 @@ export const disabledRoutes: RouteTable = routes;
 
 /** A configuration can enable access to the raw storage. The fake's storage is not in a server's format. */
 function rawStorage(call: Pick<Call, 'node' | 'request'>): never {
-  if (!nodeOf(call).world.diagnostics.rawStorage) throw refuseMulti('unsupported path', 404);
+  if (!nodeOf(call).world.diagnostics.rawStorage) throw multiErrorResponse('unsupported path', 404);
   throw new UnsupportedByFake(`${call.request.path} (the raw storage)`);
 }

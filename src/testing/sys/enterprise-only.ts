@@ -1,7 +1,7 @@
 import type { Tokens } from '../endpoint/core.ts';
 import type { Call, Endpoint, RouteTable } from '../endpoint/engine.ts';
 import { type FakeFlavor, vaultFlavors } from '../wire/flavor.ts';
-import { type Refusal, refuse, refuseMulti } from '../wire/server-error.ts';
+import { type ErrorResponse, errorResponse, multiErrorResponse } from '../wire/server-error.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
 import { readRouteListing } from './route-listing.ts';
 
@@ -77,7 +77,7 @@ const listing = `
 /** Paths that Vault's Community edition has, for features it does not have. */
 export function enterpriseOnlyRoutes(): RouteTable {
   return Object.fromEntries(
-    Object.entries(readRouteListing(listing, refuseAll)).map(([route, endpoint]) => {
+    Object.entries(readRouteListing(listing, rejectAll)).map(([route, endpoint]) => {
       // OpenBao has control groups too, from 2.7 on
       const only: readonly FakeFlavor[] = route.includes('/sys/control-group/')
         ? ['openbao-2.7', ...vaultFlavors]
@@ -90,10 +90,10 @@ export function enterpriseOnlyRoutes(): RouteTable {
   );
 }
 
-function refuseAll(route: string): Endpoint['run'] {
+function rejectAll(route: string): Endpoint['run'] {
   return ({ core, input }) => {
     if (core.facts.openbao) throw controlGroupProblem(route, core.tokens, input);
-    throw refuse('enterprise-only feature', 404);
+    throw errorResponse('enterprise-only feature', 404);
   };
 }
 
@@ -102,10 +102,10 @@ function controlGroupProblem(
   route: string,
   tokens: Tokens,
   input: Call['input'],
-): Refusal | UnsupportedByFake {
+): ErrorResponse | UnsupportedByFake {
   const { accessor = '' } = input as { readonly accessor?: string };
-  if (accessor === '') return refuseMulti('missing accessor', 400);
+  if (accessor === '') return multiErrorResponse('missing accessor', 400);
   return tokens.findByAccessor(accessor)
     ? new UnsupportedByFake(route)
-    : refuseMulti('invalid accessor', 400);
+    : multiErrorResponse('invalid accessor', 400);
 }

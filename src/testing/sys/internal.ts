@@ -6,7 +6,7 @@ import type { Mount } from '../records/mount.ts';
 import type { TokenEntry } from '../records/token.ts';
 import type { ServerCore } from '../server/server-core.ts';
 import type { Json, JsonObject } from '../wire/json.ts';
-import { refuse } from '../wire/server-error.ts';
+import { errorResponse } from '../wire/server-error.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
 import { mountInfo } from './mounts/mount-info.ts';
 
@@ -20,7 +20,7 @@ const routes = endpoints({
     run(call) {
       const core = coreOf(call);
       const { token, clientToken } = call.request;
-      if (clientToken !== '' && token === undefined) throw refuse('permission denied', 403);
+      if (clientToken !== '' && token === undefined) throw errorResponse('permission denied', 403);
       const secret: Record<string, Json> = {};
       const auth: Record<string, Json> = {};
       for (const mount of core.mounts.all()) {
@@ -42,8 +42,8 @@ const routes = endpoints({
     unauthenticated: true,
     run(call) {
       const { token, clientToken } = call.request;
-      if (clientToken === '') throw refuse('client token empty', 500);
-      if (token === undefined) throw refuse('permission denied', 403);
+      if (clientToken === '') throw errorResponse('client token empty', 500);
+      if (token === undefined) throw errorResponse('permission denied', 403);
       const { facts, namespaces, namespace } = coreOf(call);
       if (!facts.openbao) return { data: { keys: [''] } };
       const children = namespaces.childrenOf(namespace);
@@ -71,13 +71,13 @@ const routes = endpoints({
     run(call) {
       const core = coreOf(call);
       const { token, clientToken } = call.request;
-      if (clientToken !== '' && token === undefined) throw refuse('permission denied', 403);
-      const asked = call.params.path.endsWith('/') ? call.params.path : `${call.params.path}/`;
-      const mount = core.mounts.matching(asked);
-      if (mount !== undefined && token === undefined) throw refuse('permission denied', 403);
+      if (clientToken !== '' && token === undefined) throw errorResponse('permission denied', 403);
+      const requestPath = call.params.path.endsWith('/') ? call.params.path : `${call.params.path}/`;
+      const mount = core.mounts.matching(requestPath);
+      if (mount !== undefined && token === undefined) throw errorResponse('permission denied', 403);
       if (mount === undefined || token === undefined || !reaches(core, token, mount.path)) {
-        throw refuse(
-          `preflight capability check returned 403, please ensure client's policies grant access to path ${JSON.stringify(asked)}`,
+        throw errorResponse(
+          `preflight capability check returned 403, please ensure client's policies grant access to path ${JSON.stringify(requestPath)}`,
           403,
         );
       }

@@ -10,7 +10,7 @@ import type { ServerCore } from '../server/server-core.ts';
 import { vaultFlavors } from '../wire/flavor.ts';
 import { goTime } from '../wire/go-time.ts';
 import type { JsonObject } from '../wire/json.ts';
-import { refuse, refuseMulti } from '../wire/server-error.ts';
+import { errorResponse, multiErrorResponse } from '../wire/server-error.ts';
 
 const prefix = 'sys/expire/id/';
 
@@ -23,11 +23,11 @@ const routes = endpoints({
     run(call) {
       const core = coreOf(call);
       const { lease_id: id = '' } = call.input;
-      if (id === '') throw refuse('lease_id must be specified');
+      if (id === '') throw errorResponse('lease_id must be specified');
       const secret = core.leases.find(id);
       if (secret) return { data: secretView(core, secret) };
       const entry = tokenOf(core, id);
-      if (entry?.lease == null) throw refuse('invalid lease');
+      if (entry?.lease == null) throw errorResponse('invalid lease');
       const { lease } = entry;
       return {
         data: {
@@ -122,11 +122,11 @@ export const leaseRoutes: RouteTable = { ...routes, ...oldRoutes };
 function checkLimit(limit: string): void {
   if (limit === '' || limit === 'none') return;
   if (!/^[+-]?\d+$/.test(limit)) {
-    throw refuseMulti(
+    throw multiErrorResponse(
       `invalid 'limit' provided: strconv.Atoi: parsing ${JSON.stringify(limit)}: invalid syntax`,
     );
   }
-  if (Number(limit) <= 0) throw refuseMulti("limit must be 'none' or a positive integer");
+  if (Number(limit) <= 0) throw multiErrorResponse("limit must be 'none' or a positive integer");
 }
 
 function tokenOf(core: ServerCore, leaseId: string): TokenEntry | undefined {
@@ -155,7 +155,7 @@ function renew(
   leaseId: string | undefined,
   increment: number | undefined,
 ): LogicalResponse {
-  if (!leaseId) throw refuse('lease_id must be specified');
+  if (!leaseId) throw errorResponse('lease_id must be specified');
   const secret = core.leases.find(leaseId);
   if (secret) {
     const { lease, warnings } = core.leases.renew(secret, increment ?? 0);
@@ -163,8 +163,8 @@ function renew(
     return { leaseId: id, renewable, leaseDuration: ttl, data: null, warnings };
   }
   const token = tokenOf(core, leaseId);
-  if (token === undefined) throw refuse('lease not found');
-  throw refuse(
+  if (token === undefined) throw errorResponse('lease not found');
+  throw errorResponse(
     token.lease?.renewable ? 'tokens cannot be renewed through this endpoint' : 'lease is not renewable',
   );
 }
@@ -174,7 +174,7 @@ function revoke(
   leaseId: string | undefined,
   sync: boolean | undefined,
 ): LogicalResponse | undefined {
-  if (!leaseId) throw refuse('lease_id must be specified');
+  if (!leaseId) throw errorResponse('lease_id must be specified');
   const secret = core.leases.find(leaseId);
   if (secret) core.leases.revoke(secret, { mayFail: sync !== false });
   const entry = tokenOf(core, leaseId);

@@ -6,7 +6,7 @@ import type { Mount } from '../records/mount.ts';
 import type { Facts } from '../wire/flavor.ts';
 import { struct, writeGoJson } from '../wire/go-json-write.ts';
 import type { JsonObject } from '../wire/json.ts';
-import { refuse } from '../wire/server-error.ts';
+import { errorResponse } from '../wire/server-error.ts';
 import { unsupportedSysRoutes } from './unsupported-routes.ts';
 
 const fields = { generic_mount_paths: 'bool', context: 'string' } as const;
@@ -23,7 +23,7 @@ function document(call: Call<{ readonly generic_mount_paths?: boolean }>) {
   const core = coreOf(call);
   const { facts } = core;
   const { token, clientToken } = call.request;
-  if (clientToken !== '' && token === undefined) throw refuse('permission denied', 403);
+  if (clientToken !== '' && token === undefined) throw errorResponse('permission denied', 403);
   const paths: Record<string, JsonObject> = {};
   for (const mount of token ? core.mounts.all() : []) {
     const engine = core.servingEngineOf(mount);

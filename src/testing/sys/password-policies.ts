@@ -2,7 +2,7 @@ import type { Core } from '../endpoint/core.ts';
 import { endpoints } from '../endpoint/endpoints.ts';
 import type { RouteTable } from '../endpoint/engine.ts';
 import type { LogicalResponse } from '../endpoint/logical-response.ts';
-import { generatePassword, tryOut } from '../password-policy/generate-password.ts';
+import { generatePassword, testPolicy } from '../password-policy/generate-password.ts';
 import {
   type PasswordPolicy,
   PasswordPolicyError,
@@ -11,7 +11,7 @@ import {
 import { scanKeys } from '../server/scan-keys.ts';
 import { vaultFlavors } from '../wire/flavor.ts';
 import { decodeBase64 } from '../wire/go-base64.ts';
-import { refuseMulti } from '../wire/server-error.ts';
+import { multiErrorResponse } from '../wire/server-error.ts';
 
 const prefix = 'sys/password_policy/';
 
@@ -24,7 +24,8 @@ const routes = endpoints({
     fields: {},
     run({ core, params }) {
       const made = generatePassword(parsed(core, stored(core, params.name)), core.random);
-      if ('problem' in made) throw refuseMulti(`failed to generate password from policy: ${made.problem}`);
+      if ('problem' in made)
+        throw multiErrorResponse(`failed to generate password from policy: ${made.problem}`);
       return { data: { password: made.password } };
     },
   },
@@ -37,7 +38,7 @@ const routes = endpoints({
     fieldsOnly: { entropy_source: vaultFlavors },
     run({ core, params, input: { policy = '', entropy_source: source = '' } }) {
       if (!['', 'platform', 'seal'].includes(source))
-        throw refuseMulti(`unsupported entropy source ${source}`, 400);
+        throw multiErrorResponse(`unsupported entropy source ${source}`, 400);
       return write(core, params.name, policy);
     },
   },
@@ -45,7 +46,7 @@ const routes = endpoints({
     fields: {},
     run({ core, params }) {
       if (isRelative(core, params.name))
-        throw refuseMulti('failed to delete password policy: relative paths not supported');
+        throw multiErrorResponse('failed to delete password policy: relative paths not supported');
       core.root.delete(prefix + params.name);
       return undefined;
     },
@@ -56,22 +57,22 @@ const routes = endpoints({
 export const passwordPolicyRoutes: RouteTable = routes;
 
 function stored(core: Core, name: string): string {
-  if (isRelative(core, name)) throw refuseMulti('failed to retrieve password policy');
+  if (isRelative(core, name)) throw multiErrorResponse('failed to retrieve password policy');
   const text = core.root.get<string>(prefix + name);
-  if (text === undefined) throw refuseMulti('policy does not exist', 404);
+  if (text === undefined) throw multiErrorResponse('policy does not exist', 404);
   return text;
 }
 
 function write(core: Core, name: string, given: string): LogicalResponse | undefined {
-  if (given === '') throw refuseMulti('missing policy', 400);
+  if (given === '') throw multiErrorResponse('missing policy', 400);
   const decoded = decodeBase64(given);
   const text = decoded instanceof Uint8Array ? Buffer.from(decoded).toString() : given;
   const policy = parsed(core, text);
   if (policy.length < 4 || policy.length > 100)
-    throw refuseMulti('passwords must be between 4 and 100 characters', 400);
-  tryOut(policy, core.random);
+    throw multiErrorResponse('passwords must be between 4 and 100 characters', 400);
+  testPolicy(policy, core.random);
   if (isRelative(core, name))
-    throw refuseMulti('failed to save policy to storage backend: relative paths not supported');
+    throw multiErrorResponse('failed to save policy to storage backend: relative paths not supported');
   core.root.put(prefix + name, text);
   return undefined;
 }
@@ -81,7 +82,7 @@ function parsed({ facts }: Core, text: string): PasswordPolicy {
     return parsePasswordPolicy(text, facts.openbao);
   } catch (error) {
     if (error instanceof PasswordPolicyError)
-      throw refuseMulti(`invalid password policy: ${error.message}`, 400);
+      throw multiErrorResponse(`invalid password policy: ${error.message}`, 400);
     throw error;
   }
 }

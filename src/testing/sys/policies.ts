@@ -9,7 +9,7 @@ import type { Facts } from '../wire/flavor.ts';
 import { goTime } from '../wire/go-time.ts';
 import type { Json, JsonObject } from '../wire/json.ts';
 import { anyNames } from '../wire/null-prototype.ts';
-import { refuse } from '../wire/server-error.ts';
+import { errorResponse } from '../wire/server-error.ts';
 
 const openbao = ['openbao-2.7', 'openbao-2.6'] as const;
 
@@ -110,10 +110,10 @@ const routes = endpoints({
     run(call) {
       const { rules, ...rest } = call.input;
       const old = rules !== undefined && (rest.policy ?? '') === '';
-      const answer = write(call, call.params.name, old ? { ...rest, policy: rules } : rest);
-      if (!old) return answer;
+      const response = write(call, call.params.name, old ? { ...rest, policy: rules } : rest);
+      if (!old) return response;
       const warning = "'rules' is deprecated, please use 'policy' instead";
-      return { ...answer, data: null, warnings: [...(answer?.warnings ?? []), warning] };
+      return { ...response, data: null, warnings: [...(response?.warnings ?? []), warning] };
     },
   },
   'DELETE /sys/policy/{+name}': { fields: {}, run: call => remove(call, call.params.name) },
@@ -156,10 +156,10 @@ function legacyList(call: AnyCall): LogicalResponse {
 
 function shown(
   call: AnyCall,
-  asked: string,
+  requested: string,
 ): { readonly name: string; readonly text: string; readonly members: JsonObject } | undefined {
   const core = coreOf(call);
-  const name = asked.toLowerCase();
+  const name = requested.toLowerCase();
   const isRoot = name === 'root';
   const stored = isRoot ? undefined : core.policies.get(name);
   if (stored === undefined && name === 'control-group' && !core.facts.openbao) {
@@ -179,31 +179,31 @@ function shown(
   return { name, text: stored?.text ?? '', members };
 }
 
-function write(call: AnyCall, asked: string, input: PolicyInput): LogicalResponse | undefined {
+function write(call: AnyCall, requested: string, input: PolicyInput): LogicalResponse | undefined {
   const core = coreOf(call);
   const { facts, policies } = core;
-  const name = asked.toLowerCase();
+  const name = requested.toLowerCase();
   const text = decoded(input.policy ?? '');
-  if (text === '') throw refuse("'policy' parameter not supplied or empty");
+  if (text === '') throw errorResponse("'policy' parameter not supplied or empty");
   parsePolicy(name, text, facts);
-  refuseProtected(name, 'update', facts);
+  rejectProtected(name, 'update', facts);
   const known = policies.get(name);
   const stored = facts.openbao ? withFlags(call, known, text, input) : { ...plain(known), text };
   if (facts.openbao) checkCas(known, input, facts.flavor === 'openbao-2.7');
   policies.put(name, { ...stored, modified: goTime(core.now()), version: (known?.version ?? 0) + 1 });
-  const warns = name !== asked && facts.flavor !== 'openbao-2.7';
+  const warns = name !== requested && facts.flavor !== 'openbao-2.7';
   return warns ? { data: null, warnings: [`policy name was converted to ${name}`] } : undefined;
 }
 
-function patch(call: AnyCall, asked: string, input: PolicyInput): LogicalResponse {
+function patch(call: AnyCall, requested: string, input: PolicyInput): LogicalResponse {
   const core = coreOf(call);
-  if (!core.facts.openbao) throw refuse('1 error occurred:\n\t* unsupported operation\n\n', 405);
-  const name = asked.toLowerCase();
+  if (!core.facts.openbao) throw errorResponse('1 error occurred:\n\t* unsupported operation\n\n', 405);
+  const name = requested.toLowerCase();
   const known = core.policies.get(name);
-  if (known === undefined) throw refuse('policy not found');
-  refuseProtected(name, 'update', core.facts);
+  if (known === undefined) throw errorResponse('policy not found');
+  rejectProtected(name, 'update', core.facts);
   const text = decoded(input.policy ?? '') || known.text;
-  const { expiration: _gone, ...rest } = known;
+  const { expiration: _removed, ...rest } = known;
   const keeps = input.expiration === undefined && input.ttl === undefined && known.expiration !== undefined;
   const stored = withFlags(call, rest, text, input);
   core.policies.put(name, {
@@ -227,12 +227,12 @@ function withFlags(
 ): StoredPolicy {
   const core = coreOf(call);
   if (input.expiration !== undefined && (input.ttl ?? 0) !== 0) {
-    throw refuse("cannot supply both 'expiration' and 'ttl' for policies");
+    throw errorResponse("cannot supply both 'expiration' and 'ttl' for policies");
   }
   const expiration =
     input.expiration ?? (input.ttl === undefined ? undefined : goTime(core.now() + input.ttl * 1000));
   if (expiration !== undefined && Date.parse(expiration) <= core.now()) {
-    throw refuse('refusing to update policy as expiration time has already elapsed');
+    throw errorResponse('refusing to update policy as expiration time has already elapsed');
   }
   return {
     text,
@@ -253,36 +253,37 @@ function checkCas(
   namesNumbers: boolean,
 ): void {
   if (cas === undefined) {
-    if (cas_required || known?.cas_required) throw refuse('check-and-set parameter required for this call');
+    if (cas_required || known?.cas_required)
+      throw errorResponse('check-and-set parameter required for this call');
     return;
   }
   const wanted = Number(cas);
   if (wanted === -1) {
-    if (known !== undefined) throw refuse('check-and-set parameter set to -1 on existing entry');
+    if (known !== undefined) throw errorResponse('check-and-set parameter set to -1 on existing entry');
     return;
   }
   const version = known?.version ?? 0;
   if (wanted === version) return;
-  throw refuse(
+  throw errorResponse(
     namesNumbers
       ? `check-and-set parameter ${wanted} did not match the current version ${version}`
       : 'check-and-set parameter did not match the current version',
   );
 }
 
-function remove(call: AnyCall, asked: string): undefined {
+function remove(call: AnyCall, requested: string): undefined {
   const core = coreOf(call);
-  const name = asked.toLowerCase();
-  refuseProtected(name, 'delete', core.facts);
+  const name = requested.toLowerCase();
+  rejectProtected(name, 'delete', core.facts);
   core.policies.delete(name);
   return undefined;
 }
 
-function refuseProtected(name: string, action: 'update' | 'delete', { openbao, vault2 }: Facts): void {
+function rejectProtected(name: string, action: 'update' | 'delete', { openbao, vault2 }: Facts): void {
   const isDefault = name === 'default' || (vault2 && name === 'default-ceiling');
-  if (isDefault && action === 'delete') throw refuse(`cannot delete ${name} policy`);
+  if (isDefault && action === 'delete') throw errorResponse(`cannot delete ${name} policy`);
   const kept = name === 'root' || name === 'response-wrapping' || (!openbao && name === 'control-group');
-  if (kept) throw refuse(`cannot ${action} ${JSON.stringify(name)} policy`);
+  if (kept) throw errorResponse(`cannot ${action} ${JSON.stringify(name)} policy`);
 }
 
 /** Policies may be sent as base64. */

@@ -15,7 +15,7 @@ import type { ServerCore } from '../server/server-core.ts';
 import { checkName } from '../wire/check-name.ts';
 import { vaultFlavors } from '../wire/flavor.ts';
 import type { JsonObject } from '../wire/json.ts';
-import { refuse } from '../wire/server-error.ts';
+import { errorResponse } from '../wire/server-error.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
 
 /** Rate limits and their configuration. These editions have no limits for the number of leases. */
@@ -86,7 +86,7 @@ export const quotaRoutes: RouteTable = endpoints({
       const { input } = call;
       const name = checkName(call.params.name);
       const rate = input.rate ?? 0;
-      if (rate <= 0) throw refuse("'rate' is invalid");
+      if (rate <= 0) throw errorResponse("'rate' is invalid");
       const place = placeOf(core, input.path ?? '');
       checkRole(place, input.role ?? '');
       const isGlobal = place.mountUuid === '';
@@ -95,7 +95,7 @@ export const quotaRoutes: RouteTable = endpoints({
         rule => rule.name !== name && rule.mountUuid === place.mountUuid && rule.suffix === place.suffix,
       );
       if (similar) {
-        throw refuse(
+        throw errorResponse(
           `quota rule with similar properties exists under the name ${JSON.stringify(similar.name)}`,
         );
       }
@@ -138,7 +138,7 @@ function placeOf(core: ServerCore, path: string): Place {
     throw new UnsupportedByFake('POST /sys/quotas/rate-limit/{name} for a namespace');
   }
   const mount = core.mounts.matching(clean);
-  if (mount === undefined) throw refuse(`invalid mount path ${JSON.stringify(`${clean}/`)}`);
+  if (mount === undefined) throw errorResponse(`invalid mount path ${JSON.stringify(`${clean}/`)}`);
   return { mountUuid: mount.uuid, mountPath: mount.path, suffix: clean.slice(mount.path.length) };
 }
 
@@ -146,17 +146,18 @@ function placeOf(core: ServerCore, path: string): Place {
 function checkRole({ mountPath, suffix }: Place, role: string): void {
   if (role === '') return;
   if (suffix !== '') {
-    throw refuse(
+    throw errorResponse(
       'Quotas cannot contain both a path suffix and a role. If a role is provided, path must be a valid auth mount with a concept of roles',
     );
   }
   const start = `Mount path ${JSON.stringify(mountPath)}`;
   if (!mountPath.startsWith('auth/')) {
-    throw refuse(
+    throw errorResponse(
       `${start} is not a valid auth method and therefore unsuitable for use with role-based quotas`,
     );
   }
-  if (mountPath === 'auth/token/') throw refuse(`${start} does not support use with role-based quotas`);
+  if (mountPath === 'auth/token/')
+    throw errorResponse(`${start} does not support use with role-based quotas`);
   throw new UnsupportedByFake('POST /sys/quotas/rate-limit/{name} for a role');
 }
 
@@ -171,15 +172,15 @@ function checkVaultOnly(
   const { inheritable } = input;
   const grouping = input.group_by || 'ip';
   if (!['ip', 'none', 'entity_then_ip', 'entity_then_none'].includes(grouping))
-    throw refuse(`invalid grouping mode ${JSON.stringify(grouping)}`);
+    throw errorResponse(`invalid grouping mode ${JSON.stringify(grouping)}`);
   if (grouping !== 'ip') {
-    throw refuse(`grouping mode ${JSON.stringify(grouping)} is only available in Vault Enterprise`);
+    throw errorResponse(`grouping mode ${JSON.stringify(grouping)} is only available in Vault Enterprise`);
   }
   if (input.secondary_rate)
     throw new UnsupportedByFake('POST /sys/quotas/rate-limit/{name} with secondary_rate');
-  if (isGlobal && inheritable === false) throw refuse('all global quotas must be inheritable');
+  if (isGlobal && inheritable === false) throw errorResponse('all global quotas must be inheritable');
   if (!isGlobal && inheritable === true) {
-    throw refuse('only namespace quotas can be configured as inheritable');
+    throw errorResponse('only namespace quotas can be configured as inheritable');
   }
 }
 
@@ -201,5 +202,5 @@ function shown({ facts, mounts }: ServerCore, rule: QuotaRule): JsonObject {
 }
 
 function enterpriseOnly(): never {
-  throw refuse('enterprise-only feature', 404);
+  throw errorResponse('enterprise-only feature', 404);
 }

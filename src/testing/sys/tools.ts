@@ -7,7 +7,7 @@ import { hashAlgorithm } from '../endpoint/hash-algorithms.ts';
 import type { LogicalResponse } from '../endpoint/logical-response.ts';
 import { frameWarnings } from '../endpoint/parameter-warnings.ts';
 import { decodeBase64 } from '../wire/go-base64.ts';
-import { refuse } from '../wire/server-error.ts';
+import { errorResponse } from '../wire/server-error.ts';
 
 const hashFields = { input: 'string', algorithm: 'string', format: 'string' } as const;
 // `source` belongs to the longer paths; on the short one it is accepted and ignored
@@ -22,8 +22,8 @@ const routes = endpoints({
   'POST /sys/tools/random': {
     fields: { ...randomFields, source: 'string' },
     run({ core, input }) {
-      const answer = random(core, input, 'platform', undefined);
-      return input.source === undefined ? answer : { ...answer, warnings: frameWarnings([], ['source']) };
+      const response = random(core, input, 'platform', undefined);
+      return input.source === undefined ? response : { ...response, warnings: frameWarnings([], ['source']) };
     },
   },
   'POST /sys/tools/random/{source}': {
@@ -50,12 +50,14 @@ function hash(
 ): LogicalResponse {
   const bytes = decodeBase64(input);
   if ('badByte' in bytes)
-    throw refuse(`unable to decode input as base64: illegal base64 data at input byte ${bytes.badByte}`);
+    throw errorResponse(
+      `unable to decode input as base64: illegal base64 data at input byte ${bytes.badByte}`,
+    );
   if (format !== 'hex' && format !== 'base64')
-    throw refuse(`unsupported encoding format ${format}; must be "hex" or "base64"`);
+    throw errorResponse(`unsupported encoding format ${format}; must be "hex" or "base64"`);
   const known = hashAlgorithm(algorithm);
   if (known === undefined || algorithm === 'none' || algorithm === 'sha1')
-    throw refuse(`unsupported algorithm ${algorithm}`);
+    throw errorResponse(`unsupported algorithm ${algorithm}`);
   return { data: { sum: createHash(known.digest).update(bytes).digest(format) } };
 }
 
@@ -68,15 +70,15 @@ function random(
   inUrl: string | undefined,
 ): LogicalResponse {
   if (inUrl !== undefined && !/^[+-]?\d+$/.test(inUrl))
-    throw refuse(
+    throw errorResponse(
       `error parsing url-set byte count: strconv.Atoi: parsing ${JSON.stringify(inUrl)}: invalid syntax`,
     );
   const count = inUrl === undefined ? bytes : Number(inUrl);
   checkRandomBytes(count, core.facts);
   if (format !== 'hex' && format !== 'base64')
-    throw refuse(`unsupported encoding format ${JSON.stringify(format)}; must be "hex" or "base64"`);
+    throw errorResponse(`unsupported encoding format ${JSON.stringify(format)}; must be "hex" or "base64"`);
   if (!sources.includes(source))
-    throw refuse(
+    throw errorResponse(
       `unsupported entropy source ${JSON.stringify(source)}; must be "platform" or "seal", or "all"`,
     );
   return {

@@ -1,7 +1,7 @@
 import type { Core } from '../endpoint/core.ts';
 import { endpoints } from '../endpoint/endpoints.ts';
 import type { RouteTable } from '../endpoint/engine.ts';
-import { refuse } from '../wire/server-error.ts';
+import { errorResponse } from '../wire/server-error.ts';
 
 const prefix = 'core/ui/headers/';
 
@@ -26,9 +26,9 @@ const routes = endpoints({
     sudo: true,
     run({ core, params, input }) {
       const { values = [] } = input;
-      if (values.length === 0) throw refuse('header and values must be specified');
+      if (values.length === 0) throw errorResponse('header and values must be specified');
       const name = canonical(params.header);
-      if (name.startsWith('X-Vault-')) throw refuse('X-Vault headers cannot be set');
+      if (name.startsWith('X-Vault-')) throw errorResponse('X-Vault headers cannot be set');
       core.root.put(prefix + name, values);
       if (name !== 'Content-Security-Policy') return { data: null };
       return {

@@ -5,7 +5,7 @@ import type { Covering } from '../endpoint/route-coverage.ts';
 import type { TokenEntry } from '../records/token.ts';
 import { keepWrapped, wrappedBy, wrappingToken } from '../server/wrapping.ts';
 import { goTime } from '../wire/go-time.ts';
-import { refuse } from '../wire/server-error.ts';
+import { errorResponse } from '../wire/server-error.ts';
 
 /** The routes of the contract that this table implements. */
 export type WrappingRoutes = `${string} /sys/wrapping/${string}`;
@@ -15,7 +15,7 @@ const routes = endpoints({
     fields: {},
     freeForm: true,
     run(call) {
-      if (call.request.wrapTtl === 0) throw refuse('endpoint requires response wrapping to be used');
+      if (call.request.wrapTtl === 0) throw errorResponse('endpoint requires response wrapping to be used');
       return { data: call.input as Record<string, never> };
     },
   },

@@ -36,9 +36,9 @@ export interface Facts {
   /** The JSON parser, which decides the words of errors. */
   readonly jsonDialect: JsonDialect;
   /** `sys/leader` has `is_self` even if it is false. */
-  readonly leaderAlwaysSaysIsSelf: boolean;
+  readonly leaderAlwaysHasIsSelf: boolean;
   /** Answers on raft storage have `X-Vault-Index`. */
-  readonly tellsRaftIndex: boolean;
+  readonly sendsRaftIndex: boolean;
   /** Promote and demote check whether the server id exists. */
   readonly checksServerId: boolean;
   /** The request headers that a new server audits. */
@@ -82,8 +82,8 @@ const vault = {
   mountType: true,
   invalidTokenText: true,
   jsonDialect: 'vault',
-  leaderAlwaysSaysIsSelf: true,
-  tellsRaftIndex: false,
+  leaderAlwaysHasIsSelf: true,
+  sendsRaftIndex: false,
   checksServerId: true,
   defaultAuditedHeaders: {
     'correlation-id': { hmac: false },
@@ -101,8 +101,8 @@ const table: Readonly<Record<FakeFlavor, Facts>> = {
     version: '2.7.2',
     date: '2026-10-26T20:32:27Z',
     jsonDialect: 'v2',
-    leaderAlwaysSaysIsSelf: true,
-    tellsRaftIndex: true,
+    leaderAlwaysHasIsSelf: true,
+    sendsRaftIndex: true,
     checksServerId: true,
     defaultAuditedHeaders: {},
     wrapDisplayName: 'token',
@@ -119,8 +119,8 @@ const table: Readonly<Record<FakeFlavor, Facts>> = {
     version: '2.6.2',
     date: '2026-08-18T15:48:19Z',
     jsonDialect: 'v1',
-    leaderAlwaysSaysIsSelf: false,
-    tellsRaftIndex: false,
+    leaderAlwaysHasIsSelf: false,
+    sendsRaftIndex: false,
     checksServerId: false,
     defaultAuditedHeaders: {},
     wrapDisplayName: '',

@@ -72,7 +72,7 @@ export function parseGoJson(text: string, dialect: JsonDialect): Json {
   const fail = (context: string): never => {
     const char = text[at];
     if (char === undefined) throw endOfText(dialect);
-    throw refusedChar(char, context, dialect);
+    throw invalidCharError(char, context, dialect);
   };
 
   const skipSpace = (): void => {
@@ -148,14 +148,14 @@ export function parseGoJson(text: string, dialect: JsonDialect): Json {
     if (text[at] === '-') at++;
     if (text[at] === '0') at++;
     else digits(start, 'in numeric literal');
-    let whole = true;
+    let isInteger = true;
     if (text[at] === '.') {
-      whole = false;
+      isInteger = false;
       at++;
       digits(start, 'after decimal point in numeric literal');
     }
     if (text[at] === 'e' || text[at] === 'E') {
-      whole = false;
+      isInteger = false;
       at++;
       if (text[at] === '+' || text[at] === '-') at++;
       digits(start, 'in exponent of numeric literal');
@@ -167,7 +167,7 @@ export function parseGoJson(text: string, dialect: JsonDialect): Json {
         ? new GoSyntaxError(`malformed JSON, invalid number syntax for '${literal}'`, true)
         : new GoSyntaxError(`json: cannot unmarshal number ${literal} into Go value of type float64`);
     }
-    return whole && !Number.isSafeInteger(value) ? BigInt(literal) : value;
+    return isInteger && !Number.isSafeInteger(value) ? BigInt(literal) : value;
   };
 
   const readLiteral = (word: string, value: Json): Json => {
@@ -313,7 +313,7 @@ function endOfText(dialect: JsonDialect, inString = false): GoSyntaxError {
 }
 
 /** Vault's check only looks at tokens, and leaves the rest to the decoder. */
-function refusedChar(char: string, context: string, dialect: JsonDialect): GoSyntaxError {
+function invalidCharError(char: string, context: string, dialect: JsonDialect): GoSyntaxError {
   const text = `invalid character ${quoteChar(char, dialect)} ${context}`;
   if (dialect !== 'vault') return new GoSyntaxError(text);
   if (context === 'in string escape code') return new GoSyntaxError(text, true);

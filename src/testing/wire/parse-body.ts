@@ -2,14 +2,14 @@ import type { Facts } from './flavor.ts';
 import { GoSyntaxError, parseGoJson, TooComplex } from './go-json-parse.ts';
 import type { Json, JsonObject } from './json.ts';
 import { anyNames } from './null-prototype.ts';
-import { type Refusal, refuse } from './server-error.ts';
+import { type ErrorResponse, errorResponse } from './server-error.ts';
 import { Texts } from './weak-decode.ts';
 
 const utf8 = new TextDecoder('utf-8', { ignoreBOM: true });
 
 /** The largest body that the servers accept. */
 export const mostBodyBytes: number = 32 * 1024 * 1024;
-const tooLarge = refuse('http: request body too large', 413);
+const tooLarge = errorResponse('http: request body too large', 413);
 
 /** The members of the body of a request to a mounted engine. An empty body has none. */
 export function parseLogicalBody(body: Uint8Array, contentType: string, facts: Facts): JsonObject {
@@ -25,7 +25,7 @@ export function parseLogicalBody(body: Uint8Array, contentType: string, facts: F
   const value = readJson(body, text, facts, start);
   if (isObject(value)) return value;
   if (value === null) return {};
-  throw refuse(
+  throw errorResponse(
     `${start}: json: cannot unmarshal ${kindOf(value)} into Go value of type map[string]interface {}`,
   );
 }
@@ -38,8 +38,8 @@ function readJson(body: Uint8Array, text: string, facts: Facts, start: string): 
   } catch (error) {
     if (!(error instanceof GoSyntaxError)) throw error;
     if (isCut(error, body)) throw tooLarge;
-    if (error.byCheck) throw refuse(error.text, 500);
-    throw refuse(error instanceof TooComplex ? error.text : `${start}: ${error.text}`);
+    if (error.byCheck) throw errorResponse(error.text, 500);
+    throw errorResponse(error instanceof TooComplex ? error.text : `${start}: ${error.text}`);
   }
   if (body.length > mostBodyBytes) throw tooLarge;
   return value;
@@ -68,12 +68,14 @@ export function parseRawBody(body: Uint8Array, struct: string, shape: RawShape, 
   const text = utf8.decode(body);
   if (text.trim() === '') {
     if (facts.openbao) return {};
-    throw refuse('EOF');
+    throw errorResponse('EOF');
   }
   const value = readJson(body, text, facts, start);
   if (value === null) return {};
   if (!isObject(value)) {
-    throw refuse(`${start}: json: cannot unmarshal ${kindOf(value)} into Go value of type http.${struct}`);
+    throw errorResponse(
+      `${start}: json: cannot unmarshal ${kindOf(value)} into Go value of type http.${struct}`,
+    );
   }
   const made = anyNames<Json>();
   for (const [sent, member] of Object.entries(value)) {
@@ -90,9 +92,9 @@ export function parseRawBody(body: Uint8Array, struct: string, shape: RawShape, 
 }
 
 function checkKind(member: Json, kind: RawShape[string], field: string, start: string, isV2: boolean): void {
-  const cannot = (value: Json, type: string, where = `Go struct field ${field}`): Refusal => {
+  const cannot = (value: Json, type: string, where = `Go struct field ${field}`): ErrorResponse => {
     const shown = type === 'int' ? numberText(value) : kindOf(value);
-    return refuse(`${start}: json: cannot unmarshal ${shown} into ${where} of type ${type}`);
+    return errorResponse(`${start}: json: cannot unmarshal ${shown} into ${where} of type ${type}`);
   };
   if (kind === 'strings') {
     if (!Array.isArray(member)) throw cannot(member, '[]string');
@@ -117,7 +119,7 @@ export function checkBody(body: Uint8Array, facts: Facts): void {
     parseGoJson(text, facts.jsonDialect);
   } catch (error) {
     if (!(error instanceof GoSyntaxError)) throw error;
-    if (error.byCheck && !isCut(error, body)) throw refuse(error.text, 500);
+    if (error.byCheck && !isCut(error, body)) throw errorResponse(error.text, 500);
   }
 }
 
@@ -127,7 +129,7 @@ function isCut({ text }: GoSyntaxError, body: Uint8Array): boolean {
 
 /** The members of a form. Repeated names are joined with commas. */
 function formMembers(text: string): JsonObject {
-  if (/;|%(?![0-9A-Fa-f]{2})/.test(text)) throw refuse('error parsing form data');
+  if (/;|%(?![0-9A-Fa-f]{2})/.test(text)) throw errorResponse('error parsing form data');
   const form = new URLSearchParams(text);
   return Object.fromEntries([...new Set(form.keys())].map(name => [name, form.getAll(name).join(',')]));
 }

@@ -1,7 +1,7 @@
 import { struct, writeGoJson } from './go-json-write.ts';
 import type { Json } from './json.ts';
 import type { WireResponse } from './message.ts';
-import type { Refusal } from './server-error.ts';
+import type { ErrorResponse } from './server-error.ts';
 
 const nothing = new Uint8Array();
 
@@ -32,9 +32,9 @@ export function redirectReply(status: number, location: string): WireResponse {
   return { status, headers: [noStore, ['Location', location], transportSecurity], body: nothing };
 }
 
-export function errorReply(refusal: Refusal): WireResponse {
-  const errors = refusal.text === null ? [] : [refusal.text];
-  return jsonReply(refusal.status, struct({ errors, data: refusal.data }));
+export function errorReply(error: ErrorResponse): WireResponse {
+  const errors = error.text === null ? [] : [error.text];
+  return jsonReply(error.status, struct({ errors, data: error.data }));
 }
 
 export function errorsReply(status: number, ...errors: string[]): WireResponse {

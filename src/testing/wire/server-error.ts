@@ -4,7 +4,7 @@ import type { JsonObject } from './json.ts';
  * Thrown by an endpoint to answer with an error. `text` becomes the only item of `errors`; `null` leaves it empty.
  * Not an `Error`, because thousands are thrown in normal use, and a stack would be slow.
  */
-export class Refusal {
+export class ErrorResponse {
   readonly status: number;
   readonly text: string | null;
   /** A few errors also have data. */
@@ -24,11 +24,11 @@ export function multiError(...texts: string[]): string {
 }
 
 /** An error in the endpoint's own words. Default status 400. */
-export function refuse(text: string, status = 400): Refusal {
-  return new Refusal(status, text);
+export function errorResponse(text: string, status = 400): ErrorResponse {
+  return new ErrorResponse(status, text);
 }
 
 /** An error from inside the server's code, wrapped. Default status 500. */
-export function refuseMulti(text: string, status = 500): Refusal {
-  return new Refusal(status, multiError(text));
+export function multiErrorResponse(text: string, status = 500): ErrorResponse {
+  return new ErrorResponse(status, multiError(text));
 }

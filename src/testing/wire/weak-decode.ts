@@ -4,7 +4,7 @@ import type { Json, JsonObject } from './json.ts';
 import { anyNames } from './null-prototype.ts';
 
 /** A value that cannot be converted, with the server's words. */
-export class Refused {
+export class DecodeFailure {
   readonly text: string;
 
   constructor(text: string) {
@@ -20,9 +20,9 @@ export function frameDecoder(facts: Facts): Decoder {
   return facts.openbao ? 'new' : 'old';
 }
 
-type Decode<T> = (value: Json, at: string, decoder: Decoder) => T | Refused;
+type Decode<T> = (value: Json, at: string, decoder: Decoder) => T | DecodeFailure;
 
-export function toText(value: Json, at: string, decoder: Decoder): string | Refused {
+export function toText(value: Json, at: string, decoder: Decoder): string | DecodeFailure {
   if (typeof value === 'string') return value;
   if (typeof value === 'number' || typeof value === 'bigint') return String(value);
   if (typeof value === 'boolean') return value ? '1' : '0';
@@ -34,17 +34,17 @@ export function toInt(
   at: string,
   decoder: Decoder,
   type: 'int' | 'int64' = 'int',
-): number | bigint | Refused {
+): number | bigint | DecodeFailure {
   if (typeof value === 'number' && Number.isSafeInteger(value)) return value;
   if (typeof value === 'boolean') return value ? 1 : 0;
   if (value === null || value === '') return 0;
   if (typeof value === 'object') return unconvertible(type, value, at, decoder);
   const text = String(value);
   const made = parseGoInt(text);
-  const said = decoder === 'new' ? type : 'int';
-  if (made === undefined) return parseFailure('Int', said, text, 'invalid syntax', at, decoder);
+  const typeName = decoder === 'new' ? type : 'int';
+  if (made === undefined) return parseFailure('Int', typeName, text, 'invalid syntax', at, decoder);
   if (made < -(2n ** 63n) || made >= 2n ** 63n)
-    return parseFailure('Int', said, text, 'value out of range', at, decoder);
+    return parseFailure('Int', typeName, text, 'value out of range', at, decoder);
   const number = Number(made);
   return Number.isSafeInteger(number) ? number : made;
 }
@@ -60,7 +60,7 @@ function parseGoInt(text: string): bigint | undefined {
   return match[1] === '-' ? -made : made;
 }
 
-export function toFloat(value: Json, at: string, decoder: Decoder): number | Refused {
+export function toFloat(value: Json, at: string, decoder: Decoder): number | DecodeFailure {
   if (typeof value === 'number' || typeof value === 'bigint') return Number(value);
   if (typeof value === 'boolean') return value ? 1 : 0;
   if (value === null || value === '') return 0;
@@ -71,7 +71,7 @@ export function toFloat(value: Json, at: string, decoder: Decoder): number | Ref
   return parseFailure('Float', decoder === 'old' ? 'float' : 'float64', value, why, at, decoder);
 }
 
-export function toBool(value: Json, at: string, decoder: Decoder): boolean | Refused {
+export function toBool(value: Json, at: string, decoder: Decoder): boolean | DecodeFailure {
   if (typeof value === 'boolean') return value;
   if (value === null || value === '') return false;
   if (typeof value === 'object') return unconvertible('bool', value, at, decoder);
@@ -87,19 +87,19 @@ export function parseGoBool(text: string): boolean | undefined {
 }
 
 /** The items of a list. A single value becomes a list, and an empty object an empty list. */
-export function toList<T>(value: Json, decode: Decode<T>, decoder: Decoder): readonly T[] | Refused {
+export function toList<T>(value: Json, decode: Decode<T>, decoder: Decoder): readonly T[] | DecodeFailure {
   const made: T[] = [];
-  const refused: string[] = [];
+  const failures: string[] = [];
   for (const [index, item] of itemsOf(value).entries()) {
     const result = decode(item, `[${index}]`, decoder);
-    if (result instanceof Refused) refused.push(result.text);
+    if (result instanceof DecodeFailure) failures.push(result.text);
     else made.push(result);
   }
-  if (refused.length === 0) return made;
-  return new Refused(
+  if (failures.length === 0) return made;
+  return new DecodeFailure(
     decoder === 'old'
-      ? `${refused.length} error(s) decoding:\n\n${refused.map(text => `* ${text}`).join('\n')}`
-      : `decoding failed due to the following error(s):\n\n${refused.join('\n')}`,
+      ? `${failures.length} error(s) decoding:\n\n${failures.map(text => `* ${text}`).join('\n')}`
+      : `decoding failed due to the following error(s):\n\n${failures.join('\n')}`,
   );
 }
 
@@ -110,25 +110,27 @@ export function itemsOf(value: Json): readonly Json[] {
 }
 
 /** An object. A list of objects is merged into one. */
-export function toMap(value: Json, at: string, decoder: Decoder): JsonObject | Refused {
+export function toMap(value: Json, at: string, decoder: Decoder): JsonObject | DecodeFailure {
   if (value === null) return {};
   if (Array.isArray(value)) {
     const made = anyNames<Json | undefined>();
     for (const [index, item] of (value as readonly Json[]).entries()) {
       const part = toMap(item, `${at}[${index}]`, decoder);
-      if (part instanceof Refused) return part;
+      if (part instanceof DecodeFailure) return part;
       Object.assign(made, part);
     }
     return made;
   }
   if (typeof value === 'object') return value as JsonObject;
   if (decoder === 'new') return unconvertible('map[string]interface {}', value, at, decoder);
-  return new Refused(`'${at}' expected a map, got '${typeof value === 'boolean' ? 'bool' : 'string'}'`);
+  return new DecodeFailure(`'${at}' expected a map, got '${typeof value === 'boolean' ? 'bool' : 'string'}'`);
 }
 
-function unconvertible(wanted: string, value: Json, at: string, decoder: Decoder): Refused {
+function unconvertible(wanted: string, value: Json, at: string, decoder: Decoder): DecodeFailure {
   const shown = decoder === 'new' ? '' : `, value: '${goPrint(value)}'`;
-  return new Refused(`'${at}' expected type '${wanted}', got unconvertible type '${goType(value)}'${shown}`);
+  return new DecodeFailure(
+    `'${at}' expected type '${wanted}', got unconvertible type '${goType(value)}'${shown}`,
+  );
 }
 
 function parseFailure(
@@ -138,8 +140,8 @@ function parseFailure(
   why: string,
   at: string,
   decoder: Decoder,
-): Refused {
-  return new Refused(
+): DecodeFailure {
+  return new DecodeFailure(
     decoder === 'new'
       ? `'${at}' cannot parse value as '${type}': strconv.Parse${func}: ${why}`
       : `cannot parse '${at}' as ${type}: strconv.Parse${func}: parsing ${goQuote(text)}: ${why}`,

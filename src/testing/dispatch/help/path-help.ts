@@ -4,7 +4,7 @@ import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { type RouteHit, RouteIndex, type RoutePattern, routeIndexOf } from '../../endpoint/route-index.ts';
 import { rawHandler } from '../../sys/raw-handlers.ts';
 import { type FakeFlavor, vaultFlavors } from '../../wire/flavor.ts';
-import { Refusal, refuseMulti } from '../../wire/server-error.ts';
+import { ErrorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { helpOpenapi } from './help-openapi.ts';
 import { patternText, routeText } from './help-text.ts';
@@ -19,18 +19,18 @@ export function helpHit({ engine, facts, path }: Pick<HelpTopic, 'engine' | 'fac
 }
 
 /** Answers `?help=1`, in the servers' layout and with the fake's own texts. */
-export function answerHelp(topic: HelpTopic): LogicalResponse {
+export function helpResponse(topic: HelpTopic): LogicalResponse {
   const { engine, facts, mount, path } = topic;
-  const asked = `GET /${mount.path}${path}?help=1`;
+  const requestLine = `GET /${mount.path}${path}?help=1`;
   // a stub describes no paths
-  if (topic.isStub && path !== '') throw refuseMulti('unsupported path', 404);
-  if (topic.isStub) throw new UnsupportedByFake(`${asked} (an engine that the test has mounted)`);
+  if (topic.isStub && path !== '') throw multiErrorResponse('unsupported path', 404);
+  if (topic.isStub) throw new UnsupportedByFake(`${requestLine} (an engine that the test has mounted)`);
   if (engine.type === 'approle' && path === 'login') {
     // the servers look for the role before they notice that this is not a login
     const text = facts.openbao ? 'missing role_id' : 'failed to determine alias name from login request';
-    throw new Refusal(500, text);
+    throw new ErrorResponse(500, text);
   }
-  const known = path === '' ? allPaths(topic) : [onePath(topic, asked)];
+  const known = path === '' ? allPaths(topic) : [onePath(topic, requestLine)];
   return {
     data: {
       help: path === '' ? routeText(known, facts) : patternText(path, known[0] as HelpPath, facts),
@@ -40,26 +40,26 @@ export function answerHelp(topic: HelpTopic): LogicalResponse {
   };
 }
 
-function onePath(topic: HelpTopic, asked: string): HelpPath {
+function onePath(topic: HelpTopic, requestLine: string): HelpPath {
   const { engine, facts, mount, path, storageType } = topic;
   const isSys = engine.type === 'system';
   if (isSys && path.startsWith('storage/raft/') && storageType !== 'raft')
-    throw refuseMulti('unsupported path', 404);
+    throw multiErrorResponse('unsupported path', 404);
   const found = patternOf(engine, facts.flavor, path);
   if (found !== undefined) {
     const described = describe(found);
     if (isSys && found.segments[0] === 'raw') return rawStoragePath(described, topic);
-    if (isSys && isGuess(described)) throw new UnsupportedByFake(asked);
+    if (isSys && isGuess(described)) throw new UnsupportedByFake(requestLine);
     return described;
   }
   if (isSys && rawHandler(mount.path + path, facts) !== undefined && path !== 'seal-backend-status')
-    throw new UnsupportedByFake(asked);
-  if (engine.unmatched === undefined) throw refuseMulti('unsupported path', 404);
+    throw new UnsupportedByFake(requestLine);
+  if (engine.unmatched === undefined) throw multiErrorResponse('unsupported path', 404);
   return { pattern: '^.*$', segments: [], operations: new Map(), fields: {} };
 }
 
 function rawStoragePath(path: HelpPath, { facts, hasRawStorage }: HelpTopic): HelpPath {
-  if (!hasRawStorage) throw refuseMulti('unsupported path', 404);
+  if (!hasRawStorage) throw multiErrorResponse('unsupported path', 404);
   const entry = {
     path: 'string',
     value: 'string',

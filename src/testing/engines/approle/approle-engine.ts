@@ -2,7 +2,7 @@ import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, Engine } from '../../endpoint/engine.ts';
 import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { goQuote } from '../../wire/go-quote.ts';
-import { refuse, refuseMulti } from '../../wire/server-error.ts';
+import { errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { listPage, pageFields } from '../list-page.ts';
 import { tokenFieldsOnly } from '../token-fields.ts';
 import { logIn, nobody, renewedLogin } from './approle-login.ts';
@@ -33,7 +33,7 @@ type Accessed = { readonly role: string; readonly secretId: string };
 
 function knownRole({ storage }: Call<unknown, unknown>, name: string): AppRole {
   const role = readAppRole(storage, name);
-  if (role === undefined) throw refuseMulti(`role ${goQuote(name)} does not exist`);
+  if (role === undefined) throw multiErrorResponse(`role ${goQuote(name)} does not exist`);
   return role;
 }
 
@@ -41,13 +41,13 @@ function lookUp(
   call: Call<{ readonly secret_id?: string }, { readonly role: string }>,
 ): LogicalResponse | undefined {
   const { storage, core, input, params } = call;
-  if (!input.secret_id) throw refuse('missing secret_id');
+  if (!input.secret_id) throw errorResponse('missing secret_id');
   const found = findSecretId(storage, knownRole(call, params.role), input.secret_id, core);
   return found && { data: secretIdView(found) };
 }
 
 function destroy(call: Call<{ readonly secret_id?: string }, { readonly role: string }>): undefined {
-  if (!call.input.secret_id) throw refuse('missing secret_id');
+  if (!call.input.secret_id) throw errorResponse('missing secret_id');
   dropSecretId(call.storage, knownRole(call, call.params.role), call.input.secret_id);
 }
 
@@ -59,7 +59,7 @@ function lookUpAccessor(
   call: Call<{ readonly secret_id_accessor?: string }, { readonly role: string }>,
 ): LogicalResponse | undefined {
   const { storage, core, input, params } = call;
-  if (!input.secret_id_accessor) throw refuse('missing secret_id_accessor');
+  if (!input.secret_id_accessor) throw errorResponse('missing secret_id_accessor');
   const role = knownRole(call, params.role);
   const accessed = storage.get<Accessed>(`accessor/${input.secret_id_accessor}`);
   if (accessed === undefined) {
@@ -74,11 +74,11 @@ function destroyAccessor(
   call: Call<{ readonly secret_id_accessor?: string }, { readonly role: string }>,
 ): undefined {
   const { storage, input, params } = call;
-  if (!input.secret_id_accessor) throw refuse('missing secret_id_accessor');
+  if (!input.secret_id_accessor) throw errorResponse('missing secret_id_accessor');
   const role = knownRole(call, params.role);
   const accessed = storage.get<Accessed>(`accessor/${input.secret_id_accessor}`);
-  if (accessed === undefined) throw refuseMulti(missingAccessor(input.secret_id_accessor));
-  if (accessed.role !== role.name) throw refuse('invalid secret id accessor', 403);
+  if (accessed === undefined) throw multiErrorResponse(missingAccessor(input.secret_id_accessor));
+  if (accessed.role !== role.name) throw errorResponse('invalid secret id accessor', 403);
   dropSecretId(storage, role, accessed.secretId);
 }
 
@@ -122,8 +122,8 @@ const routes = endpoints({
     fields: { role_id: 'string' },
     run({ storage, params, input }) {
       const role = readAppRole(storage, params.role);
-      if (role === undefined) throw refuseMulti('unsupported path', 404);
-      if (!input.role_id) throw refuse('missing role_id');
+      if (role === undefined) throw multiErrorResponse('unsupported path', 404);
+      if (!input.role_id) throw errorResponse('missing role_id');
       putAppRole(storage, { ...role, role_id: input.role_id }, role.role_id);
       return undefined;
     },
@@ -148,7 +148,7 @@ const routes = endpoints({
     fields: pageFields,
     run(call) {
       const role = readAppRole(call.storage, call.params.role);
-      if (role === undefined) throw refuse(`role ${goQuote(call.params.role)} does not exist`);
+      if (role === undefined) throw errorResponse(`role ${goQuote(call.params.role)} does not exist`);
       return listPage(call, listAccessors(call, role));
     },
   },

@@ -4,7 +4,7 @@ import type { TokenEntry } from '../../records/token.ts';
 import { inCidrs } from '../../server/cidr.ts';
 import { checkLockout, countFailure, forgetFailures } from '../../server/user-lockout.ts';
 import { goQuote } from '../../wire/go-quote.ts';
-import { Refusal, refuse, refuseMulti } from '../../wire/server-error.ts';
+import { ErrorResponse, errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { addressesOf } from '../token-fields.ts';
 import { type AppRole, readAppRole, roleOfId } from './approle-role.ts';
 import { checkSubset, dropSecretId, findSecretId, putSecretId, type SecretId } from './secret-id.ts';
@@ -13,7 +13,7 @@ type LoginInput = { readonly role_id?: string; readonly secret_id?: string };
 
 /** Without a role id, the servers fail before the login, while they look up the alias to count it for. */
 export function nobody({ core }: Call): never {
-  throw new Refusal(
+  throw new ErrorResponse(
     500,
     core.facts.openbao ? 'missing role_id' : 'failed to determine alias name from login request',
   );
@@ -25,11 +25,13 @@ export function logIn(call: Call<LoginInput>): LogicalResponse {
   if (roleId === '') nobody(call);
   checkLockout(call, roleId);
   const role = roleOfId(storage, roleId);
-  if (role === undefined) throw refuse('invalid role or secret ID');
+  if (role === undefined) throw errorResponse('invalid role or secret ID');
   const secret = role.bind_secret_id ? useSecretId(call, role, (input.secret_id ?? '').trim()) : undefined;
   const from = call.request.remoteAddress;
   if (role.secret_id_bound_cidrs?.length && !inCidrs(from, role.secret_id_bound_cidrs)) {
-    throw refuse(`source address ${goQuote(from)} unauthorized by CIDR restrictions on the role: %!w(<nil>)`);
+    throw errorResponse(
+      `source address ${goQuote(from)} unauthorized by CIDR restrictions on the role: %!w(<nil>)`,
+    );
   }
   forgetFailures(call, roleId);
   const metadata = { ...secret?.metadata, role_name: role.name };
@@ -61,11 +63,11 @@ function boundCidrs(role: AppRole, from: string): readonly string[] {
 /** Finds the secret id and counts one use. */
 function useSecretId(call: Call<LoginInput>, role: AppRole, secretId: string): SecretId {
   const { storage, core, request } = call;
-  if (secretId === '') throw refuse('missing secret_id');
+  if (secretId === '') throw errorResponse('missing secret_id');
   const found = findSecretId(storage, role, secretId, core);
   if (found === undefined) {
     countFailure(call, role.role_id);
-    throw refuse('invalid role or secret ID');
+    throw errorResponse('invalid role or secret ID');
   }
   const limited = found.numUses > 0;
   if (found.numUses === 1) dropSecretId(storage, role, secretId);
@@ -77,7 +79,7 @@ function useSecretId(call: Call<LoginInput>, role: AppRole, secretId: string): S
   checkSubset(found.cidrs, role.secret_id_bound_cidrs ?? []);
   const from = request.remoteAddress;
   if (!inCidrs(from, found.cidrs)) {
-    throw refuse(
+    throw errorResponse(
       limited
         ? `source address ${goQuote(from)} unauthorized by CIDR restrictions on the secret ID: %!w(<nil>)`
         : `source address ${goQuote(from)} unauthorized through CIDR restrictions on the secret ID`,
@@ -91,7 +93,7 @@ export function renewedLogin(entry: TokenEntry, storage: Call['storage']): Parti
   const name = String(entry.internal?.['role_name'] ?? '');
   const role = readAppRole(storage, name);
   if (role === undefined) {
-    throw refuseMulti(`failed to renew entry: role ${goQuote(name)} does not exist during renewal`);
+    throw multiErrorResponse(`failed to renew entry: role ${goQuote(name)} does not exist during renewal`);
   }
   return { ttl: role.token_ttl, maxTtl: role.token_max_ttl, period: role.token_period };
 }

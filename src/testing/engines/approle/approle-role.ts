@@ -6,7 +6,7 @@ import { DroppedConnection } from '../../wire/dropped-connection.ts';
 import type { Facts } from '../../wire/flavor.ts';
 import { goDuration } from '../../wire/go-time.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { refuse, refuseMulti } from '../../wire/server-error.ts';
+import { errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { firstWrongCidr } from '../parse-addresses.ts';
 import {
   mergeTokenSettings,
@@ -59,9 +59,9 @@ export function roleOfId(storage: Storage, roleId: string): AppRole | undefined 
 export function putAppRole(storage: Storage, role: AppRole, previousRoleId: string): void {
   const isBound =
     role.bind_secret_id || (role.secret_id_bound_cidrs?.length ?? 0) > 0 || role.token_bound_cidrs.length > 0;
-  if (!isBound) throw refuseMulti('at least one constraint should be enabled on the role');
+  if (!isBound) throw multiErrorResponse('at least one constraint should be enabled on the role');
   const owner = storage.get<string>(`role_id/${role.role_id}`);
-  if (owner !== undefined && owner !== role.name) throw refuseMulti('role_id already in use');
+  if (owner !== undefined && owner !== role.name) throw multiErrorResponse('role_id already in use');
   if (previousRoleId !== '' && previousRoleId !== role.role_id) storage.delete(`role_id/${previousRoleId}`);
   storage.put(`role/${role.name}`, role);
   storage.put(`role_id/${role.role_id}`, role.name);
@@ -86,7 +86,7 @@ function newAppRole(name: string, roleId: string): AppRole {
 export function writeAppRole(call: Call<RoleInput>, roleName: string): LogicalResponse | undefined {
   const { storage, core, mount } = call;
   const { openbao } = core.facts;
-  if (roleName.length > 4096) throw refuse('role_name is longer than maximum of 4096 bytes');
+  if (roleName.length > 4096) throw errorResponse('role_name is longer than maximum of 4096 bytes');
   const name = roleName.toLowerCase();
   const known = readAppRole(storage, name);
   const warnings: string[] = [];
@@ -97,17 +97,17 @@ export function writeAppRole(call: Call<RoleInput>, roleName: string): LogicalRe
   const before = known ?? newAppRole(name, core.random.uuid());
   const settings = mergeTokenSettings(before, input, openbao);
   if (known !== undefined && input.local_secret_ids !== undefined) {
-    throw refuse('local_secret_ids can only be modified during role creation');
+    throw errorResponse('local_secret_ids can only be modified during role creation');
   }
   const roleId = input.role_id ?? before.role_id;
-  if (roleId === '') throw refuse('invalid role_id supplied, or failed to generate a role_id');
+  if (roleId === '') throw errorResponse('invalid role_id supplied, or failed to generate a role_id');
   const cidrs = input.secret_id_bound_cidrs ?? input.bound_cidr_list ?? before.secret_id_bound_cidrs;
   const wrong = firstWrongCidr(cidrs ?? []);
   if (wrong !== undefined) {
-    throw refuseMulti(`failed to validate CIDR blocks: invalid CIDR address: ${wrong}`);
+    throw multiErrorResponse(`failed to validate CIDR blocks: invalid CIDR address: ${wrong}`);
   }
   const numUses = input.secret_id_num_uses ?? before.secret_id_num_uses;
-  if (numUses < 0) throw refuse('secret_id_num_uses cannot be negative');
+  if (numUses < 0) throw errorResponse('secret_id_num_uses cannot be negative');
   const role: AppRole = {
     ...before,
     ...settings,
@@ -164,7 +164,7 @@ export function oldNames(before: AppRole, input: RoleInput): Partial<AppRole> {
 
 export function checkPeriod(period: number, shown: number, maxSeconds: number): void {
   if (period <= maxSeconds) return;
-  throw refuse(
+  throw errorResponse(
     `period of "${goDuration(shown * 1000)}" is greater than the backend's maximum lease TTL of "${goDuration(maxSeconds * 1000)}"`,
   );
 }

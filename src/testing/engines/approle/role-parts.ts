@@ -3,7 +3,7 @@ import type { Call, Endpoint } from '../../endpoint/engine.ts';
 import type { Fields } from '../../endpoint/fields.ts';
 import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
-import { refuse, refuseMulti } from '../../wire/server-error.ts';
+import { errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { firstWrongCidr } from '../parse-addresses.ts';
 import { addressesOf } from '../token-fields.ts';
 import { type AppRole, checkPeriod, oldNames, putAppRole, readAppRole } from './approle-role.ts';
@@ -21,7 +21,7 @@ interface RolePart {
 
 function needed<T>(input: Readonly<Record<string, Json>>, name: string): T {
   const value = input[name];
-  if (value === undefined) throw refuse(`missing ${name}`);
+  if (value === undefined) throw errorResponse(`missing ${name}`);
   return value as T;
 }
 
@@ -46,9 +46,10 @@ function plainPart(
 function secretIdCidrs(input: Readonly<Record<string, Json>>, name: string): Partial<AppRole> {
   const blocks = input[name] as readonly string[] | undefined;
   if (blocks === undefined) return {};
-  if (blocks.length === 0) throw refuse('missing bound_cidr_list');
+  if (blocks.length === 0) throw errorResponse('missing bound_cidr_list');
   const wrong = firstWrongCidr(blocks);
-  if (wrong !== undefined) throw refuse(`failed to validate CIDR blocks: invalid CIDR address: ${wrong}`);
+  if (wrong !== undefined)
+    throw errorResponse(`failed to validate CIDR blocks: invalid CIDR address: ${wrong}`);
   return { secret_id_bound_cidrs: blocks };
 }
 
@@ -62,7 +63,8 @@ const parts: Readonly<Record<string, RolePart>> = {
     write(role, input) {
       const policies = input['policies'] as readonly string[] | undefined;
       const tokenPolicies = input['token_policies'] as readonly string[] | undefined;
-      if (tokenPolicies === undefined && policies === undefined) throw refuse('missing token_policies');
+      if (tokenPolicies === undefined && policies === undefined)
+        throw errorResponse('missing token_policies');
       return {
         ...(tokenPolicies && { token_policies: tokenPolicies }),
         ...oldNames(role, {
@@ -79,7 +81,7 @@ const parts: Readonly<Record<string, RolePart>> = {
     write(role, input, { core, mount }) {
       const period = input['period'] as number | undefined;
       const tokenPeriod = input['token_period'] as number | undefined;
-      if (tokenPeriod === undefined && period === undefined) throw refuse('missing period');
+      if (tokenPeriod === undefined && period === undefined) throw errorResponse('missing period');
       const changed = {
         ...(tokenPeriod !== undefined && { token_period: tokenPeriod }),
         ...oldNames(role, {
@@ -120,18 +122,18 @@ const parts: Readonly<Record<string, RolePart>> = {
     reset: { token_bound_cidrs: [] },
   },
   'secret-id-num-uses': plainPart('secret_id_num_uses', 'int', 0, value => {
-    if (value < 0) throw refuse('secret_id_num_uses cannot be negative');
+    if (value < 0) throw errorResponse('secret_id_num_uses cannot be negative');
   }),
   'secret-id-ttl': plainPart('secret_id_ttl', 'duration', 0),
   'token-num-uses': plainPart('token_num_uses', 'int', 0),
   'token-ttl': plainPart('token_ttl', 'duration', 0, (value, role) => {
     if (role.token_max_ttl > 0 && value > role.token_max_ttl) {
-      throw refuse('token_ttl should not be greater than token_max_ttl');
+      throw errorResponse('token_ttl should not be greater than token_max_ttl');
     }
   }),
   'token-max-ttl': plainPart('token_max_ttl', 'duration', 0, (value, role) => {
     if (value > 0 && role.token_ttl > value) {
-      throw refuse('token_max_ttl should be greater than or equal to token_ttl');
+      throw errorResponse('token_max_ttl should be greater than or equal to token_ttl');
     }
   }),
   'bind-secret-id': { ...plainPart('bind_secret_id', 'bool', true), missingIn27: true },
@@ -146,7 +148,7 @@ function partEndpoints(): Record<string, PartSpec> {
     const route = `/auth/{+approle}/role/{role}/${path}`;
     const role = (call: Call): AppRole | undefined => {
       if (part.missingIn27 && call.core.facts.flavor === 'openbao-2.7') {
-        throw refuseMulti('unsupported path', 404);
+        throw multiErrorResponse('unsupported path', 404);
       }
       return readAppRole(call.storage, call.params['role'] ?? '');
     };
@@ -162,7 +164,7 @@ function partEndpoints(): Record<string, PartSpec> {
       fields: part.fields,
       run(call: Call) {
         const found = role(call);
-        if (found === undefined) throw refuseMulti('unsupported path', 404);
+        if (found === undefined) throw multiErrorResponse('unsupported path', 404);
         const input = call.input as Readonly<Record<string, Json>>;
         putAppRole(call.storage, { ...found, ...part.write(found, input, call) }, found.role_id);
         return undefined;

@@ -7,7 +7,7 @@ import { goQuote, goQuoteList } from '../../wire/go-quote.ts';
 import { goTime } from '../../wire/go-time.ts';
 import type { JsonObject } from '../../wire/json.ts';
 import { anyNames } from '../../wire/null-prototype.ts';
-import { Refusal, refuse, refuseMulti } from '../../wire/server-error.ts';
+import { ErrorResponse, errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { areSubset, firstWrongCidr } from '../parse-addresses.ts';
 import { type AppRole, readAppRole } from './approle-role.ts';
 
@@ -118,10 +118,10 @@ export function createSecretId(
   secretId: string | undefined,
 ): LogicalResponse {
   const { storage, core, input } = call;
-  if (secretId === '') throw refuse('missing secret_id');
+  if (secretId === '') throw errorResponse('missing secret_id');
   const role = readAppRole(storage, roleName);
-  if (role === undefined) throw new Refusal(404, `role ${goQuote(roleName)} does not exist`);
-  if (!role.bind_secret_id) throw refuse('bind_secret_id is not set on the role');
+  if (role === undefined) throw new ErrorResponse(404, `role ${goQuote(roleName)} does not exist`);
+  if (!role.bind_secret_id) throw errorResponse('bind_secret_id is not set on the role');
   const cidrs = checkedCidrs(input.cidr_list ?? [], role.secret_id_bound_cidrs ?? [], '');
   const tokenCidrs = checkedCidrs(input.token_bound_cidrs ?? [], role.token_bound_cidrs, 'token ');
   const numUses = checkedUses(input.num_uses, role);
@@ -129,7 +129,7 @@ export function createSecretId(
   const metadata = parseMetadata(input.metadata ?? '');
   const id = secretId ?? core.random.uuid();
   if (storage.get(keyOf(role, id)) !== undefined) {
-    throw refuseMulti('failed to store secret_id: SecretID is already registered');
+    throw multiErrorResponse('failed to store secret_id: SecretID is already registered');
   }
   const now = core.now();
   const capped = Math.min(ttl, core.mounts.ttls(call.mount).maxSeconds);
@@ -159,7 +159,7 @@ export function createSecretId(
 function checkedCidrs(blocks: readonly string[], roles: readonly string[], what: string): readonly string[] {
   const wrong = firstWrongCidr(blocks);
   if (wrong !== undefined) {
-    throw refuseMulti(`failed to validate ${what}CIDR blocks: invalid CIDR address: ${wrong}`);
+    throw multiErrorResponse(`failed to validate ${what}CIDR blocks: invalid CIDR address: ${wrong}`);
   }
   checkSubset(blocks, roles);
   return blocks;
@@ -168,26 +168,26 @@ function checkedCidrs(blocks: readonly string[], roles: readonly string[], what:
 /** The servers' message really ends like this. */
 export function checkSubset(blocks: readonly string[], roles: readonly string[]): void {
   if (blocks.length === 0 || roles.length === 0 || areSubset(blocks, roles)) return;
-  throw refuseMulti(
+  throw multiErrorResponse(
     `failed to verify subset relationship between CIDR blocks on the role ${goQuoteList(roles)} and CIDR blocks on the secret ID ${goQuoteList(blocks)}: %!w(<nil>)`,
   );
 }
 
-function checkedUses(asked: number | undefined, { secret_id_num_uses: roles }: AppRole): number {
-  if (asked === undefined) return roles;
-  if (asked < 0) throw refuse('num_uses cannot be negative');
-  if (roles > 0 && (asked === 0 || asked > roles)) {
-    throw refuse("num_uses cannot be higher than the role's secret_id_num_uses");
+function checkedUses(requested: number | undefined, { secret_id_num_uses: roles }: AppRole): number {
+  if (requested === undefined) return roles;
+  if (requested < 0) throw errorResponse('num_uses cannot be negative');
+  if (roles > 0 && (requested === 0 || requested > roles)) {
+    throw errorResponse("num_uses cannot be higher than the role's secret_id_num_uses");
   }
-  return asked;
+  return requested;
 }
 
-function checkedTtl(asked: number | undefined, { secret_id_ttl: roles }: AppRole): number {
-  if (asked === undefined) return roles;
-  if (roles > 0 && (asked === 0 || asked > roles)) {
-    throw refuse("ttl cannot be longer than the role's secret_id_ttl");
+function checkedTtl(requested: number | undefined, { secret_id_ttl: roles }: AppRole): number {
+  if (requested === undefined) return roles;
+  if (roles > 0 && (requested === 0 || requested > roles)) {
+    throw errorResponse("ttl cannot be longer than the role's secret_id_ttl");
   }
-  return asked;
+  return requested;
 }
 
 /** A JSON object of strings, or `name=value` pairs with commas, both also in base64. */
@@ -200,16 +200,16 @@ function parseMetadata(given: string): Record<string, string> {
   if (object !== undefined) {
     const [empty] = Object.entries(object).find(([key, value]) => key !== '' && value === '') ?? [];
     if (empty !== undefined)
-      throw refuse(`failed to parse metadata: invalid value for key ${goQuote(empty)}`);
+      throw errorResponse(`failed to parse metadata: invalid value for key ${goQuote(empty)}`);
     return object;
   }
   const pairs = anyNames<string>();
   const invalid = 'failed to parse metadata: failed to parse the input: invalid <key,value>';
   for (const pair of text.split(',').filter(item => item.trim() !== '')) {
     const [key = '', value, more] = pair.split('=').map(part => part.trim());
-    if (value === undefined || more !== undefined) throw refuse(`${invalid} format`);
+    if (value === undefined || more !== undefined) throw errorResponse(`${invalid} format`);
     if (key === '' || value === '')
-      throw refuse(`${invalid} pair: key: ${goQuote(key)} value: ${goQuote(value)}`);
+      throw errorResponse(`${invalid} pair: key: ${goQuote(key)} value: ${goQuote(value)}`);
     pairs[key] = value;
   }
   return pairs;

@@ -3,7 +3,7 @@ import type { Call, Engine } from '../../endpoint/engine.ts';
 import { certificatesIn } from '../../engine-parts/certificates-in.ts';
 import { vaultFlavors } from '../../wire/flavor.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { Refusal, refuseMulti } from '../../wire/server-error.ts';
+import { ErrorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { listPage, pageFields } from '../list-page.ts';
 import { checkSamePolicies, limitsOf } from '../login-grant.ts';
@@ -49,7 +49,8 @@ function writeRole(call: Call): undefined {
   const name = String(call.params['name']).toLowerCase();
   const role = mergeSettings(call, `cert/${name}`);
   rejectFirst([
-    Number(role.own['ocsp_max_retries']) < 0 && refuseMulti('ocsp_max_retries can not be a negative number'),
+    Number(role.own['ocsp_max_retries']) < 0 &&
+      multiErrorResponse('ocsp_max_retries can not be a negative number'),
     ...limitProblems(call, role, { ttl: 'ttl should be shorter than max_ttl' }),
     certificatesIn(role.own['certificate']).length === 0 && 'failed to parse certificate',
   ]);
@@ -126,7 +127,7 @@ export const certEngine: Engine = {
   routes,
   renewed(entry, storage) {
     const role = storage.get<LoginSettings>(`cert/${entry.internal?.['cert_name']}`);
-    if (role === undefined) throw new Refusal(204, null);
+    if (role === undefined) throw new ErrorResponse(204, null);
     checkSamePolicies(entry, role.token_policies);
     return limitsOf(role);
   },

@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import type { Call } from '../../endpoint/engine.ts';
 import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { keyIdsOf } from '../../x509/extensions.ts';
 import { checkAddress, grantOf } from '../login-grant.ts';
@@ -15,11 +15,11 @@ export function logIn(call: Call<{ readonly name?: string }, unknown>): LogicalR
   const chain = request.clientChain?.map(bytes => new X509Certificate(bytes));
   const own = chain?.[0];
   if (chain === undefined || own === undefined) {
-    if (openbao) throw refuse('no client certificate found');
-    throw refuse(chain ? 'client certificate must be supplied' : 'tls connection required');
+    if (openbao) throw errorResponse('no client certificate found');
+    throw errorResponse(chain ? 'client certificate must be supplied' : 'tls connection required');
   }
   if (!isValidAt(own, core.now())) {
-    throw refuse(
+    throw errorResponse(
       "failed to verify client's certificate: x509: certificate has expired or is not yet valid",
       500,
     );
@@ -36,7 +36,7 @@ export function logIn(call: Call<{ readonly name?: string }, unknown>): LogicalR
     if (unchecked !== undefined) throw new UnsupportedByFake(`a certificate login with ${unchecked}`);
     checkAddress(call, role);
     const [common_name = ''] = subjectPart(own, 'CN');
-    if (common_name === '') throw refuse('missing name in alias', 500);
+    if (common_name === '') throw errorResponse('missing name in alias', 500);
     const metadata = {
       ...keyIdsOf(own),
       cert_name,
@@ -54,5 +54,5 @@ export function logIn(call: Call<{ readonly name?: string }, unknown>): LogicalR
       },
     };
   }
-  throw refuse(openbao ? mismatch : 'failed to match all constraints for this login certificate');
+  throw errorResponse(openbao ? mismatch : 'failed to match all constraints for this login certificate');
 }

@@ -5,7 +5,7 @@ import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { globMatches } from '../../engine-parts/glob-matches.ts';
 import { unsupportedRoute } from '../../engine-parts/settings.ts';
 import type { Json } from '../../wire/json.ts';
-import { refuse, refuseMulti } from '../../wire/server-error.ts';
+import { errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { findAccount } from '../directory/accounts.ts';
 import { checkAddress, grantOf, limitsOf } from '../login-grant.ts';
@@ -85,26 +85,29 @@ function isBound({ own }: LoginSettings, principal: string): boolean {
 function logIn(call: Call<InputOf<typeof loginFields>>): LogicalResponse {
   const { storage, input, request } = call;
   requireUnset(request.data, ['pkcs7', 'identity']);
-  if (!input.iam_request_headers) throw refuse("didn't supply required authentication values");
+  if (!input.iam_request_headers) throw errorResponse("didn't supply required authentication values");
   const header = 'X-Vault-AWS-IAM-Server-ID';
   const wanted = configOf(storage)['iam_server_id_header_value'];
   const sent = headerOf(input.iam_request_headers, header);
   if (wanted && sent !== wanted) {
     const why = sent ? `expected "${wanted}" but got "${sent}"` : `missing header "${header}"`;
-    throw refuse(`error validating ${header} header: ${why}`);
+    throw errorResponse(`error validating ${header} header: ${why}`);
   }
   const [, keyId = ''] =
     /Credential=([^/]+)/.exec(headerOf(input.iam_request_headers, 'authorization')) ?? [];
   const arn = findAccount(storage, keyId)?.name;
   if (arn === undefined)
-    throw refuse('error making upstream request: received error code 403 from STS: InvalidClientTokenId');
+    throw errorResponse(
+      'error making upstream request: received error code 403 from STS: InvalidClientTokenId',
+    );
   const principal = principalOf(arn);
   const name = input.role || principal.replace(/.*\//, '');
   const role = roleOf(storage, name);
-  if (role === undefined) throw refuse(`entry for role ${name} not found`);
+  if (role === undefined) throw errorResponse(`entry for role ${name} not found`);
   requireUnset(role.own, Object.keys(ofEc2));
   checkAddress(call, role);
-  if (!isBound(role, principal)) throw refuse(`IAM Principal "${arn}" does not belong to the role "${name}"`);
+  if (!isBound(role, principal))
+    throw errorResponse(`IAM Principal "${arn}" does not belong to the role "${name}"`);
   const role_id = String(role.own['role_id']);
   const metadata = { account_id: arn.split(':')[4] ?? '', auth_type: 'iam' };
   return {
@@ -151,6 +154,6 @@ export const awsEngine: Engine = {
     const role = roleOf(storage, name);
     if (role && isBound(role, principal)) return limitsOf(role);
     const why = role ? `"${name}" no longer bound to ARN "${principal}"` : 'entry not found';
-    throw refuseMulti(`failed to renew entry: role ${why}`);
+    throw multiErrorResponse(`failed to renew entry: role ${why}`);
   },
 };

@@ -7,7 +7,7 @@ import { unsupportedRoute } from '../../engine-parts/settings.ts';
 import { goQuote, goQuoteList } from '../../wire/go-quote.ts';
 import { goTime } from '../../wire/go-time.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { refuse, refuseMulti } from '../../wire/server-error.ts';
+import { errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { checkAddress, grantOf, limitsOf } from '../login-grant.ts';
 import { oldNameRows } from '../old-token-fields.ts';
 import { enterpriseProblems, type Problem, scheduleProblem } from '../setting-rules.ts';
@@ -67,17 +67,17 @@ function boundsProblem(own: JsonObject, claims: JsonObject, login: Login): strin
 function logIn(call: Call<Login>): LogicalResponse {
   const { storage, core, input } = call;
   const { role: name, jwt, subscription_id = '', resource_group_name = '', ...machine } = input;
-  if (!jwt || !name) throw refuse(`${jwt ? 'role' : 'jwt'} is required`);
+  if (!jwt || !name) throw errorResponse(`${jwt ? 'role' : 'jwt'} is required`);
   const role = roleOf(storage, name);
-  if (role === undefined) throw refuse(`invalid role name "${name}"`);
+  if (role === undefined) throw errorResponse(`invalid role name "${name}"`);
   requireUnset(role.own, ['bound_locations']);
   checkAddress(call, role);
   if (!/^(?:[\da-f-]{36})?$/i.test(subscription_id))
-    throw refuse(`invalid subscription id "${subscription_id}"`);
+    throw errorResponse(`invalid subscription id "${subscription_id}"`);
   const claims = claimsOf(jwt, 'oidc: malformed jwt', 500);
   const problem =
     tokenProblem(claims, configOf(storage), core.now()) ?? boundsProblem(role.own, claims, input);
-  if (problem !== undefined) throw refuse(problem, 500);
+  if (problem !== undefined) throw errorResponse(problem, 500);
   const principal = String(claims['oid'] ?? '');
   const known = Object.entries({ ...machine, app_id: String(claims['appid'] ?? '') }).filter(
     ([, value]) => value,
@@ -109,9 +109,9 @@ function configProblems({ own }: SettingsWrite): Problem[] {
     scheduleProblem(own),
     Boolean(own['client_secret'] && own['identity_token_audience']) &&
       "only one of 'client_secret' or 'identity_token_audience' can be set",
-    ...['tenant_id', 'resource'].map(name => !own[name] && refuseMulti(`${name} is required`)),
+    ...['tenant_id', 'resource'].map(name => !own[name] && multiErrorResponse(`${name} is required`)),
     !/^(AZURE(PUBLIC|CHINA|USGOVERNMENT)CLOUD)?$/.test(environment) &&
-      refuseMulti(`err: no cloud configuration matching the name ${goQuote(environment)}`),
+      multiErrorResponse(`err: no cloud configuration matching the name ${goQuote(environment)}`),
     ...enterpriseProblems(own),
   ];
 }
@@ -162,7 +162,7 @@ export const azureEngine: Engine = {
     const name = String(entry.internal?.['name']);
     const role = roleOf(storage, name);
     if (role === undefined)
-      throw refuseMulti(`failed to renew entry: role ${name} does not exist during renewal`);
+      throw multiErrorResponse(`failed to renew entry: role ${name} does not exist during renewal`);
     return limitsOf(role);
   },
 };

@@ -5,7 +5,7 @@ import { verifyJwt } from '../../engine-parts/verify-jwt.ts';
 import type { Storage } from '../../storage/storage.ts';
 import { goQuoteList } from '../../wire/go-quote.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { refuse, refuseMulti } from '../../wire/server-error.ts';
+import { errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { listPage } from '../list-page.ts';
 import {
@@ -133,7 +133,7 @@ function unknownFields({ request, params }: Call, known: object): Problem {
   const names = Object.keys(request.data).filter(
     name => name === 'token_strictly_bind_ip' || !(Object.hasOwn(known, name) || Object.hasOwn(params, name)),
   );
-  return names.length > 0 && refuseMulti(`unknown fields: ${goQuoteList(names.sort())}`, 422);
+  return names.length > 0 && multiErrorResponse(`unknown fields: ${goQuoteList(names.sort())}`, 422);
 }
 
 export function configOf(storage: Storage): JsonObject {
@@ -161,5 +161,5 @@ export function requireUnset(own: JsonObject, names: readonly string[]): void {
 /** The claims of a token. The fake has no key of any cloud, so it trusts the signature. */
 export function claimsOf(jwt: string, problem: string, status?: number): JsonObject {
   if (jwt.split('.').length === 3) return verifyJwt(jwt, 'any').claims;
-  throw refuse(`${problem}: go-jose/go-jose: compact JWS format must have three parts`, status);
+  throw errorResponse(`${problem}: go-jose/go-jose: compact JWS format must have three parts`, status);
 }

@@ -3,7 +3,7 @@ import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { audiencesOf, claimAt, timeClaim } from '../../engine-parts/read-claims.ts';
 import { goQuoteList } from '../../wire/go-quote.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import { checkAddress, checkSamePolicies, grantOf, limitsOf } from '../login-grant.ts';
 import { claimsOf, configOf, listOf, requireUnset, roleOf } from './cloud-routes.ts';
 
@@ -26,9 +26,9 @@ export const metadataNames: Readonly<Record<'iam_metadata' | 'gce_metadata', rea
 /** What a real server asks Google for is taken from the token. Without an `email`, the id is the address too. */
 function metadataOf(claims: JsonObject, role: string, isMachine: boolean): Metadata {
   const { sub, email = sub } = claims;
-  if (!sub) throw refuse("expected JWT to have 'sub' claim with service account id or email");
+  if (!sub) throw errorResponse("expected JWT to have 'sub' claim with service account id or email");
   const machine = isMachine ? (claimAt(claims, '/google/compute_engine') as JsonObject | undefined) : {};
-  if (!machine) throw refuse('expected JWT to have claims with GCE metadata');
+  if (!machine) throw errorResponse('expected JWT to have claims with GCE metadata');
   const project_id = /@([^.]+)/.exec(String(email))?.[1];
   const all: JsonObject = {
     project_id,
@@ -65,24 +65,24 @@ function boundsProblem(own: JsonObject, metadata: Metadata): string | undefined 
 export function logIn(call: Call<{ readonly role?: string; readonly jwt?: string }>): LogicalResponse {
   const { storage, core } = call;
   const { role: name, jwt } = call.input;
-  if (!name) throw refuse('role is required');
+  if (!name) throw errorResponse('role is required');
   const role = roleOf(storage, name);
-  if (role === undefined) throw refuse(`role "${name}" not found`);
+  if (role === undefined) throw errorResponse(`role "${name}" not found`);
   requireUnset(role.own, ['add_group_aliases', 'bound_instance_groups', 'bound_labels', 'bound_regions']);
   requireUnset(configOf(storage), ['iam_alias', 'gce_alias', ...Object.keys(metadataNames)]);
-  if (jwt === undefined) throw refuse('jwt argument is required');
+  if (jwt === undefined) throw errorResponse('jwt argument is required');
   const claims = claimsOf(jwt, 'unable to parse signed JWT');
   const leftSeconds = timeClaim(claims, 'exp') - core.now() / 1000;
-  if (leftSeconds < -60) throw refuse("JWT is expired or does not have proper 'exp' claim");
+  if (leftSeconds < -60) throw errorResponse("JWT is expired or does not have proper 'exp' claim");
   if (!audiencesOf(claims).every(one => one.endsWith(`vault/${name}`)))
-    throw refuse(`at least one of the JWT claim 'aud' must end in "vault/${name}"`);
+    throw errorResponse(`at least one of the JWT claim 'aud' must end in "vault/${name}"`);
   const { type, role_id, max_jwt_exp = 900 } = role.own;
   const metadata = metadataOf(claims, name, type === 'gce');
   checkAddress(call, role);
   if (type === 'iam' && leftSeconds > Number(max_jwt_exp))
-    throw refuse(`role requires that service account JWTs expire within ${max_jwt_exp} seconds`);
+    throw errorResponse(`role requires that service account JWTs expire within ${max_jwt_exp} seconds`);
   const problem = boundsProblem(role.own, metadata);
-  if (problem !== undefined) throw refuse(problem);
+  if (problem !== undefined) throw errorResponse(problem);
   return {
     login: {
       ...grantOf(call, role, metadata['instance_name'] ?? metadata['service_account_email'] ?? ''),
@@ -97,15 +97,15 @@ export const renewed: NonNullable<Engine['renewed']> = (entry, storage) => {
   const metadata = entry.internal as Metadata;
   const { role: name = '' } = metadata;
   const role = roleOf(storage, name);
-  if (role === undefined) throw refuse(`role "${name}" no longer exists`);
+  if (role === undefined) throw errorResponse(`role "${name}" no longer exists`);
   checkSamePolicies(
     entry,
     role.token_policies,
-    refuse(`policies on role "${name}" have changed, cannot renew`),
+    errorResponse(`policies on role "${name}" have changed, cannot renew`),
   );
   const problem = boundsProblem(role.own, metadata);
   if (problem === undefined) return limitsOf(role);
-  throw refuse(
+  throw errorResponse(
     role.own['type'] === 'gce'
       ? `could not renew token for role ${name}: ${problem}`
       : `service account is no longer authorized for role ${name}`,

@@ -2,7 +2,7 @@ import { splitList } from '../../engine-parts/settings.ts';
 import { GoSyntaxError, parseGoJson } from '../../wire/go-json-parse.ts';
 import { goQuote, goQuoteList } from '../../wire/go-quote.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
-import { refuseMulti } from '../../wire/server-error.ts';
+import { multiErrorResponse } from '../../wire/server-error.ts';
 import { enterpriseProblems, type Problem, scheduleProblem } from '../setting-rules.ts';
 import { listOf, type SettingsWrite } from './cloud-routes.ts';
 import { metadataNames } from './gcp-login.ts';
@@ -26,7 +26,7 @@ export function configProblems({ own }: SettingsWrite): Problem[] {
       !own['service_account_email'] &&
       "missing required 'service_account_email' when 'identity_token_audience' is set",
   ];
-  return [...wrapped.map(text => text && refuseMulti(text, 400)), ...enterpriseProblems(own)];
+  return [...wrapped.map(text => text && multiErrorResponse(text, 400)), ...enterpriseProblems(own)];
 }
 
 function credentialsProblem(text: string): string | undefined {

@@ -1,7 +1,7 @@
 import { parseCertificate } from '../../engine-parts/certificates-in.ts';
 import { parsePrivateKey } from '../../engine-parts/key-pair.ts';
 import type { Facts } from '../../wire/flavor.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import { isAuthority } from '../../x509/extensions.ts';
 import { pemBlocks } from '../../x509/pem.ts';
 import { decodeProblem } from './decode-settings.ts';
@@ -18,11 +18,11 @@ export function checkCredential(
 ): void {
   if (type === 'password') return;
   if (type !== 'rsa_private_key' && type !== 'client_certificate')
-    throw refuse(`invalid credential_type ${JSON.stringify(type)}`);
+    throw errorResponse(`invalid credential_type ${JSON.stringify(type)}`);
   const problem =
     decodeProblem(config, { key_bits: 'int' }, facts) ??
     (type === 'rsa_private_key' ? keyProblem(config) : certificateProblem(config, facts));
-  if (problem !== undefined) throw refuse(`credential_config validation failed: ${problem}`);
+  if (problem !== undefined) throw errorResponse(`credential_config validation failed: ${problem}`);
 }
 
 function keyProblem({ format = '', key_bits = '' }: Config): string | undefined {

@@ -6,7 +6,7 @@ import { frameWarnings } from '../../endpoint/parameter-warnings.ts';
 import { canonicalVersion, missingVersion } from '../../server/plugin-versions.ts';
 import { shipsWith } from '../../server/shipped-plugins.ts';
 import { type Facts, vaultFlavors } from '../../wire/flavor.ts';
-import { multiError, type Refusal, refuse } from '../../wire/server-error.ts';
+import { type ErrorResponse, errorResponse, multiError } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { listPage, pageFields } from '../list-page.ts';
 import { changeUser } from './change-user.ts';
@@ -92,7 +92,7 @@ function write(
 ): LogicalResponse | undefined {
   const old = storage.get<Connection>(`config/${name}`);
   const plugin_name = input.plugin_name ?? old?.plugin_name ?? '';
-  if (plugin_name === '') throw refuse('empty plugin name');
+  if (plugin_name === '') throw errorResponse('empty plugin name');
   checkPlugin(facts, plugin_name, input.plugin_version);
   const enterprise = Object.keys(enterpriseFields).find(key => request.data[key]);
   if (enterprise && !facts.openbao) throw new UnsupportedByFake(`${enterprise} of a database connection`);
@@ -102,7 +102,7 @@ function write(
   const connection_details = { ...old?.connection_details, ...given };
   const url = String(connection_details['connection_url'] ?? '');
   const problem = detailsProblem(plugin_name, connection_details, facts);
-  if (problem !== undefined) throw refuse(`error creating database object: ${problem}`);
+  if (problem !== undefined) throw errorResponse(`error creating database object: ${problem}`);
   storage.put(`config/${name}`, {
     plugin_name,
     plugin_version: input.plugin_version ?? old?.plugin_version ?? '',
@@ -122,12 +122,14 @@ function write(
   return { data: null, warnings };
 }
 
-function checkPlugin(facts: Facts, name: string, asked = ''): void {
-  const fail = (missing: string): Refusal =>
-    refuse(`error creating database object: invalid database version: ${multiError(missing, missing)}`);
+function checkPlugin(facts: Facts, name: string, requested = ''): void {
+  const fail = (missing: string): ErrorResponse =>
+    errorResponse(
+      `error creating database object: invalid database version: ${multiError(missing, missing)}`,
+    );
   if (!shipsWith(facts, 'database', name)) throw fail(`plugin not found in the catalog: ${name}`);
-  if (asked === '') return;
-  const version = canonicalVersion(asked, facts);
+  if (requested === '') return;
+  const version = canonicalVersion(requested, facts);
   const missing = missingVersion(facts, 'database', name, version);
   // Unlike a mount, a connection may name any version that is marked as built in.
   if (missing !== undefined && !/\+(.*\.)?builtin(\.|$)/.test(version)) throw fail(missing);

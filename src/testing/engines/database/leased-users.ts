@@ -6,7 +6,7 @@ import type {
   SecretLease,
 } from '../../endpoint/logical-response.ts';
 import { calculateTtl } from '../../server/calculate-ttl.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import { changeUser, type User } from './change-user.ts';
 import { newPassword } from './new-password.ts';
 import { newUsername } from './new-username.ts';
@@ -18,7 +18,7 @@ const graceSeconds = 5;
 export function createUser(place: Place, name: string, displayName: string): LogicalResponse {
   const { core, storage } = place;
   const role = storage.get<Role>(`role/${name}`);
-  if (role === undefined) throw refuse(`unknown role: ${name}`);
+  if (role === undefined) throw errorResponse(`unknown role: ${name}`);
   const connection = connectionOf(place, role.db_name, name);
   const password = newPassword(core, connection, role);
   const statements = role.creation_statements;
@@ -77,7 +77,7 @@ function forLease<T>(verb: string, work: () => T): T {
     return work();
   } catch (error) {
     if (!(error instanceof Failure)) throw error;
-    throw refuse(`failed to ${verb} entry: resp: (*logical.Response)(nil) err: ${error.reason}`);
+    throw errorResponse(`failed to ${verb} entry: resp: (*logical.Response)(nil) err: ${error.reason}`);
   }
 }
 

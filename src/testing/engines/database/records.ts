@@ -1,6 +1,6 @@
 import type { Place } from '../../endpoint/engine.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { multiError, Refusal } from '../../wire/server-error.ts';
+import { ErrorResponse, multiError } from '../../wire/server-error.ts';
 
 export type Connection = {
   readonly plugin_name: string;
@@ -37,7 +37,7 @@ export type StaticRole = AnyRole & {
 };
 
 /** An error of the engine or the database. The routes of leases put other words around its `reason`. */
-export class Failure extends Refusal {
+export class Failure extends ErrorResponse {
   readonly reason: string;
 
   constructor(reason: string) {

@@ -1,6 +1,6 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { RouteTable } from '../../endpoint/engine.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import { listPage, pageFields } from '../list-page.ts';
 import { checkCredential } from './check-credential.ts';
 import { createUser } from './leased-users.ts';
@@ -46,9 +46,9 @@ export const roleRoutes: RouteTable = endpoints({
     },
     exists: ({ storage, params }) => storage.get(`role/${params.name}`) !== undefined,
     run({ core, storage, params: { name }, input }) {
-      if (storage.get(`static-role/${name}`) !== undefined) throw refuse(nameIsTaken);
+      if (storage.get(`static-role/${name}`) !== undefined) throw errorResponse(nameIsTaken);
       const role: Role = { ...(storage.get<Role>(`role/${name}`) ?? newRole), ...input };
-      if (role.db_name === '') throw refuse('database name is required');
+      if (role.db_name === '') throw errorResponse('database name is required');
       checkCredential(role, core.facts);
       storage.put(`role/${name}`, {
         ...role,

@@ -3,7 +3,7 @@ import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
 import { goTime } from '../../wire/go-time.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { listPage, pageFields } from '../list-page.ts';
 import { checkCredential } from './check-credential.ts';
@@ -58,7 +58,7 @@ export const staticRoleRoutes: RouteTable = endpoints({
     fields: {},
     run(call) {
       const role = stored(call);
-      if (role === undefined) throw refuse(`unknown role: ${call.params.name}`);
+      if (role === undefined) throw errorResponse(`unknown role: ${call.params.name}`);
       connectionOf(call, role.db_name, call.params.name);
       const { username, password, rotation_period, rotatedMs } = role;
       const ttl = Math.max(0, Math.round((dueMs(role) - call.core.now()) / 1000));
@@ -69,7 +69,7 @@ export const staticRoleRoutes: RouteTable = endpoints({
     fields: {},
     run(call) {
       const role = stored(call);
-      if (role === undefined) throw refuse('no static role found for role name');
+      if (role === undefined) throw errorResponse('no static role found for role name');
       rotate(call, call.params.name, role, call.core.now());
       return undefined;
     },
@@ -82,24 +82,24 @@ function stored({ storage, params }: RoleCall): StaticRole | undefined {
 
 function write(call: RoleCall<InputOf<typeof fields>>): undefined {
   const { core, storage, params, input, request } = call;
-  if (storage.get(`role/${params.name}`) !== undefined) throw refuse(nameIsTaken);
+  if (storage.get(`role/${params.name}`) !== undefined) throw errorResponse(nameIsTaken);
   const old = stored(call);
   const role: StaticRole = { ...(old ?? newRole), ...input };
-  if (role.db_name === '') throw refuse('database name is a required field');
-  if (old && input.username !== old.username) throw refuse('cannot update static account username');
-  if (role.username === '') throw refuse('username is a required field to create a static account');
+  if (role.db_name === '') throw errorResponse('database name is a required field');
+  if (old && input.username !== old.username) throw errorResponse('cannot update static account username');
+  if (role.username === '') throw errorResponse('username is a required field to create a static account');
   const lacking = ['rotation_schedule', 'rotation_window', 'self_managed_password'].find(
     key => request.data[key],
   );
   if (lacking && !core.facts.openbao) throw new UnsupportedByFake(`${lacking} of a static role`);
   if (old === undefined && input.rotation_period === undefined) {
-    throw refuse(
+    throw errorResponse(
       core.facts.openbao
         ? 'rotation_period is required to create static accounts'
         : 'one of rotation_schedule or rotation_period must be provided to create a static account',
     );
   }
-  if (role.rotation_period < 5) throw refuse('rotation_period must be 5 seconds or more');
+  if (role.rotation_period < 5) throw errorResponse('rotation_period must be 5 seconds or more');
   checkCredential(role, core.facts);
   if (role.credential_type !== 'password')
     throw new UnsupportedByFake(`a static role of type ${role.credential_type}`);

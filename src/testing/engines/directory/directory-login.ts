@@ -2,7 +2,7 @@ import type { Core } from '../../endpoint/core.ts';
 import type { Call, Engine } from '../../endpoint/engine.ts';
 import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import type { Storage } from '../../storage/storage.ts';
-import type { Refusal } from '../../wire/server-error.ts';
+import type { ErrorResponse } from '../../wire/server-error.ts';
 import { checkAddress, checkSamePolicies, grantOf, limitsOf } from '../login-grant.ts';
 import type { LoginSettings } from '../login-settings.ts';
 
@@ -18,9 +18,9 @@ interface Member {
 
 /** How one auth method asks its directory. */
 export interface Directory {
-  readonly unconfigured: Refusal;
+  readonly unconfigured: ErrorResponse;
   /** Refuses a renewal after the policies have changed, if the words are not the usual ones. */
-  readonly changed?: Refusal;
+  readonly changed?: ErrorResponse;
   /** Throws the server's refusal. */
   memberOf(
     credentials: Credentials,

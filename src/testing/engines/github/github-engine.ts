@@ -1,6 +1,6 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Engine } from '../../endpoint/engine.ts';
-import { refuse, refuseMulti } from '../../wire/server-error.ts';
+import { errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { urlProblem } from '../../wire/url-problem.ts';
 import { findAccount } from '../directory/accounts.ts';
 import { type Directory, logInAt, renewalAt } from '../directory/directory-login.ts';
@@ -16,12 +16,15 @@ const settings: SettingsTable = {
 };
 
 const directory: Directory = {
-  unconfigured: refuse('configuration has not been set', 500),
-  changed: refuseMulti('failed to renew entry: policies do not match'),
+  unconfigured: errorResponse('configuration has not been set', 500),
+  changed: multiErrorResponse('failed to renew entry: policies do not match'),
   memberOf({ password }, { storage, config: { own } }) {
     const account = findAccount(storage, password);
     if (account === undefined)
-      throw refuse(`GET ${own['base_url'] || 'https://api.github.com/'}user: 401 Bad credentials []`, 500);
+      throw errorResponse(
+        `GET ${own['base_url'] || 'https://api.github.com/'}user: 401 Bad credentials []`,
+        500,
+      );
     const { name, groups } = account;
     const entries = [
       ...['default', ...groups].map(team => `teams/${team}`),

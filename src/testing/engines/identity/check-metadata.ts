@@ -1,5 +1,5 @@
 import { goQuote } from '../../wire/go-quote.ts';
-import { multiError, refuse, refuseMulti } from '../../wire/server-error.ts';
+import { errorResponse, multiError, multiErrorResponse } from '../../wire/server-error.ts';
 import { customMetadataProblems } from '../custom-metadata.ts';
 
 type Metadata = Readonly<Record<string, string>>;
@@ -15,11 +15,12 @@ const rules: readonly (readonly [isBroken: (key: string, value: string) => boole
 export function checkMetadata(owner: 'entity' | 'group', metadata: Metadata = {}): void {
   const start = `invalid ${owner} metadata`;
   const pairs = Object.entries(metadata);
-  if (pairs.length > 64) throw refuseMulti(`${start}: metadata cannot contain more than 64 key/value pairs`);
+  if (pairs.length > 64)
+    throw multiErrorResponse(`${start}: metadata cannot contain more than 64 key/value pairs`);
   for (const [key, value] of pairs) {
     const reason = rules.find(([isBroken]) => isBroken(key, value))?.[1];
     if (reason !== undefined)
-      throw refuseMulti(
+      throw multiErrorResponse(
         `${start}: failed to load metadata pair (${goQuote(key)}, ${goQuote(value)}): ${reason}`,
       );
   }
@@ -27,5 +28,5 @@ export function checkMetadata(owner: 'entity' | 'group', metadata: Metadata = {}
 
 export function checkAliasMetadata(metadata: Metadata = {}): void {
   const problems = customMetadataProblems(metadata);
-  if (problems.length > 0) throw refuse(multiError(...problems), 500);
+  if (problems.length > 0) throw errorResponse(multiError(...problems), 500);
 }

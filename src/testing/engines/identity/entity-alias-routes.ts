@@ -16,7 +16,7 @@ import { momentMs, newEntity } from '../../server/identity-store.ts';
 import type { Facts } from '../../wire/flavor.ts';
 import { goQuote } from '../../wire/go-quote.ts';
 import type { Json } from '../../wire/json.ts';
-import { type Refusal, refuse } from '../../wire/server-error.ts';
+import { type ErrorResponse, errorResponse } from '../../wire/server-error.ts';
 import { checkAliasMetadata } from './check-metadata.ts';
 import { loneAliasView, mountsOfList } from './identity-views.ts';
 
@@ -38,8 +38,8 @@ const already = {
   onEntity: 'cannot be updated as the given entity already has an alias for this mount ',
 };
 
-function conflict({ vault2 }: Facts, text: string): Refusal {
-  return refuse(`${vault2 ? 'alias' : 'Alias'} ${text}`);
+function conflict({ vault2 }: Facts, text: string): ErrorResponse {
+  return errorResponse(`${vault2 ? 'alias' : 'Alias'} ${text}`);
 }
 
 function writeAlias(call: AliasCall, id = ''): LogicalResponse | undefined {
@@ -49,10 +49,11 @@ function writeAlias(call: AliasCall, id = ''): LogicalResponse | undefined {
   if (id !== '') {
     const owner = entityByAliasId(core.root, id);
     const alias = owner?.aliases.find(each => each.id === id);
-    if (owner === undefined || alias === undefined) throw refuse('invalid alias ID provided');
+    if (owner === undefined || alias === undefined) throw errorResponse('invalid alias ID provided');
     return updateAlias(call, owner, alias, input.custom_metadata ?? rereadAlias(alias).custom_metadata);
   }
-  if (name === '' || accessor === '') throw refuse("'id' or 'mount_accessor' and 'name' must be provided");
+  if (name === '' || accessor === '')
+    throw errorResponse("'id' or 'mount_accessor' and 'name' must be provided");
   checkAccessor(call, accessor);
   const owner = entityByAlias(core.root, accessor, name);
   const known = owner?.aliases.find(each => isNamed(each, accessor, name));
@@ -64,7 +65,7 @@ function createAlias({ core, input }: AliasCall, name: string, accessor: string)
   const { root, random, facts } = core;
   const canonicalId = canonicalOf(input);
   const known = readEntity(root, canonicalId);
-  if (canonicalId !== '' && known === undefined) throw refuse('invalid canonical ID');
+  if (canonicalId !== '' && known === undefined) throw errorResponse('invalid canonical ID');
   if (known?.aliases.some(alias => alias.mount_accessor === accessor)) {
     throw conflict(facts, 'already exists for requested entity and mount accessor');
   }
@@ -102,11 +103,11 @@ function updateAlias(
     const others = owner.aliases.filter(each => each.id !== alias.id);
     if (others.some(each => each.mount_accessor === accessor)) throw conflict(core.facts, already.onMount);
     if (entityByAlias(root, accessor, name)) {
-      throw refuse('alias with combination of mount accessor and name already exists');
+      throw errorResponse('alias with combination of mount accessor and name already exists');
     }
   }
   const target = readEntity(root, canonicalId);
-  if (target === undefined) throw refuse("given 'canonical_id' is not associated with an entity");
+  if (target === undefined) throw errorResponse("given 'canonical_id' is not associated with an entity");
   if (moved && target.aliases.some(each => each.mount_accessor === accessor))
     throw conflict(core.facts, already.onEntity);
   const changed = {
@@ -133,7 +134,7 @@ function canonicalOf({ canonical_id, entity_id }: AliasInput): string {
 
 function checkAccessor({ core }: AliasCall, accessor: string): void {
   if (core.mounts.byAccessor(accessor) === undefined) {
-    throw refuse(`invalid mount accessor ${goQuote(accessor)}`);
+    throw errorResponse(`invalid mount accessor ${goQuote(accessor)}`);
   }
 }
 

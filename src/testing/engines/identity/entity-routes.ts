@@ -16,7 +16,7 @@ import {
 import { directGroups, removeMember } from '../../server/group-records.ts';
 import { newEntity } from '../../server/identity-store.ts';
 import type { Json } from '../../wire/json.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import { checkMetadata } from './check-metadata.ts';
 import { identityPolicies } from './identity-policies.ts';
 import { entityView, mountsOfList } from './identity-views.ts';
@@ -39,13 +39,14 @@ function writeEntity(call: Call<EntityInput, unknown>, id = '', name = ''): Logi
   if (facts.vault2) unusedInput(call, { external_id: 'string' });
   const byId = readEntity(root, id);
   if (id !== '' && byId === undefined)
-    throw refuse(`entity not found from id${facts.vault2 ? `: ${id}` : ''}`);
+    throw errorResponse(`entity not found from id${facts.vault2 ? `: ${id}` : ''}`);
   const known = byId ?? entityByName(root, name);
   const sameName = entityByName(root, name);
   if (known && sameName && sameName.id !== known.id)
-    throw refuse(`entity name ${facts.vault2 ? `'${name}' ` : ''}is already in use`);
+    throw errorResponse(`entity name ${facts.vault2 ? `'${name}' ` : ''}is already in use`);
   const policies = input.policies && identityPolicies(input.policies, facts);
-  if (facts.vault2 && call.request.data['scim_client_id']) throw refuse('cannot set scim_client_id', 403);
+  if (facts.vault2 && call.request.data['scim_client_id'])
+    throw errorResponse('cannot set scim_client_id', 403);
   checkMetadata('entity', input.metadata);
   const before = known ? reread(known) : newEntity(random, facts, core.now());
   putEntity(root, {
@@ -143,7 +144,7 @@ const routes = endpoints({
     fields: { entity_ids: 'comma-strings' },
     run({ core, input }) {
       const ids = input.entity_ids ?? [];
-      if (ids.length === 0) throw refuse('missing entity ids to delete');
+      if (ids.length === 0) throw errorResponse('missing entity ids to delete');
       for (const id of ids) remove(core, readEntity(core.root, id));
       return undefined;
     },

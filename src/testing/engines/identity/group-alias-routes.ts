@@ -14,7 +14,7 @@ import {
 import { momentMs } from '../../server/identity-store.ts';
 import { goQuote } from '../../wire/go-quote.ts';
 import type { Json } from '../../wire/json.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import { newGroup } from './group-routes.ts';
 import { loneGroupAliasView, mountsOfList } from './identity-views.ts';
 
@@ -30,19 +30,20 @@ function writeAlias(call: Call<InputOf<typeof aliasFields>, unknown>, id = ''): 
   const { root } = core;
   const { name = '', mount_accessor: accessor = '', canonical_id: canonicalId = '' } = input;
   const owner = groupByAliasId(root, id);
-  if (id !== '' && owner === undefined) throw refuse('invalid group alias ID');
-  if (name === '') throw refuse('missing alias name');
-  if (accessor === '') throw refuse('missing mount_accessor');
+  if (id !== '' && owner === undefined) throw errorResponse('invalid group alias ID');
+  if (name === '') throw errorResponse('missing alias name');
+  if (accessor === '') throw errorResponse('missing mount_accessor');
   if (core.mounts.byAccessor(accessor) === undefined) {
-    throw refuse(`invalid mount accessor ${goQuote(accessor)}`);
+    throw errorResponse(`invalid mount accessor ${goQuote(accessor)}`);
   }
   const named = readGroup(root, canonicalId);
-  if (canonicalId !== '' && named === undefined) throw refuse("invalid group ID given in 'canonical_id'");
+  if (canonicalId !== '' && named === undefined)
+    throw errorResponse("invalid group ID given in 'canonical_id'");
   const group = named ?? owner ?? newExternalGroup(call);
-  if (group.type === 'internal') throw refuse("alias can't be set on an internal group");
+  if (group.type === 'internal') throw errorResponse("alias can't be set on an internal group");
   const taken = groupByAlias(root, accessor, name);
   if (taken && taken.alias?.id !== id) {
-    throw refuse('combination of mount and group alias name is already in use');
+    throw errorResponse('combination of mount and group alias name is already in use');
   }
   const before = owner?.alias;
   const isSame =
@@ -89,7 +90,7 @@ const routes = endpoints({
   'POST /identity/group-alias': {
     fields: aliasFields,
     run(call) {
-      if (call.input.id === '') throw refuse('empty group alias ID');
+      if (call.input.id === '') throw errorResponse('empty group alias ID');
       return writeAlias(call, call.input.id);
     },
   },

@@ -17,7 +17,7 @@ import {
 import { unnamed } from '../../server/identity-store.ts';
 import { goQuote } from '../../wire/go-quote.ts';
 import type { Json } from '../../wire/json.ts';
-import { refuse, refuseMulti } from '../../wire/server-error.ts';
+import { errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { checkMetadata } from './check-metadata.ts';
 import { identityPolicies } from './identity-policies.ts';
 import { groupView, mountsOfList } from './identity-views.ts';
@@ -56,24 +56,26 @@ function writeGroup(call: Call<GroupInput, unknown>, id = '', name = ''): Logica
   const { core, input } = call;
   const { root, facts } = core;
   const byId = readGroup(root, id);
-  if (id !== '' && byId === undefined) throw refuse('invalid group ID');
+  if (id !== '' && byId === undefined) throw errorResponse('invalid group ID');
   const known = byId ?? groupByName(root, name);
   const before = known ? rereadGroup(known) : newGroup(core, core.now());
   const policies = input.policies && identityPolicies(input.policies, facts);
   const type = input.type || before.type;
-  if (known && (input.type ?? type) !== known.type) throw refuse('group type cannot be changed');
-  if (type !== 'internal' && type !== 'external') throw refuse(`invalid group type ${goQuote(type)}`);
+  if (known && (input.type ?? type) !== known.type) throw errorResponse('group type cannot be changed');
+  if (type !== 'internal' && type !== 'external') throw errorResponse(`invalid group type ${goQuote(type)}`);
   const sameName = groupByName(root, name);
-  if (sameName && sameName.id !== before.id) throw refuse('group name is already in use');
+  if (sameName && sameName.id !== before.id) throw errorResponse('group name is already in use');
   if (type === 'external') {
-    if (input.member_entity_ids) throw refuse("member entities can't be set manually for external groups");
-    if (input.member_group_ids) throw refuse("member groups can't be set for external groups");
+    if (input.member_entity_ids)
+      throw errorResponse("member entities can't be set manually for external groups");
+    if (input.member_group_ids) throw errorResponse("member groups can't be set for external groups");
   }
-  if (facts.vault2 && call.request.data['scim_client_id']) throw refuse('cannot set scim_client_id');
+  if (facts.vault2 && call.request.data['scim_client_id']) throw errorResponse('cannot set scim_client_id');
   checkMetadata('group', input.metadata);
   const members = input.member_entity_ids && distinct(input.member_entity_ids);
   for (const member of members ?? []) {
-    if (readEntity(root, member) === undefined) throw refuseMulti(`invalid entity ID ${goQuote(member)}`);
+    if (readEntity(root, member) === undefined)
+      throw multiErrorResponse(`invalid entity ID ${goQuote(member)}`);
   }
   const children = input.member_group_ids && distinct(input.member_group_ids);
   if (children) checkChildren(core, before.id, children);
@@ -106,11 +108,12 @@ function checkChildren({ root }: Core, id: string, children: readonly string[]):
   climb(id);
   for (const child of children) {
     if (child === id) {
-      throw refuseMulti(`member group ID ${goQuote(child)} is same as the ID of the group`);
+      throw multiErrorResponse(`member group ID ${goQuote(child)} is same as the ID of the group`);
     }
-    if (readGroup(root, child) === undefined) throw refuseMulti(`invalid member group ID ${goQuote(child)}`);
+    if (readGroup(root, child) === undefined)
+      throw multiErrorResponse(`invalid member group ID ${goQuote(child)}`);
     if (above.has(child)) {
-      throw refuse(`cyclic relationship detected for member group ID ${goQuote(child)}`);
+      throw errorResponse(`cyclic relationship detected for member group ID ${goQuote(child)}`);
     }
   }
 }
@@ -164,8 +167,8 @@ const routes = endpoints({
     fields: groupFields,
     run(call) {
       const { id, name } = call.input;
-      if (id === '') throw refuse('empty group ID');
-      if (id === undefined && name === '') throw refuse('empty group name');
+      if (id === '') throw errorResponse('empty group ID');
+      if (id === undefined && name === '') throw errorResponse('empty group name');
       return writeGroup(call, id, name);
     },
   },

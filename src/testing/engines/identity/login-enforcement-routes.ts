@@ -14,7 +14,7 @@ import {
 } from '../../server/mfa-records.ts';
 import { checkName } from '../../wire/check-name.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 
 const fields = {
   mfa_method_ids: 'strings',
@@ -77,21 +77,21 @@ function check(core: Core, enforcement: LoginEnforcement, input: InputOf<typeof 
   const { mfa_method_ids, auth_method_accessors, auth_method_types } = enforcement;
   const { identity_group_ids, identity_entity_ids } = enforcement;
   // Servers require that the fields are sent, and accept them empty.
-  if (input.mfa_method_ids === undefined) throw refuse('missing method ids');
+  if (input.mfa_method_ids === undefined) throw errorResponse('missing method ids');
   if (mfa_method_ids.some(id => mfaMethod(core.root, id) === undefined))
-    throw refuse("one of the provided method ids doesn't exist");
+    throw errorResponse("one of the provided method ids doesn't exist");
   if (Object.keys(input).every(name => name === 'mfa_method_ids')) {
-    throw refuse(
+    throw errorResponse(
       'One of auth_method_accessors, auth_method_types, identity_group_ids, identity_entity_ids must be specified',
     );
   }
   if (auth_method_accessors.some(accessor => core.mounts.byAccessor(accessor)?.class !== 'auth'))
-    throw refuse('one of the auth method accessors provided is invalid');
+    throw errorResponse('one of the auth method accessors provided is invalid');
   const types = core.mounts.all().filter(mount => mount.class === 'auth');
   if (auth_method_types.some(type => !types.some(mount => mount.type === type)))
-    throw refuse('one of the auth method types provided is invalid');
+    throw errorResponse('one of the auth method types provided is invalid');
   if (identity_group_ids.some(id => readGroup(core.root, id) === undefined))
-    throw refuse("one of the provided group ids doesn't exist");
+    throw errorResponse("one of the provided group ids doesn't exist");
   if (identity_entity_ids.some(id => readEntity(core.root, id) === undefined))
-    throw refuse("one of the provided entity ids doesn't exist");
+    throw errorResponse("one of the provided entity ids doesn't exist");
 }

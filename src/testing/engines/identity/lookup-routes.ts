@@ -3,7 +3,7 @@ import type { RouteTable } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
 import { entityByAlias, entityByAliasId, entityByName, readEntity } from '../../server/entity-records.ts';
 import { groupByAlias, groupByAliasId, groupByName, readGroup } from '../../server/group-records.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import { entityView, groupView } from './identity-views.ts';
 
 const lookupFields = {
@@ -15,7 +15,7 @@ const lookupFields = {
 } as const;
 
 /** Finds an entity or group in one of four ways: by id, by name, by alias id, or by the alias's mount and name. */
-interface Asked {
+interface LookupCriteria {
   readonly id: string;
   readonly name: string;
   readonly aliasId: string;
@@ -23,14 +23,15 @@ interface Asked {
   readonly accessor: string;
 }
 
-function asked(input: InputOf<typeof lookupFields>): Asked {
+function criteriaOf(input: InputOf<typeof lookupFields>): LookupCriteria {
   const { id = '', name = '', alias_id: aliasId = '' } = input;
   const { alias_name: aliasName = '', alias_mount_accessor: accessor = '' } = input;
   const ways = [id, name, aliasId, aliasName + accessor].filter(text => text !== '').length;
-  if (ways === 0) throw refuse('query parameter not supplied');
-  if (ways > 1) throw refuse('query parameter conflict; please supply distinct set of query parameters');
+  if (ways === 0) throw errorResponse('query parameter not supplied');
+  if (ways > 1)
+    throw errorResponse('query parameter conflict; please supply distinct set of query parameters');
   if ((aliasName === '') !== (accessor === '')) {
-    throw refuse("both 'alias_name' and 'alias_mount_accessor' needs to be set");
+    throw errorResponse("both 'alias_name' and 'alias_mount_accessor' needs to be set");
   }
   return { id, name, aliasId, aliasName, accessor };
 }
@@ -39,7 +40,7 @@ const routes = endpoints({
   'POST /identity/lookup/entity': {
     fields: lookupFields,
     run({ core, input }) {
-      const { id, name, aliasId, aliasName, accessor } = asked(input);
+      const { id, name, aliasId, aliasName, accessor } = criteriaOf(input);
       const entity =
         readEntity(core.root, id) ??
         entityByName(core.root, name) ??
@@ -51,7 +52,7 @@ const routes = endpoints({
   'POST /identity/lookup/group': {
     fields: lookupFields,
     run({ core, input }) {
-      const { id, name, aliasId, aliasName, accessor } = asked(input);
+      const { id, name, aliasId, aliasName, accessor } = criteriaOf(input);
       const group =
         readGroup(core.root, id) ??
         groupByName(core.root, name) ??

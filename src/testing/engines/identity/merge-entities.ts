@@ -4,7 +4,7 @@ import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import type { Entity, EntityAlias } from '../../records/identity.ts';
 import { dropEntity, hideAlias, putEntity, readEntity, reread } from '../../server/entity-records.ts';
 import { addMember, directGroups, readGroup, removeMember } from '../../server/group-records.ts';
-import { multiError, refuse } from '../../wire/server-error.ts';
+import { errorResponse, multiError } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 
 export const mergeFields = {
@@ -26,19 +26,19 @@ export function mergeEntities(call: Call<InputOf<typeof mergeFields>>): LogicalR
   const { root } = core;
   const toId = input.to_entity_id ?? '';
   const fromIds = input.from_entity_ids ?? [];
-  if (toId === '') throw refuse('missing entity id to merge to');
-  if (fromIds.length === 0) throw refuse('missing entity ids to merge from');
+  if (toId === '') throw errorResponse('missing entity id to merge to');
+  if (fromIds.length === 0) throw errorResponse('missing entity ids to merge from');
   const to = readEntity(root, toId);
-  if (to === undefined) throw refuse('entity id to merge to is invalid');
-  if (fromIds.includes(toId)) throw refuse('to_entity_id should not be present in from_entity_ids');
+  if (to === undefined) throw errorResponse('entity id to merge to is invalid');
+  if (fromIds.includes(toId)) throw errorResponse('to_entity_id should not be present in from_entity_ids');
   const from = fromIds.map(id => {
     const entity = readEntity(root, id);
-    if (entity === undefined) throw refuse('entity id to merge from is invalid');
+    if (entity === undefined) throw errorResponse('entity id to merge from is invalid');
     return entity;
   });
   const kept = input.conflicting_alias_ids_to_keep ?? [];
   const clashes = clashesOf(to, from);
-  if (clashes.length > 0 && kept.length === 0) return clashAnswer(call, to, clashes);
+  if (clashes.length > 0 && kept.length === 0) return aliasConflictResponse(call, to, clashes);
   const onlyKeepsNew = clashes.every(({ fromAlias }) => kept.includes(fromAlias.id));
   if (kept.length > 0 && (!onlyKeepsNew || from.length > 1)) {
     throw new UnsupportedByFake('identity/entity/merge that keeps the aliases of to_entity_id');
@@ -84,7 +84,7 @@ function clashesOf(to: Entity, from: readonly Entity[]): readonly Clash[] {
 }
 
 /** The refusal also lists the conflicting aliases. */
-function clashAnswer({ core }: Call, to: Entity, clashes: readonly Clash[]): LogicalResponse {
+function aliasConflictResponse({ core }: Call, to: Entity, clashes: readonly Clash[]): LogicalResponse {
   if (clashes.length > 1) throw new UnsupportedByFake('identity/entity/merge with more than one clash');
   const shown = (entity: Entity, alias: EntityAlias): object => {
     const mount = core.mounts.byAccessor(alias.mount_accessor);

@@ -18,7 +18,7 @@ import {
 } from '../../server/mfa-records.ts';
 import { type TotpAlgorithm, toBase32 } from '../../server/totp.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { refuse, refuseMulti } from '../../wire/server-error.ts';
+import { errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 
 const totpFields = {
@@ -55,7 +55,7 @@ const routes = endpoints({
     run({ core, params: { method_id: kind } }) {
       if (kind === 'totp') return listing(core);
       if (otherKinds.includes(kind)) return { data: {} };
-      throw refuseMulti('unsupported path', 404);
+      throw multiErrorResponse('unsupported path', 404);
     },
   },
   'POST /identity/mfa/method/{method_id}': {
@@ -63,7 +63,7 @@ const routes = endpoints({
     freeForm: true,
     run({ params: { method_id: kind } }) {
       if (otherKinds.includes(kind)) throw new UnsupportedByFake(`POST /identity/mfa/method/${kind}`);
-      throw refuseMulti('unsupported path', 404);
+      throw multiErrorResponse('unsupported path', 404);
     },
   },
   'GET /identity/mfa/method/{method_id}': { fields: {}, run: ({ core, params }) => read(core, params) },
@@ -96,7 +96,7 @@ const routes = endpoints({
       const user = loginEnforcements(core.root).find(one => one.mfa_method_ids.includes(params.method_id));
       if (user) {
         const text = `methodID is still used by an enforcement configuration with ID: ${user.id}`;
-        throw refuseMulti(text, 500);
+        throw multiErrorResponse(text, 500);
       }
       dropMfaMethod(core.root, params.method_id);
       return undefined;
@@ -114,7 +114,7 @@ const routes = endpoints({
     fields: { method_id: 'string', entity_id: 'string' },
     run({ core, input }) {
       const { method, entityId } = target(core, input.method_id, input.entity_id);
-      const { [method.id]: _gone, ...others } = mfaKeys(core.root, entityId) ?? {};
+      const { [method.id]: _removed, ...others } = mfaKeys(core.root, entityId) ?? {};
       putMfaKeys(core.root, entityId, others);
       return undefined;
     },
@@ -125,7 +125,7 @@ export const mfaMethodRoutes: RouteTable = routes;
 
 function byId(core: Core, { method_id }: { readonly method_id: string }): TotpMethod | undefined {
   if (!/^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i.test(method_id))
-    throw refuseMulti('unsupported path', 404);
+    throw multiErrorResponse('unsupported path', 404);
   return mfaMethod(core.root, method_id);
 }
 
@@ -149,19 +149,20 @@ function checkSelfEnrollment(call: Call<unknown>): void {
     !call.core.facts.openbao &&
     unusedInput(call, { enable_self_enrollment: 'bool' }).enable_self_enrollment
   )
-    throw refuse('enable_self_enrollment is an enterprise only feature');
+    throw errorResponse('enable_self_enrollment is an enterprise only feature');
 }
 
 function changed(method: TotpMethod, input: InputOf<typeof totpFields>): TotpMethod {
   const { method_name: name = method.name, algorithm = method.algorithm, ...numbers } = input;
   const made = { ...method, ...(numbers as Partial<TotpMethod>), name };
-  if (made.issuer === '') throw refuse('issuer must be set');
-  if (made.period <= 0) throw refuse('period must be greater than zero');
-  if (!['SHA1', 'SHA256', 'SHA512'].includes(algorithm)) throw refuse('unrecognized algorithm');
-  if (made.digits !== 6 && made.digits !== 8) throw refuse('digits can only be 6 or 8');
-  if (made.skew !== 0 && made.skew !== 1) throw refuse('skew must be 0 or 1');
-  if (made.key_size <= 0) throw refuse('key_size must be greater than zero');
-  if (made.max_validation_attempts < 0) throw refuse('max_validation_attempts must be greater than zero');
+  if (made.issuer === '') throw errorResponse('issuer must be set');
+  if (made.period <= 0) throw errorResponse('period must be greater than zero');
+  if (!['SHA1', 'SHA256', 'SHA512'].includes(algorithm)) throw errorResponse('unrecognized algorithm');
+  if (made.digits !== 6 && made.digits !== 8) throw errorResponse('digits can only be 6 or 8');
+  if (made.skew !== 0 && made.skew !== 1) throw errorResponse('skew must be 0 or 1');
+  if (made.key_size <= 0) throw errorResponse('key_size must be greater than zero');
+  if (made.max_validation_attempts < 0)
+    throw errorResponse('max_validation_attempts must be greater than zero');
   const max_validation_attempts = made.max_validation_attempts || fresh.max_validation_attempts;
   return { ...made, max_validation_attempts, algorithm: algorithm as TotpAlgorithm };
 }
@@ -171,11 +172,11 @@ function target(
   methodId = '',
   entityId = '',
 ): { readonly method: TotpMethod; readonly entityId: string } {
-  if (methodId === '') throw refuse('missing method ID');
-  if (entityId === '') throw refuse('missing entityID');
+  if (methodId === '') throw errorResponse('missing method ID');
+  if (entityId === '') throw errorResponse('missing entityID');
   const method = mfaMethod(core.root, methodId);
-  if (method === undefined) throw refuse(`configuration for method ID "${methodId}" does not exist`);
-  if (readEntity(core.root, entityId) === undefined) throw refuse('invalid entity ID');
+  if (method === undefined) throw errorResponse(`configuration for method ID "${methodId}" does not exist`);
+  if (readEntity(core.root, entityId) === undefined) throw errorResponse('invalid entity ID');
   return { method, entityId };
 }
 

@@ -3,7 +3,7 @@ import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { audiencesOf } from '../../engine-parts/read-claims.ts';
 import { goQuote } from '../../wire/go-quote.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { type Refusal, refuse } from '../../wire/server-error.ts';
+import { type ErrorResponse, errorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { checkAddress } from '../login-grant.ts';
 import { readConfig } from './jwt-config.ts';
@@ -17,8 +17,8 @@ type Pending = {
   readonly endMs: number;
 };
 
-export function loginFailed({ core }: Pick<Call, 'core'>, why: string): Refusal {
-  return refuse(`${core.facts.openbao ? 'OpenBao' : 'Vault'} login failed. ${why}`);
+export function loginFailed({ core }: Pick<Call, 'core'>, why: string): ErrorResponse {
+  return errorResponse(`${core.facts.openbao ? 'OpenBao' : 'Vault'} login failed. ${why}`);
 }
 
 /** Servers ignore the port of a loopback address. */
@@ -33,10 +33,10 @@ export function beginLogin({
 }: Call<{ readonly [Name in 'role' | 'redirect_uri' | 'client_nonce']?: string }>): LogicalResponse {
   const { redirect_uri, client_nonce = '' } = input;
   const config = readConfig(storage);
-  if (config === undefined) throw refuse('could not load configuration');
-  if (!config.oidc_client_id) throw refuse('OIDC login is not configured for this mount');
+  if (config === undefined) throw errorResponse('could not load configuration');
+  if (!config.oidc_client_id) throw errorResponse('OIDC login is not configured for this mount');
   const role = roleToLogIn(storage, input.role || config.default_role);
-  if (!redirect_uri) throw refuse('missing redirect_uri');
+  if (!redirect_uri) throw errorResponse('missing redirect_uri');
   if (/direct|device/.test(role.callback_mode) || config.oidc_response_types.includes('id_token'))
     throw new UnsupportedByFake('an OIDC login without a code that returns to the client');
   if (!role.allowed_redirect_uris?.map(withoutPort).includes(withoutPort(redirect_uri)))
@@ -70,19 +70,19 @@ export function finishLogin(
   if (!pending || pending.endMs < core.now()) throw loginFailed(call, 'Expired or missing OAuth state.');
   storage.delete(`pending/${input.state}`);
   if (pending.client_nonce && pending.client_nonce !== input.client_nonce)
-    throw refuse('invalid client_nonce');
+    throw errorResponse('invalid client_nonce');
   const role = readRole(storage, pending.role);
   if (role === undefined) throw loginFailed(call, 'Role could not be found');
   checkAddress(call, role);
   if (!input.code) throw loginFailed(call, 'No code or id_token received.');
   const claims: JsonObject = { aud: config.oidc_client_id, ...claimsIn(input.code) };
-  const invalid = (what: string): Refusal =>
+  const invalid = (what: string): ErrorResponse =>
     loginFailed(call, `Error exchanging oidc code: ${goQuote(`invalid id_token ${what}`)}.`);
   if (claims['nonce'] !== pending.nonce) throw invalid('nonce');
   if (role.bound_audiences?.length && !audiencesOf(claims).some(one => role.bound_audiences?.includes(one)))
     throw invalid('audiences');
   if (role.bound_subject && role.bound_subject !== claims['sub'])
-    throw refuse('sub claim does not match bound subject', 500);
+    throw errorResponse('sub claim does not match bound subject', 500);
   return grantFor(call, role, claims);
 }
 

@@ -5,7 +5,7 @@ import type { VerifiedJwt } from '../../engine-parts/verify-jwt.ts';
 import { goQuote } from '../../wire/go-quote.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
 import { anyNames } from '../../wire/null-prototype.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import type { JwtConfig } from './config-record.ts';
 import type { JwtRole } from './jwt-role.ts';
@@ -41,7 +41,7 @@ export function checkToken(token: VerifiedJwt, config: JwtConfig, role: JwtRole,
   checkTimes(times, role, core.now() / 1000);
   const hasAudience = audiences.length > 0 && (core.facts.openbao || claims['aud'] !== '');
   if (hasAudience && bound.length === 0) {
-    throw refuse('audience claim found in JWT but no audiences bound to the role');
+    throw errorResponse('audience claim found in JWT but no audiences bound to the role');
   }
 }
 
@@ -118,8 +118,8 @@ function goValue(value: Json): string {
   return `map[${entries.map(([name, member]) => `${name}:${goValue(member ?? null)}`).join(' ')}]`;
 }
 
-function unbound(text: string): ReturnType<typeof refuse> {
-  return refuse(`error validating claims: ${text}`);
+function unbound(text: string): ReturnType<typeof errorResponse> {
+  return errorResponse(`error validating claims: ${text}`);
 }
 
 /** What a token says about its owner: the alias name, metadata, and groups. */
@@ -132,13 +132,15 @@ export function identityOf(
   readonly groups: readonly string[];
 } {
   const user = role.user_claim_json_pointer ? claimAt(claims, role.user_claim) : claims[role.user_claim];
-  if (user === undefined || user === null) throw refuse(`claim "${role.user_claim}" not found in token`);
-  if (typeof user !== 'string') throw refuse(`claim "${role.user_claim}" could not be converted to string`);
+  if (user === undefined || user === null)
+    throw errorResponse(`claim "${role.user_claim}" not found in token`);
+  if (typeof user !== 'string')
+    throw errorResponse(`claim "${role.user_claim}" could not be converted to string`);
   const metadata = anyNames<string>();
   for (const [claim, key] of Object.entries(role.claim_mappings ?? {})) {
     const value = claimAt(claims, claim);
     if (value === undefined || value === null) continue;
-    if (typeof value !== 'string') throw refuse(`error converting claim '${claim}' to string`);
+    if (typeof value !== 'string') throw errorResponse(`error converting claim '${claim}' to string`);
     metadata[key] = value;
   }
   metadata['role'] = role.name;
@@ -149,13 +151,13 @@ function groupsOf(claims: JsonObject, role: JwtRole): readonly string[] {
   if (role.groups_claim === '') return [];
   const value = claimAt(claims, role.groups_claim);
   if (value === undefined || value === null) {
-    throw refuse(`failed to fetch groups: "${role.groups_claim}" claim not found in token`);
+    throw errorResponse(`failed to fetch groups: "${role.groups_claim}" claim not found in token`);
   }
   if (typeof value === 'object' && !Array.isArray(value)) {
     throw new UnsupportedByFake('a groups claim that is an object');
   }
   return (Array.isArray(value) ? (value as readonly Json[]) : [value]).map(each => {
     if (typeof each === 'string') return each;
-    throw refuse(`value ${goValue(each)} in groups claim could not be parsed as string`);
+    throw errorResponse(`value ${goValue(each)} in groups claim could not be parsed as string`);
   });
 }

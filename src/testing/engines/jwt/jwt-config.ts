@@ -7,7 +7,7 @@ import type { Storage } from '../../storage/storage.ts';
 import type { Facts } from '../../wire/flavor.ts';
 import { goQuote } from '../../wire/go-quote.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import type { JwtConfig } from './config-record.ts';
 import { checkDiscovery, checkJwks, discoveryProblem } from './key-sources.ts';
@@ -48,18 +48,18 @@ export function writeConfig({ storage, input, core }: Call<ConfigInput>): Logica
   const warning = checkKeys(config, input, core.facts);
   for (const alg of config.jwt_supported_algs) {
     if (algorithms.includes(alg)) continue;
-    throw refuse(`invalid jwt_supported_algs: unsupported signing algorithm ${goQuote(alg)}`);
+    throw errorResponse(`invalid jwt_supported_algs: unsupported signing algorithm ${goQuote(alg)}`);
   }
   const { oidc_response_mode: mode, oidc_response_types: types } = config;
-  if (!/^(query|form_post)?$/.test(mode)) throw refuse(`invalid response_mode: ${goQuote(mode)}`);
+  if (!/^(query|form_post)?$/.test(mode)) throw errorResponse(`invalid response_mode: ${goQuote(mode)}`);
   if (!types.every(type => /^(code|id_token)$/.test(type))) {
-    throw refuse(`invalid response_types [${types.join(' ')}]. 'code' and 'id_token' are allowed`);
+    throw errorResponse(`invalid response_types [${types.join(' ')}]. 'code' and 'id_token' are allowed`);
   }
   if (types.includes('id_token') && mode !== 'form_post')
-    throw refuse('query response_mode may not be used with an id_token response_type');
+    throw errorResponse('query response_mode may not be used with an id_token response_type');
   const provider = input.provider_config?.['provider'];
   if (provider === undefined && Object.keys(input.provider_config ?? {}).length > 0)
-    throw refuse("invalid provider_config: 'provider' field not found in provider_config");
+    throw errorResponse("invalid provider_config: 'provider' field not found in provider_config");
   checkProvider(provider, core.facts);
   storage.put('config', config);
   return warning === undefined ? undefined : { data: null, warnings: [warning] };
@@ -98,21 +98,21 @@ function checkKeys(config: JwtConfig, input: ConfigInput, facts: Facts): string 
     openbao && input.provider_config?.['provider'] === 'kubernetes',
   ];
   if (sources.filter(Boolean).length !== 1) {
-    throw refuse(
+    throw errorResponse(
       openbao
         ? "exactly one of 'jwt_validation_pubkeys', 'jwks_url', 'jwks_pairs', 'oidc_discovery_url', or 'provider_config' must be set"
         : "exactly one of 'jwt_validation_pubkeys', 'jwks_url', 'jwks_pairs' or 'oidc_discovery_url' must be set",
     );
   }
   if (Boolean(input.oidc_client_id) !== Boolean(input.oidc_client_secret)) {
-    throw refuse("both 'oidc_client_id' and 'oidc_client_secret' must be set for OIDC");
+    throw errorResponse("both 'oidc_client_id' and 'oidc_client_secret' must be set for OIDC");
   }
   const skip = input.skip_jwks_validation ?? false;
   if (config.oidc_discovery_url !== '') return checkDiscovery(config, facts, skip);
-  if (config.oidc_client_id !== '') throw refuse("'oidc_discovery_url' must be set for OIDC");
+  if (config.oidc_client_id !== '') throw errorResponse("'oidc_discovery_url' must be set for OIDC");
   for (const pem of config.jwt_validation_pubkeys) {
     const key = readPublicKey(pem);
-    if (typeof key === 'string') throw refuse(`error parsing public key: ${key}`);
+    if (typeof key === 'string') throw errorResponse(`error parsing public key: ${key}`);
   }
   return checkJwks(config, facts, skip);
 }
@@ -122,7 +122,7 @@ function checkProvider(provider: unknown, { openbao }: Facts): void {
   if (typeof provider !== 'string' || providers.test(provider) || (openbao && provider === 'kubernetes')) {
     throw new UnsupportedByFake('provider_config of auth/jwt/config');
   }
-  throw refuse(`invalid provider_config: provider ${goQuote(provider)} not found in custom providers`);
+  throw errorResponse(`invalid provider_config: provider ${goQuote(provider)} not found in custom providers`);
 }
 
 export function configResponse(config: JwtConfig, { openbao }: Facts): LogicalResponse {

@@ -4,7 +4,7 @@ import type { LoginGrant } from '../../endpoint/logical-response.ts';
 import { openbao } from '../../engine-parts/settings.ts';
 import type { TokenEntry } from '../../records/token.ts';
 import { vaultFlavors } from '../../wire/flavor.ts';
-import { refuseMulti } from '../../wire/server-error.ts';
+import { multiErrorResponse } from '../../wire/server-error.ts';
 import { listPage, pageFields } from '../list-page.ts';
 import { limitsOf } from '../login-grant.ts';
 import { tokenFieldsOnly } from '../token-fields.ts';
@@ -18,7 +18,7 @@ function renewed(entry: TokenEntry, storage: Call['storage']): Partial<LoginGran
   const name = String(entry.internal?.['role'] ?? '');
   const role = readRole(storage, name);
   if (role === undefined) {
-    throw refuseMulti(`failed to renew entry: role ${name} does not exist during renewal`);
+    throw multiErrorResponse(`failed to renew entry: role ${name} does not exist during renewal`);
   }
   return limitsOf(role);
 }

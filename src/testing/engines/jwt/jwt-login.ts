@@ -4,7 +4,7 @@ import { publicKeysOf } from '../../engine-parts/read-public-key.ts';
 import { verifyJwt } from '../../engine-parts/verify-jwt.ts';
 import { goQuote } from '../../wire/go-quote.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { Refusal, refuse } from '../../wire/server-error.ts';
+import { ErrorResponse, errorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { checkAddress, grantOf } from '../login-grant.ts';
 import { checkBoundClaims, checkToken, identityOf } from './claims.ts';
@@ -15,9 +15,9 @@ import { verifyWithJwks } from './verify-with-jwks.ts';
 type LoginInput = { readonly role?: string; readonly jwt?: string };
 
 export function roleToLogIn(storage: Call['storage'], name: string): JwtRole {
-  if (name === '') throw refuse('missing role');
+  if (name === '') throw errorResponse('missing role');
   const role = readRole(storage, name);
-  if (role === undefined) throw refuse(`role ${goQuote(name)} could not be found`);
+  if (role === undefined) throw errorResponse(`role ${goQuote(name)} could not be found`);
   return role;
 }
 
@@ -27,10 +27,10 @@ export function logIn(call: Call<LoginInput, unknown>): LogicalResponse {
     throw new UnsupportedByFake('distributed_claim_access_token of auth/jwt/login');
   }
   const config = readConfig(storage);
-  if (config === undefined) throw refuse('could not load configuration');
+  if (config === undefined) throw errorResponse('could not load configuration');
   const role = roleToLogIn(storage, input.role || config.default_role);
-  if (role.role_type === 'oidc') throw refuse('role with oidc role_type is not allowed');
-  if (!input.jwt) throw refuse('missing token');
+  if (role.role_type === 'oidc') throw errorResponse('role with oidc role_type is not allowed');
+  if (!input.jwt) throw errorResponse('missing token');
   checkAddress(call, role);
   const pubkeys = config.jwt_validation_pubkeys;
   const token =
@@ -49,7 +49,7 @@ export function grantFor(
 ): LogicalResponse {
   const { name, metadata, groups } = identityOf(claims, role);
   checkBoundClaims(claims, role);
-  if (name === '') throw new Refusal(500, 'missing name in alias');
+  if (name === '') throw new ErrorResponse(500, 'missing name in alias');
   return {
     login: {
       ...grantOf(call, role, name),

@@ -5,7 +5,7 @@ import type { Storage } from '../../storage/storage.ts';
 import type { Facts } from '../../wire/flavor.ts';
 import { goQuote } from '../../wire/go-quote.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { goPrint } from '../../wire/weak-decode.ts';
 import { mergeOldNames, oldTokenFields } from '../old-token-fields.ts';
@@ -111,7 +111,7 @@ export function writeRole(call: Call<RoleInput>, roleName: string): LogicalRespo
   const name = roleName.toLowerCase();
   const before = readRole(storage, name) ?? { ...newRole, name };
   const roleType = input.role_type || 'oidc';
-  if (!/^(jwt|oidc)$/.test(roleType)) throw refuse(`invalid 'role_type': ${roleType}`);
+  if (!/^(jwt|oidc)$/.test(roleType)) throw errorResponse(`invalid 'role_type': ${roleType}`);
   for (const field of [
     'oauth2_metadata',
     'oidc_disable_confirmation',
@@ -149,12 +149,12 @@ export function writeRole(call: Call<RoleInput>, roleName: string): LogicalRespo
       `invalid 'callback_mode': ${role.callback_mode}`,
   ]);
   checkClaims(role);
-  if (role.user_claim === '') throw refuse('a user claim must be defined on the role');
+  if (role.user_claim === '') throw errorResponse('a user claim must be defined on the role');
   if (roleType === 'oidc' && !role.allowed_redirect_uris?.length) {
-    throw refuse("'allowed_redirect_uris' must be set if 'role_type' is 'oidc' or unspecified.");
+    throw errorResponse("'allowed_redirect_uris' must be set if 'role_type' is 'oidc' or unspecified.");
   }
   if (roleType === 'jwt' && !isBound(role)) {
-    throw refuse('must have at least one bound constraint when creating/updating a role');
+    throw errorResponse('must have at least one bound constraint when creating/updating a role');
   }
   storage.put(`role/${name}`, role);
   const warnings: string[] = [];
@@ -182,23 +182,23 @@ function isBound(role: JwtRole): boolean {
 
 function checkClaims(role: JwtRole): void {
   if (!/^(string|glob)$/.test(role.bound_claims_type)) {
-    throw refuse(`invalid 'bound_claims_type': ${role.bound_claims_type}`);
+    throw errorResponse(`invalid 'bound_claims_type': ${role.bound_claims_type}`);
   }
   if (role.bound_claims_type === 'glob') {
     for (const claim of Object.values(role.bound_claims ?? {})) {
       if (typeof claim === 'object' && !Array.isArray(claim))
-        throw refuse(`claim is not a string or list: ${goPrint(claim)}`);
+        throw errorResponse(`claim is not a string or list: ${goPrint(claim)}`);
       const wrong = [claim].flat().find(value => typeof value !== 'string');
-      if (wrong !== undefined) throw refuse(`claim is not a string: ${goPrint(wrong)}`);
+      if (wrong !== undefined) throw errorResponse(`claim is not a string: ${goPrint(wrong)}`);
     }
   }
   const targets = Object.values(role.claim_mappings ?? {});
   for (const [index, target] of targets.entries()) {
     if (target === 'role') {
-      throw refuse(`metadata key ${goQuote(target)} is reserved and may not be a mapping destination`);
+      throw errorResponse(`metadata key ${goQuote(target)} is reserved and may not be a mapping destination`);
     }
     if (targets.indexOf(target) !== index) {
-      throw refuse(`multiple keys are mapped to metadata key ${goQuote(target)}`);
+      throw errorResponse(`multiple keys are mapped to metadata key ${goQuote(target)}`);
     }
   }
 }

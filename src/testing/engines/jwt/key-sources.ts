@@ -3,7 +3,7 @@ import { algorithms } from '../../engine-parts/verify-jwt.ts';
 import type { Facts } from '../../wire/flavor.ts';
 import { goQuote } from '../../wire/go-quote.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import { urlProblem } from '../../wire/url-problem.ts';
 import { goPrint } from '../../wire/weak-decode.ts';
 import type { JwtConfig } from './config-record.ts';
@@ -21,7 +21,7 @@ export function jwksSources({ jwks_url, jwks_ca_pem, jwks_pairs }: JwtConfig): r
 
 function readPair(pair: Json): JwksSource {
   if (typeof pair !== 'object' || pair === null || Array.isArray(pair)) {
-    throw refuse(
+    throw errorResponse(
       'invalid jwks_pairs: jwks_pairs must be provided as a list of json objects with the fields jwks_url and jwks_ca_pem',
     );
   }
@@ -39,7 +39,7 @@ function readPair(pair: Json): JwksSource {
   };
   const source = { caPem: text('jwks_ca_pem'), url: text('jwks_url') };
   if (errors.length === 0) return source;
-  throw refuse(`invalid jwks_pairs: ${errors.length} error(s) decoding:\n\n${errors.join('\n')}`);
+  throw errorResponse(`invalid jwks_pairs: ${errors.length} error(s) decoding:\n\n${errors.join('\n')}`);
 }
 
 const goMap = 'map[string]interface {}';
@@ -47,14 +47,14 @@ const goMap = 'map[string]interface {}';
 /** Rejects the sources that no provider could serve. With `skip`, a bad URL gives the warning that is returned. */
 export function checkJwks(config: JwtConfig, { openbao }: Facts, skip: boolean): string | undefined {
   if (config.jwks_pairs.length > 0 && config.jwks_ca_pem !== '')
-    throw refuse("CA PEMs must be provided as part of the 'jwks_pairs' when using multiple JWKS URLs");
+    throw errorResponse("CA PEMs must be provided as part of the 'jwks_pairs' when using multiple JWKS URLs");
   if (config.jwks_pairs.length > 0 && config.bound_issuer !== '')
-    throw refuse("Bound issuer is not supported for use with 'jwks_pairs'");
+    throw errorResponse("Bound issuer is not supported for use with 'jwks_pairs'");
   for (const { url, caPem } of jwksSources(config)) {
-    if (url === '' || isBadCa(caPem)) throw refuse('error checking jwks_ca_pem');
+    if (url === '' || isBadCa(caPem)) throw errorResponse('error checking jwks_ca_pem');
     if (requestProblem(url) === undefined) continue;
     if (skip) return 'error checking jwks URL';
-    throw refuse(openbao ? 'error checking jwks URL' : `error checking jwks URL ${url}`);
+    throw errorResponse(openbao ? 'error checking jwks URL' : `error checking jwks URL ${url}`);
   }
   return undefined;
 }
@@ -64,12 +64,12 @@ export function checkDiscovery(config: JwtConfig, facts: Facts, skip: boolean): 
   const url = config.oidc_discovery_url;
   const failed = 'error checking oidc discovery URL';
   if (facts.openbao && url.includes('.well-known/openid-configuration'))
-    throw refuse("'oidc_discovery_url' contains '.well-known' component");
+    throw errorResponse("'oidc_discovery_url' contains '.well-known' component");
   const reason = config.oidc_client_id === '' ? discoveryProblem(config) : clientProblem(config);
   // A server appends a path below `.well-known` itself, so no provider would respond.
   if (reason === undefined && !url.includes('/.well-known/')) return undefined;
   if (skip) return failed;
-  throw refuse(reason && facts.flavor === 'openbao-2.7' ? `${failed}: ${reason}` : failed);
+  throw errorResponse(reason && facts.flavor === 'openbao-2.7' ? `${failed}: ${reason}` : failed);
 }
 
 /** Why a server could not request the discovery document, whatever the provider does. */

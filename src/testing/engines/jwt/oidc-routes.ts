@@ -1,7 +1,7 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { RouteTable } from '../../endpoint/engine.ts';
 import { goQuote } from '../../wire/go-quote.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { beginLogin, finishLogin, loginFailed } from './browser-login.ts';
 import { readConfig } from './jwt-config.ts';
@@ -48,11 +48,11 @@ export const oidcRoutes: RouteTable = endpoints({
     run({ storage, input }) {
       const { role = '' } = input;
       const config = readConfig(storage);
-      if (config === undefined) throw refuse('could not load configuration');
+      if (config === undefined) throw errorResponse('could not load configuration');
       if (role === '' && config.default_role !== '') {
         throw new UnsupportedByFake('auth/jwt/cel/login with the default role');
       }
-      throw refuse(role === '' ? 'missing role' : `role ${goQuote(role)} could not be found`);
+      throw errorResponse(role === '' ? 'missing role' : `role ${goQuote(role)} could not be found`);
     },
   },
   'LIST /auth/{+jwt}/cel/role': { fields: {}, only: openbao, run: () => undefined },
@@ -63,7 +63,7 @@ export const oidcRoutes: RouteTable = endpoints({
     freeForm: true,
     only: openbao,
     run() {
-      throw refuse('Unable to fetch cel role entry to patch');
+      throw errorResponse('Unable to fetch cel role entry to patch');
     },
   },
   'POST /auth/{+jwt}/cel/role/{name}': {

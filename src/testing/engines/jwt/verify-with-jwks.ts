@@ -4,7 +4,7 @@ import type { Call } from '../../endpoint/engine.ts';
 import { invalidToken } from '../../engine-parts/read-claims.ts';
 import { algorithms, badSignature, parseJwt, type VerifiedJwt } from '../../engine-parts/verify-jwt.ts';
 import { goQuote } from '../../wire/go-quote.ts';
-import { type Refusal, refuse } from '../../wire/server-error.ts';
+import { type ErrorResponse, errorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { urlProblem } from '../../wire/url-problem.ts';
 import type { JwtConfig } from './config-record.ts';
@@ -20,7 +20,7 @@ export function verifyWithJwks(call: Login, config: JwtConfig, text: string): Ve
   const cache = keyCacheOf(call, config);
   const selectsByKid = config.jwks_pairs.length > 0 && call.core.facts.flavor === 'vault-2.0';
   const candidates = selectsByKid ? setWithKid(text, sets, cache) : sets;
-  const malformed = (why: string): Refusal => badSignature(`oidc: malformed jwt: ${why}`);
+  const malformed = (why: string): ErrorResponse => badSignature(`oidc: malformed jwt: ${why}`);
   const token = parseJwt(text, malformed);
   if (!algorithms.includes(token.algorithm)) {
     const expected = algorithms.map(name => goQuote(name)).join(' ');
@@ -41,9 +41,10 @@ export function verifyWithJwks(call: Login, config: JwtConfig, text: string): Ve
 /** Rejects a login on a mount whose configuration was accepted, but cannot provide keys. */
 function checkUsable({ core }: Login, config: JwtConfig): void {
   if (config.oidc_client_id !== '' && !core.facts.openbao)
-    throw refuse('error configuring token validator: unsupported config type');
+    throw errorResponse('error configuring token validator: unsupported config type');
   const problem = discoveryProblem(config);
-  if (problem) throw refuse(`error configuring token validator: keyset configuration error: ${problem}`);
+  if (problem)
+    throw errorResponse(`error configuring token validator: keyset configuration error: ${problem}`);
   const failed = config.jwks_url && requestProblem(config.jwks_url);
   if (!failed) return;
   const step = urlProblem(config.jwks_url) ? "can't create request:" : 'get keys failed';

@@ -1,7 +1,7 @@
 import type { Call } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
 import { readPublicKey } from '../../engine-parts/read-public-key.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { pemBlocks } from '../../x509/pem.ts';
 
@@ -27,19 +27,19 @@ export type KubernetesConfig = {
 export function writeConfig({ storage, input, core }: Call<InputOf<typeof configFields>>): undefined {
   const { openbao } = core.facts;
   const { kubernetes_host, kubernetes_ca_cert = '', pem_keys = [], disable_local_ca_jwt = false } = input;
-  if (!kubernetes_host) throw refuse('no host provided');
+  if (!kubernetes_host) throw errorResponse('no host provided');
   if (openbao && disable_local_ca_jwt && kubernetes_ca_cert === '') {
-    throw refuse('kubernetes_ca_cert must be given when disable_local_ca_jwt is true');
+    throw errorResponse('kubernetes_ca_cert must be given when disable_local_ca_jwt is true');
   }
   if (!openbao && kubernetes_ca_cert !== '' && pemBlocks(kubernetes_ca_cert).length === 0) {
-    throw refuse('The provided CA PEM data contains no valid certificates');
+    throw errorResponse('The provided CA PEM data contains no valid certificates');
   }
   if (input.use_annotations_as_alias_metadata) {
     throw new UnsupportedByFake('use_annotations_as_alias_metadata of auth/kubernetes/config');
   }
   for (const text of pem_keys) {
     const key = readPublicKey(text, openbao ? 'usual' : 'vault-kubernetes');
-    if (typeof key === 'string') throw refuse(key);
+    if (typeof key === 'string') throw errorResponse(key);
   }
   storage.put('config', {
     disable_iss_validation: input.disable_iss_validation ?? true,

@@ -1,7 +1,7 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Engine } from '../../endpoint/engine.ts';
 import { vaultFlavors } from '../../wire/flavor.ts';
-import { refuseMulti } from '../../wire/server-error.ts';
+import { multiErrorResponse } from '../../wire/server-error.ts';
 import { listPage, pageFields } from '../list-page.ts';
 import { limitsOf } from '../login-grant.ts';
 import { tokenFieldsOnly } from '../token-fields.ts';
@@ -59,10 +59,10 @@ export const kubernetesEngine: Engine = {
     const name = String(entry.internal?.['role']);
     const role = readRole(storage, name);
     if (role === undefined)
-      throw refuseMulti(`failed to renew entry: role ${name} does not exist during renewal`);
+      throw multiErrorResponse(`failed to renew entry: role ${name} does not exist during renewal`);
     const account = entry.internal?.['account'] as ServiceAccount | undefined;
     const problem = core.facts.flavor === 'openbao-2.7' && account && bindingProblem(role, account);
-    if (problem) throw refuseMulti(`failed to renew entry: ${problem}`, 403);
+    if (problem) throw multiErrorResponse(`failed to renew entry: ${problem}`, 403);
     return limitsOf(role);
   },
 };

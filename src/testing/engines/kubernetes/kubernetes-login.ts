@@ -6,7 +6,7 @@ import { publicKeysOf } from '../../engine-parts/read-public-key.ts';
 import { verifyJwt } from '../../engine-parts/verify-jwt.ts';
 import { goQuote } from '../../wire/go-quote.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { Refusal, refuse } from '../../wire/server-error.ts';
+import { ErrorResponse, errorResponse } from '../../wire/server-error.ts';
 import { checkAddress, grantOf } from '../login-grant.ts';
 import type { KubernetesConfig } from './kubernetes-config.ts';
 import { type KubernetesRole, readRole } from './kubernetes-role.ts';
@@ -25,16 +25,16 @@ export function logIn(
   call: Call<{ readonly role?: string; readonly jwt?: string }, unknown>,
 ): LogicalResponse {
   const { storage, core, input } = call;
-  if (!input.role) throw refuse('missing role');
-  if (!input.jwt) throw refuse('missing jwt');
+  if (!input.role) throw errorResponse('missing role');
+  if (!input.jwt) throw errorResponse('missing jwt');
   const role = readRole(storage, input.role);
-  if (role === undefined) throw refuse(`invalid role name ${goQuote(input.role)}`);
+  if (role === undefined) throw errorResponse(`invalid role name ${goQuote(input.role)}`);
   checkAddress(call, role);
   const config = storage.get<KubernetesConfig>('config');
-  if (config === undefined) throw refuse('could not load backend configuration', 500);
+  if (config === undefined) throw errorResponse('could not load backend configuration', 500);
   const claims = claimsOf(input.jwt, config);
   const problem = problemOf(claims, config, role, core.now() / 1000);
-  if (problem !== undefined) throw refuse(problem, 403);
+  if (problem !== undefined) throw errorResponse(problem, 403);
 
   // Projected tokens nest their claims; the tokens in old secrets do not.
   const claim = (projected: string, old: string): string =>
@@ -46,8 +46,8 @@ export function logIn(
   const namespace = claim('namespace', 'namespace');
   const account = { name, namespace, audiences: audiencesOf(claims) };
   const unbound = bindingProblem(role, account);
-  if (unbound !== undefined) throw refuse(unbound, 403);
-  if (uid === '') throw refuse('could not parse UID from claims', 500);
+  if (unbound !== undefined) throw errorResponse(unbound, 403);
+  if (uid === '') throw errorResponse('could not parse UID from claims', 500);
   const metadata = {
     service_account_name: name,
     service_account_namespace: namespace,
@@ -77,7 +77,7 @@ function claimsOf(jwt: string, { pem_keys }: KubernetesConfig): JsonObject {
   try {
     return verifyJwt(jwt, pem_keys.length > 0 ? publicKeysOf(pem_keys) : 'any').claims;
   } catch (error) {
-    throw error instanceof Refusal ? refuse('permission denied', 403) : error;
+    throw error instanceof ErrorResponse ? errorResponse('permission denied', 403) : error;
   }
 }
 

@@ -4,7 +4,7 @@ import type { Storage } from '../../storage/storage.ts';
 import { struct } from '../../wire/go-json-write.ts';
 import { goDuration, goTime } from '../../wire/go-time.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
-import { refuseMulti } from '../../wire/server-error.ts';
+import { multiErrorResponse } from '../../wire/server-error.ts';
 
 /** Who made the last change. Only Vault stores it. */
 export type Attribution = {
@@ -83,7 +83,7 @@ function placeOf(path: string): string {
 
 export function readSecret(storage: Storage, path: string, version: number): JsonObject | null {
   // except here
-  if (path.endsWith('/')) throw refuseMulti('could not find version data');
+  if (path.endsWith('/')) throw multiErrorResponse('could not find version data');
   return storage.get<JsonObject | null>(`data/${path}/${version}`) ?? null;
 }
 
@@ -132,7 +132,7 @@ export function attribution(
   };
 }
 
-export function isGone(version: KeyVersion, nowMs: number): boolean {
+export function isDeletedOrDestroyed(version: KeyVersion, nowMs: number): boolean {
   return version.destroyed || (version.deletionMs !== null && version.deletionMs <= nowMs);
 }
 

@@ -3,7 +3,7 @@ import type { Call, Engine } from '../../endpoint/engine.ts';
 import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { DurationError, parseServerDuration } from '../../wire/go-duration.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
-import { refuse, refuseMulti } from '../../wire/server-error.ts';
+import { errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { folderOf, scanKeys } from '../list-page.ts';
 
 /** Accepts any parameter. Only OpenBao lists the ignored ones, and only if there is an answer. */
@@ -53,7 +53,7 @@ const routes = endpoints({
     freeForm: true,
     exists: ({ storage, params }) => storage.get(params.path) !== undefined,
     run({ storage, params, request }) {
-      if (Object.keys(request.data).length === 0) throw refuse('missing data fields');
+      if (Object.keys(request.data).length === 0) throw errorResponse('missing data fields');
       storage.put(params.path, request.data);
       return undefined;
     },
@@ -80,6 +80,6 @@ export const kv1Engine: Engine = {
   unmatched({ request }) {
     if (request.operation === 'read') return { status: 404 };
     if (request.operation === 'delete') return undefined;
-    throw refuseMulti('unsupported operation', 405);
+    throw multiErrorResponse('unsupported operation', 405);
   },
 };

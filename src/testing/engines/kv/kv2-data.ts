@@ -2,14 +2,14 @@ import type { Call } from '../../endpoint/engine.ts';
 import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
 import { anyNames } from '../../wire/null-prototype.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import { invalidPath } from './invalid-path.ts';
 import {
   addVersion,
   attribution,
   deletionTime,
   dropSecret,
-  isGone,
+  isDeletedOrDestroyed,
   type KeyMetadata,
   type KeyVersion,
   type Kv2Config,
@@ -31,8 +31,8 @@ const emptyNotFound: LogicalResponse = {
 };
 
 /** The requested version, or the newest. */
-function askedVersion(key: KeyMetadata, asked: number | undefined): number {
-  return asked !== undefined && asked > 0 ? asked : key.currentVersion;
+function requestedVersion(key: KeyMetadata, requested: number | undefined): number {
+  return requested !== undefined && requested > 0 ? requested : key.currentVersion;
 }
 
 /** Vault reads and deletes no secret whose path ends with a slash. */
@@ -44,17 +44,17 @@ export function readData(call: Call<DataInput, PathParams>): LogicalResponse {
   if (isFolder(call)) return invalidPath(call);
   const { storage, params, core } = call;
   const key = readKey(storage, params.path);
-  const version = key && askedVersion(key, call.input.version);
+  const version = key && requestedVersion(key, call.input.version);
   const found = key?.versions[version as number];
   if (key === undefined || version === undefined || found === undefined) return { status: 404 };
   const metadata = versionView(key, version);
-  if (isGone(found, core.now())) return { status: 404, data: { data: null, metadata } };
+  if (isDeletedOrDestroyed(found, core.now())) return { status: 404, data: { data: null, metadata } };
   return { data: { data: readSecret(storage, params.path, version), metadata } };
 }
 
 export function writeData(call: Call<DataInput, PathParams>): LogicalResponse {
   const { storage, params, core, request } = call;
-  if (!Object.hasOwn(request.data, 'data')) throw refuse('no data provided');
+  if (!Object.hasOwn(request.data, 'data')) throw errorResponse('no data provided');
   const secret = call.input.data ?? null;
   const config = readConfig(storage);
   const key = readKey(storage, params.path) ?? newKey(core.now());
@@ -65,14 +65,15 @@ export function writeData(call: Call<DataInput, PathParams>): LogicalResponse {
 /** Merges changes into the newest version, and stores a new one. */
 export function patchData(call: Call<DataInput, PathParams>): LogicalResponse {
   const { storage, params, core, request } = call;
-  if (!Object.hasOwn(request.data, 'data')) throw refuse('no data provided');
+  if (!Object.hasOwn(request.data, 'data')) throw errorResponse('no data provided');
   const key = readKey(storage, params.path);
   if (key === undefined) return emptyNotFound;
   const config = readConfig(storage);
   checkAndSet(call.input.options, key, config);
   const newest = key.versions[key.currentVersion];
   if (newest === undefined) return emptyNotFound;
-  if (isGone(newest, core.now())) return { status: 404, data: versionView(key, key.currentVersion) };
+  if (isDeletedOrDestroyed(newest, core.now()))
+    return { status: 404, data: versionView(key, key.currentVersion) };
   const before = readSecret(storage, params.path, key.currentVersion) ?? {};
   return putVersion(call, key, config, asFloats(mergePatch(before, call.input.data ?? {})));
 }
@@ -96,14 +97,14 @@ function checkAndSet(options: JsonObject | undefined, key: KeyMetadata, config: 
   const cas = options?.['cas'];
   if (cas === undefined) {
     if (config.casRequired || key.casRequired) {
-      throw refuse('check-and-set parameter required for this call');
+      throw errorResponse('check-and-set parameter required for this call');
     }
     return;
   }
   const wanted = cas === null || cas === '' ? 0 : typeof cas === 'object' ? Number.NaN : Number(cas);
-  if (!Number.isInteger(wanted)) throw refuse('error parsing check-and-set parameter');
+  if (!Number.isInteger(wanted)) throw errorResponse('error parsing check-and-set parameter');
   if (wanted !== key.currentVersion) {
-    throw refuse('check-and-set parameter did not match the current version');
+    throw errorResponse('check-and-set parameter did not match the current version');
   }
 }
 
@@ -161,23 +162,23 @@ export function deleteNewest(call: Call<Record<never, never>, PathParams>): Logi
   const { storage, params, core } = call;
   const key = readKey(storage, params.path);
   const newest = key?.versions[key.currentVersion];
-  if (key === undefined || newest === undefined || isGone(newest, core.now())) return undefined;
+  if (key === undefined || newest === undefined || isDeletedOrDestroyed(newest, core.now())) return undefined;
   const by = attribution(call);
-  const gone: KeyVersion = { ...newest, deletionMs: core.now(), deletedBy: by };
+  const deleted: KeyVersion = { ...newest, deletionMs: core.now(), deletedBy: by };
   writeKey(storage, params.path, {
     ...key,
-    versions: { ...key.versions, [key.currentVersion]: gone },
+    versions: { ...key.versions, [key.currentVersion]: deleted },
     lastUpdatedBy: by,
   });
   return undefined;
 }
 
 export function deleteVersions(call: Call<{ readonly versions?: readonly number[] }, PathParams>): undefined {
-  if (!call.input.versions?.length) throw refuse('No version number provided');
+  if (!call.input.versions?.length) throw errorResponse('No version number provided');
   const nowMs = call.core.now();
   const by = attribution(call);
   const key = changeVersions(call, version =>
-    isGone(version, nowMs) ? version : { ...version, deletionMs: nowMs, deletedBy: by },
+    isDeletedOrDestroyed(version, nowMs) ? version : { ...version, deletionMs: nowMs, deletedBy: by },
   );
   if (key) writeKey(call.storage, call.params.path, { ...key, lastUpdatedBy: by });
 }
@@ -185,7 +186,7 @@ export function deleteVersions(call: Call<{ readonly versions?: readonly number[
 export function undeleteVersions(
   call: Call<{ readonly versions?: readonly number[] }, PathParams>,
 ): undefined {
-  if (!call.input.versions?.length) throw refuse('No version number provided');
+  if (!call.input.versions?.length) throw errorResponse('No version number provided');
   const config = readConfig(call.storage);
   const key = changeVersions(call, (version, { ...of }) => ({
     ...version,
@@ -200,7 +201,7 @@ export function destroyVersions(
   call: Call<{ readonly versions?: readonly number[] }, PathParams>,
 ): undefined {
   const { storage, params, input } = call;
-  if (!input.versions?.length) throw refuse('no version number provided');
+  if (!input.versions?.length) throw errorResponse('no version number provided');
   const key = changeVersions(call, version => ({ ...version, destroyed: true }));
   if (key === undefined) return;
   writeKey(storage, params.path, key);
@@ -213,11 +214,11 @@ export function readSubkeys(
 ): LogicalResponse {
   const { storage, params, core, input } = call;
   const key = readKey(storage, params.path);
-  const version = key && askedVersion(key, input.version);
+  const version = key && requestedVersion(key, input.version);
   const found = key?.versions[version as number];
   if (key === undefined || version === undefined || found === undefined) return { status: 404 };
   const metadata = versionView(key, version);
-  if (isGone(found, core.now())) return { status: 404, data: { subkeys: null, metadata } };
+  if (isDeletedOrDestroyed(found, core.now())) return { status: 404, data: { subkeys: null, metadata } };
   const depth = input.depth ?? 0;
   return { data: { subkeys: namesIn(readSecret(storage, params.path, version) ?? {}, depth, 1), metadata } };
 }

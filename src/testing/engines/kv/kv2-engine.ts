@@ -1,7 +1,7 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, Engine } from '../../endpoint/engine.ts';
 import type { LogicalResponse } from '../../endpoint/logical-response.ts';
-import { refuseMulti } from '../../wire/server-error.ts';
+import { multiErrorResponse } from '../../wire/server-error.ts';
 import { listPage, pageFields } from '../list-page.ts';
 import { invalidPath, notFound } from './invalid-path.ts';
 import { readConfig, readKey, uint32 } from './key-metadata.ts';
@@ -125,7 +125,8 @@ function unmatched(call: Call): LogicalResponse | undefined {
     if (operation === 'delete') return undefined;
   }
   if (relative === 'subkeys/' && operation === 'read') return { status: 404 };
-  if ((openbao ? ownPaths : ownPathsOfVault).test(relative)) throw refuseMulti('unsupported operation', 405);
+  if ((openbao ? ownPaths : ownPathsOfVault).test(relative))
+    throw multiErrorResponse('unsupported operation', 405);
   return invalidPath(call);
 }
 

@@ -4,7 +4,7 @@ import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { goDuration } from '../../wire/go-time.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
 import { anyNames } from '../../wire/null-prototype.ts';
-import { multiError, refuse } from '../../wire/server-error.ts';
+import { errorResponse, multiError } from '../../wire/server-error.ts';
 import { goPrint } from '../../wire/weak-decode.ts';
 import { customMetadataProblems } from '../custom-metadata.ts';
 import { folderOf, pageOf, scanKeys } from '../list-page.ts';
@@ -109,10 +109,10 @@ function checkAndSet({ core, input, storage }: Call<MetadataInput>, key: KeyMeta
   if (!core.facts.openbao) return;
   if (input.metadata_cas === undefined) {
     if (key?.metadataCasRequired || readConfig(storage).metadataCasRequired) {
-      throw refuse('metadata check-and-set parameter required for this call');
+      throw errorResponse('metadata check-and-set parameter required for this call');
     }
   } else if (input.metadata_cas !== (key?.metadataVersion ?? 0)) {
-    throw refuse('metadata check-and-set parameter does not match the current version');
+    throw errorResponse('metadata check-and-set parameter does not match the current version');
   }
 }
 
@@ -122,14 +122,14 @@ function customMetadata(given: JsonObject, openbao: boolean): Record<string, str
     if (typeof value === 'object' && value !== null) {
       const type = Array.isArray(value) ? '[]interface {}' : 'map[string]interface {}';
       const shown = openbao ? '' : `, value: '${goPrint(value)}'`;
-      throw refuse(
+      throw errorResponse(
         `custom_metadata validation failed: '' expected type 'string', got unconvertible type '${type}'${shown}`,
       );
     }
     texts[name] = value === true ? '1' : value === false ? '0' : String(value ?? '');
   }
   const problems = customMetadataProblems(texts);
-  if (problems.length > 0) throw refuse(multiError(...problems));
+  if (problems.length > 0) throw errorResponse(multiError(...problems));
   return texts;
 }
 

@@ -4,7 +4,7 @@ import { sanitizePolicies } from '../../server/sanitize-policies.ts';
 import { checkLockout, countFailure, forgetFailures } from '../../server/user-lockout.ts';
 import type { Storage } from '../../storage/storage.ts';
 import { vaultFlavors } from '../../wire/flavor.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { findAccount } from '../directory/accounts.ts';
 import { type Directory, logInAt, renewalAt } from '../directory/directory-login.ts';
@@ -57,12 +57,12 @@ function keyOf(name: string, { storage }: { readonly storage: Storage }): string
 }
 
 const wrongPassword = {
-  openbao: refuse('ldap operation failed: failed to bind as user'),
-  vault: refuse('invalid credentials'),
+  openbao: errorResponse('ldap operation failed: failed to bind as user'),
+  vault: errorResponse('invalid credentials'),
 };
 
 const directory: Directory = {
-  unconfigured: refuse('ldap operation failed: failed to connect'),
+  unconfigured: errorResponse('ldap operation failed: failed to connect'),
   memberOf({ username, password }, mount) {
     const { storage, core } = mount;
     const account = findAccount(storage, password, username);
@@ -117,9 +117,9 @@ export const ldapEngine: Engine = {
           const alias = keyOf(username, call);
           checkLockout(call, alias);
           try {
-            const answer = logInAt(directory, call, { username, password: call.input.password ?? '' });
+            const response = logInAt(directory, call, { username, password: call.input.password ?? '' });
             forgetFailures(call, alias);
-            return answer;
+            return response;
           } catch (error) {
             if (error === wrongPassword.openbao || error === wrongPassword.vault) countFailure(call, alias);
             throw error;

@@ -1,7 +1,7 @@
 import { parseCertificate } from '../../engine-parts/certificates-in.ts';
 import { keyPairProblem } from '../../engine-parts/key-pair.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { refuseMulti } from '../../wire/server-error.ts';
+import { multiErrorResponse } from '../../wire/server-error.ts';
 import { templateProblem } from '../../wire/template-problem.ts';
 import { pemBlocks } from '../../x509/pem.ts';
 import { enterpriseProblems, type Problem, scheduleProblem } from '../setting-rules.ts';
@@ -23,7 +23,7 @@ export function configProblems(own: JsonObject): Problem[] {
     !tlsVersion.test(min) && "invalid 'tls_min_version'",
     !tlsVersion.test(max) && "invalid 'tls_max_version'",
     max < min && "'tls_max_version' must be greater than or equal to 'tls_min_version'",
-    schedule && refuseMulti(schedule),
+    schedule && multiErrorResponse(schedule),
     ...enterpriseProblems(own),
   ];
 }

@@ -1,7 +1,7 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Engine } from '../../endpoint/engine.ts';
 import { sanitizePolicies } from '../../server/sanitize-policies.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import { urlProblem } from '../../wire/url-problem.ts';
 import { findAccount } from '../directory/accounts.ts';
 import { type Directory, logInAt, renewalAt } from '../directory/directory-login.ts';
@@ -24,11 +24,11 @@ const bypassWarning =
   'Okta MFA bypass is configured. In addition to ignoring Okta MFA requests, certain other account statuses will not be seen, such as PASSWORD_EXPIRED. Authentication will succeed in these cases.';
 
 const directory: Directory = {
-  unconfigured: refuse('Okta auth method not configured'),
+  unconfigured: errorResponse('Okta auth method not configured'),
   memberOf({ username, password }, { storage, config: { own } }) {
     const account = findAccount(storage, password, username);
     if (account === undefined) {
-      throw refuse(
+      throw errorResponse(
         `Okta auth failed: HTTP Method: POST - URL: https://${own['org_name']}.${own['base_url'] || 'okta.com'}/api/v1/authn: - HTTP Status Code: 401, OKTA Error Code: E0000004, OKTA Error Summary: Authentication failed, OKTA Error Causes: []`,
       );
     }

@@ -7,7 +7,7 @@ import { unusedInput } from '../../endpoint/unused-fields.ts';
 import { newPrivateKey } from '../../engine-parts/private-key.ts';
 import { requireDefaults } from '../../engine-parts/settings.ts';
 import { checkName } from '../../wire/check-name.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { algorithmName, type Signer, writeCertificate, writeSigningRequest } from '../../x509/documents.ts';
 import { alternativeNames, basicConstraints, keyUsage, maxPathLengthOf } from '../../x509/extensions.ts';
@@ -85,14 +85,14 @@ function generateKey(call: Call<InputOf<typeof generateFields>, { readonly type:
   const { type } = call.params;
   if (type === 'existing' || type === 'kms') throw new UnsupportedByFake(`a PKI authority of type ${type}`);
   if (type !== 'internal' && type !== 'exported')
-    throw refuse('the "exported" path parameter must be "internal", "existing", exported" or "kms"');
+    throw errorResponse('the "exported" path parameter must be "internal", "existing", exported" or "kms"');
   checkAuthorityRequest(call);
   const { signature_bits = 0 } = unusedInput(call, { signature_bits: 'int' });
   if (!core.facts.openbao) unusedInput(call, { managed_key_id: 'string', managed_key_name: 'string' });
   checkKeyType(input.key_type, core.facts);
   checkHashBits(input.key_type ?? 'rsa', signature_bits, core.facts);
   if (core.facts.flavor === 'openbao-2.7' && call.request.data['external_key_ref'])
-    throw refuse(`cannot specify "external_key_ref" on "${type}"-typed generation requests`);
+    throw errorResponse(`cannot specify "external_key_ref" on "${type}"-typed generation requests`);
   checkNewName('key', input.key_name, storage.list('key-name/'));
   const pem = newPrivateKey(input, core.random);
   const keyId = core.random.uuid();
@@ -109,12 +109,12 @@ function generateKey(call: Call<InputOf<typeof generateFields>, { readonly type:
 function pathLength({ input, core }: Call<AuthorityInput>, issuer: Issuer | undefined): number {
   const above = issuer ? maxPathLengthOf(new X509Certificate(issuer.pem)) : -1;
   if (above === 0)
-    throw refuse(
+    throw errorResponse(
       'signing certificate has a max path length of zero, and cannot issue further CA certificates',
     );
   const length = input.max_path_length ?? Math.max(above - 1, -1);
   if (core.facts.vault2 && above > 0 && (length < 0 || length >= above)) {
-    throw refuse(
+    throw errorResponse(
       `requested max_path_length ${length} is not allowed: the signing CA has a pathLenConstraint of ${above}, so the intermediate's pathLenConstraint must be a non-negative value less than ${above}`,
     );
   }
@@ -224,7 +224,7 @@ function signIntermediate(
   checkAuthorityRequest(call);
   checkConstraints(call, false);
   unusedInput(call, { signature_bits: 'int' });
-  if (reference === '') throw refuse('missing issuer reference');
+  if (reference === '') throw errorResponse('missing issuer reference');
   const issuer = signingIssuer(storage, reference);
   const csr = readCsr(input.csr);
   checkAnyKey(csr);

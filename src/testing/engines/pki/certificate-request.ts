@@ -7,7 +7,7 @@ import { requireDefaults, splitList, withZeroes } from '../../engine-parts/setti
 import type { Facts } from '../../wire/flavor.ts';
 import { goQuote } from '../../wire/go-quote.ts';
 import { goDuration } from '../../wire/go-time.ts';
-import { refuse, refuseMulti } from '../../wire/server-error.ts';
+import { errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { timeProblem } from '../../wire/time-problem.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { urlProblem } from '../../wire/url-problem.ts';
@@ -48,7 +48,7 @@ const unsupportedFields = {
 export function checkRequest(call: Call<RequestInput>): void {
   requireDefaults(call, unusedInput(call, unsupportedFields), withZeroes(unsupportedFields, {}));
   if (!['pem', 'der', 'pem_bundle'].includes(call.input.format ?? 'pem')) {
-    throw refuse('the "format" path parameter must be "pem", "der", or "pem_bundle"');
+    throw errorResponse('the "format" path parameter must be "pem", "der", or "pem_bundle"');
   }
 }
 
@@ -59,25 +59,25 @@ export function checkKeyType(keyType: string | undefined, { flavor }: Facts): vo
 /** Servers check the size of the hash only for RSA. */
 export function checkHashBits(keyType: string, bits: number, { openbao }: Facts): void {
   if (keyType === 'rsa' && ![0, 256, 384, 512].includes(bits))
-    throw refuse(`unsupported hash signature algorithm${openbao ? '' : ' for keyType rsa'}: ${bits}`);
+    throw errorResponse(`unsupported hash signature algorithm${openbao ? '' : ' for keyType rsa'}: ${bits}`);
 }
 
 /** Applies where no role demands a type of key. */
 export function checkAnyKey({ publicKey }: SigningRequest): void {
   if ((publicKey.asymmetricKeyDetails?.modulusLength ?? 2048) < 2048)
-    throw refuse('RSA keys < 2048 bits are unsafe and not supported');
+    throw errorResponse('RSA keys < 2048 bits are unsafe and not supported');
 }
 
 export function readCsr(pem = ''): SigningRequest {
-  if (pem === '') throw refuse('"csr" is empty');
+  if (pem === '') throw errorResponse('"csr" is empty');
   const [block] = pemBlocks(pem);
-  if (block === undefined) throw refuse('csr contains no data');
+  if (block === undefined) throw errorResponse('csr contains no data');
   const problem = structProblem(block.bytes, ['certificateRequest', 'tbsCertificateRequest']);
-  if (problem !== undefined) throw refuse(`certificate request could not be parsed: ${problem}`);
+  if (problem !== undefined) throw errorResponse(`certificate request could not be parsed: ${problem}`);
   try {
     return readSigningRequest(block.bytes);
   } catch {
-    throw refuse('certificate request could not be parsed: asn1: syntax error');
+    throw errorResponse('certificate request could not be parsed: asn1: syntax error');
   }
 }
 
@@ -118,25 +118,27 @@ export function namesOf(
     uris: input.uri_sans ?? [],
   };
   const wrong = ips.find(ip => !isIP(ip));
-  if (wrong !== undefined) throw refuse(`the value "${wrong}" is not a valid IP address`);
+  if (wrong !== undefined) throw errorResponse(`the value "${wrong}" is not a valid IP address`);
   const uri = csr ? undefined : uris.find(urlProblem);
   if (uri !== undefined)
-    throw refuse(`the provided URI Subject Alternative Name ${goQuote(uri)} is not a valid URI`);
+    throw errorResponse(`the provided URI Subject Alternative Name ${goQuote(uri)} is not a valid URI`);
   const own = input.exclude_cn_from_sans ? [] : [commonName];
   const all = csr ? [...names, ...own] : [...own, ...names];
   const invalid = (csr ? own : all).find(
     name => !name.includes('@') && (hasEmptyLabel(name, core.facts) || isTooLong(name)),
   );
   if (invalid !== undefined)
-    throw refuse(`idna: invalid label "${invalid.split('.').find(isTooLong) ?? invalid}"`);
+    throw errorResponse(`idna: invalid label "${invalid.split('.').find(isTooLong) ?? invalid}"`);
   const isHost = (name: string): boolean => isHostname(vault2 ? name.replace(/^([^.*]*)\*/, '$1x') : name);
   const dropped = names.find(name => name === '*' || (!name.includes('@') && !isHost(name)));
   if (vault2 && !csr && dropped !== undefined)
-    throw refuse(`subject alternate name ${dropped} is not a valid DNS name and cannot be included as a SAN`);
+    throw errorResponse(
+      `subject alternate name ${dropped} is not a valid DNS name and cannot be included as a SAN`,
+    );
   const kept = [...all.filter(isHost).map(toAscii), ...all.filter(name => name.includes('@'))];
   const foreign = kept.find(name => /\P{ASCII}/u.test(name));
   if (foreign !== undefined)
-    throw refuseMulti(
+    throw multiErrorResponse(
       `unable to create certificate: x509: ${goQuote(foreign)} cannot be encoded as an IA5String`,
     );
   return { names: [...new Set(openbao ? kept : kept.sort())], ips, uris };
@@ -151,10 +153,10 @@ export function endOf(
   // OpenBao parses the time first, even an empty one.
   const isParsed = core.facts.openbao ? fixed !== undefined : fixed && !input.ttl;
   const problem = isParsed ? timeProblem(fixed ?? '') : undefined;
-  if (problem !== undefined) throw refuse(problem);
+  if (problem !== undefined) throw errorResponse(problem);
   if (fixed) {
     if (input.ttl)
-      throw refuse(
+      throw errorResponse(
         'Either ttl or not_after should be provided. Both should not be provided in the same request.',
       );
     return { notAfterMs: Date.parse(fixed), warnings: [] };

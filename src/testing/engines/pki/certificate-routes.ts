@@ -2,11 +2,11 @@ import { type EndpointSpec, endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { unsupportedRoute } from '../../engine-parts/settings.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import { fromPem } from '../../x509/pem.ts';
 import { listPage, pageFields, pageOf } from '../list-page.ts';
 import { authorityOf } from './certificate-response.ts';
-import { findCrl, type Revocation, refuseMissingCrl } from './crl.ts';
+import { findCrl, type Revocation, rejectMissingCrl } from './crl.ts';
 import { chainOf, findIssuer, noKeyFor, noSuchIssuer } from './issuers.ts';
 import { revocationTimes, revoke, storedSerial } from './revocation.ts';
 
@@ -19,11 +19,11 @@ function published(call: Call<unknown>, what: Published): string | undefined {
   return what === 'ca' ? issuer.pem : chainOf(call.storage, issuer).join('\n');
 }
 
-function refuseUnpublished({ storage }: Call<unknown>, what: Published): never {
+function rejectUnpublished({ storage }: Call<unknown>, what: Published): never {
   const issuer = findIssuer(storage);
-  if (issuer === undefined) throw refuse(noSuchIssuer(), what === 'crl' ? 500 : 400);
-  if (what === 'crl') refuseMissingCrl(issuer, 'default');
-  throw refuse(noKeyFor(issuer));
+  if (issuer === undefined) throw errorResponse(noSuchIssuer(), what === 'crl' ? 500 : 400);
+  if (what === 'crl') rejectMissingCrl(issuer, 'default');
+  throw errorResponse(noKeyFor(issuer));
 }
 
 function download(
@@ -45,7 +45,7 @@ function download(
 }
 
 function readPublished(call: Call<unknown>, what: Published): LogicalResponse {
-  const certificate = published(call, what) ?? refuseUnpublished(call, what);
+  const certificate = published(call, what) ?? rejectUnpublished(call, what);
   return {
     data: {
       certificate,

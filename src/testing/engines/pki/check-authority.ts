@@ -4,7 +4,7 @@ import { unusedInput } from '../../endpoint/unused-fields.ts';
 import type { Storage } from '../../storage/storage.ts';
 import type { Facts } from '../../wire/flavor.ts';
 import { goQuote } from '../../wire/go-quote.ts';
-import { refuse, refuseMulti } from '../../wire/server-error.ts';
+import { errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { firstWrongCidr } from '../parse-addresses.ts';
 import { allIssuers, type Issuer } from './issuers.ts';
 
@@ -16,11 +16,11 @@ export function checkNewName(
 ): void {
   const name = given?.trim();
   if (name === undefined) return;
-  if (name === '' && kind === 'issuer') throw refuse('expected non-empty issuer name');
+  if (name === '' && kind === 'issuer') throw errorResponse('expected non-empty issuer name');
   if (name.toLowerCase() === 'default')
-    throw refuse(`reserved keyword 'default' can not be used as ${kind} name`);
-  if (!/^\w([\w.-]*\w)?$/.test(name)) throw refuse(`${kind} name contained invalid characters`);
-  if (taken.includes(name)) throw refuse(`${kind} name already in use`);
+    throw errorResponse(`reserved keyword 'default' can not be used as ${kind} name`);
+  if (!/^\w([\w.-]*\w)?$/.test(name)) throw errorResponse(`${kind} name contained invalid characters`);
+  if (taken.includes(name)) throw errorResponse(`${kind} name already in use`);
 }
 
 /** An issuer may keep its own name. No name may be the id of an issuer, since both are references. */
@@ -34,7 +34,7 @@ export function checkIssuerName(storage: Storage, name: string | undefined, rena
 /** Vault 2 signs nothing that would be valid before its issuer, which matters for a CA that was just imported. */
 export function checkNotBefore({ pem }: Issuer, notBeforeMs: number, { vault2 }: Facts): void {
   if (vault2 && notBeforeMs < Date.parse(new X509Certificate(pem).validFrom))
-    throw refuse("notBefore before signer's notBefore");
+    throw errorResponse("notBefore before signer's notBefore");
 }
 
 /** Rejects invalid limits on what an authority may sign. */
@@ -43,10 +43,12 @@ export function checkConstraints(call: Call<{ readonly max_path_length?: number 
   const { max_path_length: length = -1 } = call.input;
   if (length < -1) {
     throw vault2
-      ? refuse(
+      ? errorResponse(
           `requested max_path_length ${length} is invalid: must be a non-negative integer or -1 for no constraint`,
         )
-      : refuseMulti('unable to create certificate: x509: invalid MaxPathLen, must be greater or equal to -1');
+      : multiErrorResponse(
+          'unable to create certificate: x509: invalid MaxPathLen, must be greater or equal to -1',
+        );
   }
   if (openbao) return void unusedInput(call, { ext_key_usage_oids: 'comma-strings' });
   const limits = unusedInput(call, {
@@ -63,14 +65,14 @@ export function checkConstraints(call: Call<{ readonly max_path_length?: number 
     const wrong = firstWrongCidr(limits[`${kind}_ip_ranges`] ?? []);
     if (wrong === undefined) continue;
     const start = isRoot ? `invalid ${kind}_ip_ranges value` : `error parsing ${kind} IP ranges`;
-    throw refuse(`${start}: error parsing IP range ${goQuote(wrong)}: invalid CIDR address: ${wrong}`);
+    throw errorResponse(`${start}: error parsing IP range ${goQuote(wrong)}: invalid CIDR address: ${wrong}`);
   }
 }
 
 function checkNoBlanks(type: string, constraints: readonly string[] = []): void {
   const wrong = constraints.find(constraint => /^[^"]*\s/.test(constraint));
   if (wrong !== undefined)
-    throw refuseMulti(
+    throw multiErrorResponse(
       `unable to parse created certificate: x509: failed to parse ${type} constraint ${goQuote(wrong)}`,
     );
 }

@@ -1,11 +1,11 @@
 import { globMatches } from '../../engine-parts/glob-matches.ts';
 import type { Facts } from '../../wire/flavor.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import type { AlternativeNames } from '../../x509/names.ts';
 import { hasEmptyLabel, isHostname } from './certificate-request.ts';
 import type { Role } from './pki-role.ts';
 
-export interface AskedNames extends AlternativeNames {
+export interface RequestedNames extends AlternativeNames {
   readonly commonName: string;
   readonly via: 'CSR' | 'the API';
 }
@@ -13,30 +13,30 @@ export interface AskedNames extends AlternativeNames {
 /** Refuses names that the role does not allow. */
 export function checkNames(
   role: Role,
-  { commonName, names, ips, uris, via }: AskedNames,
+  { commonName, names, ips, uris, via }: RequestedNames,
   facts: Facts,
 ): void {
   if (commonName === '' && role.require_cn) {
-    throw refuse(
+    throw errorResponse(
       'the common_name field is required, or must be provided in a CSR with "use_csr_common_name" set to true, unless "require_cn" is set to false',
     );
   }
   if (commonName !== '' && !allows(role, commonName, facts))
-    throw refuse(`common name ${commonName} not allowed by this role`);
+    throw errorResponse(`common name ${commonName} not allowed by this role`);
   const other = names.find(name => !allows(role, name, facts));
   if (other !== undefined) {
-    throw refuse(
+    throw errorResponse(
       `${other.includes('@') ? 'email address' : 'subject alternate name'} ${other} not allowed by this role`,
     );
   }
   if (ips.length > 0 && !role.allow_ip_sans) {
     const inVault = via === 'CSR' ? 'some via CSR' : `[${ips.join(' ')}]`;
-    throw refuse(
+    throw errorResponse(
       `IP Subject Alternative Names are not allowed in this role, but was provided ${facts.openbao ? `via ${via}` : inVault}`,
     );
   }
   if (uris.every(uri => role.allowed_uri_sans.some(glob => globMatches(glob, uri)))) return;
-  throw refuse(
+  throw errorResponse(
     role.allowed_uri_sans.length === 0
       ? `URI Subject Alternative Names are not allowed in this role, but were provided via ${via}`
       : `URI Subject Alternative Names were provided via ${via} which are not valid for this role`,
@@ -47,7 +47,7 @@ export function checkUserIds({ allowed_user_ids: allowed }: Role, userIds: reado
   const wrong = userIds.find(
     id => !allowed.some(each => each.toLowerCase() === id.toLowerCase() || globMatches(each, id)),
   );
-  if (wrong !== undefined) throw refuse(`user_id ${wrong} is not allowed by this role`);
+  if (wrong !== undefined) throw errorResponse(`user_id ${wrong} is not allowed by this role`);
 }
 
 function allows(role: Role, name: string, facts: Facts): boolean {

@@ -1,6 +1,6 @@
 import type { Facts } from '../../wire/flavor.ts';
 import { goQuote } from '../../wire/go-quote.ts';
-import { type Refusal, refuse, refuseMulti } from '../../wire/server-error.ts';
+import { type ErrorResponse, errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { timeProblem } from '../../wire/time-problem.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { firstWrongCidr } from '../parse-addresses.ts';
@@ -22,27 +22,29 @@ export function checkStoredSettings(role: Checked, facts: Facts): void {
   const { allowed_other_sans: otherNames, not_after_bound: end, serial_number_source: source } = role;
   if (otherNames.join() !== '*') otherNames.forEach(checkOtherName);
   const block = firstWrongCidr(role.allowed_ip_sans_cidr);
-  if (block !== undefined) throw refuse(`error parsing allowed_ip_sans_cidr: invalid CIDR address: ${block}`);
-  if (!['', 'json-csr', 'json'].includes(source)) throw refuse(`unknown serial_number_source ${source}`);
+  if (block !== undefined)
+    throw errorResponse(`error parsing allowed_ip_sans_cidr: invalid CIDR address: ${block}`);
+  if (!['', 'json-csr', 'json'].includes(source))
+    throw errorResponse(`unknown serial_number_source ${source}`);
   const usage = role.ext_key_usage_oids.find(oid => !isOid(oid));
   if (usage !== undefined)
-    throw refuse(`${goQuote(usage)} could not be parsed as a valid oid for an extended key usage`);
+    throw errorResponse(`${goQuote(usage)} could not be parsed as a valid oid for an extended key usage`);
   checkPolicies(role.policy_identifiers);
   checkValidations(role.cn_validations, facts);
   if (!['permit', 'duration', 'forbid'].includes(role.not_before_bound))
-    throw refuse(
+    throw errorResponse(
       'Unknown value for field `not_before_bound`. Possible values are `permit` `duration` or `forbid`',
     );
   if (!['permit', 'ttl-limited', 'forbid'].includes(end) && timeProblem(end) !== undefined) {
-    throw refuse(
+    throw errorResponse(
       'Unknown value for field `not_after_bound`. Possible values are `permit`, `ttl-limited`, `forbid`, or an explicit timestamp.',
     );
   }
 }
 
 function checkOtherName(name: string): void {
-  const fail = (reason: string): Refusal =>
-    refuse(`error parsing allowed_other_sans: ${reason} in other SAN ${goQuote(name)}`);
+  const fail = (reason: string): ErrorResponse =>
+    errorResponse(`error parsing allowed_other_sans: ${reason} in other SAN ${goQuote(name)}`);
   if (!name.includes(';')) throw fail('expected a semicolon');
   const type = /;([^:]*):/.exec(name)?.[1];
   if (type === undefined) throw fail('expected a colon');
@@ -61,7 +63,7 @@ function checkPolicies(items: readonly string[]): void {
       throw new UnsupportedByFake(`${goQuote(oid)}, which is not an OID, in policy_identifiers`);
     const [first = 0, second] = oid.split('.').map(Number);
     if (second === undefined || first > 2 || (first < 2 && second >= 40))
-      throw refuseMulti('asn1: structure error: invalid object identifier');
+      throw multiErrorResponse('asn1: structure error: invalid object identifier');
   }
 }
 
@@ -76,8 +78,8 @@ function oidsInJson(text: string): string[] | undefined {
 }
 
 function checkValidations(types: readonly string[], { vault2 }: Facts): void {
-  const fail = (reason: string): Refusal =>
-    (vault2 ? refuse : refuseMulti)(`cn_validations value incorrect: ${reason}`);
+  const fail = (reason: string): ErrorResponse =>
+    (vault2 ? errorResponse : multiErrorResponse)(`cn_validations value incorrect: ${reason}`);
   const seen = new Set<string>();
   for (const given of types) {
     const type = given.toLowerCase();

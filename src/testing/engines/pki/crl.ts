@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import type { Storage } from '../../storage/storage.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import { writeCrl } from '../../x509/documents.ts';
 import { allIssuers, findIssuer, type Issuer, isSignedBy, signerFor, usagesOf } from './issuers.ts';
 
@@ -64,6 +64,6 @@ export function findCrl(storage: Storage, { id }: Issuer, nowMs: number): string
   return (storage.get<Crls>('crls') ?? buildCrls(storage, nowMs))[id];
 }
 
-export function refuseMissingCrl({ id }: Issuer, reference: string): never {
-  throw refuse(`unable to find CRL for issuer: id:${id}/ref:${reference}`, 500);
+export function rejectMissingCrl({ id }: Issuer, reference: string): never {
+  throw errorResponse(`unable to find CRL for issuer: id:${id}/ref:${reference}`, 500);
 }

@@ -4,7 +4,7 @@ import type { Call, Place, RouteTable } from '../../endpoint/engine.ts';
 import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import type { Storage } from '../../storage/storage.ts';
 import type { Facts } from '../../wire/flavor.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import { allowsCrlSigning, isAuthority } from '../../x509/extensions.ts';
 import { type PemBlock, pemBlocks, toPem } from '../../x509/pem.ts';
 import { crlWarnings, rebuildCrls } from './crl.ts';
@@ -33,15 +33,15 @@ export const keylessDefault =
 
 /** Text may precede a block, but not follow the last one. Servers take a block of any other type for a key. */
 function splitBundle(bundle: string, { openbao }: Facts): Record<'certificates' | 'keys', PemBlock[]> {
-  if (bundle === '') throw refuse("'pem_bundle' and 'certificate' parameters were empty");
+  if (bundle === '') throw errorResponse("'pem_bundle' and 'certificate' parameters were empty");
   if (bundle.length < 75) {
-    throw refuse(
+    throw errorResponse(
       'provided data for import was too short; perhaps a path was passed to the API rather than the contents of a PEM file',
     );
   }
   const blocks = pemBlocks(bundle);
   if ((blocks.at(-1)?.rest ?? bundle).trim() !== '') {
-    throw refuse(
+    throw errorResponse(
       openbao
         ? `error when parsing block ${blocks.length + 1}: invalid PEM data`
         : 'provided PEM block contained no data',
@@ -55,7 +55,7 @@ function splitBundle(bundle: string, { openbao }: Facts): Record<'certificates' 
 
 function keyIn({ bytes }: PemBlock, index: number): KeyObject {
   const key = readPrivateKey(bytes);
-  if (typeof key === 'string') throw refuse(`Error parsing key ${index}: ${key}`);
+  if (typeof key === 'string') throw errorResponse(`Error parsing key ${index}: ${key}`);
   return key;
 }
 
@@ -66,7 +66,7 @@ function authorityIn({ type, bytes }: PemBlock, index: number, { openbao }: Fact
     typeof certificate === 'string'
       ? `${openbao ? '' : 'unable to parse certificate: '}${certificate}`
       : 'Refusing to import non-CA certificate';
-  throw refuse(`Error parsing issuer ${index}: ${reason}\n${toPem(type, bytes)}\n`);
+  throw errorResponse(`Error parsing issuer ${index}: ${reason}\n${toPem(type, bytes)}\n`);
 }
 
 function findKey(storage: Storage, publicKey: KeyObject): string | undefined {
@@ -142,7 +142,7 @@ function importBundle(
   const { storage, core } = call;
   const blocks = splitBundle(bundle, core.facts);
   if (blocks.keys.length > 0 && allows === 'certificates')
-    throw refuse(
+    throw errorResponse(
       'private keys found in the PEM bundle but not allowed by the path; use /issuers/import/bundle',
     );
   // OpenBao imports in a transaction. Vault keeps what precedes an invalid block.

@@ -7,7 +7,7 @@ import { newPrivateKey } from '../../engine-parts/private-key.ts';
 import { openbao } from '../../engine-parts/settings.ts';
 import { checkName } from '../../wire/check-name.ts';
 import { goTime } from '../../wire/go-time.ts';
-import { refuse, refuseMulti } from '../../wire/server-error.ts';
+import { errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { type SigningRequest, writeCertificate } from '../../x509/documents.ts';
 import { alternativeNames, basicConstraints, extendedKeyUsage, keyUsage } from '../../x509/extensions.ts';
 import { distinguishedName } from '../../x509/names.ts';
@@ -23,7 +23,7 @@ import {
 } from './certificate-request.ts';
 import { authorityOf, certificateData, expiryMsOf, serialOf } from './certificate-response.ts';
 import { checkNotBefore } from './check-authority.ts';
-import { type AskedNames, checkNames, checkUserIds } from './check-names.ts';
+import { checkNames, checkUserIds, type RequestedNames } from './check-names.ts';
 import { chainOf, type Issuer, signingIssuer, urlExtensions } from './issuers.ts';
 import { type Role, usableRole } from './pki-role.ts';
 
@@ -43,7 +43,7 @@ function expiryWithin({ pem, leafNotAfter }: Issuer, notAfterMs: number): number
   const issuerMs = expiryMsOf(pem);
   if (notAfterMs <= issuerMs || leafNotAfter === 'permit') return notAfterMs;
   if (leafNotAfter === 'truncate') return issuerMs;
-  throw refuse(
+  throw errorResponse(
     `cannot satisfy request, as TTL would result in notAfter of ${goTime(notAfterMs)} that is beyond the expiration of the CA certificate at ${goTime(issuerMs)}`,
   );
 }
@@ -55,8 +55,8 @@ function issue(call: Call<InputOf<typeof leafFields>>, role: Role, csr?: Signing
   checkRequest(call);
   checkKeyType(role.key_type, core.facts);
   const issuer = signingIssuer(storage, role.issuer_ref);
-  const asked = askedNames(call, role, csr);
-  checkNames(role, asked, core.facts);
+  const requested = requestedNames(call, role, csr);
+  checkNames(role, requested, core.facts);
   const userIds = input.user_ids?.length ? input.user_ids : (csr?.userIds ?? []);
   checkUserIds(role, userIds);
   const { notAfterMs: requestedMs, warnings } = endOf(call, role);
@@ -64,16 +64,16 @@ function issue(call: Call<InputOf<typeof leafFields>>, role: Role, csr?: Signing
   const ttl = Math.max(1, Math.round((notAfterMs - core.now()) / 1000));
   const notBeforeMs = core.now() - (role.not_before_duration || 30) * 1000;
   if (openbao && notBeforeMs > notAfterMs) {
-    throw refuse(
+    throw errorResponse(
       `The certificate's Not Before (${goTime(notBeforeMs)}) is later than the certificate's Not After (${goTime(notAfterMs)})`,
     );
   }
-  if (notBeforeMs > notAfterMs) throw refuse('notAfter before notBefore');
+  if (notBeforeMs > notAfterMs) throw errorResponse('notAfter before notBefore');
   checkNotBefore(issuer, notBeforeMs, core.facts);
   if (!openbao && call.request.data['cert_metadata'] !== undefined)
-    throw refuseMulti('certificate metadata is only supported on Vault Enterprise');
+    throw multiErrorResponse('certificate metadata is only supported on Vault Enterprise');
   const key = csr ? undefined : newPrivateKey(role, core.random);
-  const subject = distinguishedName(asked.commonName, role, userIds);
+  const subject = distinguishedName(requested.commonName, role, userIds);
   const pem = writeCertificate(issuer.signer, {
     serial: core.random.bytes(20),
     subject,
@@ -83,7 +83,7 @@ function issue(call: Call<InputOf<typeof leafFields>>, role: Role, csr?: Signing
     extensions: [
       ...usageOf(role),
       ...urlExtensions(storage, issuer),
-      ...alternativeNames(asked, subject.equals(distinguishedName(''))),
+      ...alternativeNames(requested, subject.equals(distinguishedName(''))),
     ],
   });
   const serial = serialOf(pem);
@@ -100,7 +100,11 @@ function issue(call: Call<InputOf<typeof leafFields>>, role: Role, csr?: Signing
   };
 }
 
-function askedNames(call: Call<RequestInput>, role: Role, csr: SigningRequest | undefined): AskedNames {
+function requestedNames(
+  call: Call<RequestInput>,
+  role: Role,
+  csr: SigningRequest | undefined,
+): RequestedNames {
   const commonName = (role.use_csr_common_name && csr?.commonName) || call.input.common_name || '';
   const source = role.use_csr_sans ? csr : undefined;
   return { ...namesOf(call, commonName, source), commonName, via: source ? 'CSR' : 'the API' };
@@ -137,11 +141,13 @@ function usageOf(role: Role): Buffer[] {
 
 function checkKey(role: Role, { publicKey }: SigningRequest): void {
   if (role.key_type !== publicKey.asymmetricKeyType)
-    throw refuse(`role requires keys of type ${role.key_type}`);
+    throw errorResponse(`role requires keys of type ${role.key_type}`);
   const { modulusLength, namedCurve = '' } = publicKey.asymmetricKeyDetails ?? {};
   const bits = modulusLength ?? Number(/\d{3}/.exec(namedCurve)?.[0] ?? role.key_bits);
   if (bits < role.key_bits)
-    throw refuse(`role requires a minimum of a ${role.key_bits}-bit key, but CSR's key is ${bits} bits`);
+    throw errorResponse(
+      `role requires a minimum of a ${role.key_bits}-bit key, but CSR's key is ${bits} bits`,
+    );
 }
 
 const issueEndpoint: EndpointSpec<'{role}', typeof issueFields> = {
@@ -151,16 +157,16 @@ const issueEndpoint: EndpointSpec<'{role}', typeof issueFields> = {
     const role = roleAt(call);
     const { key_type, key_bits = 0 } = call.input;
     if (role.key_type !== 'any') {
-      const answer = issue(call, role);
+      const response = issue(call, role);
       const ignored =
         key_type || key_bits ? ['parameters key_type and key_bits ignored as role had specific values'] : [];
-      return { ...answer, warnings: [...(answer.warnings ?? []), ...ignored] };
+      return { ...response, warnings: [...(response.warnings ?? []), ...ignored] };
     }
     if (key_type) return issue(call, { ...role, key_type, key_bits });
     const unless = call.core.facts.openbao
       ? ' without providing key_type and/or key_bits request parameters'
       : ', only signing';
-    throw refuse(`role key type "any" not allowed for issuing certificates${unless}`);
+    throw errorResponse(`role key type "any" not allowed for issuing certificates${unless}`);
   },
 };
 

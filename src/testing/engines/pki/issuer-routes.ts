@@ -5,11 +5,11 @@ import type { Storage } from '../../storage/storage.ts';
 import { checkName } from '../../wire/check-name.ts';
 import type { Facts } from '../../wire/flavor.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { refuse, refuseMulti } from '../../wire/server-error.ts';
+import { errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { fromPem } from '../../x509/pem.ts';
 import { listPage, pageFields, pageOf } from '../list-page.ts';
 import { serialOf } from './certificate-response.ts';
-import { crlWarnings, findCrl, rebuildCrls, refuseMissingCrl } from './crl.ts';
+import { crlWarnings, findCrl, rebuildCrls, rejectMissingCrl } from './crl.ts';
 import { keylessDefault } from './import-issuers.ts';
 import {
   allIssuers,
@@ -31,7 +31,10 @@ type IssuerCall = Call<unknown, { readonly issuer_ref: string }>;
 type PublicEndpoint = EndpointSpec<'{issuer_ref}', Record<never, never>>;
 
 /** Servers wrap the error only on paths that need a token. */
-function issuerAt({ storage, params }: IssuerCall, reject: typeof refuse = refuseMulti): Issuer {
+function issuerAt(
+  { storage, params }: IssuerCall,
+  reject: typeof errorResponse = multiErrorResponse,
+): Issuer {
   const issuer = findIssuer(storage, checkName(params.issuer_ref));
   if (issuer === undefined) throw reject(noSuchIssuer(params.issuer_ref), 500);
   return issuer;
@@ -100,12 +103,12 @@ function remove({ storage, params, core }: IssuerCall): LogicalResponse {
 }
 
 function certificateAt(call: IssuerCall): string {
-  return `${issuerAt(call, refuse).pem}\n`;
+  return `${issuerAt(call, errorResponse).pem}\n`;
 }
 
 function crlAt(call: IssuerCall): string {
-  const issuer = issuerAt(call, refuse);
-  return `${findCrl(call.storage, issuer, call.core.now()) ?? refuseMissingCrl(issuer, call.params.issuer_ref)}\n`;
+  const issuer = issuerAt(call, errorResponse);
+  return `${findCrl(call.storage, issuer, call.core.now()) ?? rejectMissingCrl(issuer, call.params.issuer_ref)}\n`;
 }
 
 function download(
@@ -164,7 +167,7 @@ export const issuerRoutes: RouteTable = endpoints({
   'GET /{+pki}/issuer/{issuer_ref}/json': {
     fields: {},
     unauthenticated: true,
-    run: call => ({ data: publicData(call.storage, issuerAt(call, refuse)) }),
+    run: call => ({ data: publicData(call.storage, issuerAt(call, errorResponse)) }),
   },
   'GET /{+pki}/issuer/{issuer_ref}/pem': download(certificateAt, 'pem', 'application/pem-certificate-chain'),
   'GET /{+pki}/issuer/{issuer_ref}/der': download(certificateAt, 'der', 'application/pkix-cert'),
@@ -180,10 +183,10 @@ export const issuerRoutes: RouteTable = endpoints({
     fields: { default: 'string', default_follows_latest_issuer: 'bool' },
     run({ storage, input }) {
       if (!input.default || input.default === 'default')
-        throw refuse("Invalid issuer specification; must be non-empty and can't be 'default'.");
+        throw errorResponse("Invalid issuer specification; must be non-empty and can't be 'default'.");
       const issuer = findIssuer(storage, input.default);
       if (issuer === undefined)
-        throw refuse(`Error resolving issuer reference: ${noSuchIssuer(input.default)}`);
+        throw errorResponse(`Error resolving issuer reference: ${noSuchIssuer(input.default)}`);
       configureIssuers(storage, { ...input, default: issuer.id });
       return {
         data: issuersConfig(storage),

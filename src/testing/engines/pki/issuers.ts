@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import type { Storage } from '../../storage/storage.ts';
-import { refuseMulti } from '../../wire/server-error.ts';
+import { multiErrorResponse } from '../../wire/server-error.ts';
 import { type Signer, signerOf } from '../../x509/documents.ts';
 import { authorityAccess, crlLocations } from '../../x509/extensions.ts';
 
@@ -100,13 +100,13 @@ export function signingIssuer(storage: Storage, reference = 'default'): Issuer &
   const issuer = findIssuer(storage, reference);
   if (issuer && !usagesOf(issuer).includes('issuing-certificates')) {
     const { id, name } = issuer;
-    throw refuseMulti(
+    throw multiErrorResponse(
       `error fetching CA certificate: error while attempting to use issuer ${id}: requested usage issuing-certificates for issuer [id:${id}${name && ` / name:${name}`}] but only had usage ${usagesOf(issuer).join()}`,
     );
   }
   if (issuer?.keyId) return { ...issuer, signer: signerFor(storage, issuer) };
   const reason = issuer ? noKeyFor(issuer) : noSuchIssuer(reference);
-  throw refuseMulti(`could not fetch the CA certificate (was one set?): ${reason}`);
+  throw multiErrorResponse(`could not fetch the CA certificate (was one set?): ${reason}`);
 }
 
 export function isSignedBy(pem: string, issuerPem: string): boolean {

@@ -13,7 +13,7 @@ import {
 } from '../../engine-parts/settings.ts';
 import { checkName } from '../../wire/check-name.ts';
 import { vaultFlavors } from '../../wire/flavor.ts';
-import { Refusal, refuse } from '../../wire/server-error.ts';
+import { ErrorResponse, errorResponse } from '../../wire/server-error.ts';
 import { listPage, pageFields } from '../list-page.ts';
 import { checkHashBits, checkKeyType } from './certificate-request.ts';
 import { checkStoredSettings } from './check-role.ts';
@@ -121,7 +121,7 @@ const defaults: Role = withZeroes(
 /** Returns a role to issue with. */
 export function usableRole(call: Call<unknown>, name: string): Role {
   const role = call.storage.get<Role & typeof storedDefaults>(`role/${name}`);
-  if (role === undefined) throw refuse(`unknown role: ${name}`);
+  if (role === undefined) throw errorResponse(`unknown role: ${name}`);
   const serial_number_source = role.serial_number_source || storedDefaults.serial_number_source;
   requireDefaults(call, { ...role, serial_number_source }, storedDefaults);
   return role;
@@ -152,8 +152,8 @@ function roleKeyBits({ core }: Call<unknown>, role: Role): number {
   try {
     return keyBits(role);
   } catch (error) {
-    if (!(error instanceof Refusal && core.facts.vault2)) throw error;
-    throw refuse(
+    if (!(error instanceof ErrorResponse && core.facts.vault2)) throw error;
+    throw errorResponse(
       `error setting keyBits ${role.key_bits} on role for keyType ${role.key_type}: ${error.text}`,
     );
   }
@@ -186,7 +186,7 @@ export const roleRoutes: RouteTable = endpoints({
       role.issuer_ref ||= defaults.issuer_ref;
       if (role.cn_validations.length === 0) role.cn_validations = storedDefaults.cn_validations;
       if (role.max_ttl > 0 && role.ttl > role.max_ttl)
-        throw refuse('"ttl" value must be less than "max_ttl" value');
+        throw errorResponse('"ttl" value must be less than "max_ttl" value');
       role.key_bits = roleKeyBits(call, role);
       if (call.core.facts.flavor === 'openbao-2.6')
         checkHashBits(role.key_type, role.signature_bits, call.core.facts);

@@ -14,7 +14,7 @@ import { DurationError, parseServerDuration } from '../../wire/go-duration.ts';
 import { struct, writeGoJson } from '../../wire/go-json-write.ts';
 import { goDuration, goTime } from '../../wire/go-time.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import { tidy } from './tidy.ts';
 
 /** In the order in which servers name them. Those that `tidy()` does not read clean up what the fake never stores. */
@@ -77,10 +77,12 @@ const day = 86_400;
 function pauseOf(text = ''): string {
   try {
     const seconds = parseServerDuration(text);
-    if (seconds < 0) throw refuse('received invalid, negative pause_duration');
+    if (seconds < 0) throw errorResponse('received invalid, negative pause_duration');
     return goDuration(seconds * 1000);
   } catch (error) {
-    throw error instanceof DurationError ? refuse(`Error parsing pause_duration: ${error.message}`) : error;
+    throw error instanceof DurationError
+      ? errorResponse(`Error parsing pause_duration: ${error.message}`)
+      : error;
   }
 }
 
@@ -90,13 +92,14 @@ function readSettings({
 }: InputOf<typeof fields>): Settings<typeof settingFields> {
   const empty = Object.keys(buffers).find(name => input[name as keyof typeof buffers] === 0);
   if (empty !== undefined)
-    throw refuse(
+    throw errorResponse(
       `${empty === 'revoked_safety_buffer' ? 'revokedSafetyBuffer' : empty} must be greater than zero`,
     );
   const { safety_buffer = 3 * day, page_size = 1000 } = input;
   const pause_duration = pauseOf(input.pause_duration);
-  if (page_size > 0 && page_size < 5) throw refuse('page_size must be greater than five');
-  if (input.tidy_cert_metadata) throw refuse('certificate metadata is only supported on Vault Enterprise');
+  if (page_size > 0 && page_size < 5) throw errorResponse('page_size must be greater than five');
+  if (input.tidy_cert_metadata)
+    throw errorResponse('certificate metadata is only supported on Vault Enterprise');
   return withZeroes(settingFields, {
     safety_buffer,
     revoked_safety_buffer: safety_buffer,

@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import type { Call } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
 import { requireDefaults } from '../../engine-parts/settings.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { algorithmName } from '../../x509/documents.ts';
 import { allowsCrlSigning } from '../../x509/extensions.ts';
@@ -27,7 +27,7 @@ type IssuerCall = Call<InputOf<typeof issuerFields>>;
 
 /** A write resets the settings that it leaves out, also the name. */
 export function writtenIssuer(call: IssuerCall, { id, pem, keyId }: Issuer): Issuer {
-  if (call.input.issuer_name?.trim() === '') throw refuse('expected non-empty issuer name');
+  if (call.input.issuer_name?.trim() === '') throw errorResponse('expected non-empty issuer name');
   return patchedIssuer(call, { id, name: '', pem, keyId }, call.input.usage ?? allUsages);
 }
 
@@ -68,19 +68,19 @@ function leafBehavior({ input, core }: IssuerCall, { leafNotAfter = 'err' }: Iss
   if (['err', 'truncate', 'permit'].includes(behavior)) return behavior;
   if (behavior === 'always_enforce_err' && !core.facts.openbao)
     throw new UnsupportedByFake('"always_enforce_err" as the leaf_not_after_behavior of a PKI issuer');
-  throw refuse(
+  throw errorResponse(
     'Unknown value for field `leaf_not_after_behavior`. Possible values are `err`, `truncate`, and `permit`.',
   );
 }
 
 function checkedUsages(given: readonly string[], issuer: Issuer): readonly string[] {
   if (given.some(usage => !allUsages.includes(usage))) {
-    throw refuse(
+    throw errorResponse(
       `Unable to parse specified usages: [${given.join(' ')}] - valid values are ${allUsages.join()}`,
     );
   }
   if (given.includes('crl-signing') && !allowsCrlSigning(new X509Certificate(issuer.pem))) {
-    throw refuse(
+    throw errorResponse(
       "This issuer's underlying certificate lacks the CRLSign KeyUsage value; unable to set CRLSigningUsage on this issuer as a result.",
     );
   }

@@ -4,7 +4,7 @@ import { requireDefaults, withZeroes } from '../../engine-parts/settings.ts';
 import type { Storage } from '../../storage/storage.ts';
 import type { Facts } from '../../wire/flavor.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import { urlProblem } from '../../wire/url-problem.ts';
 import { type Issuer, type Urls, urlExtensions } from './issuers.ts';
 
@@ -31,7 +31,9 @@ export function checkUrls(input: JsonObject, facts: Facts): void {
     const wrong = Array.isArray(urls) ? urls.find(url => !isUrl(url, facts)) : undefined;
     // Servers overlook an empty item.
     if (wrong)
-      throw refuse(`invalid URL found in Authority Information Access (AIA) parameter ${name}: ${wrong}`);
+      throw errorResponse(
+        `invalid URL found in Authority Information Access (AIA) parameter ${name}: ${wrong}`,
+      );
   }
 }
 

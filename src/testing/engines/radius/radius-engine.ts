@@ -1,7 +1,7 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Engine } from '../../endpoint/engine.ts';
 import { sanitizePolicies } from '../../server/sanitize-policies.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import { findAccount } from '../directory/accounts.ts';
 import { type Directory, logInAt, renewalAt } from '../directory/directory-login.ts';
 import { configRoutes, listIn, mappingRoutes } from '../directory/directory-routes.ts';
@@ -21,11 +21,12 @@ const settings: SettingsTable = {
 const rootPolicy = 'root policy cannot be granted by an auth method';
 
 const directory: Directory = {
-  unconfigured: refuse('radius backend not configured'),
+  unconfigured: errorResponse('radius backend not configured'),
   memberOf({ username, password }, { storage, core, config }) {
-    if (username === '') throw refuse('username cannot be empty');
-    if (password === '') throw refuse('password cannot be empty');
-    if (!findAccount(storage, password, username)) throw refuse('access denied by the authentication server');
+    if (username === '') throw errorResponse('username cannot be empty');
+    if (password === '') throw errorResponse('password cannot be empty');
+    if (!findAccount(storage, password, username))
+      throw errorResponse('access denied by the authentication server');
     const user = `users/${core.facts.openbao ? username.toLowerCase() : username}`;
     const unregistered = (config.own['unregistered_user_policies'] ?? []) as readonly string[];
     const policies = storage.get(user) ? listIn(storage, user, 'policies') : unregistered;
@@ -68,7 +69,7 @@ export const radiusEngine: Engine = {
         core.facts.openbao && request.operation === 'read' ? name.toLowerCase() : name,
       entry(input) {
         const policies = sanitizePolicies(input.policies ?? []);
-        if (policies.includes('root')) throw refuse(rootPolicy);
+        if (policies.includes('root')) throw errorResponse(rootPolicy);
         return { policies };
       },
     }),

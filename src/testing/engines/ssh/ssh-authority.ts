@@ -4,7 +4,7 @@ import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { type KeyKind, newPrivateKey } from '../../engine-parts/private-key.ts';
 import { requireDefaults } from '../../engine-parts/settings.ts';
-import { refuse, refuseMulti } from '../../wire/server-error.ts';
+import { errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { lineOf, publicKeyOf } from './ssh-format.ts';
 
@@ -18,13 +18,14 @@ function authorities({ storage }: Call<unknown>): readonly Authority[] {
 /** Without one, OpenBao has the same answer on every route, and Vault a different one on each. */
 export function defaultAuthority(call: Call<unknown>): Authority | undefined {
   const [newest] = authorities(call);
-  if (newest === undefined && call.core.facts.openbao) throw refuse('no default issuer currently configured');
+  if (newest === undefined && call.core.facts.openbao)
+    throw errorResponse('no default issuer currently configured');
   return newest;
 }
 
 function readAuthority(call: Call<unknown>): LogicalResponse {
   const authority = defaultAuthority(call);
-  if (authority === undefined) throw refuse("keys haven't been configured yet");
+  if (authority === undefined) throw errorResponse("keys haven't been configured yet");
   return {
     data: {
       public_key: authority.publicKey,
@@ -40,11 +41,11 @@ function kindOf({ key_type = 'rsa', key_bits = 0 }: KeyKind): KeyKind {
   if (/^(ssh-)?ed25519$/.test(key_type)) return { key_type: 'ed25519' };
   if (key_type === 'ec') {
     if ([0, 256, 384, 521].includes(key_bits)) return { key_type, key_bits };
-    throw refuseMulti(`unknown ECDSA key pair algorithm and bits: ec / ${key_bits}`);
+    throw multiErrorResponse(`unknown ECDSA key pair algorithm and bits: ec / ${key_bits}`);
   }
-  if (!/^(ssh-)?rsa$/.test(key_type)) throw refuseMulti(`unknown ssh key pair algorithm: ${key_type}`);
+  if (!/^(ssh-)?rsa$/.test(key_type)) throw multiErrorResponse(`unknown ssh key pair algorithm: ${key_type}`);
   const bits = key_bits || 4096;
-  if (bits < 2048) throw refuseMulti(`refusing to generate weak rsa key: ${bits} bits < 2048 bits`);
+  if (bits < 2048) throw multiErrorResponse(`refusing to generate weak rsa key: ${bits} bits < 2048 bits`);
   if (![2048, 3072, 4096, 8192].includes(bits)) throw new UnsupportedByFake(`an RSA key with ${bits} bits`);
   return { key_type: 'rsa', key_bits: bits };
 }
@@ -64,7 +65,7 @@ export const authorityRoutes: RouteTable = endpoints({
       requireDefaults(call, input, { private_key: '', public_key: '', generate_signing_key: true });
       const older = authorities(call);
       if (older.length > 0 && !core.facts.openbao)
-        throw refuse('keys are already configured; delete them before reconfiguring');
+        throw errorResponse('keys are already configured; delete them before reconfiguring');
       const privateKey = newPrivateKey(kindOf(input), core.random);
       const publicKey = lineOf(publicKeyOf(createPublicKey(privateKey)));
       storage.put('authorities', [{ id: core.random.uuid(), privateKey, publicKey }, ...older]);

@@ -13,7 +13,7 @@ import {
 import { checkName } from '../../wire/check-name.ts';
 import { goQuote } from '../../wire/go-quote.ts';
 import type { Json } from '../../wire/json.ts';
-import { refuse, refuseMulti } from '../../wire/server-error.ts';
+import { errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { listPage, pageFields } from '../list-page.ts';
 import { firstWrongCidr } from '../parse-addresses.ts';
@@ -65,22 +65,25 @@ export type Role = Settings<typeof appliedFields & typeof storedFields>;
 /** Returns a role to sign with. */
 export function usableRole(call: Call<unknown>, name: string): Role {
   const role = call.storage.get<Role>(`role/${name}`);
-  if (role === undefined) throw refuse(`Unknown role: ${name}`);
+  if (role === undefined) throw errorResponse(`Unknown role: ${name}`);
   requireDefaults(call, role, storedDefaults);
   return role;
 }
 
 function checkRole(role: Role): void {
   if (role.key_type === 'otp') throw new UnsupportedByFake('one-time passwords of the ssh engine');
-  if (role.key_type === 'dynamic') throw refuse('dynamic key type roles are no longer supported');
-  if (role.key_type !== 'ca') throw refuse(role.key_type === '' ? 'missing key type' : 'invalid key type');
+  if (role.key_type === 'dynamic') throw errorResponse('dynamic key type roles are no longer supported');
+  if (role.key_type !== 'ca')
+    throw errorResponse(role.key_type === '' ? 'missing key type' : 'invalid key type');
   if (!['default', 'ssh-rsa', 'rsa-sha2-256', 'rsa-sha2-512'].includes(role.algorithm_signer))
-    throw refuseMulti(`unknown algorithm signer ${goQuote(role.algorithm_signer)}`);
+    throw multiErrorResponse(`unknown algorithm signer ${goQuote(role.algorithm_signer)}`);
   if (!role.allow_user_certificates && !role.allow_host_certificates) {
-    throw refuse("Either 'allow_user_certificates' or 'allow_host_certificates' must be set to 'true'");
+    throw errorResponse(
+      "Either 'allow_user_certificates' or 'allow_host_certificates' must be set to 'true'",
+    );
   }
   if (role.max_ttl > 0 && role.ttl > role.max_ttl)
-    throw refuse('"ttl" value must be less than "max_ttl" when both are specified');
+    throw errorResponse('"ttl" value must be less than "max_ttl" when both are specified');
   for (const lengths of Object.values(role.allowed_user_key_lengths)) checkKeyLengths(lengths ?? null);
 }
 
@@ -88,9 +91,9 @@ function checkKeyLengths(lengths: Json): void {
   const start = 'error processing allowed_user_key_lengths';
   for (const length of typeof lengths === 'string' ? splitList(lengths) : [lengths].flat()) {
     if (length === null || typeof length === 'boolean') continue;
-    if (typeof length === 'object') throw refuse(`${start}: could not parse value from input`);
+    if (typeof length === 'object') throw errorResponse(`${start}: could not parse value from input`);
     if (!/^[-+]?\d+$/.test(String(length)))
-      throw refuse(`${start}: strconv.ParseInt: parsing ${goQuote(String(length))}: invalid syntax`);
+      throw errorResponse(`${start}: strconv.ParseInt: parsing ${goQuote(String(length))}: invalid syntax`);
   }
 }
 
@@ -102,7 +105,8 @@ function checkOtpSettings(call: Call<unknown>): void {
     ['exclude_cidr_list entry', input.exclude_cidr_list],
   ]) {
     const wrong = firstWrongCidr(splitList(list?.toLowerCase()));
-    if (wrong !== undefined) throw refuseMulti(`failed to validate ${name}: invalid CIDR address: ${wrong}`);
+    if (wrong !== undefined)
+      throw multiErrorResponse(`failed to validate ${name}: invalid CIDR address: ${wrong}`);
   }
 }
 

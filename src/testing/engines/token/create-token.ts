@@ -7,7 +7,7 @@ import type { TokenEntry } from '../../records/token.ts';
 import { sanitizePolicies } from '../../server/sanitize-policies.ts';
 import { DurationError, parseServerDuration } from '../../wire/go-duration.ts';
 import { goQuote, goQuoteList } from '../../wire/go-quote.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import type { TokenRole } from './token-role.ts';
 
@@ -42,17 +42,17 @@ export function createToken(
 ): LogicalResponse {
   const { input, core, request } = call;
   const parent = call.caller;
-  if (parent.type === 'batch') throw refuse('batch tokens cannot create more tokens');
-  if (parent.num_uses !== 0) throw refuse('restricted use token cannot generate child tokens');
+  if (parent.type === 'batch') throw errorResponse('batch tokens cannot create more tokens');
+  if (parent.num_uses !== 0) throw errorResponse('restricted use token cannot generate child tokens');
   const type = tokenType(input, role, core.facts.openbao);
   const numUses = input.num_uses ?? 0;
-  if (numUses < 0) throw refuse('number of uses cannot be negative');
+  if (numUses < 0) throw errorResponse('number of uses cannot be negative');
   const entityId = entityOfAlias(call, role);
   const isSudo = call.hasSudo();
   const id = input.id ?? '';
-  if (id !== '' && !isSudo) throw refuse('root or sudo privileges required to specify token id');
+  if (id !== '' && !isSudo) throw errorResponse('root or sudo privileges required to specify token id');
   if (id !== '' && request.namespace.id !== 'root') {
-    throw refuse('token IDs can only be manually specified in the root namespace');
+    throw errorResponse('token IDs can only be manually specified in the root namespace');
   }
   const policies =
     parent.namespace.id === request.namespace.id
@@ -62,14 +62,14 @@ export function createToken(
   const isOrphan = chooseOrphan(input, orphanPath, role, isSudo);
   const explicitMaxTtl = seconds(input.explicit_max_ttl, 'explicit_max_ttl');
   const period = seconds(input.period, 'period');
-  if (period > 0 && !isSudo) throw refuse('root or sudo privileges required to create periodic token');
+  if (period > 0 && !isSudo) throw errorResponse('root or sudo privileges required to create periodic token');
   const ttl = input.ttl ? seconds(input.ttl, 'ttl') : seconds(input.lease, 'lease');
   const warnings: string[] = [];
   const limits = lesserLimits({ explicitMaxTtl, period }, type === 'batch' ? undefined : role, warnings);
   const isRoot = policies[0] === 'root';
   const endless = isRoot && ttl === 0 && limits.period === 0 && limits.explicitMaxTtl === 0;
   if (endless && parent.creation_ttl !== 0) {
-    throw refuse('expiring root tokens cannot create non-expiring root tokens');
+    throw errorResponse('expiring root tokens cannot create non-expiring root tokens');
   }
   if (id !== '') checkId(id, call);
   const spec: TokenSpec = {
@@ -109,12 +109,12 @@ function tokenType(input: CreateInput, role: TokenRole | undefined, openbao: boo
   if (role?.token_type === 'default-batch' && type === '') type = 'batch';
   else if (role?.token_type === 'service' || role?.token_type === 'batch') type = role.token_type;
   if (type === '' || type === 'service') return 'service';
-  if (type !== 'batch') throw refuse("invalid 'token_type' value");
+  if (type !== 'batch') throw errorResponse("invalid 'token_type' value");
   const wrong =
     unlessZero(input.explicit_max_ttl, 'explicit_max_ttl', openbao) ??
     (input.num_uses ? 'num_uses' : undefined) ??
     unlessZero(input.period, 'period', openbao);
-  if (wrong !== undefined) throw refuse(`batch tokens cannot have ${goQuote(wrong)} set`);
+  if (wrong !== undefined) throw errorResponse(`batch tokens cannot have ${goQuote(wrong)} set`);
   return 'batch';
 }
 
@@ -125,7 +125,7 @@ function unlessZero(text: string | undefined, name: string, openbao: boolean): s
     return parseServerDuration(text) === 0 ? undefined : name;
   } catch (error) {
     if (!(error instanceof DurationError)) throw error;
-    throw refuse(`${openbao ? `'${name}'` : `"${name}"`} value could not be parsed`);
+    throw errorResponse(`${openbao ? `'${name}'` : `"${name}"`} value could not be parsed`);
   }
 }
 
@@ -136,9 +136,9 @@ function seconds(text: string | undefined, name: string): number {
     value = Math.trunc(parseServerDuration(text));
   } catch (error) {
     if (!(error instanceof DurationError)) throw error;
-    throw refuse(error.message);
+    throw errorResponse(error.message);
   }
-  if (value < 0) throw refuse(`${name} must be positive`);
+  if (value < 0) throw errorResponse(`${name} must be positive`);
   return value;
 }
 
@@ -148,9 +148,10 @@ function entityOfAlias(
 ): string | undefined {
   const alias = (input.entity_alias ?? '').toLowerCase();
   if (alias === '') return undefined;
-  if (role === undefined) throw refuse("'entity_alias' is only allowed in combination with token role");
+  if (role === undefined)
+    throw errorResponse("'entity_alias' is only allowed in combination with token role");
   const allowed = role.allowed_entity_aliases ?? [];
-  if (!allowed.some(each => globMatches(each, alias))) throw refuse("invalid 'entity_alias' value");
+  if (!allowed.some(each => globMatches(each, alias))) throw errorResponse("invalid 'entity_alias' value");
   return core.identity.atLogin(mount, alias, undefined).id;
 }
 
@@ -160,17 +161,17 @@ function choosePolicies(
   role: TokenRole | undefined,
   isSudo: boolean,
 ): readonly string[] {
-  const asked = input.policies ?? [];
+  const requested = input.policies ?? [];
   const noDefault = input.no_default_policy ?? false;
   const chosen = (): readonly string[] => {
-    if (role && hasPolicyRules(role)) return policiesOfRole(role, asked, parent, noDefault);
-    if (asked.length === 0) return sanitizePolicies(parent.policies);
-    if (isSudo) return sanitizePolicies(asked, !noDefault);
+    if (role && hasPolicyRules(role)) return policiesOfRole(role, requested, parent, noDefault);
+    if (requested.length === 0) return sanitizePolicies(parent.policies);
+    if (isSudo) return sanitizePolicies(requested, !noDefault);
     const held = sanitizePolicies(parent.policies);
-    if (!sanitizePolicies(asked).every(policy => held.includes(policy))) {
-      throw refuse('child policies must be subset of parent');
+    if (!sanitizePolicies(requested).every(policy => held.includes(policy))) {
+      throw errorResponse('child policies must be subset of parent');
     }
-    return sanitizePolicies(asked, !noDefault && parent.policies.includes('default'));
+    return sanitizePolicies(requested, !noDefault && parent.policies.includes('default'));
   };
   const policies = sanitizePolicies(chosen());
   return noDefault ? policies.filter(policy => policy !== 'default') : policies;
@@ -183,9 +184,10 @@ function policiesFromElsewhere(
   role: TokenRole | undefined,
   isSudo: boolean,
 ): readonly string[] {
-  const asked = input.policies ?? [];
-  if (asked.includes('root')) throw refuse('root tokens may not be created from a parent namespace');
-  if (role === undefined && asked.length === 0 && !input.no_default_policy) return ['default'];
+  const requested = input.policies ?? [];
+  if (requested.includes('root'))
+    throw errorResponse('root tokens may not be created from a parent namespace');
+  if (role === undefined && requested.length === 0 && !input.no_default_policy) return ['default'];
   if (!isSudo) throw new UnsupportedByFake('policies for a token whose parent is in another namespace');
   return choosePolicies(input, { ...parent, policies: [] }, role, isSudo);
 }
@@ -201,7 +203,7 @@ function hasPolicyRules(role: TokenRole): boolean {
 
 function policiesOfRole(
   role: TokenRole,
-  asked: readonly string[],
+  requested: readonly string[],
   parent: TokenEntry,
   noDefault: boolean,
 ): readonly string[] {
@@ -209,7 +211,7 @@ function policiesOfRole(
     role.disallowed_policies.includes(policy) ||
     role.disallowed_policies_glob.some(glob => globMatches(glob, policy));
   const addDefault = !noDefault && !role.token_no_default_policy && !isDisallowed('default');
-  let policies = asked.length > 0 ? sanitizePolicies(asked, addDefault) : [];
+  let policies = requested.length > 0 ? sanitizePolicies(requested, addDefault) : [];
   if (role.allowed_policies.length > 0 || role.allowed_policies_glob.length > 0) {
     const allowed = sanitizePolicies(role.allowed_policies, addDefault);
     if (policies.length === 0) {
@@ -219,7 +221,7 @@ function policiesOfRole(
       const fits = (policy: string): boolean =>
         allowed.includes(policy) || globs.some(glob => globMatches(glob, policy));
       if (!policies.every(fits)) {
-        throw refuse(
+        throw errorResponse(
           `token policies (${goQuoteList(policies)}) must be subset of the role's allowed policies (${goQuoteList(allowed)}) or glob policies (${goQuoteList(globs)})`,
         );
       }
@@ -229,19 +231,19 @@ function policiesOfRole(
   }
   const disallowed = policies.find(isDisallowed);
   if (disallowed !== undefined) {
-    throw refuse(`token policy ${goQuote(disallowed)} is disallowed by this role`);
+    throw errorResponse(`token policy ${goQuote(disallowed)} is disallowed by this role`);
   }
   return policies;
 }
 
 function checkPolicies(policies: readonly string[], parent: TokenEntry, type: 'service' | 'batch'): void {
   const internal = policies.find(policy => policy === 'response-wrapping' || policy === 'control-group');
-  if (internal !== undefined) throw refuse(`cannot assign policy ${goQuote(internal)}`);
+  if (internal !== undefined) throw errorResponse(`cannot assign policy ${goQuote(internal)}`);
   if (!policies.includes('root')) return;
   if (!parent.policies.includes('root')) {
-    throw refuse('root tokens may not be created without parent token being root');
+    throw errorResponse('root tokens may not be created without parent token being root');
   }
-  if (type === 'batch') throw refuse('batch tokens cannot be root tokens');
+  if (type === 'batch') throw errorResponse('batch tokens cannot be root tokens');
 }
 
 function chooseOrphan(
@@ -252,7 +254,7 @@ function chooseOrphan(
 ): boolean {
   if (role !== undefined) return role.orphan;
   if (!input.no_parent) return orphanPath;
-  if (!isSudo) throw refuse('root or sudo privileges required to create orphan token');
+  if (!isSudo) throw errorResponse('root or sudo privileges required to create orphan token');
   return true;
 }
 
@@ -262,7 +264,7 @@ interface Limits {
 }
 
 /** The smaller limit of request and role. */
-function lesserLimits(asked: Limits, role: TokenRole | undefined, warnings: string[]): Limits {
+function lesserLimits(requested: Limits, role: TokenRole | undefined, warnings: string[]): Limits {
   const lesser = (what: string, mine: number, roles: number): number => {
     if (roles === 0 || mine === 0) return mine || roles;
     const value = Math.min(mine, roles);
@@ -272,23 +274,23 @@ function lesserLimits(asked: Limits, role: TokenRole | undefined, warnings: stri
     return value;
   };
   return {
-    explicitMaxTtl: lesser('Explicit max TTL', asked.explicitMaxTtl, role?.token_explicit_max_ttl ?? 0),
-    period: lesser('Period', asked.period, role?.token_period ?? 0),
+    explicitMaxTtl: lesser('Explicit max TTL', requested.explicitMaxTtl, role?.token_explicit_max_ttl ?? 0),
+    period: lesser('Period', requested.period, role?.token_period ?? 0),
   };
 }
 
-function fewerUses(asked: number, roles: number): number {
-  return asked === 0 || roles === 0 ? asked || roles : Math.min(asked, roles);
+function fewerUses(requested: number, roles: number): number {
+  return requested === 0 || roles === 0 ? requested || roles : Math.min(requested, roles);
 }
 
-function displayName(asked: string): string {
-  if (asked === '') return 'token';
-  return `token-${asked}`.replace(/[^a-zA-Z0-9-]/g, '-').replace(/-$/, '');
+function displayName(requested: string): string {
+  if (requested === '') return 'token';
+  return `token-${requested}`.replace(/[^a-zA-Z0-9-]/g, '-').replace(/-$/, '');
 }
 
 function checkId(id: string, { core }: Call<CreateInput>): void {
   const prefix = ['hvs.', 's.'].find(each => id.startsWith(each));
-  if (prefix !== undefined) throw refuse(`custom token ID cannot have the '${prefix}' prefix`);
-  if (id.includes('.')) throw refuse("custom token ID cannot have a '.' in the value");
-  if (core.tokens.find(id) !== undefined) throw refuse('cannot create a token with a duplicate ID');
+  if (prefix !== undefined) throw errorResponse(`custom token ID cannot have the '${prefix}' prefix`);
+  if (id.includes('.')) throw errorResponse("custom token ID cannot have a '.' in the value");
+  if (core.tokens.find(id) !== undefined) throw errorResponse('cannot create a token with a duplicate ID');
 }

@@ -3,7 +3,7 @@ import type { Call } from '../../endpoint/engine.ts';
 import type { TokenEntry } from '../../records/token.ts';
 import { goTime } from '../../wire/go-time.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 
 /** The answer of a token lookup. `id` is the token as it was sent. */
 export function tokenView(entry: TokenEntry, id: string, core: Core): JsonObject {
@@ -59,6 +59,6 @@ function wholeSecond(ms: number): number {
 /** The token that a string names. Throws the refusal of lookups. */
 export function knownToken(text: string, { core }: Call): TokenEntry {
   const entry = core.tokens.find(text);
-  if (entry === undefined) throw refuse('bad token', 403);
+  if (entry === undefined) throw errorResponse('bad token', 403);
   return entry;
 }

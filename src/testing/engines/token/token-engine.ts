@@ -3,7 +3,7 @@ import type { Call, Engine } from '../../endpoint/engine.ts';
 import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import type { Namespace } from '../../records/namespace.ts';
 import type { TokenEntry } from '../../records/token.ts';
-import { Refusal, refuse, refuseMulti } from '../../wire/server-error.ts';
+import { ErrorResponse, errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { createFields, createToken } from './create-token.ts';
 import { knownToken, tokenView } from './lookup-token.ts';
 import { readRole, roleFields, roleView, writeRole } from './token-role.ts';
@@ -13,13 +13,14 @@ const accessorField = { accessor: 'string' } as const;
 
 /** An accessor only finds tokens of this namespace. */
 function checkNamespace(entry: TokenEntry, { namespace }: Call['request']): void {
-  if (entry.namespace.id !== namespace.id) throw refuseMulti('cannot lookup token in different namespace');
+  if (entry.namespace.id !== namespace.id)
+    throw multiErrorResponse('cannot lookup token in different namespace');
 }
 
 function byAccessor({ core, request }: Call, accessor: string | undefined): TokenEntry {
-  if (!accessor) throw refuseMulti('missing accessor', 400);
+  if (!accessor) throw multiErrorResponse('missing accessor', 400);
   const entry = core.tokens.findByAccessor(accessor);
-  if (entry === undefined) throw refuseMulti('invalid accessor', 400);
+  if (entry === undefined) throw multiErrorResponse('invalid accessor', 400);
   checkNamespace(entry, request);
   return entry;
 }
@@ -35,19 +36,19 @@ function lookUpSelf(call: Call): LogicalResponse {
 
 /** If the auth method answers 204, there is nothing to renew, and the token stays as it is. */
 function renew(call: Call, entry: TokenEntry | undefined, increment: number): LogicalResponse | undefined {
-  if (entry === undefined) throw refuse('token not found');
+  if (entry === undefined) throw errorResponse('token not found');
   try {
     const { auth, warnings } = call.core.tokens.renew(entry, increment);
     return { auth, warnings };
   } catch (error) {
-    if (error instanceof Refusal && error.status === 204) return undefined;
+    if (error instanceof ErrorResponse && error.status === 204) return undefined;
     throw error;
   }
 }
 
 function revoke(call: Call, entry: TokenEntry | undefined): undefined {
   if (entry === undefined) return;
-  if (entry.type === 'batch') throw refuse('batch tokens cannot be revoked');
+  if (entry.type === 'batch') throw errorResponse('batch tokens cannot be revoked');
   call.core.tokens.revoke(entry);
 }
 
@@ -58,7 +59,7 @@ const routes = endpoints({
     fields: createFields,
     run(call) {
       const role = readRole(call.storage, call.params.role);
-      if (role === undefined) throw refuse(`unknown role ${call.params.role}`);
+      if (role === undefined) throw errorResponse(`unknown role ${call.params.role}`);
       return createToken(call, false, role);
     },
   },
@@ -81,7 +82,7 @@ const routes = endpoints({
   'POST /auth/token/renew': {
     fields: { token: 'string', increment: 'duration' },
     run(call) {
-      if (!call.input.token) throw refuse('missing token ID');
+      if (!call.input.token) throw errorResponse('missing token ID');
       return renew(call, call.core.tokens.find(call.input.token), call.input.increment ?? 0);
     },
   },
@@ -89,9 +90,9 @@ const routes = endpoints({
     fields: { accessor: 'string', increment: 'duration' },
     run(call) {
       const entry = byAccessor(call, call.input.accessor);
-      if (!entry.lease?.renewable) throw refuse('1 error occurred:\n\t* invalid request\n\n');
-      const answer = renew(call, entry, call.input.increment ?? 0);
-      return answer?.auth ? { ...answer, auth: { ...answer.auth, client_token: '' } } : answer;
+      if (!entry.lease?.renewable) throw errorResponse('1 error occurred:\n\t* invalid request\n\n');
+      const response = renew(call, entry, call.input.increment ?? 0);
+      return response?.auth ? { ...response, auth: { ...response.auth, client_token: '' } } : response;
     },
   },
 
@@ -99,7 +100,7 @@ const routes = endpoints({
   'POST /auth/token/revoke': {
     fields: tokenField,
     run(call) {
-      if (!call.input.token) throw refuse('missing token ID');
+      if (!call.input.token) throw errorResponse('missing token ID');
       return revoke(call, call.core.tokens.find(call.input.token));
     },
   },
@@ -107,7 +108,7 @@ const routes = endpoints({
     fields: accessorField,
     run(call) {
       const { accessor } = call.input;
-      if (!accessor) throw refuseMulti('missing accessor', 400);
+      if (!accessor) throw multiErrorResponse('missing accessor', 400);
       const entry = call.core.tokens.findByAccessor(accessor);
       if (entry === undefined) return { data: null, warnings: ['No token found with this accessor'] };
       checkNamespace(entry, call.request);
@@ -120,13 +121,13 @@ const routes = endpoints({
       const { core, input } = call;
       if (!call.hasSudo()) {
         throw core.facts.openbao
-          ? refuse('root or sudo privileges required to revoke and orphan')
-          : refuseMulti('permission denied', 403);
+          ? errorResponse('root or sudo privileges required to revoke and orphan')
+          : multiErrorResponse('permission denied', 403);
       }
-      if (!input.token) throw refuse('missing token ID');
+      if (!input.token) throw errorResponse('missing token ID');
       const entry = core.tokens.find(input.token);
-      if (entry === undefined) throw refuse('token to revoke not found');
-      if (entry.type === 'batch') throw refuse('batch tokens cannot be revoked');
+      if (entry === undefined) throw errorResponse('token to revoke not found');
+      if (entry.type === 'batch') throw errorResponse('batch tokens cannot be revoked');
       core.tokens.revokeAndOrphan(entry);
       return undefined;
     },

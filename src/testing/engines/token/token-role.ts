@@ -5,7 +5,7 @@ import type { Storage } from '../../storage/storage.ts';
 import { DroppedConnection } from '../../wire/dropped-connection.ts';
 import { goQuote } from '../../wire/go-quote.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import { AddressError, parseAddresses } from '../parse-addresses.ts';
 
 /** A token role as it is stored. `period` and others are set if they were written under these old names. */
@@ -105,7 +105,7 @@ export function roleView(role: TokenRole): JsonObject {
 export function writeRole(call: Call<RoleInput>, name: string): readonly string[] {
   const { input, request, storage, core } = call;
   if (Object.hasOwn(request.data, 'token_type') && request.data['token_type'] === null) {
-    throw refuse("Invalid 'token_type' value: null");
+    throw errorResponse("Invalid 'token_type' value: null");
   }
   const before = readRole(storage, name) ?? { ...newRole, name };
   const warnings: string[] = [];
@@ -129,20 +129,20 @@ export function writeRole(call: Call<RoleInput>, name: string): readonly string[
 function plainFields(input: RoleInput, sentType: Json | undefined): Partial<TokenRole> {
   const suffix = input.path_suffix;
   if (suffix !== undefined && suffix !== '' && !/\w[\w-.]+\w/.test(suffix)) {
-    throw refuse('given role path suffix contains invalid characters; must match \\w[\\w-.]+\\w');
+    throw errorResponse('given role path suffix contains invalid characters; must match \\w[\\w-.]+\\w');
   }
   if (suffix?.includes('..')) {
-    throw refuse('error registering path suffix: path cannot contain parent references');
+    throw errorResponse('error registering path suffix: path cannot contain parent references');
   }
   if (sentType !== undefined && typeof sentType !== 'string')
     throw new DroppedConnection('token_type is no text');
   const type = input.token_type;
   if (type !== undefined && !/^(default-)?(service|batch)$/.test(type)) {
-    throw refuse(`invalid 'token_type' value ${goQuote(type)}`);
+    throw errorResponse(`invalid 'token_type' value ${goQuote(type)}`);
   }
   const uses = input.token_num_uses;
   if (uses !== undefined && uses < 0) {
-    throw refuse("error parsing role fields: 'token_num_uses' cannot be negative");
+    throw errorResponse("error parsing role fields: 'token_num_uses' cannot be negative");
   }
   const lower = (names: readonly string[]): readonly string[] =>
     [...new Set(names.map(name => name.trim().toLowerCase()).filter(name => name !== ''))].sort();
@@ -208,14 +208,14 @@ function addresses(texts: readonly string[], where: string): readonly string[] {
     return parseAddresses(texts);
   } catch (error) {
     if (!(error instanceof AddressError)) throw error;
-    throw refuse(`${where}: ${error.message}`);
+    throw errorResponse(`${where}: ${error.message}`);
   }
 }
 
 function checkRole(role: TokenRole): void {
   if (role.token_type !== 'batch') return;
   const wrong = (what: string): never => {
-    throw refuse(`'token_type' cannot be 'batch' when role is set to generate ${what}`);
+    throw errorResponse(`'token_type' cannot be 'batch' when role is set to generate ${what}`);
   };
   if (!role.orphan) wrong('non-orphan tokens');
   if (role.token_period !== 0) wrong('periodic tokens');

@@ -7,11 +7,11 @@ import { GoSyntaxError, parseGoJson } from '../../wire/go-json-parse.ts';
 import { writeGoJson } from '../../wire/go-json-write.ts';
 import type { Json } from '../../wire/json.ts';
 import { isObject } from '../../wire/parse-body.ts';
-import { refuse, refuseMulti } from '../../wire/server-error.ts';
+import { errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { toBackup } from './backup-format.ts';
 import { findKey } from './find-key.ts';
-import { orRefuse } from './key-failure.ts';
+import { orErrorResponse } from './key-failure.ts';
 import { fromBackup } from './restore-format.ts';
 import { failIfSoftDeleted, putKey, storedKey } from './transit-key.ts';
 
@@ -19,10 +19,10 @@ function backup(call: Call<unknown, { readonly name: string }>): LogicalResponse
   const { core, params, storage } = call;
   checkName(params.name);
   const key = findKey(call, params.name);
-  if (key === undefined) throw refuseMulti(`key ${JSON.stringify(params.name)} not found`);
-  orRefuse(() => failIfSoftDeleted(key, true));
-  if (!key.exportable) throw refuseMulti('exporting is disallowed on the policy');
-  if (!key.allowPlaintextBackup) throw refuseMulti('plaintext backup is disallowed on the policy');
+  if (key === undefined) throw multiErrorResponse(`key ${JSON.stringify(params.name)} not found`);
+  orErrorResponse(() => failIfSoftDeleted(key, true));
+  if (!key.exportable) throw multiErrorResponse('exporting is disallowed on the policy');
+  if (!key.allowPlaintextBackup) throw multiErrorResponse('plaintext backup is disallowed on the policy');
   const backupInfo = { timeMs: core.now(), version: key.latest };
   const saved = { ...key, backupInfo, unlisted: false };
   putKey(storage, saved);
@@ -38,13 +38,13 @@ interface RestoreInput {
 function restore(call: Call<RestoreInput>, name: string): undefined {
   const { input, core, storage } = call;
   if (name !== '') checkName(name);
-  if (!input.backup) throw refuse("'backup' must be supplied");
+  if (!input.backup) throw errorResponse("'backup' must be supplied");
   const parsed = parseBackup(input.backup);
   if (!isObject(parsed)) throw new UnsupportedByFake('transit/restore of this backup');
   const key = fromBackup(parsed, core.facts);
   const target = name || key.name;
   if (!input.force && storedKey(storage, target) !== undefined) {
-    throw refuseMulti(`key ${JSON.stringify(target)} already exists`);
+    throw multiErrorResponse(`key ${JSON.stringify(target)} already exists`);
   }
   putKey(storage, {
     ...key,
@@ -56,14 +56,14 @@ function restore(call: Call<RestoreInput>, name: string): undefined {
 function parseBackup(text: string): Json {
   const bytes = decodeBase64(text);
   if (!(bytes instanceof Uint8Array)) {
-    throw refuseMulti(`illegal base64 data at input byte ${bytes.badByte}`);
+    throw multiErrorResponse(`illegal base64 data at input byte ${bytes.badByte}`);
   }
   const json = new TextDecoder().decode(bytes);
   try {
     // numbers that are too long for JavaScript stay strings
     return JSON.parse(json.replace(/(?<=[:,[])\d{16,}(?=[,\]}])/g, '"$&"')) as Json;
   } catch {
-    throw refuseMulti(syntaxError(json));
+    throw multiErrorResponse(syntaxError(json));
   }
 }
 

@@ -5,10 +5,10 @@ import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { ed25519Pkcs8 } from '../../engine-parts/ed25519.ts';
 import { checkName } from '../../wire/check-name.ts';
 import { toBase64 } from '../../wire/go-base64.ts';
-import { refuse, refuseMulti } from '../../wire/server-error.ts';
+import { errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { findKey } from './find-key.ts';
 import { keyType } from './key-types.ts';
-import { type KeyVersion, type TransitKey, versionsAsked } from './transit-key.ts';
+import { type KeyVersion, requestedVersions, type TransitKey } from './transit-key.ts';
 
 type Ends = { readonly destination: string; readonly source: string };
 
@@ -20,21 +20,21 @@ const hashFunctions = new Set(['sha1', 'sha224', 'sha256', 'sha384', 'sha512']);
  */
 export function byokExport(
   call: Call<{ readonly hash?: string }, Ends>,
-  asked: string,
+  requested: string,
 ): LogicalResponse | undefined {
   const { input, params, core } = call;
   checkName(params.destination);
   checkName(params.source);
   const destination = findKey(call, params.destination);
-  if (destination === undefined) throw refuseMulti('no such destination key to export to');
+  if (destination === undefined) throw multiErrorResponse('no such destination key to export to');
   const source = findKey(call, params.source);
-  if (source === undefined) throw refuseMulti('no such source key for export');
-  if (!source.exportable) throw refuse('key is not exportable');
-  const versions = versionsAsked(source, asked);
+  if (source === undefined) throw multiErrorResponse('no such source key for export');
+  if (!source.exportable) throw errorResponse('key is not exportable');
+  const versions = requestedVersions(source, requested);
   const publicKey = wrappingKeyOf(destination, core.facts.flavor === 'openbao-2.7');
   const { hash = 'SHA256' } = input;
   const oaepHash = hash.toLowerCase();
-  if (!hashFunctions.has(oaepHash)) throw refuseMulti(`unknown hash function: ${hash}`);
+  if (!hashFunctions.has(oaepHash)) throw multiErrorResponse(`unknown hash function: ${hash}`);
   const wrap = (version: KeyVersion): string => {
     const ephemeral = core.random.bytes(32);
     const padding = constants.RSA_PKCS1_OAEP_PADDING;
@@ -54,13 +54,13 @@ export function byokExport(
 function wrappingKeyOf({ type, versions, latest }: TransitKey, is27: boolean): string {
   const { signing, rsaBits } = keyType(type);
   if (!signing) {
-    throw refuseMulti(
+    throw multiErrorResponse(
       is27
         ? `key wrapping (requring message signing) is not supported for key type ${type}`
         : `message signing not supported for key type ${type}`,
     );
   }
-  if (rsaBits === undefined) throw refuseMulti('unsupported key type in use; must be a rsa key');
+  if (rsaBits === undefined) throw multiErrorResponse('unsupported key type in use; must be a rsa key');
   return versions[latest]?.publicKey ?? '';
 }
 

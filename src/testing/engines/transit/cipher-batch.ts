@@ -1,6 +1,6 @@
 import type { Facts } from '../../wire/flavor.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
-import { refuse, refuseMulti } from '../../wire/server-error.ts';
+import { errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 
 /** One item to encrypt, decrypt or rewrap. Strings as sent. */
 export interface CipherItem {
@@ -54,12 +54,12 @@ export function readCipherBatch(
   needed: 'plaintext' | 'ciphertext',
   facts: Facts,
 ): readonly CipherItem[] {
-  const failed = (text: string) => refuseMulti(`failed to parse batch input: ${text}`);
+  const failed = (text: string) => multiErrorResponse(`failed to parse batch input: ${text}`);
   if (!Array.isArray(sent)) {
     throw failed(`source data must be an array or slice, got ${goType(sent)}`);
   }
   const items = sent as readonly Json[];
-  if (items.length === 0) throw refuse('missing batch input to process');
+  if (items.length === 0) throw errorResponse('missing batch input to process');
   const texts: string[] = [];
   const read = items.map((item, index) => {
     if (typeof item !== 'object' || item === null || Array.isArray(item)) {
@@ -75,7 +75,7 @@ export function readCipherBatch(
 export function checkContexts(items: readonly CipherItem[]): void {
   const contextSet = items[0]?.context !== '';
   if (items.some(item => (item.context !== '') !== contextSet)) {
-    throw refuse('context should be set either in all the request blocks or in none');
+    throw errorResponse('context should be set either in all the request blocks or in none');
   }
 }
 

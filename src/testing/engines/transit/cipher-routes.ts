@@ -4,13 +4,13 @@ import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { checkName } from '../../wire/check-name.ts';
 import { vaultFlavors } from '../../wire/flavor.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { type CipherItem, checkContexts, emptyItem, readCipherBatch } from './cipher-batch.ts';
 import { cipherOptions, type Direction } from './cipher-options.ts';
 import { type CipherOptions, decryptWithKey, encryptWithKey } from './encrypt-with-key.ts';
 import { findKey } from './find-key.ts';
-import { batchAnswer, singleAnswer } from './item-results.ts';
+import { batchResponse, singleResponse } from './item-results.ts';
 import { attempt, KeyFailure } from './key-failure.ts';
 import { isSent } from './request-input.ts';
 import { putKey, storedKey, type TransitKey } from './transit-key.ts';
@@ -71,7 +71,7 @@ function encrypt(
   if (undone && results[0] instanceof KeyFailure) {
     putKey(storage, { ...key, unlisted: true, firstIsLost: true });
   }
-  return answer(call, items, results, failure => ({ error: failure.text }));
+  return respond(call, items, results, failure => ({ error: failure.text }));
 }
 
 function decrypt(call: Call<SingleInput, Named>): LogicalResponse {
@@ -79,11 +79,11 @@ function decrypt(call: Call<SingleInput, Named>): LogicalResponse {
   const items = itemsOf(call, 'ciphertext');
   checkContexts(items);
   const key = findKey(call, call.params.name);
-  if (key === undefined) throw refuse('encryption key not found');
+  if (key === undefined) throw errorResponse('encryption key not found');
   const results = each(call, items, key, 'decrypt', (item, options) => ({
     plaintext: decryptWithKey(key, item.ciphertext, options),
   }));
-  return answer(call, items, results, failure => ({ plaintext: '', error: failure.text }));
+  return respond(call, items, results, failure => ({ plaintext: '', error: failure.text }));
 }
 
 /** The items of a batch, or the single item of a request. */
@@ -92,7 +92,7 @@ function itemsOf(call: Call<SingleInput, Named>, needed: 'plaintext' | 'cipherte
   if (isSent(input.batch_input)) return readCipherBatch(input.batch_input, needed, core.facts);
   const value = input[needed];
   if (value === undefined || (needed === 'ciphertext' && value === '')) {
-    throw refuse(`missing ${needed} to ${needed === 'plaintext' ? 'en' : 'de'}crypt`);
+    throw errorResponse(`missing ${needed} to ${needed === 'plaintext' ? 'en' : 'de'}crypt`);
   }
   return [
     {
@@ -119,19 +119,19 @@ function each(
   );
 }
 
-function answer(
+function respond(
   call: Call<SingleInput, Named>,
   items: readonly CipherItem[],
   results: readonly (JsonObject | KeyFailure)[],
   failed: (failure: KeyFailure) => JsonObject,
 ): LogicalResponse {
   const { input } = call;
-  if (!isSent(input.batch_input)) return singleAnswer(results);
+  if (!isSent(input.batch_input)) return singleResponse(results);
   const failures = results.filter(result => result instanceof KeyFailure);
   const references = items.map(item => item.reference);
   const { status, warnings } = batchStatus(failures, results.length, input.partial_failure_response_code);
   return {
-    ...batchAnswer(results, references, failed),
+    ...batchResponse(results, references, failed),
     ...(status !== undefined && { status }),
     warnings,
   };
@@ -141,19 +141,20 @@ function answer(
 function batchStatus(
   failures: readonly KeyFailure[],
   total: number,
-  asked: number | undefined,
+  requested: number | undefined,
 ): { readonly status: number | undefined; readonly warnings: readonly string[] } {
   if (failures.every(failure => failure.quiet)) return { status: undefined, warnings: [] };
   const status = failures.some(failure => !failure.internal && !failure.quiet) ? 400 : 500;
-  if (asked === undefined || failures.length === total) return { status, warnings: [] };
-  if (asked === 0) {
+  if (requested === undefined || failures.length === total) return { status, warnings: [] };
+  if (requested === 0) {
     const name = 'partial_failure_response_code';
     const warning = `invalid HTTP response code override from ${name}, reverting to ${status}`;
     return { status, warnings: [warning] };
   }
   // the server's HTTP library crashes, and the connection is reset
-  if (asked < 100 || asked > 999) throw new UnsupportedByFake(`partial_failure_response_code ${asked}`);
-  return { status: asked, warnings: [] };
+  if (requested < 100 || requested > 999)
+    throw new UnsupportedByFake(`partial_failure_response_code ${requested}`);
+  return { status: requested, warnings: [] };
 }
 
 export const cipherRoutes: RouteTable = endpoints({

@@ -6,7 +6,7 @@ import { hashAlgorithm } from '../../endpoint/hash-algorithms.ts';
 import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { toBase64 } from '../../wire/go-base64.ts';
 import { goQuote } from '../../wire/go-quote.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import { decodeInput, replacedByPath } from './request-input.ts';
 
 const sources = new Set(['platform', 'seal', 'all']);
@@ -26,10 +26,12 @@ function random(call: Call<RandomInput>, first: string, second: string): Logical
   checkRandomBytes(bytes, core.facts);
   const { format = 'base64' } = input;
   if (format !== 'hex' && format !== 'base64') {
-    throw refuse(`unsupported encoding format ${goQuote(format)}; must be "hex" or "base64"`);
+    throw errorResponse(`unsupported encoding format ${goQuote(format)}; must be "hex" or "base64"`);
   }
   if (!sources.has(source)) {
-    throw refuse(`unsupported entropy source ${goQuote(source)}; must be "platform" or "seal", or "all"`);
+    throw errorResponse(
+      `unsupported entropy source ${goQuote(source)}; must be "platform" or "seal", or "all"`,
+    );
   }
   const made = core.random.bytes(bytes);
   const warnings =
@@ -42,7 +44,9 @@ function random(call: Call<RandomInput>, first: string, second: string): Logical
 
 function parseCount(text: string): number {
   if (!/^[+-]?\d+$/.test(text)) {
-    throw refuse(`error parsing url-set byte count: strconv.Atoi: parsing ${goQuote(text)}: invalid syntax`);
+    throw errorResponse(
+      `error parsing url-set byte count: strconv.Atoi: parsing ${goQuote(text)}: invalid syntax`,
+    );
   }
   return Number(text);
 }
@@ -55,16 +59,16 @@ interface HashInput {
 
 function hash(call: Call<HashInput>, urlAlgorithm: string): LogicalResponse {
   const { input } = call;
-  if (input.input === undefined) throw refuse('input missing');
+  if (input.input === undefined) throw errorResponse('input missing');
   const bytes = decodeInput(input.input);
   const name = urlAlgorithm || (input.algorithm ?? 'sha2-256');
   const { format = 'hex' } = input;
   if (format !== 'hex' && format !== 'base64') {
-    throw refuse(`unsupported encoding format ${format}; must be "hex" or "base64"`);
+    throw errorResponse(`unsupported encoding format ${format}; must be "hex" or "base64"`);
   }
   const algorithm = hashAlgorithm(name);
   if (algorithm === undefined || name === 'none' || name === 'sha1') {
-    throw refuse(`unsupported algorithm ${name}`);
+    throw errorResponse(`unsupported algorithm ${name}`);
   }
   const sum = createHash(algorithm.digest).update(bytes).digest(format);
   return { data: { sum }, warnings: replacedByPath(call, 'urlalgorithm') };

@@ -10,11 +10,11 @@ export function toAsn1({ r, s }: EcdsaSignature): Uint8Array {
 }
 
 export function fromAsn1(bytes: Uint8Array): EcdsaSignature {
-  const whole = readElement(bytes, 0, 0x30);
-  if (whole === undefined) throw new KeyFailure('supplied signature is invalid');
-  if (whole.end !== bytes.length) throw new KeyFailure('supplied signature contains extra data');
-  const r = readElement(whole.body, 0, 0x02);
-  const s = r && readElement(whole.body, r.end, 0x02);
+  const sequence = readElement(bytes, 0, 0x30);
+  if (sequence === undefined) throw new KeyFailure('supplied signature is invalid');
+  if (sequence.end !== bytes.length) throw new KeyFailure('supplied signature contains extra data');
+  const r = readElement(sequence.body, 0, 0x02);
+  const s = r && readElement(sequence.body, r.end, 0x02);
   if (r === undefined || s === undefined || !isMinimal(r.body) || !isMinimal(s.body)) {
     throw new KeyFailure('supplied signature is invalid');
   }

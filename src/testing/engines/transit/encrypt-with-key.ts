@@ -28,7 +28,7 @@ export interface CipherOptions {
 /** Encrypts a plaintext in base64 to `vault:v1:…`. Version 0 is the latest. */
 export function encryptWithKey(
   key: TransitKey,
-  asked: number,
+  requested: number,
   plaintext: string,
   options: CipherOptions,
   random: Random,
@@ -37,7 +37,7 @@ export function encryptWithKey(
   const { encryption, aead } = keyType(key.type);
   if (!encryption) throw new KeyFailure(`message encryption not supported for key type ${key.type}`);
   const bytes = base64OrFail(plaintext);
-  const version = encryptionVersion(key, asked);
+  const version = encryptionVersion(key, requested);
   const sealed = aead
     ? sealWith(key, aead, version, bytes, options, random)
     : rsaEncrypt(key, version, bytes, options.pkcs1, random);
@@ -55,16 +55,16 @@ export function decryptWithKey(key: TransitKey, ciphertext: string, options: Cip
   );
 }
 
-function encryptionVersion(key: TransitKey, asked: number): number {
-  if (asked === 0) return key.latest;
-  if (asked < 0) throw new KeyFailure('requested version for encryption is negative');
-  if (asked > key.latest) {
+function encryptionVersion(key: TransitKey, requested: number): number {
+  if (requested === 0) return key.latest;
+  if (requested < 0) throw new KeyFailure('requested version for encryption is negative');
+  if (requested > key.latest) {
     throw new KeyFailure('requested version for encryption is higher than the latest key version');
   }
-  if (asked < key.minEncryption) {
+  if (requested < key.minEncryption) {
     throw new KeyFailure('requested version for encryption is less than the minimum encryption key version');
   }
-  return asked;
+  return requested;
 }
 
 function readCiphertext(

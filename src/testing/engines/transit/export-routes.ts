@@ -2,13 +2,13 @@ import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { checkName } from '../../wire/check-name.ts';
-import { refuse, refuseMulti } from '../../wire/server-error.ts';
+import { errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { byokExport } from './byok-export.ts';
 import { findKey } from './find-key.ts';
-import { orRefuse } from './key-failure.ts';
+import { orErrorResponse } from './key-failure.ts';
 import { keyType } from './key-types.ts';
-import { failIfSoftDeleted, type KeyVersion, type TransitKey, versionsAsked } from './transit-key.ts';
+import { failIfSoftDeleted, type KeyVersion, requestedVersions, type TransitKey } from './transit-key.ts';
 
 type ExportType = 'encryption-key' | 'signing-key' | 'hmac-key' | 'public-key' | 'certificate-chain';
 
@@ -24,12 +24,12 @@ const isExportType = (name: string): name is ExportType => exportTypes.has(name)
 
 function exportKey(
   call: Call<unknown, { readonly type: string; readonly name: string }>,
-  asked: string,
+  requested: string,
 ): LogicalResponse | undefined {
   const { params, core } = call;
   checkName(params.name);
   if (!isExportType(params.type)) {
-    throw refuse(
+    throw errorResponse(
       params.type === 'cmac-key' && !core.facts.openbao
         ? 'key type cmac-key is only available in enterprise versions of Vault'
         : `invalid export type: ${params.type}`,
@@ -39,11 +39,11 @@ function exportKey(
   const key = findKey(call, params.name);
   if (key === undefined) return undefined;
   if (!key.exportable && type !== 'public-key' && type !== 'certificate-chain') {
-    throw refuse('private key material is not exportable');
+    throw errorResponse('private key material is not exportable');
   }
-  orRefuse(() => failIfSoftDeleted(key, true));
+  orErrorResponse(() => failIfSoftDeleted(key, true));
   checkExport(key, type);
-  const versions = versionsAsked(key, asked);
+  const versions = requestedVersions(key, requested);
   const keys = Object.fromEntries(
     versions.map(([number, version]) => [number, exported(key, version, type)]),
   );
@@ -52,10 +52,10 @@ function exportKey(
 
 function checkExport(key: TransitKey, type: ExportType): void {
   const { encryption, signing } = keyType(key.type);
-  if (type === 'encryption-key' && !encryption) throw refuse('encryption not supported for the key');
-  if (type === 'signing-key' && !signing) throw refuse('signing not supported for the key');
+  if (type === 'encryption-key' && !encryption) throw errorResponse('encryption not supported for the key');
+  if (type === 'signing-key' && !signing) throw errorResponse('signing not supported for the key');
   if (type === 'certificate-chain' && !signing) {
-    throw refuse('certificate chain not supported for keys that do not support signing');
+    throw errorResponse('certificate chain not supported for keys that do not support signing');
   }
 }
 
@@ -64,10 +64,10 @@ function exported(key: TransitKey, version: KeyVersion, type: ExportType): strin
     case 'hmac-key':
       return version.hmacKey;
     case 'certificate-chain':
-      throw refuseMulti('selected key version does not have a certificate chain imported');
+      throw multiErrorResponse('selected key version does not have a certificate chain imported');
     case 'public-key':
       if (version.publicKey === '') {
-        throw refuseMulti(`unknown key type ${key.type} for export type public-key`);
+        throw multiErrorResponse(`unknown key type ${key.type} for export type public-key`);
       }
       return keyType(key.type).curve ? version.publicKey.trim() : version.publicKey;
     default:

@@ -3,11 +3,11 @@ import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { checkName } from '../../wire/check-name.ts';
 import type { Json } from '../../wire/json.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import { findKey } from './find-key.ts';
 import { hmacAlgorithm, hmacVersion, hmacWithKey } from './hmac-with-key.ts';
-import { batchAnswer, singleAnswer } from './item-results.ts';
-import { attempt, base64OrFail, KeyFailure, orRefuse } from './key-failure.ts';
+import { batchResponse, singleResponse } from './item-results.ts';
+import { attempt, base64OrFail, KeyFailure, orErrorResponse } from './key-failure.ts';
 import { inputFailure, isSent, replacedByPath } from './request-input.ts';
 import { readTextBatch, type TextItem } from './text-batch.ts';
 
@@ -22,10 +22,10 @@ function hmac(call: Call<HmacInput, { readonly name: string }>, urlAlgorithm: st
   const { input, params, core } = call;
   checkName(params.name);
   const key = findKey(call, params.name);
-  if (key === undefined) throw refuse('encryption key not found');
-  const version = orRefuse(() => hmacVersion(key, input.key_version ?? 0));
+  if (key === undefined) throw errorResponse('encryption key not found');
+  const version = orErrorResponse(() => hmacVersion(key, input.key_version ?? 0));
   const name = urlAlgorithm || (input.algorithm ?? 'sha2-256');
-  const algorithm = orRefuse(() => hmacAlgorithm(name, core.facts));
+  const algorithm = orErrorResponse(() => hmacAlgorithm(name, core.facts));
   const isBatch = isSent(input.batch_input);
   const items: readonly TextItem[] = isSent(input.batch_input)
     ? readTextBatch(input.batch_input, 'batchRequestHMACItem', core.facts)
@@ -41,10 +41,10 @@ function hmac(call: Call<HmacInput, { readonly name: string }>, urlAlgorithm: st
     }),
   );
   const warnings = replacedByPath(call, 'urlalgorithm');
-  if (!isBatch) return { ...singleAnswer(results), warnings };
+  if (!isBatch) return { ...singleResponse(results), warnings };
   const references = items.map(item => item['reference'] ?? '');
   return {
-    ...batchAnswer(results, references, failure => ({ ...valid, error: failure.text })),
+    ...batchResponse(results, references, failure => ({ ...valid, error: failure.text })),
     warnings,
   };
 }

@@ -20,8 +20,8 @@ export function hmacAlgorithm(name: string, facts: Facts): HashAlgorithm {
 }
 
 /** The version for an HMAC. 0 is the latest. */
-export function hmacVersion(key: TransitKey, asked: number): number {
-  const version = asked === 0 ? key.latest : asked;
+export function hmacVersion(key: TransitKey, requested: number): number {
+  const version = requested === 0 ? key.latest : requested;
   if (key.minEncryption > 0 && version < key.minEncryption) {
     throw new KeyFailure('cannot generate HMAC: version is too old (disallowed by policy)');
   }

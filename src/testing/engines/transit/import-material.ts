@@ -2,7 +2,7 @@ import { constants, createDecipheriv, createPrivateKey, type KeyObject, privateD
 import type { Random } from '../../controls/seeded-random.ts';
 import { ed25519Key } from '../../engine-parts/ed25519.ts';
 import { decodeBase64, toBase64 } from '../../wire/go-base64.ts';
-import { refuse, refuseMulti } from '../../wire/server-error.ts';
+import { errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { KeyFailure } from './key-failure.ts';
 import { type KeyTypeName, keyType } from './key-types.ts';
@@ -20,15 +20,15 @@ export function unwrapImport(
   wrappingPem: () => string,
 ): Uint8Array {
   const oaepHash = hashFunction.toLowerCase();
-  if (!hashFunctions.has(oaepHash)) throw refuse(`unknown hash function: ${hashFunction}`);
+  if (!hashFunctions.has(oaepHash)) throw errorResponse(`unknown hash function: ${hashFunction}`);
   const bytes = decodeBase64(ciphertext);
   if (!(bytes instanceof Uint8Array)) {
-    throw refuseMulti(`illegal base64 data at input byte ${bytes.badByte}`);
+    throw multiErrorResponse(`illegal base64 data at input byte ${bytes.badByte}`);
   }
-  if (bytes.length <= wrappedKeyBytes) throw refuseMulti('provided ciphertext is too short');
+  if (bytes.length <= wrappedKeyBytes) throw multiErrorResponse('provided ciphertext is too short');
   const ephemeral = openOaep(bytes.subarray(0, wrappedKeyBytes), oaepHash, wrappingPem());
   const wrapped = bytes.subarray(wrappedKeyBytes);
-  if (wrapped.length < 16) throw refuseMulti('kwp: wrapped key size too small');
+  if (wrapped.length < 16) throw multiErrorResponse('kwp: wrapped key size too small');
   if (ephemeral.length !== 32 || wrapped.length % 8 !== 0) {
     throw new UnsupportedByFake('an import with another ephemeral key or an odd length');
   }
@@ -36,7 +36,7 @@ export function unwrapImport(
     const decipher = createDecipheriv('id-aes256-wrap-pad', ephemeral, Buffer.from('a65959a6', 'hex'));
     return Buffer.concat([decipher.update(wrapped), decipher.final()]);
   } catch {
-    throw refuseMulti('kwp: unwrap failed integrity check');
+    throw multiErrorResponse('kwp: unwrap failed integrity check');
   }
 }
 
@@ -44,7 +44,7 @@ function openOaep(sealed: Uint8Array, oaepHash: string, key: string): Uint8Array
   try {
     return privateDecrypt({ key, padding: constants.RSA_PKCS1_OAEP_PADDING, oaepHash }, sealed);
   } catch {
-    throw refuseMulti('crypto/rsa: decryption error');
+    throw multiErrorResponse('crypto/rsa: decryption error');
   }
 }
 

@@ -2,11 +2,11 @@ import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import { newRsaKey } from '../../engine-parts/rsa-key.ts';
 import { checkName } from '../../wire/check-name.ts';
-import { refuse, refuseMulti } from '../../wire/server-error.ts';
+import { errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { findKey } from './find-key.ts';
 import { importedVersion, unwrapImport } from './import-material.ts';
-import { attempt, KeyFailure, orRefuse } from './key-failure.ts';
+import { attempt, KeyFailure, orErrorResponse } from './key-failure.ts';
 import { isKeyType, type KeyTypeName, keyType } from './key-types.ts';
 import { newKey, publicPem } from './new-key.ts';
 import { putKey, type TransitKey, wrappingKeyPath } from './transit-key.ts';
@@ -40,24 +40,24 @@ function importKey(call: Call<ImportInput, Named>): undefined {
   checkName(params.name);
   const { type = 'aes256-gcm96', derived = false, auto_rotate_period: period = 0 } = input;
   if (period > 0 && !input.allow_rotation) {
-    throw refuseMulti('allow_rotation must be set to true if auto-rotation is enabled');
+    throw multiErrorResponse('allow_rotation must be set to true if auto-rotation is enabled');
   }
-  if (!isKeyType(type, core.facts.flavor)) throw refuse(`unknown key type: ${type}`);
+  if (!isKeyType(type, core.facts.flavor)) throw errorResponse(`unknown key type: ${type}`);
   if (findKey(call, params.name) !== undefined) {
-    throw refuseMulti(
+    throw multiErrorResponse(
       'the import path cannot be used with an existing key; use import-version to rotate an existing imported key',
     );
   }
   const material = keyOf(call, type, 'error importing key: ');
   if (input.convergent_encryption) {
-    throw refuseMulti('import cannot be used on keys with convergent encryption enabled');
+    throw multiErrorResponse('import cannot be used on keys with convergent encryption enabled');
   }
   // OpenBao derives from imported keys in another way than from its own
   if (derived && (core.facts.openbao || !keyType(type).derivation)) {
     throw new UnsupportedByFake('an import of a derived key');
   }
   const version = attempt(() => importedVersion(type, material, core.now(), core.random));
-  if (version instanceof KeyFailure) throw refuseMulti(`error importing key: ${version.text}`);
+  if (version instanceof KeyFailure) throw multiErrorResponse(`error importing key: ${version.text}`);
   const settings = {
     name: params.name,
     type,
@@ -85,14 +85,16 @@ function importVersion(call: Call<VersionInput, Named>): undefined {
   checkName(params.name);
   const key = findKey(call, params.name);
   if (key === undefined) {
-    throw refuseMulti(`no key found with name ${params.name}; to import a new key, use the import/ endpoint`);
+    throw multiErrorResponse(
+      `no key found with name ${params.name}; to import a new key, use the import/ endpoint`,
+    );
   }
   if (!key.imported) {
-    throw refuseMulti('the import_version endpoint can only be used with an imported key');
+    throw multiErrorResponse('the import_version endpoint can only be used with an imported key');
   }
   const material = keyOf(call, key.type, '');
   if (input.version) throw intoVersion(key, input.version);
-  const version = orRefuse(() => importedVersion(key.type, material, core.now(), core.random));
+  const version = orErrorResponse(() => importedVersion(key.type, material, core.now(), core.random));
   const latest = key.latest + 1;
   putKey(storage, {
     ...key,
@@ -104,9 +106,9 @@ function importVersion(call: Call<VersionInput, Named>): undefined {
 
 /** An existing version can only get the private half of its public key. */
 function intoVersion(key: TransitKey, version: number): unknown {
-  if (key.versions[version] === undefined) return refuseMulti('no such key version');
+  if (key.versions[version] === undefined) return multiErrorResponse('no such key version');
   if (!keyType(key.type).signing) {
-    return refuseMulti('provided type does not support importing key versions');
+    return multiErrorResponse('provided type does not support importing key versions');
   }
   return new UnsupportedByFake('an import into a version of a key');
 }
@@ -114,9 +116,9 @@ function intoVersion(key: TransitKey, version: number): unknown {
 function keyOf(call: Call<VersionInput, Named>, type: KeyTypeName, before: string): Uint8Array {
   const { ciphertext, public_key: publicKey, hash_function: hashFunction = 'SHA256' } = call.input;
   if (ciphertext) return unwrapImport(ciphertext, hashFunction, () => wrappingPem(call));
-  if (!keyType(type).signing) throw refuseMulti('provided type does not support public_key import');
+  if (!keyType(type).signing) throw multiErrorResponse('provided type does not support public_key import');
   if (publicKey) throw new UnsupportedByFake('an import of a public key');
-  throw refuseMulti(`${before}error parsing public key: not in PEM format`);
+  throw multiErrorResponse(`${before}error parsing public key: not in PEM format`);
 }
 
 const sources = { ciphertext: 'string', public_key: 'string', hash_function: 'string' } as const;

@@ -4,7 +4,7 @@ import type { JsonObject } from '../../wire/json.ts';
 import { KeyFailure } from './key-failure.ts';
 
 /** The results of a batch in its order. The status is 200, whatever failed. */
-export function batchAnswer(
+export function batchResponse(
   results: readonly (JsonObject | KeyFailure)[],
   references: readonly string[],
   failed: (failure: KeyFailure) => JsonObject,
@@ -19,8 +19,8 @@ export function batchAnswer(
 }
 
 /** The result of a request without a batch. */
-export function singleAnswer(results: readonly (JsonObject | KeyFailure)[]): LogicalResponse {
+export function singleResponse(results: readonly (JsonObject | KeyFailure)[]): LogicalResponse {
   const only = results[0] as JsonObject | KeyFailure;
-  if (only instanceof KeyFailure) throw only.toRefusal();
+  if (only instanceof KeyFailure) throw only.toErrorResponse();
   return { data: only };
 }

@@ -2,7 +2,7 @@ import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { checkName } from '../../wire/check-name.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import { findKey } from './find-key.ts';
 import { periodTooShort, shortestRotation } from './key-routes.ts';
 import { type KeyVersion, keyView, putKey, type TransitKey } from './transit-key.ts';
@@ -22,16 +22,16 @@ function configure(call: Call<ConfigInput, Named>): LogicalResponse {
   const { input, params, core, storage } = call;
   checkName(params.name);
   const key = findKey(call, params.name);
-  if (key === undefined) throw refuse(`no existing key named ${params.name} could be found`);
+  if (key === undefined) throw errorResponse(`no existing key named ${params.name} could be found`);
   const period = input.auto_rotate_period ?? key.autoRotatePeriod;
   const minDecryption = newMinimum(key, 'decryption', input.min_decryption_version) || 1;
   const minEncryption = newMinimum(key, 'encryption', input.min_encryption_version);
   if (minEncryption > 0 && minEncryption < minDecryption) {
-    throw refuse(
+    throw errorResponse(
       `cannot set min encryption/decryption values; min encryption version of ${minEncryption} must be greater than or equal to min decryption version of ${minDecryption}`,
     );
   }
-  if (period !== 0 && period < shortestRotation) throw refuse(periodTooShort);
+  if (period !== 0 && period < shortestRotation) throw errorResponse(periodTooShort);
   const next: TransitKey = {
     ...key,
     minDecryption,
@@ -52,10 +52,10 @@ function configure(call: Call<ConfigInput, Named>): LogicalResponse {
       putKey(storage, { ...key, autoRotatePeriod: period });
     }
     if (key.minAvailable > minEncryption) {
-      throw refuse('min encryption version should not be less than min available version');
+      throw errorResponse('min encryption version should not be less than min available version');
     }
     if (key.minAvailable > minDecryption) {
-      throw refuse('min decryption version should not be less then min available version');
+      throw errorResponse('min decryption version should not be less then min available version');
     }
     putKey(storage, { ...next, unlisted: false });
   }
@@ -64,14 +64,20 @@ function configure(call: Call<ConfigInput, Named>): LogicalResponse {
 
 const lostVersion: KeyVersion = { createdMs: 0, key: '', hmacKey: '', publicKey: '' };
 
-function newMinimum(key: TransitKey, kind: 'decryption' | 'encryption', asked: number | undefined): number {
+function newMinimum(
+  key: TransitKey,
+  kind: 'decryption' | 'encryption',
+  requested: number | undefined,
+): number {
   const before = kind === 'decryption' ? key.minDecryption : key.minEncryption;
-  if (asked === undefined) return before;
-  if (asked < 0) throw refuse(`min ${kind} version cannot be negative`);
-  if (asked > key.latest) {
-    throw refuse(`cannot set min ${kind} version of ${asked}, latest key version is ${key.latest}`);
+  if (requested === undefined) return before;
+  if (requested < 0) throw errorResponse(`min ${kind} version cannot be negative`);
+  if (requested > key.latest) {
+    throw errorResponse(
+      `cannot set min ${kind} version of ${requested}, latest key version is ${key.latest}`,
+    );
   }
-  return asked;
+  return requested;
 }
 
 function isChanged(before: TransitKey, after: TransitKey): boolean {
@@ -82,20 +88,20 @@ function trim(call: Call<{ readonly min_available_version?: number }, Named>): L
   const { input, params, storage } = call;
   checkName(params.name);
   const key = findKey(call, params.name);
-  if (key === undefined) throw refuse('invalid key name');
-  const asked = input.min_available_version;
-  if (asked === undefined) throw refuse('missing min_available_version');
-  const cannot = (why: string) => refuse(`minimum available version cannot be ${why}`);
-  if (asked < key.minAvailable) throw cannot('decremented');
+  if (key === undefined) throw errorResponse('invalid key name');
+  const requested = input.min_available_version;
+  if (requested === undefined) throw errorResponse('missing min_available_version');
+  const cannot = (why: string) => errorResponse(`minimum available version cannot be ${why}`);
+  if (requested < key.minAvailable) throw cannot('decremented');
   if (key.minEncryption === 0) throw cannot('set when minimum encryption version is not set');
-  if (asked === 0) throw refuse('minimum available version should be positive');
+  if (requested === 0) throw errorResponse('minimum available version should be positive');
   // the server's spelling
-  if (asked > key.minEncryption) throw cannot('greater than minmum encryption version');
-  if (asked > key.minDecryption) throw cannot('greater than minimum decryption version');
-  const kept = Object.entries(key.versions).filter(([version]) => Number(version) >= asked);
+  if (requested > key.minEncryption) throw cannot('greater than minmum encryption version');
+  if (requested > key.minDecryption) throw cannot('greater than minimum decryption version');
+  const kept = Object.entries(key.versions).filter(([version]) => Number(version) >= requested);
   const next: TransitKey = {
     ...key,
-    minAvailable: asked,
+    minAvailable: requested,
     versions: Object.fromEntries(kept),
     unlisted: false,
   };
@@ -125,7 +131,7 @@ export const configRoutes: RouteTable = endpoints({
     fields: { size: 'int' },
     run({ storage, input }) {
       const { size = 0 } = input;
-      if (size !== 0 && size < 10) throw refuse('size must be 0 or a value greater or equal to 10');
+      if (size !== 0 && size < 10) throw errorResponse('size must be 0 or a value greater or equal to 10');
       storage.put('cache-size', size);
       return { data: { size } };
     },

@@ -1,6 +1,6 @@
 import { decodeBase64 } from '../../wire/go-base64.ts';
 
-import { type Refusal, refuse, refuseMulti } from '../../wire/server-error.ts';
+import { type ErrorResponse, errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 
 /**
  * An error from a key. In a batch it is the `error` of one item. Otherwise it is the answer: in its own words, or
@@ -18,8 +18,8 @@ export class KeyFailure {
     this.quiet = quiet;
   }
 
-  toRefusal(): Refusal {
-    return this.internal ? refuseMulti(this.text) : refuse(this.text);
+  toErrorResponse(): ErrorResponse {
+    return this.internal ? multiErrorResponse(this.text) : errorResponse(this.text);
   }
 }
 
@@ -34,9 +34,9 @@ export function attempt<T>(work: () => T): T | KeyFailure {
 }
 
 /** The result of `work`. A failure becomes the answer. */
-export function orRefuse<T>(work: () => T): T {
+export function orErrorResponse<T>(work: () => T): T {
   const result = attempt(work);
-  if (result instanceof KeyFailure) throw result.toRefusal();
+  if (result instanceof KeyFailure) throw result.toErrorResponse();
   return result;
 }
 

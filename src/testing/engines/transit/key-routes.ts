@@ -5,12 +5,12 @@ import { ed25519Key } from '../../engine-parts/ed25519.ts';
 import { checkName } from '../../wire/check-name.ts';
 import { vaultFlavors } from '../../wire/flavor.ts';
 import { decodeBase64, toBase64 } from '../../wire/go-base64.ts';
-import { refuse, refuseMulti } from '../../wire/server-error.ts';
+import { errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { listPage, pageFields } from '../list-page.ts';
 import { bytesForContext } from './derived-key.ts';
 import { findKey } from './find-key.ts';
-import { orRefuse } from './key-failure.ts';
+import { orErrorResponse } from './key-failure.ts';
 import { isKeyType, type KeyTypeName, keyType } from './key-types.ts';
 import { newKey, rotated } from './new-key.ts';
 import {
@@ -65,16 +65,16 @@ function create(call: Call<CreateInput, Named>): LogicalResponse {
   checkName(params.name);
   const { type = 'aes256-gcm96', key_size: keySize = 0, auto_rotate_period: period = 0 } = input;
   const { derived = false, convergent_encryption: convergent = false } = input;
-  if (period !== 0 && period < shortestRotation) throw refuse(periodTooShort);
-  if (convergent && !derived) throw refuse('convergent encryption requires derivation to be enabled');
+  if (period !== 0 && period < shortestRotation) throw errorResponse(periodTooShort);
+  if (convergent && !derived) throw errorResponse('convergent encryption requires derivation to be enabled');
   if (!isKeyType(type, core.facts.flavor)) throw unknownType(call, type);
-  if (keySize !== 0 && type !== 'hmac') throw refuse(`key_size is not valid for algorithm ${type}`);
-  if (keySize !== 0 && (keySize < 32 || keySize > 512)) throw refuse(`invalid key_size ${keySize}`);
-  if (input.external_key_ref) throw refuse('must provide type=external-key to use external_key_ref');
+  if (keySize !== 0 && type !== 'hmac') throw errorResponse(`key_size is not valid for algorithm ${type}`);
+  if (keySize !== 0 && (keySize < 32 || keySize > 512)) throw errorResponse(`invalid key_size ${keySize}`);
+  if (input.external_key_ref) throw errorResponse('must provide type=external-key to use external_key_ref');
   const known = findKey(call, params.name);
   if (known !== undefined) return { data: keyView(call, known) };
   checkDerivation(type, derived, convergent);
-  const key = orRefuse(() =>
+  const key = orErrorResponse(() =>
     newKey(
       {
         name: params.name,
@@ -97,9 +97,12 @@ function create(call: Call<CreateInput, Named>): LogicalResponse {
 function checkDerivation(type: KeyTypeName, derived: boolean, convergent: boolean): void {
   const { derivation, aead } = keyType(type);
   if (derived && !derivation) {
-    throw refuseMulti(`key derivation and convergent encryption not supported for keys of type ${type}`);
+    throw multiErrorResponse(
+      `key derivation and convergent encryption not supported for keys of type ${type}`,
+    );
   }
-  if (convergent && !aead) throw refuseMulti(`convergent encryption not supported for keys of type ${type}`);
+  if (convergent && !aead)
+    throw multiErrorResponse(`convergent encryption not supported for keys of type ${type}`);
 }
 
 /** A flavor's answer for key types that the fake does not support. */
@@ -107,28 +110,28 @@ function unknownType({ core, input }: Call<CreateInput, Named>, type: string): u
   if (type === 'external-key' && core.facts.flavor === 'openbao-2.7') {
     return new UnsupportedByFake('transit keys of type external-key');
   }
-  if (core.facts.openbao) return refuse(`unknown key type ${type}`);
+  if (core.facts.openbao) return errorResponse(`unknown key type ${type}`);
   switch (type) {
     case 'managed_key':
-      return refuseMulti('managed keys are supported within enterprise edition only');
+      return multiErrorResponse('managed keys are supported within enterprise edition only');
     case 'aes128-cbc':
     case 'aes256-cbc':
     case 'aes128-cmac':
     case 'aes256-cmac':
-      return refuse(`key type ${type} is only available in enterprise versions of Vault`);
+      return errorResponse(`key type ${type} is only available in enterprise versions of Vault`);
     case 'ml-dsa':
     case 'slh-dsa':
-      if (!input.parameter_set) return refuse(`invalid parameter set  for key type ${type}`);
+      if (!input.parameter_set) return errorResponse(`invalid parameter set  for key type ${type}`);
       return new UnsupportedByFake(`transit keys of type ${type}`);
     case 'hybrid':
       if (!input.hybrid_key_type_pqc) {
-        return refuse('invalid config for hybrid key: invalid PQC key type: ');
+        return errorResponse('invalid config for hybrid key: invalid PQC key type: ');
       }
       return new UnsupportedByFake('transit keys of type hybrid');
     case 'aes192-cmac':
       return new UnsupportedByFake('transit keys of type aes192-cmac');
     default:
-      return refuse(`unknown key type ${type}`);
+      return errorResponse(`unknown key type ${type}`);
   }
 }
 
@@ -137,10 +140,12 @@ function read(call: Call<{ readonly context?: string }, Named>): LogicalResponse
   const context = decodeBase64(call.input.context ?? '');
   const key = findKey(call, call.params.name);
   if (key === undefined) return undefined;
-  if (!(context instanceof Uint8Array)) throw refuse('failed to base64-decode context');
+  if (!(context instanceof Uint8Array)) throw errorResponse('failed to base64-decode context');
   if (!key.derived || key.type !== 'ed25519' || context.length === 0) return { data: keyView(call, key) };
   if (key.softDeleted) {
-    throw refuseMulti('failed to derive key to return public component: refusing to use soft-deleted key');
+    throw multiErrorResponse(
+      'failed to derive key to return public component: refusing to use soft-deleted key',
+    );
   }
   const publicKey = (text: string) => ed25519Key(bytesForContext(text, context, 32)).publicKey;
   return { data: keyView(call, key, version => toBase64(publicKey(version.key))) };
@@ -150,8 +155,8 @@ function remove({ storage, params }: Call<Record<never, never>, Named>): undefin
   checkName(params.name);
   const failed = `error deleting policy ${params.name}: `;
   const key = storedKey(storage, params.name);
-  if (key === undefined) throw refuse(`${failed}could not delete key; not found`);
-  if (!key.deletionAllowed) throw refuse(`${failed}deletion is not allowed for this key`);
+  if (key === undefined) throw errorResponse(`${failed}could not delete key; not found`);
+  if (!key.deletionAllowed) throw errorResponse(`${failed}deletion is not allowed for this key`);
   deleteKey(storage, params.name);
 }
 
@@ -159,11 +164,11 @@ function rotate(call: Call<{ readonly external_key_ref?: string }, Named>): Logi
   const { params, core, storage } = call;
   checkName(params.name);
   const key = findKey(call, params.name);
-  if (key === undefined) throw refuse('key not found');
+  if (key === undefined) throw errorResponse('key not found');
   if (call.input.external_key_ref) throw new UnsupportedByFake('external_key_ref on a rotation');
-  orRefuse(() => failIfSoftDeleted(key, true));
+  orErrorResponse(() => failIfSoftDeleted(key, true));
   if (key.imported && !key.allowRotation) {
-    throw refuseMulti(`imported key ${key.name} does not allow rotation within Vault`);
+    throw multiErrorResponse(`imported key ${key.name} does not allow rotation within Vault`);
   }
   const next: TransitKey = { ...rotated(key, core.now(), core.random), imported: false, unlisted: false };
   putKey(storage, next);

@@ -1,12 +1,12 @@
 import type { Call } from '../../endpoint/engine.ts';
 import type { Json } from '../../wire/json.ts';
-import { base64OrFail, orRefuse } from './key-failure.ts';
+import { base64OrFail, orErrorResponse } from './key-failure.ts';
 
 /** What precedes Go's message for invalid base64. */
 export const inputFailure = 'unable to decode input as base64: ';
 
 export function decodeInput(text: string): Uint8Array {
-  return orRefuse(() => base64OrFail(text, inputFailure));
+  return orErrorResponse(() => base64OrFail(text, inputFailure));
 }
 
 /**

@@ -5,13 +5,13 @@ import { checkName } from '../../wire/check-name.ts';
 import { vaultFlavors } from '../../wire/flavor.ts';
 import { decodeBase64, toBase64 } from '../../wire/go-base64.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
-import { refuse, refuseMulti } from '../../wire/server-error.ts';
+import { errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { type CipherItem, checkContexts, emptyItem } from './cipher-batch.ts';
 import { cipherOptions } from './cipher-options.ts';
 import { decryptWithKey, encryptWithKey } from './encrypt-with-key.ts';
 import { findKey } from './find-key.ts';
-import { batchAnswer, singleAnswer } from './item-results.ts';
-import { attempt, base64OrFail, KeyFailure, orRefuse } from './key-failure.ts';
+import { batchResponse, singleResponse } from './item-results.ts';
+import { attempt, base64OrFail, KeyFailure, orErrorResponse } from './key-failure.ts';
 import { keyType } from './key-types.ts';
 import { isSent } from './request-input.ts';
 import { readTextBatch } from './text-batch.ts';
@@ -37,14 +37,14 @@ function rewrap(call: Call<RewrapInput, Named>): LogicalResponse {
   const items = itemsOf(call);
   checkContexts(items);
   const key = findKey(call, params.name);
-  if (key === undefined) throw refuse('encryption key not found');
+  if (key === undefined) throw errorResponse('encryption key not found');
   const results = items.map(item => attempt(() => rewrapItem(call, key, item)));
-  if (!isSent(input.batch_input)) return singleAnswer(results);
+  if (!isSent(input.batch_input)) return singleResponse(results);
   // an internal error ends the whole batch
   const broken = results.find(result => result instanceof KeyFailure && result.internal);
-  if (broken instanceof KeyFailure) throw broken.toRefusal();
+  if (broken instanceof KeyFailure) throw broken.toErrorResponse();
   const references = items.map(item => item.reference);
-  return batchAnswer(results, references, failure => ({ error: failure.text }));
+  return batchResponse(results, references, failure => ({ error: failure.text }));
 }
 
 function itemsOf({ input, core }: Call<RewrapInput, Named>): readonly RewrapItem[] {
@@ -60,7 +60,7 @@ function itemsOf({ input, core }: Call<RewrapInput, Named>): readonly RewrapItem
       keyVersion: Number(item['key_version'] ?? 0),
     }));
   }
-  if (!input.ciphertext) throw refuse('missing ciphertext to decrypt');
+  if (!input.ciphertext) throw errorResponse('missing ciphertext to decrypt');
   return [
     {
       ...emptyItem,
@@ -104,26 +104,26 @@ function dataKey(call: Call<DataKeyInput, Named & { readonly plaintext: string }
   const badPath =
     shown || params.plaintext === 'wrapped'
       ? undefined
-      : refuse("Invalid path, must be 'plaintext' or 'wrapped'");
+      : errorResponse("Invalid path, must be 'plaintext' or 'wrapped'");
   if (badPath && openbao) throw badPath;
   for (const name of ['context', 'nonce'] as const) {
     if (!(decodeBase64(input[name] ?? '') instanceof Uint8Array)) {
-      throw refuse(`failed to base64-decode ${name}`);
+      throw errorResponse(`failed to base64-decode ${name}`);
     }
   }
   const { bits = 256 } = input;
   const badLength = ![128, 256, 512].includes(bits);
-  if (badLength && !openbao) throw refuse('invalid bit length');
+  if (badLength && !openbao) throw errorResponse('invalid bit length');
   if (badPath) throw badPath;
   const key = findKey(call, params.name);
-  if (key === undefined) throw refuse('encryption key not found');
-  if (badLength) throw refuse('invalid bit length');
-  if (input.nonce) throw refuseMulti('provided nonce not allowed for this key');
+  if (key === undefined) throw errorResponse('encryption key not found');
+  if (badLength) throw errorResponse('invalid bit length');
+  if (input.nonce) throw multiErrorResponse('provided nonce not allowed for this key');
   if (input.associated_data && !keyType(key.type).aead) {
-    throw refuse(`'associated_data' provided for non-AEAD cipher suite ${key.type}`);
+    throw errorResponse(`'associated_data' provided for non-AEAD cipher suite ${key.type}`);
   }
   const plaintext = toBase64(core.random.bytes(bits / 8));
-  const made = orRefuse(() =>
+  const made = orErrorResponse(() =>
     encryptWithKey(
       key,
       input.key_version ?? 0,

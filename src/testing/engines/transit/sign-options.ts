@@ -2,7 +2,7 @@ import { type HashAlgorithm, hashAlgorithm } from '../../endpoint/hash-algorithm
 import type { Facts } from '../../wire/flavor.ts';
 import { decodeBase64 } from '../../wire/go-base64.ts';
 import { goQuote } from '../../wire/go-quote.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import { base64OrFail, KeyFailure } from './key-failure.ts';
 import { keyType } from './key-types.ts';
 import { type SignOptions, saltAuto, saltEqualsHash } from './sign-with-key.ts';
@@ -28,7 +28,7 @@ export function signSettings(
 ): SignSettings & { readonly key: TransitKey } {
   // OpenBao 2.7 checks the key before the hash
   const early = facts.flavor === 'openbao-2.7' ? undefined : signHash(input, urlAlgorithm, facts);
-  const settings = { ...settingsOf(input), refusesEmpty: facts.flavor === 'openbao-2.7' };
+  const settings = { ...settingsOf(input), rejectsEmpty: facts.flavor === 'openbao-2.7' };
   const found = key();
   return { ...settings, hash: early ?? signHash(input, urlAlgorithm, facts), key: found };
 }
@@ -36,14 +36,14 @@ export function signSettings(
 export function signHash(input: SignInput, urlAlgorithm: string, facts: Facts): HashAlgorithm {
   const name = hashName(input, urlAlgorithm, facts);
   const hash = hashAlgorithm(name);
-  if (hash === undefined) throw refuse(`invalid hash algorithm ${goQuote(name)}`);
+  if (hash === undefined) throw errorResponse(`invalid hash algorithm ${goQuote(name)}`);
   return hash;
 }
 
-function settingsOf(input: SignInput): Omit<SignSettings, 'hash' | 'refusesEmpty'> {
+function settingsOf(input: SignInput): Omit<SignSettings, 'hash' | 'rejectsEmpty'> {
   const { marshaling_algorithm: marshaling = 'asn1' } = input;
   if (marshaling !== 'asn1' && marshaling !== 'jws') {
-    throw refuse(`invalid marshaling type ${goQuote(marshaling)}`);
+    throw errorResponse(`invalid marshaling type ${goQuote(marshaling)}`);
   }
   return {
     marshaling,
@@ -65,8 +65,9 @@ function saltLengthOf(text: string): number {
   const word = text.toLowerCase();
   if (word === 'auto') return saltAuto;
   if (word === 'hash') return saltEqualsHash;
-  if (!/^[+-]?\d+$/.test(text)) throw refuse(`salt length neither 'auto', 'hash', nor an int: ${text}`);
-  if (Number(text) < saltEqualsHash) throw refuse(`salt length is invalid: ${Number(text)}`);
+  if (!/^[+-]?\d+$/.test(text))
+    throw errorResponse(`salt length neither 'auto', 'hash', nor an int: ${text}`);
+  if (Number(text) < saltEqualsHash) throw errorResponse(`salt length is invalid: ${Number(text)}`);
   return Number(text);
 }
 
@@ -78,7 +79,7 @@ export function checkNoHash(
 ): void {
   if (key.type === 'ed25519' && facts.flavor === 'openbao-2.7') return;
   if (hash.name === 'none' && (!prehashed || algorithm !== 'pkcs1v15')) {
-    throw refuse('hash_algorithm=none requires both prehashed=true and signature_algorithm=pkcs1v15');
+    throw errorResponse('hash_algorithm=none requires both prehashed=true and signature_algorithm=pkcs1v15');
   }
 }
 
@@ -92,7 +93,7 @@ export function checkPure(key: TransitKey, { hash, prehashed }: SignSettings, fa
 }
 
 export function checkSigns(key: TransitKey, what: 'signing' | 'verification'): void {
-  if (!keyType(key.type).signing) throw refuse(`key type ${key.type} does not support ${what}`);
+  if (!keyType(key.type).signing) throw errorResponse(`key type ${key.type} does not support ${what}`);
 }
 
 export function contextOf(text: string): Uint8Array {

@@ -4,10 +4,10 @@ import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { checkName } from '../../wire/check-name.ts';
 import { vaultFlavors } from '../../wire/flavor.ts';
 import type { Json } from '../../wire/json.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { findKey } from './find-key.ts';
-import { batchAnswer, singleAnswer } from './item-results.ts';
+import { batchResponse, singleResponse } from './item-results.ts';
 import { attempt, base64OrFail, KeyFailure } from './key-failure.ts';
 import { inputFailure, isSent, replacedByPath } from './request-input.ts';
 import {
@@ -39,7 +39,7 @@ function sign(call: Call<Input, Named>, urlAlgorithm: string): LogicalResponse {
   if (input.signature_context) throw new UnsupportedByFake('signature_context of transit/sign');
   const { key, ...settings } = signSettings(input, urlAlgorithm, facts, () => {
     const found = findKey(call, params.name);
-    if (found === undefined) throw refuse('signing key not found');
+    if (found === undefined) throw errorResponse('signing key not found');
     checkSigns(found, 'signing');
     return found;
   });
@@ -64,10 +64,10 @@ function sign(call: Call<Input, Named>, urlAlgorithm: string): LogicalResponse {
     }),
   );
   const warnings = replacedByPath(call, 'urlalgorithm');
-  if (!isBatch) return { ...singleAnswer(results), warnings };
+  if (!isBatch) return { ...singleResponse(results), warnings };
   const references = items.map(item => item['reference'] ?? '');
   const failed = (failure: KeyFailure) => ({ key_version: 0, error: failure.text });
-  return { ...batchAnswer(results, references, failed), warnings };
+  return { ...batchResponse(results, references, failed), warnings };
 }
 
 const signFields = {

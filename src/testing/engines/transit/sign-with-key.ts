@@ -30,7 +30,7 @@ export interface SignOptions {
   readonly saltLength: number;
   readonly context: Uint8Array;
   /** ECDSA of an empty hash fails, because newer Go versions refuse it. */
-  readonly refusesEmpty: boolean;
+  readonly rejectsEmpty: boolean;
 }
 
 export const saltAuto = 0;
@@ -39,33 +39,33 @@ export const saltEqualsHash = -1;
 /** `vault:v1:…` and, for a derived key, its public key. Version 0 is the latest. */
 export function signWithKey(
   key: TransitKey,
-  asked: number,
+  requested: number,
   input: Uint8Array,
   options: SignOptions,
   random: Random,
 ): { readonly signature: string; readonly version: number; readonly publicKey: string | undefined } {
   failIfSoftDeleted(key, true);
-  const version = signingVersion(key, asked);
+  const version = signingVersion(key, requested);
   const { signature, publicKey } = rawSignature(key, version, input, options, random);
   const text =
     options.marshaling === 'jws' ? Buffer.from(signature).toString('base64url') : toBase64(signature);
   return { signature: `vault:v${version}:${text}`, version, publicKey };
 }
 
-function signingVersion(key: TransitKey, asked: number): number {
-  if (asked === 0) return key.latest;
-  if (asked < 0) throw new KeyFailure('requested version for signing is negative', true);
-  if (asked > key.latest) {
+function signingVersion(key: TransitKey, requested: number): number {
+  if (requested === 0) return key.latest;
+  if (requested < 0) throw new KeyFailure('requested version for signing is negative', true);
+  if (requested > key.latest) {
     throw new KeyFailure('requested version for signing is higher than the latest key version', true);
   }
-  if (asked < key.minEncryption) {
+  if (requested < key.minEncryption) {
     throw new KeyFailure(
       'requested version for signing is less than the minimum encryption key version',
       true,
     );
   }
-  if (asked < key.minDecryption) throw new KeyFailure('no such key version', true);
-  return asked;
+  if (requested < key.minDecryption) throw new KeyFailure('no such key version', true);
+  return requested;
 }
 
 function rawSignature(
@@ -84,7 +84,7 @@ function rawSignature(
     };
   }
   const hashed = hashOf(input, options);
-  if (curve && hashed.length === 0 && options.refusesEmpty) {
+  if (curve && hashed.length === 0 && options.rejectsEmpty) {
     throw new KeyFailure('ecdsa: hash cannot be empty', true);
   }
   const privateKey = createPrivateKey(versionOf(key, version).key);

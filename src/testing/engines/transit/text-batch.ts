@@ -1,6 +1,6 @@
 import type { Facts } from '../../wire/flavor.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
-import { Refusal, refuse, refuseMulti } from '../../wire/server-error.ts';
+import { ErrorResponse, errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { goPrint } from '../../wire/weak-decode.ts';
 import { goType } from './cipher-batch.ts';
@@ -18,10 +18,12 @@ export function readTextBatch(sent: Json, kind: ItemKind, facts: Facts): readonl
     const colon = facts.openbao ? '' : ':';
     const text = `failed to parse batch input: ''${colon} source data must be an array or slice, got ${kindOf(sent)}`;
     // Vault's verify checks the input first
-    throw kind === 'batchRequestVerifyItem' && !facts.openbao ? refuse(text) : refuseMulti(text);
+    throw kind === 'batchRequestVerifyItem' && !facts.openbao
+      ? errorResponse(text)
+      : multiErrorResponse(text);
   }
   const items = sent as readonly Json[];
-  if (items.length === 0) throw refuse('missing batch input to process');
+  if (items.length === 0) throw errorResponse('missing batch input to process');
   const texts: string[] = [];
   let broken = false;
   const read = items.map((item, index) => {
@@ -38,7 +40,7 @@ export function readTextBatch(sent: Json, kind: ItemKind, facts: Facts): readonl
   const lines = facts.openbao ? texts : [...texts].sort().map(text => `* ${text}`);
   const text = `failed to parse batch input: ${head} error(s)${facts.openbao ? '' : ' decoding'}:\n\n${lines.join('\n')}`;
   const worded = kind === 'batchRequestVerifyItem' && !facts.openbao && broken;
-  throw worded ? new Refusal(400, text) : refuseMulti(text);
+  throw worded ? new ErrorResponse(400, text) : multiErrorResponse(text);
 }
 
 function notAnItem(item: Json, kind: ItemKind, facts: Facts): string {

@@ -2,7 +2,7 @@ import type { Call } from '../../endpoint/engine.ts';
 import type { Storage } from '../../storage/storage.ts';
 import { goTime } from '../../wire/go-time.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import { KeyFailure } from './key-failure.ts';
 import { type KeyTypeName, keyType } from './key-types.ts';
 
@@ -145,14 +145,18 @@ function infoView({ timeMs, version }: BackupInfo): JsonObject {
 }
 
 /** The versions to export: those that may decrypt, or the requested one. */
-export function versionsAsked(key: TransitKey, asked: string): readonly (readonly [string, KeyVersion])[] {
-  if (asked === '') {
+export function requestedVersions(
+  key: TransitKey,
+  requested: string,
+): readonly (readonly [string, KeyVersion])[] {
+  if (requested === '') {
     return Object.entries(key.versions).filter(([number]) => Number(number) >= key.minDecryption);
   }
-  if (asked !== 'latest' && !/^[+-]?\d+$/.test(asked)) throw refuse('invalid key version');
-  const number = asked === 'latest' ? key.latest : Number(asked);
-  if (number < key.minDecryption) throw refuse('version for export is below minimum decryption version');
+  if (requested !== 'latest' && !/^[+-]?\d+$/.test(requested)) throw errorResponse('invalid key version');
+  const number = requested === 'latest' ? key.latest : Number(requested);
+  if (number < key.minDecryption)
+    throw errorResponse('version for export is below minimum decryption version');
   const version = key.versions[number];
-  if (version === undefined) throw refuse('version does not exist or cannot be found');
+  if (version === undefined) throw errorResponse('version does not exist or cannot be found');
   return [[String(number), version]];
 }

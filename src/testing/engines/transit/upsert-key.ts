@@ -1,7 +1,7 @@
 import type { Call } from '../../endpoint/engine.ts';
-import { type Refusal, refuse, refuseMulti } from '../../wire/server-error.ts';
+import { type ErrorResponse, errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { isUpsertOff } from './key-config.ts';
-import { orRefuse } from './key-failure.ts';
+import { orErrorResponse } from './key-failure.ts';
 import { isKeyType, type KeyTypeName, keyType } from './key-types.ts';
 import { newKey } from './new-key.ts';
 import { putKey, type TransitKey } from './transit-key.ts';
@@ -21,18 +21,20 @@ export function upsertKey(
   derived: boolean,
 ): TransitKey {
   const { type = 'aes256-gcm96', convergent_encryption: convergent = false } = input;
-  if (request.operation !== 'create') throw refuse('encryption key not found');
+  if (request.operation !== 'create') throw errorResponse('encryption key not found');
   if (convergent && !derived) {
-    throw refuse('convergent encryption requires derivation to be enabled, so context is required');
+    throw errorResponse('convergent encryption requires derivation to be enabled, so context is required');
   }
   const { facts } = core;
   if (!isUpsertType(type, facts.openbao) || !isKeyType(type, facts.flavor))
     throw unknownType(type, facts.openbao, isUpsertOff(storage));
-  if (isUpsertOff(storage)) throw refuse('encryption key not found');
+  if (isUpsertOff(storage)) throw errorResponse('encryption key not found');
   if (derived && !keyType(type).derivation) {
-    throw refuseMulti(`key derivation and convergent encryption not supported for keys of type ${type}`);
+    throw multiErrorResponse(
+      `key derivation and convergent encryption not supported for keys of type ${type}`,
+    );
   }
-  const key = orRefuse(() => newKey({ name, type, derived, convergent }, core.now(), core.random));
+  const key = orErrorResponse(() => newKey({ name, type, derived, convergent }, core.now(), core.random));
   putKey(storage, key);
   return key;
 }
@@ -43,11 +45,12 @@ function isUpsertType(type: string, openbao: boolean): type is KeyTypeName {
   );
 }
 
-function unknownType(type: string, openbao: boolean, off: boolean): Refusal {
-  if (/^ecdsa-p(256|384|521)$/.test(type)) return refuse(`key type ${type} not supported for this operation`);
+function unknownType(type: string, openbao: boolean, off: boolean): ErrorResponse {
+  if (/^ecdsa-p(256|384|521)$/.test(type))
+    return errorResponse(`key type ${type} not supported for this operation`);
   if (type === 'managed_key' && !openbao) {
-    if (off) return refuse('encryption key not found');
-    return refuseMulti('managed keys are supported within enterprise edition only');
+    if (off) return errorResponse('encryption key not found');
+    return multiErrorResponse('managed keys are supported within enterprise edition only');
   }
-  return refuse(`unknown key type ${type}`);
+  return errorResponse(`unknown key type ${type}`);
 }

@@ -2,12 +2,12 @@ import type { Call } from '../../endpoint/engine.ts';
 import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { checkName } from '../../wire/check-name.ts';
 import type { Json } from '../../wire/json.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { findKey } from './find-key.ts';
 import { hmacAlgorithm, isHmacOfKey } from './hmac-with-key.ts';
-import { batchAnswer, singleAnswer } from './item-results.ts';
-import { attempt, base64OrFail, KeyFailure, orRefuse } from './key-failure.ts';
+import { batchResponse, singleResponse } from './item-results.ts';
+import { attempt, base64OrFail, KeyFailure, orErrorResponse } from './key-failure.ts';
 import { inputFailure, isSent, replacedByPath } from './request-input.ts';
 import {
   checkNoHash,
@@ -45,10 +45,10 @@ export function verify(call: VerifyCall, urlAlgorithm: string): LogicalResponse 
   const shown = (valid: boolean) => (isBatch && openbao && kind === 'hmac' && !valid ? {} : { valid });
   const results = items.map(item => attempt(() => shown(check(item))));
   const warnings = replacedByPath(call, 'urlalgorithm');
-  if (!isBatch) return { ...singleAnswer(results), warnings };
+  if (!isBatch) return { ...singleResponse(results), warnings };
   const references = items.map(item => item['reference'] ?? '');
   const failed = (failure: KeyFailure) => ({ ...shown(false), error: failure.text });
-  return { ...batchAnswer(results, references, failed), warnings };
+  return { ...batchResponse(results, references, failed), warnings };
 }
 
 function itemsOf({ input, core }: VerifyCall): { readonly items: readonly TextItem[]; readonly kind: Kind } {
@@ -57,7 +57,7 @@ function itemsOf({ input, core }: VerifyCall): { readonly items: readonly TextIt
     const { input: text = '', context = '', signature, hmac } = input;
     if (signature !== undefined) return { items: [{ input: text, context, signature }], kind: 'signature' };
     if (hmac !== undefined) return { items: [{ input: text, context, hmac }], kind: 'hmac' };
-    throw refuse(
+    throw errorResponse(
       openbao
         ? "neither a 'signature' nor an 'hmac' were given to verify"
         : "missing one of 'signature', 'hmac' or 'cmac' arguments to verify",
@@ -68,10 +68,12 @@ function itemsOf({ input, core }: VerifyCall): { readonly items: readonly TextIt
   if (having('cmac') > 0 && !openbao) throw new UnsupportedByFake('cmac of transit/verify');
   const [signatures, hmacs] = [having('signature'), having('hmac')];
   if (signatures === 0 && hmacs === 0) {
-    throw refuse(`no batch_input elements have 'signature'${openbao ? " or 'hmac'" : ", 'hmac' or 'cmac'"}`);
+    throw errorResponse(
+      `no batch_input elements have 'signature'${openbao ? " or 'hmac'" : ", 'hmac' or 'cmac'"}`,
+    );
   }
   if (signatures > 0 && hmacs > 0) {
-    throw refuse(
+    throw errorResponse(
       openbao
         ? "elements of batch_input must all provide 'signature' or all provide 'hmac'"
         : "elements of batch_input must all provide either 'signature', 'hmac' or 'cmac'",
@@ -79,7 +81,7 @@ function itemsOf({ input, core }: VerifyCall): { readonly items: readonly TextIt
   }
   const kind = signatures > 0 ? 'signature' : 'hmac';
   if (Math.max(signatures, hmacs) < items.length) {
-    throw refuse(`some elements of batch_input are missing '${kind}'`);
+    throw errorResponse(`some elements of batch_input are missing '${kind}'`);
   }
   return { items, kind };
 }
@@ -88,7 +90,7 @@ function signatureCheck(call: VerifyCall, urlAlgorithm: string): (item: TextItem
   const { facts } = call.core;
   const { key, ...settings } = signSettings(call.input, urlAlgorithm, facts, () => {
     const found = findKey(call, call.params.name);
-    if (found === undefined) throw refuse('signature verification key not found');
+    if (found === undefined) throw errorResponse('signature verification key not found');
     checkSigns(found, facts.openbao ? 'verification' : 'signing');
     return found;
   });
@@ -106,11 +108,11 @@ function hmacCheck(call: VerifyCall, urlAlgorithm: string): (item: TextItem) => 
   const { facts } = core;
   if (facts.flavor === 'openbao-2.7') signHash(input, urlAlgorithm, facts);
   const key = findKey(call, call.params.name);
-  if (key === undefined) throw refuse('encryption key not found');
+  if (key === undefined) throw errorResponse('encryption key not found');
   const name = facts.openbao
     ? signHash(input, urlAlgorithm, facts).name
     : urlAlgorithm || (input.hash_algorithm ?? input.algorithm ?? 'sha2-256');
-  const algorithm = orRefuse(() => hmacAlgorithm(name, facts));
+  const algorithm = orErrorResponse(() => hmacAlgorithm(name, facts));
   return item => {
     if (item['input'] === undefined) throw new KeyFailure('missing input');
     return isHmacOfKey(key, item['hmac'] as string, algorithm, base64OrFail(item['input'], inputFailure));

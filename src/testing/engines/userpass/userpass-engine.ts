@@ -4,7 +4,7 @@ import type { LogicalResponse, LoginGrant } from '../../endpoint/logical-respons
 import type { TokenEntry } from '../../records/token.ts';
 import { sanitizePolicies } from '../../server/sanitize-policies.ts';
 import { checkLockout, countFailure, forgetFailures } from '../../server/user-lockout.ts';
-import { Refusal, refuse, refuseMulti } from '../../wire/server-error.ts';
+import { ErrorResponse, errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { listPage, pageFields } from '../list-page.ts';
 import { checkAddress, grantOf, limitsOf } from '../login-grant.ts';
 import { tokenFieldsOnly } from '../token-fields.ts';
@@ -26,8 +26,8 @@ import {
 function checkName({ params, core }: Call<unknown, { readonly username: string }>): void {
   if (/^\w(?:[\w.-]*\w)?$/.test(params.username)) return;
   throw core.facts.openbao
-    ? refuse('unsupported path', 404)
-    : refuse('failed to determine alias name from login request', 500);
+    ? errorResponse('unsupported path', 404)
+    : errorResponse('failed to determine alias name from login request', 500);
 }
 
 function logIn(call: Call<{ readonly password?: string }, { readonly username: string }>): LogicalResponse {
@@ -36,15 +36,15 @@ function logIn(call: Call<{ readonly password?: string }, { readonly username: s
   const username = call.params.username.toLowerCase();
   checkLockout(call, username);
   if (!input.password) {
-    if (core.facts.openbao) throw new Refusal(500, 'missing password');
+    if (core.facts.openbao) throw new ErrorResponse(500, 'missing password');
     countFailure(call, username);
-    throw refuse('invalid credentials');
+    throw errorResponse('invalid credentials');
   }
   const user = readUser(storage, username);
-  if (user === undefined) throw refuse('invalid username or password');
+  if (user === undefined) throw errorResponse('invalid username or password');
   if (!isPassword(user, input.password)) {
     countFailure(call, username);
-    throw refuse('invalid username or password');
+    throw errorResponse('invalid username or password');
   }
   checkAddress(call, user);
   forgetFailures(call, username);
@@ -68,13 +68,13 @@ function renewed(
   core: Call['core'],
 ): Partial<LoginGrant> | undefined {
   const user = readUser(storage, String(entry.internal?.['username'] ?? ''));
-  if (user === undefined) throw new Refusal(204, null);
+  if (user === undefined) throw new ErrorResponse(204, null);
   const held = entry.policies.filter(policy => policy !== 'default');
   const granted = core.facts.openbao
     ? [...new Set(user.token_policies)].filter(policy => policy !== 'default').sort()
     : sanitizePolicies(user.token_policies).filter(policy => policy !== 'default');
   if (held.join('\n') !== granted.join('\n')) {
-    throw refuseMulti('failed to renew entry: policies have changed, not renewing');
+    throw multiErrorResponse('failed to renew entry: policies have changed, not renewing');
   }
   return limitsOf(user);
 }
@@ -134,7 +134,7 @@ const routes = endpoints({
     unauthenticated: true,
     run(call) {
       checkName(call);
-      throw refuse('unsupported operation', 405);
+      throw errorResponse('unsupported operation', 405);
     },
   },
 });

@@ -4,7 +4,7 @@ import type { FieldValue } from '../../endpoint/fields.ts';
 import type { Storage } from '../../storage/storage.ts';
 import type { Facts } from '../../wire/flavor.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { refuse, refuseMulti } from '../../wire/server-error.ts';
+import { errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import {
   addressesOf,
@@ -65,7 +65,7 @@ export function isPassword(user: User, password: string): boolean {
 
 export function knownUser(storage: Storage, name: string): User {
   const user = readUser(storage, name);
-  if (user === undefined) throw refuseMulti('username does not exist');
+  if (user === undefined) throw multiErrorResponse('username does not exist');
   return user;
 }
 
@@ -78,27 +78,27 @@ export function newPassword({ input, core }: Call<UserInput>): string {
   const { openbao } = core.facts;
   const { password = '', password_hash: hash = '' } = input;
   if (password === '' && hash === '') {
-    throw refuse(
+    throw errorResponse(
       openbao
         ? 'must provide either password or password_hash'
         : '"password" or "password_hash" must be supplied',
     );
   }
   if (password !== '' && hash !== '') {
-    throw refuse(
+    throw errorResponse(
       openbao
         ? 'only one of password or password_hash may be provided'
         : '"password" and "password_hash" cannot be supplied together',
     );
   }
-  if (Buffer.byteLength(password) > 72) throw refuseMulti('bcrypt: password length exceeds 72 bytes');
+  if (Buffer.byteLength(password) > 72) throw multiErrorResponse('bcrypt: password length exceeds 72 bytes');
   if (hash === '') return hashPassword(password);
   if (/^\$2[aby]?\$\d\d\$[./A-Za-z0-9]{53}$/.test(hash)) {
     throw new UnsupportedByFake('a userpass password_hash');
   }
   throw openbao
-    ? refuse('password_hash is not a valid bcrypt hash')
-    : refuseMulti('password hash has incorrect length');
+    ? errorResponse('password_hash is not a valid bcrypt hash')
+    : multiErrorResponse('password hash has incorrect length');
 }
 
 export function writeUser(call: Call<UserInput>, name: string): void {

@@ -5,7 +5,7 @@ import type { FakeNode } from '../../cluster/world.ts';
 import { pgp } from '../../pgp/pgp.ts';
 import { openByShares, wrongRecoveryKey } from '../../storage/recover-root-key.ts';
 import { DroppedConnection } from '../../wire/dropped-connection.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import { keyLengthProblem, readKeyPart } from './key-share.ts';
 import { encryptTexts, readPgpKeys } from './pgp-shares.ts';
 
@@ -18,15 +18,15 @@ export function startGenerateRoot(node: FakeNode, otp: string, pgpKey: string): 
   const { facts, state, world } = node;
   const { random } = world;
   if (otp !== '' && Buffer.byteLength(otp) !== otpLength(node)) {
-    throw refuse(facts.openbao ? 'OTP string has incorrect length' : 'OTP string is wrong length');
+    throw errorResponse(facts.openbao ? 'OTP string has incorrect length' : 'OTP string is wrong length');
   }
   const pgpKeys = otp === '' && pgpKey !== '' ? [pgpKey] : [];
   if (pgpKeys.length > 0) {
     const problem = pgp.get().pgpKeysProblem(pgpKeys);
-    if (problem !== undefined) throw refuse(`error parsing PGP key: ${problem}`);
+    if (problem !== undefined) throw errorResponse(`error parsing PGP key: ${problem}`);
   }
   if (state.generateRoot !== undefined) {
-    throw refuse(`root generation already in progress${facts.openbao ? ' for this namespace' : ''}`);
+    throw errorResponse(`root generation already in progress${facts.openbao ? ' for this namespace' : ''}`);
   }
   const made = otp === '' && pgpKeys.length === 0 ? random.base62(otpLength(node)) : '';
   state.generateRoot = { nonce: random.uuid(), otp: made || otp, pgp: readPgpKeys(pgpKeys), parts: [] };
@@ -49,16 +49,16 @@ export function addGenerateRootPart(node: FakeNode, key: string, nonce: string):
   const { state } = node;
   const part = readKeyPart(key);
   const tooShort = keyLengthProblem(part);
-  if (tooShort !== undefined) throw refuse(`invalid key: ${tooShort}`);
+  if (tooShort !== undefined) throw errorResponse(`invalid key: ${tooShort}`);
   const attempt = state.generateRoot;
-  if (attempt === undefined) throw refuse('no root generation in progress');
+  if (attempt === undefined) throw errorResponse('no root generation in progress');
   if (nonce !== attempt.nonce) {
-    throw refuse(
+    throw errorResponse(
       `incorrect nonce supplied; nonce for this root generation operation is ${JSON.stringify(attempt.nonce)}`,
     );
   }
   if (attempt.parts.some(known => sameBytes(known, part))) {
-    throw refuse('given key has already been provided during this generation operation');
+    throw errorResponse('given key has already been provided during this generation operation');
   }
   const pgpFingerprint = pgpFingerprintOf(attempt);
   const parts = [...attempt.parts, part];
@@ -76,23 +76,23 @@ export function addGenerateRootPart(node: FakeNode, key: string, nonce: string):
 
 function checkShares(node: FakeNode, parts: readonly Uint8Array[], threshold: number): void {
   const { group, world } = node;
-  if (group === undefined) throw refuse('Vault is sealed', 503);
+  if (group === undefined) throw errorResponse('Vault is sealed', 503);
   const opened = openByShares(group.store, parts, threshold, kmsKeyOfData(node));
   if (!('problem' in opened)) return;
   const { problem } = opened;
-  if (problem.kind === 'combine') throw refuse(`failed to compute root key: ${problem.text}`);
+  if (problem.kind === 'combine') throw errorResponse(`failed to compute root key: ${problem.text}`);
   const start = 'root generation aborted: unable to authenticate: ';
   if (problem.kind === 'wrong-recovery-key')
-    throw refuse(`${start}recovery key verification failed: ${wrongRecoveryKey}`);
+    throw errorResponse(`${start}recovery key verification failed: ${wrongRecoveryKey}`);
   if (problem.kind === 'key-size') {
-    throw refuse(
+    throw errorResponse(
       `${start}invalid key: failed to setup unseal key: crypto/aes: invalid key size ${problem.bytes}`,
     );
   }
   const seal = world.facts.openbao
     ? ''
     : 'error decrypting seal wrapped value\nerror decrypting using seal shamir: ';
-  throw refuse(
+  throw errorResponse(
     `${start}unable to retrieve stored keys: invalid key: failed to decrypt keys from storage: ${seal}cipher: message authentication failed`,
   );
 }

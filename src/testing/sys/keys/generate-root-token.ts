@@ -4,7 +4,7 @@ import { endpoints } from '../../endpoint/endpoints.ts';
 import type { RouteTable } from '../../endpoint/engine.ts';
 import type { Covering } from '../../endpoint/route-coverage.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { Refusal, refuse, refuseMulti } from '../../wire/server-error.ts';
+import { ErrorResponse, errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import {
   addGenerateRootPart,
   exclusiveOr,
@@ -48,8 +48,8 @@ const routes = endpoints({
     run(call) {
       const node = nodeOf(call);
       const { key = '', nonce = '' } = call.input;
-      if (nonce === '') throw refuse('nonce is required');
-      if (key === '') throw refuse('key is required');
+      if (nonce === '') throw errorResponse('nonce is required');
+      if (key === '') throw errorResponse('key is required');
       const step = addPart(node, key, nonce);
       return {
         data: {
@@ -82,7 +82,7 @@ function addPart(node: FakeNode, key: string, nonce: string): GenerateRootStep {
   try {
     return addGenerateRootPart(node, key, nonce);
   } catch (error) {
-    if (error instanceof Refusal && error.text !== null) throw refuseMulti(error.text);
+    if (error instanceof ErrorResponse && error.text !== null) throw multiErrorResponse(error.text);
     throw error;
   }
 }
@@ -103,19 +103,22 @@ function status(node: FakeNode, otp: string): JsonObject {
 function decodeToken(encoded: string, otp: string, openbao: boolean): string {
   const status = openbao ? 400 : 500;
   if (openbao && (encoded === '' || otp === '')) {
-    throw refuse("provided 'encoded_token' or 'otp' is empty");
+    throw errorResponse("provided 'encoded_token' or 'otp' is empty");
   }
   const bad = badBase64At(encoded);
   if (bad !== undefined) {
-    throw refuse(`error decoding base64'd token: illegal base64 data at input byte ${bad}`, status);
+    throw errorResponse(`error decoding base64'd token: illegal base64 data at input byte ${bad}`, status);
   }
   const token = Buffer.from(encoded, 'base64');
   const key = Buffer.from(otp);
   const start = 'error xoring token: ';
-  if (token.length === 0) throw refuse(`${start}decoded first base64 value is nil or empty`, status);
-  if (key.length === 0) throw refuse(`${start}decoded second base64 value is nil or empty`, status);
+  if (token.length === 0) throw errorResponse(`${start}decoded first base64 value is nil or empty`, status);
+  if (key.length === 0) throw errorResponse(`${start}decoded second base64 value is nil or empty`, status);
   if (token.length !== key.length) {
-    throw refuse(`${start}length of byte slices is not equivalent: ${token.length} != ${key.length}`, status);
+    throw errorResponse(
+      `${start}length of byte slices is not equivalent: ${token.length} != ${key.length}`,
+      status,
+    );
   }
   return Buffer.from(exclusiveOr(token, key)).toString();
 }

@@ -5,7 +5,7 @@ import { struct } from '../../wire/go-json-write.ts';
 import type { WireRequest, WireResponse } from '../../wire/message.ts';
 import { parseRawBody } from '../../wire/parse-body.ts';
 import { emptyReply, errorsReply, jsonReply } from '../../wire/reply.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import {
   addGenerateRootPart,
   otpLength,
@@ -43,7 +43,7 @@ const update: Handler = (node, wire) => {
     node.facts,
   );
   const key = (body['key'] ?? '') as string;
-  if (key === '') throw refuse("'key' must be specified in request body as JSON");
+  if (key === '') throw errorResponse("'key' must be specified in request body as JSON");
   const step = addGenerateRootPart(node, key, (body['nonce'] ?? '') as string);
   return jsonReply(
     200,
@@ -81,9 +81,9 @@ export const generateRootHandlers: Readonly<Record<string, Readonly<Record<strin
 
 function active(handler: Handler): Handler {
   return (node, wire) => {
-    if (!node.initialized || node.state.sealed) throw refuse('Vault is sealed', 503);
+    if (!node.initialized || node.state.sealed) throw errorResponse('Vault is sealed', 503);
     if (wire.method === 'PATCH' && (wire.headers['content-type'] ?? '') === '') {
-      throw refuse('mime: no media type');
+      throw errorResponse('mime: no media type');
     }
     return onActive(node, wire, handler);
   };

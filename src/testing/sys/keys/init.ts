@@ -7,10 +7,10 @@ import { struct } from '../../wire/go-json-write.ts';
 import type { WireRequest, WireResponse } from '../../wire/message.ts';
 import { parseRawBody } from '../../wire/parse-body.ts';
 import { jsonReply } from '../../wire/reply.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { checkShareConfig } from './check-share-config.ts';
-import { encryptTexts, giveOut, readPgpKeys } from './pgp-shares.ts';
+import { encodeShares, encryptTexts, readPgpKeys } from './pgp-shares.ts';
 
 const unsealFields = ['secret_shares', 'secret_threshold', 'pgp_keys'] as const;
 const recoveryFields = ['recovery_shares', 'recovery_threshold', 'recovery_pgp_keys'] as const;
@@ -40,7 +40,7 @@ export function putInit(node: FakeNode, wire: WireRequest): WireResponse {
   const [sharesField, thresholdField, pgpField] = unsealsItself ? recoveryFields : unsealFields;
   const misplaced = (unsealsItself ? unsealFields : recoveryFields).filter(name => given(body[name]));
   if (misplaced.length > 0) {
-    throw refuse(
+    throw errorResponse(
       `parameters ${misplaced.join(',')} not applicable to seal type ${node.state.configured.seal.type}`,
     );
   }
@@ -50,14 +50,14 @@ export function putInit(node: FakeNode, wire: WireRequest): WireResponse {
     pgpKeys: (body[pgpField] ?? []) as readonly string[],
   };
   if (!facts.openbao && config.pgpKeys.length > 0 && config.pgpKeys.length !== config.shares) {
-    throw refuse('incorrect number of PGP keys');
+    throw errorResponse('incorrect number of PGP keys');
   }
   if (unsealsItself && facts.openbao && config.shares === 0)
     throw new UnsupportedByFake('PUT /sys/init without recovery shares');
   const problem = checkShareConfig(config);
   if (problem !== undefined)
-    throw refuse(`invalid ${unsealsItself ? 'recovery' : 'seal'} configuration: ${problem}`);
-  if (node.initialized) throw refuse('Vault is already initialized');
+    throw errorResponse(`invalid ${unsealsItself ? 'recovery' : 'seal'} configuration: ${problem}`);
+  if (node.initialized) throw errorResponse('Vault is already initialized');
   const rootKey = (body['root_token_pgp_key'] ?? '') as string;
   // loaded before anything is written
   if (rootKey !== '') pgp.get();
@@ -65,8 +65,8 @@ export function putInit(node: FakeNode, wire: WireRequest): WireResponse {
   const { shares, rootToken } = initialize(node, config);
   // a bad key is found after everything was written: the shares are lost
   const shownToken = rootKey === '' ? rootToken : encryptedToken(node, rootToken, rootKey);
-  const out = giveOut(node, shares, readPgpKeys(config.pgpKeys));
-  if ('problem' in out) throw refuse(out.problem);
+  const out = encodeShares(node, shares, readPgpKeys(config.pgpKeys));
+  if ('problem' in out) throw errorResponse(out.problem);
   unsealItself(node);
   const [hex, base64] = [out.shares.map(toHex), out.shares.map(toBase64)];
   return jsonReply(
@@ -86,21 +86,21 @@ export function putInit(node: FakeNode, wire: WireRequest): WireResponse {
  */
 function begin({ state, world }: FakeNode, pgpKeys: readonly string[]): void {
   if (state.raftBegun) {
-    throw refuse(
+    throw errorResponse(
       'could not bootstrap clustered storage: error bootstrapping cluster: cluster already has state',
     );
   }
   const problem = pgpKeys.length === 0 ? undefined : pgp.get().encryptionProblem(pgpKeys, world.clock.now());
   if (problem === undefined) return;
   state.raftBegun = world.storageType === 'raft';
-  throw refuse(problem);
+  throw errorResponse(problem);
 }
 
 function encryptedToken(node: FakeNode, token: string, key: string): string {
   const problem = pgp.get().pgpKeysProblem([key]);
-  if (problem !== undefined) throw refuse(problem);
+  if (problem !== undefined) throw errorResponse(problem);
   const made = encryptTexts(node, [token], { keys: [key], fingerprints: [] });
-  if ('problem' in made) throw refuse(made.problem);
+  if ('problem' in made) throw errorResponse(made.problem);
   return toBase64(made.shares[0] as Uint8Array);
 }
 

@@ -1,10 +1,10 @@
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import { decodeKeyPart } from './unseal.ts';
 
 /** Decodes a share that was sent to a rekey or a root token generation. Throws the server's refusal. */
 export function readKeyPart(text: string): Uint8Array {
   const part = decodeKeyPart(text);
-  if (part === undefined) throw refuse("'key' must be a valid hex or base64 string");
+  if (part === undefined) throw errorResponse("'key' must be a valid hex or base64 string");
   return part;
 }
 

@@ -9,7 +9,7 @@ export function readPgpKeys(keys: readonly string[]): PgpKeys | undefined {
 }
 
 /** The shares as they are handed out: plain, or in hex in a message to each PGP key. */
-export function giveOut(
+export function encodeShares(
   node: FakeNode,
   shares: readonly Uint8Array[],
   keys: PgpKeys | undefined,

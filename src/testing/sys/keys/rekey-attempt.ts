@@ -4,7 +4,7 @@ import { kmsKeyOfData } from '../../cluster/seal-migration.ts';
 import type { FakeNode } from '../../cluster/world.ts';
 import { combineParts, type SealConfig, splitKey } from '../../storage/barrier.ts';
 import { openByShares, type ShareProblem } from '../../storage/recover-root-key.ts';
-import { giveOut, readPgpKeys } from './pgp-shares.ts';
+import { encodeShares, readPgpKeys } from './pgp-shares.ts';
 import { putBackup } from './rekey-backup.ts';
 
 export interface RekeyOptions extends SealConfig {
@@ -64,7 +64,7 @@ export function addRekeyPart(node: FakeNode, attempt: RekeyAttempt, part: Uint8A
   }
   const { random } = world;
   const unsealKey = random.bytes(32);
-  const made = giveOut(node, splitKey(unsealKey, attempt.config, random), attempt.pgp);
+  const made = encodeShares(node, splitKey(unsealKey, attempt.config, random), attempt.pgp);
   if ('problem' in made) {
     state.rekey = { ...attempt, parts: [] };
     return { kind: 'pgp-problem', text: made.problem };
@@ -93,10 +93,10 @@ export function addVerificationPart(
   attempt: RekeyAttempt,
   verification: RekeyVerification,
   part: Uint8Array,
-  options: { readonly refusesDuplicates: boolean },
+  options: { readonly rejectsDuplicates: boolean },
 ): VerifyStep {
   const { state } = node;
-  if (options.refusesDuplicates && verification.parts.some(known => sameBytes(known, part))) {
+  if (options.rejectsDuplicates && verification.parts.some(known => sameBytes(known, part))) {
     return { kind: 'duplicate' };
   }
   const parts = [...verification.parts, part];

@@ -3,7 +3,7 @@ import type { PgpKeys } from '../../cluster/key-ceremony.ts';
 import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import type { Storage } from '../../storage/storage.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 
 type Backup = {
   readonly nonce: string;
@@ -32,7 +32,7 @@ export function putBackup(
 
 export function readBackup(store: Storage, kind: Kind = 'unseal'): LogicalResponse {
   const backup = store.get<Backup>(backupKey(kind));
-  if (backup === undefined) throw refuse('no backed-up keys found');
+  if (backup === undefined) throw errorResponse('no backed-up keys found');
   const { nonce, keys } = backup;
   const inBase64 = Object.entries(keys).map(([name, own]) => [
     name,

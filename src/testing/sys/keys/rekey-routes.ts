@@ -3,7 +3,7 @@ import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, Endpoint, RouteTable } from '../../endpoint/engine.ts';
 import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import type { Covering } from '../../endpoint/route-coverage.ts';
-import { refuse, refuseMulti } from '../../wire/server-error.ts';
+import { errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { deleteBackup, readBackup } from './rekey-backup.ts';
 
 const onlyOpenbao = ['openbao-2.7', 'openbao-2.6'] as const;
@@ -28,19 +28,19 @@ const backupRoutes = endpoints({
 
 /** The parts of a rekey that need a token: backups, and on OpenBao the disabled paths. */
 export const rekeyRoutes: RouteTable = {
-  ...closed('/sys/rekey/init', () => refuse('unsupported operation', 405)),
-  ...closed('/sys/rekey/update', () => refuse('unsupported operation', 405)),
-  ...closed('/sys/rekey/verify', () => refuse('unsupported operation', 405)),
-  ...closed('/sys/rekey-recovery-key/init', () => refuse('unsupported path', 404)),
-  ...closed('/sys/rekey-recovery-key/update', () => refuse('unsupported path', 404)),
-  ...closed('/sys/rekey-recovery-key/verify', () => refuse('unsupported path', 404)),
-  ...closed('/sys/generate-root/attempt', () => refuse('unsupported operation', 405)),
-  ...closed('/sys/generate-root/update', () => refuse('unsupported operation', 405)),
+  ...closed('/sys/rekey/init', () => errorResponse('unsupported operation', 405)),
+  ...closed('/sys/rekey/update', () => errorResponse('unsupported operation', 405)),
+  ...closed('/sys/rekey/verify', () => errorResponse('unsupported operation', 405)),
+  ...closed('/sys/rekey-recovery-key/init', () => errorResponse('unsupported path', 404)),
+  ...closed('/sys/rekey-recovery-key/update', () => errorResponse('unsupported path', 404)),
+  ...closed('/sys/rekey-recovery-key/verify', () => errorResponse('unsupported path', 404)),
+  ...closed('/sys/generate-root/attempt', () => errorResponse('unsupported operation', 405)),
+  ...closed('/sys/generate-root/update', () => errorResponse('unsupported operation', 405)),
   ...backupRoutes,
 };
 
 /** A disabled path of OpenBao. It needs no token. */
-function closed(path: string, refusal: () => unknown): Record<string, Endpoint> {
+function closed(path: string, createError: () => unknown): Record<string, Endpoint> {
   const endpoint: Endpoint = {
     fields: {},
     unauthenticated: true,
@@ -49,7 +49,7 @@ function closed(path: string, refusal: () => unknown): Record<string, Endpoint> 
     only: onlyOpenbao,
     exists: undefined,
     run() {
-      throw refusal();
+      throw createError();
     },
   };
   return Object.fromEntries(
@@ -62,11 +62,11 @@ function readBackupAsBefore(call: Pick<Call, 'core'>): LogicalResponse {
   const { store, facts } = coreOf(call);
   const backup = readBackup(store);
   if (facts.flavor !== 'openbao-2.6') return backup;
-  throw refuseMulti(
+  throw multiErrorResponse(
     "unable to look up backed-up keys: error decoding backup keys: invalid character '\\x00' looking for beginning of value",
   );
 }
 
 function noOperation(): never {
-  throw refuseMulti('unsupported operation', 405);
+  throw multiErrorResponse('unsupported operation', 405);
 }

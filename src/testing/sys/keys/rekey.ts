@@ -9,7 +9,7 @@ import type { JsonObject } from '../../wire/json.ts';
 import type { WireRequest, WireResponse } from '../../wire/message.ts';
 import { parseRawBody } from '../../wire/parse-body.ts';
 import { emptyReply, jsonReply } from '../../wire/reply.ts';
-import { refuse, refuseMulti } from '../../wire/server-error.ts';
+import { errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { checkShareConfig } from './check-share-config.ts';
 import { keyLengthProblem, readKeyPart } from './key-share.ts';
@@ -42,13 +42,14 @@ const putRekey: Handler = (node, wire) => {
   const pgpKeys = (body['pgp_keys'] ?? []) as readonly string[];
   const backup = body['backup'] === true;
   if (backup && pgpKeys.length === 0) {
-    throw refuse('cannot request a backup of the new keys without providing PGP keys for encryption');
+    throw errorResponse('cannot request a backup of the new keys without providing PGP keys for encryption');
   }
-  if (pgpKeys.length > 0 && pgpKeys.length !== shares) throw refuse('incorrect number of PGP keys for rekey');
-  if (threshold > shares) throw refuse('provided threshold greater than the total shares');
+  if (pgpKeys.length > 0 && pgpKeys.length !== shares)
+    throw errorResponse('incorrect number of PGP keys for rekey');
+  if (threshold > shares) throw errorResponse('provided threshold greater than the total shares');
   const problem = checkShareConfig({ shares, threshold, pgpKeys });
-  if (problem !== undefined) throw refuse(`invalid rekey seal configuration: ${problem}`, 500);
-  if (node.state.rekey !== undefined) throw refuse('rekey already in progress');
+  if (problem !== undefined) throw errorResponse(`invalid rekey seal configuration: ${problem}`, 500);
+  if (node.state.rekey !== undefined) throw errorResponse('rekey already in progress');
   const verificationRequired = body['require_verification'] === true;
   startRekey(node, { shares, threshold, backup, pgpKeys, verificationRequired });
   return getRekey(node, wire);
@@ -61,8 +62,8 @@ const deleteRekey: Handler = (node, wire) => {
   const isYoung = rekey !== undefined && world.clock.now() - rekey.startedMs < nonceNeededMs;
   if (isYoung && body['nonce'] !== rekey.nonce)
     throw node.facts.vault2
-      ? refuseMulti('failed to cancel rekey: invalid request', 400)
-      : refuse('invalid request');
+      ? multiErrorResponse('failed to cancel rekey: invalid request', 400)
+      : errorResponse('invalid request');
   state.rekey = undefined;
   return emptyReply(204);
 };
@@ -71,25 +72,25 @@ const updateRekey: Handler = (node, wire) => {
   const { part, nonce } = readPart(node, wire, 'RekeyUpdateRequest');
   const attempt = node.state.rekey;
   if (attempt === undefined)
-    throw refuse(`no ${node.unsealsItself ? 'recovery' : 'barrier'} rekey in progress`);
+    throw errorResponse(`no ${node.unsealsItself ? 'recovery' : 'barrier'} rekey in progress`);
   if (attempt.verification !== undefined) {
-    throw refuse(
+    throw errorResponse(
       `rekey operation already finished; verification must be performed; nonce for the verification operation is ${JSON.stringify(attempt.verification.nonce)}`,
     );
   }
   if (nonce !== attempt.nonce) {
-    throw refuse(
+    throw errorResponse(
       `incorrect nonce supplied; nonce for this rekey operation is ${JSON.stringify(attempt.nonce)}`,
     );
   }
   const step = addRekeyPart(node, attempt, part);
   switch (step.kind) {
     case 'duplicate':
-      throw refuse('given key has already been provided during this generation operation');
+      throw errorResponse('given key has already been provided during this generation operation');
     case 'problem':
-      throw refuse(problemText(step.problem), step.problem.kind === 'wrong-recovery-key' ? 400 : 500);
+      throw errorResponse(problemText(step.problem), step.problem.kind === 'wrong-recovery-key' ? 400 : 500);
     case 'pgp-problem':
-      throw refuse(`failed to encrypt shares: ${step.text}`, 500);
+      throw errorResponse(`failed to encrypt shares: ${step.text}`, 500);
     case 'more':
       return getRekey(node, wire);
     case 'shares':
@@ -111,7 +112,7 @@ const updateRekey: Handler = (node, wire) => {
 
 const getVerify: Handler = node => {
   const attempt = node.state.rekey;
-  if (attempt === undefined) throw refuse('no rekey configuration found');
+  if (attempt === undefined) throw errorResponse('no rekey configuration found');
   return jsonReply(200, verifyStatus(attempt));
 };
 
@@ -124,22 +125,22 @@ const deleteVerify: Handler = (node, wire) => {
 const putVerify: Handler = (node, wire) => {
   const { part, nonce } = readPart(node, wire, 'RekeyVerificationUpdateRequest');
   const attempt = node.state.rekey;
-  if (attempt === undefined) throw refuse('no rekey in progress');
+  if (attempt === undefined) throw errorResponse('no rekey in progress');
   const { verification } = attempt;
-  if (verification === undefined) throw refuse('no rekey verification in progress');
+  if (verification === undefined) throw errorResponse('no rekey verification in progress');
   if (nonce !== verification.nonce) {
-    throw refuse(
+    throw errorResponse(
       `incorrect nonce supplied; nonce for this verify operation is ${JSON.stringify(verification.nonce)}`,
     );
   }
-  const step = addVerificationPart(node, attempt, verification, part, { refusesDuplicates: true });
+  const step = addVerificationPart(node, attempt, verification, part, { rejectsDuplicates: true });
   switch (step.kind) {
     case 'duplicate':
-      throw refuse('given key has already been provided during this verify operation');
+      throw errorResponse('given key has already been provided during this verify operation');
     case 'combine':
-      throw refuse(`failed to compute key for verification: ${step.text}`, 500);
+      throw errorResponse(`failed to compute key for verification: ${step.text}`, 500);
     case 'wrong-key':
-      throw refuse('rekey verification failed; incorrect key shares supplied');
+      throw errorResponse('rekey verification failed; incorrect key shares supplied');
     case 'more':
       return getVerify(node, wire);
     case 'done':
@@ -148,12 +149,12 @@ const putVerify: Handler = (node, wire) => {
 };
 
 const noRecoveryKeys: Handler = () => {
-  throw refuse('recovery rekeying not supported');
+  throw errorResponse('recovery rekeying not supported');
 };
 
 const updateRecoveryRekey: Handler = (node, wire) => {
   readPart(node, wire, 'RekeyUpdateRequest');
-  throw refuse('failed to fetch existing recovery config: recovery not supported', 500);
+  throw errorResponse('failed to fetch existing recovery config: recovery not supported', 500);
 };
 
 /** The routes of the contract that this table implements. */
@@ -198,7 +199,7 @@ function unsupported(): never {
 function active(withShamir: Handler, withAutoUnseal: Handler = unsupported): Handler {
   return (node, wire) => {
     if (!node.initialized || node.state.sealed) {
-      throw refuse(node.world.storageType === 'raft' ? 'Vault is sealed' : 'node is not active', 503);
+      throw errorResponse(node.world.storageType === 'raft' ? 'Vault is sealed' : 'node is not active', 503);
     }
     return onActive(node, wire, node.unsealsItself ? withAutoUnseal : withShamir);
   };
@@ -211,10 +212,10 @@ function readPart(
 ): { readonly part: Uint8Array; readonly nonce: string } {
   const body = parseRawBody(wire.body, type, { key: 'string', nonce: 'string' }, node.facts);
   const text = (body['key'] ?? '') as string;
-  if (text === '') throw refuse("'key' must be specified in request body as JSON");
+  if (text === '') throw errorResponse("'key' must be specified in request body as JSON");
   const part = readKeyPart(text);
   const problem = keyLengthProblem(part);
-  if (problem !== undefined) throw refuse(problem);
+  if (problem !== undefined) throw errorResponse(problem);
   return { part, nonce: (body['nonce'] ?? '') as string };
 }
 

@@ -10,7 +10,7 @@ import type { Covering } from '../../endpoint/route-coverage.ts';
 import { type ShareProblem, wrongRecoveryKey } from '../../storage/recover-root-key.ts';
 import type { Facts, FakeFlavor } from '../../wire/flavor.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { checkShareConfig } from './check-share-config.ts';
 import { readKeyPart } from './key-share.ts';
@@ -60,9 +60,9 @@ const routes = endpoints({
       const shares = input.secret_shares ?? 0;
       const threshold = input.secret_threshold ?? 0;
       const pgpKeys = input.pgp_keys ?? [];
-      if (node.state.rekey !== undefined) throw refuse('rotation already in progress');
+      if (node.state.rekey !== undefined) throw errorResponse('rotation already in progress');
       const problem = checkShareConfig({ shares, threshold, pgpKeys });
-      if (problem !== undefined) throw refuse(configProblem(problem, node.facts));
+      if (problem !== undefined) throw errorResponse(configProblem(problem, node.facts));
       const verificationRequired = input.require_verification ?? false;
       startRekey(node, {
         shares,
@@ -115,14 +115,14 @@ const routes = endpoints({
     fields: {},
     only,
     run() {
-      throw refuse('unable to look up config: %!w(*errors.errorString=&{recovery not supported})');
+      throw errorResponse('unable to look up config: %!w(*errors.errorString=&{recovery not supported})');
     },
   },
   'POST /sys/rotate/recovery/init': {
     fields: initFields,
     only,
     run() {
-      throw refuse('recovery keys not supported');
+      throw errorResponse('recovery keys not supported');
     },
   },
   'DELETE /sys/rotate/recovery/init': { fields: {}, only, run: () => undefined },
@@ -131,7 +131,9 @@ const routes = endpoints({
     only,
     run(call) {
       readPart(call.input);
-      throw refuse('failed to fetch existing config: %!w(*errors.errorString=&{recovery not supported})');
+      throw errorResponse(
+        'failed to fetch existing config: %!w(*errors.errorString=&{recovery not supported})',
+      );
     },
   },
   'GET /sys/rotate/recovery/verify': { fields: {}, only, run: noConfiguration },
@@ -140,7 +142,7 @@ const routes = endpoints({
     only,
     run(call) {
       readPart(call.input);
-      throw refuse('no rotation in progress');
+      throw errorResponse('no rotation in progress');
     },
   },
   'DELETE /sys/rotate/recovery/verify': { fields: {}, only, run: noConfiguration },
@@ -183,32 +185,32 @@ interface Part {
 
 function readPart(input: Call<{ readonly key?: string; readonly nonce?: string }>['input']): Part {
   const { key = '', nonce = '' } = input;
-  if (key === '') throw refuse("missing required field 'key'");
-  if (nonce === '') throw refuse("missing required field 'nonce'");
+  if (key === '') throw errorResponse("missing required field 'key'");
+  if (nonce === '') throw errorResponse("missing required field 'nonce'");
   // any length counts as a share if it can be decoded
   return { part: readKeyPart(key), nonce };
 }
 
 function update(node: FakeNode, { part, nonce }: Part): JsonObject {
   const attempt = node.state.rekey;
-  if (attempt === undefined) throw refuse('no rotation in progress');
+  if (attempt === undefined) throw errorResponse('no rotation in progress');
   if (attempt.verification !== undefined) {
-    throw refuse(
+    throw errorResponse(
       `rotation already finished; verification must be performed; nonce for the verification operation is ${JSON.stringify(attempt.verification.nonce)}`,
     );
   }
   if (nonce !== attempt.nonce) {
-    throw refuse(`incorrect nonce supplied; nonce for rotation is ${JSON.stringify(attempt.nonce)}`);
+    throw errorResponse(`incorrect nonce supplied; nonce for rotation is ${JSON.stringify(attempt.nonce)}`);
   }
   if (!node.isActive && isLastPart(node, attempt)) throw new ForwardToActive();
   const step = addRekeyPart(node, attempt, part);
   switch (step.kind) {
     case 'duplicate':
-      throw refuse('given key has already been provided during this rotation');
+      throw errorResponse('given key has already been provided during this rotation');
     case 'problem':
-      throw refuse(problemText(step.problem));
+      throw errorResponse(problemText(step.problem));
     case 'pgp-problem':
-      throw refuse(`failed to encrypt shares: ${step.text}`);
+      throw errorResponse(`failed to encrypt shares: ${step.text}`);
     case 'more':
       return status(node);
     case 'shares':
@@ -227,20 +229,20 @@ function update(node: FakeNode, { part, nonce }: Part): JsonObject {
 
 function verify(node: FakeNode, { part, nonce }: Part): JsonObject {
   const attempt = node.state.rekey;
-  if (attempt === undefined) throw refuse('no rotation in progress');
+  if (attempt === undefined) throw errorResponse('no rotation in progress');
   const { verification } = attempt;
-  if (verification === undefined) throw refuse('no rotation verification in progress');
+  if (verification === undefined) throw errorResponse('no rotation verification in progress');
   if (nonce !== verification.nonce) {
-    throw refuse(
+    throw errorResponse(
       `incorrect nonce supplied; nonce for this verify operation is ${JSON.stringify(verification.nonce)}`,
     );
   }
-  const step = addVerificationPart(node, attempt, verification, part, { refusesDuplicates: false });
+  const step = addVerificationPart(node, attempt, verification, part, { rejectsDuplicates: false });
   switch (step.kind) {
     case 'combine':
-      throw refuse(`failed to compute key for verification: %!w(*errors.errorString=&{${step.text}})`);
+      throw errorResponse(`failed to compute key for verification: %!w(*errors.errorString=&{${step.text}})`);
     case 'wrong-key':
-      throw refuse('rotation verification failed; incorrect key shares supplied');
+      throw errorResponse('rotation verification failed; incorrect key shares supplied');
     case 'done':
       return { complete: true, nonce: verification.nonce };
     default:
@@ -317,5 +319,5 @@ function problemText(problem: ShareProblem): string {
 }
 
 function noConfiguration(): never {
-  throw refuse('no rotation configuration found');
+  throw errorResponse('no rotation configuration found');
 }

@@ -4,14 +4,14 @@ import type { FakeNode } from '../../cluster/world.ts';
 import type { WireRequest, WireResponse } from '../../wire/message.ts';
 import { parseRawBody } from '../../wire/parse-body.ts';
 import { jsonReply } from '../../wire/reply.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import { sealStatus } from '../status/seal-status.ts';
 
 export function getSealStatus(node: FakeNode): WireResponse {
   // Vault reads the stored seal again only after a restore, OpenBao's standbys also during a migration
   const { state, world } = node;
   const readsStored = state.restoredOtherSeal || (world.facts.openbao && !state.sealed);
-  if (readsStored && hasOtherSeal(node)) throw refuse(otherSealText(node), 500);
+  if (readsStored && hasOtherSeal(node)) throw errorResponse(otherSealText(node), 500);
   return sealStatusReply(node);
 }
 
@@ -28,23 +28,24 @@ export function unseal(node: FakeNode, wire: WireRequest): WireResponse {
     node.facts,
   );
   if (body['reset'] === true) {
-    if (!state.sealed) throw refuse('vault is unsealed');
+    if (!state.sealed) throw errorResponse('vault is unsealed');
     dropUnsealParts(node);
     return sealStatusReply(node);
   }
   const text = (body['key'] ?? '') as string;
-  if (text === '') throw refuse("'key' must be specified in request body as JSON, or 'reset' set to true");
+  if (text === '')
+    throw errorResponse("'key' must be specified in request body as JSON, or 'reset' set to true");
   const part = decodeKeyPart(text);
-  if (part === undefined) throw refuse("'key' must be a valid hex or base64 string");
-  if (state.removed) throw refuse('node was removed from a HA cluster', 500);
-  if (!node.initialized) throw refuse('Vault is not initialized');
+  if (part === undefined) throw errorResponse("'key' must be a valid hex or base64 string");
+  if (state.removed) throw errorResponse('node was removed from a HA cluster', 500);
+  if (!node.initialized) throw errorResponse('Vault is not initialized');
   if (body['migrate'] === true && !state.migration)
-    throw refuse("can't perform a seal migration, no migration seal found", 500);
+    throw errorResponse("can't perform a seal migration, no migration seal found", 500);
   if (body['migrate'] !== true && state.migration)
-    throw refuse('migrate option not provided and seal migration is pending', 500);
+    throw errorResponse('migrate option not provided and seal migration is pending', 500);
   if (!state.sealed) return sealStatusReply(node);
-  if (part.length < 16) throw refuse('invalid key: key is shorter than minimum 16 bytes');
-  if (part.length > 33) throw refuse('invalid key: key is longer than maximum 33 bytes');
+  if (part.length < 16) throw errorResponse('invalid key: key is shorter than minimum 16 bytes');
+  if (part.length > 33) throw errorResponse('invalid key: key is longer than maximum 33 bytes');
   addUnsealPart(node, part);
   return sealStatusReply(node);
 }

@@ -5,7 +5,7 @@ import type { Mount } from '../../records/mount.ts';
 import { isAgentRegistry } from '../../server/built-ins.ts';
 import { deprecationStatus, shipsWith } from '../../server/shipped-plugins.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import { checkPluginVersion, checkTokenKey } from './check-mount-settings.ts';
 import { mountConfig } from './mount-config.ts';
 import { pathsOf } from './mount-paths.ts';
@@ -30,46 +30,47 @@ export function enableMount(
   const core = coreOf(call);
   const { facts, mounts } = core;
   const { full } = pathsOf(kind, path);
-  const asked = input.type === 'plugin' ? pluginName(input) : (input.type ?? '');
+  const requested = input.type === 'plugin' ? pluginName(input) : (input.type ?? '');
   const config = mountConfig(kind, input.config ?? {}, facts);
-  if (asked === '') throw refuse('backend type must be specified as a string');
-  let type = asked;
+  if (requested === '') throw errorResponse('backend type must be specified as a string');
+  let type = requested;
   let options = input.options ?? {};
-  if (kind === 'secret' && (asked === 'kv-v1' || asked === 'kv-v2')) {
+  if (kind === 'secret' && (requested === 'kv-v1' || requested === 'kv-v2')) {
     type = 'kv';
-    options = { ...options, version: asked === 'kv-v2' ? '2' : '1' };
+    options = { ...options, version: requested === 'kv-v2' ? '2' : '1' };
   }
   if (type !== 'kv' && (options['version'] ?? '') !== '') {
     const what = kind === 'auth' ? 'auth method' : 'secrets engine';
-    throw refuse(`${what} ${JSON.stringify(type)} does not allow setting a version`);
+    throw errorResponse(`${what} ${JSON.stringify(type)} does not allow setting a version`);
   }
   // Servers resolve this legacy name after the check above, so it never takes a version.
-  if (kind === 'secret' && asked === 'generic') type = 'kv';
+  if (kind === 'secret' && requested === 'generic') type = 'kv';
   if (kind === 'secret' && (protectedMount.test(full) || isAgentRegistry(full, core.facts)))
-    throw refuse(`cannot mount ${JSON.stringify(full)}`);
+    throw errorResponse(`cannot mount ${JSON.stringify(full)}`);
   if (kind === 'auth' && type === 'token' && facts.openbao) {
-    throw refuse('token credential backend cannot be instantiated');
+    throw errorResponse('token credential backend cannot be instantiated');
   }
   checkNamespaces(call, full);
   const taken = conflict(call, full);
   if (taken !== undefined) {
-    throw refuse(`path is already in use at ${kind === 'auth' ? taken.slice(5) : taken}`);
+    throw errorResponse(`path is already in use at ${kind === 'auth' ? taken.slice(5) : taken}`);
   }
-  if (kind === 'auth' && type === 'token') throw refuse('token credential backend cannot be instantiated');
+  if (kind === 'auth' && type === 'token')
+    throw errorResponse('token credential backend cannot be instantiated');
   if (
     kind === 'secret' &&
     (/^(identity|cubbyhole|system|token)$/.test(type) || (facts.vault2 && type === 'agent_registry'))
   ) {
-    throw refuse(`mount type of ${JSON.stringify(type)} is not mountable`);
+    throw errorResponse(`mount type of ${JSON.stringify(type)} is not mountable`);
   }
   if (!shipsWith(facts, kind, type)) {
-    throw refuse(`plugin not found in the catalog: ${asked}`);
+    throw errorResponse(`plugin not found in the catalog: ${requested}`);
   }
   const version = String(input.config?.['plugin_version'] ?? '');
   if (version !== '') checkPluginVersion(facts, { class: kind, type }, version, true);
   checkTokenKey(facts, input.config?.['identity_token_key']);
   if (type === 'kv' && !['', '1', '2'].includes(options['version'] ?? ''))
-    throw refuse('nil backend of type "kv" returned from factory');
+    throw errorResponse('nil backend of type "kv" returned from factory');
   core.loadEngine(kind, type);
   const mount = mounts.add({
     path: full,
@@ -90,7 +91,7 @@ export function enableMount(
 /** The old way to name a type: `type: "plugin"`, and the name beside it. */
 function pluginName({ plugin_name, config }: MountInput): string {
   const name = config?.['plugin_name'] || plugin_name;
-  if (!name) throw refuse('plugin_name must be provided for plugin backend');
+  if (!name) throw errorResponse('plugin_name must be provided for plugin backend');
   return String(name);
 }
 
@@ -103,7 +104,7 @@ function checkNamespaces(call: Pick<Call, 'core'>, full: string): void {
   const found = core.namespaces.resolve(core.namespace, full);
   if (found.namespace.id === core.namespace.id) return;
   const path = found.namespace.path.slice(core.namespace.path.length);
-  throw refuse(`existing mount at ${path}${found.rest === '' ? 'auth/token/' : ''}`);
+  throw errorResponse(`existing mount at ${path}${found.rest === '' ? 'auth/token/' : ''}`);
 }
 
 /** An existing mount at the same path, above it, or below it. */
@@ -118,8 +119,8 @@ export function disableMount(call: Pick<Call, 'core'>, kind: Mount['class'], pat
   const core = coreOf(call);
   const { full } = pathsOf(kind, path);
   if (kind === 'secret' && (protectedMount.test(full) || isAgentRegistry(full, core.facts)))
-    throw refuse(`cannot unmount ${JSON.stringify(full)}`);
-  if (full === 'auth/token/') throw refuse('token credential backend cannot be disabled');
+    throw errorResponse(`cannot unmount ${JSON.stringify(full)}`);
+  if (full === 'auth/token/') throw errorResponse('token credential backend cannot be disabled');
   const mount = core.mounts.at(full);
   if (mount === undefined) return undefined;
   for (const accessor of kind === 'auth' ? core.tokens.accessors() : []) {

@@ -3,12 +3,12 @@ import { defaultMountConfig } from '../../server/mount-table.ts';
 import type { Facts } from '../../wire/flavor.ts';
 import { DurationError, fieldSeconds } from '../../wire/go-duration.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 
 export function mountConfig(kind: Mount['class'], sent: JsonObject, facts: Facts): MountConfig {
   const systemMaxSeconds = facts.systemTtls.maxSeconds;
   if (!fits(sent, facts.openbao ? memberTypes : vaultMemberTypes)) {
-    throw refuse(`unable to convert given ${kind === 'auth' ? 'auth' : 'mount'} config information`);
+    throw errorResponse(`unable to convert given ${kind === 'auth' ? 'auth' : 'mount'} config information`);
   }
   const seconds = (which: 'default' | 'max'): number => {
     const given = sent[`${which}_lease_ttl`];
@@ -27,13 +27,13 @@ export function mountConfig(kind: Mount['class'], sent: JsonObject, facts: Facts
     ...(kind === 'auth' && tokenType && { token_type: tokenType }),
   };
   if (config.max_lease_ttl !== 0 && config.default_lease_ttl > config.max_lease_ttl) {
-    throw refuse('given default lease TTL greater than given max lease TTL');
+    throw errorResponse('given default lease TTL greater than given max lease TTL');
   }
   if (config.max_lease_ttl === 0 && config.default_lease_ttl > systemMaxSeconds) {
-    throw refuse(`given default lease TTL greater than system max lease TTL of ${systemMaxSeconds}`);
+    throw errorResponse(`given default lease TTL greater than system max lease TTL of ${systemMaxSeconds}`);
   }
   if (kind === 'auth' && tokenType && !tokenTypes.has(tokenType))
-    throw refuse("invalid value for 'token_type'");
+    throw errorResponse("invalid value for 'token_type'");
   checkVisibility(config.listing_visibility);
   return config;
 }
@@ -97,10 +97,10 @@ function textIn(sent: JsonObject, name: string): string | undefined {
 
 /** Only the type of tokens from logins can be changed. */
 export function checkTunedTokenType(mount: Mount, type: Json): void {
-  if (mount.class !== 'auth') throw refuse("'token_type' can only be modified on auth mounts");
+  if (mount.class !== 'auth') throw errorResponse("'token_type' can only be modified on auth mounts");
   if (mount.type === 'token')
-    throw refuse("'token_type' cannot be set for 'token' or 'ns_token' auth mounts");
-  if (type !== '' && !tokenTypes.has(String(type))) throw refuse("invalid value for 'token_type'");
+    throw errorResponse("'token_type' cannot be set for 'token' or 'ns_token' auth mounts");
+  if (type !== '' && !tokenTypes.has(String(type))) throw errorResponse("invalid value for 'token_type'");
 }
 
 export const listNames = [
@@ -128,7 +128,7 @@ export function withoutEmptyLists(config: MountConfig): MountConfig {
 
 export function checkVisibility(visibility: string | undefined): void {
   if (visibility !== undefined && !['', 'hidden', 'unauth'].includes(visibility)) {
-    throw refuse(`invalid listing_visibility ${visibility}`);
+    throw errorResponse(`invalid listing_visibility ${visibility}`);
   }
 }
 
@@ -138,7 +138,7 @@ function ttlSeconds(value: Json | undefined, start: string): number | undefined 
   try {
     return Math.trunc(fieldSeconds(String(value)));
   } catch (error) {
-    if (error instanceof DurationError) throw refuse(start + error.message);
+    if (error instanceof DurationError) throw errorResponse(start + error.message);
     throw error;
   }
 }

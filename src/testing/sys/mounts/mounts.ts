@@ -5,7 +5,7 @@ import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import type { Covering } from '../../endpoint/route-coverage.ts';
 import type { Mount } from '../../records/mount.ts';
 import type { Json } from '../../wire/json.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import { disableMount, enableMount } from './enable-mount.ts';
 import { mountInfo } from './mount-info.ts';
 import { pathsOf } from './mount-paths.ts';
@@ -93,7 +93,9 @@ function readMount(call: Pick<Call, 'core'>, kind: Mount['class'], path: string)
   const { shown, full } = pathsOf(kind, path);
   const mount = coreOf(call).mounts.at(full);
   if (mount === undefined) {
-    throw refuse(kind === 'auth' ? `No auth engine at ${shown}` : `No secret engine mount at ${shown}`);
+    throw errorResponse(
+      kind === 'auth' ? `No auth engine at ${shown}` : `No secret engine mount at ${shown}`,
+    );
   }
   return { data: mountInfo(mount), onTop: true };
 }

@@ -6,7 +6,7 @@ import { isAgentRegistry } from '../../server/built-ins.ts';
 import type { Facts } from '../../wire/flavor.ts';
 import { struct } from '../../wire/go-json-write.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 
 const prefix = 'core/migration/';
 
@@ -20,14 +20,15 @@ const routes = endpoints({
     run(call) {
       const core = coreOf(call);
       const { from = '', to = '' } = call.input;
-      if (from === '' || to === '') throw refuse("both 'from' and 'to' path must be specified as a string");
+      if (from === '' || to === '')
+        throw errorResponse("both 'from' and 'to' path must be specified as a string");
       const source = asMountPath(from);
       const target = asMountPath(to);
       checkMovable(source, target, call.core.facts);
       const mount = core.mounts.at(source);
-      if (mount === undefined) throw refuse(`no matching mount at ${JSON.stringify(source)}`);
+      if (mount === undefined) throw errorResponse(`no matching mount at ${JSON.stringify(source)}`);
       const taken = core.mounts.all().find(one => one.path.startsWith(target) || target.startsWith(one.path));
-      if (taken) throw refuse(`path already in use at ${JSON.stringify(taken.path)}`);
+      if (taken) throw errorResponse(`path already in use at ${JSON.stringify(taken.path)}`);
       const id = core.random.uuid();
       core.mounts.move(mount, target);
       const done = struct({ source_mount: source, target_mount: target, status: 'success' });
@@ -59,13 +60,13 @@ const fixed = /^(auth\/token|sys|cubbyhole|identity)\//;
 /** Built-in mounts cannot be moved or replaced. */
 function checkMovable(source: string, target: string, facts: Facts): void {
   if (fixed.test(source) || isAgentRegistry(source, facts))
-    throw refuse(`cannot remount ${JSON.stringify(source)}`);
+    throw errorResponse(`cannot remount ${JSON.stringify(source)}`);
   const isAuth = source.startsWith('auth/');
   if (isAuth && !target.startsWith('auth/')) {
-    throw refuse(`cannot remount auth mount to non-auth mount ${JSON.stringify(target)}`);
+    throw errorResponse(`cannot remount auth mount to non-auth mount ${JSON.stringify(target)}`);
   }
-  if (!isAuth && target.startsWith('auth/')) throw refuse(`cannot remount to destination ${target}`);
-  if (fixed.test(target)) throw refuse(`cannot remount to destination ${JSON.stringify(target)}`);
+  if (!isAuth && target.startsWith('auth/')) throw errorResponse(`cannot remount to destination ${target}`);
+  if (fixed.test(target)) throw errorResponse(`cannot remount to destination ${JSON.stringify(target)}`);
 }
 
 function asMountPath(path: string): string {

@@ -5,7 +5,7 @@ import { unusedInput } from '../../endpoint/unused-fields.ts';
 import type { Mount } from '../../records/mount.ts';
 import { isAgentRegistry } from '../../server/built-ins.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import {
   checkLockoutConfig,
   checkPluginVersion,
@@ -27,7 +27,7 @@ export function readTune(call: Pick<Call, 'core'>, kind: Mount['class'], path: s
   const { full } = pathsOf(kind, path);
   const mount = mounts.at(full);
   if (mount === undefined || mount.dead || isAgentRegistry(full, call.core.facts))
-    throw refuse(`cannot fetch sysview for path ${JSON.stringify(full)}`);
+    throw errorResponse(`cannot fetch sysview for path ${JSON.stringify(full)}`);
   const { defaultSeconds, maxSeconds } = mounts.ttls(mount);
   const { config } = mount;
   const data: Record<string, Json> = {
@@ -61,16 +61,17 @@ export function tuneMount(
   }
   const { full } = pathsOf(kind, path);
   const mount = mounts.at(full);
-  if (mount === undefined) throw refuse(`tune of path ${JSON.stringify(full)} failed: no mount entry found`);
+  if (mount === undefined)
+    throw errorResponse(`tune of path ${JSON.stringify(full)} failed: no mount entry found`);
   if (/^(sys|cubbyhole|identity)\/$/.test(full) || isAgentRegistry(full, facts)) {
-    if (!facts.openbao) throw refuse(`cannot tune ${JSON.stringify(full)}`);
-    const refused = Object.keys(input).find(name => !name.startsWith('audit_non_hmac_'));
-    if (refused !== undefined) throw refuse(`cannot tune parameter ${refused} of ${full}`);
+    if (!facts.openbao) throw errorResponse(`cannot tune ${JSON.stringify(full)}`);
+    const untunable = Object.keys(input).find(name => !name.startsWith('audit_non_hmac_'));
+    if (untunable !== undefined) throw errorResponse(`cannot tune parameter ${untunable} of ${full}`);
   }
   const defaultSeconds = tunedTtl(input['default_lease_ttl']) ?? mount.config.default_lease_ttl;
   const maxSeconds = tunedTtl(input['max_lease_ttl']) ?? mount.config.max_lease_ttl;
   if (maxSeconds !== 0 && defaultSeconds !== 0 && maxSeconds < defaultSeconds) {
-    throw refuse(
+    throw errorResponse(
       `backend max lease TTL of ${maxSeconds} would be less than backend default lease TTL of ${defaultSeconds}`,
     );
   }
@@ -85,7 +86,7 @@ export function tuneMount(
   if (wanted !== undefined) checkTunedOption(wanted);
   const has = mount.options?.['version'] ?? '0';
   if (mount.type === 'kv' && wanted !== undefined && Number(wanted) < Number(has)) {
-    throw refuse(`cannot downgrade mount from version ${has}`);
+    throw errorResponse(`cannot downgrade mount from version ${has}`);
   }
   const tuned: Mount = {
     ...mount,

@@ -1,22 +1,26 @@
 import type { NamespaceEntry } from '../../server/namespace-store.ts';
 import { PolicyStore } from '../../server/policy-store.ts';
 import type { ServerCore } from '../../server/server-core.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 
 const reserved = ['audit', 'auth', 'cubbyhole', 'identity', 'root', 'sys'];
 
 /** The name of a namespace within its parent. Throws the server's refusal. */
 export function checkNamespaceName(name: string): string {
-  if (name.includes('/')) throw refuse('namespace name cannot contain /');
+  if (name.includes('/')) throw errorResponse('namespace name cannot contain /');
   if (reserved.includes(name)) {
-    throw refuse(`${JSON.stringify(`${name}/`)} is a reserved path and cannot be used as a namespace name`);
+    throw errorResponse(
+      `${JSON.stringify(`${name}/`)} is a reserved path and cannot be used as a namespace name`,
+    );
   }
   if (/\s/.test(name)) {
-    throw refuse(`${JSON.stringify(name)} contains space characters that cannot be used in a namespace name`);
+    throw errorResponse(
+      `${JSON.stringify(name)} contains space characters that cannot be used in a namespace name`,
+    );
   }
   const wildcard = /[*+]/.exec(name)?.[0];
   if (wildcard !== undefined) {
-    throw refuse(
+    throw errorResponse(
       `${JSON.stringify(name)} contains wildcard characters that cannot be used in a namespace name: '${wildcard}'`,
     );
   }
@@ -32,7 +36,7 @@ export function createNamespace(
 ): NamespaceEntry {
   const { random, namespaces } = parent;
   const taken = parent.mounts.all().find(({ path }) => path.startsWith(`${name}/`));
-  if (taken) throw refuse(`new namespace conflicts with existing mount: ${taken.path}`);
+  if (taken) throw errorResponse(`new namespace conflicts with existing mount: ${taken.path}`);
   const entry: NamespaceEntry = {
     id: random.base62(6),
     path: `${parent.namespace.path}${name}/`,

@@ -2,7 +2,7 @@ import { isObject, tokenText, valuesOf } from '../../../hcl/decode-hcl.ts';
 import { HclError, type HclItem } from '../../../hcl/hcl-tree.ts';
 import { parseHcl } from '../../../hcl/parse-hcl.ts';
 import type { SealConfig } from '../../storage/barrier.ts';
-import { refuse, refuseMulti } from '../../wire/server-error.ts';
+import { errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { checkShareConfig } from '../keys/check-share-config.ts';
 
@@ -12,7 +12,7 @@ export function readNamespaceSeal(text: string, pgpKeys: readonly string[]): Sea
   const shares = numberOf(block, 'shares');
   const threshold = numberOf(block, 'threshold');
   const problem = checkShareConfig({ shares, threshold, pgpKeys });
-  if (problem !== undefined) throw refuse(`invalid seal config: ${problem}`);
+  if (problem !== undefined) throw errorResponse(`invalid seal config: ${problem}`);
   return { shares, threshold };
 }
 
@@ -20,7 +20,7 @@ function parse(text: string): readonly HclItem[] {
   try {
     return parseHcl(text, false);
   } catch (error) {
-    if (error instanceof HclError) throw refuseMulti(`unable to parse seal config: ${error.message}`);
+    if (error instanceof HclError) throw multiErrorResponse(`unable to parse seal config: ${error.message}`);
     throw error;
   }
 }
@@ -29,14 +29,14 @@ function theOnlySeal(items: readonly HclItem[], isJson: boolean): readonly HclIt
   const seals = items.filter(({ keys }) => keys[0] !== undefined && tokenText(keys[0]) === 'seal');
   const [seal] = seals;
   if (seal === undefined || seals.length > 1) {
-    throw refuseMulti('seal config must contain exactly one seal stanza');
+    throw multiErrorResponse('seal config must contain exactly one seal stanza');
   }
   const [, type] = seal.keys;
   if (seal.keys.length > 2 || !isObject(seal.value) || (type === undefined && isJson)) {
     throw new UnsupportedByFake('a namespace whose seal stanza has another form than seal "shamir" { … }');
   }
   if (type === undefined || tokenText(type).toLowerCase() !== 'shamir') {
-    throw refuseMulti('namespaces currently only support shamir seals');
+    throw multiErrorResponse('namespaces currently only support shamir seals');
   }
   return seal.value.items;
 }
@@ -48,6 +48,6 @@ function numberOf(block: readonly HclItem[], name: 'shares' | 'threshold'): numb
   if (value.kind !== 'literal') throw new UnsupportedByFake(`a namespace seal whose ${name} is not a number`);
   const text = tokenText(value.token);
   if (value.token.type === 'BOOL') return text === 'true' ? 1 : 0;
-  if (!/^-?\d+$/.test(text)) throw refuseMulti('value of shares parameter must be integer');
+  if (!/^-?\d+$/.test(text)) throw multiErrorResponse('value of shares parameter must be integer');
   return Number(text);
 }

@@ -10,7 +10,7 @@ import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import type { NamespaceEntry } from '../../server/namespace-store.ts';
 import { decodeBase64 } from '../../wire/go-base64.ts';
-import { refuse, refuseMulti } from '../../wire/server-error.ts';
+import { errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { keyLengthProblem } from '../keys/key-share.ts';
 import { checkNamespaceName } from './create-namespace.ts';
 import { removeNamespace } from './remove-namespace.ts';
@@ -26,7 +26,7 @@ export const namespaceSealRoutes: RouteTable = endpoints({
     only,
     run(call) {
       const entry = named(call);
-      if (entry === undefined) throw refuse("namespace doesn't exist");
+      if (entry === undefined) throw errorResponse("namespace doesn't exist");
       closeNamespace(nodeOf(call), coreOf(call), entry);
       return undefined;
     },
@@ -41,14 +41,14 @@ export const namespaceSealRoutes: RouteTable = endpoints({
     only,
     run(call) {
       const { key = '', reset = false } = call.input;
-      if (!reset && key === '') throw refuseMulti('provided key is empty');
+      if (!reset && key === '') throw multiErrorResponse('provided key is empty');
       const part = reset ? undefined : readPart(key);
       const entry = known(call);
       const before = status(call, entry);
       if (part === undefined) dropNamespaceParts(nodeOf(call), entry);
       else if (before.data?.['sealed'] === true) {
         const problem = keyLengthProblem(part);
-        if (problem !== undefined) throw refuse(`invalid key: ${problem}`);
+        if (problem !== undefined) throw errorResponse(`invalid key: ${problem}`);
         addNamespacePart(nodeOf(call), coreOf(call), entry, part);
       }
       return status(call, entry);
@@ -63,9 +63,9 @@ export const namespaceSealRoutes: RouteTable = endpoints({
       const core = coreOf(call);
       const entry = named(call);
       if (entry === undefined) return { data: null, warnings: ['requested namespace does not exist'] };
-      if (!core.namespaces.isSealed(entry)) throw refuse('namespace is not sealed');
+      if (!core.namespaces.isSealed(entry)) throw errorResponse('namespace is not sealed');
       if (core.namespaces.tree(entry).length > 1 && call.input.force !== true) {
-        throw refuse(
+        throw errorResponse(
           'sealed namespace has leftover child namespaces; pass force=true to delete the entire tree, or unseal the namespace and delete children individually',
         );
       }
@@ -83,14 +83,14 @@ function named(call: Named): NamespaceEntry | undefined {
 function known(call: Named): NamespaceEntry {
   const entry = named(call);
   if (entry !== undefined) return entry;
-  throw refuseMulti(
+  throw multiErrorResponse(
     `namespace ${JSON.stringify(`${coreOf(call).namespace.path}${call.params.path}/`)} doesn't exist`,
   );
 }
 
 function status(call: Named, entry: NamespaceEntry): LogicalResponse {
   const data = namespaceSealStatus(nodeOf(call), coreOf(call), entry);
-  if (data === undefined) throw refuse('namespace is not sealable');
+  if (data === undefined) throw errorResponse('namespace is not sealable');
   return { data };
 }
 
@@ -99,5 +99,5 @@ function readPart(text: string): Uint8Array {
   if (/^([0-9a-fA-F]{2})+$/.test(text)) return Buffer.from(text, 'hex');
   const decoded = decodeBase64(text);
   if (decoded instanceof Uint8Array) return decoded;
-  throw refuse(`illegal base64 data at input byte ${decoded.badByte}`);
+  throw errorResponse(`illegal base64 data at input byte ${decoded.badByte}`);
 }

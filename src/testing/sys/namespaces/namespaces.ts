@@ -8,8 +8,8 @@ import type { ServerCore } from '../../server/server-core.ts';
 import { vaultFlavors } from '../../wire/flavor.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
 import { anyNames } from '../../wire/null-prototype.ts';
-import { refuse, refuseMulti } from '../../wire/server-error.ts';
-import { giveOut, readPgpKeys } from '../keys/pgp-shares.ts';
+import { errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
+import { encodeShares, readPgpKeys } from '../keys/pgp-shares.ts';
 import { checkNamespaceName, createNamespace } from './create-namespace.ts';
 import { readNamespaceSeal } from './namespace-seal-config.ts';
 import { namespaceSealRoutes } from './namespace-seals.ts';
@@ -57,10 +57,10 @@ export const namespaceRoutes: RouteTable = {
           const made = createNamespace(core, call.params.path, metadata, config !== undefined);
           if (config === undefined) return { data: shown(made) };
           const shares = sealNewNamespace(nodeOf(call), core, made, config);
-          const given = giveOut(nodeOf(call), shares, readPgpKeys(pgpKeys));
+          const given = encodeShares(nodeOf(call), shares, readPgpKeys(pgpKeys));
           if ('problem' in given) {
             removeNamespace(nodeOf(call), core, made);
-            throw refuse(
+            throw errorResponse(
               `failed to initialize namespace barrier: failed to generate namespace seal key: ${given.problem}`,
             );
           }
@@ -68,7 +68,7 @@ export const namespaceRoutes: RouteTable = {
             data: { ...shown(made), key_shares: given.shares.map(toHex), key_threshold: config.threshold },
           };
         }
-        if (config !== undefined) throw refuse('cannot modify existing namespace seal config');
+        if (config !== undefined) throw errorResponse('cannot modify existing namespace seal config');
         const changed = { ...known, custom_metadata: metadata };
         core.namespaces.put(changed);
         return { data: shown(changed) };
@@ -80,7 +80,7 @@ export const namespaceRoutes: RouteTable = {
       run(call) {
         const core = coreOf(call);
         const known = named(call, call.params.path);
-        if (known === undefined) throw refuse('namespace not found');
+        if (known === undefined) throw errorResponse('namespace not found');
         const patch = call.input.custom_metadata ?? {};
         const kept = Object.entries({ ...known.custom_metadata, ...patch }).filter(
           ([, value]) => value !== null,
@@ -97,9 +97,9 @@ export const namespaceRoutes: RouteTable = {
         const core = coreOf(call);
         const known = named(call, call.params.path);
         if (known === undefined) return { data: null, warnings: ['requested namespace does not exist'] };
-        if (core.namespaces.isSealed(known)) throw refuse('namespace is sealed', 503);
+        if (core.namespaces.isSealed(known)) throw errorResponse('namespace is sealed', 503);
         if (core.namespaces.below(known).length > 0) {
-          throw refuse('unable to delete namespace containing child namespaces');
+          throw errorResponse('unable to delete namespace containing child namespaces');
         }
         removeNamespace(nodeOf(call), core, known);
         return { data: { status: 'in-progress' } };
@@ -146,23 +146,23 @@ function shown({ custom_metadata, id, path, uuid, unlockKey }: NamespaceEntry): 
 function texts(metadata: JsonObject): Record<string, string> {
   const made = anyNames<string>();
   for (const [name, value] of Object.entries(metadata)) {
-    if (typeof value !== 'string') throw refuse('custom_metadata values must be strings');
+    if (typeof value !== 'string') throw errorResponse('custom_metadata values must be strings');
     made[name] = value;
   }
   return made;
 }
 
 function lockable(core: ServerCore, path: string): NamespaceEntry {
-  if (path === '') throw refuse('root namespace cannot be locked/unlocked');
+  if (path === '') throw errorResponse('root namespace cannot be locked/unlocked');
   const entry = core.namespaces.at(path);
-  if (entry === undefined) throw refuse('requested namespace does not exist');
+  if (entry === undefined) throw errorResponse('requested namespace does not exist');
   return entry;
 }
 
 function lock(core: ServerCore, path: string) {
   const entry = lockable(core, path);
   if (entry.unlockKey !== null) {
-    throw refuse(`cannot lock namespace ${JSON.stringify(path)}: is already locked`);
+    throw errorResponse(`cannot lock namespace ${JSON.stringify(path)}: is already locked`);
   }
   const unlockKey = core.random.base62(24);
   core.namespaces.put({ ...entry, unlockKey });
@@ -173,22 +173,22 @@ function lock(core: ServerCore, path: string) {
 function unlock(call: Pick<Call, 'core' | 'hasSudo'>, path: string, key: string) {
   const core = withNamespaces(call);
   const entry = lockable(core, path);
-  if (entry.unlockKey === null) throw refuse(`namespace ${JSON.stringify(path)} is not locked`);
+  if (entry.unlockKey === null) throw errorResponse(`namespace ${JSON.stringify(path)} is not locked`);
   const above = core.namespaces.lockedAbove(entry);
   if (above && above.id !== entry.id) {
-    throw refuse(
+    throw errorResponse(
       `cannot unlock ${JSON.stringify(path)} with namespace ${JSON.stringify(above.path)} being locked`,
     );
   }
   const bySudo = key === '' && call.hasSudo();
-  if (key === '' && !bySudo) throw refuseMulti('provided empty key');
-  if (!bySudo && key !== entry.unlockKey) throw refuse('incorrect unlock key');
+  if (key === '' && !bySudo) throw multiErrorResponse('provided empty key');
+  if (!bySudo && key !== entry.unlockKey) throw errorResponse('incorrect unlock key');
   core.namespaces.put({ ...entry, unlockKey: null });
   return bySudo ? { data: null, warnings: ['Namespace unlocked using sudo capabilities'] } : undefined;
 }
 
 function withNamespaces(call: Pick<Call, 'core'>): ServerCore {
-  if (!call.core.facts.openbao) throw refuse('enterprise-only feature', 404);
+  if (!call.core.facts.openbao) throw errorResponse('enterprise-only feature', 404);
   return coreOf(call);
 }
 
@@ -202,7 +202,7 @@ function onlyEnterpriseHas(...methods: readonly string[]): Record<string, Endpoi
     only: vaultFlavors,
     exists: undefined,
     run() {
-      throw refuse('enterprise-only feature', 404);
+      throw errorResponse('enterprise-only feature', 404);
     },
   };
   return Object.fromEntries(methods.map(method => [`${method} /sys/namespaces/{+name}`, endpoint]));

@@ -1,7 +1,7 @@
 import type { Call } from '../../endpoint/engine.ts';
 import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { pluginNames } from '../../server/shipped-plugins.ts';
-import { multiError, Refusal, refuse } from '../../wire/server-error.ts';
+import { ErrorResponse, errorResponse, multiError } from '../../wire/server-error.ts';
 
 type AnyCall = Pick<Call, 'core' | 'request'>;
 
@@ -13,9 +13,9 @@ export function reloadPlugin(call: AnyCall, plugin: string): LogicalResponse {
   const { facts, mounts } = call.core;
   if (facts.openbao) {
     const shown = JSON.stringify(plugin);
-    if (singletons.has(plugin)) throw refuse(`singleton plugin cannot be reloaded: ${shown}`);
+    if (singletons.has(plugin)) throw errorResponse(`singleton plugin cannot be reloaded: ${shown}`);
     const known = [...pluginNames(facts, 'auth'), ...pluginNames(facts, 'secret')];
-    if (!known.includes(plugin)) throw refuse(`plugin not found in the catalog: ${shown}`);
+    if (!known.includes(plugin)) throw errorResponse(`plugin not found in the catalog: ${shown}`);
     return reloaded(call);
   }
   const isMounted = mounts.all().some(({ type }) => type === plugin);
@@ -35,7 +35,7 @@ export function reloadMounts(call: AnyCall, paths: readonly string[]): LogicalRe
       problems.push(`cannot reload plugin on ${shown}: singleton plugin cannot be reloaded: ${type}`);
     }
   }
-  if (problems.length > 0) throw new Refusal(facts.openbao ? 400 : 500, multiError(...problems));
+  if (problems.length > 0) throw new ErrorResponse(facts.openbao ? 400 : 500, multiError(...problems));
   return reloaded(call);
 }
 

@@ -10,7 +10,7 @@ import {
 } from '../../server/shipped-plugins.ts';
 import { vaultFlavors } from '../../wire/flavor.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
-import { refuse, refuseMulti } from '../../wire/server-error.ts';
+import { errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { pluginInfo, pluginTypes } from './plugin-catalog.ts';
 import { reloadMounts, reloadPlugin } from './plugin-reload.ts';
@@ -74,7 +74,7 @@ const routes = endpoints({
     sudo: true,
     run({ core, input }) {
       checkRegistration(input, core.facts.openbao);
-      throw refuseMulti('could not set plugin, plugin directory is not configured');
+      throw multiErrorResponse('could not set plugin, plugin directory is not configured');
     },
   },
   'DELETE /sys/plugins/catalog/{+name}': {
@@ -89,16 +89,16 @@ const routes = endpoints({
     run(call) {
       const { plugin = '', mounts = [], scope = '' } = call.input;
       const { facts } = call.core;
-      if (plugin === '' && mounts.length === 0) throw refuse('plugin or mounts must be provided');
+      if (plugin === '' && mounts.length === 0) throw errorResponse('plugin or mounts must be provided');
       if (plugin !== '' && mounts.length > 0)
-        throw refuse('plugin and mounts cannot be set at the same time');
+        throw errorResponse('plugin and mounts cannot be set at the same time');
       if (scope !== '' && scope !== 'global' && facts.flavor !== 'openbao-2.6') {
-        throw refuse(
+        throw errorResponse(
           facts.openbao ? 'scope must be unset or "global"' : "reload scope must be omitted or 'global'",
         );
       }
-      const answer = plugin === '' ? reloadMounts(call, mounts) : reloadPlugin(call, plugin);
-      return !facts.openbao && scope === 'global' ? { ...answer, status: 202 } : answer;
+      const response = plugin === '' ? reloadMounts(call, mounts) : reloadPlugin(call, plugin);
+      return !facts.openbao && scope === 'global' ? { ...response, status: 202 } : response;
     },
   },
   'POST /sys/plugins/reload/{type}/{name}': {
@@ -111,7 +111,7 @@ const routes = endpoints({
     fields: {},
     only: vaultFlavors,
     run() {
-      throw refuseMulti('no pinned version for this plugin', 404);
+      throw multiErrorResponse('no pinned version for this plugin', 404);
     },
   },
   'POST /sys/plugins/pins/{type}/{name}': {
@@ -120,11 +120,11 @@ const routes = endpoints({
     run({ core, input, params }) {
       const { version = '' } = input;
       const { type, name } = params;
-      if (version === '') throw refuse('missing plugin version');
+      if (version === '') throw errorResponse('missing plugin version');
       const plugin = typed(`${type}/${name}`);
       if (plugin && pluginInfo(core.facts, plugin.type, plugin.name, version))
         throw new UnsupportedByFake('a pinned version of a built-in plugin');
-      throw refuse(
+      throw errorResponse(
         `plugin not found in the catalog; ${type} plugin ${JSON.stringify(name)} version ${version} does not exist`,
       );
     },
@@ -160,7 +160,7 @@ const routes = endpoints({
     only: vaultFlavors,
     sudo: true,
     run() {
-      throw refuseMulti('plugin runtime not found');
+      throw multiErrorResponse('plugin runtime not found');
     },
   },
 });
@@ -195,23 +195,24 @@ function checkRegistration(input: Registration, openbao: boolean): void {
   const sha = input.sha256 ?? input.sha_256 ?? '';
   const { command = '', version = '', oci_image = '' } = input;
   if (openbao) {
-    if (sha === '') throw refuse('missing SHA-256 value');
-    if (command === '') throw refuse('missing command value');
-    if (!/^([0-9a-f]{2})+$/i.test(sha)) throw refuse('Could not decode SHA-256 value from Hex');
+    if (sha === '') throw errorResponse('missing SHA-256 value');
+    if (command === '') throw errorResponse('missing command value');
+    if (!/^([0-9a-f]{2})+$/i.test(sha)) throw errorResponse('Could not decode SHA-256 value from Hex');
     return;
   }
   if (sha === '' && version === '') {
-    throw refuse(
+    throw errorResponse(
       'must provide at least one of sha256 or version: use sha256 for binary registration (version optional) or version only for artifact registration',
     );
   }
   if (sha === '') return;
-  if (command === '' && oci_image === '') throw refuse('must provide at least one of command or oci_image');
+  if (command === '' && oci_image === '')
+    throw errorResponse('must provide at least one of command or oci_image');
   const bad = [...sha].find(char => !/[0-9a-f]/i.test(char));
   const start = `Could not decode SHA256 value from Hex ${sha}: encoding/hex: `;
   if (bad !== undefined) {
     const code = bad.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0');
-    throw refuse(`${start}invalid byte: U+${code} '${bad}'`);
+    throw errorResponse(`${start}invalid byte: U+${code} '${bad}'`);
   }
-  if (sha.length % 2 === 1) throw refuse(`${start}odd length hex string`);
+  if (sha.length % 2 === 1) throw errorResponse(`${start}odd length hex string`);
 }

@@ -8,7 +8,7 @@ import { sealConfig } from '../../storage/barrier.ts';
 import { writeBlob } from '../../storage/protobuf.ts';
 import { sealBytes } from '../../storage/seal-bytes.ts';
 import { struct } from '../../wire/go-json-write.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 
 /** The routes of the contract that this table implements. */
@@ -21,10 +21,10 @@ const routes = endpoints({
     run(call) {
       const { group, state, world } = raftOf(call);
       const { server_id: id = '' } = call.input;
-      if (id === '') throw refuse('no server id provided');
-      if (world.facts.openbao && id.length > 16_384) throw refuse('server id exceeds max length');
+      if (id === '') throw errorResponse('no server id provided');
+      if (world.facts.openbao && id.length > 16_384) throw errorResponse('server id exceeds max length');
       const config = sealConfig(group.store);
-      if (state.unsealKey === undefined || config === undefined) throw refuse('Vault is sealed', 503);
+      if (state.unsealKey === undefined || config === undefined) throw errorResponse('Vault is sealed', 503);
       // OpenBao derives the challenge from the id each time; Vault generates one and remembers it until it is answered
       const { openbao } = world.facts;
       const known = openbao ? undefined : group.challenges.get(id);
@@ -52,18 +52,19 @@ const routes = endpoints({
     run(call) {
       const { group, world } = raftOf(call);
       const { server_id: id = '', answer = '', cluster_addr: address = '' } = call.input;
-      if (id === '') throw refuse('no server_id provided');
-      if (answer === '') throw refuse('no answer provided');
-      if (address === '') throw refuse('no cluster_addr provided');
-      if (!/^[A-Za-z0-9+/]+={0,2}$/.test(answer)) throw refuse('could not base64 decode answer');
+      if (id === '') throw errorResponse('no server_id provided');
+      if (answer === '') throw errorResponse('no answer provided');
+      if (address === '') throw errorResponse('no cluster_addr provided');
+      if (!/^[A-Za-z0-9+/]+={0,2}$/.test(answer)) throw errorResponse('could not base64 decode answer');
       const expected = group.challenges.delete(id);
-      if (!world.facts.openbao && !expected) throw refuse('no expected answer for the server id provided');
+      if (!world.facts.openbao && !expected)
+        throw errorResponse('no expected answer for the server id provided');
       if (Buffer.from(answer, 'base64').length === (world.facts.openbao ? 24 : 16)) {
         throw new UnsupportedByFake(
           'POST /sys/storage/raft/bootstrap/answer by hand; nodes of a fake cluster join by sys/storage/raft/join',
         );
       }
-      throw refuse('invalid answer given');
+      throw errorResponse('invalid answer given');
     },
   },
 }) satisfies Covering<RaftBootstrapRoutes>;
@@ -78,6 +79,6 @@ function makeChallenge(random: Random, key: Uint8Array, openbao: boolean): strin
 
 function raftOf(call: Pick<Call, 'node'>) {
   const { group, state, world } = nodeOf(call);
-  if (world.storageType !== 'raft' || group === undefined) throw refuse('unsupported path', 404);
+  if (world.storageType !== 'raft' || group === undefined) throw errorResponse('unsupported path', 404);
   return { group, state, world };
 }

@@ -4,7 +4,7 @@ import { keyPairProblem } from '../../engine-parts/key-pair.ts';
 import type { WireRequest, WireResponse } from '../../wire/message.ts';
 import { parseRawBody } from '../../wire/parse-body.ts';
 import { errorsReply, jsonReply } from '../../wire/reply.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 
 export function raftJoin(node: FakeNode, wire: WireRequest): WireResponse {
@@ -14,23 +14,23 @@ export function raftJoin(node: FakeNode, wire: WireRequest): WireResponse {
   if (text('auto_join') !== '') {
     const scheme = text('auto_join_scheme');
     if (scheme !== '' && scheme !== 'http' && scheme !== 'https') {
-      throw refuse(`invalid scheme ${JSON.stringify(scheme)}; must either be http or https`);
+      throw errorResponse(`invalid scheme ${JSON.stringify(scheme)}; must either be http or https`);
     }
     throw new UnsupportedByFake('POST /sys/storage/raft/join with auto_join');
   }
   const scheme = text('auto_join_scheme');
   if (scheme !== '' && scheme !== 'http' && scheme !== 'https') {
-    throw refuse(`invalid scheme ${JSON.stringify(scheme)}; must either be http or https`);
+    throw errorResponse(`invalid scheme ${JSON.stringify(scheme)}; must either be http or https`);
   }
-  if (body['non_voter'] === true && !facts.openbao) throw refuse('non-voting nodes not allowed');
+  if (body['non_voter'] === true && !facts.openbao) throw errorResponse('non-voting nodes not allowed');
   if (node.state.raftBegun) {
     throw new UnsupportedByFake('POST /sys/storage/raft/join on a node whose init has failed');
   }
   const certificate = text('leader_client_cert');
   const key = text('leader_client_key');
-  if ((certificate === '') !== (key === '')) throw refuse('invalid certificate parameters');
+  if ((certificate === '') !== (key === '')) throw errorResponse('invalid certificate parameters');
   const problem = certificate && keyPairProblem(certificate, key);
-  if (problem) throw refuse(problem);
+  if (problem) throw errorResponse(problem);
   return jsonReply(
     200,
     join(node, {
@@ -61,7 +61,7 @@ function readBody(node: FakeNode, wire: WireRequest) {
 
 export function raftBootstrap(node: FakeNode): WireResponse {
   const { world, state } = node;
-  if (world.storageType !== 'raft') throw refuse('raft backend not in use', 500);
+  if (world.storageType !== 'raft') throw errorResponse('raft backend not in use', 500);
   const has = 'could not bootstrap clustered storage: error bootstrapping cluster: cluster already has state';
   if (!state.sealed) return errorsReply(500, has);
   const first = errorsReply(400, 'node must be unsealed to bootstrap');

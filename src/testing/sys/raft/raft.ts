@@ -13,7 +13,7 @@ import { vaultFlavors } from '../../wire/flavor.ts';
 import { struct } from '../../wire/go-json-write.ts';
 import { goDuration } from '../../wire/go-time.ts';
 import type { Json } from '../../wire/json.ts';
-import { refuse, refuseMulti } from '../../wire/server-error.ts';
+import { errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 
 /** The routes of the contract that this table implements. */
 export type RaftRoutes =
@@ -56,10 +56,10 @@ const routes = endpoints({
       const id = serverId(call.input.server_id);
       const peer = group.peer(id);
       if (peer === undefined && node.facts.checksServerId) {
-        throw refuseMulti(`server ${id} not found in raft configuration`);
+        throw multiErrorResponse(`server ${id} not found in raft configuration`);
       }
       if (peer === undefined || (peer.voter && peer.wanted !== 'non-voter')) {
-        throw refuseMulti('server is not a non-voter');
+        throw multiErrorResponse('server is not a non-voter');
       }
       peer.wanted = 'voter';
       peer.changedMs = node.world.clock.now();
@@ -75,11 +75,13 @@ const routes = endpoints({
       const id = serverId(call.input.server_id);
       const peer = group.peer(id);
       if (peer === undefined) {
-        if (node.facts.checksServerId) throw refuseMulti(`server ${id} not found in raft configuration`);
+        if (node.facts.checksServerId)
+          throw multiErrorResponse(`server ${id} not found in raft configuration`);
         return undefined;
       }
-      if (!peer.voter && peer.wanted === 'non-voter') throw refuseMulti('server is already a non-voter');
-      if (!peer.voter) throw refuseMulti('server is already a non-voter');
+      if (!peer.voter && peer.wanted === 'non-voter')
+        throw multiErrorResponse('server is already a non-voter');
+      if (!peer.voter) throw multiErrorResponse('server is already a non-voter');
       peer.wanted = 'non-voter';
       peer.changedMs = node.world.clock.now();
       if (!group.state.permanentNonVoters.includes(id)) group.state.permanentNonVoters.push(id);
@@ -123,7 +125,7 @@ const routes = endpoints({
     run(call) {
       const { node, group } = raftOf(call);
       if (call.input.disable_upgrade_migration !== undefined && !node.facts.openbao) {
-        throw refuse('disable_upgrade_migration is only available in Vault Enterprise');
+        throw errorResponse('disable_upgrade_migration is only available in Vault Enterprise');
       }
       const next = merge(group.autopilot(), call.input);
       checkAutopilot(next, call.request.data);
@@ -143,12 +145,13 @@ type AnyCall = Pick<Call, 'node' | 'request'>;
 function raftOf(call: Pick<Call, 'node'>): { readonly node: FakeNode; readonly group: RaftGroup } {
   const node = nodeOf(call);
   const { group } = node;
-  if (node.world.storageType !== 'raft' || group === undefined) throw refuseMulti('unsupported path', 404);
+  if (node.world.storageType !== 'raft' || group === undefined)
+    throw multiErrorResponse('unsupported path', 404);
   return { node, group };
 }
 
 function serverId(id: string | undefined): string {
-  if (!id) throw refuse('no server id provided');
+  if (!id) throw errorResponse('no server id provided');
   return id;
 }
 
@@ -178,7 +181,7 @@ function merge(config: AutopilotConfig, input: AutopilotInput): AutopilotConfig 
 function checkAutopilot(config: AutopilotConfig, sent: Readonly<Record<string, unknown>>): void {
   if (!config.cleanup_dead_servers) return;
   if (config.min_quorum < 3) {
-    throw refuse(
+    throw errorResponse(
       `min_quorum must be set when cleanup_dead_servers is set and it should at least be 3; cleanup_dead_servers: true, min_quorum: 0x${config.min_quorum.toString(16)}`,
     );
   }
@@ -187,7 +190,7 @@ function checkAutopilot(config: AutopilotConfig, sent: Readonly<Record<string, u
       sent['dead_server_last_contact_threshold'] === undefined
         ? '<nil>'
         : config.dead_server_last_contact_threshold;
-    throw refuse(
+    throw errorResponse(
       `dead_server_last_contact_threshold should not be set to less than 1m; received: ${received}`,
     );
   }
@@ -197,7 +200,7 @@ function takeSnapshot(call: AnyCall): LogicalResponse {
   const { node, group } = raftOf(call);
   const { world, state } = node;
   const { unsealKey, rootKey } = state;
-  if (unsealKey === undefined || rootKey === undefined) throw refuse('Vault is sealed', 503);
+  if (unsealKey === undefined || rootKey === undefined) throw errorResponse('Vault is sealed', 503);
   advanceSeed(group.store, world);
   const body = writeArchive(
     {

@@ -5,7 +5,7 @@ import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { allEntities } from '../../server/entity-records.ts';
 import { vaultFlavors } from '../../wire/flavor.ts';
 import { struct } from '../../wire/go-json-write.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 
 const openbao = ['openbao-2.7', 'openbao-2.6'] as const;
@@ -17,7 +17,7 @@ const routes = endpoints({
   'GET /sys/internal/counters/requests': {
     fields: {},
     run() {
-      throw refuse('The functionality has been removed on this path', 404);
+      throw errorResponse('The functionality has been removed on this path', 404);
     },
   },
   'GET /sys/internal/counters/entities': {
@@ -91,13 +91,13 @@ function setConfig(
   const before = configOf(core);
   const warnings: string[] = [];
   let retention_months = months ?? before.retention_months;
-  if (retention_months < 0) throw refuse('retention_months must be greater than or equal to 0');
+  if (retention_months < 0) throw errorResponse('retention_months must be greater than or equal to 0');
   if (retention_months > 60) {
     warnings.push('retention_months cannot be greater than 60; capped to 60.');
     retention_months = 60;
   }
   if (enabled !== undefined && enabled !== 'default' && enabled !== 'enable' && enabled !== 'disable')
-    throw refuse('enabled must be one of "default", "enable", "disable"');
+    throw errorResponse('enabled must be one of "default", "enable", "disable"');
   if (enabled === 'enable') throw new UnsupportedByFake('an enabled activity log');
   core.root.put(configKey, { enabled: enabled ?? before.enabled, retention_months });
   return warnings.length > 0 ? { data: null, warnings } : undefined;

@@ -3,13 +3,13 @@ import { struct } from '../../wire/go-json-write.ts';
 import type { JsonObject } from '../../wire/json.ts';
 import type { WireRequest, WireResponse } from '../../wire/message.ts';
 import { emptyReply, jsonReply } from '../../wire/reply.ts';
-import { Refusal, refuse } from '../../wire/server-error.ts';
+import { ErrorResponse, errorResponse } from '../../wire/server-error.ts';
 import { parseGoBool } from '../../wire/weak-decode.ts';
 
 export function health(node: FakeNode, wire: WireRequest): WireResponse {
   const { facts } = node;
   if (facts.openbao && (wire.headers['x-vault-namespace'] ?? '') !== '') {
-    throw refuse('operation unavailable in namespaces');
+    throw errorResponse('operation unavailable in namespaces');
   }
   const mark = wire.target.indexOf('?');
   const query = new URLSearchParams(mark === -1 ? '' : wire.target.slice(mark + 1));
@@ -22,7 +22,7 @@ function healthHead(node: FakeNode, query: URLSearchParams): WireResponse {
   try {
     return emptyReply(healthStatus(node, query));
   } catch (error) {
-    if (!(error instanceof Refusal)) throw error;
+    if (!(error instanceof ErrorResponse)) throw error;
     const { headers, ...reply } = emptyReply(error.status);
     return { ...reply, headers: headers.filter(([name]) => name !== 'Content-Type') };
   }
@@ -33,14 +33,14 @@ function healthStatus(node: FakeNode, query: URLSearchParams): number {
   const code = (name: string, usual: number): number => {
     const text = query.get(name);
     if (text === null) return usual;
-    if (!/^[+-]?\d+$/.test(text)) throw new Refusal(400, null);
+    if (!/^[+-]?\d+$/.test(text)) throw new ErrorResponse(400, null);
     return Number(text);
   };
   const flag = (name: string): boolean => {
     const text = query.get(name);
     if (text === null || text === '') return false;
     const value = parseGoBool(text);
-    if (value === undefined) throw new Refusal(400, null);
+    if (value === undefined) throw new ErrorResponse(400, null);
     return value;
   };
   const active = code('activecode', 200);

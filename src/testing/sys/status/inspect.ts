@@ -3,7 +3,7 @@ import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import type { Mount } from '../../records/mount.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
-import { refuse, refuseMulti } from '../../wire/server-error.ts';
+import { errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 
 /** The sort order of the router's table. Servers have none. */
@@ -22,7 +22,7 @@ const routes = endpoints({
       checkOpen(call);
       const { tag } = call.params;
       const by = Object.hasOwn(sortedBy, tag) ? sortedBy[tag] : undefined;
-      if (by === undefined) throw refuseMulti('unsupported path', 404);
+      if (by === undefined) throw multiErrorResponse('unsupported path', 404);
       const withStorage = tag === 'root' || tag === 'storage';
       const mounts = [...call.core.mounts.all()].sort((a, b) => (by(a) < by(b) ? -1 : 1));
       return { data: { [tag]: mounts.map((mount): Json => entry(mount, withStorage)) } };
@@ -45,7 +45,7 @@ export const inspectRoutes: RouteTable = routes;
 function checkOpen(call: Pick<Call, 'node' | 'core'>): void {
   if (nodeOf(call).world.diagnostics.introspection) return;
   const the = call.core.facts.openbao ? 'the' : 'The';
-  throw refuse(
+  throw errorResponse(
     `${the} Vault configuration must set "introspection_endpoint" to true to enable this endpoint`,
   );
 }

@@ -4,7 +4,7 @@ import { struct } from '../../wire/go-json-write.ts';
 import { goTime } from '../../wire/go-time.ts';
 import type { WireResponse } from '../../wire/message.ts';
 import { jsonReply } from '../../wire/reply.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 
 export function leader(node: FakeNode): WireResponse {
   const { facts, state, world, group } = node;
@@ -24,11 +24,11 @@ export function leader(node: FakeNode): WireResponse {
       }),
     );
   }
-  if (state.sealed || group === undefined) throw refuse('Vault is sealed', 503);
+  if (state.sealed || group === undefined) throw errorResponse('Vault is sealed', 503);
   const { unknownRotation } = state;
   // Each leader writes its address anew, under the key of its time.
   if (unknownRotation && group.state.activeSinceMs >= unknownRotation.atMs)
-    throw refuse(
+    throw errorResponse(
       unknownRotation.hasDiverged
         ? 'decryption failed: cipher: message authentication failed'
         : `no decryption key available for term ${unknownRotation.term}`,
@@ -44,7 +44,7 @@ export function leader(node: FakeNode): WireResponse {
       200,
       struct({
         ha_enabled: true,
-        is_self: isSelf || facts.leaderAlwaysSaysIsSelf ? isSelf : undefined,
+        is_self: isSelf || facts.leaderAlwaysHasIsSelf ? isSelf : undefined,
         active_time: isSelf ? goTime(group.state.activeSinceMs) : undefined,
         leader_address: address || undefined,
         leader_cluster_address: clusterAddress || undefined,

@@ -3,7 +3,7 @@ import type { FakeNode } from '../../cluster/world.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import { noList } from '../../endpoint/no-list.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 
 /** Loggers of every server, then those of one product. */
 const always = [
@@ -113,7 +113,7 @@ function clear({ state }: FakeNode): void {
 
 function known(call: Pick<Call, 'node' | 'core'> & { readonly params: { readonly name: string } }): string {
   const { name } = call.params;
-  if (!loggers(nodeOf(call)).includes(name)) throw refuse(`logger ${JSON.stringify(name)} not found`);
+  if (!loggers(nodeOf(call)).includes(name)) throw errorResponse(`logger ${JSON.stringify(name)} not found`);
   return name;
 }
 
@@ -128,11 +128,11 @@ const levels: Readonly<Record<string, string>> = {
   error: 'error',
 };
 
-function levelNamed(asked: string | undefined): string {
-  if (asked === undefined) throw refuse('level is required');
-  if (asked === '') throw refuse('level is empty');
-  const level = levels[asked.trim().toLowerCase()];
-  if (level === undefined) throw refuse(`invalid level provided: unknown log level: ${asked}`);
+function levelNamed(requested: string | undefined): string {
+  if (requested === undefined) throw errorResponse('level is required');
+  if (requested === '') throw errorResponse('level is empty');
+  const level = levels[requested.trim().toLowerCase()];
+  if (level === undefined) throw errorResponse(`invalid level provided: unknown log level: ${requested}`);
   return level;
 }
 

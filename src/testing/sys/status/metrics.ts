@@ -32,10 +32,10 @@ export function openMetrics(node: FakeNode, wire: WireRequest): WireResponse {
 
 function metrics(
   node: FakeNode,
-  asked: string | undefined,
+  requested: string | undefined,
   accept: string | undefined,
 ): RawBody & { readonly status: number } {
-  const format = asked ?? (accept?.startsWith('application/openmetrics-text') ? 'prometheus' : '');
+  const format = requested ?? (accept?.startsWith('application/openmetrics-text') ? 'prometheus' : '');
   if (format === '') return { status: 200, ...raw('application/json', writeGoJson(summary(node))) };
   if (format !== 'prometheus') {
     return { status: 400, ...raw('text/plain', `metric response format ${JSON.stringify(format)} unknown`) };

@@ -2,12 +2,12 @@ import type { FakeNode } from '../../cluster/world.ts';
 import { struct } from '../../wire/go-json-write.ts';
 import type { WireRequest, WireResponse } from '../../wire/message.ts';
 import { jsonReply } from '../../wire/reply.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 
 /** Vault only. Needs no token, and is not audited. */
 export function replicationStatus({ state, initialized, world }: FakeNode, wire: WireRequest): WireResponse {
-  if (!initialized || state.sealed) throw refuse('Vault is sealed', 503);
-  if (wire.method !== 'GET') throw refuse('unsupported operation', 405);
+  if (!initialized || state.sealed) throw errorResponse('Vault is sealed', 503);
+  if (wire.method !== 'GET') throw errorResponse('unsupported operation', 405);
   return jsonReply(
     200,
     struct({

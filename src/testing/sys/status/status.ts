@@ -10,7 +10,7 @@ import { putKeyring } from '../../storage/barrier.ts';
 import { struct } from '../../wire/go-json-write.ts';
 import { goDuration, goTime } from '../../wire/go-time.ts';
 import type { Json } from '../../wire/json.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 
 /** The routes of the contract that this table implements. */
 export type StatusRoutes =
@@ -117,7 +117,7 @@ function haNode(node: FakeNode): Json {
 
 function keyringOf(call: AnyCall): KeysInUse {
   const keys = keysInUse(nodeOf(call), coreOf(call));
-  if (keys === undefined) throw refuse('Vault is sealed', 503);
+  if (keys === undefined) throw errorResponse('Vault is sealed', 503);
   return keys;
 }
 
@@ -144,9 +144,10 @@ function setRotateConfig(
   const { keyring, store, rootKey } = keyringOf(call);
   const max = Number(input.max_operations ?? keyring.rotation.max_operations);
   const interval = input.interval ?? keyring.rotation.interval;
-  if (interval !== 0 && interval < 24 * 3600) throw refuse('interval must be greater or equal to 24h0m0s');
+  if (interval !== 0 && interval < 24 * 3600)
+    throw errorResponse('interval must be greater or equal to 24h0m0s');
   if (max < 1_000_000 || max > 3_865_470_566)
-    throw refuse('max_operations must be in the range [1000000,3865470566]');
+    throw errorResponse('max_operations must be in the range [1000000,3865470566]');
   const rotation = { max_operations: max, interval, enabled: input.enabled ?? keyring.rotation.enabled };
   putKeyring(store, rootKey, nodeOf(call).world.random, { ...keyring, rotation });
   return undefined;

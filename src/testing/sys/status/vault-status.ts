@@ -2,7 +2,7 @@ import type { Core } from '../../endpoint/core.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { RouteTable } from '../../endpoint/engine.ts';
 import { vaultFlavors } from '../../wire/flavor.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 
 const only = vaultFlavors;
 const flagsKey = 'core/activation-flags';
@@ -46,7 +46,7 @@ const routes = endpoints({
     only: ['openbao-2.7', 'openbao-2.6'],
     unauthenticated: true,
     run() {
-      throw refuse('unsupported path', 404);
+      throw errorResponse('unsupported path', 404);
     },
   },
   'POST /sys/replication/status': {
@@ -54,7 +54,7 @@ const routes = endpoints({
     only: ['openbao-2.7', 'openbao-2.6'],
     unauthenticated: true,
     run() {
-      throw refuse('unsupported path', 404);
+      throw errorResponse('unsupported path', 404);
     },
   },
   'GET /sys/internal/ui/authenticated-messages': {
