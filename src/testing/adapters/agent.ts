@@ -15,7 +15,7 @@ interface Wanted extends ClientRequestArgs {
 
 /**
  * An `http.Agent` whose connections reach the nodes of one fake, without ports, sockets or TLS. It accepts `http:`
- * and `https:` URLs and every method, and refuses other hosts.
+ * and `https:` URLs and every method. Other hosts fail with `ECONNREFUSED`.
  */
 export function fakeAgent(harness: Harness, options: AgentOptions): Agent {
   let ports = 49_152;
@@ -45,9 +45,9 @@ export function fakeAgent(harness: Harness, options: AgentOptions): Agent {
     });
     return client;
   };
-  // loads node:http only for those who use an agent
+  // Loaded here, so that tests that use no agent do not pay for node:http.
   const { Agent } = process.getBuiltinModule('node:http');
-  // without a protocol, so that https.request accepts it too
+  // The agent has no protocol, so that `https.request` accepts it too.
   return Object.assign(new Agent(options), { createConnection, protocol: undefined, defaultPort: undefined });
 }
 
@@ -60,7 +60,7 @@ function urlOf({ host, hostname, port, protocol, _defaultAgent }: Wanted): URL {
   return new URL(`${secure ? 'https' : 'http'}://${bracketed}:${number}`);
 }
 
-/** Ignores the scheme, and takes `localhost` for 127.0.0.1. */
+/** Finds the node of a URL. The scheme is ignored, and `localhost` counts as 127.0.0.1. */
 function nodeAt(harness: Harness, url: URL): FakeNode | undefined {
   const places = [url.host, url.host.replace(/^localhost(?=:|$)/, '127.0.0.1')];
   for (const place of places) {

@@ -24,7 +24,7 @@ export function fakeFetch(
   };
 }
 
-/** An address that leads to a node and is not its own, such as a load balancer's. */
+/** An address that routes to a node but is not the node's own, such as a load balancer's. */
 interface Front {
   readonly origin: string;
   readonly node: FakeNode;
@@ -71,7 +71,7 @@ async function send(
 }
 
 /**
- * Keeps the process alive while a request waits that its caller can abort, as an open connection would. The timer of
+ * Keeps the process alive while an abortable request is pending, as an open connection would. The timer of
  * `AbortSignal.timeout` alone does not.
  */
 async function keepAliveUntil<T>(outcome: T | Promise<T>, signal: AbortSignal | undefined): Promise<T> {
@@ -115,7 +115,7 @@ async function readRequest(
       signal: merged.signal,
     };
   }
-  // an object of another class is not a path
+  // Only a string may be a relative path.
   const url = typeof input === 'string' ? new URL(input, base) : new URL(String(input));
   if (url.username !== '' || url.password !== '') {
     throw new TypeError(`Request cannot be constructed from a URL that includes credentials`);
@@ -148,7 +148,7 @@ function normalMethod(method: string): string {
 function readHeaders(given: RequestInit['headers'] | undefined): Record<string, string> {
   const headers: Record<string, string> = {};
   if (given === undefined) return headers;
-  // checks names and values as the platform does
+  // `Headers` validates names and values as the platform's `fetch` does.
   for (const [name, value] of new Headers(given)) headers[name] = value;
   return headers;
 }
@@ -176,7 +176,7 @@ function toWire({ url, method, headers, body }: FetchRequest): WireRequest {
   };
 }
 
-/** Where a body is cut off, and whether `buggify` did it. */
+/** Where a body is truncated, and whether `buggify` caused it. */
 interface BodyCut {
   readonly bytes: number;
   readonly chance: string | undefined;
@@ -208,7 +208,7 @@ function toResponse(
   return response;
 }
 
-/** A body that breaks off after this many bytes. */
+/** A body stream that fails after this many bytes. */
 function cutStream(body: Uint8Array, { bytes, chance }: BodyCut): ReadableStream<Uint8Array> {
   let sent = false;
   return new ReadableStream<Uint8Array>({

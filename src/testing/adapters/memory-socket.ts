@@ -3,7 +3,7 @@ import { Duplex } from 'node:stream';
 /** One end of a connection inside this process. It does not keep the process alive. */
 export class MemorySocket extends Duplex {
   #peer: MemorySocket | undefined;
-  /** Ends the peer's write when this end is read. */
+  /** Completes the peer's pending write when this end is read. */
   #read: (() => void) | undefined;
   #idleMs = 0;
   #idleTimer: ReturnType<typeof setTimeout> | undefined;
@@ -67,7 +67,7 @@ export class MemorySocket extends Duplex {
     this._read();
   }
 
-  /** Breaks the connection with an error at the other end. */
+  /** Drops the connection, and raises the error at the other end. */
   breakLine(error: Error): void {
     const peer = this.#peer;
     this.destroy();

@@ -46,18 +46,18 @@ async function respond(node: MswNode, request: Request): Promise<Response> {
   const { pathname, search } = new URL(request.url);
   const body = request.body === null ? undefined : await request.arrayBuffer();
   try {
-    // not resolved against the URL: a path that starts with two slashes would name a host
+    // The path is not resolved against the URL, because one that starts with two slashes would name a host.
     return await node.fetch(new URL(node.url).origin + pathname + search, {
       method: request.method,
-      // MSW's own Headers lose members when the constructor copies them
+      // MSW's own `Headers` lose entries when the constructor copies them.
       headers: Object.fromEntries(request.headers),
-      // redirects are up to the client
+      // The client decides whether to follow redirects.
       redirect: 'manual',
       signal: request.signal,
       ...(body !== undefined && body.byteLength > 0 && { body }),
     });
   } catch (error) {
-    // a network error is reported to MSW; other errors are for the author of the test
+    // A network error is reported to MSW. Other errors are rethrown for the author of the test.
     if (error instanceof TypeError && error.message === 'fetch failed') return Response.error();
     throw error;
   }

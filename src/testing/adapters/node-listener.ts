@@ -9,7 +9,7 @@ import type { Harness } from '../dispatch/harness.ts';
 import type { Connection } from '../http1/index.ts';
 import { serveHttp } from './serve-http.ts';
 
-/** How long the servers wait for clients. */
+/** The servers' timeouts for slow and idle clients. */
 const timeoutsMs = { nothing: Infinity, next: 5 * 60_000, head: 10_000, body: 30_000 } as const;
 const pollIntervalMs = 250;
 const tlsHandshake = 0x16;
@@ -101,13 +101,13 @@ export class NodeListener {
   #followNode(): void {
     if (!this.#node.state.alive) void this.#stopListening();
     this.#openAgain();
-    // a listener that is called later may start it again
+    // A later event listener may restart the node.
     queueMicrotask(() => this.#openAgain());
   }
 
   #openAgain(): void {
     if (this.#closed || !this.#node.state.alive || this.#server !== undefined) return;
-    // if another process has taken the port, the node cannot be reached, like a server that failed to start
+    // If another process has taken the port, the node stays unreachable, like a server that failed to start.
     this.open().catch(() => {
       this.#server = undefined;
     });
@@ -167,7 +167,7 @@ export class NodeListener {
     });
   }
 
-  /** Ends connections of clients that take too long. */
+  /** Closes the connections of clients that have exceeded a timeout. */
   #closeTimedOut(): void {
     const now = Date.now();
     for (const [socket, { openedMs, connection }] of this.#sockets) {
@@ -195,7 +195,7 @@ function listenError(error: NodeJS.ErrnoException, { host, port }: Place): Inval
 
 function clientChainOf(socket: TLSSocket): readonly Uint8Array[] {
   const chain: Uint8Array[] = [];
-  // A root is its own issuer.
+  // A root certificate is its own issuer, so the loop stops at the first duplicate.
   for (
     let at = socket.getPeerCertificate(true);
     at?.raw && !chain.includes(at.raw);

@@ -10,16 +10,16 @@ import { errorsReply } from '../wire/reply.ts';
 export interface Line {
   readonly remoteAddress: string;
   readonly remotePort: number;
-  /** The certificates that the client showed, its own first, as DER. Absent without TLS. */
+  /** The certificate chain that the client presented, leaf first, as DER. Absent without TLS. */
   readonly clientChain?: readonly Uint8Array[] | undefined;
   readonly reset: (error: unknown) => void;
-  /** Errors of the fake are thrown to the caller. Otherwise they are answered as 501. */
+  /** Whether errors of the fake are thrown to the caller. Otherwise they become 501 responses. */
   readonly throws: boolean;
   readonly lingerMs: number;
 }
 
 const mostHeadBytes = 1024 * 1024 + 4096;
-/** One byte more than the server accepts, so that it can refuse the request. */
+/** One byte more than the server accepts, so that it can detect and reject an oversized request. */
 const mostBodyBytes = 32 * 1024 * 1024 + 1;
 /** The server has no limit for snapshots. Here they must fit into memory. */
 const mostSnapshotBytes = 1024 * 1024 * 1024;

@@ -15,7 +15,7 @@ export interface TlsFiles {
 
 export interface ServerTls {
   readonly options: TlsOptions;
-  /** The authority, if the certificate was created here. */
+  /** The CA certificate, if the server certificate was generated here. */
   readonly caPem: string | undefined;
 }
 
@@ -35,7 +35,7 @@ export function serverTls(given: true | TlsFiles, names: readonly string[] = loc
     minVersion: 'TLSv1.2',
     ALPNProtocols: ['http/1.1'],
     handshakeTimeout: 10_000,
-    // Servers always ask for a client certificate, for logins with one.
+    // Servers always request a client certificate, because cert auth needs it.
     requestCert: true,
     rejectUnauthorized: false,
     ...(clientCa !== undefined && { ca: clientCa, rejectUnauthorized: true }),

@@ -57,7 +57,7 @@ export function fakeTransport(harness: Harness): Transport {
   };
 }
 
-/** An answer to HEAD has the length of the body, but no body. */
+/** A response to HEAD has the `Content-Length` of the body, but no body. */
 function withoutBody(response: WireResponse): WireResponse {
   const { headers, body } = response;
   const sized = body.length === 0 ? [] : [['Content-Length', String(body.length)] as const];
@@ -109,7 +109,7 @@ class FakeResponse implements TransportResponse {
   }
 }
 
-/** One signal for the caller's signal, a time limit, and a client that abandons a stalled request. */
+/** Combines the caller's signal, a timeout, and the abort of a stalled request into one signal. */
 class Limit {
   readonly #controller = new AbortController();
   readonly #timer: ReturnType<typeof setTimeout>;

@@ -48,7 +48,7 @@ export function auditTap(harness: Harness): AuditTap {
   };
 }
 
-/** This is no error, because a test may well assert that nothing was audited. */
+/** Only warns, because a test may well assert that nothing was audited. */
 function warnOfMissingDevice({ facts }: Harness, device: string | undefined): void {
   const advice = facts.openbao
     ? "create the fake with audit: [{ type: 'file', path: 'file', options: { file_path: 'discard' } }]"
@@ -59,7 +59,7 @@ function warnOfMissingDevice({ facts }: Harness, device: string | undefined): vo
 
 const enableByApi = "write { type: 'file', options: { file_path: 'discard' } } to sys/audit/file";
 
-/** This is no error either, because one set of options may serve several flavors. */
+/** Only warns, because one set of options may serve several flavors. */
 export function warnOfIgnoredDevices({ facts, declaredAudit }: Harness): void {
   if (declaredAudit.length === 0) return;
   const paths = new Set(declaredAudit.map(({ path }) => path.replace(/\/$/, '')));

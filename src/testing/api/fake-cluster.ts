@@ -133,7 +133,7 @@ export class FakeCluster<F extends FakeFlavor = Flavor> extends Fake<F> {
       readonly previousSeal?: FakeSeal | undefined;
     },
   ): void {
-    // `ids.forEach(cluster.restart, cluster)` passes an index
+    // `ids.forEach(cluster.restart, cluster)` passes an index here.
     if (typeof changes !== 'object') {
       this.#changeNode('restart', id, node => node.restart());
       return;
@@ -297,7 +297,7 @@ const aLag: Rule = {
 };
 
 function placeOf(index: number, basePort: number): { readonly id: string; readonly url: string } {
-  // its cluster port is the next one
+  // The node's cluster port is one higher, and must be valid too.
   checkArgument('basePort plus 10 for each node', basePort + 10 * index, wholeNumber(1, 65_534));
   return { id: `node${index + 1}`, url: `http://127.0.0.1:${basePort + 10 * index}` };
 }

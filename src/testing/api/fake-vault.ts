@@ -81,7 +81,7 @@ export class FakeVault<F extends FakeFlavor = Flavor> extends Fake<F> {
     return { unseal, root: this.#makeDev(rootToken, options.rootToken) };
   }
 
-  /** As `-dev` does: mounts KV 2 at `secret/`, and replaces the root token by the chosen one. */
+  /** Mounts KV v2 at `secret/` and replaces the root token with the chosen one, as `-dev` does. */
   #makeDev(rootToken: string, chosen: string | undefined): string {
     const { core } = this.#node;
     const secret = core.mounts.add({
@@ -107,7 +107,7 @@ export class FakeVault<F extends FakeFlavor = Flavor> extends Fake<F> {
   }
 }
 
-/** Throws for what a server would refuse at its initialization. */
+/** Throws for a share configuration that a server would reject at initialization. */
 export function checkShares(
   where: string,
   config: { readonly shares: number; readonly threshold: number },

@@ -77,7 +77,7 @@ export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
     warnOfIgnoredDevices(this.world);
     this.inspect = inspector(this.world);
     this.transport = fakeTransport(this.world);
-    // shown by console.log and test reporters
+    // This is what `console.log` and test reporters show.
     Object.defineProperty(this, Symbol.for('nodejs.util.inspect.custom'), { value: () => this.toString() });
   }
 
@@ -238,7 +238,7 @@ export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
    */
   async listen(options: ListenOptions = {}): Promise<Listening> {
     this.world.life.check('listen');
-    // loaded here, because sockets and TLS take as long to load as the rest of the fake
+    // Loaded lazily, because sockets and TLS take as long to load as the rest of the fake.
     const { listen } = await import('../adapters/listen.ts');
     const listening = await listen(this.world, options, () => this.#listening.delete(listening));
     this.#listening.add(listening);
@@ -279,7 +279,7 @@ const closed: Diagnostics = {
   rawStorage: false,
 };
 
-/** All of them, as dev mode has it. */
+/** Dev mode enables every diagnostic endpoint. */
 export const openDiagnostics: Diagnostics = {
   prometheus: true,
   openMetrics: true,

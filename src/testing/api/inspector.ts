@@ -117,7 +117,7 @@ export function inspector(harness: Harness): Inspector {
   };
 }
 
-/** What a path needs of its caller besides the capability. */
+/** What a path requires of its caller besides the capability. */
 function needsOf(core: ServerCore, operation: Operation, path: string): 'nothing' | 'sudo' | undefined {
   if (operation === 'help') return undefined;
   if (/^sys\/(seal|step-down)$/.test(path)) return 'sudo';

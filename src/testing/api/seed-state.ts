@@ -31,8 +31,8 @@ export interface SeedRole extends Readonly<Record<string, unknown>> {
 }
 
 /**
- * Creates a state through the fake's own endpoints. Nothing of it is logged, audited or counted, and no fault
- * strikes.
+ * Creates the state through the fake's own endpoints. These requests are not logged, audited or counted, and
+ * trigger no faults.
  */
 export function seedState(harness: Harness, state: SeedState): void {
   settle(harness);
@@ -71,7 +71,7 @@ function seedSecret(
   if (mount?.type !== 'kv')
     throw new InvalidInputError(`seed.kv["${path}"]`, 'no KV engine is mounted there');
   const below = plain.slice(mount.path.length);
-  // "data/" is part of the URL, but not of the secret's path
+  // "data/" is part of the URL, but not of the secret's path.
   if (mount.options?.['version'] === '2' && below.startsWith('data/'))
     throw new InvalidInputError(
       `seed.kv["${path}"]`,
@@ -96,7 +96,7 @@ function withRoot(node: FakeNode, work: (write: Write) => void): void {
   if (entry === undefined || group === undefined)
     throw new InvalidInputError('seed', 'the token store is not mounted');
   core.audit.muted = true;
-  // keeps faults of the disk away: they need this hook for themselves
+  // Disk faults use this hook, so occupying it exempts seeding from them.
   group.store.beforeWrite = () => {};
   try {
     work((method, path, body) => {
@@ -128,7 +128,7 @@ function responseTo(node: FakeNode, path: string, wire: WireRequest): WireRespon
   }
 }
 
-/** A server ignores a misspelt field and uses the default. A test should know. */
+/** Rejects unknown fields. A server would ignore a misspelt one and use the default, which hides the mistake. */
 function checkFields({ core }: FakeNode, path: string, body: Readonly<Record<string, unknown>>): void {
   const endpoint = core.endpointAt(path, 'update');
   if (endpoint === undefined || endpoint.freeForm) return;

@@ -238,7 +238,7 @@ function responseOf(result: StubAnswer | undefined, call: Call): LogicalResponse
     throw new InvalidInputError('stubEngine', 'only a mount below auth/ can respond with "auth"');
   const { data, warnings, lease, auth } = result;
   return {
-    // copied as JSON: dates become strings, and later changes by the handler have no effect
+    // Copied as JSON, so that dates become strings and later changes by the handler have no effect.
     ...(data !== undefined && { data: parseJson(stringifyJson(data)) as JsonObject | null }),
     ...(warnings && { warnings }),
     ...(auth && { login: auth }),

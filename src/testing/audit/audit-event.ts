@@ -13,9 +13,9 @@ export interface AuditEvent {
   readonly policies: readonly string[];
   readonly identityPolicies: readonly string[];
   readonly answer: LogicalResponse | undefined;
-  /** Set if the answer was wrapped. */
+  /** Set if the response was wrapped. */
   readonly wrapInfo: WrapInfo | undefined;
   readonly error: string | undefined;
-  /** Set in the response of a standby that leaves the request to the active node. */
+  /** Set on the response line of a standby that forwards the request to the active node. */
   readonly isForwarded?: boolean | undefined;
 }

@@ -1,7 +1,7 @@
 import { createHmac } from 'node:crypto';
 import type { AuditDevice } from '../records/audit-device.ts';
 
-/** How many hashes are cached for each salt. Most tokens and accessors repeat. */
+/** How many hashes are cached for each salt. The same tokens and accessors appear in many lines. */
 const kept = 4096;
 const longestKept = 512;
 const cache = new Map<string, Map<string, string>>();

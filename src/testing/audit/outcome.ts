@@ -3,7 +3,7 @@ import type { Facts } from '../wire/flavor.ts';
 import { multiError } from '../wire/server-error.ts';
 import type { AuditEvent } from './audit-event.ts';
 
-/** How a line describes the end of a request. */
+/** How an audit line describes the result of a request. */
 export interface Outcome {
   readonly error: string | undefined;
   /** The text of `response.data.error`. */
@@ -16,7 +16,8 @@ export interface Outcome {
 }
 
 /**
- * Tells apart a refusal before the mount, an error inside the mount, and an answer. Each has another form in the log.
+ * Distinguishes a rejection before routing, an error inside the mount, and a successful response, because each has
+ * its own form in the log.
  */
 export function outcomeOf(event: AuditEvent, facts: Facts): Outcome {
   const { phase, request, decision, answer, error } = event;
@@ -44,7 +45,10 @@ export function outcomeOf(event: AuditEvent, facts: Facts): Outcome {
   return { ...withResponse, error: errorBehind(error, request) };
 }
 
-/** How a standby's own attempt ends. The code that creates tokens hides the storage error in the hashed data. */
+/**
+ * The error that a standby logs before it forwards a request. For token creation, the storage error appears only in
+ * the hashed data.
+ */
 function forwardingFailure({ request, decision }: AuditEvent): Partial<Outcome> {
   const readOnly = 'cannot write to readonly storage';
   if (decision === undefined) return { error: 'please forward to the active node' };
@@ -60,7 +64,7 @@ export function existenceChecked({ operation, token, mount }: LogicalRequest): b
   return token !== undefined && mount.path !== '' && (operation === 'create' || operation === 'update');
 }
 
-/** Errors that the server's code treats as answers. */
+/** Errors that the server's code treats as ordinary responses. */
 const silent =
   /^(missing data fields|missing secret_id|missing role_id|unknown audit backend |Could not find header)/;
 

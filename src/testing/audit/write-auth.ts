@@ -36,7 +36,7 @@ const authOrder = memberOrder(
 );
 const grantOrder = memberOrder(['name', 'namespace_id', 'namespace_path', 'type']);
 
-/** The `auth` of a line: the caller, or who logged in. Empty if there is none. */
+/** The `auth` of a line: the caller, or the user who logged in. Empty if there is neither. */
 export function writeLineAuth(event: AuditEvent, outcome: Outcome, style: AuditStyle): string {
   const { request, decision, answer } = event;
   if (outcome.auth === 'granted' && answer?.auth !== undefined) {
@@ -56,7 +56,7 @@ interface CallerText {
   readonly text: string;
 }
 
-/** The last text for each token, because most of its requests have the same decision. */
+/** Caches the last text for each token, because most of its requests get the same decision. */
 const written = new WeakMap<TokenEntry, CallerText>();
 
 function writeCaller(event: AuditEvent, token: TokenEntry, style: AuditStyle): string {
@@ -91,7 +91,7 @@ function writeCaller(event: AuditEvent, token: TokenEntry, style: AuditStyle): s
   return text;
 }
 
-/** The entry has the uses that the token had before this request. */
+/** The audit entry shows how many uses the token had before this request. */
 function usesBefore({ num_uses }: TokenEntry): number {
   if (num_uses === 0) return 0;
   return num_uses < 0 ? 1 : num_uses + 1;
@@ -113,12 +113,12 @@ function writeResults(decision: Decision, { id, path }: Namespace, style: AuditS
     }),
   );
   if (grants.length === 0) return '{"allowed":true}';
-  // Vault 1.21 adds as many empty entries before them
+  // Vault 1.21 prepends one empty entry for each granting policy.
   const shown = style.facts.openbao ? grants : [...grants.map(() => '{"type":""}'), ...grants];
   return `{"allowed":true,"granting_policies":[${shown.join()}]}`;
 }
 
-/** The `auth` of an answer that hands out a token. */
+/** The `auth` of a response that returns a token. */
 export function writeGrantedAuth(auth: AuthBlock, event: AuditEvent, style: AuditStyle): string {
   const { token } = event.request;
   const own = token !== undefined && token.accessor !== '' && token.accessor === auth.accessor;

@@ -10,7 +10,7 @@ export interface HashRules {
   readonly keepTimes: boolean;
   /** Members that the mount excludes from hashing, at any depth. */
   readonly clearKeys: readonly string[] | undefined;
-  /** Members that are times in the server's memory. No server hashes them. */
+  /** Members that the server holds as Go time values, which no server hashes. */
   readonly timeKeys: ReadonlySet<string> | undefined;
 }
 

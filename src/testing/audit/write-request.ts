@@ -54,7 +54,7 @@ export function writeRequest(event: AuditEvent, config: AuditedHeaders, style: A
   const { mount, token, data } = request;
   const mounted = mount.path !== '';
   const text = writeMembers(namesOf(order, style.facts), {
-    // Vault gives requests for help no id
+    // Vault assigns no ID to help requests.
     id: request.operation === 'help' && !style.facts.openbao ? '' : writeText(request.id),
     client_id: token === undefined ? '' : writeText(clientId(token)),
     operation: writeText(request.operation),

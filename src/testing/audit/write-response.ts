@@ -63,7 +63,7 @@ function isKv2({ request: { mount } }: AuditEvent): boolean {
   return mount.type === 'kv' && mount.options?.['version'] === '2';
 }
 
-/** Every answer of KV 1 has a lease, often an empty one. */
+/** Every KV v1 response has a lease, often an empty one. */
 function writeSecret(event: AuditEvent): string {
   const { request, answer } = event;
   if (answer?.leaseId) return `{"lease_id":${writeGoJson(answer.leaseId)}}`;
@@ -72,7 +72,7 @@ function writeSecret(event: AuditEvent): string {
   return empty ? '{}' : '';
 }
 
-/** Members that are times in the server's memory. Vault hashes all other times. */
+/** Members that the server holds as Go time values. Vault hashes all other timestamps. */
 const storedTimes: Readonly<Record<string, ReadonlySet<string>>> = {
   token: new Set(['expire_time', 'issue_time', 'last_renewal']),
   system: new Set(['expire_time', 'issue_time', 'last_renewal']),
@@ -86,7 +86,7 @@ function writeData(event: AuditEvent, outcome: Outcome, style: AuditStyle): stri
   if (data === undefined || Object.keys(data).length === 0) return '';
   if (style.elidesLists && request.operation === 'list') data = elide(data);
   if (style.raw) return writeGoJson(data);
-  // OpenBao hashes the description as an object of names, Vault as a string
+  // OpenBao hashes the API description as an object, whereas Vault hashes it as a string.
   if (request.operation === 'help' && style.facts.openbao) data = JSON.parse(writeGoJson(data)) as JsonObject;
   const { mount } = request;
   const fromJson =
@@ -110,7 +110,7 @@ function dataOf(event: AuditEvent, outcome: Outcome, style: AuditStyle): JsonObj
   return answer?.data ?? undefined;
 }
 
-/** An answer that is not JSON is logged as one string. */
+/** A response that is not JSON is logged as one string. */
 function rawData({ status }: LogicalResponse, raw: NonNullable<LogicalResponse['raw']>): JsonObject {
   return {
     http_content_type: raw.contentType,
@@ -119,7 +119,7 @@ function rawData({ status }: LogicalResponse, raw: NonNullable<LogicalResponse['
   };
 }
 
-/** An answer with its own status is logged as the text that the engine wrote. */
+/** A response with its own status is logged as the text that the engine wrote. */
 function writtenResponse({ request, answer }: AuditEvent, { facts }: AuditStyle): JsonObject {
   const warnings = (answer?.warnings ?? []).filter(warning => !isFrameWarning(warning));
   const envelope: JsonObject = {
@@ -144,7 +144,7 @@ function isWrittenByEngine({ status, data, warnings }: LogicalResponse): boolean
   return status !== undefined && (data !== undefined || (warnings?.length ?? 0) > 0);
 }
 
-/** Warnings of the server are outside the text that the engine wrote. */
+/** The warnings that the server adds are logged outside the text that the engine wrote. */
 function outerWarnings(answer: LogicalResponse | undefined): readonly string[] {
   const warnings = answer?.warnings ?? [];
   return answer !== undefined && isWrittenByEngine(answer) ? warnings.filter(isFrameWarning) : warnings;

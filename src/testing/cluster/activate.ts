@@ -18,7 +18,7 @@ export function applyDeclaredAudit(node: FakeNode): void {
   }
 }
 
-/** A real node would lose and regain its role for ever. The test gets an error instead. */
+/** Throws for an invalid device, where a real node would lose and regain leadership forever. */
 function declare(core: FakeNode['core'], spec: AuditSpec): void {
   try {
     enableAudit(core, spec, true);

@@ -1,8 +1,8 @@
 import type { FakeNode } from './world.ts';
 
 /**
- * The last write that a node has applied. A standby lacks the newest change until the next write or heartbeat. If it
- * is cut off, or if a test makes it late, it lacks more.
+ * The last write that a node has applied. A standby lacks the newest change until the next write or heartbeat. It
+ * lacks more if it is partitioned, or if a test makes it lag.
  */
 export function appliedWrite(node: FakeNode): number {
   const { group, state, world } = node;

@@ -55,7 +55,7 @@ export function writeArchive(
   return file;
 }
 
-/** Reads an uploaded snapshot for a restore. Throws the server's refusal if it is not valid. */
+/** Reads an uploaded snapshot for a restore. Throws an `ErrorResponse` if it is invalid. */
 export function readArchive(
   file: Uint8Array,
   options: {
@@ -103,7 +103,7 @@ function unzip(file: Uint8Array): Buffer {
   if (file.length < 10) throw bad('unexpected EOF');
   if (file[0] !== 0x1f || file[1] !== 0x8b) throw bad('gzip: invalid header');
   try {
-    // data after the stream is ignored, and a stream that ends early counts as far as it goes
+    // Data after the gzip stream is ignored, and a truncated stream is read as far as possible.
     const { constants, inflateRawSync } = process.getBuiltinModule('node:zlib');
     return inflateRawSync(file.subarray(headerEnd(file)), { finishFlush: constants.Z_SYNC_FLUSH });
   } catch {

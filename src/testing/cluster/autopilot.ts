@@ -25,7 +25,7 @@ export function duePeerChange(
   return first;
 }
 
-/** Autopilot leaves healthy voters alone. */
+/** Whether all peers are healthy voters, in which case autopilot has nothing to change. */
 function areHealthyVoters(peers: readonly Peer[]): boolean {
   for (const { voter, wanted, downSinceMs } of peers)
     if (!voter || wanted !== 'voter' || downSinceMs !== undefined) return false;

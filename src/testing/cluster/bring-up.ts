@@ -4,7 +4,7 @@ import { finishJoin, join } from './join.ts';
 import { unsealWith } from './unseal.ts';
 import type { FakeNode } from './world.ts';
 
-/** Initializes the first node, then joins and unseals the others and makes them voters, without waiting for anything. */
+/** Initializes the first node, then joins, unseals and promotes the others, without any delay. */
 export function bringUp(first: FakeNode, others: readonly FakeNode[], config: SealConfig): Initialized {
   const made = initialize(first, config);
   unsealWith(first, made.unsealKey, made.rootKey);

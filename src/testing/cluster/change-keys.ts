@@ -17,10 +17,10 @@ import { reloadNamespaceKeyring } from './namespace-keyrings.ts';
 import { namespaceKeys } from './namespace-seals.ts';
 import type { FakeNode } from './world.ts';
 
-/** The keys of an unsealed node's cluster, or of an open namespace with its own seal. */
+/** The keys of an unsealed node's cluster, or of an unsealed namespace with its own seal. */
 export interface KeysInUse {
   readonly store: Storage;
-  /** How many writes the cluster's storage has taken. */
+  /** The number of writes to the cluster's storage so far. */
   readonly writes: number;
   readonly keyring: Keyring;
   readonly newest: Keyring['terms'][number];
@@ -28,7 +28,7 @@ export interface KeysInUse {
   readonly rootKey: Uint8Array;
 }
 
-/** @param core - Whose keys: the server's by default, or those of a namespace. */
+/** @param core - The owner of the keys: the server by default, or a namespace. */
 export function keysInUse(node: FakeNode, core?: ServerCore): KeysInUse | undefined {
   const { group, state } = node;
   if (group === undefined) return undefined;
@@ -43,7 +43,7 @@ export function keysInUse(node: FakeNode, core?: ServerCore): KeysInUse | undefi
   return keyring && newest && { store, writes: group.store.writes, keyring, newest, unsealKey, rootKey };
 }
 
-/** Replaces the key that the shares make: the recovery key, or the unseal key and with it the root key. */
+/** Replaces the key that the shares reconstruct: the recovery key, or the unseal key and the root key with it. */
 export function changeSharedKey(node: FakeNode, config: SealConfig, key: Uint8Array): void {
   const { group, state, world } = node;
   const keys = keysInUse(node);
@@ -78,7 +78,7 @@ export function changeKeyringKey(node: FakeNode, core: ServerCore): void {
     term: newest.term + 1,
     key: toBase64(random.bytes(32)),
     installMs: clock.now(),
-    // OpenBao counts both writes below for the old key, Vault counts one of them for the new key
+    // OpenBao counts both writes below against the old key. Vault counts one of them against the new key.
     sinceWrites: writes + (facts.openbao ? 2 : 1),
   };
   putKeyring(store, rootKey, random, { ...keyring, terms: [...keyring.terms, term] });
@@ -102,7 +102,7 @@ function putNewRootKey(
 function putKeys(node: FakeNode, keys: KeysInUse, unsealKey: Uint8Array): void {
   const rootKey = putNewRootKey(node, keys, unsealKey);
   const { group, world } = node;
-  // unsealed standbys learn the new keys at once
+  // Unsealed standbys get the new keys immediately.
   for (const { state } of world.nodes.filter(
     one => one.group === group && !one.state.sealed && !one.state.oldRecords,
   )) {

@@ -2,26 +2,26 @@ import type { Json } from '../wire/json.ts';
 
 /** The changes of one request. */
 export interface Batch {
-  /** The number of the last write before it. */
+  /** The number of the last write before this batch. */
   readonly from: number;
-  /** The number of its last write. */
+  /** The number of the last write of this batch. */
   write: number;
   atMs: number;
-  /** The node that was active. It has them, also after it has stopped leading. */
+  /** The node that was active. It keeps these changes even after it loses leadership. */
   readonly by: string | undefined;
-  /** The value of each key before it; `undefined` when there was none. */
+  /** The value of each key before this batch, or `undefined` if the key did not exist. */
   readonly before: Map<string, Json | undefined>;
-  /** Whether it needed several raft entries: then standbys have it at once. */
+  /** Whether standbys have already applied the batch, as they do at once if it needed several raft entries. */
   known: boolean;
 }
 
 /** Beyond this number, old batches are merged. */
 const mostBatches = 512;
 
-/** Tokens and leases need several raft entries, and each entry makes standbys apply the one before. */
+/** Tokens and leases need several raft entries, and each entry makes standbys apply the previous one. */
 const inSeveralEntries = /(^|\/)sys\/(token|expire|wrapping)\//;
 
-/** The latest changes of a storage. They show what a standby has that lacks them. */
+/** The latest changes of a storage, from which the data of a lagging standby is reconstructed. */
 export class ChangeLog {
   #batches: Batch[] = [];
   #isOpen = false;
@@ -34,7 +34,7 @@ export class ChangeLog {
     return this.#batches.at(-1);
   }
 
-  /** Later writes belong to another request. */
+  /** Closes the current batch, so that later writes belong to another request. */
   close(): void {
     this.#isOpen = false;
   }
@@ -51,17 +51,17 @@ export class ChangeLog {
     if (inSeveralEntries.test(key)) batch.known = true;
   }
 
-  /** The last write up to `write` that ends a request, or 0. */
+  /** The last write up to `write` that completes a request, or 0. */
   endedBy(write: number): number {
     return this.#batches.findLast(batch => batch.write <= write)?.write ?? 0;
   }
 
-  /** The last write that was made by then, or 0. */
+  /** The last write that had been made at this time, or 0. */
   madeBy(timeMs: number): number {
     return this.#batches.findLast(batch => batch.atMs <= timeMs)?.write ?? 0;
   }
 
-  /** Every standby that is not late has the newest change now. */
+  /** Replicates the newest change to every standby that is not lagging. */
   spread(): void {
     const { newest } = this;
     if (newest) newest.known = true;
@@ -78,7 +78,7 @@ export class ChangeLog {
     return values;
   }
 
-  /** Drops what every standby has. `positions`: the last write of each standby. */
+  /** Drops the batches that every standby has applied. `positions` has the last write of each standby. */
   trim(positions: readonly number[]): void {
     const first = Math.min(...positions);
     const newest = this.newest;
@@ -86,7 +86,7 @@ export class ChangeLog {
     if (this.#batches.length > mostBatches) this.#merge(positions);
   }
 
-  /** Does not merge the newest batches, where a standby may still stop. */
+  /** Merges old batches. The newest stay separate, because a standby may still stop at one of them. */
   #merge(positions: readonly number[]): void {
     const recent = this.#batches.splice(-mostBatches / 2);
     const merged: Batch[] = [];
@@ -103,7 +103,7 @@ export class ChangeLog {
     this.#batches = [...merged, ...recent];
   }
 
-  /** Called when a test set the time back. */
+  /** Called when a test has set the clock back. */
   setBack(byMs: number): void {
     for (const batch of this.#batches) batch.atMs -= byMs;
   }

@@ -9,7 +9,7 @@ export type CorsConfig = {
 
 export const corsKey = 'core/cors/config';
 
-/** What CORS rules say about a request: an answer to send at once, or headers for every answer. */
+/** The CORS decision for a request: a response to send immediately, or headers to add to any response. */
 export interface CorsVerdict {
   readonly instead?: WireResponse;
   readonly headers: WireResponse['headers'];

@@ -17,7 +17,7 @@ export function elect(world: World, group: RaftGroup, atMs: number, forced?: str
   }
   const standing = candidates.filter(node => node.state.sitsOutUntilMs <= atMs);
   const chosen = standing[world.random.int(standing.length)];
-  // a server that lost its leadership to a read-only disk stands for election, which ends its process
+  // A server that lost leadership because of a read-only disk crashes when it stands for election.
   const ends = standing.find(
     ({ id, state }) => state.knows === undefined && world.faults.brokenDisk(id) === 'read-only',
   );
@@ -28,7 +28,7 @@ export function elect(world: World, group: RaftGroup, atMs: number, forced?: str
     return;
   }
   state.term += 1;
-  // a server that cannot write does not vote, not even for itself
+  // A server that cannot write does not vote, not even for itself.
   const broken = forced === undefined ? world.faults.storageFails(winner.id) : undefined;
   if (broken === 'read-only') {
     winner.kill();
@@ -50,7 +50,7 @@ export function elect(world: World, group: RaftGroup, atMs: number, forced?: str
   state.restoredLeaders = [];
   state.leaseEndsMs = undefined;
   winner.state.sitsOutUntilMs = 0;
-  // Vault forgets a rekey when the leader changes, OpenBao does not
+  // Vault discards a rekey in progress when the leader changes. OpenBao keeps it.
   if (!world.facts.openbao)
     for (const node of world.nodes) if (node.group === group) node.state.rekey = undefined;
   winner.core.forget();
@@ -63,7 +63,7 @@ export function elect(world: World, group: RaftGroup, atMs: number, forced?: str
     node.state.knows = winner.id;
     node.state.lostTouchMs = undefined;
   }
-  // a new leader starts with an entry of its own, which makes standbys apply all before it
+  // A new leader starts with a log entry of its own, which makes standbys apply all earlier ones.
   group.changes.spread();
   startActive(world, group, winner.id, atMs);
   world.onEvent({ atMs, kind: 'elected', node: winner.id });
@@ -83,14 +83,14 @@ export function loseLog(world: World, active: FakeNode): void {
   world.onEvent({ atMs: now, kind: 'stepped-down', node: active.id });
 }
 
-/** When a server that misses its leader stands for election. */
+/** The time at which a follower that has lost its leader stands for election. */
 function electionTimeMs({ timing, random }: World, atMs: number): number {
   return atMs + timing.heartbeatMs + random.int(Math.max(timing.electionMs, 1));
 }
 
 /**
- * Called when a node starts to serve as the active one, after an election or a restore. It knows nothing about its
- * followers until each has reported.
+ * Called when a node becomes active, after an election or a restore. It knows nothing about a follower until that
+ * follower's first heartbeat.
  */
 export function startActive(world: World, group: RaftGroup, activeId: string, atMs: number): void {
   const { reportMs, reportSpreadMs } = world.timing;

@@ -13,7 +13,7 @@ export interface JoinRequest {
   readonly nonVoter: boolean;
 }
 
-/** Answers a request to join. The node becomes a member when it is unsealed. */
+/** Handles a join request. The node becomes a member when it is unsealed. */
 export function join(node: FakeNode, request: JoinRequest): { readonly joined: boolean } {
   const { state, world } = node;
   if (world.storageType !== 'raft') throw errorResponse('raft backend not in use', 500);
@@ -36,7 +36,7 @@ export function join(node: FakeNode, request: JoinRequest): { readonly joined: b
   return { joined: true };
 }
 
-/** Repeats a background join. */
+/** Retries a background join. */
 export function tryRetryJoin(node: FakeNode): void {
   const { state, world } = node;
   const { retryJoin } = state;
@@ -54,7 +54,10 @@ export function tryRetryJoin(node: FakeNode): void {
   state.retryJoin = undefined;
 }
 
-/** A node waits for shares to answer a challenge. With auto-unseal it answers at once, and returns whether it could. */
+/**
+ * Leaves the join pending until shares arrive to decrypt the challenge. With auto-unseal, finishes the join at
+ * once. Returns false if that fails.
+ */
 function takeChallenge(node: FakeNode, pending: PendingJoin): boolean {
   const serviceKey = kmsKey(node.state.configured.seal);
   node.state.pendingJoin = pending;
@@ -68,7 +71,7 @@ function takeChallenge(node: FakeNode, pending: PendingJoin): boolean {
   }
 }
 
-/** Asks a member for its challenge. The seal configuration comes with it. */
+/** Requests the join challenge from a member. The response includes the seal configuration. */
 function challenge(node: FakeNode, leader: string, nonVoter: boolean): PendingJoin | undefined {
   const { world } = node;
   let origin: string;
@@ -88,7 +91,7 @@ function challenge(node: FakeNode, leader: string, nonVoter: boolean): PendingJo
   return { group: world.groups.indexOf(group), leader: origin, key, nonVoter, spent: false };
 }
 
-/** Answers the challenge with the cluster's unseal key. The node becomes a member. */
+/** Decrypts the challenge with the cluster's unseal key, which makes the node a member. */
 export function finishJoin(node: FakeNode, key: Uint8Array): void {
   const { state, world } = node;
   const pending = state.pendingJoin as PendingJoin;

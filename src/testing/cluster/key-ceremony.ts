@@ -6,7 +6,7 @@ export interface PgpKeys {
   readonly fingerprints: readonly string[];
 }
 
-/** A rekey (Vault) or a rotation of the root key (OpenBao) in progress. Replace it, never change it. */
+/** A rekey (Vault) or root key rotation (OpenBao) in progress. It is immutable, so replace it to change it. */
 export interface RekeyAttempt {
   readonly config: SealConfig;
   readonly nonce: string;
@@ -15,15 +15,15 @@ export interface RekeyAttempt {
   /** One key for each new share, if shares are encrypted. */
   readonly pgp: PgpKeys | undefined;
   readonly verificationRequired: boolean;
-  /** Shares of the present unseal key. */
+  /** The submitted shares of the current unseal key. */
   readonly parts: readonly Uint8Array[];
-  /** Set when new shares were handed out and must be confirmed. */
+  /** Set when new shares were issued and must be verified. */
   readonly verification: RekeyVerification | undefined;
 }
 
 export interface RekeyVerification {
   readonly nonce: string;
-  /** New shares that were sent back. */
+  /** The new shares that were submitted for verification. */
   readonly parts: readonly Uint8Array[];
   readonly unsealKey: Uint8Array;
 }

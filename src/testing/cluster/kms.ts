@@ -10,7 +10,7 @@ export interface FakeSeal {
 
 export const shamir: FakeSeal = { type: 'shamir' };
 
-/** The key that the service holds. A Shamir seal has none. */
+/** The key that the KMS holds. A Shamir seal has none. */
 export function kmsKey({ type, key = '' }: FakeSeal): Uint8Array | undefined {
   return type === 'shamir' ? undefined : createHash('sha256').update(`${type} ${key}`).digest();
 }

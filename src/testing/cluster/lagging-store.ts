@@ -6,8 +6,8 @@ import { ForwardToActive } from './forward-to-active.ts';
 const inMemory = /\/lockout\//;
 
 /**
- * A read-only view of the storage without its latest writes: the data of a standby. A write throws, so that the
- * active node gets it. Valid until the next write to the storage.
+ * A standby's data: a read-only view of the storage without the latest writes. A write throws, so that the request
+ * is forwarded to the active node. The view is valid until the next write to the storage.
  */
 export class LaggingStore implements CoreStore {
   readonly #now: CoreStore;
@@ -17,7 +17,7 @@ export class LaggingStore implements CoreStore {
   constructor(
     now: CoreStore,
     before: ReadonlyMap<string, Json | undefined>,
-    /** What the node itself remembers, by key. */
+    /** The values that the node holds only in memory, by key. */
     memory: Map<string, Json>,
   ) {
     this.#now = now;

@@ -3,7 +3,7 @@ import type { Json } from '../wire/json.ts';
 import type { RaftGroup } from './raft-group.ts';
 import type { FakeNode, World } from './world.ts';
 
-/** Call it before a cluster's keys change: members that get no writes keep the present ones on their disks. */
+/** Call it before a cluster's keys change, because unreachable members keep the current keys on their disks. */
 export function leaveBehind(world: World, group: RaftGroup): void {
   for (const { state } of absentMembers(world, group)) {
     state.oldRecords ??= Object.fromEntries(
@@ -12,7 +12,7 @@ export function leaveBehind(world: World, group: RaftGroup): void {
   }
 }
 
-/** The members that get no writes now. */
+/** The members that currently receive no writes. */
 export function absentMembers(world: World, group: RaftGroup): readonly FakeNode[] {
   const active = world.nodes.find(node => node.group === group && node.isActive);
   return world.nodes.filter(node => {

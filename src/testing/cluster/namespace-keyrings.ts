@@ -1,6 +1,6 @@
 /**
- * A restore does not reload the keyring of a namespace with its own seal. Until the namespace is sealed, a node goes on
- * encrypting with a key that the storage may no longer have.
+ * A restore does not reload the keyring of a namespace with its own seal. Until the namespace is sealed, a node
+ * keeps encrypting with a key that the storage may no longer have.
  */
 import type { Mount } from '../records/mount.ts';
 import { namespacePrefix } from '../server/namespace-store.ts';

@@ -69,7 +69,7 @@ export function reloadNamespaces({ state }: FakeNode): void {
   }
 }
 
-/** Takes one share. At the threshold, the namespace is unsealed, or the server's refusal is thrown. */
+/** Accepts one share, and unseals the namespace at the threshold. Throws an `ErrorResponse` if that fails. */
 export function addNamespacePart(
   node: FakeNode,
   core: ServerCore,
@@ -107,7 +107,7 @@ export function addNamespacePart(
   namespaceSeals[namespace.id] = { ...closed, unsealKey: key, wasOpen: true, sharedMs };
 }
 
-/** Gives standbys the keys of the active node, so that a namespace stays open through a rolling restart. */
+/** Passes the active node's keys to the standbys, so that a namespace stays unsealed through a rolling restart. */
 export function shareNamespaceKeys({ group, state, world }: FakeNode): void {
   for (const [id, seal] of Object.entries(state.namespaceSeals)) {
     if (seal.sharedMs === undefined || seal.sharedMs > world.clock.now()) continue;

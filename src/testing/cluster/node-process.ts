@@ -27,7 +27,7 @@ export class NodeProcess implements FakeNode {
   state: NodeState;
   #facts: Facts;
   #core: ServerCore | undefined;
-  /** What `copy` returned last, and for which writes. */
+  /** The cached result of `copy`, and the write numbers that it is valid for. */
   #copy: { readonly write: number; readonly writes: number; readonly core: ServerCore } | undefined;
 
   constructor(world: World, id: string, url: string) {
@@ -138,7 +138,7 @@ export class NodeProcess implements FakeNode {
     this.#dropStaleMemory();
     reloadUnsealKey(this);
     migrateKeys(this);
-    // a rekey may have changed it; standbys still report the old one
+    // A rekey may have changed the seal configuration, and a standby reports the old one until it becomes active.
     this.state.seal = this.group && sealConfig(this.group.store);
     reloadNamespaces(this);
     applyDeclaredAudit(this);

@@ -6,8 +6,8 @@ import { type FakeSeal, shamir } from './kms.ts';
 import type { RaftTlsKey } from './raft-tls-key.ts';
 
 /**
- * The seal of a namespace on one node. The active node opens it with the namespace's own shares, and standbys get the
- * key from it. Each keeps it open until the server is sealed.
+ * The seal of a namespace on one node. The active node unseals it with the namespace's own shares, and standbys get
+ * the key from that node. It stays unsealed on each node until the server is sealed.
  */
 export interface NamespaceSeal {
   readonly parts: readonly Uint8Array[];
@@ -16,9 +16,9 @@ export interface NamespaceSeal {
   readonly wasOpen: boolean;
   /** The keys that this node had loaded before a restore, and still uses. */
   readonly keptTerms?: readonly KeyringTerm[] | undefined;
-  /** From when on standbys get its key. */
+  /** The time from which standbys get the namespace's key. */
   readonly sharedMs?: number;
-  /** A namespace without its own seal was sealed anyway: its mounts are gone until they are loaded again. */
+  /** Set if a namespace without its own seal was sealed anyway. Its mounts are unavailable until they are reloaded. */
   readonly unloaded: boolean;
 }
 
@@ -30,18 +30,18 @@ export interface NodeState {
   configuredFor: FakeFlavor;
   alive: boolean;
   paused: boolean;
-  /** Nodes with the same number reach each other. */
+  /** Nodes with the same number can reach each other. */
   partition: number;
   /** The index of the cluster that its data belongs to. */
   group: number | undefined;
-  /** Whether an initialization failed after raft had started. It cannot be repeated. */
+  /** Whether an initialization failed after raft had started. It cannot be retried then. */
   raftBegun: boolean;
   sealed: boolean;
   /** The seal configuration in memory. A join copies it from the leader. */
   seal: SealConfig | undefined;
   /** The `seal` blocks of its configuration: the enabled one, and one with `disabled = "true"`. */
   configured: { readonly seal: FakeSeal; readonly previousSeal?: FakeSeal };
-  /** Set if it started on the data of another seal. `sharedKey` is what the shares made. */
+  /** Set if the node started on the data of another seal. `sharedKey` is the key that the shares reconstructed. */
   migration: { readonly sharedKey?: Uint8Array } | undefined;
   /** Whether this process has restored the data of another seal. */
   restoredOtherSeal: boolean;
@@ -68,11 +68,11 @@ export interface NodeState {
   namespaceSeals: Record<string, NamespaceSeal>;
   /** The state of rate limits, by limit and address. */
   readonly rateWindows: Record<string, RateWindow>;
-  /** What it counts in memory instead of storage, by key: failed logins on a standby. */
+  /** Counters that the node keeps in memory instead of storage, by key: failed logins on a standby. */
   readonly memory: Map<string, Json>;
   /** The mounts and policies that a standby still has from before a restore; `undefined` for one that it lacks. */
   staleMemory: Map<string, Json | undefined> | undefined;
-  /** Log levels by logger; `` for all loggers. They end with the process. */
+  /** Log levels by logger; the empty name stands for all loggers. A restart resets them. */
   readonly logLevels: Record<string, string>;
   /** A join that waits for shares of the unseal key. */
   pendingJoin: PendingJoin | undefined;
@@ -89,21 +89,21 @@ export interface NodeState {
   lostTouchMs: number | undefined;
   /** It does not stand for election until then, after stepping down. */
   sitsOutUntilMs: number;
-  /** It does not answer until then, while it loads a snapshot. */
+  /** The node does not respond until this time, because it is loading a snapshot. */
   muteUntilMs: number;
-  /** When it first heard from the active node as a standby. */
+  /** When the node first had contact with the active node as a standby. */
   heardFromActiveMs: number | undefined;
-  /** Its traffic with other nodes is held up until then. `Infinity`: until `heal()`. */
+  /** Traffic with other nodes is stalled until this time. `Infinity` means until `heal()`. */
   cloggedUntilMs: number | undefined;
-  /** How many writes a test makes it late by, … */
+  /** The replication lag that a test has set, as a number of writes. */
   lag: number;
-  /** … or how much time. */
+  /** The replication lag that a test has set, as a duration. */
   lagMs: number;
-  /** Whether writes of the active node reach it. */
+  /** Whether the active node's writes are replicated to this node. */
   fed: boolean;
   /** Whether its raft log cannot be written. */
   diskIsBroken: boolean;
-  /** The last write it has applied, while it is late or cut off. `undefined`: it has all. */
+  /** The last write that the node has applied while it lags or is partitioned. `undefined` if it is up to date. */
   appliedAt: number | undefined;
 }
 
@@ -118,9 +118,9 @@ export interface PendingJoin {
   readonly group: number;
   readonly leader: string;
   readonly nonVoter: boolean;
-  /** The key that opens the leader's challenge. */
+  /** The key that decrypts the leader's challenge. */
   readonly key: Uint8Array;
-  /** Whether the leader's challenge was used (Vault: it can be answered once). */
+  /** Whether the leader's challenge was used. Vault accepts each challenge only once. */
   readonly spent: boolean;
 }
 
@@ -174,7 +174,7 @@ export function freshState(flavor: FakeFlavor): NodeState {
   };
 }
 
-/** What one address has left of one rate limit. */
+/** The remaining requests of one client address under one rate limit. */
 interface RateWindow {
   readonly startMs: number;
   readonly tick: number;

@@ -25,8 +25,8 @@ export function voting(world: World, group: RaftGroup): readonly FakeNode[] {
 }
 
 /**
- * Voters that could win an election now, including those that just stepped down. One that missed a change of keys, or
- * that is too old for the data, only votes.
+ * Voters that could win an election now, including those that just stepped down. A voter that missed a key change,
+ * or whose version is too old for the data, can vote but not lead.
  */
 export function electable(world: World, group: RaftGroup): readonly FakeNode[] {
   return voting(world, group).filter(node => !lacksKeys(node.state) && canLead(node));

@@ -10,15 +10,16 @@ export interface Peer {
   voter: boolean;
   /** The role that autopilot wants it to have. */
   wanted: 'voter' | 'non-voter';
-  /** Since when it is healthy. Absent until it first reported. */
+  /** Since when the peer has been healthy. Absent until its first heartbeat. */
   stableSinceMs: number | undefined;
   /**
-   * When it first reports to the active node. It counts as unhealthy until then. `Infinity`: it was gone before that.
+   * The time of the peer's first heartbeat to the active node. It counts as unhealthy until then. `Infinity` if it
+   * went down before that.
    */
   reportsMs: number;
   /** When the wanted role last changed. */
   changedMs: number;
-  /** Since when the active node has not heard from it. */
+  /** Since when the active node has had no contact with the peer. */
   downSinceMs: number | undefined;
   /** The version that it had reported when its last process ended. */
   lastVersion?: string;
@@ -60,7 +61,10 @@ export interface GroupState {
   leaseEndsMs: number | undefined;
   /** Servers that joined as non-voters. The cluster remembers them after they are removed. */
   permanentNonVoters: string[];
-  /** It is in snapshots, but not in the store, whose number of records and writes the seeded IDs depend on. */
+  /**
+   * It appears in snapshots, but is kept out of the store, because seeded IDs depend on the store's number of
+   * records and writes.
+   */
   raftTlsKey: StoredRaftTlsKey | undefined;
   /** A restore that was accepted and not applied yet. */
   restore:
@@ -91,7 +95,7 @@ export class RaftGroup {
     restore: undefined,
   };
 
-  /** Challenges given to nodes that want to join, by server id. */
+  /** The challenges that were issued to joining nodes, by server ID. */
   readonly challenges: Map<string, string> = new Map();
   /** The latest writes, which standbys may not have yet. */
   readonly changes: ChangeLog = new ChangeLog();

@@ -20,7 +20,10 @@ export function loadRaftTlsKey({ group, state }: FakeNode): void {
     state.raftTlsKey = { id: stored.id, term: stored.term };
 }
 
-/** Call it before a restore for each member that misses it. Its disk keeps the present key. */
+/**
+ * Call it before a restore for each member that misses the restore, because that member's disk keeps the current
+ * key.
+ */
 export function keepRaftTlsKey({ group, state }: FakeNode): void {
   const stored = group?.state.raftTlsKey;
   if (stored) state.oldRaftTlsKey ??= { id: stored.id, term: stored.term };

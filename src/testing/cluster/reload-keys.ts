@@ -14,20 +14,23 @@ import { copiesOfKeys } from './snapshot-entries.ts';
 import type { FakeNode } from './world.ts';
 
 /**
- * An unsealed node reads the keys of a storage that has changed under it. Returns false if it cannot.
+ * Reloads the keys of an unsealed node after its storage was replaced. Returns false if it cannot.
  *
- * @param keyring - The one it had. It opens the copies that the same cluster stored, whatever the unseal key was then.
+ * @param keyring - The node's previous keyring. It decrypts the key copies that the same cluster stored, whatever
+ * the unseal key was then.
  */
 export function reloadKeys(node: FakeNode, keyring: Keyring | undefined): boolean {
   const { state, group } = node;
   if (group === undefined) return false;
   const copies = keyring && copiesOfKeys(group.store, keyring);
-  // Only a KMS is asked for the root key again. With a Shamir seal, a keyring that lacks the key of the copy is the end.
+  // Only auto-unseal can fetch the root key again. With a Shamir seal, the reload fails if the keyring cannot
+  // decrypt the copy.
   const rootKey =
     copies?.rootKey ??
     (node.unsealsItself ? state.unsealKey && openRootKey(group.store, state.unsealKey) : undefined);
   if (rootKey === undefined) return false;
-  // To take the root key from the KMS, it seals every barrier, and unseals only that of the root namespace.
+  // To fetch the root key from the KMS, the server seals every barrier, and unseals only that of the root
+  // namespace.
   if (copies?.rootKey === undefined) state.namespaceSeals = {};
   state.rootKey = rootKey;
   state.unknownRotation = undefined;
@@ -35,7 +38,7 @@ export function reloadKeys(node: FakeNode, keyring: Keyring | undefined): boolea
   return true;
 }
 
-/** A node that missed a change of keys gets it from the active node. */
+/** A node that missed a key change gets the new keys from the active node. */
 export function catchUp(node: FakeNode, active: FakeNode): void {
   const { state } = node;
   noteRestoredKeyring(node, active);
@@ -60,10 +63,10 @@ function noteRestoredKeyring(node: FakeNode, active: FakeNode): void {
   else node.state.missedRotation ??= rotation;
 }
 
-/** For so long, the storage has each new encryption key under the one before it. */
+/** For this long, the storage has each new encryption key encrypted with the previous one. */
 const keyUpgradeMs = 120_000;
 
-/** A node that comes back later than that gets the new keyring on its disk, and goes on with the old one in memory. */
+/** A node that returns after that period gets the new keyring on its disk, but keeps using the old one in memory. */
 export function catchUpWithRotation({ state }: FakeNode, nowMs: number): void {
   const { missedRotation } = state;
   state.missedRotation = undefined;
@@ -75,8 +78,9 @@ export function keyringOf(node: FakeNode): Keyring | undefined {
 }
 
 /**
- * A node that becomes active takes the unseal key from its stored copy. No migration renews that copy: after Shamir,
- * auto-unseal, a rekey and Shamir again, joins and snapshots use the key of the void shares until the next rekey.
+ * A node that becomes active loads the unseal key from its stored copy. A seal migration does not update that copy.
+ * So after Shamir, auto-unseal, a rekey and Shamir again, joins and snapshots use the key of the obsolete shares
+ * until the next rekey.
  */
 export function reloadUnsealKey({ state, group, unsealsItself }: FakeNode): void {
   const copy = group?.store.get<UnsealKeyCopy>(keyCopies.unsealKey);

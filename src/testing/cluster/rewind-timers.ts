@@ -1,8 +1,8 @@
 import type { World } from './world.ts';
 
 /**
- * Called when a test set the time back, or when its fake timers ended. What nodes wait for keeps its distance,
- * because real servers use a clock that never goes back. Stored dates, such as the expiry of a token, stay.
+ * Called when a test has set the clock back, or has restored real timers. Pending timers keep their remaining time,
+ * because real servers use a monotonic clock. Stored dates, such as the expiry of a token, do not change.
  */
 export function rewindTimers({ nodes, groups }: Pick<World, 'nodes' | 'groups'>, byMs: number): void {
   for (const { state } of [...nodes, ...groups]) shift(state, byMs);

@@ -14,13 +14,13 @@ export function hasOtherSeal(node: FakeNode): boolean {
   return node.group !== undefined && sealType(ownDisk(node)) !== node.state.configured.seal.type;
 }
 
-/** The server's words for that. */
+/** The server's error message for data of another seal type. */
 export function otherSealText(node: FakeNode): string {
   const { type } = node.state.configured.seal;
   return `barrier seal type of "${sealType(ownDisk(node))}" does not match ${type === 'shamir' ? 'expected' : 'loaded'} type of "${type}"`;
 }
 
-/** The key service's key for a node's data. `undefined` if shares make the key. */
+/** The KMS key for a node's data. `undefined` with a Shamir seal. */
 export function kmsKeyOfData(node: FakeNode): Uint8Array | undefined {
   const { seal, previousSeal } = node.state.configured;
   return node.state.migration ? previousSeal && kmsKey(previousSeal) : kmsKey(seal);

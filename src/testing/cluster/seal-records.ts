@@ -6,7 +6,7 @@ import type { Storage } from '../storage/storage.ts';
 import type { World } from './world.ts';
 
 const recoveryConfig = 'core/recovery-config';
-/** Term and format. */
+/** The header of a record: its key term and its format. */
 const headBytes = 5;
 const blobs = [records.rootKey, records.recoveryKey];
 

@@ -30,7 +30,7 @@ const upgradeMs = 120_000;
 
 type Entry = readonly [name: string, value: Uint8Array];
 
-/** One namespace: its storage, what goes before its names in a snapshot, and the keys of its records. */
+/** One namespace: its storage, the prefix of its record names in a snapshot, and the keys of its records. */
 interface Place {
   readonly store: Storage;
   readonly prefix: string;
@@ -111,7 +111,7 @@ function* keyRecords(above: Place, rootKey: Uint8Array, world: World): Generator
   const place = { ...above, terms: keyring.terms };
   for (const [name, value] of writeSealRecords(store, world))
     yield prefix !== '' && name === records.config ? encrypt(above, [name, value]) : [prefix + name, value];
-  // with the stored nonce, a restore brings back the stored bytes
+  // Reusing the stored nonce makes a restore reproduce the stored bytes.
   const nonce = fromBase64(store.get(records.keyring) as string).subarray(0, 12);
   yield [
     prefix + records.keyring,
@@ -128,7 +128,7 @@ function* keyRecords(above: Place, rootKey: Uint8Array, world: World): Generator
   return place;
 }
 
-/** What one namespace holds beside its keys and its children, in clear. */
+/** The plaintext records of one namespace, except for its keys and its child namespaces. */
 function* contents(store: Storage, openbao: boolean): Generator<Entry> {
   const mounts = valuesBelow<Mount>(store, 'core/mounts/');
   yield* mountTables(mounts, openbao);

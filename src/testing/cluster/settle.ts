@@ -25,7 +25,7 @@ interface Due {
   run(): void;
 }
 
-/** Runs everything that has fallen due since the last request, in the order of its times. */
+/** Runs everything that has become due since the last request, in chronological order. */
 export function settle(world: World): void {
   const backMs = world.clock.takeStepBack();
   if (backMs > 0) rewindTimers(world, backMs);
@@ -58,7 +58,7 @@ function tendActiveNodes(world: World): void {
   }
 }
 
-/** Later writes belong to the next request. From time to time, drops what every standby has. */
+/** Closes the batch of this request's writes, and periodically drops the batches that every standby has applied. */
 function closeChanges(world: World, group: RaftGroup): void {
   const { changes } = group;
   changes.close();
@@ -67,8 +67,8 @@ function closeChanges(world: World, group: RaftGroup): void {
 }
 
 /**
- * Notices disks that broke or were repaired. A standby with a broken disk gets no writes, and does not notice a new
- * active node.
+ * Detects disks that failed or were repaired. A standby with a failed disk gets no writes, and does not notice a
+ * new active node.
  */
 function noteDisks(world: World): void {
   let changed = false;
@@ -176,7 +176,7 @@ function replaceStorage(
   }
   for (const node of world.nodes) if (node.group === group && !node.state.sealed) node.core.forget();
   for (const node of members) {
-    // standbys go on reporting the recovery scheme that they started with
+    // Standbys keep reporting the recovery configuration that they started with.
     if (node.isActive || !node.unsealsItself) node.state.seal = sealConfig(group.store);
     node.state.restoredOtherSeal = hasOtherSeal(node);
     if (!reloadKeys(node, keyring)) node.sealNow(restore.atMs);

@@ -40,7 +40,10 @@ export function snapshotEntries(store: Store, rootKey: Uint8Array, world: World)
     .sort((a, b) => (a.key < b.key ? -1 : 1));
 }
 
-/** Draws a nonce for each encrypted entry and one for the sums. The released ids of a seed count on that. */
+/**
+ * Draws a nonce for each encrypted entry and one for the checksums. The IDs that a seed produced in earlier
+ * releases depend on these draws.
+ */
 export function advanceSeed(store: Store, { random }: World): void {
   const encrypted = [...store.entries()].filter(([name]) => !sealRecordNames.includes(name));
   random.bytes(12 * (encrypted.length + 1));
@@ -59,7 +62,7 @@ export function putRestored(store: Store, entries: readonly PackedEntry[]): void
   store.put(sealedKey, sealed);
 }
 
-/** The keys of a restored storage, as far as the keyring from before opens their copies. */
+/** The keys of a restored storage, as far as the previous keyring can decrypt their copies. */
 export function copiesOfKeys(
   store: Store,
   keyring: Keyring,
@@ -72,7 +75,7 @@ export function copiesOfKeys(
   };
   const nextTerm = () => read(`core/upgrade/${terms.length}`);
   for (let next = nextTerm(); next !== undefined; next = nextTerm()) terms.push(JSON.parse(`${next}`));
-  // earlier releases wrote the copies as JSON
+  // Earlier releases wrote the copies as JSON.
   const keyIn = (copy: Buffer | undefined): Uint8Array | undefined =>
     copy && (copy.length === 32 ? copy : fromBase64(copyOf(JSON.parse(`${copy}`)).key));
   return {
@@ -119,7 +122,7 @@ function openEntry([name, text]: PackedEntry, terms: readonly KeyringTerm[]): Bu
   const term = terms.find(one => value.length >= 5 && one.term === value.readUInt32BE(0));
   if (term === undefined) return undefined;
   const [key, sealed] = [fromBase64(term.key), value.subarray(5)];
-  // earlier releases did not bind a record to its name
+  // Earlier releases did not bind a record to its name.
   const plain = openBytes(key, sealed, name) ?? openBytes(key, sealed);
   return plain && Buffer.from(plain);
 }

@@ -1,6 +1,6 @@
 import type { World } from './world.ts';
 
-/** Whether standbys answer reads themselves. OpenBao's do since 2.5. */
+/** Whether standbys serve reads themselves, as OpenBao's have since 2.5. */
 export function hasStandbyReads({ facts, disableStandbyReads, storageType }: World): boolean {
   return facts.openbao && !disableStandbyReads && storageType === 'raft';
 }

@@ -4,7 +4,7 @@ import type { RaftGroup } from './raft-group.ts';
 import { catchUp, catchUpWithRotation } from './reload-keys.ts';
 import type { FakeNode, World } from './world.ts';
 
-/** Works out who is active after a node came, went, or was cut off. */
+/** Determines the active node after a node has started, stopped or been partitioned. */
 export function statusChanged(world: World, atMs: number = world.clock.now()): void {
   for (const group of world.groups) reconsider(world, group, atMs);
 }
@@ -63,7 +63,7 @@ function electionDelay(world: World, group: RaftGroup): number {
   return group.voters().length === 1 ? activationMs : heartbeatMs + world.random.int(Math.max(electionMs, 1));
 }
 
-/** Notes which peers the active node hears from. */
+/** Records which peers the active node can reach. */
 function notePeers(world: World, group: RaftGroup, active: FakeNode | undefined, atMs: number): void {
   if (active === undefined) return;
   const threshold = group.autopilot().last_contact_threshold * 1000;

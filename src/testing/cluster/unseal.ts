@@ -10,7 +10,10 @@ import { openSealedEntries } from './snapshot-entries.ts';
 import { statusChanged } from './status-changed.ts';
 import type { FakeNode } from './world.ts';
 
-/** Takes one share of the unseal key. At the threshold, the node is unsealed, or the server's refusal is thrown. */
+/**
+ * Accepts one share of the unseal key, and unseals the node at the threshold. Throws an `ErrorResponse` if that
+ * fails.
+ */
 export function addUnsealPart(node: FakeNode, part: Uint8Array): void {
   const { state, world } = node;
   if (state.parts.some(known => sameBytes(known, part))) return;
@@ -54,7 +57,7 @@ function openSeal(node: FakeNode, key: Uint8Array): void {
   unsealWith(node, serviceKey ?? key, rootKey);
 }
 
-/** Unseals a node that was just started or initialized, if its key service opens its data. */
+/** Auto-unseals a node that was just started or initialized, if its KMS key can decrypt its data. */
 export function unsealItself(node: FakeNode): void {
   const { migration, removed, configured } = node.state;
   if (migration || removed || (configured.previousSeal && node.world.facts.openbao)) return;

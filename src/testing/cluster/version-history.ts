@@ -5,10 +5,13 @@ import type { JsonObject } from '../wire/json.ts';
 /** A version that has been active. */
 export type Installed = { readonly version: string; readonly date: string; readonly atMs: number };
 
-/** Part of the cluster's record: the seeded ids after a snapshot depend on the number of records. */
+/**
+ * The history is stored inside the cluster's record, because seeded IDs after a snapshot depend on the number of
+ * records.
+ */
 const key = 'core/cluster/local/info';
 
-/** The versions that have been active on this data, the first one first. */
+/** The versions that have been active on this data, oldest first. */
 export function versionHistory(store: Storage): readonly Installed[] {
   return store.get<{ readonly versions?: readonly Installed[] }>(key)?.versions ?? [];
 }

@@ -4,7 +4,7 @@ import { hasStandbyReads } from './standby-reads.ts';
 import { addVersion, hasBeenActive } from './version-history.ts';
 import type { FakeNode } from './world.ts';
 
-/** The first active node of a version notes it, and adds what that version comes with. */
+/** When a version first becomes active, records it and adds its built-in mounts and policies. */
 export function upgradeData({ core, facts }: FakeNode): void {
   if (hasBeenActive(core.store, facts.version)) return;
   addVersion(core.store, facts, core.now());
@@ -16,7 +16,7 @@ export function canLead({ facts: { failsAfter }, group }: FakeNode): boolean {
   return failsAfter === undefined || group === undefined || !hasBeenActive(group.store, failsAfter);
 }
 
-/** Whether its configuration counts on a built-in seal that its version no longer has. */
+/** Whether the node's configuration relies on a built-in seal that its version no longer has. */
 export function lacksSeal({ facts, state }: FakeNode): boolean {
   return state.configuredFor !== facts.flavor && facts.lacksPlugins.includes(state.configured.seal.type);
 }

@@ -122,7 +122,7 @@ export type PublishedJwks = ReadonlyMap<string, readonly PublishedKey[]>;
 
 /** What all nodes of one fake share: clock, randomness, addresses, clusters. */
 export interface World {
-  /** Of the flavor that nodes begin with. Ask a node for what differs between versions. */
+  /** The facts of the initial flavor. Nodes can be upgraded, so use a node's own facts for version differences. */
   readonly facts: Facts;
   readonly clock: FakeClock;
   readonly random: Random;
@@ -138,7 +138,7 @@ export interface World {
   readonly databaseListeners: ReadonlySet<DatabaseListener>;
   /** Providers are outside the servers, so their keys are not in storage, where a restore would roll them back. */
   readonly jwks: PublishedJwks;
-  /** Called when policies have allowed the present request. */
+  /** Called when policies have allowed the current request. */
   onAllowed(access: NeededAccess): void;
   /** The stubs of a test, by the uuid of the mount and the path below it: `UUID/`, `UUID/oidc/`. */
   readonly stubs: ReadonlyMap<string, Engine>;
@@ -148,7 +148,7 @@ export interface World {
     Faults,
     'onStorage' | 'brokenDisk' | 'storageFails' | 'storageDelayMs' | 'rateLimits'
   >;
-  /** Delays the answer to the present request. */
+  /** Delays the response to the current request. */
   slow(byMs: number): void;
   addGroup(group: RaftGroup): number;
   /** The node that listens at an origin such as `http://127.0.0.1:8200`. */
@@ -157,7 +157,7 @@ export interface World {
   /** Whether a write to this audit device of this node fails now. */
   auditFails(node: string, device: string, phase: 'request' | 'response'): boolean;
   onEvent(event: WorldEvent): void;
-  /** Whether `buggify` makes this go wrong now. */
+  /** Whether `buggify` injects a fault at this site now. */
   buggifies(site: BuggifySite): boolean;
 }
 

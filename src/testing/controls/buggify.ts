@@ -1,18 +1,18 @@
 import type { Random } from './seeded-random.ts';
 
-/** What `buggify` may make go wrong. All of it happens to real servers. */
+/** The faults that `buggify` can inject. All of them happen to real servers. */
 export type BuggifySite =
   /** The connection is reset before the request is served. */
   | 'reset-before'
-  /** The request was served, and its answer is lost. */
+  /** The request is processed, but its response is lost. */
   | 'answer-lost'
-  /** The body of the answer is cut off. */
+  /** The response body is truncated. */
   | 'body-cut'
-  /** The answer comes up to two seconds late. */
+  /** The response is delayed by up to two seconds. */
   | 'slow-answer'
-  /** No audit device works, and the request is refused. */
+  /** No audit device works, so the request is rejected. */
   | 'audit-request'
-  /** The request was served, and its answer cannot be audited. */
+  /** The request is processed, but its response cannot be audited. */
   | 'audit-response'
   /** An election ends without a winner. */
   | 'split-vote';
@@ -28,13 +28,13 @@ const sites: readonly BuggifySite[] = [
 ];
 
 /**
- * Chooses from the seed what goes wrong. Each site is on with a chance of one in four, and then strikes with the same
- * chance.
+ * Chooses faults from the seed. Each site is enabled with a probability of one in four, and then triggers with the
+ * same probability.
  */
 export class Buggify {
   readonly #random: Random;
   #armed: ReadonlySet<BuggifySite>;
-  /** For the errors it causes: says that it was chance, and how to repeat it. */
+  /** A note for error messages, which says that the fault was injected at random and how to reproduce it. */
   readonly words: string;
 
   constructor(random: Random, seed: number | string) {
@@ -47,12 +47,12 @@ export class Buggify {
     return this.#armed.has(site) && this.#random.int(4) === 0;
   }
 
-  /** How late a slow answer is. */
+  /** The delay of a slow response. */
   delayMs(): number {
     return 1 + this.#random.int(2000);
   }
 
-  /** Where a body of this length is cut off. */
+  /** Where a body of this length is truncated. */
   cutAt(length: number): number {
     return this.#random.int(length);
   }

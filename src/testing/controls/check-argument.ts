@@ -1,7 +1,7 @@
 import { durationMs } from '../../core/duration.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 
-/** What an argument must be: the end of a sentence for the error, and the check. */
+/** A constraint on an argument: the end of the error message, and the check. */
 export interface Rule {
   readonly must: string;
   accepts(value: unknown): boolean;
@@ -11,7 +11,7 @@ export interface Rule {
   readonly items?: Rule;
 }
 
-/** A rule for each member of an options object. Members without a rule are refused. */
+/** A rule for each member of an options object. Members without a rule are rejected. */
 export type Rules<T> = { readonly [N in keyof Required<T>]: Rule };
 
 /** Throws if an argument breaks its rule. The error does not show strings: they may be secrets. */

@@ -1,9 +1,9 @@
 import { InvalidInputError } from '../../core/errors.ts';
 
-/** Returns the error for what is asked of a disposed fake. `where` names the function that was called. */
+/** Creates the error for a call to a disposed fake. `where` names the function that was called. */
 export type WhyGone = (where: string) => InvalidInputError;
 
-/** Whether a fake was disposed. Everything that waits when it is disposed is told. */
+/** Tracks whether a fake was disposed, and notifies everything that is pending when that happens. */
 export class Life {
   #over = false;
   readonly #listeners = new Set<(why: WhyGone) => void>();
@@ -13,7 +13,7 @@ export class Life {
     if (this.#over) throw disposedError(where);
   }
 
-  /** The same error, returned. */
+  /** Returns the error that `check` would throw, or `undefined` if the fake was not disposed. */
   refusal(where: string): InvalidInputError | undefined {
     return this.#over ? disposedError(where) : undefined;
   }

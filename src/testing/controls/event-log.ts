@@ -1,4 +1,4 @@
-/** Everything that happened, oldest first, with listeners for what comes next. */
+/** An append-only log, oldest first, with listeners for new entries. */
 export class EventLog<T> {
   readonly entries: T[] = [];
   readonly #listeners = new Set<(entry: T) => void>();

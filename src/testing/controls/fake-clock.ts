@@ -13,7 +13,7 @@ export class FakeClock {
   #offset = 0;
   #frozenAt: number | undefined;
   #lastMs = Number.NEGATIVE_INFINITY;
-  /** Everything that waits, with the time it waits for. 0: it looks again at every change. */
+  /** Every pending timer with its due time. 0 means that it runs at every change. */
   readonly #sleepers = new Map<() => void, number>();
   readonly #life: Life;
 
@@ -122,7 +122,7 @@ export class FakeClock {
     for (const [check] of inTurn) if (this.#sleepers.has(check)) check();
   }
 
-  /** The only place that sets timers: one for each waiter. */
+  /** The only place that sets real timers: one for each waiter. */
   #schedule(untilMs: number, callback: () => void, holds: 'process' | 'nothing' = 'process'): () => void {
     let timer: ReturnType<typeof setTimeout> | undefined;
     const arm = (delayMs: number): void => {

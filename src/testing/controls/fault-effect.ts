@@ -2,11 +2,11 @@ import type { WireOutcome, WireResponse } from '../wire/message.ts';
 import type { Buggify } from './buggify.ts';
 import type { Random } from './seeded-random.ts';
 
-/** What a fault does to a request: answers in place of the server, delays the answer, or changes it. */
+/** The effect of a fault on a request: it replaces, delays or modifies the server's response. */
 export interface Strike {
   readonly instead: WireOutcome | undefined;
   readonly delayMs: number;
-  /** Returns the answer as the client gets it after the fault. */
+  /** Returns the outcome that the client sees after the fault. */
   change(outcome: WireOutcome): WireOutcome;
 }
 

@@ -56,7 +56,7 @@ export function faultKinds(set: (effect: Effect) => Fault): FaultKinds {
   };
 }
 
-/** A status of 1xx does not end a response: the client goes on waiting. */
+/** A 1xx status is not a final response, so the client would keep waiting. */
 const finalStatus = wholeNumber(200, 599);
 
 const aResetPhase: Rule = either(oneOf('before', 'after-commit'), {
@@ -92,8 +92,8 @@ const headerFields: Rule = {
 };
 
 /**
- * A server's 404 has no message. Neither have 502 to 504 here, so that a client takes them for an outage and retries
- * them, which it would not do for "Vault is sealed".
+ * A server's 404 has no message. 502 to 504 have none here either, so that a client treats them as an outage and
+ * retries, which it would not do for "Vault is sealed".
  */
 const defaultErrors: Readonly<Record<number, string>> = {
   400: 'invalid request',

@@ -27,7 +27,7 @@ export interface FaultParts {
   readonly remove: (fault: SetFault) => void;
 }
 
-/** When a fault strikes: how often, after how many requests, by which chance, until when. */
+/** Decides when a fault triggers: how often, after how many requests, with which probability, and until when. */
 export class SetFault implements Fault {
   struck = 0;
   #left = Number.POSITIVE_INFINITY;
@@ -73,7 +73,7 @@ export class SetFault implements Fault {
     checkArgument(`fault.${name}`, value, rule);
   }
 
-  /** Whether it is certain to strike now. */
+  /** Whether the fault is certain to trigger now. */
   get isSure(): boolean {
     return this.#left > 0 && this.#skip === 0 && this.#chance === 1 && !this.#isOver;
   }
@@ -82,7 +82,7 @@ export class SetFault implements Fault {
     return this.#parts.clock.now() >= this.#endMs;
   }
 
-  /** Whether it strikes now. Counts. */
+  /** Returns whether the fault triggers now, and counts it if so. */
   strikes(): boolean {
     if (this.#left <= 0 || this.#isOver) return false;
     if (this.#skip > 0) {

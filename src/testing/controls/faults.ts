@@ -23,7 +23,7 @@ interface FaultyServers {
   readonly disk: Disk;
 }
 
-/** How a server stores its data, which decides what a broken disk does. */
+/** How a server stores its data, which determines the effect of a disk fault. */
 export type Disk = 'raft' | 'files' | 'none';
 
 /** Options of {@link Faults.storage}. */
@@ -41,7 +41,7 @@ export type StorageFaultMode = 'full' | 'read-only';
 export interface RateFault {
   readonly id: number;
   readonly perSecond: number;
-  /** Whether a request over the limit is refused. Counts. */
+  /** Returns whether a request over the limit is rejected, and counts the fault as triggered. */
   strikes(): boolean;
 }
 

@@ -1,10 +1,10 @@
 /** Bytes as a string with one character for each, so that regular expressions can search them. */
 type Bytes = string;
 
-/** How many encodings inside each other are decoded. */
+/** How many nested encodings are decoded. */
 const mostLayers = 8;
 
-/** Returns a function that tells whether a text contains the secret, as it is or encoded. */
+/** Returns a function that checks whether a text contains the secret, in plain or encoded form. */
 export function secretFinder(secret: string): (text: string) => boolean {
   const spellings = spellingsOf(secret);
   const shortest = Math.min(...spellings.map(spelling => spelling.length));
@@ -55,7 +55,7 @@ function decodings(bytes: Bytes, shortest: number): readonly Bytes[] {
 
 const alphabets = { base64: alphabetOf(/[\w+/-]/), hex: alphabetOf(/[\da-f]/i) };
 
-/** Tells for each character code whether it is a digit. */
+/** A lookup table that says for each character code whether it is a digit. */
 function alphabetOf(digit: RegExp): readonly boolean[] {
   return Array.from({ length: 256 }, (_, code) => digit.test(String.fromCharCode(code)));
 }

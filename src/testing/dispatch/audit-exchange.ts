@@ -2,7 +2,7 @@ import type { LogicalResponse, WrapInfo } from '../endpoint/logical-response.ts'
 import type { ErrorResponse } from '../wire/server-error.ts';
 import type { LogicalExchange } from './logical-exchange.ts';
 
-/** What became of a request, for its second line in the audit log. */
+/** The result of a request, for its response line in the audit log. */
 export interface Audited {
   readonly response?: LogicalResponse | undefined;
   readonly wrapInfo?: WrapInfo | undefined;
@@ -10,7 +10,7 @@ export interface Audited {
   readonly isForwarded?: boolean | undefined;
 }
 
-/** Writes a request or its response to the audit devices. Throws the server's refusal if no device works. */
+/** Writes a request or its response to the audit devices. Throws an `ErrorResponse` if no device works. */
 export function auditExchange(
   exchange: LogicalExchange,
   phase: 'request' | 'response',

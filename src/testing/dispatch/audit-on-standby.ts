@@ -40,7 +40,7 @@ function needsNoToken({ request, decision }: AuditEvent): boolean {
   return request.token === undefined && decision?.allowed === true;
 }
 
-/** What only the active node knows or does, although the fake's storage does not change. */
+/** Paths that only the active node can serve, although they do not write to the fake's storage. */
 const ofTheActive = /^sys\/(ha-status|storage\/|internal\/counters|generate-root)/;
 
 function needsActive(last: AuditEvent | undefined, hasStored: boolean): boolean {
@@ -48,10 +48,10 @@ function needsActive(last: AuditEvent | undefined, hasStored: boolean): boolean 
   return hasStored || last.answer?.login !== undefined || ofTheActive.test(last.request.path);
 }
 
-/** The standby's request ids have a stream of their own, so that they shift no seeded id. */
+/** The standby's request IDs come from a separate random stream, so that they do not shift the seeded IDs. */
 const requestIds = new WeakMap<FakeNode, Random>();
 
-/** For a token that it does not know, a standby writes no request line. */
+/** Writes the audit lines of the standby's own attempt. For an unknown token, it writes no request line. */
 function writeAttempt(standby: FakeNode, records: readonly AuditRecord[], isKnown: boolean): void {
   const random = requestIds.get(standby) ?? seededRandom(`audit of ${standby.id}`);
   requestIds.set(standby, random);

@@ -9,12 +9,12 @@ const denied: Decision = { allowed: false, root: false, sudo: false, granting: [
 const open: Decision = { allowed: true, root: false, sudo: false, granting: [] };
 
 /**
- * Finds the token and checks whether its policies allow the request. Returns a refusal instead of throwing it,
- * because it is audited first.
+ * Looks up the token and checks whether its policies allow the request. Returns the error instead of throwing it,
+ * because it must be audited first.
  */
 export function checkAccess(exchange: LogicalExchange): ErrorResponse | undefined {
   const { core, input, mount } = exchange;
-  // Without the engine, nobody knows which paths need a token. The next step says that the fake lacks it.
+  // Without the engine, it is unknown which paths need a token. The next step reports the engine as unsupported.
   if (
     mount &&
     mount.type !== 'ns_identity' &&
@@ -40,13 +40,13 @@ function checkToken(exchange: LogicalExchange): ErrorResponse | undefined {
     return new ErrorResponse(403, 'permission denied');
   const isBound = found !== undefined && found.bound_cidrs.length > 0;
   if (found === undefined || (isBound && !inCidrs(wire.remoteAddress, found.bound_cidrs))) {
-    // most paths that need no token ignore a wrong one; on Vault, those for the web interface check it
+    // Most unauthenticated paths ignore an invalid token, but Vault's paths for the web UI check it.
     const ignoresToken = facts.openbao || !/^sys\/internal\/(ui\/(mounts|namespaces)|specs\/)/.test(path);
     if (needsNoToken && ignoresToken) return undefined;
     if (found !== undefined || !facts.invalidTokenText) return new ErrorResponse(403, 'permission denied');
     return new ErrorResponse(403, multiError('permission denied', 'invalid token'));
   }
-  // a path that needs no token does not count its uses
+  // An unauthenticated path does not consume a use of the token.
   exchange.caller = needsNoToken ? found : tokens.use(found);
   return undefined;
 }

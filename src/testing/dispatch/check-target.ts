@@ -10,8 +10,9 @@ import { helpOutside, movedReply, outsideReply } from './outside-api.ts';
 const folders = new Set(['/v1/sys/config/state', '/v1/sys/pprof']);
 
 /**
- * Answers what the HTTP server in front of Vault answers itself: unreadable paths and bodies, paths with empty or `..`
- * segments, and everything outside `/v1/`. Otherwise returns the path below `/v1/`, decoded.
+ * Returns the responses that Go's HTTP server sends before Vault sees a request: for malformed paths and bodies,
+ * paths with empty or `..` segments, and everything outside `/v1/`. Otherwise returns the decoded path below
+ * `/v1/`.
  */
 export function checkTarget(wire: WireRequest, { facts, world: { ui } }: FakeNode): WireResponse | string {
   const { target, body, method } = wire;
@@ -74,7 +75,7 @@ function cleanPath(path: string): string {
   return path.endsWith('/') && clean !== '/' ? `${clean}/` : clean;
 }
 
-/** Refused before the headers of other answers are set. */
+/** The request is rejected before the usual response headers are set. */
 function tooLargeReply(): WireResponse {
   const { status, headers, body } = errorsReply(413, 'http: request body too large');
   return { status, headers: headers.filter(([name]) => name === 'Content-Type'), body };

@@ -34,7 +34,7 @@ interface KeptState {
 
 const marks = new WeakMap<StateMark, { readonly of: Harness; readonly kept: KeptState }>();
 
-/** Keeps the state of every node and cluster. The storage is shared until it is written, so this is cheap. */
+/** Saves the state of every node and cluster. The storage is copy-on-write, so this is cheap. */
 export function markState(harness: Harness): StateMark {
   const { clock, groups, nodes, stubs, jwks } = harness;
   const kept: KeptState = {
@@ -53,7 +53,7 @@ export function markState(harness: Harness): StateMark {
   return kept;
 }
 
-/** Goes back to a mark. The clock, the logs and the random source go on. */
+/** Restores a checkpoint. The clock, the logs and the random source are not reset. */
 export function resetState(harness: Harness, to: StateMark): void {
   const mark = marks.get(to);
   if (mark?.of !== harness)

@@ -6,7 +6,7 @@ import { UnsupportedByFake } from '../wire/unsupported.ts';
 import type { LogicalExchange } from './logical-exchange.ts';
 import { envelope, isEmptyList } from './write-response.ts';
 
-/** Makes the token of a login and the lease of a secret, which the endpoint only describes. */
+/** Issues the token of a login and the lease of a secret, which the endpoint only describes. */
 export function issueWhatWasGranted(exchange: LogicalExchange, response: LogicalResponse): LogicalResponse {
   const { core, input, request } = exchange;
   const granted = response.login ? login(core, request, response, response.login) : response;
@@ -31,7 +31,7 @@ function withLease(
   };
 }
 
-/** Puts an answer behind a single-use token, as `X-Vault-Wrap-TTL` asks. */
+/** Wraps a response in a single-use token, as requested by `X-Vault-Wrap-TTL`. */
 export function wrap(
   exchange: LogicalExchange,
   response: LogicalResponse,

@@ -5,8 +5,8 @@ import type { WireRequest, WireResponse } from '../wire/message.ts';
 import { errorsReply } from '../wire/reply.ts';
 
 /**
- * Handles `X-Vault-Index` and `X-Vault-Inconsistent` (OpenBao 2.7). Returns a refusal, `forward` for the active node,
- * or `undefined` if this node has applied the wanted writes.
+ * Handles `X-Vault-Index` and `X-Vault-Inconsistent` (OpenBao 2.7). Returns an error response, `forward` to forward
+ * the request to the active node, or `undefined` if this node has applied the required writes.
  */
 export function wantedIndex(node: FakeNode, wire: WireRequest): WireResponse | 'forward' | undefined {
   const { 'x-vault-index': index, 'x-vault-inconsistent': otherwise } = wire.headers;

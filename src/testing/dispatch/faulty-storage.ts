@@ -5,7 +5,7 @@ import { UnsupportedByFake } from '../wire/unsupported.ts';
 
 type Change = 'put' | 'delete';
 
-/** Serves a request while a fault is set on the disk. The first write decides for all writes of the request. */
+/** Serves a request while a disk fault is set. The outcome of its first write applies to all of its writes. */
 export function onFaultyStorage<T>(node: FakeNode, serve: () => T): T {
   const { world, group } = node;
   if (!world.faults.onStorage) return serve();
@@ -16,7 +16,7 @@ export function onFaultyStorage<T>(node: FakeNode, serve: () => T): T {
   const isLog = world.storageType === 'raft';
   const verdicts: { [C in Change]?: StorageFailure | 'written' } = {};
   store.beforeWrite = (key, change) => {
-    // in a raft log, all changes are the same; the mount table is written as a whole
+    // A delete counts as a put in a raft log, and in the mount table, which is written as one record.
     const kind = isLog || isInTable(key) ? 'put' : change;
     verdicts[kind] ??= tryToWrite(active, key, kind);
     const verdict = verdicts[kind];
@@ -44,7 +44,7 @@ function tryToWrite(node: FakeNode, key: string, change: Change): StorageFailure
   return 'written';
 }
 
-/** How many voters can write. The active node itself already found its disk working. */
+/** How many voters can write. The active node's own disk was already checked. */
 function votersThatWrite({ id, world, group }: FakeNode): number {
   const writes = (voter: string): boolean => voter === id || world.faults.brokenDisk(voter) === undefined;
   return group?.voters().filter(peer => writes(peer.id)).length ?? 0;

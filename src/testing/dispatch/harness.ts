@@ -57,18 +57,18 @@ export interface HarnessOptions {
   readonly urls: readonly { readonly id: string; readonly url: string }[];
 }
 
-/** What a client sees: an answer, or a connection that ends. */
+/** What a client sees: a response, or a dropped connection. */
 export type Exchanged = Exclude<WireOutcome, { readonly kind: 'wait' }>;
 
 interface Served {
   readonly outcome: WireOutcome;
-  /** How much later the client sees it. */
+  /** The delay before the client sees the outcome. */
   readonly lateMs: number;
 }
 
 /** The nodes of one fake and everything around them: addresses, clock, faults, logs. Clients reach them by `exchange`. */
 export class Harness implements World {
-  /** Tells everything that waits when the fake is disposed. */
+  /** Notifies everything that is pending when the fake is disposed. */
   readonly life: Life = new Life();
   readonly facts: Facts;
   readonly clock: FakeClock;
@@ -91,13 +91,13 @@ export class Harness implements World {
   readonly seed: number | string;
   readonly auditLines: EventLog<AuditedLine> = new EventLog();
   readonly events: EventLog<WorldEvent> = new EventLog();
-  /** Resets of the state. They cause no other event, even if nodes start or end. */
+  /** Resets of the state. They emit no other event, even if they start or stop nodes. */
   readonly resets: EventLog<undefined> = new EventLog();
   readonly #byOrigin = new Map<string, FakeNode>();
   /** The URL that a node was created with, then those where it listens now. */
   readonly #urls = new WeakMap<FakeNode, string[]>();
   readonly #unsupported: 'throw' | 'respond-501';
-  /** How much later the present request is answered, because of a slow disk. */
+  /** The delay that a slow disk adds to the current response. */
   #slowMs = 0;
   /** The request that is being served. Seeding has none. */
   #present: ServedRequest | undefined;
@@ -144,13 +144,13 @@ export class Harness implements World {
     return node !== undefined && this.nodes.includes(node) ? node : undefined;
   }
 
-  /** A node listens at this URL and names it in its answers from now on. Its old URL still leads there. */
+  /** Makes a node listen at this URL and advertise it in its responses. Its old URL still reaches it. */
   moveTo(node: FakeNode, url: string): void {
     this.#urls.set(node, [...(this.#urls.get(node) ?? []), url]);
     this.#setUrl(node, url);
   }
 
-  /** A node no longer listens at this URL. It names the last one where it still does, or its first. */
+  /** Stops a node from listening at this URL. It then advertises its last remaining URL, or its original one. */
   moveFrom(node: FakeNode, url: string): void {
     const urls = this.#urls.get(node) ?? [];
     const left = urls.toSpliced(urls.lastIndexOf(url), 1);
@@ -198,9 +198,9 @@ export class Harness implements World {
   }
 
   /**
-   * Sends a request to a node: logs it, lets faults strike, and has it served. Returns the outcome at once, or a promise
-   * if the client has to wait. The promise rejects when `signal` fires. If it is a function, it is called only for a
-   * request that waits: making a signal costs as much as serving a request.
+   * Sends a request to a node: logs it, applies faults, and serves it. Returns the outcome synchronously, or a
+   * promise if the client has to wait. The promise rejects when `signal` fires. If `signal` is a function, it is
+   * called only for a request that waits, because creating a signal costs as much as serving a request.
    */
   exchange(
     node: FakeNode,
@@ -209,7 +209,7 @@ export class Harness implements World {
   ): Exchanged | Promise<Exchanged> {
     this.life.check('request');
     if (wire.body.length > 0) expectPgp(wire);
-    // this one describes all engines; if it were served again for each, it would be audited again too
+    // This request describes every engine. Serving it again after each one loads would also audit it again.
     if (wire.target.includes('/sys/internal/specs/openapi')) this.engines.loadAll();
     const { loading } = lazyParts;
     if (loading) return loading.then(() => this.exchange(node, wire, signal));
@@ -226,7 +226,10 @@ export class Harness implements World {
       : finished(request, strike, served.outcome);
   }
 
-  /** The request was served already, unless the server has to wait: nothing of it happens after a reset. */
+  /**
+   * Delivers a delayed outcome. The request has already been processed, unless the server has to wait. In that case
+   * it is never processed if the client disconnects first.
+   */
   async #respondLater(
     { node, wire, request, strike }: Sent,
     served: Served,
@@ -277,7 +280,7 @@ interface Sent {
   readonly strike: Strike;
 }
 
-/** A `wait` never gets here: the outcome is an answer or a cut connection. */
+/** A `wait` never gets here: the outcome is a response or a dropped connection. */
 function finished(request: ServedRequest, strike: Strike, outcome: WireOutcome): Exchanged {
   const changed = (strike === noStrike ? outcome : strike.change(outcome)) as Exchanged;
   if (changed.kind === 'response') request.status = changed.response.status;

@@ -74,7 +74,7 @@ export class LogicalExchange {
     return this.#request;
   }
 
-  /** What was sent, converted to the types of the endpoint's fields. Throws the server's refusal. */
+  /** The request's parameters, converted to the types of the endpoint's fields. Throws an `ErrorResponse`. */
   inputFor({ endpoint }: Hit): Call['input'] {
     const { data } = this.input;
     if (Object.keys(data).length === 0) return data;
@@ -89,7 +89,10 @@ export class LogicalExchange {
 
 const bootstrapRequestIds = new WeakMap<ServerCore, Random>();
 
-/** `joinNode` sends answers to check a node_id. Their ids have a stream of their own, so that they shift no seeded id. */
+/**
+ * `joinNode` calls `bootstrap/answer` to check a node_id. The IDs of those requests come from a separate random
+ * stream, so that they do not shift the seeded IDs.
+ */
 function requestId(core: ServerCore, path: string): string {
   if (path !== 'sys/storage/raft/bootstrap/answer') return core.random.uuid();
   const random = bootstrapRequestIds.get(core) ?? seededRandom(path);
@@ -139,7 +142,7 @@ class EndpointCall implements Call {
   }
 }
 
-/** What the audit log says of a path where nothing is mounted. */
+/** The mount that the audit log shows for a path where nothing is mounted. */
 export const unmounted: Mount = {
   path: '',
   class: 'secret',

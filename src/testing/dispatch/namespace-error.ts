@@ -4,19 +4,19 @@ import { rootNamespace } from '../server/root-namespace.ts';
 import type { WireRequest, WireResponse } from '../wire/message.ts';
 import { errorsReply } from '../wire/reply.ts';
 
-/** Paths with the same answer in every namespace. */
+/** Paths with the same response in every namespace. */
 const everywhere = /^sys\/(seal-status|leader)$/;
 
-/** Paths that are refused if the header names a namespace. */
+/** Paths that are rejected if the header names a namespace. */
 const notInNamespaces =
   /^sys\/(init|health|seal|unseal|step-down|metrics|in-flight-req|rekey\/.*|rekey-recovery-key\/.*|generate-root\/.*|storage\/raft\/.*|raw(\/.*)?|pprof(\/.*)?)$/;
 
-/** Paths that are refused below a namespace's path, or that belong to the root namespace. */
+/** Paths that are rejected below a namespace's path, or that belong to the root namespace. */
 const rootOnly = /^sys\/(audit|audit-hash|host-info|quotas|config|loggers)(\/.*)?$/;
 
 /**
- * Checks the namespace of a request to an unsealed OpenBao. Returns the refusal, or `undefined` if the request may
- * pass.
+ * Checks the namespace of a request to an unsealed OpenBao. Returns the error response, or `undefined` if the
+ * request may proceed.
  */
 export function namespaceErrorReply(
   node: FakeNode,

@@ -11,7 +11,8 @@ export interface OutsideSettings {
 }
 
 /**
- * Answers paths outside `/v1/`: the web interface, or 404. Throws {@link UnsupportedByFake} for the interface itself.
+ * Serves paths outside `/v1/`: a redirect to the web UI, or 404. Throws {@link UnsupportedByFake} for the UI
+ * itself.
  */
 export function outsideReply(
   method: string,
@@ -22,7 +23,7 @@ export function outsideReply(
   const isPage = path !== undefined && (path.startsWith('/ui/') || (openbao && path === '/robots.txt'));
   if (isPage && ui) throw new UnsupportedByFake(`${method} ${path} (the web interface)`);
   if (!openbao && path === '/v1') return movedReply(method, `/v1/${query}`);
-  // the target of CONNECT is not a path
+  // The target of CONNECT is not a path.
   const isPath = path?.startsWith('/') ?? false;
   if (path === '/ui') return ui ? movedReply(method, '/ui/') : notFoundPage();
   if (openbao) {
@@ -32,7 +33,7 @@ export function outsideReply(
   return ui && isPath ? movedReply(method, '/ui/') : notFoundPage();
 }
 
-/** Answers a request for help outside `/v1/`. */
+/** Responds to a help request outside `/v1/`. */
 export function helpOutside(path: string, openbao: boolean): WireResponse {
   if (openbao && path !== '/' && !path.startsWith('/ui/') && path !== '/ui') return errorsReply(404);
   const command = openbao ? 'the bao path-help' : 'vault path-help';

@@ -18,7 +18,7 @@ import { auditExchange } from './audit-exchange.ts';
 import { LogicalExchange } from './logical-exchange.ts';
 
 export interface RateVerdict {
-  /** The answer if the request is over the limit. */
+  /** The response to send if the request exceeds the limit. */
   readonly rejection: WireResponse | undefined;
   /** Headers about the limit, if the configuration turns them on. */
   readonly headers: readonly (readonly [name: string, value: string])[];
@@ -108,12 +108,12 @@ const everything: Omit<QuotaRule, 'uid' | 'rate'> = {
   suffix: '',
 };
 
-/** Counts in windows of fixed length. The first starts with the first request from an address. */
+/** Counts requests in fixed windows. The first window starts with the first request from an address. */
 function take(node: FakeNode, rule: QuotaRule, address: string): Taken {
   const { state, world } = node;
   const nowMs = world.clock.now();
   const seconds = (ms: number): string => String(Math.ceil(ms / 1000) - (world.facts.openbao ? 1 : 0));
-  // if its mount moves, a limit starts counting again
+  // The counter of a limit restarts when its mount is moved.
   const key = `${rule.uid} ${pathOfRule(rule, node.core.mounts)} ${address}`;
   const known = state.rateWindows[key];
   const blockMs = rule.blockInterval * 1000;

@@ -10,7 +10,7 @@ import { UnsupportedByFake } from '../wire/unsupported.ts';
 import { helpResponse } from './help/path-help.ts';
 import type { Hit, LogicalExchange } from './logical-exchange.ts';
 
-/** Calls the endpoint that the path leads to. Throws the server's refusal if there is none. */
+/** Calls the endpoint that the path routes to. Throws an `ErrorResponse` if there is none. */
 export function runEndpoint(exchange: LogicalExchange): LogicalResponse | undefined {
   const { core, hit, input, mount, node, operation, wire } = exchange;
   const { path } = input;
@@ -75,7 +75,7 @@ function checkedInput(exchange: LogicalExchange, hit: Hit): Call['input'] {
   }
 }
 
-/** Says which parameters the endpoint ignored, and which the path replaced. */
+/** Adds warnings about the parameters that the endpoint ignored, and those that the path replaced. */
 function withParameterWarnings(
   { input: { data } }: LogicalExchange,
   { endpoint, params }: Hit,

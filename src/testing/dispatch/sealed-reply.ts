@@ -7,8 +7,8 @@ import { ErrorResponse } from '../wire/server-error.ts';
 import { parseGoBool } from '../wire/weak-decode.ts';
 
 /**
- * Answers a request to a sealed server. OpenBao reads the whole request first, 2.7 only when initialized. Otherwise
- * only the `list` parameter is checked.
+ * Responds to a request to a sealed server. OpenBao parses the complete request first, 2.7 only when initialized.
+ * Otherwise only the `list` parameter is checked.
  */
 export function sealedReply(node: FakeNode, wire: WireRequest, path: string): WireResponse {
   const { facts } = node;

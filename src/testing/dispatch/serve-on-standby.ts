@@ -17,7 +17,10 @@ export type ServeLogical = (
   path: string,
 ) => WireResponse;
 
-/** Answers a request on a standby: from its own copy, by forwarding it to the active node, or by redirecting the client. */
+/**
+ * Serves a request on a standby: from its own copy, by forwarding it to the active node, or by redirecting the
+ * client.
+ */
 export function serveOnStandby(
   node: FakeNode,
   wire: WireRequest,
@@ -31,7 +34,7 @@ export function serveOnStandby(
   const active = node.reachableActive();
   const known = node.world.nodes.find(one => one.id === node.state.knows);
   if (path === 'sys/wrapping/wrap' && readsOwnCopy && wire.method !== 'GET') {
-    // the server takes this for a read, and fails when it has to store the token
+    // The server treats this as a read, and then fails when it has to store the token.
     return errorsReply(500, 'internal error');
   }
   const own = serveLocally(node, wire, path, serve);
@@ -57,7 +60,10 @@ function withLimit(response: WireResponse, limit: RateVerdict | undefined): Wire
   return limit ? { ...response, headers: [...response.headers, ...limit.headers] } : response;
 }
 
-/** Answers from the standby's own copy. Returns `attempted` if that needed a write, and `undefined` if it did not try. */
+/**
+ * Serves a request from the standby's own copy. Returns `attempted` if that needed a write, and `undefined` if the
+ * request is not eligible.
+ */
 function serveLocally(
   node: FakeNode,
   wire: WireRequest,
@@ -74,7 +80,7 @@ function serveLocally(
   }
 }
 
-/** A standby answers help itself, but not for tokens it does not know or whose uses it would have to count. */
+/** A standby serves help itself. It fails with 500 for unknown tokens and for tokens with a limited number of uses. */
 function helpOnStandby(node: FakeNode, wire: WireRequest, path: string, serve: ServeLogical): WireResponse {
   const entry = node.copy.tokens.find(clientToken(wire.headers));
   if ((entry?.num_uses ?? 0) > 0) {
@@ -85,7 +91,7 @@ function helpOnStandby(node: FakeNode, wire: WireRequest, path: string, serve: S
   return response.status === 403 ? errorsReply(500, 'please forward to the active node') : response;
 }
 
-/** Whether a standby can answer without the active node. */
+/** Whether a standby can serve the request without the active node. */
 export function servesLocally(node: FakeNode, wire: WireRequest, path: string): boolean {
   return readsHere(node, wire, path) || (hasStandbyReads(node.world) && isHelpRequest(wire));
 }
@@ -94,7 +100,7 @@ export function requestsRedirect(node: FakeNode, wire: WireRequest, path: string
   return (wire.headers['x-vault-no-request-forwarding'] ?? '') !== '' || neverForwarded(path, node.world);
 }
 
-/** Whether the standby answers this read from its own copy. */
+/** Whether the standby serves this read from its own copy. */
 function readsHere(node: FakeNode, wire: WireRequest, path: string): boolean {
   if (!hasStandbyReads(node.world)) return false;
   const token = wire.headers['x-vault-token'] ?? wire.headers['authorization'];
@@ -110,12 +116,12 @@ function readsHere(node: FakeNode, wire: WireRequest, path: string): boolean {
 /** A key rotation and log levels belong to the node where they were started. */
 const ownMatter = /^sys\/(rotate\/(root|recovery)\/(init|update|verify)|loggers(\/.*)?)$/;
 
-/** What each node reports about itself. OpenBao's standbys answer, Vault's redirect to the active node. */
+/** Paths on which each node reports about itself. OpenBao's standbys serve them, and Vault's redirect. */
 const ofTheNode = /^sys\/(host-info|metrics|monitor|in-flight-req|config\/state\/sanitized|pprof\/.*)$/;
 
 const activeOnly = /^sys\/(ha-status|leases|storage\/raft\/autopilot\/state|internal\/counters)/;
 
-/** Whether only the active node answers, and standbys redirect instead of forwarding. */
+/** Whether only the active node serves this path, and standbys redirect instead of forwarding. */
 function neverForwarded(path: string, world: World): boolean {
   if (/^sys\/storage\/raft\/snapshot(-force)?$/.test(path)) return true;
   return !world.facts.openbao && ofTheNode.test(path);

@@ -9,8 +9,8 @@ import { ErrorResponse } from '../wire/server-error.ts';
 import { onFaultyStorage } from './faulty-storage.ts';
 
 /**
- * Answers the endpoints that also work on a sealed server, such as `sys/init`, `sys/unseal` and `sys/health`. Returns
- * `undefined` for every other path.
+ * Serves the endpoints that also work on a sealed server, such as `sys/init`, `sys/unseal` and `sys/health`.
+ * Returns `undefined` for every other path.
  */
 export function serveRaw(node: FakeNode, wire: WireRequest, path: string): WireResponse | undefined {
   const { facts } = node;
@@ -29,13 +29,13 @@ export function serveRaw(node: FakeNode, wire: WireRequest, path: string): WireR
   }
 }
 
-/** Two of these endpoints also answer below the path of a namespace. */
+/** Two of these endpoints are also served below the path of a namespace. */
 function withoutNamespace(node: FakeNode, wire: WireRequest, path: string): string {
   const isInNamespace = node.isOpen && /\/sys\/(seal-status|leader)$/.test(path);
   return (isInNamespace && namespaceTarget(node.core, wire, path)?.path) || path;
 }
 
-/** In a namespace, these answers do not end with a newline. */
+/** In a namespace, these responses do not end with a newline. */
 function withoutNewline(response: WireResponse): WireResponse {
   const { body } = response;
   return body.at(-1) === 10 ? { ...response, body: body.subarray(0, -1) } : response;

@@ -36,18 +36,16 @@ import { stallForwarding } from './stall-forwarding.ts';
 import { waitForCluster, waitForUnclog } from './wait-for-cluster.ts';
 import { isEmpty, isSnapshotPath, writeLogicalResponse } from './write-response.ts';
 
-/**
- * What happens to a request that has reached a server, step by step. Each step answers the request or lets it pass to
- * the next one.
- */
+/** Processes a request that has reached a server. Each step either responds or passes the request to the next. */
 export function serveRequest(node: FakeNode, wire: WireRequest): WireOutcome {
   const { state, world } = node;
 
-  // 1. A process that was killed refuses connections, a paused one does not answer.
+  // 1. A killed process refuses connections, and a paused one does not respond.
   if (!state.alive) return connectionRefused;
   if (state.paused) return { kind: 'wait' };
 
-  // 2. What has fallen due since the last request happens now: elections, promotions, expired tokens and leases.
+  // 2. Everything that has become due since the last request runs now: elections, promotions, token and lease
+  // expiry.
   settle(world);
   if (!state.alive) return connectionRefused;
 
@@ -66,18 +64,18 @@ export function serveRequest(node: FakeNode, wire: WireRequest): WireOutcome {
 function serveTarget(node: FakeNode, wire: WireRequest): WireOutcome {
   const { headers } = wire;
 
-  // 4. A standby that has not yet applied the writes the client wants to see refuses, or forwards.
+  // 4. A standby that has not yet applied the writes that the client requires rejects or forwards the request.
   if (headers['x-vault-index'] !== undefined || headers['x-vault-inconsistent'] !== undefined) {
     const wanted = wantedIndex(node, wire);
     if (wanted === 'forward') return forwardUnchanged(node, wire);
     if (wanted) return responded(wanted);
   }
 
-  // 5. The HTTP server in front refuses unreadable paths, redirects to clean ones, and answers outside of /v1/.
+  // 5. Go's HTTP server rejects malformed paths, redirects to clean ones, and serves everything outside /v1/.
   const path = checkTarget(wire, node);
   if (typeof path !== 'string') return responded(path);
 
-  // 6. A server that loads a restored snapshot does not answer until it is done.
+  // 6. A server that is loading a restored snapshot does not respond until it is done.
   if (node.state.muteUntilMs > node.world.clock.now())
     return { kind: 'wait', untilMs: node.state.muteUntilMs };
 
@@ -120,7 +118,7 @@ function servePath(node: FakeNode, wire: WireRequest, path: string): WireOutcome
 
 /** Serves a request for a mounted engine: on the active server, or on a standby, which may forward it or redirect. */
 export function serveMounted(node: FakeNode, wire: WireRequest, path: string): WireResponse {
-  // 12. The active server serves it. A standby answers reads from its own copy and forwards the rest.
+  // 12. The active server serves the request. A standby serves reads from its own copy and forwards the rest.
   return node.isActive
     ? serveLogical(node, node.core, wire, path)
     : serveOnStandby(node, wire, path, serveLogical);
@@ -152,7 +150,7 @@ export function serveLogical(
     const isFaulty = node.isActive && node.world.faults.onStorage;
     return isFaulty ? onFaultyStorage(node, () => respond(exchange)) : respond(exchange);
   } catch (error) {
-    // a real server's stack grows, this one's does not
+    // Go's stack grows on demand, so a real server handles nesting that overflows Node's stack.
     if (error instanceof RangeError)
       throw new UnsupportedByFake(`${wire.method} /${path} with a value nested this deeply`);
     throw error;
@@ -165,7 +163,7 @@ function respond(exchange: LogicalExchange): WireResponse {
     return writeLogicalResponse(exchange, responseOf(exchange));
   } catch (error) {
     if (error instanceof ErrorResponse) return errorReply(error);
-    // the only write before the endpoint runs counts the uses of a token
+    // The only write before the endpoint runs is the one that counts a token's uses.
     if (error instanceof StorageFailure) return errorReply(multiErrorResponse('internal error'));
     throw error;
   } finally {
@@ -183,7 +181,7 @@ function responseOf(exchange: LogicalExchange): LogicalResponse | undefined {
   // 14. The token is valid, and its policies allow the request.
   const rejection = checkAccess(exchange);
 
-  // 15. The request is audited, also when it is refused.
+  // 15. The request is audited, even if it is denied.
   audit('request', { rejection });
   if (rejection) {
     audit('response', { rejection });
@@ -196,13 +194,14 @@ function responseOf(exchange: LogicalExchange): LogicalResponse | undefined {
     if (mount && writes !== node.group?.store.writes) crashStandbysWithout(mount, node);
     if (response && exchange.isList) response = withoutEmptyKeys(response);
 
-    // 17. A login gets its token, a secret its lease, and the answer is wrapped if the client asked for it.
+    // 17. A login gets its token, a secret gets its lease, and the response is wrapped if the client requested
+    // that.
     if (response?.login || response?.lease) response = issueWhatWasGranted(exchange, response);
     const shouldWrap =
       input.wrapTtl > 0 && response !== undefined && !isEmpty(response) && !response.wrapInfo;
     const wrapInfo = shouldWrap ? wrap(exchange, response as LogicalResponse) : response?.wrapInfo;
 
-    // 18. The answer is audited before the client gets it.
+    // 18. The response is audited before the client gets it.
     audit('response', { response, wrapInfo });
     return shouldWrap && wrapInfo ? { wrapInfo } : response;
   } catch (thrown) {
@@ -213,7 +212,7 @@ function responseOf(exchange: LogicalExchange): LogicalResponse | undefined {
   }
 }
 
-/** Refusals that come before the token is checked. */
+/** The checks that run before the token is checked. */
 function checkFirst({ core, input, isList, operation }: LogicalExchange): void {
   const { clientToken, data, path } = input;
   if ((operation === 'update' || operation === 'patch') && path.endsWith('/'))
@@ -237,7 +236,7 @@ function findEndpoint(
   return new LogicalExchange(from, input, { mount, hit });
 }
 
-/** Requests about the caller's own token are answered in the namespace of the token. */
+/** Requests about the caller's own token are served in the namespace of that token. */
 const aboutOwnToken = /^(auth\/token\/(lookup|renew|revoke)-self|sys\/wrapping\/(lookup|unwrap|rewrap))$/;
 
 /** The part of the server that belongs to a namespace. */
@@ -254,7 +253,7 @@ function mayBeInNamespace({ facts, hasNamespaces }: ServerCore, { headers }: Wir
   return facts.openbao && (headers['x-vault-namespace'] !== undefined || hasNamespaces);
 }
 
-/** The server's refusal when its storage did not take a write. */
+/** The server's error for a failed storage write. */
 function storageErrorResponse(exchange: LogicalExchange, failure: StorageFailure): ErrorResponse {
   const { core, input, isList, mount = unmounted, operation, wire } = exchange;
   if ((operation === 'read' || isList) && input.wrapTtl > 0) return new ErrorResponse(500, 'internal error');

@@ -11,7 +11,8 @@ import { requestsRedirect } from './serve-on-standby.ts';
 export function stallForwarding(node: FakeNode, wire: WireRequest, path: string): WireOutcome | undefined {
   const frozen = knownLeader(node);
   if (!frozen?.state.paused || requestsRedirect(node, wire, path)) return undefined;
-  // A restart replaces the state, so this one keeps telling whether the process that holds the request is alive.
+  // A restart replaces the state object, so this reference shows whether the process that holds the request is
+  // alive.
   const { state, world } = node;
   const resume = (): WireOutcome | undefined => {
     settle(world);

@@ -5,9 +5,9 @@ import { clientToken } from '../server/read-request.ts';
 import type { WireRequest } from '../wire/message.ts';
 
 /**
- * Whether a standby checks a write before it forwards it. OpenBao's standbys run it on their own copy until something
- * has to be stored. Until then they refuse a role, mount or version that their copy does not have yet, and treat
- * missing things as deleted.
+ * Whether a standby validates a write before it forwards it. OpenBao's standbys run it on their own copy until
+ * something has to be stored. Up to that point they reject a role, mount or version that their copy does not have
+ * yet, and treat missing objects as deleted.
  */
 export function validatesOnStandby(node: FakeNode, wire: WireRequest, path: string): boolean {
   const { state, world } = node;

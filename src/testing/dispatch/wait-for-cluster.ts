@@ -2,12 +2,12 @@ import type { FakeNode } from '../cluster/world.ts';
 import type { WireRequest } from '../wire/message.ts';
 import { requestsRedirect, servesLocally } from './serve-on-standby.ts';
 
-/** When a request can be served that has to wait for the cluster. `undefined`: now. `Infinity`: nobody knows. */
+/** When a request that must wait for the cluster can be served. `undefined` means now, and `Infinity` unknown. */
 export function waitForCluster(node: FakeNode, wire: WireRequest, path: string): number | undefined {
   return waitForQuorum(node, wire) ?? waitForUnclog(node, wire, path);
 }
 
-/** A write to a leader without a quorum waits until the leader gives up. */
+/** A write to a leader without a quorum waits until the leader steps down. */
 function waitForQuorum(node: FakeNode, { method }: WireRequest): number | undefined {
   if (['GET', 'HEAD', 'LIST', 'SCAN'].includes(method)) return undefined;
   const active = node.isActive ? node : node.reachableActive();

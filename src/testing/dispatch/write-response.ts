@@ -9,7 +9,7 @@ import type { WireResponse } from '../wire/message.ts';
 import { emptyReply, errorsReply, jsonReply, rawReply, textReply } from '../wire/reply.ts';
 import type { LogicalExchange } from './logical-exchange.ts';
 
-/** Writes what an endpoint answered as HTTP: status, headers and the JSON that every answer has around its data. */
+/** Writes an endpoint's response as HTTP: the status, the headers and the JSON envelope around the data. */
 export function writeLogicalResponse(
   exchange: LogicalExchange,
   response: LogicalResponse | undefined,
@@ -31,11 +31,11 @@ function writeBody(exchange: LogicalExchange, response: LogicalResponse | undefi
     return reads ? errorsReply(404) : emptyReply(204);
   }
   if (!response.status && isEmptyList(exchange, response)) {
-    // an empty list is 404, an empty scan is not
+    // An empty list is a 404, but an empty scan is not.
     if (operation === 'list') return errorsReply(404);
     return textReply(200, `${envelope(exchange, { ...response, data: {} })}\n`);
   }
-  // an answer with its own status is written by the engine: without some warnings, and without a newline
+  // The engine itself writes a response that has its own status, so it lacks some warnings and the final newline.
   return response.status === undefined
     ? textReply(200, `${envelope(exchange, response)}\n`)
     : textReply(response.status, envelope(exchange, withoutFrameWarnings(response)));
@@ -69,7 +69,7 @@ function withoutFrameWarnings(response: LogicalResponse): LogicalResponse {
     : response;
 }
 
-/** The JSON around every answer: request id, lease, data, warnings, auth. */
+/** The JSON envelope of every response: request ID, lease, data, warnings and auth. */
 export function envelope({ core, hit, mount, request }: LogicalExchange, response: LogicalResponse): string {
   const { data = null, leaseId = '', renewable = false, leaseDuration = 0, auth } = response;
   const warnings = response.warnings?.length ? response.warnings : response.listsNoWarnings ? [] : null;
@@ -82,7 +82,7 @@ export function envelope({ core, hit, mount, request }: LogicalExchange, respons
   return `${text},"mount_type":${writeGoJson(isNameless ? '' : (mount?.type ?? ''))}}`;
 }
 
-/** Old `sys/` routes repeat the members of `data` before those of the envelope. */
+/** Old `sys/` routes also put the members of `data` at the top level, before those of the envelope. */
 function onTop(data: JsonObject): string {
   const text = writeGoJson({ ...data }).slice(1, -1);
   return text === '' ? '' : `${text},`;
@@ -93,7 +93,7 @@ function authMember(auth: AuthBlock): JsonObject {
   return struct(auth.token_policies.length > 0 ? auth : { ...auth, token_policies: undefined });
 }
 
-/** The same JSON for an answer that is behind a wrapping token. */
+/** The envelope of a wrapped response. */
 function wrappedEnvelope(wrapInfo: WrapInfo, facts: Facts): string {
   const { token, accessor, ttl, creation_time, creation_path, wrapped_accessor } = wrapInfo;
   return writeGoJson(
@@ -111,7 +111,7 @@ function wrappedEnvelope(wrapInfo: WrapInfo, facts: Facts): string {
   );
 }
 
-/** OpenBao 2.7 tells clients how far its raft log is. They send it back to read their own writes from standbys. */
+/** OpenBao 2.7 returns its raft index. Clients send it back to get read-your-writes consistency on standbys. */
 function withRaftIndex(
   { input, node, operation }: LogicalExchange,
   response: WireResponse,

@@ -1,7 +1,7 @@
 import type { Facts } from '../wire/flavor.ts';
 import { errorResponse } from '../wire/server-error.ts';
 
-/** Refuses a number of random bytes that the server does not hand out. */
+/** Rejects a number of random bytes that is outside the server's limits. */
 export function checkRandomBytes(count: number, { openbao, vault2 }: Facts): void {
   const name = openbao ? "'bytes'" : '"bytes"';
   const most = vault2 ? 10_485_760 : 131_072;

@@ -17,7 +17,7 @@ import {
 } from '../wire/weak-decode.ts';
 import type { Fields, FieldType } from './fields.ts';
 
-/** Converts what was sent to the types of the endpoint's fields. Throws the server's refusal. */
+/** Converts a request's parameters to the types of the endpoint's fields. Throws an `ErrorResponse`. */
 export function convertFields(fields: Fields, data: JsonObject, freeForm: boolean, facts: Facts): JsonObject {
   const made = anyNames<Json>();
   for (const name of Object.keys(data)) {
@@ -33,7 +33,7 @@ export function convertFields(fields: Fields, data: JsonObject, freeForm: boolea
   return made;
 }
 
-/** Names that are not fields, sorted. The answer warns about them. */
+/** The sorted names of the parameters that are not fields. The response warns about them. */
 export function ignoredNames(fields: Fields, data: JsonObject): string[] {
   return Object.keys(data)
     .filter(name => !Object.hasOwn(fields, name))

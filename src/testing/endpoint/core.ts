@@ -41,9 +41,9 @@ export interface Identity {
   entity(id: string): Entity | undefined;
   /** Policies of an entity, then those of its groups, as they were written. */
   policiesOf(entityId: string): readonly string[];
-  /** Whether tokens of this entity are refused, because it is disabled or deleted. */
+  /** Whether the tokens of this entity are denied, because it is disabled or deleted. */
   isBarred(entityId: string): boolean;
-  /** The entity of an alias. Creates it at the first login, and refuses a disabled one. */
+  /** Returns the entity of a login's alias, and creates it at the first login. Rejects a disabled entity. */
   atLogin(mount: Mount, name: string, metadata: Texts | null | undefined): Entity;
 }
 
@@ -57,7 +57,7 @@ export interface TokenSpec {
   readonly type?: 'service' | 'batch';
   /** An id chosen by the caller. */
   readonly id?: string;
-  /** Seconds asked for. 0 or absent: the mount's default. */
+  /** The requested TTL in seconds. If it is 0 or absent, the mount's default applies. */
   readonly ttl?: number;
   /** A limit below the mount's maximum, such as a role's `token_max_ttl`. */
   readonly maxTtl?: number;
@@ -75,7 +75,7 @@ export interface TokenSpec {
   readonly internal?: JsonObject;
 }
 
-/** The tokens of the server. Endpoints decide what a caller may ask for. */
+/** The server's token store. It does not authorize anything: the endpoints decide what a caller may request. */
 export interface Tokens {
   /** Creates a token. Policies are cleaned up and TTLs limited, with the server's warnings. */
   issue(spec: TokenSpec): {
@@ -88,8 +88,8 @@ export interface Tokens {
   findByAccessor(accessor: string): TokenEntry | undefined;
   accessors(): readonly string[];
   /**
-   * Extends a token by `increment` seconds; 0 means the default. Throws the server's refusal, such as `lease is not
-   * renewable`.
+   * Extends a token by `increment` seconds; 0 means the default. Throws an `ErrorResponse`, such as
+   * `lease is not renewable`.
    */
   renew(
     entry: TokenEntry,

@@ -33,7 +33,7 @@ export interface Call<I = InputOf<Fields>, P = Readonly<Record<string, string>>>
   /** The mount's own storage. */
   readonly storage: Storage;
   readonly core: Core;
-  /** The server that answers. Only `sys/` endpoints may use it. */
+  /** The node that serves the request. Only `sys/` endpoints may use it. */
   readonly node: { readonly id: string };
   /** The caller. Throws 403 on paths that do not need a token. */
   readonly caller: TokenEntry;
@@ -59,7 +59,7 @@ export interface Endpoint {
   readonly only: readonly FakeFlavor[] | undefined;
   /** The flavors that have a field. Absent: all. The others ignore it with a warning. */
   readonly fieldsOnly?: Readonly<Record<string, readonly FakeFlavor[] | undefined>> | undefined;
-  /** What other flavors have at the same route. */
+  /** The endpoints that other flavors have at the same route. */
   readonly instead?: Readonly<Partial<Record<FakeFlavor, Endpoint>>>;
   /**
    * Whether something exists at the path. Then a POST is `update`, otherwise `create`. Without this it is always
@@ -80,15 +80,15 @@ export interface Engine {
   readonly routes: RouteTable;
   /** Called once, when it is mounted. */
   readonly mounted?: (storage: Storage, core: Core) => void;
-  /** Answers paths of the mount that match no route, instead of `unsupported path`. */
+  /** Handles the paths of the mount that match no route, instead of `unsupported path`. */
   readonly unmatched?: (call: Call) => LogicalResponse | undefined;
   /** Called when a token was revoked, to delete what belongs to it (cubbyhole). */
   readonly tokenRevoked?: (entry: TokenEntry, storage: Storage, core: Core) => void;
-  /** Called when a token of this auth method is renewed. Returns new limits, or throws a refusal. */
+  /** Called when a token of this auth method is renewed. Returns new limits, or throws an `ErrorResponse`. */
   readonly renewed?: (entry: TokenEntry, storage: Storage, core: Core) => Partial<LoginGrant> | undefined;
-  /** Called when a lease of this engine is renewed. Returns new limits, or throws a refusal. */
+  /** Called when a lease of this engine is renewed. Returns new limits, or throws an `ErrorResponse`. */
   readonly leaseRenewed?: (lease: RenewedLease, place: Place) => Partial<SecretLease> | undefined;
-  /** Called when a lease of this engine has ended. Throws a refusal if its secret still works. */
+  /** Called when a lease of this engine expires or is revoked. Throws an `ErrorResponse` if its secret still works. */
   readonly leaseRevoked?: (lease: EngineLease, place: Place) => void;
   /** Does the periodic work that is due. Returns when it wants to be called again. */
   readonly timePassed?: (place: Place) => number;

@@ -1,6 +1,6 @@
 import type { Json, JsonObject } from '../wire/json.ts';
 
-/** The types of an endpoint's fields, named after Vault's. They decide how input is converted and what is refused. */
+/** The types of an endpoint's fields, named after Vault's. They determine how input is converted and validated. */
 export type FieldType =
   | 'string'
   | 'lower-string'

@@ -1,7 +1,4 @@
-/**
- * `loading` settles when all parts that were asked for are loaded. Requests wait for it, so that they are served in
- * their order.
- */
+/** `loading` settles when all requested parts are loaded. Requests wait for it, so that they are served in order. */
 export const lazyParts: { loading: Promise<void> | undefined } = { loading: undefined };
 
 /** Thrown when a request needs a part that is still loading. The request is served again when it has loaded. */

@@ -23,7 +23,7 @@ export interface LogicalRequest {
   readonly token: TokenEntry | undefined;
   readonly remoteAddress: string;
   readonly remotePort: number;
-  /** The certificates that the client showed, its own first, as DER. Absent without TLS. */
+  /** The certificate chain that the client presented, leaf first, as DER. Absent without TLS. */
   readonly clientChain?: readonly Uint8Array[] | undefined;
   /** Seconds. 0: not wrapped. */
   readonly wrapTtl: number;

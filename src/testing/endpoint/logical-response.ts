@@ -1,7 +1,7 @@
 import type { JsonObject } from '../wire/json.ts';
 import type { RawBody } from '../wire/reply.ts';
 
-/** The `auth` object of an answer. */
+/** The `auth` object of a response. */
 export type AuthBlock = {
   readonly client_token: string;
   readonly accessor: string;
@@ -41,7 +41,7 @@ export interface LoginGrant {
   readonly internal?: JsonObject;
 }
 
-/** A lease for a secret that an engine hands out. */
+/** A lease for a secret that an engine issues. */
 export interface SecretLease {
   /** Seconds. 0: the mount's. */
   readonly ttl: number;
@@ -59,15 +59,15 @@ export interface EngineLease {
 }
 
 export interface RenewedLease extends EngineLease {
-  /** Seconds asked for. 0: none. */
+  /** The requested increment in seconds, or 0 if there is none. */
   readonly increment: number;
 }
 
 /**
- * What an endpoint answers.
+ * The response of an endpoint.
  *
- * `undefined` and an empty answer become 204 after a write or delete, and 404 after a read, list or patch. So does a
- * list whose `data.keys` is empty. `data: null` is still an answer with a body. `{ status: 404 }` becomes
+ * `undefined` and an empty response become 204 after a write or delete, and 404 after a read, list or patch. So
+ * does a list whose `data.keys` is empty. `data: null` is still a response with a body. `{ status: 404 }` becomes
  * `{"errors":[]}`.
  */
 export interface LogicalResponse {
@@ -81,17 +81,17 @@ export interface LogicalResponse {
   readonly auth?: AuthBlock;
   readonly login?: LoginGrant;
   readonly lease?: SecretLease;
-  /** `lease_duration` of an answer without a lease (KV 1). */
+  /** The `lease_duration` of a response without a lease (KV v1). */
   readonly leaseDuration?: number;
-  /** The id of an existing lease, in the answer to its renewal. */
+  /** The ID of an existing lease, in the response to its renewal. */
   readonly leaseId?: string;
   readonly renewable?: boolean;
   readonly status?: number;
-  /** Repeats the members of `data` beside it (old `sys/` routes). */
+  /** Also writes the members of `data` at the top level, as old `sys/` routes do. */
   readonly onTop?: boolean;
-  /** The answer is already behind this token (rewrap). */
+  /** Set if the response is already wrapped in this token, as after a rewrap. */
   readonly wrapInfo?: WrapInfo;
-  /** `wrap_info.wrapped_accessor`, if the answer is wrapped. */
+  /** The value of `wrap_info.wrapped_accessor`, if the response is wrapped. */
   readonly wrappedAccessor?: string;
   /** The body, if it is not JSON. */
   readonly raw?: RawBody;

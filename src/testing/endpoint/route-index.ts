@@ -13,12 +13,12 @@ export type RouteHit =
   /** The path exists, but not with this operation. */
   | {
       readonly kind: 'no-operation';
-      /** Another operation on the path, which tells whether it needs a token. */
+      /** Another operation on the same path, which determines whether the path needs a token. */
       readonly sibling: Endpoint;
     }
   | { readonly kind: 'no-path' };
 
-/** The endpoint that tells whether a path needs a token or `sudo`, even if the operation does not exist. */
+/** The endpoint that determines whether a path needs a token or `sudo`, even if the operation does not exist. */
 export function endpointOf(hit: RouteHit): Endpoint | undefined {
   return hit.kind === 'hit' ? hit.endpoint : hit.kind === 'no-operation' ? hit.sibling : undefined;
 }
@@ -115,7 +115,7 @@ export class RouteIndex {
   #compile(path: string, table: RouteTable): Pattern {
     const segments = path.split('/').slice(1 + this.#mountSegments);
     const listed = `LIST ${path}` in table || `SCAN ${path}` in table;
-    // if there is a shorter route, it lists everything
+    // If the parent path has its own LIST route, the last capture of this one must not be empty.
     const listsAbove = `LIST ${path.slice(0, path.lastIndexOf('/'))}` in table;
     const names: string[] = [];
     const parts = segments.map(segment => {
@@ -180,7 +180,7 @@ function bySpecificity(a: Pattern, b: Pattern): number {
   return 0;
 }
 
-/** Weak, because engines that a test has mounted end with their fake. */
+/** A weak map, so that the engines that a test has mounted are collected with their fake. */
 const indexes = new WeakMap<Engine, Map<FakeFlavor, RouteIndex>>();
 
 /** The routes of an engine, as a flavor has them. */

@@ -8,7 +8,7 @@ import { newRsaKey } from './rsa-key.ts';
 
 export type KeyKind = { readonly key_type?: string; readonly key_bits?: number };
 
-/** Returns the size of a key, or refuses its type or size. */
+/** Returns the size of a key. Throws an `ErrorResponse` for an invalid type or size. */
 export function keyBits({ key_type = 'rsa', key_bits = 0 }: KeyKind): number {
   if (key_type === 'ed25519' || key_type === 'any') return key_bits;
   if (key_type === 'ec') {

@@ -36,7 +36,7 @@ export interface ParsedJwt {
 
 type Malformed = (why: string) => ErrorResponse;
 
-/** Parses a compact token and verifies its signature, unless `any` key will do. Throws the server's refusal. */
+/** Parses a compact token and verifies its signature, unless `keys` is `any`. Throws an `ErrorResponse`. */
 export function verifyJwt(text: string, keys: readonly KeyObject[] | 'any'): VerifiedJwt {
   const token = parseJwt(text, badSignature);
   if (keys === 'any' ? token.hasCriticalHeader : !keys.some(token.isSignedBy))
@@ -44,7 +44,7 @@ export function verifyJwt(text: string, keys: readonly KeyObject[] | 'any'): Ver
   return token.verified();
 }
 
-/** Parses a compact token. `malformed` words the error, which depends on where the keys come from. */
+/** Parses a compact token. `malformed` creates the error, whose message depends on the source of the keys. */
 export function parseJwt(text: string, malformed: Malformed): ParsedJwt {
   const parts = text.replace(/\s/g, '').split('.');
   const [head, payload, tail] = parts;
@@ -121,7 +121,7 @@ function parseClaims(text: string): JsonObject {
     const claims = JSON.parse(text) as unknown;
     if (typeof claims === 'object' && claims !== null && !Array.isArray(claims)) return claims as JsonObject;
   } catch {
-    // reported below
+    // The error is reported below.
   }
   throw new UnsupportedByFake('a signed JWT whose claims are not a JSON object');
 }

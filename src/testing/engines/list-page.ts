@@ -10,7 +10,7 @@ export function listPage(
   keys: readonly string[],
 ): LogicalResponse {
   const { after = '', limit = 0 } = call.input;
-  // an empty list has no keys, which only shows if a warning prevents the 404
+  // An empty list has no `keys`. That is only visible when a warning prevents the 404.
   if (!call.core.facts.openbao) return { data: keys.length > 0 ? { keys } : {}, ...ignored(call.input) };
   return { data: { keys: pageOf(keys, after, limit) } };
 }

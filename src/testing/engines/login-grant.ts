@@ -35,7 +35,7 @@ export function limitsOf(settings: TokenSettings): Pick<LoginGrant, 'ttl' | 'max
   return { ttl: settings.token_ttl, maxTtl: settings.token_max_ttl, period: settings.token_period };
 }
 
-/** Refuses a renewal if a login would now get other policies than the token has. */
+/** Rejects a renewal if a login would now get other policies than the token has. */
 export function checkSamePolicies(
   entry: TokenEntry,
   policies: readonly string[],

@@ -15,7 +15,7 @@ export function parseAddresses(texts: readonly string[]): readonly string[] {
     const size = length === undefined ? found?.size : Number(length);
     const fits = size !== undefined && Number.isInteger(size) && size >= 0 && size <= (found?.size ?? -1);
     if (found === undefined || more !== undefined || length === '' || !fits) {
-      // with a slash it counts as a socket path, and gets more quotes with every read
+      // With a slash, the server treats the text as a socket path, and adds quotes at every read.
       if (text.includes('/'))
         throw new UnsupportedByFake('an address that is a path or an invalid CIDR block');
       throw new AddressError(

@@ -14,7 +14,7 @@ export function rejectFirst(problems: readonly Problem[]): void {
   if (problem) throw typeof problem === 'string' ? errorResponse(problem) : problem;
 }
 
-/** How one auth method words the limits of its tokens. It does not check a limit that has no message. */
+/** The messages of one auth method for invalid token limits. A limit without a message is not checked. */
 export interface LimitMessages {
   readonly uses?: string;
   readonly ttl?: string;

@@ -55,7 +55,7 @@ export const newTokenSettings: TokenSettings = {
   token_type: 'default',
 };
 
-/** Addresses as they are read back. Throws the server's refusal. */
+/** Parses addresses into the form in which they are read back. Throws an `ErrorResponse`. */
 export function addressesOf(texts: readonly string[], where = ''): readonly string[] {
   try {
     return parseAddresses(texts);

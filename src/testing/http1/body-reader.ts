@@ -7,7 +7,7 @@ export interface BodyReader {
   read(queue: ByteQueue): boolean;
   /** The body. It can be taken once. */
   readonly bytes: ByteQueue;
-  /** The error of the handler if the client ends too early. */
+  /** The error that the handler gets if the client disconnects before the body is complete. */
   readonly endedEarly: string;
 }
 

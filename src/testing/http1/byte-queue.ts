@@ -48,7 +48,7 @@ export class ByteQueue {
   take(length: number): Buffer {
     const taken = this.#buffer.subarray(this.#start, this.#start + Math.min(length, this.length));
     this.#start += taken.length;
-    // must not overwrite bytes that were handed out
+    // Views of the buffer were returned to callers, so it must not be overwritten.
     if (this.#start === this.#end) this.#owned = false;
     return taken;
   }

@@ -1,4 +1,4 @@
-/** A request that is refused before any handler runs. The connection ends after the answer. */
+/** A request that is rejected before any handler runs. The connection is closed after the response. */
 export class HttpError {
   readonly status: number;
   /** Added to the status text, which is also the body. */

@@ -7,7 +7,7 @@ export interface RequestHead {
   readonly target: string;
   /** False for HTTP/1.0, which has no keep-alive by default and no chunks. */
   readonly version: '1.0' | '1.1';
-  /** Lower-case names. Repeated headers are joined with `, `, or the first one counts. */
+  /** Lower-case names. Duplicate headers are joined with `, `, except for those of which only the first counts. */
   readonly headers: Readonly<Record<string, string>>;
   readonly body:
     | { readonly kind: 'none' }
@@ -137,7 +137,7 @@ interface Framing {
   readonly lengths: readonly string[];
 }
 
-/** Refuses invalid headers, and finds those that frame the body. */
+/** Rejects invalid headers, and finds those that frame the body. */
 function checkFields(fields: readonly Field[]): Framing {
   const hosts: string[] = [];
   const encodings: string[] = [];

@@ -30,10 +30,10 @@ export type ReadStep =
 const lineFeed = 0x0a;
 const carriageReturn = 0x0d;
 const noBody = new Uint8Array();
-/** Longer heads are not cached. */
+/** The size limit of a request head that is cached. */
 const mostKept = 2048;
 
-/** Parses requests from bytes, one after the other. Never throws. Stops after a refusal. */
+/** Parses consecutive requests from bytes. It never throws, and stops after an invalid request. */
 export class RequestReader {
   readonly #queue: ByteQueue = new ByteQueue();
   readonly #limits: RequestLimits;
@@ -47,7 +47,7 @@ export class RequestReader {
     this.#limits = limits;
   }
 
-  /** How many bytes wait. */
+  /** The number of buffered bytes. */
   get waiting(): number {
     return this.#queue.length;
   }
@@ -75,7 +75,7 @@ export class RequestReader {
     }
   }
 
-  /** The client has ended: returns the rest of an incomplete request. */
+  /** Called when the client has closed its side. Returns what remains of an incomplete request. */
   end(): ReadStep {
     const head = this.#head;
     const text = this.#body?.endedEarly ?? 'unexpected EOF';
@@ -111,7 +111,7 @@ export class RequestReader {
     return head.expect === 'continue' ? { kind: 'continue' } : this.#readBody(head);
   }
 
-  /** Parsed heads are cached, because clients repeat the same requests. */
+  /** Parsed heads are cached, because clients often send identical requests. */
   #parse(bytes: Buffer): RequestHead {
     if (this.#last?.bytes.equals(bytes)) return this.#last.head;
     const head = parseHead(bytes);

@@ -5,7 +5,7 @@ import type { RequestHead } from './parse-head.ts';
 import { type ReadRequest, type ReadStep, type RequestLimits, RequestReader } from './request-reader.ts';
 import { continueBytes, type WrittenResponse, writeHttpError, writeResponse } from './write-response.ts';
 
-/** The outcome of a request: an answer, or the end of the connection, possibly after a part of the answer. */
+/** The outcome of a request: a response, or a closed connection, possibly after a partial response. */
 type ConnectionOutcome =
   | { readonly kind: 'response'; readonly response: WireResponse }
   | {
@@ -15,16 +15,16 @@ type ConnectionOutcome =
 
 export interface ConnectionOptions {
   readonly limits: RequestLimits;
-  /** Answers one request. If it rejects, the connection ends. The signal fires when the client is gone. */
+  /** Handles one request. If it rejects, the connection is closed. The signal fires when the client disconnects. */
   readonly exchange: (
     request: ReadRequest,
     signal: AbortSignal,
   ) => ConnectionOutcome | Promise<ConnectionOutcome>;
-  /** Answers a body with wrong framing, or one that ends too early. */
+  /** Returns the response for a body that is truncated or has invalid framing. */
   readonly brokenBody: (text: string) => WireResponse;
   /** Resets the connection. */
   readonly reset: (error: unknown) => void;
-  /** How long to wait before closing, so that the client can read the last answer. */
+  /** How long to wait before closing, so that the client can read the last response. */
   readonly lingerMs: number;
   /** The time for the `Date` header. Default: the machine's. */
   readonly nowMs?: () => number;
@@ -32,18 +32,18 @@ export interface ConnectionOptions {
 
 /** The connection of one client. */
 export interface Connection {
-  /** What it waits for, and for how long. The first request gets no more time than a head. */
+  /** What the connection is waiting for, and for how long. The wait for the first request has the timeout of a head. */
   waiting(nowMs: number): { readonly for: 'nothing' | 'next' | 'head' | 'body'; readonly ms: number };
-  /** Ends it because the client took too long. */
+  /** Closes the connection because the client exceeded a timeout. */
   timeOut(text: string): void;
-  /** Ends it at once. */
+  /** Closes the connection immediately. */
   destroy(): void;
 }
 
 /** The platform's timer, not a fake one that a test may have installed. */
 const { setImmediate } = globalThis;
 
-/** How many bytes of the next requests are read while one is answered. */
+/** How many bytes of pipelined requests are buffered while one request is being served. */
 const maxReadAhead = 64 * 1024;
 
 /** Serves the requests of one connection in their order. */
@@ -57,12 +57,12 @@ class ServedConnection implements Connection {
   readonly #reader: RequestReader;
   readonly #disconnected: AbortController = new AbortController();
   #responding = false;
-  /** Set while a request is being answered. */
+  /** Set while the handler of a request is running. */
   #exchanging = false;
   #ended = false;
   #closing = false;
   #served = false;
-  /** When the present request, or the wait for it, started. */
+  /** When the current request, or the wait for it, started. */
   #sinceMs: number = Date.now();
 
   constructor(socket: Duplex, options: ConnectionOptions) {
@@ -71,7 +71,7 @@ class ServedConnection implements Connection {
     this.#reader = new RequestReader(options.limits);
     socket.on('data', (chunk: Uint8Array) => this.#onData(chunk));
     socket.on('end', () => this.#onEnd());
-    // the client is gone, and 'close' follows
+    // The client has disconnected, and the 'close' event that follows handles that.
     socket.on('error', () => {});
     socket.on('close', () => {
       this.#closing = true;
@@ -114,17 +114,17 @@ class ServedConnection implements Connection {
   #onEnd(): void {
     this.#ended = true;
     if (!this.#responding && !this.#closing) this.#pump();
-    // an answer that is being written is still sent, one that is not there yet is not
+    // A response that is being written is still sent, but a request that has no response yet is aborted.
     else if (this.#exchanging) setImmediate(() => this.#exchanging && this.#disconnected.abort());
   }
 
-  /** Continues until a request is being answered or more bytes are needed. */
+  /** Processes buffered input until a request is being served or more bytes are needed. */
   #pump(): void {
     let corked = false;
     while (!this.#responding && !this.#closing) {
       const step = this.#reader.next() ?? (this.#ended ? this.#reader.end() : undefined);
       if (step === undefined) break;
-      // answers to requests that arrived together are sent together
+      // The responses to pipelined requests are sent in one write.
       if (!corked && step.kind === 'request' && this.#reader.waiting > 0) {
         corked = true;
         this.#socket.cork();
@@ -159,7 +159,7 @@ class ServedConnection implements Connection {
 
   #respondToBrokenBody(text: string, head: RequestHead | undefined): void {
     this.#reader.stop();
-    // if the body is only too short, the server does not announce the end
+    // If the body is merely too short, the server does not send `Connection: close`.
     const short = head?.body.kind === 'length';
     const info = { method: 'POST', version: head?.version ?? '1.1', keepAlive: short };
     this.#write(writeResponse(this.#options.brokenBody(text), info));
@@ -194,7 +194,7 @@ class ServedConnection implements Connection {
     );
   }
 
-  /** Writes an answer. Reads no further request until the client has taken it. */
+  /** Writes a response. No further request is read until the socket has drained. */
   #send({ head, complete }: ReadRequest, outcome: ConnectionOutcome): void {
     const keepAlive = head.keepAlive && complete;
     const info = { method: head.method, version: head.version, keepAlive, atMs: this.#options.nowMs?.() };
@@ -202,7 +202,7 @@ class ServedConnection implements Connection {
       const { partial } = outcome;
       if (partial)
         this.#write(writeResponse(partial.response, info, partial.bytes), () =>
-          // if bytes and a reset arrive together, the client sees a normal end
+          // The reset is deferred, because a client that gets it together with the bytes sees a normal close.
           setImmediate(() => setImmediate(() => this.#reset(undefined))),
         );
       else this.#reset(undefined);
@@ -258,20 +258,20 @@ class ServedConnection implements Connection {
 
   #reset(error: unknown): void {
     this.#closing = true;
-    // earlier answers are still sent
+    // Flushing the socket lets earlier responses reach the client.
     while (this.#socket.writableCorked > 0) this.#socket.uncork();
     this.#reader.stop();
     this.#options.reset(error);
   }
 
-  /** Ends the connection. Drops a client that does not end its side. */
+  /** Closes the connection, and drops a client that does not close its side. */
   #finish(): void {
     this.#closing = true;
     this.#reader.stop();
     const socket = this.#socket;
     socket.end();
     if (this.#ended) return;
-    // keeps reading: unread bytes would reset the connection, and the client would lose the last answer
+    // Unread bytes would reset the connection and the client would lose the last response, so reading continues.
     socket.resume();
     if (this.#options.lingerMs > 0) {
       const timer = setTimeout(() => socket.destroy(), this.#options.lingerMs);

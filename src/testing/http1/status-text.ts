@@ -1,4 +1,4 @@
-/** Reason phrases of Go's server that differ from the present standard. */
+/** Reason phrases of Go's server that differ from the current standard. */
 const texts: Readonly<Record<number, string>> = {
   100: 'Continue',
   101: 'Switching Protocols',

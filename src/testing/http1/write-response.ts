@@ -10,7 +10,7 @@ export interface WrittenResponse {
 }
 
 export interface ServedRequestInfo {
-  /** When it is answered. Default: now. */
+  /** The time of the response. Default: now. */
   readonly atMs?: number | undefined;
   readonly method: string;
   readonly version: '1.0' | '1.1';
@@ -21,11 +21,11 @@ export interface ServedRequestInfo {
 const bodiless = new Set([204, 304]);
 /** How many bytes Go writes at once. */
 const chunkBytes = 32 * 1024;
-/** Longer bodies are not copied. */
+/** The size limit of a body that is copied into one buffer with its header. */
 const mostJoined = 4096;
 const endOfChunks = Buffer.from('0\r\n\r\n');
 
-/** Writes an answer as bytes. Header order is Go's: the handler's headers by name, then the server's own. */
+/** Writes a response as bytes. The header order is Go's: the handler's headers by name, then the server's own. */
 export function writeResponse(
   response: WireResponse,
   request: ServedRequestInfo,
@@ -56,7 +56,7 @@ export function writeResponse(
   if (headOnly) return { bytes: [start], closes };
   if (onlyBodyBytes !== undefined) {
     const part = body.subarray(0, onlyBodyBytes);
-    // the last chunk must not be sent
+    // The response is truncated, so the terminating chunk must not be sent.
     const framed = chunked && request.version === '1.1' ? inChunks(part) : [part];
     return { bytes: [start, ...framed], closes: true };
   }
@@ -73,7 +73,7 @@ function joined(head: string, body: Uint8Array): Buffer {
   return made;
 }
 
-/** The answer to a refused request. */
+/** The response to a request that was rejected before any handler ran. */
 export function writeHttpError({ status, detail, body }: HttpError): Uint8Array {
   const text = `${status} ${statusText(status)}${detail === undefined ? '' : `: ${detail}`}`;
   if (status === 417) {

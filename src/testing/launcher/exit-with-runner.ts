@@ -1,6 +1,6 @@
 /**
- * Calls `end` when the `npx` or package script that runs this command has been stopped. Those pass a signal to their
- * shell, which dies without passing it on. A server that a script puts in the background with `&` is left running.
+ * Calls `end` when the `npx` or package script that runs this command has been stopped. Those signal their shell,
+ * which dies without forwarding the signal. A server that a script puts in the background with `&` keeps running.
  */
 export function endWithRunner(end: () => void): void {
   const lastCommand = /(?:^|&&|;)\s*(?:\w+=\S*\s+)*["']?vault-fake\b(?:[^&]|>&)*$/;

@@ -17,7 +17,7 @@ export function followFake(fake: Fake<FakeFlavor>, log: ServerLog, io: LauncherI
   fake.requests.keepNothing();
   fake.onEvent(({ kind }) => {
     for (const text of texts[kind] ?? []) log.line('info', text);
-    // without raft there are no elections
+    // Without raft there are no elections.
     if (kind === 'unsealed' && fake.trace().every(event => event.kind !== 'elected')) {
       log.line('info', 'core: post-unseal setup complete');
     }

@@ -89,7 +89,7 @@ function filesOf(tls: WantedListener['tls']): TlsFiles | undefined {
   const problem =
     pemBlocks(files.key).length === 0 ? 'decoded PEM is blank' : keyPairProblem(files.cert, files.key);
   if (problem !== undefined) throw listenerProblem(`error loading TLS cert: ${problem}`);
-  // The file may have text before its first block, which `listen` would take for a path.
+  // The file may have text before its first block, which `listen` would mistake for a path.
   const clean = (pem: string): string =>
     pemBlocks(pem)
       .map(({ type, bytes }) => `${toPem(type, bytes)}\n`)

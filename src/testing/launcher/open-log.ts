@@ -16,7 +16,7 @@ const levels: ReadonlyMap<string, LogLevel> = new Map([
   ['error', 'error'],
 ]);
 
-/** Creates the log that flags, environment and configuration ask for. `level` is as it was given, for the banner. */
+/** Creates the log that the flags, environment and configuration select. `level` is unnormalized, for the banner. */
 export function openLog(
   { flags, config }: ServerOptions,
   facts: Facts,

@@ -1,11 +1,11 @@
 import { DurationError, fieldSeconds } from '../wire/go-duration.ts';
 
-/** A flag that the command refuses, with the server's message. */
+/** A flag that the command rejects, with the server's message. */
 export class FlagError extends Error {
   override readonly name = 'FlagError';
 }
 
-/** `pairs`: `key=value`, repeatable. */
+/** A `pairs` flag takes `key=value`, and may be given several times. */
 export type FlagKinds = Readonly<
   Record<string, 'bool' | 'string' | 'strings' | 'int' | 'pairs' | 'duration'>
 >;

@@ -43,7 +43,7 @@ export async function runDecode(args: readonly string[], facts: Facts, io: Launc
   }
 }
 
-/** Like the real command, asks the server how it encodes tokens. Only Vault 1 responds to that without a token. */
+/** Queries the server for how it encodes tokens, as the real command does. Only Vault 1 responds without a token. */
 async function statusProblem(
   { flags, lists }: Omit<ReadFlags, 'rest'>,
   facts: Facts,

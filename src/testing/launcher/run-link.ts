@@ -44,7 +44,7 @@ export function isLinkScript(file: string): boolean {
   return found.isFile() && found.size < 8192 && readFileSync(file, 'utf8').startsWith(header);
 }
 
-/** It may be the real binary, or a link to it. */
+/** Throws for a file that `link` did not write, because it may be the real binary or a link to it. */
 function checkNotForeign(file: string): void {
   if (lstatSync(file, { throwIfNoEntry: false }) === undefined || isLinkScript(file)) return;
   throw new LauncherProblem(`vault-fake: ${file} already exists; remove it or choose another folder`);

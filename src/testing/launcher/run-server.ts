@@ -42,7 +42,7 @@ export async function runServer(args: readonly string[], facts: Facts, io: Launc
   } finally {
     close();
   }
-  // a server has no request that it could print
+  // These flags print a request, and the `server` command sends none.
   const wanted = ['output-curl-string', 'output-policy'].find(name => flags.get(name) === 'true');
   if (wanted === undefined) return code;
   io.err(`Could not generate ${wanted === 'output-policy' ? 'policy' : 'cURL command'}`);

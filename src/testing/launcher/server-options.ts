@@ -139,7 +139,7 @@ function filesAt(path: string): string[] {
   }
 }
 
-/** The error in Go's words. */
+/** Formats the error as Go does. */
 export function systemError(call: string, path: string, error: unknown): string {
   const { code = '' } = error as NodeJS.ErrnoException;
   const words: Readonly<Record<string, string>> = {

@@ -21,6 +21,6 @@ export function storeToken(token: string, flags: ServerOptions['flags'], io: Lau
   try {
     writeFileSync(tokenFile(io), token, { mode: 0o600 });
   } catch {
-    // like the server does; the token is printed anyway
+    // The server ignores this error too, and the token is printed anyway.
   }
 }

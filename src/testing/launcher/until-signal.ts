@@ -17,7 +17,7 @@ export async function untilSignal(
         io.out(`==> ${facts.product} reload triggered\n`);
         break;
       case 'SIGUSR1':
-        // Vault ignores it
+        // Vault ignores this signal.
         if (facts.openbao) log.line('info', 'vault-fake: metrics are not dumped; ask sys/metrics');
         break;
       case 'SIGUSR2':

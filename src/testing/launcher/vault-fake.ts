@@ -13,10 +13,10 @@ const take = (signal: LauncherSignal): void => {
 };
 
 const [, path = 'vault-fake', ...args] = process.argv;
-// Node opens its debugger on SIGUSR1 if nobody listens; Windows has neither signal
+// Node opens its debugger on SIGUSR1 unless there is a listener. Windows has neither signal.
 const dumps = process.platform === 'win32' ? [] : (['SIGUSR1', 'SIGUSR2'] as const);
 const names: readonly LauncherSignal[] = ['SIGINT', 'SIGTERM', 'SIGHUP', ...dumps];
-// set first, so that an early signal does not end the process
+// The handlers are installed first, so that an early signal does not end the process.
 if (args[0] === 'server') {
   for (const name of names) process.on(name, take);
   endWithRunner(() => take('SIGTERM'));
@@ -29,7 +29,7 @@ process.exitCode = await launch(path, args, {
   signal: () => {
     const [first] = came.splice(0, 1);
     if (first !== undefined) return Promise.resolve(first);
-    // keeps a server without listeners running
+    // This timer keeps a server without listeners running.
     const alive = setInterval(() => {}, 2 ** 30);
     return new Promise(resolve => {
       waiting = signal => {

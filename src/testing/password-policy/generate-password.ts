@@ -26,8 +26,8 @@ export function generatePassword(
 }
 
 /**
- * Tries a new policy out, as the servers do when it is written: with the minimum of each rule, then at random. A rule
- * without characters and minimum is accepted, and the server's handler crashes on it.
+ * Tests a new policy as the servers do when it is written: first with the minimum of each rule, then at random. A
+ * rule without characters and minimum is accepted, and the server's handler crashes on it.
  */
 export function testPolicy({ length, rules }: PasswordPolicy, random: Random): void {
   const isEmpty = ({ charset }: CharsetRule): boolean => charset.length === 0;

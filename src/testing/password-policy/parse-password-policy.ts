@@ -151,7 +151,7 @@ function integerOf(value: GoValue, bits: 32 | 64): bigint | undefined {
   return BigInt.asIntN(bits, tooLarge ? -(2n ** 63n) : BigInt(Math.trunc(value.value)));
 }
 
-/** Whether a character cannot be printed, or is none. */
+/** The character of a code point, or the unprintable U+FFFE if the code point is out of range. */
 function runeOf(point: number): string {
   return point >= 0 && point <= 0x10ffff ? String.fromCodePoint(point) : '\ufffe';
 }

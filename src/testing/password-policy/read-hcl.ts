@@ -13,7 +13,7 @@ interface ObjectList {
 type Node = HclValue | HclItem | ObjectList;
 
 /**
- * Parses HCL 1 or its JSON form without a schema, as the server does: blocks become lists of maps, and a repeated
+ * Parses HCL 1 or its JSON form without a schema, as the server does: blocks become lists of maps, and a duplicate
  * name has the type of its first value.
  */
 export function readHcl(text: string): GoMap {

@@ -53,7 +53,7 @@ export class Packets {
     this.#at = Math.min(end, this.#bytes.length);
     try {
       const packet = readPacket(tag, body, end);
-      // bytes after the fields count as the next packet
+      // Bytes after the fields are parsed as the next packet.
       if (packet.kind !== 'other') this.#at = body.at;
       return packet;
     } catch (error) {

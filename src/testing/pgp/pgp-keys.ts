@@ -6,7 +6,7 @@ import { encryptionKeyOf } from './encryption-key.ts';
 import { PgpProblem } from './pgp-problem.ts';
 import { type Entity, readEntity } from './read-entity.ts';
 
-/** Parses PGP keys as the servers do: the public key as base64. Throws a `PgpProblem` with the servers' words. */
+/** Parses base64-encoded public PGP keys as the servers do. Throws a `PgpProblem` with the servers' message. */
 export function readPgpKeys(keys: readonly string[]): readonly Entity[] {
   return keys.map(key => {
     const bytes = decodeBase64(key);

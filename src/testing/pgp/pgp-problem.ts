@@ -1,4 +1,7 @@
-/** An error of the servers' OpenPGP library about a key. Not an `Error`, because it becomes part of an answer. */
+/**
+ * An error of the servers' OpenPGP library about a key. It is not an `Error`, because it becomes part of a
+ * response.
+ */
 export class PgpProblem {
   readonly text: string;
 

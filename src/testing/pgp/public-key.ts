@@ -34,7 +34,7 @@ export interface RsaKey {
 export interface EcKey {
   readonly curve: Curve;
   readonly oid: Uint8Array;
-  /** Includes the first byte, which tells the form. */
+  /** Includes the first byte, which identifies the encoding. */
   readonly point: Uint8Array;
   /** The hash and cipher that ECDH derives the key with. */
   readonly kdf: { readonly hash: number; readonly cipher: number } | undefined;
@@ -113,7 +113,7 @@ function readEcdh(reader: ByteReader): EcKey {
   if (curve.kind === 'ed25519' || kdf.length < 3 || kdf[0] !== 1) throw new IgnoredPacket();
   const [hash, cipher] = [kdf[1] as number, kdf[2] as number];
   if (![8, 9, 10, 11, 12, 14].includes(hash) || ![2, 3, 7, 8, 9].includes(cipher)) throw new IgnoredPacket();
-  // whether the point is on the curve is checked at encryption
+  // Whether the point is on the curve is only checked at encryption.
   if (curve.kind === 'x25519' && !isPoint(curve, point)) {
     throw new PgpProblem('ecdh: failed to parse EC point');
   }

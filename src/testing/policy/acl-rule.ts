@@ -8,7 +8,7 @@ export interface Verdict extends Decision {
   readonly needsApproval?: boolean;
 }
 
-/** One path pattern, with what all policies say about it. */
+/** One path pattern, with the merged permissions of all policies. */
 export interface Rule {
   readonly pattern: string;
   capabilities: Set<Capability>;
@@ -23,7 +23,7 @@ export interface Rule {
   controlled: ReadonlySet<string>;
   /** The policies that contain this pattern. */
   readonly policies: string[];
-  /** The rule in words, for reasons. */
+  /** A description of the rule, for the reason of a verdict. */
   where: string;
   /** Positive verdicts are cached: they never differ. */
   readonly verdicts: Map<Capability, Verdict>;

@@ -105,7 +105,7 @@ export class CompiledAcl {
     return reason === undefined ? allowing(rule, needed) : denying(rule, reason);
   }
 
-  /** What `sys/capabilities` answers for a path: a sorted list, or `["deny"]`. */
+  /** The result of `sys/capabilities` for a path: a sorted list, or `["deny"]`. */
   capabilities(path: string): readonly string[] {
     const held = this.#ruleFor(path.replace(/^\/+/, ''), 'list')?.capabilities;
     if (held === undefined || held.has('deny')) return ['deny'];

@@ -46,7 +46,7 @@ function blocksOf(text: string, flavor: FakeFlavor): readonly PathBlock[] {
   return blocks;
 }
 
-/** Parses a policy. Throws the server's refusal, `failed to parse policy: …`. */
+/** Parses a policy. Throws an `ErrorResponse` that starts with `failed to parse policy: `. */
 export function parsePolicy(name: string, text: string, facts: Facts, flags: PolicyFlags = {}): ParsedPolicy {
   try {
     const read: ReadPolicy = { name, blocks: blocksOf(text, facts.flavor), flags };
@@ -125,7 +125,7 @@ const rootAcl: PolicyAcl = {
   reachesBelow: () => true,
 };
 
-/** Control groups would answer with a token for the result, which the fake does not support. */
+/** A control group would return a wrapping token for the result, which the fake does not support. */
 function withoutApproval(verdict: Verdict, { path }: AclQuestion): Verdict {
   if (verdict.needsApproval)
     throw new UnsupportedByFake(`a request on ${path} that a control group has to approve`);
@@ -133,8 +133,8 @@ function withoutApproval(verdict: Verdict, { path }: AclQuestion): Verdict {
 }
 
 /**
- * Handles values with wildcards or slashes, unless the policy allows them. OpenBao 2.6 ignores the path, 2.7 refuses
- * every request of the token with 400. Vault accepts the values.
+ * Handles template values with wildcards or slashes, unless the policy allows them. OpenBao 2.6 ignores the path,
+ * and 2.7 rejects every request of the token with 400. Vault accepts the values.
  */
 function guard(value: string, flags: PolicyFlags, facts: Facts): string | undefined {
   if (!facts.openbao) return value;

@@ -150,7 +150,7 @@ path "policy/default-ceiling" {
 `;
 
 /**
- * The text of a built-in policy. Tokens get `default` unless they ask for none; wrapping tokens get
+ * The text of a built-in policy. Tokens get `default` unless they opt out, and wrapping tokens get
  * `response-wrapping`.
  */
 export function builtinPolicy(name: 'default' | 'response-wrapping', { flavor }: Facts): string {

@@ -8,7 +8,7 @@ import type { Capability } from './policy.ts';
 /** The operations whose parameters are checked. */
 const checksParameters: ReadonlySet<Operation> = new Set<Operation>(['read', 'update', 'create', 'patch']);
 
-/** Why a rule refuses a request. `undefined` if it does not. */
+/** Why a rule denies a request, or `undefined` if it allows it. */
 export function denialReason(
   rule: Rule,
   needed: Capability,

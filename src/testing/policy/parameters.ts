@@ -18,7 +18,7 @@ export function parameterAllowed(
   return elements?.every(element => isListed(element, listed)) ?? false;
 }
 
-/** Whether a deny list refuses a value. An empty list refuses everything. */
+/** Whether a deny list matches a value. An empty list denies every value. */
 export function parameterDenied(
   value: Json | undefined,
   listed: readonly HclPlain[],

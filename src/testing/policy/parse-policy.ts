@@ -61,7 +61,7 @@ const dialects: Readonly<Record<FakeFlavor, Dialect>> = {
 
 const topKeys: ReadonlySet<string> = new Set(['name', 'path']);
 
-/** Parses a policy (HCL 1 or JSON) as this flavor does. Throws {@link PolicyError} with the server's words. */
+/** Parses a policy (HCL 1 or JSON) as this flavor does. Throws {@link PolicyError} with the server's message. */
 export function parsePolicyText(text: string, flavor: FakeFlavor): PathBlock[] {
   const dialect = dialects[flavor];
   try {

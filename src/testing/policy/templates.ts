@@ -41,7 +41,7 @@ export function isTemplate(text: string): boolean | undefined {
   return parts === undefined ? undefined : parts.length > 1;
 }
 
-/** Fills the templates of a path. `undefined` if one has no value. `guard` may refuse a value. */
+/** Fills in the templates of a path. Returns `undefined` if one has no value. `guard` may reject a value. */
 export function fillTemplate(
   text: string,
   subject: TemplateSubject,

@@ -9,7 +9,7 @@ export function readDiagnostics(
 ): Partial<Diagnostics> {
   const telemetry = items.filter(item => nameOf(item) === 'telemetry');
   const fields = telemetry.flatMap(item => blockOf(item.value));
-  // without a value, the stanza keeps metrics for a day
+  // Without a value, the stanza keeps metrics for a day.
   const retention = secondsOf(lastOf(fields, 'prometheus_retention_time'), 'prometheus_retention_time');
   const prometheus = telemetry.length > 0 && retention !== 0;
   const openMetrics = listeners

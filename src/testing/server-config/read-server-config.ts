@@ -14,7 +14,7 @@ import {
   type UnknownField,
 } from './server-config.ts';
 
-/** Parses one configuration file. Throws a {@link ServerConfigError} with the server's words, line and column. */
+/** Parses one configuration file. Throws a {@link ServerConfigError} with the server's message, line and column. */
 export function readServerConfig(text: string, facts: Facts): ServerConfig {
   const items = parse(text, facts);
   const block = (...names: string[]): readonly HclItem[] =>
@@ -55,7 +55,7 @@ function parse(text: string, facts: Facts): readonly HclItem[] {
     return parseHcl(text, !facts.openbao);
   } catch (error) {
     if (error instanceof HclError) throw new ServerConfigError(error.message);
-    // the parser recurses as deep as the text is nested
+    // The parser is recursive, so deeply nested text overflows the stack.
     if (error instanceof RangeError) throw new ServerConfigError('nested too deeply');
     throw error;
   }
@@ -77,7 +77,7 @@ function readStorage(item: HclItem, facts: Facts): ConfiguredStorage {
   const [spread] = spreadLabel(item);
   const [type = ''] = spread ? labelsOf(spread) : [];
   const fields = blockOf(spread?.value);
-  // OpenBao has no file storage since 2.7
+  // OpenBao has no file storage since 2.7.
   const hasFiles = facts.flavor !== 'openbao-2.7';
   if (type !== 'raft' && type !== 'inmem' && !(type === 'file' && hasFiles)) {
     throw new ServerConfigError(`${facts.openbao ? 'unknown' : 'Unknown'} storage type ${type}`);

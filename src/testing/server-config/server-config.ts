@@ -46,7 +46,7 @@ export interface UnknownField {
   readonly position?: { readonly line: number; readonly column: number };
 }
 
-/** A configuration that the server refuses. `problem` has its words. */
+/** A configuration that the server rejects. `problem` has the server's message. */
 export class ServerConfigError extends InvalidInputError {
   override readonly name: string = 'ServerConfigError';
   readonly problem: string;

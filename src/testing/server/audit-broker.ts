@@ -41,7 +41,7 @@ export interface AuditRecord {
 /** Called before each line: whether the device fails now. */
 export type AuditSinkFails = (device: string, phase: 'request' | 'response') => boolean;
 
-/** The audit devices of one node. Writes every line to each of them, and refuses the request if all fail. */
+/** The audit devices of one node. Writes every line to each of them, and rejects the request if all fail. */
 export class AuditBroker {
   readonly #store: CoreStore;
   readonly #facts: Facts;

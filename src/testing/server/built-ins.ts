@@ -26,7 +26,7 @@ export function setUpBuiltIns({ facts, mounts, policies, random }: ServerCore): 
 
 const agentRegistry = 'agent-registry/';
 
-/** Whether a path belongs to the mount that Vault 2 makes and protects. */
+/** Whether a path belongs to the mount that Vault 2 creates and protects. */
 export function isAgentRegistry(path: string, { vault2 }: Facts): boolean {
   return vault2 && path.startsWith(agentRegistry);
 }

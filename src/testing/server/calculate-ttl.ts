@@ -2,7 +2,7 @@ import { shortDuration } from '../wire/go-time.ts';
 import { errorResponse } from '../wire/server-error.ts';
 
 export interface TtlRequest {
-  /** Seconds. 0 or absent: not asked for. */
+  /** The requested increment in seconds. 0 or absent if there is none. */
   readonly increment?: number;
   readonly ttl: number;
   readonly period: number;
@@ -17,7 +17,7 @@ export interface TtlRequest {
   readonly nowMs: number;
 }
 
-/** The TTL of a token or lease, with the server's warnings if it is shorter than asked for. */
+/** The TTL of a token or lease, with the server's warnings if it is shorter than requested. */
 export function calculateTtl(question: TtlRequest): {
   readonly ttl: number;
   readonly warnings: readonly string[];

@@ -12,7 +12,7 @@ const notTested = 'audit backend failed test message';
 /** The fake connects to nothing. It rejects the options with which no server could connect. */
 export function checkSocketOptions(options: Options, facts: Facts): void {
   const { openbao } = facts;
-  // Only Vault takes an empty option for an absent one.
+  // Only Vault treats an empty option as absent.
   const option = (name: string, absent: string): string =>
     openbao ? (options[name] ?? absent) : options[name] || absent;
   const { address } = options;

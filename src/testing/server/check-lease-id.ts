@@ -4,7 +4,7 @@ import { errorResponse } from '../wire/server-error.ts';
 import type { LogicalInput } from './read-request.ts';
 
 /**
- * Handles a lease id that is not a string. The servers read it before they check the token: OpenBao refuses it, and
+ * Handles a lease ID that is not a string. The servers read it before they check the token: OpenBao rejects it, and
  * Vault's handler crashes.
  */
 export function checkLeaseId({ operation, path, data }: LogicalInput, facts: Facts): void {

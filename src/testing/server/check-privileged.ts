@@ -8,8 +8,8 @@ import { rootNamespace } from './root-namespace.ts';
 import type { ServerCore } from './server-core.ts';
 
 /**
- * Checks the caller of `sys/seal` and `sys/step-down`: both need `update` and `sudo`. They are outside the mount
- * table, and only the request is audited. Throws the server's refusal.
+ * Authorizes the caller of `sys/seal` and `sys/step-down`, which both need `update` and `sudo`. They are outside
+ * the mount table, and only the request is audited. Throws an `ErrorResponse`.
  */
 export function checkPrivileged(core: ServerCore, wire: WireRequest, path: string): void {
   const text = clientToken(wire.headers);

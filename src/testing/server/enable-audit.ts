@@ -14,7 +14,7 @@ export interface AuditSpec {
 
 const types = new Set(['file', 'socket', 'syslog']);
 
-/** Enables an audit device. Throws the server's refusal. No files are written: the lines are kept in memory. */
+/** Enables an audit device, or throws an `ErrorResponse`. No files are written: the lines are kept in memory. */
 export function enableAudit(core: ServerCore, spec: AuditSpec, declared: boolean): AuditDevice {
   const { facts, audit, random } = core;
   const path = spec.path.endsWith('/') ? spec.path : `${spec.path}/`;
@@ -96,7 +96,7 @@ function checkOptions(core: ServerCore, type: string, options: Readonly<Record<s
   if (mode !== undefined && (Number.parseInt(mode, 8) & 0o111) !== 0) {
     throw vault(`file mode may not be executable: ${mode}`);
   }
-  // Vault compares only this option, so two devices without it collide too
+  // Vault compares only this option, so two devices without it collide too.
   if (core.audit.devices().some(device => device.options?.['file_path'] === options['file_path']))
     throw errorResponse('file_path already in use: invalid configuration');
 }

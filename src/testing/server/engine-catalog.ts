@@ -57,7 +57,7 @@ export class EngineCatalog {
 /** KV has one engine for each version. */
 function kindOfMount(mount: Mount): string {
   if (mount.type === 'kv') return mount.options?.['version'] === '2' ? 'secret kv2' : 'secret kv1';
-  // the mounts that every namespace starts with have types such as ns_token and ns_cubbyhole
+  // The mounts that every namespace starts with have types such as ns_token and ns_cubbyhole.
   return kindOf({ class: mount.class, type: mount.type.replace(/^ns_(?!identity)/, '') });
 }
 

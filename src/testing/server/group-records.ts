@@ -68,7 +68,7 @@ export function putGroup(root: Storage, group: Group): Group {
   return written;
 }
 
-/** The groups above and below keep their own view. */
+/** Deletes a group. Its parent and member groups are not updated. */
 export function dropGroup(root: Storage, group: Group): void {
   forgetKeys(root, group);
   root.delete(byId + group.id);

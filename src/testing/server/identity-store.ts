@@ -19,7 +19,7 @@ export class IdentityStore implements Identity {
   readonly #random: Random;
   readonly #clock: FakeClock;
 
-  /** The end of every entity id. */
+  /** The suffix of every entity ID. */
   readonly #suffix: string;
 
   constructor(store: CoreStore, facts: Facts, random: Random, clock: FakeClock, suffix = '') {
@@ -49,12 +49,12 @@ export class IdentityStore implements Identity {
     return entityId !== '' && this.entity(entityId)?.disabled !== false;
   }
 
-  /** The entity of a login's alias. Creates it at the first login, and refuses a disabled one. */
+  /** Returns the entity of a login's alias, and creates it at the first login. Rejects a disabled entity. */
   atLogin(mount: Mount, name: string, metadata: EntityAlias['metadata'] | undefined): Entity {
     const known = entityByAlias(this.#store, mount.accessor, name);
     if (known?.disabled) throw errorResponse('permission denied', 403);
     if (known) return this.#withMetadata(known, mount, name, metadata ?? null);
-    // the token has the time of the request; entity and alias are created before it
+    // The token gets the time of the request, and the entity and alias are created just before it.
     const nowMs = this.#clock.now() - 2 * momentMs;
     const fresh = newEntity(this.#random, this.#facts, nowMs);
     const entity = { ...fresh, id: fresh.id + this.#suffix };

@@ -16,7 +16,7 @@ export function checkInNamespace({ path }: LogicalInput): void {
   throw new UnsupportedByFake(`/${path} in a namespace`);
 }
 
-/** Refuses paths that need the namespace to have its own seal. Called after token and policies were checked. */
+/** Rejects paths that need the namespace to have its own seal. Called after the token and policies were checked. */
 export function checkOwnSeal(path: string, hasOwnSeal: boolean): void {
   if (hasOwnSeal && ceremonies.test(path)) throw new UnsupportedByFake(`/${path} in a namespace with a seal`);
   if (hasOwnSeal) return;

@@ -48,7 +48,7 @@ export function secondFactorFor(
   if (enforcements.length === 0) return undefined;
   if (request.headers['x-vault-mfa'] !== undefined)
     throw new UnsupportedByFake('X-Vault-MFA with a login; send the code to sys/mfa/validate');
-  // its handler crashes on an answer without a token
+  // OpenBao's wrapping handler crashes on a login response without a token.
   if (core.facts.openbao && request.wrapTtl > 0) throw new DroppedConnection();
   const id = core.random.uuid();
   const waiting: Waiting = { spec, enforcements: enforcements.map(({ name }) => name), atMs: core.now() };
@@ -98,7 +98,7 @@ function unfinished(requirement: JsonObject): AuthBlock {
   };
 }
 
-/** Completes a login with the codes for its methods, given by id or name. Throws the server's refusal. */
+/** Completes a login with the codes for its MFA methods, given by ID or name. Throws an `ErrorResponse`. */
 export function completeLogin(core: ServerCore, id: string, payload: JsonObject): LogicalResponse {
   if (id === '') throw errorResponse('missing request ID');
   const waiting = core.root.get(pending + id) as unknown as Waiting | undefined;
@@ -145,7 +145,7 @@ function satisfy(
   failed(multiError(...problems, `login MFA validation failed for methodID: [${ids.join(' ')}]`));
 }
 
-/** Why the codes for a method are refused. `undefined` if they are accepted. */
+/** Why the codes for a method are rejected, or `undefined` if they are accepted. */
 function problemOf(
   core: ServerCore,
   method: TotpMethod,
@@ -181,7 +181,7 @@ function problemOfCode(
   const used = before?.used ?? [];
   const note = (attempts: Attempts): void => core.root.put(place, attempts as unknown as Json);
   if (count > most) {
-    // Vault stops counting here
+    // Vault stops counting attempts at this point.
     if (openbao) note({ count, lastMs: now, used });
     const again = `${period}${openbao ? '.000000002' : ''}s`;
     return `maximum TOTP validation attempts ${count} exceeded the allowed attempts ${most}. Please try again in ${again} seconds`;

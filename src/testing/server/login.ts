@@ -50,7 +50,7 @@ function displayName({ namespace }: LogicalRequest, grant: LoginGrant): string {
     : `${namespace.path.replaceAll('/', '-')}auth-${grant.displayName}`;
 }
 
-/** The role decides, unless the mount does. */
+/** The role determines the token type, unless the mount overrides it. */
 function tokenType(requested: string | undefined, mount: Mount): 'service' | 'batch' {
   if (mount.config.token_type === 'service' || mount.config.token_type === 'batch')
     return mount.config.token_type;

@@ -92,7 +92,7 @@ export class MountTable implements Mounts {
     this.#store.deletePrefix(storagePrefix(mount));
   }
 
-  /** A mount that another version made runs with the plugin of this one, or with none. */
+  /** A mount that another version created runs with this version's plugin, or without one. */
   #running(mount: Mount): Mount {
     const version = pluginVersion(this.#facts, mount.class, mount.type);
     const { lacksPlugins, openbao } = this.#facts;

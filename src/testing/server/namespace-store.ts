@@ -11,8 +11,8 @@ export type NamespaceEntry = Namespace & {
 };
 
 /**
- * Whether the content of a namespace can be reached. A sealed one is `unread` if it was never unsealed. `unloaded`:
- * it has no seal of its own, and was sealed anyway.
+ * Whether the content of a namespace is accessible. A sealed one is `unread` if it was never unsealed, and
+ * `unloaded` if it has no seal of its own and was sealed anyway.
  */
 export type Closure = 'open' | 'sealed' | 'unread' | 'unloaded';
 
@@ -26,7 +26,7 @@ export function namespacePrefix({ id }: Pick<Namespace, 'id'>): string {
 /** The namespaces of a cluster, by full path. */
 export class NamespaceStore {
   readonly #store: Storage;
-  /** The state of a namespace on the node that answers. */
+  /** The state of a namespace on the node that serves the request. */
   closure: (namespace: Namespace) => Closure = () => 'open';
 
   constructor(store: Storage) {

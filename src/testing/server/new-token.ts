@@ -38,7 +38,7 @@ export function newToken(
     ttl = explicitMaxTtl;
   }
   const id = spec.id ?? facts.servicePrefix + random.base62(24) + suffix;
-  // a number this large is a bigint
+  // A number this large was parsed as a bigint.
   if (!Number.isSafeInteger(Number(spec.numUses ?? 0)))
     throw new UnsupportedByFake('num_uses of 2^53 and more');
   const hasNoLease = type === 'batch' || (isRoot && ttl === 0 && spec.path === 'auth/token/root');

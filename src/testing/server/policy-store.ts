@@ -74,7 +74,7 @@ export class PolicyStore implements Policies {
     return stored;
   }
 
-  /** Stores a policy. Throws the server's refusal if it cannot be parsed. */
+  /** Stores a policy. Throws an `ErrorResponse` if it cannot be parsed. */
   put(name: string, stored: StoredPolicy): void {
     parsePolicy(name, stored.text, this.#facts, stored);
     this.#store.put(prefix + name, stored);

@@ -5,7 +5,7 @@ import type { Storage } from '../storage/storage.ts';
 /** A rate limit as it is stored. It follows its mount when that moves. */
 export type QuotaRule = {
   readonly name: string;
-  /** New with every write, so that counters start again. */
+  /** Changes with every write, so that the counters restart. */
   readonly uid: string;
   readonly rate: number;
   /** Seconds. */

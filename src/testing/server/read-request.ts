@@ -7,7 +7,7 @@ import { parseLogicalBody, queryMembers } from '../wire/parse-body.ts';
 import { ErrorResponse, errorResponse, multiErrorResponse } from '../wire/server-error.ts';
 import { parseGoBool } from '../wire/weak-decode.ts';
 
-/** What a request to a mounted engine asks for. */
+/** The parsed form of a request to a mounted engine. */
 export interface LogicalInput {
   readonly operation: Operation;
   /** Decoded, without `/v1/`. Ends with `/` for list and scan. */
@@ -20,7 +20,7 @@ export interface LogicalInput {
 
 const noQuery = new URLSearchParams();
 
-/** Reads operation, path and parameters from an HTTP request. Throws the server's refusal. */
+/** Reads the operation, path and parameters from an HTTP request. Throws an `ErrorResponse`. */
 export function readRequest(wire: WireRequest, path: string, rawBody: boolean, facts: Facts): LogicalInput {
   const { method, headers } = wire;
   const mark = wire.target.indexOf('?');
@@ -39,7 +39,7 @@ export function readRequest(wire: WireRequest, path: string, rawBody: boolean, f
   };
 }
 
-/** Whether a request asks for help: with `?help=1`, or with the method HELP. */
+/** Whether a request is for help: with `?help=1`, or with the method HELP. */
 export function isHelpRequest({ method, target }: WireRequest): boolean {
   if (method === 'HELP') return true;
   const mark = target.indexOf('?');

@@ -19,7 +19,7 @@ export type StoredLease = {
   /** The path of the request that created it. */
   readonly path: string;
   readonly mount: string;
-  /** The inner id of the caller's token. The lease ends with it. */
+  /** The inner ID of the caller's token. The lease is revoked with that token. */
   readonly token: string;
   readonly issueMs: number;
   readonly expireMs: number;
@@ -43,7 +43,7 @@ export interface SecretLeasesParts {
   placeOf(mount: Mount): Place;
 }
 
-/** Leases for secrets. They end when they are revoked, when they expire, and with their token. */
+/** Leases for secrets. A lease lasts until it expires, or until it or its token is revoked. */
 export class SecretLeases {
   readonly #parts: SecretLeasesParts;
   /** No lease expires before this time. 0: not known. */
@@ -64,7 +64,7 @@ export class SecretLeases {
     const limits = mounts.ttls(request.mount);
     const requested = { ttl: spec.ttl, maxTtl, period: 0, explicitMaxTtl: 0, ...limits };
     const granted = calculateTtl({ ...requested, startMs: nowMs, nowMs });
-    // ends with the batch token
+    // A lease cannot outlive the batch token that created it.
     const left =
       caller.type === 'batch'
         ? Math.floor(caller.creation_ttl - (nowMs - caller.creationMs) / 1000)
@@ -118,7 +118,10 @@ export class SecretLeases {
     return { lease: renewed, warnings };
   }
 
-  /** If the engine refuses, the lease ends all the same, unless `mayFail`: then it stays, and the refusal is thrown. */
+  /**
+   * If the engine fails to revoke the secret, the lease is deleted anyway. With `mayFail`, the lease is kept and
+   * the error is thrown.
+   */
   revoke(lease: StoredLease, { mayFail = false }: RevokeOptions = {}): void {
     const { store } = this.#parts;
     store.delete(prefix + lease.id);

@@ -131,7 +131,7 @@ export class ServerCore implements Core {
     return this.#parts.activeSinceMs();
   }
 
-  /** The rules of a caller. They belong to the namespace of its token: ask them about `pathFor`. */
+  /** The ACL of a caller. It belongs to the namespace of the token, so translate paths with `pathFor` first. */
   acl(entry: TokenEntry): PolicyAcl {
     return this.of(entry.namespace).policies.acl(entry, this.tokens);
   }
@@ -150,7 +150,7 @@ export class ServerCore implements Core {
     this.wakeEngines();
   }
 
-  /** The engine of a mount, to tell it that something happened. `undefined` if its code was never needed. */
+  /** The engine of a mount, to notify it of an event. `undefined` if its code was never loaded. */
   engineOf(mount: Mount, path?: string): Engine | undefined {
     if (mount.dead) return undefined;
     return this.stubOf(mount, path) ?? this.#parts.engines.loadedEngineFor(mount);
@@ -162,7 +162,7 @@ export class ServerCore implements Core {
     return this.stubOf(mount, path) ?? this.#parts.engines.engineFor(mount);
   }
 
-  /** The test's stub for a path of a mount. Of several, the one with the longest path answers. */
+  /** The test's stub for a path of a mount. If several match, the one with the longest path wins. */
   stubOf(mount: Mount, path: string = mount.path): Engine | undefined {
     const wanted = `${mount.uuid}/${path.slice(mount.path.length)}/`;
     const keys = [...this.#stubs.keys()].filter(key => wanted.startsWith(key));
@@ -185,7 +185,7 @@ export class ServerCore implements Core {
     for (const child of this.#children.values()) child.#catchUp(now);
   }
 
-  /** Called when the periodic work of an engine may be due earlier than it said. */
+  /** Called when the periodic work of an engine may be due earlier than scheduled. */
   wakeEngines(): void {
     this.#nextWorkMs = 0;
   }

@@ -104,7 +104,7 @@ export function pluginNames(facts: Facts, type: PluginType): readonly string[] {
 
 /** Whether the released server has a plugin built in. */
 export function shipsWith(facts: Facts, type: PluginType, name: string): boolean {
-  // part of the server itself, so no catalog lists it
+  // The database engine is part of the server itself, so no catalog lists it.
   if (type === 'secret' && name === 'database') return true;
   return pluginNames(facts, type).includes(name) || (!facts.openbao && ofFullVault[type].includes(name));
 }

@@ -17,7 +17,7 @@ export class StorageFailure {
     this.#what = what;
   }
 
-  /** The server's refusal. `written` names the operation, such as `update kv1/app/db`. */
+  /** The server's error for this failure. `written` names the operation, such as `update kv1/app/db`. */
   toErrorResponse(
     written: string,
     { requestLine, openbao }: { readonly requestLine: string; readonly openbao: boolean },

@@ -104,7 +104,7 @@ export class TokenStore implements Tokens {
     return { entry: made, auth: this.auth(made), warnings };
   }
 
-  /** The `auth` object of an answer about a token. */
+  /** The `auth` object of a response about a token. */
   auth(entry: TokenEntry): AuthBlock {
     const fromEntity = sanitizePolicies(this.#identityOf(entry).policiesOf(entry.entity_id));
     return {

@@ -6,7 +6,7 @@ import type { Facts } from '../wire/flavor.ts';
 import type { Json } from '../wire/json.ts';
 
 /**
- * The long form in which Vault hands out service tokens: the inner token (`hvs.` and 24 characters) in a signed
+ * The long form in which Vault returns service tokens: the inner token (`hvs.` and 24 characters) in a signed
  * message. `key` is the cluster's.
  */
 export function longToken(inner: string, key: Uint8Array): string {

@@ -10,7 +10,7 @@ const forgetMs = 15 * 60_000;
 
 const keyOf = (alias: string): string => `lockout/${alias}`;
 
-/** Refuses a login for 15 minutes after 5 failures. */
+/** Rejects logins for 15 minutes after 5 failures. */
 export function checkLockout({ storage, core }: Call, alias: string): void {
   const failures = storage.get<Failures>(keyOf(alias));
   if (failures === undefined || failures.count < threshold) return;

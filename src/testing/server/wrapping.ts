@@ -8,11 +8,11 @@ import type { Json } from '../wire/json.ts';
 import { ErrorResponse, errorResponse } from '../wire/server-error.ts';
 import type { ServerCore } from './server-core.ts';
 
-/** What is behind a wrapping token. */
+/** The content of a wrapping token. */
 export type Wrapped = {
-  /** The body of the wrapped answer. */
+  /** The body of the wrapped response. */
   readonly body: string;
-  /** The status of the wrapped answer. Absent: 200. */
+  /** The status of the wrapped response. Default 200. */
   readonly status?: number;
   readonly creation_time: string;
   readonly creation_path: string;
@@ -22,7 +22,7 @@ export type Wrapped = {
 
 const prefix = 'sys/wrapping/';
 
-/** Stores an answer behind a single-use token. */
+/** Stores a response under a single-use wrapping token. */
 export function wrapResponse(
   core: ServerCore,
   request: LogicalRequest,
@@ -33,7 +33,7 @@ export function wrapResponse(
   return keepWrapped(core, request.mount, request.namespace, {
     body,
     ...(response.status !== undefined && { status: response.status }),
-    // slightly later than the wrapped answer
+    // On a real server, the token is created slightly after the wrapped response.
     creation_time: goTime(core.now() + 0.125),
     creation_path: request.path,
     ttl: request.wrapTtl,
@@ -64,7 +64,7 @@ export function keepWrapped(
   return { token: core.tokens.textOf(entry), accessor: entry.accessor, ttl, ...info };
 }
 
-/** Checks the token that a wrapping endpoint is about, before anything else. Throws the server's refusal. */
+/** Validates the wrapping token of a `sys/wrapping` request, before any other check. Throws an `ErrorResponse`. */
 export function wrappingToken(core: ServerCore, clientToken: string, inBody: Json | undefined): TokenEntry {
   const invalid = (problem: string): ErrorResponse =>
     new ErrorResponse(403, `error validating wrapping token: ${problem}`);

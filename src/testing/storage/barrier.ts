@@ -19,7 +19,7 @@ export type KeyringTerm = {
   readonly term: number;
   readonly key: string;
   readonly installMs: number;
-  /** How many writes the storage had taken when this key was added. Absent: none. */
+  /** The number of storage writes at the time this key was added. Default 0. */
   readonly sinceWrites?: number;
 };
 
@@ -39,13 +39,13 @@ export const records = {
   recoveryKey: 'core/recovery-key',
   keyring: 'core/keyring',
 } as const;
-/** Copies of the keys that the keyring encrypts. They open a restored storage. */
+/** Copies of the keys, encrypted with the keyring. They allow a node to decrypt a restored storage. */
 export const keyCopies = { rootKey: 'core/root-key', unsealKey: 'core/shamir-kek' } as const;
 /** The copy of the unseal key stays under the term in which it was written. Earlier releases stored the key alone. */
 export type UnsealKeyCopy = { readonly key: string; readonly term: number } | string;
 const defaultRotation = { max_operations: 3_865_470_566, interval: 0, enabled: true } as const;
 
-/** Creates unseal key, root key and keyring. With a key service's key, the shares are those of a recovery key. */
+/** Creates the unseal key, root key and keyring. With a KMS key, the shares are those of a recovery key. */
 export function initializeBarrier(
   store: Storage,
   config: SealConfig,
@@ -87,7 +87,7 @@ export function putRootKey(store: Storage, unsealKey: Uint8Array, rootKey: Uint8
 /** The root key, or `undefined` if this is not the unseal key. */
 export function openRootKey(store: Readable, unsealKey: Uint8Array): Uint8Array | undefined {
   const plain = openRecord(store, records.rootKey, unsealKey);
-  // snapshots of earlier releases hold the bare key
+  // Snapshots of earlier releases hold the bare key.
   if (plain === undefined || plain.length === 32) return plain;
   return fromBase64(JSON.parse(Buffer.from(plain).toString())[0]);
 }
@@ -119,7 +119,7 @@ function openRecord(store: Readable, name: string, key: Uint8Array, boundTo = ''
   return sealed === undefined || key.length !== 32 ? undefined : openBytes(key, fromBase64(sealed), boundTo);
 }
 
-/** `Keys` is for those who read a snapshot as a server's. */
+/** `Keys` is included for tools that read a snapshot in a real server's format. */
 export function keyringJson({ terms, rotation }: Keyring): Buffer {
   return Buffer.from(
     stringifyJson({ terms, rotation, Keys: terms.map(({ term, key }) => ({ Term: term, Value: key })) }),
@@ -135,7 +135,7 @@ export function putKeyring(store: Storage, rootKey: Uint8Array, random: Random, 
 }
 
 export function openKeyring(store: Readable, rootKey: Uint8Array): Keyring | undefined {
-  // snapshots of earlier releases do not bind it to its name
+  // Snapshots of earlier releases do not bind it to its name.
   const plain =
     openRecord(store, records.keyring, rootKey, records.keyring) ??
     openRecord(store, records.keyring, rootKey);
@@ -146,7 +146,7 @@ export function splitKey(key: Uint8Array, config: SealConfig, random: Random): r
   return split(key, config, { random: bytes => bytes.set(random.bytes(bytes.length)) });
 }
 
-/** Combines shares to the unseal key. Returns the server's words if that fails. Wrong shares return a wrong key. */
+/** Combines shares into the unseal key, or returns the server's error message. Wrong shares produce a wrong key. */
 export function combineParts(
   parts: readonly Uint8Array[],
   threshold: number,
@@ -158,7 +158,7 @@ export function combineParts(
   const coordinates = parts.map(part => part[part.length - 1]);
   if (new Set(coordinates).size !== parts.length) return { problem: 'duplicate part detected' };
   const zero = coordinates.indexOf(0);
-  // the server accepts a share with x = 0, which is the secret itself
+  // The server accepts a share with x = 0, which is the secret itself.
   if (zero !== -1) return { key: (parts[zero] as Uint8Array).subarray(0, -1) };
   return { key: combine(parts) };
 }

@@ -30,7 +30,10 @@ type Entry = readonly [name: string, value: Uint8Array];
 /** Stored values never change, so the next snapshot can use their records again. */
 const written = new WeakMap<Metadata, { readonly place: string; readonly entry: Entry }>();
 
-/** A KV engine of version 2 as servers store it. Its salt and key come from `uuid`, so that no seeded id moves. */
+/**
+ * A KV v2 engine as servers store it. Its salt and key are derived from `uuid`, so that the seeded IDs do not
+ * shift.
+ */
 export function* kv2Records(storage: Storage, uuid: string): Generator<Entry> {
   const key = createHash('sha256').update(uuid).digest();
   yield ['salt', Buffer.from(uuid)];
@@ -77,7 +80,7 @@ function nameEncrypter(key: Uint8Array, uuid: string): (path: string) => string 
   };
 }
 
-/** 64 bytes of HKDF-SHA256. Node's own refuses an `info` of more than 1024 bytes, and paths can be longer. */
+/** 64 bytes of HKDF-SHA256. Node's own rejects an `info` of more than 1024 bytes, and paths can be longer. */
 function hkdf(key: Uint8Array, info: string): Buffer {
   const extracted = hmac(Buffer.alloc(32), key);
   const first = hmac(extracted, Buffer.from(`${info}\x01`));

@@ -1,7 +1,7 @@
 import { combineParts, isRecoveryKey, openRootKey } from './barrier.ts';
 import type { Storage } from './storage.ts';
 
-/** Why shares do not open the seal. Each endpoint words it differently. */
+/** Why shares do not unseal. Each endpoint has its own message for it. */
 export type ShareProblem =
   | { readonly kind: 'combine'; readonly text: string }
   | { readonly kind: 'key-size'; readonly bytes: number }
@@ -10,7 +10,7 @@ export type ShareProblem =
 
 export const wrongRecoveryKey = 'recovery key does not match submitted values';
 
-/** The root key, or what is wrong with the shares. With a key service's key they are recovery shares. */
+/** The root key, or what is wrong with the shares. With a KMS key, they are recovery shares. */
 export function openByShares(
   store: Storage,
   parts: readonly Uint8Array[],

@@ -15,7 +15,7 @@ export function sealBytes(
   return Buffer.concat([nonce, cipher.update(plain), cipher.final(), cipher.getAuthTag()]);
 }
 
-/** A record of a snapshot: term, format 2, and bytes that open only under this name. */
+/** A record of a snapshot: the key term, format 2, and a ciphertext that is bound to this name. */
 export function sealRecord(
   key: Uint8Array,
   term: number,

@@ -10,7 +10,7 @@ interface Bucket {
   version: number;
 }
 
-/** A storage that tells whether something changed. */
+/** A storage with version numbers, so that caches can detect changes. */
 export interface CoreStore extends Storage {
   /** Changes whenever something near `key` changes. */
   version(key: string): number;
@@ -29,7 +29,7 @@ export interface StoreMark {
 export class Store implements CoreStore {
   #buckets = new Map<string, Bucket>();
   #epoch = 0;
-  /** Counts changes and resets, so that no version repeats. */
+  /** Counts changes and resets, so that no version number is reused. */
   #changes = 0;
   /** The version of keys that do not exist. */
   #absent = 0;
@@ -75,7 +75,7 @@ export class Store implements CoreStore {
       const child = end === -1 ? key.slice(prefix.length) : key.slice(prefix.length, end + 1);
       if (children[children.length - 1] !== child) children.push(child);
     }
-    // servers sort by bytes, which differs only where an emoji meets one of these characters
+    // Servers sort by bytes, which differs only where an emoji meets one of these characters.
     if (!children.some(name => /[\ue000-\uffff]/.test(name))) return children;
     return children.sort((one, other) => Buffer.compare(Buffer.from(one), Buffer.from(other)));
   }
@@ -102,7 +102,7 @@ export class Store implements CoreStore {
     return { buckets: new Map(this.#buckets), writes: this.writes };
   }
 
-  /** Changes to a marked state. `writes` and versions never go back. */
+  /** Restores a checkpoint. `writes` and the versions never decrease. */
   reset(mark: StoreMark): void {
     this.#epoch++;
     this.#absent = ++this.#changes;

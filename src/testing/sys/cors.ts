@@ -49,7 +49,7 @@ const routes = endpoints({
     },
   },
   'POST /sys/config/cors': {
-    // `enable` is ignored
+    // `enable` is ignored.
     fields: { enable: 'bool', allowed_origins: 'comma-strings', allowed_headers: 'comma-strings' },
     sudo: true,
     run({ core, input }) {

@@ -78,7 +78,7 @@ const listing = `
 export function enterpriseOnlyRoutes(): RouteTable {
   return Object.fromEntries(
     Object.entries(readRouteListing(listing, rejectAll)).map(([route, endpoint]) => {
-      // OpenBao has control groups too, from 2.7 on
+      // OpenBao has control groups too, from 2.7 on.
       const only: readonly FakeFlavor[] = route.includes('/sys/control-group/')
         ? ['openbao-2.7', ...vaultFlavors]
         : vaultFlavors;

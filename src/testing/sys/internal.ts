@@ -38,7 +38,7 @@ const routes = endpoints({
   },
   'GET /sys/internal/ui/namespaces': {
     fields: {},
-    // needs a valid token, as for the mounts
+    // The handler itself requires a valid token, as the one for the mounts does.
     unauthenticated: true,
     run(call) {
       const { token, clientToken } = call.request;
@@ -66,7 +66,7 @@ const routes = endpoints({
   },
   'GET /sys/internal/ui/mounts/{+path}': {
     fields: {},
-    // any token may ask; the answer depends on what it may reach
+    // Any token may call this. The response depends on what the token can access.
     unauthenticated: true,
     run(call) {
       const core = coreOf(call);
@@ -86,7 +86,7 @@ const routes = endpoints({
   },
 }) satisfies Covering<InternalRoutes>;
 
-/** What the web interface and the command line ask before they act. */
+/** The endpoints that the web UI and the CLI query before they act. */
 export const internalRoutes: RouteTable = routes;
 
 function reaches(core: ServerCore, token: TokenEntry, path: string): boolean {

@@ -130,7 +130,7 @@ function checkLimit(limit: string): void {
 }
 
 function tokenOf(core: ServerCore, leaseId: string): TokenEntry | undefined {
-  // the id names the namespace
+  // The lease ID ends with the ID of its namespace.
   const suffix = /\.([^./]{6})$/.exec(leaseId)?.[1];
   const { store } = core.of((suffix && core.namespaces.byId(suffix)) || rootNamespace);
   const found = store.get<{ readonly token?: string }>(prefix + leaseId);

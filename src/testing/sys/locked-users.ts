@@ -15,7 +15,7 @@ export const lockedUserRoutes: RouteTable = endpoints({
           ? lockedMounts(core)
           : [lockedMount(core, input.mount_accessor)];
       const total = mounts.reduce((sum, mount) => sum + mount.aliases.length, 0);
-      // Vault leaves out a namespace without locked users, unless the request names a mount
+      // Vault leaves out a namespace without locked users, unless the request names a mount.
       const isShown = core.facts.openbao || mounts.length > 0;
       const shown = struct({
         namespace_id: request.namespace.id,

@@ -84,7 +84,7 @@ function addOperation(
     ...(endpoint.sudo && { 'x-vault-sudo': true }),
     ...(endpoint.unauthenticated && { 'x-vault-unauthenticated': true }),
   };
-  // a path that can be read and listed is described as a read
+  // A path that can be read and listed is described as a read.
   if (method === 'LIST' && known[verb] !== undefined) return;
   const words = path.split('/').filter(word => word !== '' && !word.startsWith('{'));
   const writes = verb === 'post' || verb === 'patch';

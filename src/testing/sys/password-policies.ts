@@ -87,7 +87,7 @@ function parsed({ facts }: Core, text: string): PasswordPolicy {
   }
 }
 
-/** Vault's storage refuses `..` anywhere. */
+/** Vault's storage rejects `..` anywhere in a name. */
 function isRelative({ facts }: Core, name: string): boolean {
   return !facts.openbao && name.includes('..');
 }

@@ -125,7 +125,7 @@ type AnyCall = Pick<Call, 'core'>;
 
 function listed(call: AnyCall): readonly string[] {
   const { policies, namespace } = coreOf(call);
-  // a namespace has no policy of this name
+  // Only the root namespace has the `root` policy.
   return namespace.path === '' ? [...policies.names(), 'root'] : policies.names();
 }
 

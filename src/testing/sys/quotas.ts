@@ -44,7 +44,7 @@ export const quotaRoutes: RouteTable = endpoints({
     },
     run(call) {
       const { input } = call;
-      // an absent field is reset
+      // An omitted field is reset to its default.
       putQuotaConfig(call.core.root, {
         auditLogging: input.enable_rate_limit_audit_logging ?? false,
         responseHeaders: input.enable_rate_limit_response_headers ?? false,
@@ -186,7 +186,7 @@ function checkVaultOnly(
 
 function shown({ facts, mounts }: ServerCore, rule: QuotaRule): JsonObject {
   const path = pathOfRule(rule, mounts) ?? '';
-  // a rule that has followed its mount loses its grouping
+  // A rule loses its grouping when its mount is moved.
   const moved = rule.mountPath + rule.suffix !== path;
   return {
     block_interval: rule.blockInterval,

@@ -17,8 +17,8 @@ import { replicationStatus } from './status/replication-status.ts';
 import { sealBackendStatus } from './status/seal-backend-status.ts';
 
 /**
- * Answers a request outside the mount table: without an envelope, and also on a sealed server. Throws the server's
- * refusal.
+ * Handles a request outside the mount table: without an envelope, and also on a sealed server. Throws an
+ * `ErrorResponse`.
  */
 export type RawHandler = (node: FakeNode, wire: WireRequest) => WireResponse;
 

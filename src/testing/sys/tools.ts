@@ -10,7 +10,7 @@ import { decodeBase64 } from '../wire/go-base64.ts';
 import { errorResponse } from '../wire/server-error.ts';
 
 const hashFields = { input: 'string', algorithm: 'string', format: 'string' } as const;
-// `source` belongs to the longer paths; on the short one it is accepted and ignored
+// `source` belongs to the longer paths. The short one accepts and ignores it.
 const randomFields = { bytes: 'int', format: 'string' } as const;
 
 const routes = endpoints({

@@ -1,4 +1,4 @@
-/** Thrown where the handler of a real server crashes: the client's connection is reset, and the server goes on. */
+/** Thrown where the handler of a real server panics. The client's connection is reset, and the server keeps running. */
 export class DroppedConnection extends Error {
   override readonly name = 'DroppedConnection';
 }

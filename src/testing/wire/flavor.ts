@@ -27,17 +27,17 @@ export interface Facts {
   readonly servicePrefix: string;
   readonly batchPrefix: string;
   readonly recoveryPrefix: string;
-  /** Vault hands out service tokens in a long, signed form. */
+  /** Vault returns service tokens in a long, signed form. */
   readonly longTokens: boolean;
-  /** Answers have `mount_type`. */
+  /** Responses have `mount_type`. */
   readonly mountType: boolean;
   /** The error for an unknown token also says `invalid token`. */
   readonly invalidTokenText: boolean;
-  /** The JSON parser, which decides the words of errors. */
+  /** The JSON parser, which determines the error messages. */
   readonly jsonDialect: JsonDialect;
   /** `sys/leader` has `is_self` even if it is false. */
   readonly leaderAlwaysHasIsSelf: boolean;
-  /** Answers on raft storage have `X-Vault-Index`. */
+  /** Responses on raft storage have `X-Vault-Index`. */
   readonly sendsRaftIndex: boolean;
   /** Promote and demote check whether the server id exists. */
   readonly checksServerId: boolean;
@@ -134,7 +134,7 @@ const table: Readonly<Record<FakeFlavor, Facts>> = {
     flavor: 'vault-2.0',
     vault2: true,
     version: '2.0.1',
-    // the recorded build has no date of its own
+    // The recorded build has no date of its own.
     date: '2026-05-01T00:00:00Z',
     kvPluginVersion: 'v0.26.2+builtin',
     builtinPluginVersion: 'v2.0.1+builtin.vault',

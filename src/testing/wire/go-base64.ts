@@ -19,7 +19,7 @@ export function decodeBase64(text: string): Uint8Array | { readonly badByte: num
       let next = skipNewlines(text, index + 1);
       if (quantum === 2) {
         if (next === length) return { badByte: length };
-        // Go reports the byte before the one that should be padding
+        // Go reports the byte before the one that should be padding.
         if (text[next] !== '=') return { badByte: next - 1 };
         next = skipNewlines(text, next + 1);
       }

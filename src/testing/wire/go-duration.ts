@@ -11,7 +11,7 @@ const unitSeconds: Readonly<Record<string, number>> = {
   h: 3600,
 };
 
-/** A duration that the server refuses, with the server's message, such as `time: invalid duration "zz"`. */
+/** A duration that the server rejects, with the server's message, such as `time: invalid duration "zz"`. */
 export class DurationError extends Error {
   override readonly name = 'DurationError';
 }
@@ -54,8 +54,8 @@ function timeQuote(text: string): string {
 }
 
 /**
- * The seconds of a duration field: digits, Go's form, or days with `d`. An empty string is 0. Throws {@link
- * DurationError} with the server's words.
+ * The seconds of a duration field: digits, Go's form, or days with `d`. An empty string is 0. Throws
+ * {@link DurationError} with the server's message.
  */
 export function fieldSeconds(text: string): number {
   if (text === '') return 0;

@@ -1,13 +1,13 @@
 import { goQuote } from './go-quote.ts';
 import type { Json } from './json.ts';
 
-/** The parser whose words an error has: Go's first, its second, or Vault's check before the first. */
+/** The parser that produces the error messages: Go's JSON v1, its v2, or Vault's own check followed by v1. */
 export type JsonDialect = 'v1' | 'v2' | 'vault';
 
 /** The server's error for invalid JSON. */
 export class GoSyntaxError {
   readonly text: string;
-  /** Whether Vault's own check found it, which answers 500. */
+  /** Whether Vault's own check found the error, in which case the status is 500. */
   readonly byCheck: boolean;
 
   constructor(text: string, byCheck = false) {
@@ -16,7 +16,7 @@ export class GoSyntaxError {
   }
 }
 
-/** More than OpenBao accepts. It is reported in other words than invalid JSON. */
+/** JSON that exceeds OpenBao's complexity limits. Its message differs from that of invalid JSON. */
 export class TooComplex extends GoSyntaxError {}
 
 const tooManyStrings = new TooComplex(
@@ -56,7 +56,7 @@ const loneSurrogate = /[\ud800-\udbff](?![\udc00-\udfff])|(?<![\ud800-\udbff])[\
 const loneSurrogates = new RegExp(loneSurrogate, 'g');
 
 /**
- * Parses the first JSON value of a string as the server does, with the server's words for errors, and checks the
+ * Parses the first JSON value of a string as the server does, with the server's error messages, and checks the
  * rest.
  */
 export function parseGoJson(text: string, dialect: JsonDialect): Json {
@@ -250,7 +250,7 @@ export function parseGoJson(text: string, dialect: JsonDialect): Json {
       const char = text[at];
       let value =
         char === '{' || char === '[' ? openContainer(open, char === '[') : readScalar(open.length === 0);
-      // adds it to its parent, and closes those that end with it
+      // Adds the value to its parent, and closes the containers that end after it.
       while (value !== undefined) {
         const top = open[open.length - 1];
         if (top === undefined) return value;

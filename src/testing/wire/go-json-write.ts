@@ -60,7 +60,7 @@ export function sortNames(names: string[]): void {
 
 const nameTexts = new Map<string, string>();
 
-/** A member's name with its colon. The same few names repeat all the time. */
+/** A member's name with its colon. It is cached, because the same few names occur all the time. */
 function nameText(name: string): string {
   let text = nameTexts.get(name);
   if (text === undefined) {

@@ -3,12 +3,12 @@ export interface WireRequest {
   readonly method: string;
   /** Path and query as sent, still encoded. */
   readonly target: string;
-  /** Lower-case names. Repeated headers are joined with `, `. */
+  /** Lower-case names. Duplicate headers are joined with `, `. */
   readonly headers: Readonly<Record<string, string>>;
   readonly body: Uint8Array;
   readonly remoteAddress: string;
   readonly remotePort: number;
-  /** The certificates that the client showed, its own first, as DER. Absent without TLS. */
+  /** The certificate chain that the client presented, leaf first, as DER. Absent without TLS. */
   readonly clientChain?: readonly Uint8Array[] | undefined;
 }
 
@@ -21,22 +21,25 @@ export interface WireResponse {
   readonly chunked?: boolean;
 }
 
-/** What happens to a request: an answer, a cut connection, or a wait. */
+/** The outcome of a request: a response, a dropped connection, or a wait. */
 export type WireOutcome =
   | { readonly kind: 'response'; readonly response: WireResponse; readonly delayMs?: number }
   | {
       readonly kind: 'cut';
       readonly code: 'ECONNREFUSED' | 'ECONNRESET';
-      /** The part of the answer that was sent before the cut: headers and this many bytes of the body. */
+      /**
+       * The part of the response that was sent before the connection dropped: the headers and this many bytes of
+       * the body.
+       */
       readonly partial?: { readonly response: WireResponse; readonly bytes: number };
-      /** Set if `buggify` cut the connection: says so, for the error. */
+      /** Set if `buggify` dropped the connection. It is a note about that for the error message. */
       readonly chance?: string | undefined;
     }
   | {
       readonly kind: 'wait';
-      /** Serve it again at this time. Absent: there is never an answer. */
+      /** The request is served again at this time. If it is absent, there is never a response. */
       readonly untilMs?: number | undefined;
-      /** Serve it again when this settles. */
+      /** The request is served again when this settles. */
       readonly ready?: Promise<void> | undefined;
       /** Continues a request that has already begun. If it returns `undefined`, the request is served again. */
       readonly resume?: (() => WireOutcome | undefined) | undefined;

@@ -30,7 +30,7 @@ export function parseLogicalBody(body: Uint8Array, contentType: string, facts: F
   );
 }
 
-/** OpenBao refuses a body that is too long before anything else, Vault when it reaches the end. */
+/** OpenBao rejects an oversized body before anything else, whereas Vault rejects it only when it reaches the end. */
 function readJson(body: Uint8Array, text: string, facts: Facts, start: string): Json {
   let value: Json;
   try {
@@ -110,7 +110,7 @@ function checkKind(member: Json, kind: RawShape[string], field: string, start: s
   }
 }
 
-/** Vault checks every JSON body, even if nothing reads it. Throws its refusal. */
+/** Vault validates every JSON body, even if no endpoint reads it. Throws an `ErrorResponse`. */
 export function checkBody(body: Uint8Array, facts: Facts): void {
   if (facts.openbao || body.length === 0) return;
   const text = utf8.decode(body);
@@ -127,14 +127,14 @@ function isCut({ text }: GoSyntaxError, body: Uint8Array): boolean {
   return body.length > mostBodyBytes && text.startsWith('malformed JSON, unclosed');
 }
 
-/** The members of a form. Repeated names are joined with commas. */
+/** The members of a form. The values of a duplicate name are joined with commas. */
 function formMembers(text: string): JsonObject {
   if (/;|%(?![0-9A-Fa-f]{2})/.test(text)) throw errorResponse('error parsing form data');
   const form = new URLSearchParams(text);
   return Object.fromEntries([...new Set(form.keys())].map(name => [name, form.getAll(name).join(',')]));
 }
 
-/** Query parameters as strings, repeated ones as lists. */
+/** Query parameters as strings, or as lists if they occur more than once. */
 export function queryMembers(query: URLSearchParams): JsonObject {
   const made = anyNames<Json>();
   for (const name of new Set(query.keys())) {

@@ -8,7 +8,7 @@ export class UnsupportedByFake {
     this.what = what;
   }
 
-  /** The error for the test. It never looks like a server's answer. */
+  /** The error that the test gets. It never looks like a server's response. */
   toError(): VaultError {
     return new VaultError(
       'UNSUPPORTED_BY_FAKE',

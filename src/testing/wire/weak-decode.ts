@@ -3,7 +3,7 @@ import { goQuote } from './go-quote.ts';
 import type { Json, JsonObject } from './json.ts';
 import { anyNames } from './null-prototype.ts';
 
-/** A value that cannot be converted, with the server's words. */
+/** A value that cannot be converted, with the server's error message. */
 export class DecodeFailure {
   readonly text: string;
 
@@ -12,7 +12,7 @@ export class DecodeFailure {
   }
 }
 
-/** The two decoders report errors in different words. */
+/** The two decoders have different error messages. */
 export type Decoder = 'old' | 'new';
 
 /** Vault uses the old decoder. OpenBao uses the new one, except for lists that are split at commas. */
@@ -148,7 +148,7 @@ function parseFailure(
   );
 }
 
-/** Repeated query parameters. They are reported as another type than a JSON list. */
+/** The values of a query parameter that occurs more than once. Errors report another Go type than for a JSON list. */
 export class Texts extends Array<string> {}
 
 function goType(value: Json): string {

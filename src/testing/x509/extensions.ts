@@ -2,7 +2,7 @@ import { createHash, type KeyObject, type X509Certificate } from 'node:crypto';
 import { childAt, childrenOf, contentOf, der, integer, objectId, sequence } from './der.ts';
 import { type AlternativeNames, generalNames, uriName } from './names.ts';
 
-// Each function returns a list of one extension, or of none if there is nothing to say.
+// Each function returns a list of one extension, or an empty list if the extension would be empty.
 
 export const alternativeNamesId = '551d11';
 export const subjectKeyIdId = '551d0e';

@@ -1,7 +1,7 @@
 import { childrenOf } from './der.ts';
 
-// What Go says about bytes that are not what it was asked to parse, such as a key in place of a certificate. Only the
-// first values are checked, which is where the kinds of PEM block differ.
+// Go's errors for DER bytes of the wrong kind, such as a key in place of a certificate. Only the first values are
+// checked, which is where the kinds of PEM block differ.
 
 interface Header {
   readonly tagClass: number;

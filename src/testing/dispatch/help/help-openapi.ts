@@ -5,7 +5,7 @@ import type { JsonObject } from '../../wire/json.ts';
 import { fieldText, synopsis } from './help-text.ts';
 import type { HelpPath, HelpTopic } from './help-types.ts';
 
-/** The `openapi` member of an answer to `?help=1`: its paths, without the mount. */
+/** The `openapi` member of a response to `?help=1`. Its paths do not include the mount. */
 export function helpOpenapi(known: readonly HelpPath[], { facts, engine }: HelpTopic): JsonObject {
   const paths: Record<string, JsonObject> = {};
   const schemas: Record<string, JsonObject> = {};

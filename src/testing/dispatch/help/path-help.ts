@@ -18,15 +18,15 @@ export function helpHit({ engine, facts, path }: Pick<HelpTopic, 'engine' | 'fac
     : { kind: 'no-operation', sibling: sibling.endpoint };
 }
 
-/** Answers `?help=1`, in the servers' layout and with the fake's own texts. */
+/** Responds to `?help=1`, in the servers' layout but with the fake's own texts. */
 export function helpResponse(topic: HelpTopic): LogicalResponse {
   const { engine, facts, mount, path } = topic;
   const requestLine = `GET /${mount.path}${path}?help=1`;
-  // a stub describes no paths
+  // A stub engine has no help for its paths.
   if (topic.isStub && path !== '') throw multiErrorResponse('unsupported path', 404);
   if (topic.isStub) throw new UnsupportedByFake(`${requestLine} (an engine that the test has mounted)`);
   if (engine.type === 'approle' && path === 'login') {
-    // the servers look for the role before they notice that this is not a login
+    // The servers look up the role before they notice that this is not a login.
     const text = facts.openbao ? 'missing role_id' : 'failed to determine alias name from login request';
     throw new ErrorResponse(500, text);
   }

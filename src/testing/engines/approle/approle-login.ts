@@ -11,7 +11,7 @@ import { checkSubset, dropSecretId, findSecretId, putSecretId, type SecretId } f
 
 type LoginInput = { readonly role_id?: string; readonly secret_id?: string };
 
-/** Without a role id, the servers fail before the login, while they look up the alias to count it for. */
+/** Without a role ID, the servers fail before the login, when they look up the alias for user lockout. */
 export function nobody({ core }: Call): never {
   throw new ErrorResponse(
     500,
@@ -72,7 +72,7 @@ function useSecretId(call: Call<LoginInput>, role: AppRole, secretId: string): S
   const limited = found.numUses > 0;
   if (found.numUses === 1) dropSecretId(storage, role, secretId);
   else if (limited) {
-    // slightly before the token is created
+    // On a real server, this update happens slightly before the token is created.
     const updatedMs = core.now() - 0.01;
     putSecretId(storage, role, secretId, { ...found, numUses: found.numUses - 1, updatedMs });
   }
@@ -88,7 +88,7 @@ function useSecretId(call: Call<LoginInput>, role: AppRole, secretId: string): S
   return found;
 }
 
-/** Applies the present limits of the role. If the role is gone, the token is not renewed. */
+/** Applies the current limits of the role. If the role was deleted, the token is not renewed. */
 export function renewedLogin(entry: TokenEntry, storage: Call['storage']): Partial<LoginGrant> {
   const name = String(entry.internal?.['role_name'] ?? '');
   const role = readAppRole(storage, name);

@@ -43,7 +43,7 @@ function keyOf(role: AppRole, secretId: string): string {
   return `secret_id/${role.name}/${secretId}`;
 }
 
-/** Expired ids are deleted once a minute. Until then OpenBao 2.7 refuses them, and the others do not. */
+/** Expired secret IDs are deleted once a minute. Until then, only OpenBao 2.7 rejects them. */
 const tidyEveryMs = 60_000;
 
 function isTidied({ expiresMs }: SecretId, core: Core): boolean {
@@ -228,7 +228,7 @@ function parseTexts(text: string): Record<string, string> | undefined {
   }
 }
 
-/** The answer of a lookup, without the id itself. */
+/** The response to a lookup, which omits the secret ID itself. */
 export function secretIdView(entry: SecretId): JsonObject {
   return {
     secret_id_accessor: entry.accessor,

@@ -120,7 +120,7 @@ const routes = endpoints({
   'POST /auth/{+cert}/login': { fields: { name: 'lower-string' }, unauthenticated: true, run: logIn },
 });
 
-/** Logins with a client certificate, at a port with TLS. A renewal does not ask for the certificate again. */
+/** Logins with a client certificate, on a TLS listener. A renewal does not require the certificate again. */
 export const certEngine: Engine = {
   type: 'cert',
   class: 'auth',

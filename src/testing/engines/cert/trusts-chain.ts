@@ -30,7 +30,7 @@ export function trustsChain(role: JsonObject, chain: readonly X509Certificate[],
   return false;
 }
 
-/** Whether a certificate has the names that the role asks for. */
+/** Whether a certificate has the names that the role requires. */
 export function hasNames(role: JsonObject, certificate: X509Certificate): boolean {
   const alternatives = (kind: string): readonly string[] =>
     (certificate.subjectAltName ?? '')

@@ -116,7 +116,7 @@ function configProblems({ own }: SettingsWrite): Problem[] {
   ];
 }
 
-/** Logins with an access token of Entra ID. Its signature is trusted, and so is what a login says of its machine. */
+/** Logins with an Entra ID access token. The fake trusts its signature, and the machine details in the login. */
 export const azureEngine: Engine = {
   type: 'azure',
   class: 'auth',

@@ -36,7 +36,7 @@ interface SettingsSpec {
 }
 
 interface ConfigSpec extends SettingsSpec {
-  /** The first write needs `create`. Otherwise every write is an `update`. */
+  /** If set, the first write needs the `create` capability. Otherwise every write is an `update`. */
   readonly checksExistence?: boolean;
 }
 
@@ -85,7 +85,7 @@ export function cloudConfigRoutes(path: string, spec: ConfigSpec, unset?: JsonOb
   return { [`GET ${path}`]: read, [`POST ${path}`]: write };
 }
 
-/** @param written - The answer to a write. Default: 204. */
+/** @param written - The response to a write. Default: 204. */
 export function cloudRoleRoutes(type: string, spec: RoleSpec, written?: LogicalResponse): RouteTable {
   const keyOf = ({ params }: Call): string => `role/${params['name']?.toLowerCase()}`;
   const stored = (call: Call) => call.storage.get<LoginSettings>(keyOf(call));

@@ -23,7 +23,10 @@ export const metadataNames: Readonly<Record<'iam_metadata' | 'gce_metadata', rea
   ],
 };
 
-/** What a real server asks Google for is taken from the token. Without an `email`, the id is the address too. */
+/**
+ * Takes from the token what a real server would fetch from Google. Without an `email`, the ID serves as the
+ * address.
+ */
 function metadataOf(claims: JsonObject, role: string, isMachine: boolean): Metadata {
   const { sub, email = sub } = claims;
   if (!sub) throw errorResponse("expected JWT to have 'sub' claim with service account id or email");

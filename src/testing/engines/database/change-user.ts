@@ -6,9 +6,9 @@ import { Failure } from './records.ts';
 
 export type User = Pick<DatabaseUserChange, 'connection' | 'role' | 'username' | 'statements'>;
 
-/** Calls the test's listeners, which stand for the database. What they throw is the database's error. */
+/** Calls the test's listeners, which act as the database. An error that they throw becomes the database's error. */
 export function changeUser(place: Place, user: User, action: DatabaseUserAction): void {
-  // a standby forwards a request at its first write, which must come before the listeners hear of it
+  // A standby forwards a request at its first write, so that write must come before the listeners are called.
   place.storage.put('last-change', place.core.now());
   const values: Readonly<Record<string, string>> = {
     name: user.username,

@@ -41,7 +41,7 @@ function certificateProblem(config: Config, facts: Facts): string | undefined {
   return bundleProblem(`${ca_cert}\n${ca_private_key}`, facts);
 }
 
-/** A server joins the CA's certificate and key, and tells them apart by their content alone. */
+/** A server concatenates the CA's certificate and key, and distinguishes them by their content alone. */
 function bundleProblem(bundle: string, { openbao }: Facts): string | undefined {
   const blocks = pemBlocks(bundle);
   const [key, secondKey] = blocks.flatMap(({ bytes }) => parsePrivateKey(bytes) ?? []);

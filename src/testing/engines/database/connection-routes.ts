@@ -116,7 +116,7 @@ function write(
   if (!passwordInUrl.test(url)) return undefined;
   const warnings = [
     'Password found in connection_url, use a templated url to enable root rotation and prevent read access to password information.',
-    // OpenBao calls the plugin's fields ignored, although it stores them
+    // OpenBao warns that the plugin's fields are ignored, although it stores them.
     ...(facts.openbao ? frameWarnings(Object.keys(given).sort(), []) : []),
   ];
   return { data: null, warnings };

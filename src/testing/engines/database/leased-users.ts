@@ -59,7 +59,7 @@ export function renewUser(
   });
 }
 
-/** Uses the role as it is now. If it is gone, the lease remembers how it was. */
+/** Uses the current role. If the role was deleted, uses the copy that is stored with the lease. */
 export function revokeUser({ internal }: EngineLease, place: Place): void {
   const issued = internal as User;
   const role = place.storage.get<Role>(`role/${issued.role}`);

@@ -2,7 +2,7 @@ import type { Core } from '../../endpoint/core.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import type { Connection } from './records.ts';
 
-/** The names that the plugin for PostgreSQL makes. The fake uses them for every plugin. */
+/** The username template of the PostgreSQL plugin. The fake uses it for every plugin. */
 const defaultTemplate =
   'v-{{.DisplayName | truncate 8}}-{{.RoleName | truncate 8}}-{{random 20}}-{{unix_time}}';
 

@@ -36,7 +36,7 @@ export type StaticRole = AnyRole & {
   readonly rotatedMs: number;
 };
 
-/** An error of the engine or the database. The routes of leases put other words around its `reason`. */
+/** An error of the engine or the database. The lease routes wrap its `reason` in their own message. */
 export class Failure extends ErrorResponse {
   readonly reason: string;
 

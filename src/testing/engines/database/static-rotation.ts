@@ -3,7 +3,7 @@ import { changeUser } from './change-user.ts';
 import { newPassword } from './new-password.ts';
 import { connectionOf, Failure, type StaticRole } from './records.ts';
 
-/** Servers try a failed rotation again after this time. */
+/** Servers retry a failed rotation after this time. */
 const retryMs = 10_000;
 
 export function dueMs(role: StaticRole): number {

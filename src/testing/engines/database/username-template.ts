@@ -40,7 +40,7 @@ export function usernameTemplateProblem(template: string, { openbao }: Facts): s
   return problem && `${notParsed}: ${problem}`;
 }
 
-/** Servers reject these mistakes when they first apply the template, in words that the fake cannot repeat. */
+/** Servers reject these mistakes when they first apply the template, with messages that the fake cannot reproduce. */
 function checkAction(words: readonly string[]): void {
   const fail = (what: string): UnsupportedByFake =>
     new UnsupportedByFake(`${what} in a username_template, which servers reject`);

@@ -1,7 +1,7 @@
 import type { Storage } from '../../storage/storage.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 
-/** A user of the system that a real server would ask. */
+/** A user in the external directory that a real server would query. */
 export type Account = {
   readonly name: string;
   readonly password: string;

@@ -16,12 +16,12 @@ interface Member {
   readonly metadata: Readonly<Record<string, string>>;
 }
 
-/** How one auth method asks its directory. */
+/** How one auth method queries its directory. */
 export interface Directory {
   readonly unconfigured: ErrorResponse;
-  /** Refuses a renewal after the policies have changed, if the words are not the usual ones. */
+  /** The error for a renewal after the policies have changed, if it differs from the usual one. */
   readonly changed?: ErrorResponse;
-  /** Throws the server's refusal. */
+  /** Authenticates the user against the directory. Throws an `ErrorResponse` if that fails. */
   memberOf(
     credentials: Credentials,
     mount: { readonly storage: Storage; readonly core: Core; readonly config: LoginSettings },
@@ -49,7 +49,7 @@ export function logInAt(
   };
 }
 
-/** Servers keep the password with the token, and ask the directory again at every renewal. */
+/** Servers store the password with the token, and query the directory again at every renewal. */
 export function renewalAt(directory: Directory): NonNullable<Engine['renewed']> {
   return (entry, storage, core) => {
     const config = configOf(directory, storage);

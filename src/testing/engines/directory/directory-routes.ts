@@ -14,7 +14,7 @@ import {
 import { type Problem, rejectFirst } from '../setting-rules.ts';
 
 interface ConfigSpec {
-  /** The first write needs `create`. Otherwise every write is an `update`. */
+  /** If set, the first write needs the `create` capability. Otherwise every write is an `update`. */
   readonly checksExistence?: boolean;
   /** The fields that follow from those that were written. */
   complete?(own: JsonObject, call: Call): JsonObject;
@@ -56,7 +56,7 @@ export function configRoutes(type: string, table: SettingsTable, spec: ConfigSpe
 
 export interface MappingSpec<F extends Fields> {
   readonly fields: F;
-  /** The old kind of map: a missing entry is an empty answer, and a read of the folder lists it. */
+  /** A legacy path map: a missing entry returns an empty response, and a read of the folder lists it. */
   readonly isPathMap?: boolean;
   readonly checksExistence?: boolean;
   /** What is stored and read back. */

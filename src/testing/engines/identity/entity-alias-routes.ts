@@ -192,14 +192,14 @@ const routes = endpoints({
   },
   'DELETE /identity/entity-alias/id/{id}': { fields: {}, run: removeAlias },
 
-  // its old name
+  // `alias` is the old name of this path.
   'POST /identity/alias': { fields: aliasFields, run: call => writeAlias(call, call.input.id) },
   'LIST /identity/alias/id': { fields: {}, run: listAliases },
   'GET /identity/alias/id/{id}': { fields: {}, run: readAlias },
   'POST /identity/alias/id/{id}': { fields: aliasFields, run: call => writeAlias(call, call.params.id) },
   'DELETE /identity/alias/id/{id}': { fields: {}, run: removeAlias },
 
-  // an even older one, for reading only
+  // `persona` is an even older name, which only supports reads.
   'LIST /identity/persona/id': { fields: {}, run: listAliases },
   'GET /identity/persona/id/{id}': { fields: {}, run: readAlias },
   'DELETE /identity/persona/id/{id}': { fields: {}, run: removeAlias },

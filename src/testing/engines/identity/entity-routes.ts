@@ -97,7 +97,7 @@ const personaFields = {
 } as const;
 
 const routes = endpoints({
-  // aliases had this name once; a write here creates an entity
+  // `persona` once meant an alias, but a write to this path creates an entity.
   'POST /identity/persona': {
     fields: personaFields,
     run: call => writeEntity(call, call.input.id, call.input.name),

@@ -4,13 +4,16 @@ import { childrenOf, directGroups, inheritedGroups } from '../../server/group-re
 import { goTime } from '../../wire/go-time.ts';
 import type { JsonObject } from '../../wire/json.ts';
 
-/** Path and type of an alias's mount. Empty if the mount is gone. */
+/** The path and type of an alias's mount. Empty if the mount was disabled. */
 function mountOf(core: Core, accessor: string): JsonObject {
   const mount = core.mounts.byAccessor(accessor);
   return mount ? { mount_path: mount.path, mount_type: mount.type } : {};
 }
 
-/** The same for a list. If a mount is gone, its first alias lacks these members and later ones have empty strings. */
+/**
+ * The same for a list. If a mount was disabled, its first alias lacks these members, and later ones have empty
+ * strings.
+ */
 export function mountsOfList(core: Core): (accessor: string) => JsonObject {
   const seen = new Set<string>();
   return accessor => {

@@ -43,7 +43,7 @@ export function mergeEntities(call: Call<InputOf<typeof mergeFields>>): LogicalR
   if (kept.length > 0 && (!onlyKeepsNew || from.length > 1)) {
     throw new UnsupportedByFake('identity/entity/merge that keeps the aliases of to_entity_id');
   }
-  // OpenBao still shows both conflicting aliases, but no longer finds the old one
+  // OpenBao still shows both conflicting aliases, but a lookup no longer finds the old one.
   const dropped = core.facts.openbao ? [] : clashes.map(({ toAlias }) => toAlias.id);
   let merged: Entity = { ...reread(to), aliases: to.aliases.filter(({ id }) => !dropped.includes(id)) };
   for (const entity of from) {
@@ -83,7 +83,7 @@ function clashesOf(to: Entity, from: readonly Entity[]): readonly Clash[] {
   );
 }
 
-/** The refusal also lists the conflicting aliases. */
+/** The error response, which also lists the conflicting aliases. */
 function aliasConflictResponse({ core }: Call, to: Entity, clashes: readonly Clash[]): LogicalResponse {
   if (clashes.length > 1) throw new UnsupportedByFake('identity/entity/merge with more than one clash');
   const shown = (entity: Entity, alias: EntityAlias): object => {

@@ -85,7 +85,7 @@ const routes = endpoints({
       const { core, input, params } = call;
       const known = byId(core, params);
       checkSelfEnrollment(call);
-      // the size of the QR code is not stored
+      // An update does not preserve the size of the QR code.
       if (known) putMfaMethod(core.root, changed({ ...known, qr_size: fresh.qr_size }, input));
       return undefined;
     },

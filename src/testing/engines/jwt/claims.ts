@@ -13,7 +13,7 @@ import type { JwtRole } from './jwt-role.ts';
 /** Defaults in seconds, if role and token set nothing. */
 const defaults = { leeway: 150, skew: 60 };
 
-/** Checks issuer, subject, audience, algorithm and times. Throws the server's refusal. */
+/** Checks issuer, subject, audience, algorithm and times. Throws an `ErrorResponse`. */
 export function checkToken(token: VerifiedJwt, config: JwtConfig, role: JwtRole, core: Core): void {
   const { claims, algorithm } = token;
   const allowed = config.jwt_supported_algs;
@@ -122,7 +122,7 @@ function unbound(text: string): ReturnType<typeof errorResponse> {
   return errorResponse(`error validating claims: ${text}`);
 }
 
-/** What a token says about its owner: the alias name, metadata, and groups. */
+/** The identity in a token's claims: the alias name, metadata and groups. */
 export function identityOf(
   claims: JsonObject,
   role: JwtRole,

@@ -13,7 +13,7 @@ import { logIn } from './jwt-login.ts';
 import { readRole, roleFields, roleView, writeRole } from './jwt-role.ts';
 import { oidcRoutes } from './oidc-routes.ts';
 
-/** Applies the present limits of the role. */
+/** Applies the current limits of the role. */
 function renewed(entry: TokenEntry, storage: Call['storage']): Partial<LoginGrant> {
   const name = String(entry.internal?.['role'] ?? '');
   const role = readRole(storage, name);

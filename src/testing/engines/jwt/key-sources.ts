@@ -59,7 +59,7 @@ export function checkJwks(config: JwtConfig, { openbao }: Facts, skip: boolean):
   return undefined;
 }
 
-/** The same for `oidc_discovery_url`. Only OpenBao 2.7 says what is wrong. */
+/** The same for `oidc_discovery_url`. Only OpenBao 2.7 includes the cause in its error. */
 export function checkDiscovery(config: JwtConfig, facts: Facts, skip: boolean): string | undefined {
   const url = config.oidc_discovery_url;
   const failed = 'error checking oidc discovery URL';

@@ -8,7 +8,7 @@ import { readConfig } from './jwt-config.ts';
 
 const openbao = ['openbao-2.7', 'openbao-2.6'] as const;
 
-/** Logins with a browser, and the answers of a mount that has no CEL role. */
+/** Browser logins, and the responses of a mount that has no CEL role. */
 export const oidcRoutes: RouteTable = endpoints({
   'POST /auth/{+jwt}/oidc/auth_url': {
     fields: { role: 'string', redirect_uri: 'string', client_nonce: 'string' },

@@ -20,7 +20,7 @@ export type ServiceAccount = {
   readonly audiences: readonly string[];
 };
 
-/** Makes every check that the server makes itself. The TokenReview that would follow counts as passed. */
+/** Runs every check that the server does locally. The TokenReview that would follow is assumed to pass. */
 export function logIn(
   call: Call<{ readonly role?: string; readonly jwt?: string }, unknown>,
 ): LogicalResponse {
@@ -64,7 +64,7 @@ export function logIn(
   };
 }
 
-/** Says why a role does not admit an account. */
+/** Returns why a role does not allow a service account. */
 export function bindingProblem(role: KubernetesRole, account: ServiceAccount): string | undefined {
   if (role.audience !== '' && !account.audiences.includes(role.audience)) return wrongAudience;
   if (!role.names.some(glob => globMatches(glob, account.name))) return 'service account name not authorized';

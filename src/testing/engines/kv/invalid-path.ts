@@ -16,7 +16,7 @@ export function notFound(warning: string): LogicalResponse {
   return { status: 404, data: null, warnings: [warning] };
 }
 
-/** The answer to a path without `data/` or `metadata/`. */
+/** The response for a path without `data/` or `metadata/`. */
 export function invalidPath({ core, request }: Pick<Call, 'core' | 'request'>): LogicalResponse {
   const cli = core.facts.openbao ? 'bao' : 'vault';
   return notFound(

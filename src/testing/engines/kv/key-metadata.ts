@@ -82,7 +82,7 @@ function placeOf(path: string): string {
 }
 
 export function readSecret(storage: Storage, path: string, version: number): JsonObject | null {
-  // except here
+  // Unlike the metadata, the data of a version is not found with a trailing slash.
   if (path.endsWith('/')) throw multiErrorResponse('could not find version data');
   return storage.get<JsonObject | null>(`data/${path}/${version}`) ?? null;
 }
@@ -179,7 +179,7 @@ function timeText(ms: number | null): string {
   return ms === null ? '' : goTime(ms);
 }
 
-/** The metadata beside a secret, which is also the answer to a write. */
+/** The metadata of a version, which is returned with a secret and in the response to a write. */
 export function versionView(key: KeyMetadata, version: number): JsonObject {
   const { createdMs, deletionMs, destroyed } = key.versions[version] as KeyVersion;
   return {

@@ -6,7 +6,7 @@ import type { Json, JsonObject } from '../../wire/json.ts';
 import { errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { folderOf, scanKeys } from '../list-page.ts';
 
-/** Accepts any parameter. Only OpenBao lists the ignored ones, and only if there is an answer. */
+/** KV v1 accepts any parameter. Only OpenBao warns about the ignored ones, and only in a response with a body. */
 function ignoring(call: Call): Pick<LogicalResponse, 'warnings'> {
   const names = Object.keys(call.request.data).sort();
   if (names.length === 0 || !call.core.facts.openbao) return {};

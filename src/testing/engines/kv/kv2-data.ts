@@ -196,7 +196,7 @@ export function undeleteVersions(
   if (key) writeKey(call.storage, call.params.path, { ...key, lastUpdatedBy: attribution(call, 'undelete') });
 }
 
-/** Deletes the secrets of versions for good. Their metadata stays. */
+/** Permanently deletes the data of versions. Their metadata stays. */
 export function destroyVersions(
   call: Call<{ readonly versions?: readonly number[] }, PathParams>,
 ): undefined {

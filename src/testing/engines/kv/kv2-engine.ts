@@ -119,7 +119,7 @@ function unmatched(call: Call): LogicalResponse | undefined {
   if (/^(data|metadata|delete|undelete|destroy)$/.test(relative))
     return notFound('Non-listing operations on the root of a K/V v2 mount are not supported.');
   if (/^(subkeys|detailed-metadata)$/.test(relative)) return invalidPath(call);
-  // a path without the name of a secret
+  // The path does not name a secret.
   if (relative === 'metadata/' || (relative === 'data/' && openbao)) {
     if (operation === 'read') return { status: 404 };
     if (operation === 'delete') return undefined;

@@ -12,7 +12,7 @@ export function upgradeSecrets(storage: Storage, core: Core): void {
     : { actor: 'kv_upgrade', operation: 'upgrade', entity_id: '', client_id: '' };
   const config = readConfig(storage);
   for (const [index, [path, secret]] of secrets.entries()) {
-    // some microseconds apart
+    // A real upgrade handles the secrets one by one, so their timestamps are microseconds apart.
     const atMs = core.now() + index / 1000;
     const { key } = addVersion(newKey(atMs), config, atMs, by);
     writeKey(storage, path, { ...key, oldestVersion: 1 });

@@ -33,7 +33,7 @@ const directory: Directory = {
       );
     }
     const user = `users/${username}`;
-    // Okta tells a user's groups only to a server with an API token.
+    // Okta returns a user's groups only to a server with an API token.
     const groups = [
       ...(own['api_token'] || own['token'] ? account.groups : []),
       ...listIn(storage, user, 'groups'),

@@ -75,7 +75,7 @@ function checkAuthorityRequest(call: Call<AuthorityInput>): void {
   requireDefaults(call, unusedInput(call, { user_ids: 'comma-strings' }), { user_ids: [] });
 }
 
-/** Makes and stores the key of an authority. `exported` is its PEM, if the caller asked for it. */
+/** Generates and stores the key of a CA. `exported` is its PEM, if the caller requested it. */
 function generateKey(call: Call<InputOf<typeof generateFields>, { readonly type: string }>): {
   keyId: string;
   signer: Signer;
@@ -105,7 +105,7 @@ function generateKey(call: Call<InputOf<typeof generateFields>, { readonly type:
   return { keyId, signer, exported: type === 'exported' ? pem : undefined };
 }
 
-/** An intermediate gets one less than its issuer, unless the request says otherwise. */
+/** The path length of an intermediate is one less than its issuer's, unless the request sets it. */
 function pathLength({ input, core }: Call<AuthorityInput>, issuer: Issuer | undefined): number {
   const above = issuer ? maxPathLengthOf(new X509Certificate(issuer.pem)) : -1;
   if (above === 0)

@@ -93,7 +93,7 @@ export function isHostname(name: string): boolean {
     .every(label => /^(?!-)[a-z\d-]+(?<!-)$/i.test(label));
 }
 
-/** For OpenBao 2.7, a final dot is followed by one. */
+/** Whether a host name has an empty label. OpenBao 2.7 counts a trailing dot as one. */
 export function hasEmptyLabel(host: string, { flavor }: Facts): boolean {
   return host.includes('..') || (flavor === 'openbao-2.7' && host.endsWith('.'));
 }
@@ -144,7 +144,7 @@ export function namesOf(
   return { names: [...new Set(openbao ? kept : kept.sort())], ips, uris };
 }
 
-/** When a certificate ends: as asked, within the limits of its role and its mount. */
+/** The expiry of a certificate: as requested, within the limits of its role and its mount. */
 export function endOf(
   { input, core, mount }: Call<RequestInput>,
   role?: { readonly ttl: number; readonly max_ttl: number; readonly not_after: string },

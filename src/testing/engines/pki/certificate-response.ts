@@ -37,7 +37,7 @@ export function keyData(
   return { private_key: encoded(input, shown), private_key_type: String(key.asymmetricKeyType) };
 }
 
-/** A new certificate in the format that was asked for. A root has an empty chain. */
+/** A new certificate in the requested format. A root has an empty chain. */
 export function certificateData(
   input: RequestInput,
   made: { readonly pem: string; readonly chain: readonly string[]; readonly key?: string | undefined },

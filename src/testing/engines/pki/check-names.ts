@@ -10,7 +10,7 @@ export interface RequestedNames extends AlternativeNames {
   readonly via: 'CSR' | 'the API';
 }
 
-/** Refuses names that the role does not allow. */
+/** Rejects names that the role does not allow. */
 export function checkNames(
   role: Role,
   { commonName, names, ips, uris, via }: RequestedNames,

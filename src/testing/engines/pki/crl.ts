@@ -54,7 +54,7 @@ export function crlProblems(storage: Storage): string[] {
     );
 }
 
-/** What servers say after they have rebuilt the lists. */
+/** The warnings that servers return after they rebuild the CRLs. */
 export function crlWarnings(storage: Storage): string[] {
   return crlProblems(storage).map((text, index) => `Warning ${index + 1} during CRL rebuild: ${text}`);
 }

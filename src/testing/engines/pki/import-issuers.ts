@@ -31,7 +31,7 @@ const skippedTypes = ['CRL', 'X509 CRL', 'EC PARAMS', 'EC PARAMETERS'];
 export const keylessDefault =
   'default issuer has no key associated with it. Some operations like issuing certificates and signing CRLs will be unavailable with the requested default issuer until a key is imported or the default issuer is changed.';
 
-/** Text may precede a block, but not follow the last one. Servers take a block of any other type for a key. */
+/** Text may precede a block, but not follow the last one. Servers treat a block of any other type as a key. */
 function splitBundle(bundle: string, { openbao }: Facts): Record<'certificates' | 'keys', PemBlock[]> {
   if (bundle === '') throw errorResponse("'pem_bundle' and 'certificate' parameters were empty");
   if (bundle.length < 75) {

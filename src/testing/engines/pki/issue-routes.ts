@@ -48,7 +48,7 @@ function expiryWithin({ pem, leafNotAfter }: Issuer, notAfterMs: number): number
   );
 }
 
-/** Makes a certificate for the key of a CSR, or else for a new key. */
+/** Issues a certificate for the key of a CSR, or else for a new key. */
 function issue(call: Call<InputOf<typeof leafFields>>, role: Role, csr?: SigningRequest): LogicalResponse {
   const { input, storage, core } = call;
   const { openbao } = core.facts;
@@ -94,7 +94,7 @@ function issue(call: Call<InputOf<typeof leafFields>>, role: Role, csr?: Signing
       ...authorityOf(pem, core.facts),
       ...(openbao && { not_before: Math.floor(notBeforeMs / 1000) }),
     },
-    // Vault says it twice.
+    // Vault returns these warnings twice.
     warnings: [...(csr ? overruled(input, role) : []), ...warnings, ...(openbao ? [] : warnings)],
     ...(role.generate_lease && { lease: { ttl, renewable: false, internal: { serial } } }),
   };

@@ -11,7 +11,7 @@ import { revokeCertificate } from './revocation.ts';
 import { tidyRoutes } from './tidy-routes.ts';
 import { urlRoutes } from './url-routes.ts';
 
-/** Servers answer these without a token, so a 403 would hide that the fake does not support them. */
+/** Servers serve these paths without a token, so a 403 would hide that the fake does not support them. */
 const publicPaths = [
   'issuer/{+path}',
   'cert/{serial}/{+path}',

@@ -159,7 +159,7 @@ function roleKeyBits({ core }: Call<unknown>, role: Role): number {
   }
 }
 
-/** Whether `signature_bits` gets a default. Vault 2 goes by the key of the issuer, and takes a missing one for RSA. */
+/** Whether `signature_bits` gets a default. Vault 2 decides by the issuer's key, and assumes RSA if there is none. */
 function presetsHash({ core: { facts }, storage }: Call<unknown>, role: Role): boolean {
   if (!facts.vault2) return role.key_type === 'rsa' && facts.flavor !== 'openbao-2.7';
   const issuer = findIssuer(storage, role.issuer_ref);

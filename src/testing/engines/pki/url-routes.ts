@@ -37,7 +37,7 @@ export function checkUrls(input: JsonObject, facts: Facts): void {
   }
 }
 
-/** What servers say about each new authority until `config/urls` is written. */
+/** The warnings that servers return for each new CA until `config/urls` is written. */
 export function urlWarnings(storage: Storage, issuer?: Issuer): string[] {
   if (urlExtensions(storage, issuer).length > 0) return [];
   return [

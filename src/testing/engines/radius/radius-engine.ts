@@ -64,7 +64,7 @@ export const radiusEngine: Engine = {
     ...mappingRoutes('radius', 'users', {
       checksExistence: true,
       fields: { policies: 'comma-strings' },
-      // OpenBao stores a name as it is, and looks for it in lower case.
+      // OpenBao stores a name as it is, and looks for it in lower case..
       keyOf: (name, { core, request }) =>
         core.facts.openbao && request.operation === 'read' ? name.toLowerCase() : name,
       entry(input) {

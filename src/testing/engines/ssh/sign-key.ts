@@ -104,7 +104,7 @@ function ttlOf({ input, core, mount }: SignCall, role: Role): number {
   return Math.min(input.ttl || role.ttl || defaultSeconds, max);
 }
 
-/** Returns `undefined` if none were asked for. */
+/** Returns `undefined` if none were requested. */
 function allowedPairs(
   requested: JsonObject | undefined,
   allowed: string,

@@ -15,7 +15,7 @@ function authorities({ storage }: Call<unknown>): readonly Authority[] {
   return storage.get<readonly Authority[]>('authorities') ?? [];
 }
 
-/** Without one, OpenBao has the same answer on every route, and Vault a different one on each. */
+/** Without a CA, OpenBao returns the same error on every route, whereas Vault's response differs by route. */
 export function defaultAuthority(call: Call<unknown>): Authority | undefined {
   const [newest] = authorities(call);
   if (newest === undefined && call.core.facts.openbao)
@@ -34,7 +34,7 @@ function readAuthority(call: Call<unknown>): LogicalResponse {
   };
 }
 
-/** Servers take the names of OpenSSH too. */
+/** Servers also accept OpenSSH's names for key types. */
 function kindOf({ key_type = 'rsa', key_bits = 0 }: KeyKind): KeyKind {
   const curve = /^ecdsa-sha2-nistp(256|384|521)$/.exec(key_type);
   if (curve) return { key_type: 'ec', key_bits: Number(curve[1]) };

@@ -34,7 +34,7 @@ type CreateInput = { readonly [K in keyof typeof createFields]?: FieldValue<(typ
 const weakId =
   'Supplying a custom ID for the token uses the weaker SHA1 hashing instead of the more secure SHA2-256 HMAC for token obfuscation. SHA1 hashed tokens on the wire leads to less secure lookups.';
 
-/** Creates a child of the caller, or an orphan, after checking what the caller may ask for. */
+/** Creates a child of the caller's token, or an orphan, after checking that the caller may request it. */
 export function createToken(
   call: Call<CreateInput>,
   orphanPath: boolean,
@@ -118,7 +118,7 @@ function tokenType(input: CreateInput, role: TokenRole | undefined, openbao: boo
   return 'batch';
 }
 
-/** The name, if its duration is not zero. */
+/** Returns the name of a duration field if its value is not zero. */
 function unlessZero(text: string | undefined, name: string, openbao: boolean): string | undefined {
   if (!text) return undefined;
   try {

@@ -5,10 +5,10 @@ import { goTime } from '../../wire/go-time.ts';
 import type { JsonObject } from '../../wire/json.ts';
 import { errorResponse } from '../../wire/server-error.ts';
 
-/** The answer of a token lookup. `id` is the token as it was sent. */
+/** The response to a token lookup. `id` is the token as it was sent. */
 export function tokenView(entry: TokenEntry, id: string, core: Core): JsonObject {
   const { lease, internal } = entry;
-  // the lease has the limits of the role, the token shows what was asked for
+  // The lease has the limits of the role, but a lookup shows the requested values.
   const period = Number(internal?.['asked_period'] ?? entry.period);
   const explicitMaxTtl = Number(internal?.['asked_explicit_max_ttl'] ?? entry.explicit_max_ttl);
   const identityPolicies = core.identity.policiesOf(entry.entity_id);
@@ -56,7 +56,7 @@ function wholeSecond(ms: number): number {
   return Math.floor(ms / 1000) * 1000;
 }
 
-/** The token that a string names. Throws the refusal of lookups. */
+/** Looks up a token by its value. Throws `bad token` if there is none. */
 export function knownToken(text: string, { core }: Call): TokenEntry {
   const entry = core.tokens.find(text);
   if (entry === undefined) throw errorResponse('bad token', 403);

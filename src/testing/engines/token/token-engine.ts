@@ -34,7 +34,7 @@ function lookUpSelf(call: Call): LogicalResponse {
   return { data: tokenView(call.caller, call.request.clientToken, call.core) };
 }
 
-/** If the auth method answers 204, there is nothing to renew, and the token stays as it is. */
+/** A 204 from the auth method means that there is nothing to renew, so the token stays unchanged. */
 function renew(call: Call, entry: TokenEntry | undefined, increment: number): LogicalResponse | undefined {
   if (entry === undefined) throw errorResponse('token not found');
   try {

@@ -60,7 +60,7 @@ function parseBackup(text: string): Json {
   }
   const json = new TextDecoder().decode(bytes);
   try {
-    // numbers that are too long for JavaScript stay strings
+    // Numbers that are too long for JavaScript stay strings.
     return JSON.parse(json.replace(/(?<=[:,[])\d{16,}(?=[,\]}])/g, '"$&"')) as Json;
   } catch {
     throw multiErrorResponse(syntaxError(json));

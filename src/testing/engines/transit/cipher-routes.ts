@@ -151,7 +151,7 @@ function batchStatus(
     const warning = `invalid HTTP response code override from ${name}, reverting to ${status}`;
     return { status, warnings: [warning] };
   }
-  // the server's HTTP library crashes, and the connection is reset
+  // For such a status, the server's HTTP library panics and the connection is reset.
   if (requested < 100 || requested > 999)
     throw new UnsupportedByFake(`partial_failure_response_code ${requested}`);
   return { status: requested, warnings: [] };

@@ -72,7 +72,7 @@ function readCiphertext(
   ciphertext: string,
 ): { readonly version: number; readonly body: Uint8Array } {
   const { version: number, text } = splitVersioned(ciphertext, 'ciphertext');
-  // the first versions of old keys had number zero
+  // Old keys numbered their first version 0.
   const version = number === 0 ? 1 : number;
   if (version > key.latest) throw new KeyFailure('invalid ciphertext: version is too new');
   if (version < key.minDecryption) {

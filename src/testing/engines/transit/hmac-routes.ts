@@ -31,7 +31,7 @@ function hmac(call: Call<HmacInput, { readonly name: string }>, urlAlgorithm: st
     ? readTextBatch(input.batch_input, 'batchRequestHMACItem', core.facts)
     : [input.input === undefined ? {} : { input: input.input }];
   const { openbao } = core.facts;
-  // Vault shares this structure with verify, including a member that only verify fills
+  // Vault uses the same struct for verify, so a batch result includes `valid`, which only verify sets.
   const valid = !openbao && isBatch ? { valid: false } : {};
   const results = items.map(item =>
     attempt(() => {

@@ -13,7 +13,7 @@ export function hmacAlgorithm(name: string, facts: Facts): HashAlgorithm {
   if (algorithm === undefined) throw new KeyFailure("unsupported algorithm '\\x00'");
   if (algorithm.name === 'none') {
     if (facts.flavor === 'openbao-2.7') throw new KeyFailure('algorithm cannot be none');
-    // the server crashes, and the connection is reset
+    // The server panics here, and the connection is reset.
     throw new UnsupportedByFake('an HMAC with the algorithm none');
   }
   return algorithm;

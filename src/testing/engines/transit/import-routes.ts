@@ -52,7 +52,7 @@ function importKey(call: Call<ImportInput, Named>): undefined {
   if (input.convergent_encryption) {
     throw multiErrorResponse('import cannot be used on keys with convergent encryption enabled');
   }
-  // OpenBao derives from imported keys in another way than from its own
+  // OpenBao derives from imported keys differently than from the keys that it generates.
   if (derived && (core.facts.openbao || !keyType(type).derivation)) {
     throw new UnsupportedByFake('an import of a derived key');
   }

@@ -37,7 +37,7 @@ function configure(call: Call<ConfigInput, Named>): LogicalResponse {
     minDecryption,
     minEncryption,
     deletionAllowed: input.deletion_allowed ?? key.deletionAllowed,
-    // cannot be turned off again
+    // This setting cannot be turned off again.
     exportable: key.exportable || input.exportable === true,
     allowPlaintextBackup: key.allowPlaintextBackup || input.allow_plaintext_backup === true,
     autoRotatePeriod: period,
@@ -47,7 +47,7 @@ function configure(call: Call<ConfigInput, Named>): LogicalResponse {
   const since = core.facts.openbao ? 'Vault 0.3 (prior to the OpenBao fork)' : 'Vault 0.3';
   const warnings = zeroed ? [`since ${since}, transit key numbering starts at 1; forcing minimum to 1`] : [];
   if (isChanged(key, next)) {
-    // the period is stored even if a check below refuses the request
+    // The server stores the period even if a check below rejects the request.
     if (key.minAvailable > Math.min(minEncryption, minDecryption)) {
       putKey(storage, { ...key, autoRotatePeriod: period });
     }
@@ -95,7 +95,7 @@ function trim(call: Call<{ readonly min_available_version?: number }, Named>): L
   if (requested < key.minAvailable) throw cannot('decremented');
   if (key.minEncryption === 0) throw cannot('set when minimum encryption version is not set');
   if (requested === 0) throw errorResponse('minimum available version should be positive');
-  // the server's spelling
+  // The misspelling is the server's.
   if (requested > key.minEncryption) throw cannot('greater than minmum encryption version');
   if (requested > key.minDecryption) throw cannot('greater than minimum decryption version');
   const kept = Object.entries(key.versions).filter(([version]) => Number(version) >= requested);
@@ -150,7 +150,7 @@ export const configRoutes: RouteTable = endpoints({
   },
 });
 
-/** Whether encrypting with a missing key is refused. Otherwise it creates the key. */
+/** Whether encrypting with a missing key is rejected. Otherwise the key is created. */
 export function isUpsertOff(storage: Call['storage']): boolean {
   return storage.get<{ readonly disable_upsert: boolean }>('config')?.disable_upsert ?? false;
 }

@@ -3,8 +3,8 @@ import { decodeBase64 } from '../../wire/go-base64.ts';
 import { type ErrorResponse, errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 
 /**
- * An error from a key. In a batch it is the `error` of one item. Otherwise it is the answer: in its own words, or
- * wrapped with status 500 if `internal`.
+ * An error from a key operation. In a batch, it is the `error` of one item. Otherwise it becomes the response:
+ * unchanged, or as a multierror with status 500 if it is `internal`.
  */
 export class KeyFailure {
   readonly text: string;
@@ -33,7 +33,7 @@ export function attempt<T>(work: () => T): T | KeyFailure {
   }
 }
 
-/** The result of `work`. A failure becomes the answer. */
+/** Returns the result of `work`, and throws a `KeyFailure` as an `ErrorResponse`. */
 export function orErrorResponse<T>(work: () => T): T {
   const result = attempt(work);
   if (result instanceof KeyFailure) throw result.toErrorResponse();

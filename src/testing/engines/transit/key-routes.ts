@@ -105,7 +105,7 @@ function checkDerivation(type: KeyTypeName, derived: boolean, convergent: boolea
     throw multiErrorResponse(`convergent encryption not supported for keys of type ${type}`);
 }
 
-/** A flavor's answer for key types that the fake does not support. */
+/** The error that a flavor returns for a key type that the fake does not support. */
 function unknownType({ core, input }: Call<CreateInput, Named>, type: string): unknown {
   if (type === 'external-key' && core.facts.flavor === 'openbao-2.7') {
     return new UnsupportedByFake('transit keys of type external-key');

@@ -26,7 +26,7 @@ export interface KeyTypeFacts {
   /** The bytes of a symmetric key. */
   readonly keyBytes?: number;
   readonly rsaBits?: number;
-  /** The name in a key's answer, and in JWKs. */
+  /** The name of the curve in a key's read response, and in JWKs. */
   readonly curve?: CurveName;
   /** The number in a backup. */
   readonly code: { readonly openbao: number; readonly vault: number };

@@ -76,6 +76,6 @@ function infoOf(value: Json | undefined): BackupInfo | null {
 
 function object(value: Json | undefined): JsonObject {
   if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value as JsonObject;
-  // the server crashes on an incomplete backup, and the connection is reset
+  // The server crashes on an incomplete backup, and the connection is reset.
   throw new UnsupportedByFake('transit/restore of this backup');
 }

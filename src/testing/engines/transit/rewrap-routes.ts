@@ -40,7 +40,7 @@ function rewrap(call: Call<RewrapInput, Named>): LogicalResponse {
   if (key === undefined) throw errorResponse('encryption key not found');
   const results = items.map(item => attempt(() => rewrapItem(call, key, item)));
   if (!isSent(input.batch_input)) return singleResponse(results);
-  // an internal error ends the whole batch
+  // An internal error fails the entire batch.
   const broken = results.find(result => result instanceof KeyFailure && result.internal);
   if (broken instanceof KeyFailure) throw broken.toErrorResponse();
   const references = items.map(item => item.reference);

@@ -19,14 +19,14 @@ export interface SignInput {
 
 export type SignSettings = Omit<SignOptions, 'context'>;
 
-/** The options to sign or verify with. `key` finds the key, and refuses one that cannot sign. */
+/** The options to sign or verify with. `key` looks up the key, and rejects one that cannot sign. */
 export function signSettings(
   input: SignInput,
   urlAlgorithm: string,
   facts: Facts,
   key: () => TransitKey,
 ): SignSettings & { readonly key: TransitKey } {
-  // OpenBao 2.7 checks the key before the hash
+  // OpenBao 2.7 checks the key before the hash.
   const early = facts.flavor === 'openbao-2.7' ? undefined : signHash(input, urlAlgorithm, facts);
   const settings = { ...settingsOf(input), rejectsEmpty: facts.flavor === 'openbao-2.7' };
   const found = key();
@@ -88,7 +88,7 @@ export function checkPure(key: TransitKey, { hash, prehashed }: SignSettings, fa
   if (facts.openbao || key.type !== 'ed25519') return;
   const failed = 'failed to parse batch item: only Pure Ed25519 signatures supported, ';
   if (prehashed) throw new KeyFailure(`${failed}prehashed must be false`);
-  // the server's spelling
+  // The misspelling is the server's.
   if (hash.name === 'sha2-512') throw new KeyFailure(`${failed}hash_alogithm should not be set`);
 }
 
@@ -102,7 +102,7 @@ export function contextOf(text: string): Uint8Array {
   throw new KeyFailure('failed to base64-decode context');
 }
 
-/** Input and context of an item to verify. Each product words errors differently. */
+/** The input and context of an item to verify. Each product has its own error messages. */
 export function verifyParts(
   item: { readonly input: string; readonly context: string },
   key: TransitKey,

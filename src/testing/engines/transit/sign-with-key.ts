@@ -26,10 +26,10 @@ export interface SignOptions {
   readonly marshaling: 'asn1' | 'jws';
   /** For RSA. An empty string means `pss`. */
   readonly algorithm: string;
-  /** For PSS: bytes, or Go's numbers for the words. */
+  /** For PSS: a number of bytes, or Go's constant for a named length such as `auto`. */
   readonly saltLength: number;
   readonly context: Uint8Array;
-  /** ECDSA of an empty hash fails, because newer Go versions refuse it. */
+  /** Whether ECDSA of an empty hash fails, as it does in newer Go versions. */
   readonly rejectsEmpty: boolean;
 }
 

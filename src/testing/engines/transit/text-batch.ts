@@ -17,7 +17,7 @@ export function readTextBatch(sent: Json, kind: ItemKind, facts: Facts): readonl
   if (!Array.isArray(sent)) {
     const colon = facts.openbao ? '' : ':';
     const text = `failed to parse batch input: ''${colon} source data must be an array or slice, got ${kindOf(sent)}`;
-    // Vault's verify checks the input first
+    // Vault's verify checks the input first.
     throw kind === 'batchRequestVerifyItem' && !facts.openbao
       ? errorResponse(text)
       : multiErrorResponse(text);
@@ -57,7 +57,7 @@ function readItem(item: JsonObject, index: number, kind: ItemKind, facts: Facts,
     const good = isVersion ? isNumber(value) : typeof value === 'string' || isNumber(value);
     if (value === null) read[name] = '';
     else if (!good && isLazy && !facts.openbao) {
-      // Vault converts the other parameters when it reaches the item
+      // Vault converts the other parameters when it reaches the item.
       throw new UnsupportedByFake('transit/verify of a batch with members that are not strings');
     } else if (isVersion && good && !Number.isInteger(Number(value))) {
       const at = `[${index}].${name}`;

@@ -41,7 +41,7 @@ export function verify(call: VerifyCall, urlAlgorithm: string): LogicalResponse 
   const { items, kind } = itemsOf(call);
   const check = kind === 'hmac' ? hmacCheck(call, urlAlgorithm) : signatureCheck(call, urlAlgorithm);
   const isBatch = isSent(input.batch_input);
-  // in a batch, OpenBao leaves out `valid` for an HMAC if it is false
+  // In a batch, OpenBao leaves out `valid` for an HMAC if it is false.
   const shown = (valid: boolean) => (isBatch && openbao && kind === 'hmac' && !valid ? {} : { valid });
   const results = items.map(item => attempt(() => shown(check(item))));
   const warnings = replacedByPath(call, 'urlalgorithm');

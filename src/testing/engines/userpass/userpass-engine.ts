@@ -59,8 +59,8 @@ function logIn(call: Call<{ readonly password?: string }, { readonly username: s
 }
 
 /**
- * Refuses the renewal if the user's policies have changed (on OpenBao, not if only their case has). Does nothing if
- * the user is gone.
+ * Rejects the renewal if the user's policies have changed; OpenBao ignores a change of case. Does nothing if the
+ * user was deleted.
  */
 function renewed(
   entry: TokenEntry,

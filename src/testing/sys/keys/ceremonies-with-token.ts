@@ -16,7 +16,7 @@ export function isCeremony(path: string): boolean {
   return Object.hasOwn(handlers, path);
 }
 
-/** Adds Vault 2's routes to those of the other flavors. They answer as on Vault 1, but check and audit the token. */
+/** Adds Vault 2's routes to those of the other flavors. They respond as on Vault 1, but check and audit the token. */
 export function withCeremoniesOfVault2(routes: RouteTable): RouteTable {
   const all = { ...routes };
   for (const [path, methods] of Object.entries(handlers)) {

@@ -13,7 +13,7 @@ export function otpLength({ world }: FakeNode): number {
   return world.facts.servicePrefix.length + 24;
 }
 
-/** Starts an attempt. The answer has `otp` only if the server generated it. */
+/** Starts an attempt. The response has `otp` only if the server generated it. */
 export function startGenerateRoot(node: FakeNode, otp: string, pgpKey: string): { readonly otp: string } {
   const { facts, state, world } = node;
   const { random } = world;
@@ -44,7 +44,7 @@ export interface GenerateRootStep {
   readonly pgpFingerprint: string;
 }
 
-/** Throws the server's refusals in Vault's form, with status 400. */
+/** Accepts one share. Errors are thrown in Vault's form, with status 400. */
 export function addGenerateRootPart(node: FakeNode, key: string, nonce: string): GenerateRootStep {
   const { state } = node;
   const part = readKeyPart(key);
@@ -106,7 +106,7 @@ function makeRootToken(node: FakeNode, { otp, pgp: keys }: GenerateRootAttempt):
   if (entry === undefined) throw new Error('the token store is not mounted');
   if (keys !== undefined) {
     const made = encryptTexts(node, [entry.id], keys);
-    // the servers crash on an empty list of messages, and nobody gets the token
+    // The servers crash on an empty list of messages, so the token is lost.
     if ('problem' in made) throw new DroppedConnection(made.problem);
     return toBase64(made.shares[0] as Uint8Array);
   }

@@ -77,7 +77,7 @@ const routes = endpoints({
 /** Root token generation on OpenBao, which needs a token, and `decode-token` of both products. */
 export const generateRootRoutes: RouteTable = routes;
 
-/** The same refusals as Vault's, in the form of errors from inside the server. */
+/** Throws the same errors as Vault, but wrapped as multierrors. */
 function addPart(node: FakeNode, key: string, nonce: string): GenerateRootStep {
   try {
     return addGenerateRootPart(node, key, nonce);

@@ -16,8 +16,8 @@ import {
 type Handler = (node: FakeNode, wire: WireRequest) => WireResponse;
 
 /**
- * Root token generation on Vault. Before 2.0 it needs no token. Answers plain JSON, runs on the active node. OpenBao has
- * disabled it.
+ * Root token generation on Vault. Before 2.0 it needs no token. It runs on the active node, and responds without an
+ * envelope. OpenBao has disabled it.
  */
 const getAttempt: Handler = node => attemptReply(node, '');
 

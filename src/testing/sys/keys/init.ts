@@ -59,11 +59,11 @@ export function putInit(node: FakeNode, wire: WireRequest): WireResponse {
     throw errorResponse(`invalid ${unsealsItself ? 'recovery' : 'seal'} configuration: ${problem}`);
   if (node.initialized) throw errorResponse('Vault is already initialized');
   const rootKey = (body['root_token_pgp_key'] ?? '') as string;
-  // loaded before anything is written
+  // The PGP code must be loaded before anything is written, because loading makes the request run again.
   if (rootKey !== '') pgp.get();
   begin(node, config.pgpKeys);
   const { shares, rootToken } = initialize(node, config);
-  // a bad key is found after everything was written: the shares are lost
+  // The server detects an invalid PGP key only after it has written everything, so the shares are lost.
   const shownToken = rootKey === '' ? rootToken : encryptedToken(node, rootToken, rootKey);
   const out = encodeShares(node, shares, readPgpKeys(config.pgpKeys));
   if ('problem' in out) throw errorResponse(out.problem);

@@ -1,7 +1,7 @@
 import { errorResponse } from '../../wire/server-error.ts';
 import { decodeKeyPart } from './unseal.ts';
 
-/** Decodes a share that was sent to a rekey or a root token generation. Throws the server's refusal. */
+/** Decodes a share that was sent to a rekey or a root token generation. Throws an `ErrorResponse`. */
 export function readKeyPart(text: string): Uint8Array {
   const part = decodeKeyPart(text);
   if (part === undefined) throw errorResponse("'key' must be a valid hex or base64 string");

@@ -8,7 +8,7 @@ export function readPgpKeys(keys: readonly string[]): PgpKeys | undefined {
   return keys.length === 0 ? undefined : { keys, fingerprints: pgp.get().pgpFingerprints(keys) };
 }
 
-/** The shares as they are handed out: plain, or in hex in a message to each PGP key. */
+/** The shares as they are returned: plain, or hex-encoded and encrypted to each PGP key. */
 export function encodeShares(
   node: FakeNode,
   shares: readonly Uint8Array[],

@@ -30,7 +30,7 @@ export function startRekey(node: FakeNode, options: RekeyOptions): RekeyAttempt 
   return attempt;
 }
 
-/** The result of one more share of the present key. */
+/** The result of submitting one more share of the current key. */
 export type RekeyStep =
   | { readonly kind: 'duplicate' }
   | { readonly kind: 'more' }
@@ -70,7 +70,7 @@ export function addRekeyPart(node: FakeNode, attempt: RekeyAttempt, part: Uint8A
     return { kind: 'pgp-problem', text: made.problem };
   }
   const { shares } = made;
-  // saved before the new shares are valid, and even if they never will be
+  // The backup is saved before the new shares are valid, and even if they never will be.
   if (attempt.pgp && attempt.backup)
     putBackup(group.store, node.unsealsItself ? 'recovery' : 'unseal', attempt.nonce, attempt.pgp, shares);
   if (attempt.verificationRequired) {

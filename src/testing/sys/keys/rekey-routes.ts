@@ -57,7 +57,7 @@ function closed(path: string, createError: () => unknown): Record<string, Endpoi
   );
 }
 
-/** The older path for rotating the encryption key. It expects plain JSON. */
+/** Reads the backup on the older path, which fails on OpenBao 2.6 because it expects plain JSON there. */
 function readBackupAsBefore(call: Pick<Call, 'core'>): LogicalResponse {
   const { store, facts } = coreOf(call);
   const backup = readBackup(store);

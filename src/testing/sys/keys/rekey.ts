@@ -17,10 +17,13 @@ import { addRekeyPart, addVerificationPart, restartVerification, startRekey } fr
 
 type Handler = (node: FakeNode, wire: WireRequest) => WireResponse;
 
-/** For a short time, only who knows its nonce can cancel an attempt. */
+/** For this long, cancelling an attempt requires its nonce. */
 const nonceNeededMs = 10 * 60 * 1000;
 
-/** Rekeying on Vault. Before 2.0 it needs no token. Answers plain JSON, runs on the active node. OpenBao has disabled it. */
+/**
+ * Rekeying on Vault. Before 2.0 it needs no token. It runs on the active node, and responds without an envelope.
+ * OpenBao has disabled it.
+ */
 const getRekey: Handler = node => jsonReply(200, rekeyStatus(node.state));
 
 const putRekey: Handler = (node, wire) => {

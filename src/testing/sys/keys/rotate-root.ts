@@ -187,7 +187,7 @@ function readPart(input: Call<{ readonly key?: string; readonly nonce?: string }
   const { key = '', nonce = '' } = input;
   if (key === '') throw errorResponse("missing required field 'key'");
   if (nonce === '') throw errorResponse("missing required field 'nonce'");
-  // any length counts as a share if it can be decoded
+  // A share of any length is accepted if it can be decoded.
   return { part: readKeyPart(key), nonce };
 }
 
@@ -284,7 +284,7 @@ function verifyStatus({ config, verification }: RekeyAttempt): JsonObject {
   };
 }
 
-/** Go's output for an error in a wrong format. Wrapped errors repeat the inner one. */
+/** Go's output for an error that is printed with the wrong format verb. A wrapped error shows the inner one again. */
 function configProblem(problem: string, { flavor }: Facts): string {
   const start = 'invalid rotate seal configuration: ';
   const wrapped = /^error (?:parsing|decoding) given PGP key: (.*)$/s.exec(problem)?.[1];

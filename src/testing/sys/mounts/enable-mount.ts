@@ -97,7 +97,7 @@ function pluginName({ plugin_name, config }: MountInput): string {
 
 const protectedMount = /^(sys|auth|audit|identity|cubbyhole)\//;
 
-/** Refuses a mount at the path of a namespace. */
+/** Rejects a mount at the path of a namespace. */
 function checkNamespaces(call: Pick<Call, 'core'>, full: string): void {
   const core = coreOf(call);
   if (!core.namespaces.any) return;

@@ -132,7 +132,7 @@ export function checkVisibility(visibility: string | undefined): void {
   }
 }
 
-/** Seconds, or `undefined` if nothing was sent. `start` is the start of the refusal. */
+/** Seconds, or `undefined` if nothing was sent. `start` is the prefix of the error message. */
 function ttlSeconds(value: Json | undefined, start: string): number | undefined {
   if (value === undefined || value === null || value === '') return undefined;
   try {

@@ -52,7 +52,7 @@ const routes = endpoints({
   },
 }) satisfies Covering<RemountRoutes>;
 
-/** Moves a mount. A real server does it in the background; here it is done before the answer. */
+/** Moves a mount. A real server does it in the background, whereas the fake finishes before it responds. */
 export const remountRoutes: RouteTable = routes;
 
 const fixed = /^(auth\/token|sys|cubbyhole|identity)\//;

@@ -5,7 +5,7 @@ import { errorResponse } from '../../wire/server-error.ts';
 
 const reserved = ['audit', 'auth', 'cubbyhole', 'identity', 'root', 'sys'];
 
-/** The name of a namespace within its parent. Throws the server's refusal. */
+/** Validates the name of a namespace within its parent. Throws an `ErrorResponse`. */
 export function checkNamespaceName(name: string): string {
   if (name.includes('/')) throw errorResponse('namespace name cannot contain /');
   if (reserved.includes(name)) {

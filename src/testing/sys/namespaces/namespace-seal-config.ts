@@ -6,7 +6,7 @@ import { errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { checkShareConfig } from '../keys/check-share-config.ts';
 
-/** Parses the seal of a namespace from a configuration with one `seal "shamir" { … }`. Throws the server's refusal. */
+/** Parses the seal of a namespace from a configuration with one `seal "shamir" { … }`. Throws an `ErrorResponse`. */
 export function readNamespaceSeal(text: string, pgpKeys: readonly string[]): SealConfig {
   const block = theOnlySeal(parse(text), /^\s*\{/.test(text));
   const shares = numberOf(block, 'shares');
@@ -41,7 +41,7 @@ function theOnlySeal(items: readonly HclItem[], isJson: boolean): readonly HclIt
   return seal.value.items;
 }
 
-/** Booleans count as 1 and 0. Errors always name the shares. */
+/** Booleans count as 1 and 0. The server's error names `shares` even for the threshold. */
 function numberOf(block: readonly HclItem[], name: 'shares' | 'threshold'): number {
   const value = valuesOf(block, name).at(-1);
   if (value === undefined) return 0;

@@ -17,7 +17,7 @@ import { removeNamespace } from './remove-namespace.ts';
 
 const only = ['openbao-2.7', 'openbao-2.6'] as const;
 
-/** OpenBao's namespaces below the present one. Vault's Community edition has none. */
+/** OpenBao's namespaces below the current one. Vault's Community edition has none. */
 export const namespaceRoutes: RouteTable = {
   ...endpoints({
     'LIST /sys/namespaces': {
@@ -192,7 +192,7 @@ function withNamespaces(call: Pick<Call, 'core'>): ServerCore {
   return coreOf(call);
 }
 
-/** Vault's answer for a single namespace. */
+/** Vault's response for the paths of a single namespace. */
 function onlyEnterpriseHas(...methods: readonly string[]): Record<string, Endpoint> {
   const endpoint: Endpoint = {
     fields: {},

@@ -80,7 +80,7 @@ const routes = endpoints({
   'DELETE /sys/plugins/catalog/{+name}': {
     fields: { version: 'string' },
     sudo: true,
-    // built-in plugins cannot be removed
+    // Built-in plugins cannot be removed.
     run: ({ params }) =>
       typed(params.name) === undefined ? deprecated('deregister plugin from', params.name) : undefined,
   },

@@ -25,7 +25,8 @@ const routes = endpoints({
       if (world.facts.openbao && id.length > 16_384) throw errorResponse('server id exceeds max length');
       const config = sealConfig(group.store);
       if (state.unsealKey === undefined || config === undefined) throw errorResponse('Vault is sealed', 503);
-      // OpenBao derives the challenge from the id each time; Vault generates one and remembers it until it is answered
+      // OpenBao derives the challenge from the ID each time. Vault generates one, and keeps it until the node has
+      // responded to it.
       const { openbao } = world.facts;
       const known = openbao ? undefined : group.challenges.get(id);
       const challenge = known ?? makeChallenge(world.random, state.unsealKey, openbao);

@@ -38,7 +38,7 @@ const routes = endpoints({
     fields: {},
     run: configuration,
   },
-  // Vault has this path for disaster recovery, with the same answers
+  // Vault also accepts POST here, for disaster recovery, with the same responses.
   'POST /sys/storage/raft/configuration': { fields: {}, only: vaultFlavors, run: configuration },
   'POST /sys/storage/raft/remove-peer': {
     fields: { server_id: 'string', dr_operation_token: 'string' },
@@ -164,7 +164,7 @@ function kept(logs: number | bigint): number | bigint {
   return logs === beyond ? 2n ** 63n : logs;
 }
 
-/** Zero keeps the present value of any field. */
+/** Zero keeps the current value of any field. */
 function merge(config: AutopilotConfig, input: AutopilotInput): AutopilotConfig {
   const logs = input.max_trailing_logs;
   return {

@@ -40,7 +40,7 @@ const routes = endpoints({
       return activity(core);
     },
   },
-  // nothing is counted while the activity log is off, as on Community servers
+  // Nothing is counted while the activity log is off, as on Community servers.
   'GET /sys/internal/counters/activity/monthly': {
     fields: {},
     only: vaultFlavors,

@@ -33,7 +33,7 @@ const routes = endpoints({
 });
 
 /**
- * The machine that a server runs on. The fake invents it, so that answers are the same everywhere: two processors, 8
+ * The machine that a server runs on. It is fictional, so that responses are the same everywhere: two processors, 8
  * GiB of memory, one disk of 100 GiB, up for a day. Only the host name is real, as in `sys/ha-status`.
  */
 export const hostInfoRoutes: RouteTable = routes;

@@ -21,5 +21,5 @@ const routes = endpoints({
   },
 });
 
-/** Requests in progress. The fake serves one at a time, so it is always the one that asks. */
+/** Requests in progress. The fake serves one at a time, so the only one is this request itself. */
 export const inFlightRoutes: RouteTable = routes;

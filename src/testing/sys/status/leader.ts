@@ -26,7 +26,7 @@ export function leader(node: FakeNode): WireResponse {
   }
   if (state.sealed || group === undefined) throw errorResponse('Vault is sealed', 503);
   const { unknownRotation } = state;
-  // Each leader writes its address anew, under the key of its time.
+  // Each new leader stores its address with the current encryption key, which this node may not have loaded.
   if (unknownRotation && group.state.activeSinceMs >= unknownRotation.atMs)
     throw errorResponse(
       unknownRotation.hasDiverged

@@ -40,7 +40,7 @@ function sanitized(node: FakeNode): JsonObject {
     enable_ui: ui,
     ...(facts.vault2 && { enable_unauthenticated_access: null }),
     imprecise_lease_role_tracking: false,
-    // dev mode enables it without listing it here
+    // Dev mode enables the endpoint without reporting it here.
     introspection_endpoint: !dev && diagnostics.introspection,
     listeners: [listener(node, dev)],
     log_format: '',

@@ -2,12 +2,12 @@ import type { FakeNode } from '../../cluster/world.ts';
 import { struct } from '../../wire/go-json-write.ts';
 import type { JsonObject } from '../../wire/json.ts';
 
-/** The answer of seal-status and unseal. */
+/** The response of `sys/seal-status` and `sys/unseal`. */
 export function sealStatus(node: FakeNode): JsonObject {
   const { facts, state, world, group } = node;
   const { storageType } = world;
   const opened = !state.sealed && group !== undefined ? group.cluster() : undefined;
-  // written out, because copying objects takes longer than the rest of the answer
+  // The members are spelled out, because spreading objects takes longer than the rest of the request.
   if (facts.openbao) {
     return struct({
       type: state.configured.seal.type,

@@ -81,7 +81,7 @@ export const statusRoutes: RouteTable = routes;
 
 type AnyCall = Pick<Call, 'node' | 'core'>;
 
-/** The active node lists a node once it has reported. */
+/** The active node lists a node after its first heartbeat. */
 function listed(node: FakeNode): boolean {
   const { state, world } = node;
   if (node.isActive) return true;

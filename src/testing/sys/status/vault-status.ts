@@ -71,7 +71,7 @@ const routes = endpoints({
   },
 });
 
-/** Vault's answers about features that a Community server hardly has. */
+/** Vault's responses for features that a Community server has only in part. */
 export const vaultStatusRoutes: RouteTable = routes;
 
 function flags(core: Core): readonly string[] {
