@@ -5,7 +5,7 @@ import { alternativeNames, basicConstraints, extendedKeyUsage, keyUsage } from '
 import { distinguishedName } from '../x509/names.ts';
 
 /** A certificate, its key, and the authority that signed it, all as PEM. */
-export interface MadeCertificate {
+export interface GeneratedCertificate {
   readonly certPem: string;
   readonly keyPem: string;
   readonly caPem: string;
@@ -17,7 +17,7 @@ const hourMs = 3_600_000;
  * Creates an authority and a certificate for these names, both with P-256 keys and valid for a month. Nothing is
  * written to disk, and the authority signs nothing else.
  */
-export function makeCertificate(names: readonly string[]): MadeCertificate {
+export function makeCertificate(names: readonly string[]): GeneratedCertificate {
   const authority = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const server = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const signer = { name: distinguishedName('vault-fake authority'), key: authority.privateKey };

@@ -2,7 +2,7 @@ import type { FakeNode } from '../cluster/world.ts';
 import type { Harness } from '../dispatch/harness.ts';
 import type { WireRequest, WireResponse } from '../wire/message.ts';
 
-const most = 20;
+const max = 20;
 const noBody = new Uint8Array();
 const bodiless = new Set([101, 103, 204, 205, 304]);
 
@@ -61,7 +61,7 @@ async function send(
   const moves = [301, 302, 303, 307, 308].includes(response.status) && location !== undefined;
   if (!moves || request.redirect === 'manual') return toResponse(harness, response, request, redirects);
   if (request.redirect === 'error') throw failed(new Error('unexpected redirect'));
-  if (redirects >= most) throw failed(new Error('redirect count exceeded'));
+  if (redirects >= max) throw failed(new Error('redirect count exceeded'));
   return await send(
     harness,
     redirected(request, response.status, new URL(location, url)),

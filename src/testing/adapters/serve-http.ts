@@ -18,16 +18,15 @@ export interface Line {
   readonly lingerMs: number;
 }
 
-const mostHeadBytes = 1024 * 1024 + 4096;
+const maxHeadBytes = 1024 * 1024 + 4096;
 /** One byte more than the server accepts, so that it can detect and reject an oversized request. */
-const mostBodyBytes = 32 * 1024 * 1024 + 1;
+const maxBodyBytes = 32 * 1024 * 1024 + 1;
 /** The server has no limit for snapshots. Here they must fit into memory. */
-const mostSnapshotBytes = 1024 * 1024 * 1024;
+const maxSnapshotBytes = 1024 * 1024 * 1024;
 
 const limits: RequestLimits = {
-  headBytes: mostHeadBytes,
-  bodyBytes: target =>
-    target.startsWith('/v1/sys/storage/raft/snapshot') ? mostSnapshotBytes : mostBodyBytes,
+  headBytes: maxHeadBytes,
+  bodyBytes: target => (target.startsWith('/v1/sys/storage/raft/snapshot') ? maxSnapshotBytes : maxBodyBytes),
 };
 
 /** Serves a node at one end of a connection. */

@@ -24,10 +24,10 @@ export interface ServerTls {
  * certificate and key match.
  */
 export function serverTls(given: true | TlsFiles, names: readonly string[] = localNames): ServerTls {
-  const made = given === true ? makeCertificate(names) : undefined;
+  const generated = given === true ? makeCertificate(names) : undefined;
   const files = given === true ? undefined : given;
-  const cert = made?.certPem ?? readPem('tls.cert', files?.cert);
-  const key = made?.keyPem ?? readPem('tls.key', files?.key);
+  const cert = generated?.certPem ?? readPem('tls.cert', files?.cert);
+  const key = generated?.keyPem ?? readPem('tls.key', files?.key);
   const clientCa = files?.clientCa === undefined ? undefined : readPem('tls.clientCa', files.clientCa);
   const options: TlsOptions = {
     cert,
@@ -49,7 +49,7 @@ export function serverTls(given: true | TlsFiles, names: readonly string[] = loc
       : 'certificate or key is not readable PEM';
     throw new InvalidInputError('tls', problem, { cause: error });
   }
-  return { options, caPem: made?.caPem };
+  return { options, caPem: generated?.caPem };
 }
 
 export const localNames: readonly string[] = ['localhost', '127.0.0.1', '::1'];

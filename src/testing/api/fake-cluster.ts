@@ -91,11 +91,11 @@ export class FakeCluster<F extends FakeFlavor = Flavor> extends Fake<F> {
     const [first, ...others] = this.world.nodes;
     if (first === undefined || first.initialized)
       throw new InvalidInputError('initAndUnseal', 'the cluster is already initialized');
-    const made = bringUp(first, others, { shares, threshold });
+    const initialized = bringUp(first, others, { shares, threshold });
     return {
-      keys: made.shares.map(toHex),
-      keysBase64: made.shares.map(toBase64),
-      rootToken: made.rootToken,
+      keys: initialized.shares.map(toHex),
+      keysBase64: initialized.shares.map(toBase64),
+      rootToken: initialized.rootToken,
     };
   }
 

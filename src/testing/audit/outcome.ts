@@ -42,7 +42,7 @@ export function outcomeOf(event: AuditEvent, facts: Facts): Outcome {
   if (error === 'invalid role or secret ID' || error === 'invalid username or password') {
     return { ...withResponse, error: 'invalid credentials', auth: 'nobody' };
   }
-  return { ...withResponse, error: errorBehind(error, request) };
+  return { ...withResponse, error: underlyingError(error, request) };
 }
 
 /**
@@ -68,7 +68,7 @@ export function existenceChecked({ operation, token, mount }: LogicalRequest): b
 const silent =
   /^(missing data fields|missing secret_id|missing role_id|unknown audit backend |Could not find header)/;
 
-function errorBehind(text: string, { token }: LogicalRequest): string | undefined {
+function underlyingError(text: string, { token }: LogicalRequest): string | undefined {
   if (silent.test(text)) return undefined;
   if (text === 'bad token') return multiError('permission denied');
   if (text === 'enterprise-only feature') return multiError('unsupported path');

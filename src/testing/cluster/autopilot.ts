@@ -17,10 +17,10 @@ export function duePeerChange(
   const config = group.autopilot();
   let first: { atMs: number; run: () => void } | undefined;
   for (const peer of state.peers) {
-    const wish = wishFor(world, group, peer, config.server_stabilization_time * 1000);
-    if (wish === undefined) continue;
-    const atMs = nextRound(world, group, wish.fromMs);
-    if (first === undefined || atMs < first.atMs) first = { atMs, run: () => wish.run(atMs) };
+    const change = desiredChange(world, group, peer, config.server_stabilization_time * 1000);
+    if (change === undefined) continue;
+    const atMs = nextRound(world, group, change.fromMs);
+    if (first === undefined || atMs < first.atMs) first = { atMs, run: () => change.run(atMs) };
   }
   return first;
 }
@@ -32,7 +32,7 @@ function areHealthyVoters(peers: readonly Peer[]): boolean {
   return true;
 }
 
-function wishFor(
+function desiredChange(
   world: World,
   group: RaftGroup,
   peer: Peer,

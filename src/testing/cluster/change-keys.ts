@@ -12,7 +12,7 @@ import {
   type SealConfig,
 } from '../storage/barrier.ts';
 import type { Storage } from '../storage/storage.ts';
-import { absentMembers, leaveBehind } from './local-seal-records.ts';
+import { absentMembers, keepSealRecords } from './local-seal-records.ts';
 import { reloadNamespaceKeyring } from './namespace-keyrings.ts';
 import { namespaceKeys } from './namespace-seals.ts';
 import type { FakeNode } from './world.ts';
@@ -48,7 +48,7 @@ export function changeSharedKey(node: FakeNode, config: SealConfig, key: Uint8Ar
   const { group, state, world } = node;
   const keys = keysInUse(node);
   if (keys === undefined || group === undefined) return;
-  leaveBehind(world, group);
+  keepSealRecords(world, group);
   state.seal = { ...config, type: state.configured.seal.type };
   putSealConfig(keys.store, state.seal);
   if (node.unsealsItself) {

@@ -16,7 +16,7 @@ export interface Batch {
 }
 
 /** Beyond this number, old batches are merged. */
-const mostBatches = 512;
+const maxBatches = 512;
 
 /** Tokens and leases need several raft entries, and each entry makes standbys apply the previous one. */
 const inSeveralEntries = /(^|\/)sys\/(token|expire|wrapping)\//;
@@ -83,12 +83,12 @@ export class ChangeLog {
     const first = Math.min(...positions);
     const newest = this.newest;
     this.#batches = this.#batches.filter(batch => batch.write > first || batch === newest);
-    if (this.#batches.length > mostBatches) this.#merge(positions);
+    if (this.#batches.length > maxBatches) this.#merge(positions);
   }
 
   /** Merges old batches. The newest stay separate, because a standby may still stop at one of them. */
   #merge(positions: readonly number[]): void {
-    const recent = this.#batches.splice(-mostBatches / 2);
+    const recent = this.#batches.splice(-maxBatches / 2);
     const merged: Batch[] = [];
     for (const batch of this.#batches) {
       const last = merged.at(-1);

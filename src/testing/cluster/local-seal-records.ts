@@ -4,7 +4,7 @@ import type { RaftGroup } from './raft-group.ts';
 import type { FakeNode, World } from './world.ts';
 
 /** Call it before a cluster's keys change, because unreachable members keep the current keys on their disks. */
-export function leaveBehind(world: World, group: RaftGroup): void {
+export function keepSealRecords(world: World, group: RaftGroup): void {
   for (const { state } of absentMembers(world, group)) {
     state.oldRecords ??= Object.fromEntries(
       Object.values(records).map(name => [name, group.store.get(name)]),

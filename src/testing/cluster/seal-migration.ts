@@ -1,6 +1,6 @@
 import { putRecoveryKey, putRootKey, putSealConfig, sealConfig, sealType } from '../storage/barrier.ts';
 import { kmsKey } from './kms.ts';
-import { leaveBehind, ownDisk } from './local-seal-records.ts';
+import { keepSealRecords, ownDisk } from './local-seal-records.ts';
 import type { FakeNode } from './world.ts';
 
 /** Whether a server starts: data of an auto-unseal needs that seal in the configuration, enabled or disabled. */
@@ -35,7 +35,7 @@ export function migrateKeys(node: FakeNode): void {
   const { seal } = state.configured;
   const serviceKey = kmsKey(seal);
   if (hasOtherSeal(node)) {
-    leaveBehind(world, group);
+    keepSealRecords(world, group);
     putSealConfig(group.store, { ...config, type: seal.type });
     putRootKey(group.store, serviceKey ?? sharedKey, state.rootKey, world.random);
     if (serviceKey) putRecoveryKey(group.store, serviceKey, sharedKey, world.random);

@@ -32,9 +32,9 @@ export function writeSealRecords(
         ...(!openbao && { stored_shares, name: '' }),
       }),
     );
-  const made = new Map<string, Uint8Array>();
-  made.set(records.config, config(type, type === 'shamir' ? scheme : { shares: 1, threshold: 1 }, 1));
-  if (type !== 'shamir') made.set(recoveryConfig, config('shamir', scheme, 0));
+  const written = new Map<string, Uint8Array>();
+  written.set(records.config, config(type, type === 'shamir' ? scheme : { shares: 1, threshold: 1 }, 1));
+  if (type !== 'shamir') written.set(recoveryConfig, config('shamir', scheme, 0));
   for (const name of blobs) {
     const sealed = store.get<string>(name);
     const byKms = type !== 'shamir' || name === records.recoveryKey;
@@ -42,9 +42,9 @@ export function writeSealRecords(
     const bytes = name === records.rootKey ? rootKeyAsJson(fromBase64(sealed), nodes) : fromBase64(sealed);
     // Vault puts the name of a transit seal before the key version. The recovery key outlives its seal, and must not change.
     const keyId = !openbao && type === 'transit' && name === records.rootKey ? 'transit/v1' : 'v1';
-    made.set(name, writeBlob(bytes, { keyId: byKms ? keyId : '' }));
+    written.set(name, writeBlob(bytes, { keyId: byKms ? keyId : '' }));
   }
-  return made;
+  return written;
 }
 
 /** A storage that came from a snapshot of an earlier release has the bare root key, with nonce and tag. */

@@ -3,7 +3,7 @@ import { appliedWrite } from './applied-write.ts';
 import { duePeerChange } from './autopilot.ts';
 import { elect, startActive } from './election.ts';
 import { tryRetryJoin } from './join.ts';
-import { absentMembers, leaveBehind } from './local-seal-records.ts';
+import { absentMembers, keepSealRecords } from './local-seal-records.ts';
 import { keepNamespaceKeyrings } from './namespace-keyrings.ts';
 import { shareNamespaceKeys } from './namespace-seals.ts';
 import type { GroupState, RaftGroup } from './raft-group.ts';
@@ -34,7 +34,7 @@ export function settle(world: World): void {
   if (!isQuiet) noteDisks(world);
   let next = earliest(world, isQuiet ? [] : world.nodes);
   for (; next !== undefined && next.atMs <= now; next = earliest(world, world.nodes)) next.run();
-  tendActiveNodes(world);
+  runActiveNodeTasks(world);
   if (world.nodes.length > 1) for (const group of world.groups) closeChanges(world, group);
 }
 
@@ -47,7 +47,7 @@ function areSettled(nodes: readonly FakeNode[]): boolean {
   return true;
 }
 
-function tendActiveNodes(world: World): void {
+function runActiveNodeTasks(world: World): void {
   let groupsLeft = world.groups.length;
   for (const node of world.nodes) {
     if (!node.isActive) continue;
@@ -148,7 +148,7 @@ function applyRestore(world: World, group: RaftGroup): void {
   group.state.restore = undefined;
   if (restore === undefined || group.state.activeId === undefined || restore.term !== group.state.term)
     return;
-  leaveBehind(world, group);
+  keepSealRecords(world, group);
   const members = world.nodes.filter(
     node => node.group === group && !node.state.sealed && !node.state.oldRecords,
   );

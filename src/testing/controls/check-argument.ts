@@ -42,11 +42,11 @@ function shown(value: unknown): string {
   return typeof value === 'function' ? 'a function' : Array.isArray(value) ? 'an array' : 'this object';
 }
 
-export function wholeNumber(least: number, most: number = Number.MAX_SAFE_INTEGER): Rule {
-  const bound = most === Number.MAX_SAFE_INTEGER ? `of ${least} or more` : `from ${least} to ${most}`;
+export function wholeNumber(least: number, max: number = Number.MAX_SAFE_INTEGER): Rule {
+  const bound = max === Number.MAX_SAFE_INTEGER ? `of ${least} or more` : `from ${least} to ${max}`;
   return {
     must: `a whole number ${bound}`,
-    accepts: value => Number.isInteger(value) && (value as number) >= least && (value as number) <= most,
+    accepts: value => Number.isInteger(value) && (value as number) >= least && (value as number) <= max,
   };
 }
 

@@ -64,7 +64,7 @@ export class Faults {
   #auditFaults: readonly AuditFault[] = [];
   #storageFaults: readonly StorageFault[] = [];
   #rateFaults: readonly (SetFault & RateFault)[] = [];
-  #made = 0;
+  #lastId = 0;
   readonly #random: Random;
   readonly #clock: FakeClock;
   readonly #servers: FaultyServers;
@@ -94,9 +94,9 @@ export class Faults {
       const fault = this.#make(removed => {
         this.#requestFaults = this.#requestFaults.filter(one => one !== removed);
       });
-      const made = Object.assign(fault, { match, effect });
-      this.#requestFaults = [...this.#requestFaults, made];
-      return made;
+      const registered = Object.assign(fault, { match, effect });
+      this.#requestFaults = [...this.#requestFaults, registered];
+      return registered;
     });
   }
 
@@ -114,9 +114,9 @@ export class Faults {
     const fault = this.#make(removed => {
       this.#auditFaults = this.#auditFaults.filter(one => one !== removed);
     });
-    const made = Object.assign(fault, { device: device === 'all' ? device : withSlash(device), phase });
-    this.#auditFaults = [...this.#auditFaults, made];
-    return made;
+    const registered = Object.assign(fault, { device: device === 'all' ? device : withSlash(device), phase });
+    this.#auditFaults = [...this.#auditFaults, registered];
+    return registered;
   }
 
   /**
@@ -165,9 +165,9 @@ export class Faults {
     const fault = this.#make(removed => {
       this.#storageFaults = this.#storageFaults.filter(one => one !== removed);
     });
-    const made = Object.assign(fault, { mode, node, ms: stepMs(by) });
-    this.#storageFaults = [...this.#storageFaults, made];
-    return made;
+    const registered = Object.assign(fault, { mode, node, ms: stepMs(by) });
+    this.#storageFaults = [...this.#storageFaults, registered];
+    return registered;
   }
 
   /**
@@ -181,9 +181,9 @@ export class Faults {
     const fault = this.#make(removed => {
       this.#rateFaults = this.#rateFaults.filter(one => one !== removed);
     });
-    const made = Object.assign(fault, { id: ++this.#made, perSecond });
-    this.#rateFaults = [...this.#rateFaults, made];
-    return made;
+    const registered = Object.assign(fault, { id: ++this.#lastId, perSecond });
+    this.#rateFaults = [...this.#rateFaults, registered];
+    return registered;
   }
 
   /** Removes every fault, and turns off `buggify`. */

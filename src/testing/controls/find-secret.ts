@@ -2,7 +2,7 @@
 type Bytes = string;
 
 /** How many nested encodings are decoded. */
-const mostLayers = 8;
+const maxLayers = 8;
 
 /** Returns a function that checks whether a text contains the secret, in plain or encoded form. */
 export function secretFinder(secret: string): (text: string) => boolean {
@@ -12,7 +12,7 @@ export function secretFinder(secret: string): (text: string) => boolean {
     // Header values already have one character for each byte.
     const seen = new Set([text, utf8(text)]);
     let layer = [...seen];
-    for (let depth = 0; depth <= mostLayers; depth++) {
+    for (let depth = 0; depth <= maxLayers; depth++) {
       if (layer.some(bytes => spellings.some(spelling => bytes.includes(spelling)))) return true;
       layer = layer
         .flatMap(bytes => decodings(bytes, shortest))

@@ -19,9 +19,9 @@ export function seededRandom(seed: number | string): Random {
     return pool[at++] as number;
   };
   const bytes = (length: number): Uint8Array => {
-    const made = new Uint8Array(length);
-    for (let index = 0; index < length; index++) made[index] = byte();
-    return made;
+    const output = new Uint8Array(length);
+    for (let index = 0; index < length; index++) output[index] = byte();
+    return output;
   };
   const int = (below: number): number => {
     if (below <= 1) return 0;

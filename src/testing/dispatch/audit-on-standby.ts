@@ -41,11 +41,11 @@ function needsNoToken({ request, decision }: AuditEvent): boolean {
 }
 
 /** Paths that only the active node can serve, although they do not write to the fake's storage. */
-const ofTheActive = /^sys\/(ha-status|storage\/|internal\/counters|generate-root)/;
+const activeOnlyPaths = /^sys\/(ha-status|storage\/|internal\/counters|generate-root)/;
 
 function needsActive(last: AuditEvent | undefined, hasStored: boolean): boolean {
   if (last === undefined || last.error !== undefined) return false;
-  return hasStored || last.answer?.login !== undefined || ofTheActive.test(last.request.path);
+  return hasStored || last.answer?.login !== undefined || activeOnlyPaths.test(last.request.path);
 }
 
 /** The standby's request IDs come from a separate random stream, so that they do not shift the seeded IDs. */

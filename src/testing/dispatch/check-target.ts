@@ -1,7 +1,7 @@
 import type { FakeNode } from '../cluster/world.ts';
 import { isHelpRequest } from '../server/read-request.ts';
 import type { WireRequest, WireResponse } from '../wire/message.ts';
-import { checkBody, mostBodyBytes } from '../wire/parse-body.ts';
+import { checkBody, maxBodyBytes } from '../wire/parse-body.ts';
 import { errorReply, errorsReply } from '../wire/reply.ts';
 import { ErrorResponse } from '../wire/server-error.ts';
 import { helpOutside, movedReply, outsideReply } from './outside-api.ts';
@@ -41,7 +41,7 @@ export function checkTarget(wire: WireRequest, { facts, world: { ui } }: FakeNod
       ? helpOutside(path, facts.openbao)
       : outsideReply(method, path, { openbao: facts.openbao, ui, query });
   }
-  if (facts.openbao && !isSnapshot && body.length > mostBodyBytes) return tooLargeReply();
+  if (facts.openbao && !isSnapshot && body.length > maxBodyBytes) return tooLargeReply();
   if (folders.has(path) && !help) return movedReply(method, `${path}/`);
   return path.slice(4);
 }

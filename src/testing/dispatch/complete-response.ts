@@ -7,7 +7,7 @@ import type { LogicalExchange } from './logical-exchange.ts';
 import { envelope, isEmptyList } from './write-response.ts';
 
 /** Issues the token of a login and the lease of a secret, which the endpoint only describes. */
-export function issueWhatWasGranted(exchange: LogicalExchange, response: LogicalResponse): LogicalResponse {
+export function issueTokenAndLease(exchange: LogicalExchange, response: LogicalResponse): LogicalResponse {
   const { core, input, request } = exchange;
   const granted = response.login ? login(core, request, response, response.login) : response;
   if (!granted.lease) return granted;

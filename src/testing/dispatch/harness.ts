@@ -100,7 +100,7 @@ export class Harness implements World {
   /** The delay that a slow disk adds to the current response. */
   #slowMs = 0;
   /** The request that is being served. Seeding has none. */
-  #present: ServedRequest | undefined;
+  #current: ServedRequest | undefined;
 
   constructor(options: HarnessOptions) {
     const facts = factsOf(options.flavor);
@@ -190,7 +190,7 @@ export class Harness implements World {
   }
 
   onAllowed(access: NeededAccess): void {
-    if (this.#present) noteAccess(this.#present, access);
+    if (this.#current) noteAccess(this.#current, access);
   }
 
   slow(byMs: number): void {
@@ -235,19 +235,19 @@ export class Harness implements World {
     served: Served,
     signal: AbortSignal | undefined,
   ): Promise<Exchanged> {
-    const leave = new RequestSignal(this.life, signal);
+    const requestSignal = new RequestSignal(this.life, signal);
     try {
       let { outcome, lateMs } = served;
       while (outcome.kind === 'wait') {
-        await (outcome.ready ?? this.clock.nextChange(outcome.untilMs, leave.signal));
+        await (outcome.ready ?? this.clock.nextChange(outcome.untilMs, requestSignal.signal));
         const resumed = outcome.resume?.();
         if (resumed) outcome = resumed;
         else ({ outcome, lateMs } = this.#serve({ node, wire, request, strike }));
       }
-      if (lateMs > 0) await this.clock.sleep(this.clock.now() + lateMs, leave.signal);
+      if (lateMs > 0) await this.clock.sleep(this.clock.now() + lateMs, requestSignal.signal);
       return finished(request, strike, outcome);
     } finally {
-      leave.stop();
+      requestSignal.stop();
     }
   }
 
@@ -258,7 +258,7 @@ export class Harness implements World {
   }
 
   #outcomeOf(node: FakeNode, wire: WireRequest, request: ServedRequest): WireOutcome {
-    this.#present = request;
+    this.#current = request;
     try {
       return serveRequest(node, wire);
     } catch (error) {
@@ -268,7 +268,7 @@ export class Harness implements World {
       if (this.#unsupported === 'throw') throw error.toError();
       return { kind: 'response', response: jsonReply(501, { errors: [error.toError().message] }) };
     } finally {
-      this.#present = undefined;
+      this.#current = undefined;
     }
   }
 }

@@ -120,11 +120,11 @@ function take(node: FakeNode, rule: QuotaRule, address: string): Taken {
   if (known?.blockedMs !== undefined && nowMs - known.blockedMs < blockMs) {
     return { allowed: false, headers: [['Retry-After', seconds(known.blockedMs + blockMs - nowMs)]] };
   }
-  const most = Math.ceil(rule.rate);
+  const max = Math.ceil(rule.rate);
   const lengthMs = rule.interval * 1000;
   const startMs = known?.startMs ?? nowMs;
   const tick = Math.floor((nowMs - startMs) / lengthMs);
-  const left = known !== undefined && known.tick === tick ? known.left : most;
+  const left = known !== undefined && known.tick === tick ? known.left : max;
   const allowed = left > 0;
   const blocks = !allowed && blockMs > 0;
   state.rateWindows[key] = {
@@ -138,7 +138,7 @@ function take(node: FakeNode, rule: QuotaRule, address: string): Taken {
     allowed,
     headers: [
       ...(allowed ? [] : [['Retry-After', blocks ? seconds(blockMs) : reset] as const]),
-      ['X-Ratelimit-Limit', String(most)],
+      ['X-Ratelimit-Limit', String(max)],
       ['X-Ratelimit-Remaining', String(Math.max(0, left - 1))],
       ['X-Ratelimit-Reset', reset],
     ],

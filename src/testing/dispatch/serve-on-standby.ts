@@ -39,7 +39,7 @@ export function serveOnStandby(
   }
   const own = serveLocally(node, wire, path, serve);
   if (typeof own === 'object') return withLimit(own, ownLimit);
-  if (readsOwnCopy && ofTheNode.test(path) && wire.method === 'GET')
+  if (readsOwnCopy && nodeStatusPaths.test(path) && wire.method === 'GET')
     return errorsReply(400, 'cannot forward local-only request');
   const wants307 = requestsRedirect(node, wire, path);
   if (known === undefined) {
@@ -70,10 +70,10 @@ function serveLocally(
   path: string,
   serve: ServeLogical,
 ): WireResponse | 'attempted' | undefined {
-  const isOwnMatter = hasStandbyReads(node.world) && ownMatter.test(path);
-  if (!isOwnMatter && !readsHere(node, wire, path) && !validatesOnStandby(node, wire, path)) return undefined;
+  const isNodeLocal = hasStandbyReads(node.world) && nodeLocalPaths.test(path);
+  if (!isNodeLocal && !readsHere(node, wire, path) && !validatesOnStandby(node, wire, path)) return undefined;
   try {
-    return serve(node, isOwnMatter ? node.core : node.copy, wire, path);
+    return serve(node, isNodeLocal ? node.core : node.copy, wire, path);
   } catch (error) {
     if (error instanceof ForwardToActive) return 'attempted';
     throw error;
@@ -114,15 +114,15 @@ function readsHere(node: FakeNode, wire: WireRequest, path: string): boolean {
 }
 
 /** A key rotation and log levels belong to the node where they were started. */
-const ownMatter = /^sys\/(rotate\/(root|recovery)\/(init|update|verify)|loggers(\/.*)?)$/;
+const nodeLocalPaths = /^sys\/(rotate\/(root|recovery)\/(init|update|verify)|loggers(\/.*)?)$/;
 
 /** Paths on which each node reports about itself. OpenBao's standbys serve them, and Vault's redirect. */
-const ofTheNode = /^sys\/(host-info|metrics|monitor|in-flight-req|config\/state\/sanitized|pprof\/.*)$/;
+const nodeStatusPaths = /^sys\/(host-info|metrics|monitor|in-flight-req|config\/state\/sanitized|pprof\/.*)$/;
 
 const activeOnly = /^sys\/(ha-status|leases|storage\/raft\/autopilot\/state|internal\/counters)/;
 
 /** Whether only the active node serves this path, and standbys redirect instead of forwarding. */
 function neverForwarded(path: string, world: World): boolean {
   if (/^sys\/storage\/raft\/snapshot(-force)?$/.test(path)) return true;
-  return !world.facts.openbao && ofTheNode.test(path);
+  return !world.facts.openbao && nodeStatusPaths.test(path);
 }

@@ -21,7 +21,7 @@ import { UnsupportedByFake } from '../wire/unsupported.ts';
 import { type Audited, auditExchange } from './audit-exchange.ts';
 import { checkAccess } from './check-access.ts';
 import { checkTarget } from './check-target.ts';
-import { issueWhatWasGranted, withoutEmptyKeys, wrap } from './complete-response.ts';
+import { issueTokenAndLease, withoutEmptyKeys, wrap } from './complete-response.ts';
 import { wantedIndex } from './consistency-headers.ts';
 import { onFaultyStorage } from './faulty-storage.ts';
 import { helpHit } from './help/path-help.ts';
@@ -196,7 +196,7 @@ function responseOf(exchange: LogicalExchange): LogicalResponse | undefined {
 
     // 17. A login gets its token, a secret gets its lease, and the response is wrapped if the client requested
     // that.
-    if (response?.login || response?.lease) response = issueWhatWasGranted(exchange, response);
+    if (response?.login || response?.lease) response = issueTokenAndLease(exchange, response);
     const shouldWrap =
       input.wrapTtl > 0 && response !== undefined && !isEmpty(response) && !response.wrapInfo;
     const wrapInfo = shouldWrap ? wrap(exchange, response as LogicalResponse) : response?.wrapInfo;

@@ -17,12 +17,12 @@ export function validatesOnStandby(node: FakeNode, wire: WireRequest, path: stri
   if (wire.headers['x-vault-wrap-ttl'] !== undefined) return false;
   const { copy } = node;
   const target = namespaceTarget(copy, wire, path);
-  if (target === undefined || !ofTheStorage.test(target.path)) return false;
+  if (target === undefined || !storagePaths.test(target.path)) return false;
   const token = copy.tokens.find(clientToken(wire.headers));
   if (token) return token.num_uses === 0;
   return copy.of(target.namespace).endpointAt(target.path, 'update')?.unauthenticated === true;
 }
 
 /** The rest of `sys/` is about the servers, not about their data. */
-const ofTheStorage =
+const storagePaths =
   /^(?!sys\/)|^sys\/(mounts|auth|policy|policies|remount|capabilities|capabilities-self)(\/|$)/;

@@ -19,7 +19,7 @@ import type { Fields, FieldType } from './fields.ts';
 
 /** Converts a request's parameters to the types of the endpoint's fields. Throws an `ErrorResponse`. */
 export function convertFields(fields: Fields, data: JsonObject, freeForm: boolean, facts: Facts): JsonObject {
-  const made = anyNames<Json>();
+  const converted = anyNames<Json>();
   for (const name of Object.keys(data)) {
     const value = data[name];
     const type = Object.hasOwn(fields, name) ? fields[name] : undefined;
@@ -28,9 +28,9 @@ export function convertFields(fields: Fields, data: JsonObject, freeForm: boolea
     if (result instanceof DecodeFailure) {
       throw errorResponse(`error converting input for field "${name}": ${result.text}`);
     }
-    if (result !== undefined) made[name] = result;
+    if (result !== undefined) converted[name] = result;
   }
-  return made;
+  return converted;
 }
 
 /** The sorted names of the parameters that are not fields. The response warns about them. */
@@ -114,7 +114,7 @@ function toCommaTexts(value: Json): readonly string[] | DecodeFailure {
 function toPairs(value: Json, name: string, facts: Facts): JsonObject | DecodeFailure {
   const decoder = frameDecoder(facts);
   const map = toMap(value, '', decoder);
-  const made = anyNames<string>();
+  const converted = anyNames<string>();
   if (!(map instanceof DecodeFailure)) {
     const texts = Object.entries(map).map(
       ([key, member]) => [key, toText(member ?? null, '', decoder)] as const,
@@ -133,9 +133,9 @@ function toPairs(value: Json, name: string, facts: Facts): JsonObject | DecodeFa
           : `invalid key pair ${JSON.stringify(pair)}`,
       );
     }
-    made[pair.slice(0, at)] = pair.slice(at + 1);
+    converted[pair.slice(0, at)] = pair.slice(at + 1);
   }
-  return made;
+  return converted;
 }
 
 function toTime(value: Json): string | DecodeFailure {

@@ -25,9 +25,9 @@ export function endpoints<const T extends Record<string, Fields>>(
     readonly [R in keyof T]: EndpointSpec<R, T[R]>;
   },
 ): { readonly [R in keyof T]: Endpoint } {
-  const made: Record<string, Endpoint> = {};
+  const routes: Record<string, Endpoint> = {};
   for (const [route, spec] of Object.entries(table) as [string, EndpointSpec<string, Fields>][]) {
-    made[route] = {
+    routes[route] = {
       fields: spec.fields,
       unauthenticated: spec.unauthenticated ?? false,
       sudo: spec.sudo ?? false,
@@ -38,5 +38,5 @@ export function endpoints<const T extends Record<string, Fields>>(
       run: spec.run.bind(spec) as Endpoint['run'],
     };
   }
-  return made as { readonly [R in keyof T]: Endpoint };
+  return routes as { readonly [R in keyof T]: Endpoint };
 }

@@ -6,18 +6,18 @@ import { base64UrlOf, inverse, toBigInt } from './big-integers.ts';
 const exponent = 65537n;
 
 /** Generated keys are cached, because nothing else in the fake takes as long. */
-const made = new Map<string, string>();
+const cache = new Map<string, string>();
 const kept = 256;
 
 /** A new RSA key as PKCS #1 PEM. The same seed gives the same key. */
 export function newRsaKey(bits: number, random: Random): string {
   const seed = random.hex(64);
   const name = `${bits} ${seed}`;
-  const known = made.get(name);
+  const known = cache.get(name);
   if (known !== undefined) return known;
   const pem = makeKey(bits, seededRandom(name));
-  if (made.size >= kept) made.delete(made.keys().next().value as string);
-  made.set(name, pem);
+  if (cache.size >= kept) cache.delete(cache.keys().next().value as string);
+  cache.set(name, pem);
   return pem;
 }
 

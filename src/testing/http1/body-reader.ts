@@ -13,19 +13,19 @@ export interface BodyReader {
 
 const lineFeed = 0x0a;
 const carriageReturn = 0x0d;
-const mostLine = 4096;
-const mostTrailer = 4096;
+const maxLineBytes = 4096;
+const maxTrailerBytes = 4096;
 /** How many bytes of chunk headers a body may have. */
-const mostOverhead = 16 * 1024;
+const maxOverhead = 16 * 1024;
 
-/** Takes at most `most` bytes. The rest stays in the queue, and the connection is not used again. */
+/** Takes at most `max` bytes. The rest stays in the queue, and the connection is not used again. */
 export class LengthBody implements BodyReader {
   readonly bytes: ByteQueue = new ByteQueue();
   readonly endedEarly = 'unexpected EOF';
   readonly #wanted: number;
 
-  constructor(wanted: number, most: number) {
-    this.#wanted = Math.min(wanted, most);
+  constructor(wanted: number, max: number) {
+    this.#wanted = Math.min(wanted, max);
   }
 
   read(queue: ByteQueue): boolean {
@@ -42,8 +42,8 @@ export class ChunkedBody implements BodyReader {
   #left = 0;
   #overhead = 0;
 
-  constructor(most: number) {
-    this.#most = most;
+  constructor(max: number) {
+    this.#most = max;
   }
 
   get endedEarly(): string {
@@ -80,7 +80,7 @@ export class ChunkedBody implements BodyReader {
 
   #readSize(queue: ByteQueue): boolean {
     const end = queue.indexOf(lineFeed, 0);
-    if (end === -1 ? queue.length >= mostLine : end >= mostLine - 1)
+    if (end === -1 ? queue.length >= maxLineBytes : end >= maxLineBytes - 1)
       throw new BrokenBody('header line too long');
     if (end === -1) return false;
     if (end === 0 || queue.byteAt(end - 1) !== carriageReturn)
@@ -88,7 +88,7 @@ export class ChunkedBody implements BodyReader {
     const line = queue.take(end + 1).toString('latin1', 0, end - 1);
     const size = parseSize(line);
     this.#overhead = Math.max(0, this.#overhead + line.length + 2 - 16 - 2 * size);
-    if (this.#overhead > mostOverhead) throw new BrokenBody('chunked encoding contains too much non-data');
+    if (this.#overhead > maxOverhead) throw new BrokenBody('chunked encoding contains too much non-data');
     this.#left = size;
     this.#state = size === 0 ? 'trailer' : 'data';
     return true;
@@ -114,7 +114,7 @@ function readTrailer(queue: ByteQueue): boolean {
   }
   const end = endOfLines(queue);
   if (end === -1) {
-    if (queue.length < mostTrailer) return false;
+    if (queue.length < maxTrailerBytes) return false;
     throw new BrokenBody('http: suspiciously long trailer after chunked body');
   }
   for (const line of queue.take(end).toString('latin1').split(/\r?\n/)) {
@@ -127,7 +127,7 @@ function readTrailer(queue: ByteQueue): boolean {
 function endOfLines(queue: ByteQueue): number {
   for (
     let at = queue.indexOf(lineFeed, 0);
-    at !== -1 && at < mostTrailer;
+    at !== -1 && at < maxTrailerBytes;
     at = queue.indexOf(lineFeed, at + 1)
   ) {
     if (queue.byteAt(at + 1) === carriageReturn && queue.byteAt(at + 2) === lineFeed) return at + 3;

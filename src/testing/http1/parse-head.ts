@@ -21,7 +21,7 @@ const token = /^[!#$%&'*+\-.^_`|~0-9A-Za-z]+$/;
 const tokenOrSpace = /^[!#$%&'*+\-.^_`|~0-9A-Za-z ]+$/;
 const invalidInValue = /[\x00-\x08\x0a-\x1f\x7f]/;
 const host = /^[A-Za-z0-9!$%&'()*+,\-.:;=[\]_~]*$/;
-const mostLength = 2n ** 63n;
+const maxLength = 2n ** 63n;
 /** Headers that Go reads with `Header.Get`: only the first one counts. */
 const firstOnly = /^(?:x-vault-.*|authorization|content-type)$/;
 
@@ -183,7 +183,7 @@ function bodyOf(
   if (length === undefined) return { kind: 'none' };
   if (!/^\d+$/.test(length) || length.length > 400 || lengths.some(other => other !== length))
     throw malformed;
-  if (BigInt(length) >= mostLength) throw malformed;
+  if (BigInt(length) >= maxLength) throw malformed;
   return length === '0' ? { kind: 'none' } : { kind: 'length', length: Number(length) };
 }
 

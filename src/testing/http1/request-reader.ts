@@ -31,7 +31,7 @@ const lineFeed = 0x0a;
 const carriageReturn = 0x0d;
 const noBody = new Uint8Array();
 /** The size limit of a request head that is cached. */
-const mostKept = 2048;
+const maxCachedBytes = 2048;
 
 /** Parses consecutive requests from bytes. It never throws, and stops after an invalid request. */
 export class RequestReader {
@@ -105,9 +105,9 @@ export class RequestReader {
     if (head.expect === 'something else') throw new HttpError(417);
     const { body } = head;
     if (body.kind === 'none') return request(head, noBody, true);
-    const most = this.#limits.bodyBytes(head.target);
+    const max = this.#limits.bodyBytes(head.target);
     this.#head = head;
-    this.#body = body.kind === 'length' ? new LengthBody(body.length, most) : new ChunkedBody(most);
+    this.#body = body.kind === 'length' ? new LengthBody(body.length, max) : new ChunkedBody(max);
     return head.expect === 'continue' ? { kind: 'continue' } : this.#readBody(head);
   }
 
@@ -115,7 +115,7 @@ export class RequestReader {
   #parse(bytes: Buffer): RequestHead {
     if (this.#last?.bytes.equals(bytes)) return this.#last.head;
     const head = parseHead(bytes);
-    if (bytes.length <= mostKept) this.#last = { bytes: Buffer.from(bytes), head };
+    if (bytes.length <= maxCachedBytes) this.#last = { bytes: Buffer.from(bytes), head };
     return head;
   }
 

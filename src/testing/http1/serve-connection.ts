@@ -181,10 +181,10 @@ class ServedConnection implements Connection {
     }
     this.#exchanging = true;
     outcome.then(
-      made => {
+      result => {
         this.#exchanging = false;
         if (this.#closing) return;
-        this.#send(request, made);
+        this.#send(request, result);
         if (!this.#responding) this.#pump();
       },
       error => {

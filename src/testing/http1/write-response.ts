@@ -22,7 +22,7 @@ const bodiless = new Set([204, 304]);
 /** How many bytes Go writes at once. */
 const chunkBytes = 32 * 1024;
 /** The size limit of a body that is copied into one buffer with its header. */
-const mostJoined = 4096;
+const maxJoinedBytes = 4096;
 const endOfChunks = Buffer.from('0\r\n\r\n');
 
 /** Writes a response as bytes. The header order is Go's: the handler's headers by name, then the server's own. */
@@ -49,7 +49,7 @@ export function writeResponse(
   }
   if (chunked && request.version === '1.1') head += 'Transfer-Encoding: chunked\r\n';
   head += '\r\n';
-  if (!headOnly && !chunked && onlyBodyBytes === undefined && body.length <= mostJoined) {
+  if (!headOnly && !chunked && onlyBodyBytes === undefined && body.length <= maxJoinedBytes) {
     return { bytes: [joined(head, body)], closes };
   }
   const start = Buffer.from(head);
@@ -67,10 +67,10 @@ export function writeResponse(
 /** Joins header and body for a single write. */
 function joined(head: string, body: Uint8Array): Buffer {
   const start = Buffer.byteLength(head);
-  const made = Buffer.allocUnsafe(start + body.length);
-  made.write(head);
-  made.set(body, start);
-  return made;
+  const buffer = Buffer.allocUnsafe(start + body.length);
+  buffer.write(head);
+  buffer.set(body, start);
+  return buffer;
 }
 
 /** The response to a request that was rejected before any handler ran. */

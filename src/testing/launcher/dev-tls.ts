@@ -25,17 +25,17 @@ export function makeDevTls(folder: string | undefined, names: readonly string[])
   ];
   const { caPem, certPem, keyPem } = makeCertificate([...new Set([...local, ...names])]);
   const caFile = join(place, 'vault-ca.pem');
-  const made = [
+  const generated = [
     [caFile, caPem],
     [join(place, 'vault-cert.pem'), certPem],
     [join(place, 'vault-key.pem'), keyPem],
   ] as const;
-  for (const [file, pem] of made) writeFileSync(file, pem, { mode: 0o600 });
+  for (const [file, pem] of generated) writeFileSync(file, pem, { mode: 0o600 });
   return {
     files: { cert: certPem, key: keyPem },
     caFile,
     remove() {
-      for (const [file] of made) rmSync(file, { force: true });
+      for (const [file] of generated) rmSync(file, { force: true });
       if (folder === undefined) rmSync(place, { recursive: true, force: true });
     },
   };

@@ -82,7 +82,7 @@ async function runOne(
       `${facts.openbao ? '\n' : ''}WARNING: storage configured to use "inmem" which should NOT be used in\nproduction\n\n`,
     );
   }
-  warnOfWhatIsNotThere(config, storage, log);
+  warnOfIgnoredSettings(config, storage, log);
   const fake = makeFake(options, facts, storage, io);
   followFake(fake, log, io);
   if (config.apiAddress === undefined) {
@@ -168,7 +168,7 @@ function makeFake(
   });
 }
 
-function warnOfWhatIsNotThere({ storage }: ServerConfig, type: string, log: ServerLog): void {
+function warnOfIgnoredSettings({ storage }: ServerConfig, type: string, log: ServerLog): void {
   if (!type.startsWith('inmem')) {
     log.line(
       'warn',

@@ -2,9 +2,9 @@ import type { Random } from '../controls/seeded-random.ts';
 import { DroppedConnection } from '../wire/dropped-connection.ts';
 import type { CharsetRule, PasswordPolicy } from './parse-password-policy.ts';
 
-const mostCharacters = 256;
+const maxCharacters = 256;
 /** A server tries for one second, which is some hundred thousand passwords. */
-const mostDraws = 2_000_000;
+const maxDraws = 2_000_000;
 
 /** Generates a password that satisfies the policy. Returns the server's error if it finds none. */
 export function generatePassword(
@@ -12,12 +12,12 @@ export function generatePassword(
   random: Random,
 ): { readonly password: string } | { readonly problem: string } {
   const charset = [...new Set(rules.flatMap(rule => rule.charset))].sort();
-  if (charset.length > mostCharacters)
+  if (charset.length > maxCharacters)
     return {
       problem: 'unable to generate random characters: charset is too long: limited to 255 characters',
     };
   const wanted = rules.filter(rule => rule.minChars > 0).map(rule => [new Set(rule.charset), rule] as const);
-  for (let draws = 0; draws < mostDraws; draws += length) {
+  for (let draws = 0; draws < maxDraws; draws += length) {
     const drawn = Array.from({ length }, () => charset[random.int(charset.length)] as string);
     if (wanted.every(([set, { minChars }]) => drawn.filter(rune => set.has(rune)).length >= minChars))
       return { password: drawn.join('') };

@@ -1,7 +1,7 @@
 import { invalidArgument } from './pgp-problem.ts';
 import { canEncrypt, keyIdOf, type PublicKey } from './public-key.ts';
 import type { Entity, Identity } from './read-entity.ts';
-import { isOver, keyFlags, type Signature } from './signature.ts';
+import { isOutsideValidity, keyFlags, type Signature } from './signature.ts';
 
 /** The key to encrypt to, and the cipher its owner prefers, by its OpenPGP number. */
 export interface EncryptionKey {
@@ -28,9 +28,9 @@ export function encryptionKeyOf(entity: Entity, nowMs: number): EncryptionKey {
 
 function isUsable(entity: Entity, { selfSignature, revocations }: Identity, nowSeconds: number): boolean {
   return (
-    !isKeyOver(entity.key, selfSignature, nowSeconds) &&
+    !isKeyExpired(entity.key, selfSignature, nowSeconds) &&
     !isRevoked(entity.revocations, nowSeconds) &&
-    !isOver(selfSignature, nowSeconds) &&
+    !isOutsideValidity(selfSignature, nowSeconds) &&
     !isRevoked(revocations, nowSeconds)
   );
 }
@@ -39,8 +39,8 @@ function choose({ key, subkeys }: Entity, own: Signature, nowSeconds: number): P
   const usable = subkeys.filter(
     subkey =>
       isForEncryption(subkey.key, subkey.binding) &&
-      !isKeyOver(subkey.key, subkey.binding, nowSeconds) &&
-      !isOver(subkey.binding, nowSeconds) &&
+      !isKeyExpired(subkey.key, subkey.binding, nowSeconds) &&
+      !isOutsideValidity(subkey.binding, nowSeconds) &&
       !isRevoked(subkey.revocations, nowSeconds),
   );
   const [first, ...others] = usable;
@@ -55,7 +55,7 @@ function isForEncryption(key: PublicKey, { flags = 0 }: Signature): boolean {
   return canEncrypt(key) && (flags & keyFlags.encryptCommunications) !== 0;
 }
 
-function isKeyOver(key: PublicKey, { keyLifeSeconds }: Signature, nowSeconds: number): boolean {
+function isKeyExpired(key: PublicKey, { keyLifeSeconds }: Signature, nowSeconds: number): boolean {
   const { createdSeconds } = key;
   return (
     createdSeconds > nowSeconds || (keyLifeSeconds !== 0 && nowSeconds > createdSeconds + keyLifeSeconds)
@@ -64,7 +64,7 @@ function isKeyOver(key: PublicKey, { keyLifeSeconds }: Signature, nowSeconds: nu
 
 /** A compromised key counts as revoked from the start. */
 function isRevoked(revocations: readonly Signature[], nowSeconds: number): boolean {
-  return revocations.some(each => each.revocationReason === 2 || !isOver(each, nowSeconds));
+  return revocations.some(each => each.revocationReason === 2 || !isOutsideValidity(each, nowSeconds));
 }
 
 /** The user id with the fewest revocations, then a primary one, then the newest. */

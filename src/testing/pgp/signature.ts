@@ -73,7 +73,7 @@ export function isIssuedBy({ issuerFingerprint, issuerKeyId }: Signature, key: P
 }
 
 /** Whether it has expired, or is from the future. */
-export function isOver({ createdSeconds, lifeSeconds }: Signature, nowSeconds: number): boolean {
+export function isOutsideValidity({ createdSeconds, lifeSeconds }: Signature, nowSeconds: number): boolean {
   return createdSeconds > nowSeconds || (lifeSeconds !== 0 && nowSeconds > createdSeconds + lifeSeconds);
 }
 

@@ -9,7 +9,7 @@ import { type FakeFlavor, vaultFlavors } from '../wire/flavor.ts';
 import type { JsonObject } from '../wire/json.ts';
 import { anyNames } from '../wire/null-prototype.ts';
 import { firstRule, mergeRule, type Rule, type Verdict } from './acl-rule.ts';
-import type { AclQuestion, Operation } from './decision.ts';
+import type { AclRequest, Operation } from './decision.ts';
 import { denialReason } from './denial-reason.ts';
 import type { Capability, Permissions } from './policy.ts';
 import { shownRule } from './rule-json.ts';
@@ -95,7 +95,7 @@ export class CompiledAcl {
   }
 
   /** Decides about one request. `sudo` is reported separately. */
-  decide(request: AclQuestion): Verdict {
+  decide(request: AclRequest): Verdict {
     if (request.operation === 'help') return helpVerdict;
     if (request.operation === 'header') return headVerdict;
     const rule = this.#ruleFor(request.path, request.operation);

@@ -5,7 +5,7 @@ import { errorResponse } from '../wire/server-error.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
 import { type AclBlock, CompiledAcl } from './acl.ts';
 import type { Verdict } from './acl-rule.ts';
-import type { Acl, AclQuestion, ParsedPolicy } from './decision.ts';
+import type { Acl, AclRequest, ParsedPolicy } from './decision.ts';
 import { PolicyError, parsePolicyText } from './parse-policy.ts';
 import type { PathBlock } from './policy.ts';
 import { fillTemplate, type TemplateSubject } from './templates.ts';
@@ -19,7 +19,7 @@ export interface PolicyFlags {
 /** The rules of one caller, with more detail than requests need. */
 export interface PolicyAcl extends Acl {
   /** The decision, and which rule of which policy made it. */
-  explain(question: AclQuestion): Verdict;
+  explain(request: AclRequest): Verdict;
   readonly root: boolean;
   /** The allowed paths and patterns, as the web interface gets them. */
   grants(): { readonly exact: JsonObject; readonly patterns: JsonObject };
@@ -100,9 +100,9 @@ export function buildAcl(
   return {
     root: false,
     grants: () => current().grants(),
-    decide: question => withoutApproval(current().decide(question), question),
+    decide: request => withoutApproval(current().decide(request), request),
     capabilities: path => current().capabilities(path),
-    explain: question => current().decide(question),
+    explain: request => current().decide(request),
     reachesBelow: mountPath => current().reachesBelow(mountPath),
   };
 }
@@ -126,7 +126,7 @@ const rootAcl: PolicyAcl = {
 };
 
 /** A control group would return a wrapping token for the result, which the fake does not support. */
-function withoutApproval(verdict: Verdict, { path }: AclQuestion): Verdict {
+function withoutApproval(verdict: Verdict, { path }: AclRequest): Verdict {
   if (verdict.needsApproval)
     throw new UnsupportedByFake(`a request on ${path} that a control group has to approve`);
   return verdict;

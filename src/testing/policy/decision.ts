@@ -29,12 +29,12 @@ export interface ParsedPolicy {
 
 /** The rules of one caller. They are built once for each set of policies, and kept until a policy changes. */
 export interface Acl {
-  decide(question: AclQuestion): Decision;
+  decide(request: AclRequest): Decision;
   /** Sorted, as in `sys/capabilities`: `["deny"]`, `["root"]`, `["read","update"]`. */
   capabilities(path: string): readonly string[];
 }
 
-export interface AclQuestion {
+export interface AclRequest {
   readonly operation: Operation;
   /** As in {@link LogicalRequest}. */
   readonly path: string;

@@ -1,7 +1,7 @@
 import type { FakeFlavor } from '../wire/flavor.ts';
 import type { JsonObject } from '../wire/json.ts';
 import type { Rule } from './acl-rule.ts';
-import type { AclQuestion, Operation } from './decision.ts';
+import type { AclRequest, Operation } from './decision.ts';
 import { checksListItems, parameterAllowed, parameterDenied } from './parameters.ts';
 import type { Capability } from './policy.ts';
 
@@ -12,7 +12,7 @@ const checksParameters: ReadonlySet<Operation> = new Set<Operation>(['read', 'up
 export function denialReason(
   rule: Rule,
   needed: Capability,
-  { operation, data, wrapTtl }: AclQuestion,
+  { operation, data, wrapTtl }: AclRequest,
   flavor: FakeFlavor,
 ): string | undefined {
   const where = rule.where;

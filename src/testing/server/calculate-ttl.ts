@@ -18,19 +18,19 @@ export interface TtlRequest {
 }
 
 /** The TTL of a token or lease, with the server's warnings if it is shorter than requested. */
-export function calculateTtl(question: TtlRequest): {
+export function calculateTtl(request: TtlRequest): {
   readonly ttl: number;
   readonly warnings: readonly string[];
 } {
-  const { increment = 0, explicitMaxTtl, maxSeconds } = question;
+  const { increment = 0, explicitMaxTtl, maxSeconds } = request;
   const warnings: string[] = [];
   let max = maxSeconds;
-  if (question.maxTtl > 0) max = Math.min(max, question.maxTtl);
+  if (request.maxTtl > 0) max = Math.min(max, request.maxTtl);
   if (explicitMaxTtl > 0) max = Math.min(max, explicitMaxTtl);
 
   let ttl: number;
-  if (question.period > 0) {
-    ttl = question.period;
+  if (request.period > 0) {
+    ttl = request.period;
     if (ttl > max) {
       warnings.push(
         `period of ${JSON.stringify(shortDuration(ttl))} exceeded the effective max_ttl of ${JSON.stringify(shortDuration(max))}; period value is capped accordingly`,
@@ -40,11 +40,11 @@ export function calculateTtl(question: TtlRequest): {
     if (explicitMaxTtl === 0) return { ttl, warnings };
     max = Math.min(explicitMaxTtl, maxSeconds);
   } else {
-    ttl = increment > 0 ? increment : question.ttl > 0 ? question.ttl : question.defaultSeconds;
+    ttl = increment > 0 ? increment : request.ttl > 0 ? request.ttl : request.defaultSeconds;
   }
 
-  const now = Math.round(question.nowMs / 1000);
-  const left = Math.round(question.startMs / 1000) + max - now;
+  const now = Math.round(request.nowMs / 1000);
+  const left = Math.round(request.startMs / 1000) + max - now;
   if (left <= 0) throw errorResponse('past the max TTL, cannot renew');
   if (ttl > left) {
     warnings.push(

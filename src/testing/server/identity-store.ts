@@ -68,9 +68,9 @@ export class IdentityStore implements Identity {
       createdMs: nowMs + momentMs,
       updatedMs: nowMs + momentMs,
     };
-    const made = { ...entity, aliases: [alias] };
-    putEntity(this.#store, made);
-    return made;
+    const created = { ...entity, aliases: [alias] };
+    putEntity(this.#store, created);
+    return created;
   }
 
   /** Makes the entity a member of exactly those external groups of the mount that the login named. */

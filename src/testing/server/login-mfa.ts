@@ -173,18 +173,18 @@ function problemOfCode(
   { code, key }: { readonly code: string; readonly key: Uint8Array },
 ): string | undefined {
   const { openbao } = core.facts;
-  const { period, skew, max_validation_attempts: most } = method;
+  const { period, skew, max_validation_attempts: max } = method;
   const now = core.now();
   const before = core.root.get(place) as unknown as Attempts | undefined;
   const isRecent = before !== undefined && now - before.lastMs < period * 1000;
   const count = (isRecent ? before.count : 0) + 1;
   const used = before?.used ?? [];
   const note = (attempts: Attempts): void => core.root.put(place, attempts as unknown as Json);
-  if (count > most) {
+  if (count > max) {
     // Vault stops counting attempts at this point.
     if (openbao) note({ count, lastMs: now, used });
     const again = `${period}${openbao ? '.000000002' : ''}s`;
-    return `maximum TOTP validation attempts ${count} exceeded the allowed attempts ${most}. Please try again in ${again} seconds`;
+    return `maximum TOTP validation attempts ${count} exceeded the allowed attempts ${max}. Please try again in ${again} seconds`;
   }
   const current = Math.floor(now / 1000 / period);
   const periods = Array.from({ length: 2 * skew + 1 }, (_, index) => current - skew + index);

@@ -96,10 +96,10 @@ export class MountTable implements Mounts {
   #running(mount: Mount): Mount {
     const version = pluginVersion(this.#facts, mount.class, mount.type);
     const { lacksPlugins, openbao } = this.#facts;
-    const made = mount.running_plugin_version;
-    if (made === version && !mount.dead) return mount;
+    const storedVersion = mount.running_plugin_version;
+    if (storedVersion === version && !mount.dead) return mount;
     if (!lacksPlugins.includes(mount.type)) return { ...mount, dead: false, running_plugin_version: version };
-    return { ...mount, dead: true, running_plugin_version: openbao ? '' : made };
+    return { ...mount, dead: true, running_plugin_version: openbao ? '' : storedVersion };
   }
 
   #table(): Map<string, Mount> {

@@ -46,13 +46,13 @@ export class PolicyStore implements Policies {
 
   static setUp(store: CoreStore, facts: Facts, nowMs: number): void {
     for (const [index, name] of (['default', 'response-wrapping'] as const).entries()) {
-      const made: StoredPolicy = {
+      const result: StoredPolicy = {
         text: builtinPolicy(name, facts),
         version: 1,
         cas_required: false,
         modified: goTime(nowMs + index / 8),
       };
-      store.put(prefix + name, made);
+      store.put(prefix + name, result);
     }
   }
 
@@ -96,10 +96,10 @@ export class PolicyStore implements Policies {
     const key = `${entry.entity_id} ${names.join(' ')}`;
     const known = this.#acls.get(key);
     if (known) return known;
-    const made = this.aclOf(names, entry.entity_id);
+    const result = this.aclOf(names, entry.entity_id);
     if (this.#acls.size > 1000) this.#acls.clear();
-    this.#acls.set(key, made);
-    return made;
+    this.#acls.set(key, result);
+    return result;
   }
 
   aclOf(names: readonly string[], entityId: string): PolicyAcl {

@@ -105,9 +105,9 @@ export class ServerCore implements Core {
     const known = top.#children.get(namespace.id);
     if (known) return known;
     const parts = { ...top.#parts, store: top.store.below(namespacePrefix(namespace)) };
-    const made = new ServerCore(parts, top, namespace);
-    top.#children.set(namespace.id, made);
-    return made;
+    const created = new ServerCore(parts, top, namespace);
+    top.#children.set(namespace.id, created);
+    return created;
   }
 
   /** Whether there are namespaces besides the root. */

@@ -83,25 +83,25 @@ export class TokenStore implements Tokens {
     const { store, facts, random, clock, realm } = this.#parts;
     const { mounts, store: its } = realm(spec.namespace);
     const salt = store.get<string>('core/token-salt') ?? '';
-    const { entry: made, warnings } = newToken(spec, {
+    const { entry: result, warnings } = newToken(spec, {
       facts,
       random,
       limits: mounts.ttls(spec.mount),
       salt,
       nowMs: clock.now(),
     });
-    if (made.type === 'batch') {
-      const text = batchToken(made, this.#key(), random, facts) + namespaceSuffix(spec.namespace);
-      const entry = { ...made, id: text };
+    if (result.type === 'batch') {
+      const text = batchToken(result, this.#key(), random, facts) + namespaceSuffix(spec.namespace);
+      const entry = { ...result, id: text };
       return { entry, auth: this.auth(entry), warnings };
     }
-    const { accessor, id, lease, parent } = made;
-    this.#put(made);
+    const { accessor, id, lease, parent } = result;
+    this.#put(result);
     store.put(byAccessor + accessor, id);
     if (parent !== '') store.put(`${byParent}${parent}/${id}`, true);
     if (lease) its.put(leases + lease.id, { token: id });
     if (lease?.expireMs) this.nextExpiryMs = Math.min(this.nextExpiryMs, lease.expireMs);
-    return { entry: made, auth: this.auth(made), warnings };
+    return { entry: result, auth: this.auth(result), warnings };
   }
 
   /** The `auth` object of a response about a token. */

@@ -125,11 +125,11 @@ export class Store implements CoreStore {
   #writable(name: string): Bucket {
     const found = this.#buckets.get(name);
     if (found?.epoch === this.#epoch) return found;
-    const made: Bucket = found
+    const bucket: Bucket = found
       ? { map: new Map(found.map), sorted: found.sorted, epoch: this.#epoch, version: found.version }
       : { map: new Map(), sorted: undefined, epoch: this.#epoch, version: 0 };
-    this.#buckets.set(name, made);
-    return made;
+    this.#buckets.set(name, bucket);
+    return bucket;
   }
 
   #sorted(prefix: string): readonly string[] {

@@ -23,10 +23,10 @@ const routes = endpoints({
   'GET /sys/policies/password/{+name}/generate': {
     fields: {},
     run({ core, params }) {
-      const made = generatePassword(parsed(core, stored(core, params.name)), core.random);
-      if ('problem' in made)
-        throw multiErrorResponse(`failed to generate password from policy: ${made.problem}`);
-      return { data: { password: made.password } };
+      const generated = generatePassword(parsed(core, stored(core, params.name)), core.random);
+      if ('problem' in generated)
+        throw multiErrorResponse(`failed to generate password from policy: ${generated.problem}`);
+      return { data: { password: generated.password } };
     },
   },
   'GET /sys/policies/password/{+name}': {

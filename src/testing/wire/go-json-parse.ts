@@ -26,10 +26,10 @@ const tooMuchMemory = new TooComplex(
   'refused JSON input due to high complexity: exceeded maximum estimated memory limits',
 );
 /** How OpenBao measures the size of a value, and its limit. */
-const estimate = { number: 24, literal: 17, list: 40, object: 88, string: 32, most: 34_078_720 };
+const estimate = { number: 24, literal: 17, list: 40, object: 88, string: 32, limits: 34_078_720 };
 
 /** The limits of Vault's check, and OpenBao's limit for strings. */
-const most = { depth: 300, stringBytes: 1024 * 1024, members: 10_000, elements: 10_000, strings: 1000 };
+const limits = { depth: 300, stringBytes: 1024 * 1024, members: 10_000, elements: 10_000, strings: 1000 };
 /** The depth at which Go's decoders stop. */
 const deepest = 10_000;
 
@@ -66,7 +66,7 @@ export function parseGoJson(text: string, dialect: JsonDialect): Json {
 
   const reckon = (bytes: number): void => {
     memory += bytes;
-    if (memory > estimate.most && dialect !== 'vault') throw tooMuchMemory;
+    if (memory > estimate.limits && dialect !== 'vault') throw tooMuchMemory;
   };
 
   const fail = (context: string): never => {
@@ -89,16 +89,16 @@ export function parseGoJson(text: string, dialect: JsonDialect): Json {
   };
 
   const readString = (): string => {
-    if (++strings > most.strings && dialect !== 'vault') throw tooManyStrings;
+    if (++strings > limits.strings && dialect !== 'vault') throw tooManyStrings;
     at++;
     const start = at;
-    let made = '';
+    let decoded = '';
     let from = at;
     for (;;) {
       const code = text.charCodeAt(at);
       if (code === 0x22) break;
       if (Number.isNaN(code)) {
-        checkLength(made + text.slice(from, at), dialect);
+        checkLength(decoded + text.slice(from, at), dialect);
         throw endOfText(dialect, true);
       }
       if (code < 0x20) fail(dialect === 'v2' ? 'in string' : 'in string literal');
@@ -106,7 +106,7 @@ export function parseGoJson(text: string, dialect: JsonDialect): Json {
         at++;
         continue;
       }
-      made += text.slice(from, at);
+      decoded += text.slice(from, at);
       at++;
       const letter = text[at];
       if (letter === undefined) throw endOfText(dialect, true);
@@ -117,20 +117,20 @@ export function parseGoJson(text: string, dialect: JsonDialect): Json {
           if (hex === undefined) throw endOfText(dialect, true);
           if (!/[0-9a-fA-F]/.test(hex)) badEscape(at - digit - 2, 6, 'in \\u hexadecimal character escape');
         }
-        made += String.fromCharCode(Number.parseInt(text.slice(at - 4, at), 16));
+        decoded += String.fromCharCode(Number.parseInt(text.slice(at - 4, at), 16));
       } else {
         const plain = escapes[letter];
         if (plain === undefined) badEscape(at - 1, 2, 'in string escape code');
-        made += plain;
+        decoded += plain;
         at++;
       }
       from = at;
     }
-    made = from === start ? text.slice(start, at) : made + text.slice(from, at);
+    decoded = from === start ? text.slice(start, at) : decoded + text.slice(from, at);
     at++;
-    checkLength(made, dialect);
-    reckon(estimate.string + made.length);
-    return loneSurrogate.test(made) ? made.replaceAll(loneSurrogates, '\ufffd') : made;
+    checkLength(decoded, dialect);
+    reckon(estimate.string + decoded.length);
+    return loneSurrogate.test(decoded) ? decoded.replaceAll(loneSurrogates, '\ufffd') : decoded;
   };
 
   const digits = (start: number, context: string): void => {
@@ -213,7 +213,7 @@ export function parseGoJson(text: string, dialect: JsonDialect): Json {
     const name = readString();
     if (dialect === 'vault') {
       if (Object.hasOwn(top.object, name)) throw new GoSyntaxError(`duplicate key '${name}' in object`, true);
-      if (top.count >= most.members) throw exceeds('object exceeds allowed entry count');
+      if (top.count >= limits.members) throw exceeds('object exceeds allowed entry count');
     }
     skipSpace();
     if (text[at] !== ':') fail('after object key');
@@ -223,7 +223,7 @@ export function parseGoJson(text: string, dialect: JsonDialect): Json {
 
   /** Starts an object or array. Returns it if it is empty. */
   const openContainer = (open: Open[], isList: boolean): Json | undefined => {
-    if (dialect === 'vault' && open.length >= most.depth)
+    if (dialect === 'vault' && open.length >= limits.depth)
       throw exceeds('input exceeds allowed nesting depth');
     if (open.length >= deepest) {
       const found = dialect === 'v1' ? `invalid character '${text[at]}' ` : '';
@@ -285,7 +285,7 @@ export function parseGoJson(text: string, dialect: JsonDialect): Json {
 function addTo(top: Open, value: Json, dialect: JsonDialect): void {
   top.count++;
   if (top.list !== undefined) {
-    if (dialect === 'vault' && top.count > most.elements)
+    if (dialect === 'vault' && top.count > limits.elements)
       throw exceeds('array exceeds allowed element count');
     top.list.push(value);
   } else if (top.name === '__proto__') {
@@ -303,8 +303,8 @@ function exceeds(what: string): GoSyntaxError {
 }
 
 function checkLength(text: string, dialect: JsonDialect): void {
-  if (dialect !== 'vault' || text.length * 3 <= most.stringBytes) return;
-  if (Buffer.byteLength(text) > most.stringBytes) throw exceeds('string value exceeds allowed length');
+  if (dialect !== 'vault' || text.length * 3 <= limits.stringBytes) return;
+  if (Buffer.byteLength(text) > limits.stringBytes) throw exceeds('string value exceeds allowed length');
 }
 
 function endOfText(dialect: JsonDialect, inString = false): GoSyntaxError {

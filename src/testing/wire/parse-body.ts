@@ -8,7 +8,7 @@ import { Texts } from './weak-decode.ts';
 const utf8 = new TextDecoder('utf-8', { ignoreBOM: true });
 
 /** The largest body that the servers accept. */
-export const mostBodyBytes: number = 32 * 1024 * 1024;
+export const maxBodyBytes: number = 32 * 1024 * 1024;
 const tooLarge = errorResponse('http: request body too large', 413);
 
 /** The members of the body of a request to a mounted engine. An empty body has none. */
@@ -41,7 +41,7 @@ function readJson(body: Uint8Array, text: string, facts: Facts, start: string): 
     if (error.byCheck) throw errorResponse(error.text, 500);
     throw errorResponse(error instanceof TooComplex ? error.text : `${start}: ${error.text}`);
   }
-  if (body.length > mostBodyBytes) throw tooLarge;
+  if (body.length > maxBodyBytes) throw tooLarge;
   return value;
 }
 
@@ -77,7 +77,7 @@ export function parseRawBody(body: Uint8Array, struct: string, shape: RawShape, 
       `${start}: json: cannot unmarshal ${kindOf(value)} into Go value of type http.${struct}`,
     );
   }
-  const made = anyNames<Json>();
+  const result = anyNames<Json>();
   for (const [sent, member] of Object.entries(value)) {
     const name = Object.hasOwn(shape, sent) ? sent : sent.toLowerCase();
     const kind = Object.hasOwn(shape, name) ? shape[name] : undefined;
@@ -86,9 +86,9 @@ export function parseRawBody(body: Uint8Array, struct: string, shape: RawShape, 
     const isV2 = facts.jsonDialect === 'v2';
     const hasJsonName = isV2 || (facts.vault2 && struct === 'GenerateRootUpdateRequest');
     checkKind(member, kind, hasJsonName ? field : (goNames[field] ?? field), start, isV2);
-    made[name] = Array.isArray(member) ? member.map(item => item ?? '') : member;
+    result[name] = Array.isArray(member) ? member.map(item => item ?? '') : member;
   }
-  return made;
+  return result;
 }
 
 function checkKind(member: Json, kind: RawShape[string], field: string, start: string, isV2: boolean): void {
@@ -124,7 +124,7 @@ export function checkBody(body: Uint8Array, facts: Facts): void {
 }
 
 function isCut({ text }: GoSyntaxError, body: Uint8Array): boolean {
-  return body.length > mostBodyBytes && text.startsWith('malformed JSON, unclosed');
+  return body.length > maxBodyBytes && text.startsWith('malformed JSON, unclosed');
 }
 
 /** The members of a form. The values of a duplicate name are joined with commas. */
@@ -136,12 +136,12 @@ function formMembers(text: string): JsonObject {
 
 /** Query parameters as strings, or as lists if they occur more than once. */
 export function queryMembers(query: URLSearchParams): JsonObject {
-  const made = anyNames<Json>();
+  const result = anyNames<Json>();
   for (const name of new Set(query.keys())) {
     const values = query.getAll(name);
-    made[name] = values.length === 1 ? (values[0] as string) : Texts.from(values);
+    result[name] = values.length === 1 ? (values[0] as string) : Texts.from(values);
   }
-  return made;
+  return result;
 }
 
 export function isObject(value: Json | undefined): value is JsonObject {

@@ -40,13 +40,13 @@ export function toInt(
   if (value === null || value === '') return 0;
   if (typeof value === 'object') return unconvertible(type, value, at, decoder);
   const text = String(value);
-  const made = parseGoInt(text);
+  const converted = parseGoInt(text);
   const typeName = decoder === 'new' ? type : 'int';
-  if (made === undefined) return parseFailure('Int', typeName, text, 'invalid syntax', at, decoder);
-  if (made < -(2n ** 63n) || made >= 2n ** 63n)
+  if (converted === undefined) return parseFailure('Int', typeName, text, 'invalid syntax', at, decoder);
+  if (converted < -(2n ** 63n) || converted >= 2n ** 63n)
     return parseFailure('Int', typeName, text, 'value out of range', at, decoder);
-  const number = Number(made);
-  return Number.isSafeInteger(number) ? number : made;
+  const number = Number(converted);
+  return Number.isSafeInteger(number) ? number : converted;
 }
 
 const goInt = /^([+-]?)(0[xX][0-9a-fA-F_]+|0[bB][01_]+|0[oO]?[0-7_]+|0|[1-9][0-9_]*)$/;
@@ -56,8 +56,8 @@ function parseGoInt(text: string): bigint | undefined {
   const match = goInt.exec(text);
   if (match === null || /__|_$/.test(text)) return undefined;
   const digits = (match[2] as string).replaceAll('_', '');
-  const made = BigInt(/^0[0-7]/.test(digits) ? `0o${digits.slice(1)}` : digits);
-  return match[1] === '-' ? -made : made;
+  const converted = BigInt(/^0[0-7]/.test(digits) ? `0o${digits.slice(1)}` : digits);
+  return match[1] === '-' ? -converted : converted;
 }
 
 export function toFloat(value: Json, at: string, decoder: Decoder): number | DecodeFailure {
@@ -88,14 +88,14 @@ export function parseGoBool(text: string): boolean | undefined {
 
 /** The items of a list. A single value becomes a list, and an empty object an empty list. */
 export function toList<T>(value: Json, decode: Decode<T>, decoder: Decoder): readonly T[] | DecodeFailure {
-  const made: T[] = [];
+  const converted: T[] = [];
   const failures: string[] = [];
   for (const [index, item] of itemsOf(value).entries()) {
     const result = decode(item, `[${index}]`, decoder);
     if (result instanceof DecodeFailure) failures.push(result.text);
-    else made.push(result);
+    else converted.push(result);
   }
-  if (failures.length === 0) return made;
+  if (failures.length === 0) return converted;
   return new DecodeFailure(
     decoder === 'old'
       ? `${failures.length} error(s) decoding:\n\n${failures.map(text => `* ${text}`).join('\n')}`
@@ -113,13 +113,13 @@ export function itemsOf(value: Json): readonly Json[] {
 export function toMap(value: Json, at: string, decoder: Decoder): JsonObject | DecodeFailure {
   if (value === null) return {};
   if (Array.isArray(value)) {
-    const made = anyNames<Json | undefined>();
+    const converted = anyNames<Json | undefined>();
     for (const [index, item] of (value as readonly Json[]).entries()) {
       const part = toMap(item, `${at}[${index}]`, decoder);
       if (part instanceof DecodeFailure) return part;
-      Object.assign(made, part);
+      Object.assign(converted, part);
     }
-    return made;
+    return converted;
   }
   if (typeof value === 'object') return value as JsonObject;
   if (decoder === 'new') return unconvertible('map[string]interface {}', value, at, decoder);

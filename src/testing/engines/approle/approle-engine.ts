@@ -5,7 +5,7 @@ import { goQuote } from '../../wire/go-quote.ts';
 import { errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { listPage, pageFields } from '../list-page.ts';
 import { tokenFieldsOnly } from '../token-fields.ts';
-import { logIn, nobody, renewedLogin } from './approle-login.ts';
+import { logIn, rejectMissingRoleId, renewedLogin } from './approle-login.ts';
 import {
   type AppRole,
   appRoleFields,
@@ -186,7 +186,7 @@ const routes = endpoints({
     unauthenticated: true,
     run: logIn,
   },
-  'GET /auth/{+approle}/login': { fields: {}, unauthenticated: true, run: nobody },
+  'GET /auth/{+approle}/login': { fields: {}, unauthenticated: true, run: rejectMissingRoleId },
 });
 
 /** Logins with a role id and a secret id. */

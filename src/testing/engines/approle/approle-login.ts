@@ -12,7 +12,7 @@ import { checkSubset, dropSecretId, findSecretId, putSecretId, type SecretId } f
 type LoginInput = { readonly role_id?: string; readonly secret_id?: string };
 
 /** Without a role ID, the servers fail before the login, when they look up the alias for user lockout. */
-export function nobody({ core }: Call): never {
+export function rejectMissingRoleId({ core }: Call): never {
   throw new ErrorResponse(
     500,
     core.facts.openbao ? 'missing role_id' : 'failed to determine alias name from login request',
@@ -22,7 +22,7 @@ export function nobody({ core }: Call): never {
 export function logIn(call: Call<LoginInput>): LogicalResponse {
   const { storage, mount, input } = call;
   const roleId = (input.role_id ?? '').trim();
-  if (roleId === '') nobody(call);
+  if (roleId === '') rejectMissingRoleId(call);
   checkLockout(call, roleId);
   const role = roleOfId(storage, roleId);
   if (role === undefined) throw errorResponse('invalid role or secret ID');

@@ -20,9 +20,9 @@ export function newPassword(core: Core, connection: Connection, role?: AnyRole):
     throw new UnsupportedByFake(`database credentials of type ${role.credential_type}`);
   }
   const name = role?.credential_config?.['password_policy'] || connection.password_policy;
-  const made = generatePassword(name === '' ? defaultPolicy : storedPolicy(core, name), core.random);
-  if ('problem' in made) throw new Failure(`failed to generate password: ${made.problem}`);
-  return made.password;
+  const generated = generatePassword(name === '' ? defaultPolicy : storedPolicy(core, name), core.random);
+  if ('problem' in generated) throw new Failure(`failed to generate password: ${generated.problem}`);
+  return generated.password;
 }
 
 function storedPolicy({ root, facts }: Core, name: string): PasswordPolicy {

@@ -154,17 +154,17 @@ function checkSelfEnrollment(call: Call<unknown>): void {
 
 function changed(method: TotpMethod, input: InputOf<typeof totpFields>): TotpMethod {
   const { method_name: name = method.name, algorithm = method.algorithm, ...numbers } = input;
-  const made = { ...method, ...(numbers as Partial<TotpMethod>), name };
-  if (made.issuer === '') throw errorResponse('issuer must be set');
-  if (made.period <= 0) throw errorResponse('period must be greater than zero');
+  const updated = { ...method, ...(numbers as Partial<TotpMethod>), name };
+  if (updated.issuer === '') throw errorResponse('issuer must be set');
+  if (updated.period <= 0) throw errorResponse('period must be greater than zero');
   if (!['SHA1', 'SHA256', 'SHA512'].includes(algorithm)) throw errorResponse('unrecognized algorithm');
-  if (made.digits !== 6 && made.digits !== 8) throw errorResponse('digits can only be 6 or 8');
-  if (made.skew !== 0 && made.skew !== 1) throw errorResponse('skew must be 0 or 1');
-  if (made.key_size <= 0) throw errorResponse('key_size must be greater than zero');
-  if (made.max_validation_attempts < 0)
+  if (updated.digits !== 6 && updated.digits !== 8) throw errorResponse('digits can only be 6 or 8');
+  if (updated.skew !== 0 && updated.skew !== 1) throw errorResponse('skew must be 0 or 1');
+  if (updated.key_size <= 0) throw errorResponse('key_size must be greater than zero');
+  if (updated.max_validation_attempts < 0)
     throw errorResponse('max_validation_attempts must be greater than zero');
-  const max_validation_attempts = made.max_validation_attempts || fresh.max_validation_attempts;
-  return { ...made, max_validation_attempts, algorithm: algorithm as TotpAlgorithm };
+  const max_validation_attempts = updated.max_validation_attempts || fresh.max_validation_attempts;
+  return { ...updated, max_validation_attempts, algorithm: algorithm as TotpAlgorithm };
 }
 
 function target(

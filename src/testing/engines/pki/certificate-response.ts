@@ -40,16 +40,16 @@ export function keyData(
 /** A new certificate in the requested format. A root has an empty chain. */
 export function certificateData(
   input: RequestInput,
-  made: { readonly pem: string; readonly chain: readonly string[]; readonly key?: string | undefined },
+  issued: { readonly pem: string; readonly chain: readonly string[]; readonly key?: string | undefined },
 ): JsonObject {
-  const { pem, chain } = made;
-  const key = made.key === undefined ? undefined : keyData(input, made.key);
+  const { pem, chain } = issued;
+  const key = issued.key === undefined ? undefined : keyData(input, issued.key);
   const shownChain = chain.filter(each => !(input.remove_roots_from_chain && isSignedBy(each, each)));
   return {
     ...key,
     ...(shownChain.length > 0 && { ca_chain: shownChain.map(each => encoded(input, each)) }),
     certificate:
-      input.format === 'pem_bundle' ? [made.key ?? [], pem, chain].flat().join('\n') : encoded(input, pem),
+      input.format === 'pem_bundle' ? [issued.key ?? [], pem, chain].flat().join('\n') : encoded(input, pem),
     issuing_ca: encoded(input, chain[0] ?? pem),
     serial_number: serialOf(pem),
     expiration: expiryMsOf(pem) / 1000,

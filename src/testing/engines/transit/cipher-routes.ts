@@ -64,8 +64,8 @@ function encrypt(
   const known = findKey(call, params.name);
   const key = known ?? upsertKey(call, params.name, items[0]?.context !== '');
   const results = each(call, items, key, 'encrypt', (item, options) => {
-    const made = encryptWithKey(key, item.keyVersion, item.plaintext, options, core.random);
-    return { ciphertext: made.ciphertext, key_version: made.version };
+    const encrypted = encryptWithKey(key, item.keyVersion, item.plaintext, options, core.random);
+    return { ciphertext: encrypted.ciphertext, key_version: encrypted.version };
   });
   const undone = known === undefined && !isSent(input.batch_input) && core.facts.flavor === 'openbao-2.6';
   if (undone && results[0] instanceof KeyFailure) {

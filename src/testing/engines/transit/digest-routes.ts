@@ -33,11 +33,11 @@ function random(call: Call<RandomInput>, first: string, second: string): Logical
       `unsupported entropy source ${goQuote(source)}; must be "platform" or "seal", or "all"`,
     );
   }
-  const made = core.random.bytes(bytes);
+  const generated = core.random.bytes(bytes);
   const warnings =
     source === 'seal' ? ['no seal/entropy augmentation available, using platform entropy source'] : [];
   return {
-    data: { random_bytes: format === 'hex' ? Buffer.from(made).toString('hex') : toBase64(made) },
+    data: { random_bytes: format === 'hex' ? Buffer.from(generated).toString('hex') : toBase64(generated) },
     warnings: [...warnings, ...replacedByPath(call, 'source', 'urlbytes')],
   };
 }

@@ -47,20 +47,20 @@ export function fromBackup(backup: JsonObject, facts: Facts): TransitKey {
 
 function versionOf(entry: JsonObject, type: TransitKey['type']): KeyVersion {
   const { curve, rsaBits, signing } = keyType(type);
-  const made = {
+  const restored = {
     createdMs: Date.parse(String(entry['time'])),
     hmacKey: String(entry['hmac_key'] ?? ''),
   };
   if (curve) {
     const key = curvePem(curve, BigInt(String(entry['ec_d'])));
-    return { ...made, key, publicKey: publicPem(key) };
+    return { ...restored, key, publicKey: publicPem(key) };
   }
   if (rsaBits) {
     const key = rsaPemOf(object(entry['rsa_key']), rsaBits);
-    return { ...made, key, publicKey: publicPem(key) };
+    return { ...restored, key, publicKey: publicPem(key) };
   }
   const publicKey = signing ? String(entry['public_key']) : '';
-  return { ...made, key: String(entry['key'] ?? ''), publicKey };
+  return { ...restored, key: String(entry['key'] ?? ''), publicKey };
 }
 
 function rsaPemOf(numbers: JsonObject, bits: number): string {

@@ -77,14 +77,14 @@ function itemsOf({ input, core }: Call<RewrapInput, Named>): readonly RewrapItem
 function rewrapItem({ core }: Call<RewrapInput, Named>, key: TransitKey, item: RewrapItem): JsonObject {
   const plaintext = decryptWithKey(key, item.ciphertext, cipherOptions(item, 0, key, 'rewrap', core.facts));
   const options = { ...item, nonce: '', padding: item.encryptPadding };
-  const made = encryptWithKey(
+  const encrypted = encryptWithKey(
     key,
     item.keyVersion,
     plaintext,
     cipherOptions(options, 0, key, 'encrypt', core.facts),
     core.random,
   );
-  return { ciphertext: made.ciphertext, key_version: made.version };
+  return { ciphertext: encrypted.ciphertext, key_version: encrypted.version };
 }
 
 interface DataKeyInput {
@@ -123,7 +123,7 @@ function dataKey(call: Call<DataKeyInput, Named & { readonly plaintext: string }
     throw errorResponse(`'associated_data' provided for non-AEAD cipher suite ${key.type}`);
   }
   const plaintext = toBase64(core.random.bytes(bits / 8));
-  const made = orErrorResponse(() =>
+  const encrypted = orErrorResponse(() =>
     encryptWithKey(
       key,
       input.key_version ?? 0,
@@ -137,7 +137,7 @@ function dataKey(call: Call<DataKeyInput, Named & { readonly plaintext: string }
     ),
   );
   return {
-    data: { ciphertext: made.ciphertext, key_version: made.version, ...(shown && { plaintext }) },
+    data: { ciphertext: encrypted.ciphertext, key_version: encrypted.version, ...(shown && { plaintext }) },
   };
 }
 

@@ -55,11 +55,11 @@ function sign(call: Call<Input, Named>, urlAlgorithm: string): LogicalResponse {
       const bytes = base64OrFail(item['input'], before);
       checkPure(key, settings, facts);
       const context = contextOf(item['context'] ?? '');
-      const made = signWithKey(key, input.key_version ?? 0, bytes, { ...settings, context }, core.random);
+      const signed = signWithKey(key, input.key_version ?? 0, bytes, { ...settings, context }, core.random);
       return {
-        signature: made.signature,
-        key_version: made.version,
-        ...(made.publicKey !== undefined && { [isBatch ? 'publickey' : 'public_key']: made.publicKey }),
+        signature: signed.signature,
+        key_version: signed.version,
+        ...(signed.publicKey !== undefined && { [isBatch ? 'publickey' : 'public_key']: signed.publicKey }),
       };
     }),
   );

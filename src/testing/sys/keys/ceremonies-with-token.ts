@@ -24,14 +24,14 @@ export function withCeremoniesOfVault2(routes: RouteTable): RouteTable {
       const handler = methods[method] ?? (method === 'POST' ? methods['*'] : undefined);
       if (handler === undefined) continue;
       const route = `${method} /${path}`;
-      const [usual, endpoint] = [routes[route], behindToken(method, handler)];
+      const [usual, endpoint] = [routes[route], withTokenCheck(method, handler)];
       all[route] = usual ? { ...usual, instead: { 'vault-2.0': endpoint } } : endpoint;
     }
   }
   return all;
 }
 
-function behindToken(method: string, handler: Handlers[string][string]): Endpoint {
+function withTokenCheck(method: string, handler: Handlers[string][string]): Endpoint {
   return {
     fields: {},
     unauthenticated: false,

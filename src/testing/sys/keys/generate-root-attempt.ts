@@ -28,9 +28,14 @@ export function startGenerateRoot(node: FakeNode, otp: string, pgpKey: string): 
   if (state.generateRoot !== undefined) {
     throw errorResponse(`root generation already in progress${facts.openbao ? ' for this namespace' : ''}`);
   }
-  const made = otp === '' && pgpKeys.length === 0 ? random.base62(otpLength(node)) : '';
-  state.generateRoot = { nonce: random.uuid(), otp: made || otp, pgp: readPgpKeys(pgpKeys), parts: [] };
-  return { otp: made };
+  const generatedOtp = otp === '' && pgpKeys.length === 0 ? random.base62(otpLength(node)) : '';
+  state.generateRoot = {
+    nonce: random.uuid(),
+    otp: generatedOtp || otp,
+    pgp: readPgpKeys(pgpKeys),
+    parts: [],
+  };
+  return { otp: generatedOtp };
 }
 
 /**
@@ -105,10 +110,10 @@ function makeRootToken(node: FakeNode, { otp, pgp: keys }: GenerateRootAttempt):
   const entry = node.core.tokens.issueRoot();
   if (entry === undefined) throw new Error('the token store is not mounted');
   if (keys !== undefined) {
-    const made = encryptTexts(node, [entry.id], keys);
+    const encrypted = encryptTexts(node, [entry.id], keys);
     // The servers crash on an empty list of messages, so the token is lost.
-    if ('problem' in made) throw new DroppedConnection(made.problem);
-    return toBase64(made.shares[0] as Uint8Array);
+    if ('problem' in encrypted) throw new DroppedConnection(encrypted.problem);
+    return toBase64(encrypted.shares[0] as Uint8Array);
   }
   return toBase64(exclusiveOr(Buffer.from(entry.id), Buffer.from(otp))).replace(/=+$/, '');
 }

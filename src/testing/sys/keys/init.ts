@@ -99,9 +99,9 @@ function begin({ state, world }: FakeNode, pgpKeys: readonly string[]): void {
 function encryptedToken(node: FakeNode, token: string, key: string): string {
   const problem = pgp.get().pgpKeysProblem([key]);
   if (problem !== undefined) throw errorResponse(problem);
-  const made = encryptTexts(node, [token], { keys: [key], fingerprints: [] });
-  if ('problem' in made) throw errorResponse(made.problem);
-  return toBase64(made.shares[0] as Uint8Array);
+  const encrypted = encryptTexts(node, [token], { keys: [key], fingerprints: [] });
+  if ('problem' in encrypted) throw errorResponse(encrypted.problem);
+  return toBase64(encrypted.shares[0] as Uint8Array);
 }
 
 function given(value: unknown): boolean {

@@ -64,12 +64,12 @@ export function addRekeyPart(node: FakeNode, attempt: RekeyAttempt, part: Uint8A
   }
   const { random } = world;
   const unsealKey = random.bytes(32);
-  const made = encodeShares(node, splitKey(unsealKey, attempt.config, random), attempt.pgp);
-  if ('problem' in made) {
+  const encoded = encodeShares(node, splitKey(unsealKey, attempt.config, random), attempt.pgp);
+  if ('problem' in encoded) {
     state.rekey = { ...attempt, parts: [] };
-    return { kind: 'pgp-problem', text: made.problem };
+    return { kind: 'pgp-problem', text: encoded.problem };
   }
-  const { shares } = made;
+  const { shares } = encoded;
   // The backup is saved before the new shares are valid, and even if they never will be.
   if (attempt.pgp && attempt.backup)
     putBackup(group.store, node.unsealsItself ? 'recovery' : 'unseal', attempt.nonce, attempt.pgp, shares);

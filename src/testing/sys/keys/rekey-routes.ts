@@ -28,19 +28,19 @@ const backupRoutes = endpoints({
 
 /** The parts of a rekey that need a token: backups, and on OpenBao the disabled paths. */
 export const rekeyRoutes: RouteTable = {
-  ...closed('/sys/rekey/init', () => errorResponse('unsupported operation', 405)),
-  ...closed('/sys/rekey/update', () => errorResponse('unsupported operation', 405)),
-  ...closed('/sys/rekey/verify', () => errorResponse('unsupported operation', 405)),
-  ...closed('/sys/rekey-recovery-key/init', () => errorResponse('unsupported path', 404)),
-  ...closed('/sys/rekey-recovery-key/update', () => errorResponse('unsupported path', 404)),
-  ...closed('/sys/rekey-recovery-key/verify', () => errorResponse('unsupported path', 404)),
-  ...closed('/sys/generate-root/attempt', () => errorResponse('unsupported operation', 405)),
-  ...closed('/sys/generate-root/update', () => errorResponse('unsupported operation', 405)),
+  ...disabledPath('/sys/rekey/init', () => errorResponse('unsupported operation', 405)),
+  ...disabledPath('/sys/rekey/update', () => errorResponse('unsupported operation', 405)),
+  ...disabledPath('/sys/rekey/verify', () => errorResponse('unsupported operation', 405)),
+  ...disabledPath('/sys/rekey-recovery-key/init', () => errorResponse('unsupported path', 404)),
+  ...disabledPath('/sys/rekey-recovery-key/update', () => errorResponse('unsupported path', 404)),
+  ...disabledPath('/sys/rekey-recovery-key/verify', () => errorResponse('unsupported path', 404)),
+  ...disabledPath('/sys/generate-root/attempt', () => errorResponse('unsupported operation', 405)),
+  ...disabledPath('/sys/generate-root/update', () => errorResponse('unsupported operation', 405)),
   ...backupRoutes,
 };
 
 /** A disabled path of OpenBao. It needs no token. */
-function closed(path: string, createError: () => unknown): Record<string, Endpoint> {
+function disabledPath(path: string, createError: () => unknown): Record<string, Endpoint> {
   const endpoint: Endpoint = {
     fields: {},
     unauthenticated: true,

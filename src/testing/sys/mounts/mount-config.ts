@@ -111,13 +111,13 @@ export const listNames = [
 ] as const;
 
 export function listsOf(sent: JsonObject): Partial<MountConfig> {
-  const made: Record<string, Json> = {};
+  const result: Record<string, Json> = {};
   for (const name of listNames) {
     const value = sent[name];
-    if (Array.isArray(value)) made[name] = value as readonly Json[];
-    else if (typeof value === 'string' && value !== '') made[name] = value.split(',');
+    if (Array.isArray(value)) result[name] = value as readonly Json[];
+    else if (typeof value === 'string' && value !== '') result[name] = value.split(',');
   }
-  return made as Partial<MountConfig>;
+  return result as Partial<MountConfig>;
 }
 
 /** Removes empty lists, which count as not set. */

@@ -54,18 +54,18 @@ export const namespaceRoutes: RouteTable = {
         const known = named(call, call.params.path);
         const config = seal === undefined ? undefined : readNamespaceSeal(seal, pgpKeys);
         if (known === undefined) {
-          const made = createNamespace(core, call.params.path, metadata, config !== undefined);
-          if (config === undefined) return { data: shown(made) };
-          const shares = sealNewNamespace(nodeOf(call), core, made, config);
+          const created = createNamespace(core, call.params.path, metadata, config !== undefined);
+          if (config === undefined) return { data: shown(created) };
+          const shares = sealNewNamespace(nodeOf(call), core, created, config);
           const given = encodeShares(nodeOf(call), shares, readPgpKeys(pgpKeys));
           if ('problem' in given) {
-            removeNamespace(nodeOf(call), core, made);
+            removeNamespace(nodeOf(call), core, created);
             throw errorResponse(
               `failed to initialize namespace barrier: failed to generate namespace seal key: ${given.problem}`,
             );
           }
           return {
-            data: { ...shown(made), key_shares: given.shares.map(toHex), key_threshold: config.threshold },
+            data: { ...shown(created), key_shares: given.shares.map(toHex), key_threshold: config.threshold },
           };
         }
         if (config !== undefined) throw errorResponse('cannot modify existing namespace seal config');
@@ -144,12 +144,12 @@ function shown({ custom_metadata, id, path, uuid, unlockKey }: NamespaceEntry): 
 }
 
 function texts(metadata: JsonObject): Record<string, string> {
-  const made = anyNames<string>();
+  const result = anyNames<string>();
   for (const [name, value] of Object.entries(metadata)) {
     if (typeof value !== 'string') throw errorResponse('custom_metadata values must be strings');
-    made[name] = value;
+    result[name] = value;
   }
-  return made;
+  return result;
 }
 
 function lockable(core: ServerCore, path: string): NamespaceEntry {
