@@ -15,7 +15,7 @@ export interface TlsFiles {
 
 export interface ServerTls {
   readonly options: TlsOptions;
-  /** The authority, if the certificate was created here. */
+  /** The CA certificate, if the server certificate was generated here. */
   readonly caPem: string | undefined;
 }
 
@@ -24,10 +24,10 @@ export interface ServerTls {
  * certificate and key match.
  */
 export function serverTls(given: true | TlsFiles, names: readonly string[] = localNames): ServerTls {
-  const made = given === true ? makeCertificate(names) : undefined;
+  const generated = given === true ? makeCertificate(names) : undefined;
   const files = given === true ? undefined : given;
-  const cert = made?.certPem ?? readPem('tls.cert', files?.cert);
-  const key = made?.keyPem ?? readPem('tls.key', files?.key);
+  const cert = generated?.certPem ?? readPem('tls.cert', files?.cert);
+  const key = generated?.keyPem ?? readPem('tls.key', files?.key);
   const clientCa = files?.clientCa === undefined ? undefined : readPem('tls.clientCa', files.clientCa);
   const options: TlsOptions = {
     cert,
@@ -35,7 +35,7 @@ export function serverTls(given: true | TlsFiles, names: readonly string[] = loc
     minVersion: 'TLSv1.2',
     ALPNProtocols: ['http/1.1'],
     handshakeTimeout: 10_000,
-    // Servers always ask for a client certificate, for logins with one.
+    // Servers always request a client certificate, because cert auth needs it.
     requestCert: true,
     rejectUnauthorized: false,
     ...(clientCa !== undefined && { ca: clientCa, rejectUnauthorized: true }),
@@ -49,7 +49,7 @@ export function serverTls(given: true | TlsFiles, names: readonly string[] = loc
       : 'certificate or key is not readable PEM';
     throw new InvalidInputError('tls', problem, { cause: error });
   }
-  return { options, caPem: made?.caPem };
+  return { options, caPem: generated?.caPem };
 }
 
 export const localNames: readonly string[] = ['localhost', '127.0.0.1', '::1'];

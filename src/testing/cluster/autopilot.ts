@@ -17,22 +17,22 @@ export function duePeerChange(
   const config = group.autopilot();
   let first: { atMs: number; run: () => void } | undefined;
   for (const peer of state.peers) {
-    const wish = wishFor(world, group, peer, config.server_stabilization_time * 1000);
-    if (wish === undefined) continue;
-    const atMs = nextRound(world, group, wish.fromMs);
-    if (first === undefined || atMs < first.atMs) first = { atMs, run: () => wish.run(atMs) };
+    const change = desiredChange(world, group, peer, config.server_stabilization_time * 1000);
+    if (change === undefined) continue;
+    const atMs = nextRound(world, group, change.fromMs);
+    if (first === undefined || atMs < first.atMs) first = { atMs, run: () => change.run(atMs) };
   }
   return first;
 }
 
-/** Autopilot leaves healthy voters alone. */
+/** Whether all peers are healthy voters, in which case autopilot has nothing to change. */
 function areHealthyVoters(peers: readonly Peer[]): boolean {
   for (const { voter, wanted, downSinceMs } of peers)
     if (!voter || wanted !== 'voter' || downSinceMs !== undefined) return false;
   return true;
 }
 
-function wishFor(
+function desiredChange(
   world: World,
   group: RaftGroup,
   peer: Peer,
@@ -103,7 +103,7 @@ export function autopilotState(world: World, group: RaftGroup): JsonObject {
     if (healthy && peer.voter) healthyVoters++;
     const knownTerm = leads || (reported && (downMs === undefined || healthy));
     const node = world.nodes.find(({ id }) => id === peer.id);
-    const away = node?.group === group && !node.state.fed;
+    const isCutOff = node?.group === group && !node.state.fed;
     servers[peer.id] = struct({
       id: peer.id,
       name: peer.id,
@@ -111,7 +111,7 @@ export function autopilotState(world: World, group: RaftGroup): JsonObject {
       node_status: 'alive',
       last_contact: goDuration(lastContactMs),
       last_term: knownTerm ? state.term : 0,
-      last_index: knownTerm ? (away ? raftIndex(node) : group.index()) : 0,
+      last_index: knownTerm ? (isCutOff ? raftIndex(node) : group.index()) : 0,
       healthy,
       stable_since: goTime(Math.min(peer.stableSinceMs ?? state.activeSinceMs, now)),
       status: leads ? 'leader' : peer.voter ? 'voter' : 'non-voter',

@@ -10,7 +10,7 @@ import {
   sealConfig,
 } from '../storage/barrier.ts';
 import type { JsonObject } from '../wire/json.ts';
-import { refuse } from '../wire/server-error.ts';
+import { errorResponse } from '../wire/server-error.ts';
 import { sameBytes } from './key-ceremony.ts';
 import type { NamespaceSeal } from './node-state.ts';
 import type { FakeNode } from './world.ts';
@@ -69,7 +69,7 @@ export function reloadNamespaces({ state }: FakeNode): void {
   }
 }
 
-/** Takes one share. At the threshold, the namespace is unsealed, or the server's refusal is thrown. */
+/** Accepts one share, and unseals the namespace at the threshold. Throws an `ErrorResponse` if that fails. */
 export function addNamespacePart(
   node: FakeNode,
   core: ServerCore,
@@ -90,14 +90,16 @@ export function addNamespacePart(
   namespaceSeals[namespace.id] = { ...closed, wasOpen };
   const combined = combineParts(parts, threshold);
   if ('problem' in combined) {
-    throw refuse(`invalid key: failed to compute combined key: ${combined.problem}`);
+    throw errorResponse(`invalid key: failed to compute combined key: ${combined.problem}`);
   }
   const { key } = combined;
   if (![16, 24, 32].includes(key.length)) {
-    throw refuse(`invalid key: failed to setup unseal key: crypto/aes: invalid key size ${key.length}`);
+    throw errorResponse(
+      `invalid key: failed to setup unseal key: crypto/aes: invalid key size ${key.length}`,
+    );
   }
   if (openRootKey(store, key) === undefined) {
-    throw refuse(
+    throw errorResponse(
       'unable to retrieve stored keys: invalid key: failed to decrypt keys from storage: cipher: message authentication failed',
     );
   }
@@ -105,7 +107,7 @@ export function addNamespacePart(
   namespaceSeals[namespace.id] = { ...closed, unsealKey: key, wasOpen: true, sharedMs };
 }
 
-/** Gives standbys the keys of the active node, so that a namespace stays open through a rolling restart. */
+/** Passes the active node's keys to the standbys, so that a namespace stays unsealed through a rolling restart. */
 export function shareNamespaceKeys({ group, state, world }: FakeNode): void {
   for (const [id, seal] of Object.entries(state.namespaceSeals)) {
     if (seal.sharedMs === undefined || seal.sharedMs > world.clock.now()) continue;

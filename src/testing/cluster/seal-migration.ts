@@ -1,6 +1,6 @@
 import { putRecoveryKey, putRootKey, putSealConfig, sealConfig, sealType } from '../storage/barrier.ts';
 import { kmsKey } from './kms.ts';
-import { leaveBehind, ownDisk } from './local-seal-records.ts';
+import { keepSealRecords, ownDisk } from './local-seal-records.ts';
 import type { FakeNode } from './world.ts';
 
 /** Whether a server starts: data of an auto-unseal needs that seal in the configuration, enabled or disabled. */
@@ -14,13 +14,13 @@ export function hasOtherSeal(node: FakeNode): boolean {
   return node.group !== undefined && sealType(ownDisk(node)) !== node.state.configured.seal.type;
 }
 
-/** The server's words for that. */
+/** The server's error message for data of another seal type. */
 export function otherSealText(node: FakeNode): string {
   const { type } = node.state.configured.seal;
   return `barrier seal type of "${sealType(ownDisk(node))}" does not match ${type === 'shamir' ? 'expected' : 'loaded'} type of "${type}"`;
 }
 
-/** The key service's key for a node's data. `undefined` if shares make the key. */
+/** The KMS key for a node's data. `undefined` with a Shamir seal. */
 export function kmsKeyOfData(node: FakeNode): Uint8Array | undefined {
   const { seal, previousSeal } = node.state.configured;
   return node.state.migration ? previousSeal && kmsKey(previousSeal) : kmsKey(seal);
@@ -35,7 +35,7 @@ export function migrateKeys(node: FakeNode): void {
   const { seal } = state.configured;
   const serviceKey = kmsKey(seal);
   if (hasOtherSeal(node)) {
-    leaveBehind(world, group);
+    keepSealRecords(world, group);
     putSealConfig(group.store, { ...config, type: seal.type });
     putRootKey(group.store, serviceKey ?? sharedKey, state.rootKey, world.random);
     if (serviceKey) putRecoveryKey(group.store, serviceKey, sharedKey, world.random);

@@ -3,7 +3,7 @@ import { appliedWrite } from './applied-write.ts';
 import { duePeerChange } from './autopilot.ts';
 import { elect, startActive } from './election.ts';
 import { tryRetryJoin } from './join.ts';
-import { absentMembers, leaveBehind } from './local-seal-records.ts';
+import { absentMembers, keepSealRecords } from './local-seal-records.ts';
 import { keepNamespaceKeyrings } from './namespace-keyrings.ts';
 import { shareNamespaceKeys } from './namespace-seals.ts';
 import type { GroupState, RaftGroup } from './raft-group.ts';
@@ -25,7 +25,7 @@ interface Due {
   run(): void;
 }
 
-/** Runs everything that has fallen due since the last request, in the order of its times. */
+/** Runs everything that has become due since the last request, in chronological order. */
 export function settle(world: World): void {
   const backMs = world.clock.takeStepBack();
   if (backMs > 0) rewindTimers(world, backMs);
@@ -34,7 +34,7 @@ export function settle(world: World): void {
   if (!isQuiet) noteDisks(world);
   let next = earliest(world, isQuiet ? [] : world.nodes);
   for (; next !== undefined && next.atMs <= now; next = earliest(world, world.nodes)) next.run();
-  tendActiveNodes(world);
+  runActiveNodeTasks(world);
   if (world.nodes.length > 1) for (const group of world.groups) closeChanges(world, group);
 }
 
@@ -47,7 +47,7 @@ function areSettled(nodes: readonly FakeNode[]): boolean {
   return true;
 }
 
-function tendActiveNodes(world: World): void {
+function runActiveNodeTasks(world: World): void {
   let groupsLeft = world.groups.length;
   for (const node of world.nodes) {
     if (!node.isActive) continue;
@@ -58,7 +58,7 @@ function tendActiveNodes(world: World): void {
   }
 }
 
-/** Later writes belong to the next request. From time to time, drops what every standby has. */
+/** Closes the batch of this request's writes, and periodically drops the batches that every standby has applied. */
 function closeChanges(world: World, group: RaftGroup): void {
   const { changes } = group;
   changes.close();
@@ -67,8 +67,8 @@ function closeChanges(world: World, group: RaftGroup): void {
 }
 
 /**
- * Notices disks that broke or were repaired. A standby with a broken disk gets no writes, and does not notice a new
- * active node.
+ * Detects disks that failed or were repaired. A standby with a failed disk gets no writes, and does not notice a
+ * new active node.
  */
 function noteDisks(world: World): void {
   let changed = false;
@@ -148,7 +148,7 @@ function applyRestore(world: World, group: RaftGroup): void {
   group.state.restore = undefined;
   if (restore === undefined || group.state.activeId === undefined || restore.term !== group.state.term)
     return;
-  leaveBehind(world, group);
+  keepSealRecords(world, group);
   const members = world.nodes.filter(
     node => node.group === group && !node.state.sealed && !node.state.oldRecords,
   );
@@ -176,7 +176,7 @@ function replaceStorage(
   }
   for (const node of world.nodes) if (node.group === group && !node.state.sealed) node.core.forget();
   for (const node of members) {
-    // standbys go on reporting the recovery scheme that they started with
+    // Standbys keep reporting the recovery configuration that they started with.
     if (node.isActive || !node.unsealsItself) node.state.seal = sealConfig(group.store);
     node.state.restoredOtherSeal = hasOtherSeal(node);
     if (!reloadKeys(node, keyring)) node.sealNow(restore.atMs);

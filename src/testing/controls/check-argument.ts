@@ -1,7 +1,7 @@
 import { durationMs } from '../../core/duration.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 
-/** What an argument must be: the end of a sentence for the error, and the check. */
+/** A constraint on an argument: the end of the error message, and the check. */
 export interface Rule {
   readonly must: string;
   accepts(value: unknown): boolean;
@@ -11,7 +11,7 @@ export interface Rule {
   readonly items?: Rule;
 }
 
-/** A rule for each member of an options object. Members without a rule are refused. */
+/** A rule for each member of an options object. Members without a rule are rejected. */
 export type Rules<T> = { readonly [N in keyof Required<T>]: Rule };
 
 /** Throws if an argument breaks its rule. The error does not show strings: they may be secrets. */
@@ -42,11 +42,11 @@ function shown(value: unknown): string {
   return typeof value === 'function' ? 'a function' : Array.isArray(value) ? 'an array' : 'this object';
 }
 
-export function wholeNumber(least: number, most: number = Number.MAX_SAFE_INTEGER): Rule {
-  const bound = most === Number.MAX_SAFE_INTEGER ? `of ${least} or more` : `from ${least} to ${most}`;
+export function wholeNumber(least: number, max: number = Number.MAX_SAFE_INTEGER): Rule {
+  const bound = max === Number.MAX_SAFE_INTEGER ? `of ${least} or more` : `from ${least} to ${max}`;
   return {
     must: `a whole number ${bound}`,
-    accepts: value => Number.isInteger(value) && (value as number) >= least && (value as number) <= most,
+    accepts: value => Number.isInteger(value) && (value as number) >= least && (value as number) <= max,
   };
 }
 

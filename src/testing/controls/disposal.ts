@@ -1,21 +1,21 @@
 import { InvalidInputError } from '../../core/errors.ts';
 
-/** Returns the error for what is asked of a disposed fake. `where` names the function that was called. */
+/** Creates the error for a call to a disposed fake. `where` names the function that was called. */
 export type WhyGone = (where: string) => InvalidInputError;
 
-/** Whether a fake was disposed. Everything that waits when it is disposed is told. */
+/** Tracks whether a fake was disposed, and notifies everything that is pending when that happens. */
 export class Life {
   #over = false;
   readonly #listeners = new Set<(why: WhyGone) => void>();
 
   /** Throws if the fake was disposed. `where` names the function that was called. */
   check(where: string): void {
-    if (this.#over) throw gone(where);
+    if (this.#over) throw disposedError(where);
   }
 
-  /** The same error, returned. */
+  /** Returns the error that `check` would throw, or `undefined` if the fake was not disposed. */
   refusal(where: string): InvalidInputError | undefined {
-    return this.#over ? gone(where) : undefined;
+    return this.#over ? disposedError(where) : undefined;
   }
 
   /** Calls `listener` when the fake is disposed. Returns a function that unsubscribes it. */
@@ -27,11 +27,11 @@ export class Life {
   end(): void {
     if (this.#over) return;
     this.#over = true;
-    for (const listener of [...this.#listeners]) listener(gone);
+    for (const listener of [...this.#listeners]) listener(disposedError);
     this.#listeners.clear();
   }
 }
 
-function gone(where: string): InvalidInputError {
+function disposedError(where: string): InvalidInputError {
   return new InvalidInputError(where, 'this fake was disposed; create a new one');
 }

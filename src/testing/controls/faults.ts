@@ -23,7 +23,7 @@ interface FaultyServers {
   readonly disk: Disk;
 }
 
-/** How a server stores its data, which decides what a broken disk does. */
+/** How a server stores its data, which determines the effect of a disk fault. */
 export type Disk = 'raft' | 'files' | 'none';
 
 /** Options of {@link Faults.storage}. */
@@ -41,7 +41,7 @@ export type StorageFaultMode = 'full' | 'read-only';
 export interface RateFault {
   readonly id: number;
   readonly perSecond: number;
-  /** Whether a request over the limit is refused. Counts. */
+  /** Returns whether a request over the limit is rejected, and counts the fault as triggered. */
   strikes(): boolean;
 }
 
@@ -64,7 +64,7 @@ export class Faults {
   #auditFaults: readonly AuditFault[] = [];
   #storageFaults: readonly StorageFault[] = [];
   #rateFaults: readonly (SetFault & RateFault)[] = [];
-  #made = 0;
+  #lastId = 0;
   readonly #random: Random;
   readonly #clock: FakeClock;
   readonly #servers: FaultyServers;
@@ -91,12 +91,12 @@ export class Faults {
     checkMatch('faults.on', match, nodes);
     return faultKinds(effect => {
       life.check('faults.on');
-      const fault = this.#make(gone => {
-        this.#requestFaults = this.#requestFaults.filter(one => one !== gone);
+      const fault = this.#make(removed => {
+        this.#requestFaults = this.#requestFaults.filter(one => one !== removed);
       });
-      const made = Object.assign(fault, { match, effect });
-      this.#requestFaults = [...this.#requestFaults, made];
-      return made;
+      const registered = Object.assign(fault, { match, effect });
+      this.#requestFaults = [...this.#requestFaults, registered];
+      return registered;
     });
   }
 
@@ -111,12 +111,12 @@ export class Faults {
     checkArgument('faults.auditFailure', device, aString);
     if (phase !== undefined) checkArgument('faults.auditFailure phase', phase, oneOf('request', 'response'));
     this.#checkDevice(device);
-    const fault = this.#make(gone => {
-      this.#auditFaults = this.#auditFaults.filter(one => one !== gone);
+    const fault = this.#make(removed => {
+      this.#auditFaults = this.#auditFaults.filter(one => one !== removed);
     });
-    const made = Object.assign(fault, { device: device === 'all' ? device : withSlash(device), phase });
-    this.#auditFaults = [...this.#auditFaults, made];
-    return made;
+    const registered = Object.assign(fault, { device: device === 'all' ? device : withSlash(device), phase });
+    this.#auditFaults = [...this.#auditFaults, registered];
+    return registered;
   }
 
   /**
@@ -162,12 +162,12 @@ export class Faults {
         'mode',
         `"${mode}" needs raft storage, or file storage of OpenBao 2.6; create the fake with { storage: 'raft' }`,
       );
-    const fault = this.#make(gone => {
-      this.#storageFaults = this.#storageFaults.filter(one => one !== gone);
+    const fault = this.#make(removed => {
+      this.#storageFaults = this.#storageFaults.filter(one => one !== removed);
     });
-    const made = Object.assign(fault, { mode, node, ms: stepMs(by) });
-    this.#storageFaults = [...this.#storageFaults, made];
-    return made;
+    const registered = Object.assign(fault, { mode, node, ms: stepMs(by) });
+    this.#storageFaults = [...this.#storageFaults, registered];
+    return registered;
   }
 
   /**
@@ -178,12 +178,12 @@ export class Faults {
   rateLimit(perSecond: number): Fault {
     this.#servers.life.check('faults.rateLimit');
     checkArgument('faults.rateLimit perSecond', perSecond, positive);
-    const fault = this.#make(gone => {
-      this.#rateFaults = this.#rateFaults.filter(one => one !== gone);
+    const fault = this.#make(removed => {
+      this.#rateFaults = this.#rateFaults.filter(one => one !== removed);
     });
-    const made = Object.assign(fault, { id: ++this.#made, perSecond });
-    this.#rateFaults = [...this.#rateFaults, made];
-    return made;
+    const registered = Object.assign(fault, { id: ++this.#lastId, perSecond });
+    this.#rateFaults = [...this.#rateFaults, registered];
+    return registered;
   }
 
   /** Removes every fault, and turns off `buggify`. */

@@ -1,17 +1,18 @@
 import type { FakeNode } from '../cluster/world.ts';
-import { asksForHelp } from '../server/read-request.ts';
+import { isHelpRequest } from '../server/read-request.ts';
 import type { WireRequest, WireResponse } from '../wire/message.ts';
-import { checkBody, mostBodyBytes } from '../wire/parse-body.ts';
+import { checkBody, maxBodyBytes } from '../wire/parse-body.ts';
 import { errorReply, errorsReply } from '../wire/reply.ts';
-import { Refusal } from '../wire/server-error.ts';
+import { ErrorResponse } from '../wire/server-error.ts';
 import { helpOutside, movedReply, outsideReply } from './outside-api.ts';
 
 /** Paths where Go's router expects a trailing slash. */
 const folders = new Set(['/v1/sys/config/state', '/v1/sys/pprof']);
 
 /**
- * Answers what the HTTP server in front of Vault answers itself: unreadable paths and bodies, paths with empty or `..`
- * segments, and everything outside `/v1/`. Otherwise returns the path below `/v1/`, decoded.
+ * Returns the responses that Go's HTTP server sends before Vault sees a request: for malformed paths and bodies,
+ * paths with empty or `..` segments, and everything outside `/v1/`. Otherwise returns the decoded path below
+ * `/v1/`.
  */
 export function checkTarget(wire: WireRequest, { facts, world: { ui } }: FakeNode): WireResponse | string {
   const { target, body, method } = wire;
@@ -25,13 +26,13 @@ export function checkTarget(wire: WireRequest, { facts, world: { ui } }: FakeNod
     try {
       checkBody(body, facts);
     } catch (error) {
-      if (error instanceof Refusal) return errorReply(error);
+      if (error instanceof ErrorResponse) return errorReply(error);
       throw error;
     }
   }
   if (facts.vault2 && cleanPath(path) !== path)
     return errorsReply(400, 'vault request paths must be canonical and not relative');
-  const help = asksForHelp(wire);
+  const help = isHelpRequest(wire);
   const clean = help ? encoded : cleanPath(encoded);
   if (clean !== encoded) return movedReply(method, clean + query);
   if (path === '/v1/sys' && !help) return movedReply(method, `/v1/sys/${query}`);
@@ -40,7 +41,7 @@ export function checkTarget(wire: WireRequest, { facts, world: { ui } }: FakeNod
       ? helpOutside(path, facts.openbao)
       : outsideReply(method, path, { openbao: facts.openbao, ui, query });
   }
-  if (facts.openbao && !isSnapshot && body.length > mostBodyBytes) return tooLargeReply();
+  if (facts.openbao && !isSnapshot && body.length > maxBodyBytes) return tooLargeReply();
   if (folders.has(path) && !help) return movedReply(method, `${path}/`);
   return path.slice(4);
 }
@@ -74,7 +75,7 @@ function cleanPath(path: string): string {
   return path.endsWith('/') && clean !== '/' ? `${clean}/` : clean;
 }
 
-/** Refused before the headers of other answers are set. */
+/** The request is rejected before the usual response headers are set. */
 function tooLargeReply(): WireResponse {
   const { status, headers, body } = errorsReply(413, 'http: request body too large');
   return { status, headers: headers.filter(([name]) => name === 'Content-Type'), body };

@@ -11,20 +11,20 @@ import {
 import { readRequest } from '../server/read-request.ts';
 import type { WireRequest, WireResponse } from '../wire/message.ts';
 import { errorsReply } from '../wire/reply.ts';
-import { Refusal } from '../wire/server-error.ts';
+import { ErrorResponse } from '../wire/server-error.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
 import { parseGoBool } from '../wire/weak-decode.ts';
 import { auditExchange } from './audit-exchange.ts';
 import { LogicalExchange } from './logical-exchange.ts';
 
 export interface RateVerdict {
-  /** The answer if the request is over the limit. */
-  readonly refusal: WireResponse | undefined;
+  /** The response to send if the request exceeds the limit. */
+  readonly rejection: WireResponse | undefined;
   /** Headers about the limit, if the configuration turns them on. */
   readonly headers: readonly (readonly [name: string, value: string])[];
 }
 
-const unlimited: RateVerdict = { refusal: undefined, headers: [] };
+const unlimited: RateVerdict = { rejection: undefined, headers: [] };
 
 /** Counts a request against the rate limit of its path. Each node counts on its own, and only the active one has faults. */
 export function countRequest(node: FakeNode, wire: WireRequest, path: string): RateVerdict {
@@ -39,18 +39,18 @@ export function countRequest(node: FakeNode, wire: WireRequest, path: string): R
     throw new UnsupportedByFake('rate limits of requests in a namespace');
   }
   const config = quotaConfig(core.store);
-  const asked = isListing(wire) && !path.endsWith('/') ? `${path}/` : path;
-  if (isExempt(config, asked)) return unlimited;
+  const requestPath = isListing(wire) && !path.endsWith('/') ? `${path}/` : path;
+  if (isExempt(config, requestPath)) return unlimited;
   const verdict =
     overFault(node, faults, wire.remoteAddress) ??
-    overRule(node, rules, { asked, address: wire.remoteAddress });
+    overRule(node, rules, { requestPath, address: wire.remoteAddress });
   if (verdict === undefined) return unlimited;
   const { allowed, headers } = verdict;
   const shown = config.responseHeaders ? headers : [];
-  if (allowed) return { refusal: undefined, headers: shown };
-  const text = `request path ${JSON.stringify(asked)}: rate limit quota exceeded`;
+  if (allowed) return { rejection: undefined, headers: shown };
+  const text = `request path ${JSON.stringify(requestPath)}: rate limit quota exceeded`;
   if (config.auditLogging && core.audit.on) auditRejection(node, wire, path, text);
-  return { refusal: errorsReply(429, text), headers: shown };
+  return { rejection: errorsReply(429, text), headers: shown };
 }
 
 /** The request is rejected before its token and its mount are looked up, so its only line has neither. */
@@ -62,10 +62,10 @@ function auditRejection(node: FakeNode, wire: WireRequest, path: string, text: s
       mount: undefined,
       hit: { kind: 'no-path' },
     });
-    auditExchange(exchange, 'request', { refusal: new Refusal(429, text) });
+    auditExchange(exchange, 'request', { rejection: new ErrorResponse(429, text) });
   } catch (error) {
     // The response is 429 also if the body is malformed or no device works.
-    if (!(error instanceof Refusal)) throw error;
+    if (!(error instanceof ErrorResponse)) throw error;
   }
 }
 
@@ -79,9 +79,9 @@ interface Taken {
 function overRule(
   node: FakeNode,
   rules: readonly QuotaRule[],
-  { asked, address }: { readonly asked: string; readonly address: string },
+  { requestPath, address }: { readonly requestPath: string; readonly address: string },
 ): Taken | undefined {
-  const rule = ruleFor(rules, node.core.mounts.matching(asked), asked);
+  const rule = ruleFor(rules, node.core.mounts.matching(requestPath), requestPath);
   return rule && take(node, rule, address);
 }
 
@@ -108,23 +108,23 @@ const everything: Omit<QuotaRule, 'uid' | 'rate'> = {
   suffix: '',
 };
 
-/** Counts in windows of fixed length. The first starts with the first request from an address. */
+/** Counts requests in fixed windows. The first window starts with the first request from an address. */
 function take(node: FakeNode, rule: QuotaRule, address: string): Taken {
   const { state, world } = node;
   const nowMs = world.clock.now();
   const seconds = (ms: number): string => String(Math.ceil(ms / 1000) - (world.facts.openbao ? 1 : 0));
-  // if its mount moves, a limit starts counting again
+  // The counter of a limit restarts when its mount is moved.
   const key = `${rule.uid} ${pathOfRule(rule, node.core.mounts)} ${address}`;
   const known = state.rateWindows[key];
   const blockMs = rule.blockInterval * 1000;
   if (known?.blockedMs !== undefined && nowMs - known.blockedMs < blockMs) {
     return { allowed: false, headers: [['Retry-After', seconds(known.blockedMs + blockMs - nowMs)]] };
   }
-  const most = Math.ceil(rule.rate);
+  const max = Math.ceil(rule.rate);
   const lengthMs = rule.interval * 1000;
   const startMs = known?.startMs ?? nowMs;
   const tick = Math.floor((nowMs - startMs) / lengthMs);
-  const left = known !== undefined && known.tick === tick ? known.left : most;
+  const left = known !== undefined && known.tick === tick ? known.left : max;
   const allowed = left > 0;
   const blocks = !allowed && blockMs > 0;
   state.rateWindows[key] = {
@@ -138,7 +138,7 @@ function take(node: FakeNode, rule: QuotaRule, address: string): Taken {
     allowed,
     headers: [
       ...(allowed ? [] : [['Retry-After', blocks ? seconds(blockMs) : reset] as const]),
-      ['X-Ratelimit-Limit', String(most)],
+      ['X-Ratelimit-Limit', String(max)],
       ['X-Ratelimit-Remaining', String(Math.max(0, left - 1))],
       ['X-Ratelimit-Reset', reset],
     ],

@@ -1,7 +1,7 @@
 import { ForwardToActive } from '../cluster/forward-to-active.ts';
 import { hasStandbyReads } from '../cluster/standby-reads.ts';
 import type { FakeNode, World } from '../cluster/world.ts';
-import { asksForHelp, clientToken } from '../server/read-request.ts';
+import { clientToken, isHelpRequest } from '../server/read-request.ts';
 import type { ServerCore } from '../server/server-core.ts';
 import type { WireRequest, WireResponse } from '../wire/message.ts';
 import { errorsReply, redirectReply } from '../wire/reply.ts';
@@ -17,7 +17,10 @@ export type ServeLogical = (
   path: string,
 ) => WireResponse;
 
-/** Answers a request on a standby: from its own copy, by forwarding it to the active node, or by redirecting the client. */
+/**
+ * Serves a request on a standby: from its own copy, by forwarding it to the active node, or by redirecting the
+ * client.
+ */
 export function serveOnStandby(
   node: FakeNode,
   wire: WireRequest,
@@ -26,19 +29,19 @@ export function serveOnStandby(
 ): WireResponse {
   const readsOwnCopy = hasStandbyReads(node.world);
   const ownLimit = readsOwnCopy && node.hasRateLimits ? countRequest(node, wire, path) : undefined;
-  if (ownLimit?.refusal) return withLimit(ownLimit.refusal, ownLimit);
-  if (readsOwnCopy && asksForHelp(wire)) return helpOnStandby(node, wire, path, serve);
+  if (ownLimit?.rejection) return withLimit(ownLimit.rejection, ownLimit);
+  if (readsOwnCopy && isHelpRequest(wire)) return helpOnStandby(node, wire, path, serve);
   const active = node.reachableActive();
   const known = node.world.nodes.find(one => one.id === node.state.knows);
   if (path === 'sys/wrapping/wrap' && readsOwnCopy && wire.method !== 'GET') {
-    // the server takes this for a read, and fails when it has to store the token
+    // The server treats this as a read, and then fails when it has to store the token.
     return errorsReply(500, 'internal error');
   }
-  const own = ownAnswer(node, wire, path, serve);
+  const own = serveLocally(node, wire, path, serve);
   if (typeof own === 'object') return withLimit(own, ownLimit);
-  if (readsOwnCopy && ofTheNode.test(path) && wire.method === 'GET')
+  if (readsOwnCopy && nodeStatusPaths.test(path) && wire.method === 'GET')
     return errorsReply(400, 'cannot forward local-only request');
-  const wants307 = asksFor307(node, wire, path);
+  const wants307 = requestsRedirect(node, wire, path);
   if (known === undefined) {
     return wants307 && !neverForwarded(path, node.world)
       ? errorsReply(503, 'no active Vault instance found')
@@ -48,7 +51,7 @@ export function serveOnStandby(
   const limit = active.hasRateLimits ? countRequest(active, wire, path) : undefined;
   const forward = (): WireResponse => serve(active, active.core, wire, path);
   const response =
-    limit?.refusal ??
+    limit?.rejection ??
     (own === 'attempted' ? forward() : auditForwarded({ standby: node, active }, wire, forward));
   return withLimit(response, limit);
 }
@@ -57,24 +60,27 @@ function withLimit(response: WireResponse, limit: RateVerdict | undefined): Wire
   return limit ? { ...response, headers: [...response.headers, ...limit.headers] } : response;
 }
 
-/** Answers from the standby's own copy. Returns `attempted` if that needed a write, and `undefined` if it did not try. */
-function ownAnswer(
+/**
+ * Serves a request from the standby's own copy. Returns `attempted` if that needed a write, and `undefined` if the
+ * request is not eligible.
+ */
+function serveLocally(
   node: FakeNode,
   wire: WireRequest,
   path: string,
   serve: ServeLogical,
 ): WireResponse | 'attempted' | undefined {
-  const isOwnMatter = hasStandbyReads(node.world) && ownMatter.test(path);
-  if (!isOwnMatter && !readsHere(node, wire, path) && !validatesOnStandby(node, wire, path)) return undefined;
+  const isNodeLocal = hasStandbyReads(node.world) && nodeLocalPaths.test(path);
+  if (!isNodeLocal && !readsHere(node, wire, path) && !validatesOnStandby(node, wire, path)) return undefined;
   try {
-    return serve(node, isOwnMatter ? node.core : node.copy, wire, path);
+    return serve(node, isNodeLocal ? node.core : node.copy, wire, path);
   } catch (error) {
     if (error instanceof ForwardToActive) return 'attempted';
     throw error;
   }
 }
 
-/** A standby answers help itself, but not for tokens it does not know or whose uses it would have to count. */
+/** A standby serves help itself. It fails with 500 for unknown tokens and for tokens with a limited number of uses. */
 function helpOnStandby(node: FakeNode, wire: WireRequest, path: string, serve: ServeLogical): WireResponse {
   const entry = node.copy.tokens.find(clientToken(wire.headers));
   if ((entry?.num_uses ?? 0) > 0) {
@@ -85,16 +91,16 @@ function helpOnStandby(node: FakeNode, wire: WireRequest, path: string, serve: S
   return response.status === 403 ? errorsReply(500, 'please forward to the active node') : response;
 }
 
-/** Whether a standby can answer without the active node. */
-export function answersHere(node: FakeNode, wire: WireRequest, path: string): boolean {
-  return readsHere(node, wire, path) || (hasStandbyReads(node.world) && asksForHelp(wire));
+/** Whether a standby can serve the request without the active node. */
+export function servesLocally(node: FakeNode, wire: WireRequest, path: string): boolean {
+  return readsHere(node, wire, path) || (hasStandbyReads(node.world) && isHelpRequest(wire));
 }
 
-export function asksFor307(node: FakeNode, wire: WireRequest, path: string): boolean {
+export function requestsRedirect(node: FakeNode, wire: WireRequest, path: string): boolean {
   return (wire.headers['x-vault-no-request-forwarding'] ?? '') !== '' || neverForwarded(path, node.world);
 }
 
-/** Whether the standby answers this read from its own copy. */
+/** Whether the standby serves this read from its own copy. */
 function readsHere(node: FakeNode, wire: WireRequest, path: string): boolean {
   if (!hasStandbyReads(node.world)) return false;
   const token = wire.headers['x-vault-token'] ?? wire.headers['authorization'];
@@ -108,15 +114,15 @@ function readsHere(node: FakeNode, wire: WireRequest, path: string): boolean {
 }
 
 /** A key rotation and log levels belong to the node where they were started. */
-const ownMatter = /^sys\/(rotate\/(root|recovery)\/(init|update|verify)|loggers(\/.*)?)$/;
+const nodeLocalPaths = /^sys\/(rotate\/(root|recovery)\/(init|update|verify)|loggers(\/.*)?)$/;
 
-/** What each node reports about itself. OpenBao's standbys answer, Vault's redirect to the active node. */
-const ofTheNode = /^sys\/(host-info|metrics|monitor|in-flight-req|config\/state\/sanitized|pprof\/.*)$/;
+/** Paths on which each node reports about itself. OpenBao's standbys serve them, and Vault's redirect. */
+const nodeStatusPaths = /^sys\/(host-info|metrics|monitor|in-flight-req|config\/state\/sanitized|pprof\/.*)$/;
 
 const activeOnly = /^sys\/(ha-status|leases|storage\/raft\/autopilot\/state|internal\/counters)/;
 
-/** Whether only the active node answers, and standbys redirect instead of forwarding. */
+/** Whether only the active node serves this path, and standbys redirect instead of forwarding. */
 function neverForwarded(path: string, world: World): boolean {
   if (/^sys\/storage\/raft\/snapshot(-force)?$/.test(path)) return true;
-  return !world.facts.openbao && ofTheNode.test(path);
+  return !world.facts.openbao && nodeStatusPaths.test(path);
 }

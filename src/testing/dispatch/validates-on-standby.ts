@@ -5,9 +5,9 @@ import { clientToken } from '../server/read-request.ts';
 import type { WireRequest } from '../wire/message.ts';
 
 /**
- * Whether a standby checks a write before it forwards it. OpenBao's standbys run it on their own copy until something
- * has to be stored. Until then they refuse a role, mount or version that their copy does not have yet, and treat
- * missing things as deleted.
+ * Whether a standby validates a write before it forwards it. OpenBao's standbys run it on their own copy until
+ * something has to be stored. Up to that point they reject a role, mount or version that their copy does not have
+ * yet, and treat missing objects as deleted.
  */
 export function validatesOnStandby(node: FakeNode, wire: WireRequest, path: string): boolean {
   const { state, world } = node;
@@ -17,12 +17,12 @@ export function validatesOnStandby(node: FakeNode, wire: WireRequest, path: stri
   if (wire.headers['x-vault-wrap-ttl'] !== undefined) return false;
   const { copy } = node;
   const target = namespaceTarget(copy, wire, path);
-  if (target === undefined || !ofTheStorage.test(target.path)) return false;
+  if (target === undefined || !storagePaths.test(target.path)) return false;
   const token = copy.tokens.find(clientToken(wire.headers));
   if (token) return token.num_uses === 0;
   return copy.of(target.namespace).endpointAt(target.path, 'update')?.unauthenticated === true;
 }
 
 /** The rest of `sys/` is about the servers, not about their data. */
-const ofTheStorage =
+const storagePaths =
   /^(?!sys\/)|^sys\/(mounts|auth|policy|policies|remount|capabilities|capabilities-self)(\/|$)/;

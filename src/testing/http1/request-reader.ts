@@ -1,6 +1,6 @@
 import { type BodyReader, ChunkedBody, LengthBody } from './body-reader.ts';
 import { ByteQueue } from './byte-queue.ts';
-import { BrokenBody, HttpRefusal, malformed } from './http-error.ts';
+import { BrokenBody, HttpError, malformed } from './http-error.ts';
 import { parseHead, type RequestHead } from './parse-head.ts';
 
 export interface RequestLimits {
@@ -22,7 +22,7 @@ export type ReadStep =
   | { readonly kind: 'request'; readonly request: ReadRequest }
   /** The client waits for `100 Continue` before it sends the body. */
   | { readonly kind: 'continue' }
-  | { readonly kind: 'refused'; readonly refusal: HttpRefusal }
+  | { readonly kind: 'refused'; readonly refusal: HttpError }
   | { readonly kind: 'broken'; readonly head: RequestHead; readonly text: string }
   /** Nothing until more bytes arrive. */
   | undefined;
@@ -30,10 +30,10 @@ export type ReadStep =
 const lineFeed = 0x0a;
 const carriageReturn = 0x0d;
 const noBody = new Uint8Array();
-/** Longer heads are not cached. */
-const mostKept = 2048;
+/** The size limit of a request head that is cached. */
+const maxCachedBytes = 2048;
 
-/** Parses requests from bytes, one after the other. Never throws. Stops after a refusal. */
+/** Parses consecutive requests from bytes. It never throws, and stops after an invalid request. */
 export class RequestReader {
   readonly #queue: ByteQueue = new ByteQueue();
   readonly #limits: RequestLimits;
@@ -47,7 +47,7 @@ export class RequestReader {
     this.#limits = limits;
   }
 
-  /** How many bytes wait. */
+  /** The number of buffered bytes. */
   get waiting(): number {
     return this.#queue.length;
   }
@@ -69,13 +69,13 @@ export class RequestReader {
     } catch (error) {
       const head = this.#head;
       this.stop();
-      if (error instanceof HttpRefusal) return { kind: 'refused', refusal: error };
+      if (error instanceof HttpError) return { kind: 'refused', refusal: error };
       if (error instanceof BrokenBody && head) return { kind: 'broken', head, text: error.text };
       throw error;
     }
   }
 
-  /** The client has ended: returns the rest of an incomplete request. */
+  /** Called when the client has closed its side. Returns what remains of an incomplete request. */
   end(): ReadStep {
     const head = this.#head;
     const text = this.#body?.endedEarly ?? 'unexpected EOF';
@@ -96,26 +96,26 @@ export class RequestReader {
   #readHead(): ReadStep {
     const end = this.#endOfHead();
     if (end === -1) {
-      if (this.#queue.length > this.#limits.headBytes) throw new HttpRefusal(431);
+      if (this.#queue.length > this.#limits.headBytes) throw new HttpError(431);
       return undefined;
     }
-    if (end > this.#limits.headBytes) throw new HttpRefusal(431);
+    if (end > this.#limits.headBytes) throw new HttpError(431);
     this.#scanned = 0;
     const head = this.#parse(this.#queue.take(end));
-    if (head.expect === 'something else') throw new HttpRefusal(417);
+    if (head.expect === 'something else') throw new HttpError(417);
     const { body } = head;
     if (body.kind === 'none') return request(head, noBody, true);
-    const most = this.#limits.bodyBytes(head.target);
+    const max = this.#limits.bodyBytes(head.target);
     this.#head = head;
-    this.#body = body.kind === 'length' ? new LengthBody(body.length, most) : new ChunkedBody(most);
+    this.#body = body.kind === 'length' ? new LengthBody(body.length, max) : new ChunkedBody(max);
     return head.expect === 'continue' ? { kind: 'continue' } : this.#readBody(head);
   }
 
-  /** Parsed heads are cached, because clients repeat the same requests. */
+  /** Parsed heads are cached, because clients often send identical requests. */
   #parse(bytes: Buffer): RequestHead {
     if (this.#last?.bytes.equals(bytes)) return this.#last.head;
     const head = parseHead(bytes);
-    if (bytes.length <= mostKept) this.#last = { bytes: Buffer.from(bytes), head };
+    if (bytes.length <= maxCachedBytes) this.#last = { bytes: Buffer.from(bytes), head };
     return head;
   }
 

@@ -1,5 +1,5 @@
 import type { WireResponse } from '../wire/message.ts';
-import type { HttpRefusal } from './http-error.ts';
+import type { HttpError } from './http-error.ts';
 import { statusText } from './status-text.ts';
 
 export interface WrittenResponse {
@@ -9,8 +9,8 @@ export interface WrittenResponse {
   readonly closes: boolean;
 }
 
-export interface AnsweredRequest {
-  /** When it is answered. Default: now. */
+export interface ServedRequestInfo {
+  /** The time of the response. Default: now. */
   readonly atMs?: number | undefined;
   readonly method: string;
   readonly version: '1.0' | '1.1';
@@ -21,14 +21,14 @@ export interface AnsweredRequest {
 const bodiless = new Set([204, 304]);
 /** How many bytes Go writes at once. */
 const chunkBytes = 32 * 1024;
-/** Longer bodies are not copied. */
-const mostJoined = 4096;
+/** The size limit of a body that is copied into one buffer with its header. */
+const maxJoinedBytes = 4096;
 const endOfChunks = Buffer.from('0\r\n\r\n');
 
-/** Writes an answer as bytes. Header order is Go's: the handler's headers by name, then the server's own. */
+/** Writes a response as bytes. The header order is Go's: the handler's headers by name, then the server's own. */
 export function writeResponse(
   response: WireResponse,
-  request: AnsweredRequest,
+  request: ServedRequestInfo,
   onlyBodyBytes?: number,
 ): WrittenResponse {
   const { status, body } = response;
@@ -49,14 +49,14 @@ export function writeResponse(
   }
   if (chunked && request.version === '1.1') head += 'Transfer-Encoding: chunked\r\n';
   head += '\r\n';
-  if (!headOnly && !chunked && onlyBodyBytes === undefined && body.length <= mostJoined) {
+  if (!headOnly && !chunked && onlyBodyBytes === undefined && body.length <= maxJoinedBytes) {
     return { bytes: [joined(head, body)], closes };
   }
   const start = Buffer.from(head);
   if (headOnly) return { bytes: [start], closes };
   if (onlyBodyBytes !== undefined) {
     const part = body.subarray(0, onlyBodyBytes);
-    // the last chunk must not be sent
+    // The response is truncated, so the terminating chunk must not be sent.
     const framed = chunked && request.version === '1.1' ? inChunks(part) : [part];
     return { bytes: [start, ...framed], closes: true };
   }
@@ -67,14 +67,14 @@ export function writeResponse(
 /** Joins header and body for a single write. */
 function joined(head: string, body: Uint8Array): Buffer {
   const start = Buffer.byteLength(head);
-  const made = Buffer.allocUnsafe(start + body.length);
-  made.write(head);
-  made.set(body, start);
-  return made;
+  const buffer = Buffer.allocUnsafe(start + body.length);
+  buffer.write(head);
+  buffer.set(body, start);
+  return buffer;
 }
 
-/** The answer to a refused request. */
-export function writeRefusal({ status, detail, body }: HttpRefusal): Uint8Array {
+/** The response to a request that was rejected before any handler ran. */
+export function writeHttpError({ status, detail, body }: HttpError): Uint8Array {
   const text = `${status} ${statusText(status)}${detail === undefined ? '' : `: ${detail}`}`;
   if (status === 417) {
     return Buffer.from(

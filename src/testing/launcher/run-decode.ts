@@ -8,7 +8,7 @@ import { statusHeaders } from './status-headers.ts';
 import { storedToken } from './store-token.ts';
 
 /** Whether the arguments are those of `operator generate-root -decode`. */
-export function asksToDecode([command, subcommand, ...flags]: readonly string[]): boolean {
+export function isDecodeCommand([command, subcommand, ...flags]: readonly string[]): boolean {
   return (
     command === 'operator' &&
     subcommand === 'generate-root' &&
@@ -43,7 +43,7 @@ export async function runDecode(args: readonly string[], facts: Facts, io: Launc
   }
 }
 
-/** Like the real command, asks the server how it encodes tokens. Only Vault 1 responds to that without a token. */
+/** Queries the server for how it encodes tokens, as the real command does. Only Vault 1 responds without a token. */
 async function statusProblem(
   { flags, lists }: Omit<ReadFlags, 'rest'>,
   facts: Facts,

@@ -23,7 +23,7 @@ export function runLink(args: readonly string[], launcher: string, io: LauncherI
     flavor,
   }));
   try {
-    for (const { file } of commands) refuseForeign(file);
+    for (const { file } of commands) checkNotForeign(file);
     const quoted = `'${realpathSync(launcher).replaceAll("'", `'\\''`)}'`;
     mkdirSync(folder, { recursive: true });
     for (const { name, file, flavor } of commands) {
@@ -44,8 +44,8 @@ export function isLinkScript(file: string): boolean {
   return found.isFile() && found.size < 8192 && readFileSync(file, 'utf8').startsWith(header);
 }
 
-/** It may be the real binary, or a link to it. */
-function refuseForeign(file: string): void {
+/** Throws for a file that `link` did not write, because it may be the real binary or a link to it. */
+function checkNotForeign(file: string): void {
   if (lstatSync(file, { throwIfNoEntry: false }) === undefined || isLinkScript(file)) return;
   throw new LauncherProblem(`vault-fake: ${file} already exists; remove it or choose another folder`);
 }

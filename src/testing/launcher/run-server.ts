@@ -42,7 +42,7 @@ export async function runServer(args: readonly string[], facts: Facts, io: Launc
   } finally {
     close();
   }
-  // a server has no request that it could print
+  // These flags print a request, and the `server` command sends none.
   const wanted = ['output-curl-string', 'output-policy'].find(name => flags.get(name) === 'true');
   if (wanted === undefined) return code;
   io.err(`Could not generate ${wanted === 'output-policy' ? 'policy' : 'cURL command'}`);
@@ -82,7 +82,7 @@ async function runOne(
       `${facts.openbao ? '\n' : ''}WARNING: storage configured to use "inmem" which should NOT be used in\nproduction\n\n`,
     );
   }
-  warnOfWhatIsNotThere(config, storage, log);
+  warnOfIgnoredSettings(config, storage, log);
   const fake = makeFake(options, facts, storage, io);
   followFake(fake, log, io);
   if (config.apiAddress === undefined) {
@@ -168,7 +168,7 @@ function makeFake(
   });
 }
 
-function warnOfWhatIsNotThere({ storage }: ServerConfig, type: string, log: ServerLog): void {
+function warnOfIgnoredSettings({ storage }: ServerConfig, type: string, log: ServerLog): void {
   if (!type.startsWith('inmem')) {
     log.line(
       'warn',

@@ -1,4 +1,7 @@
-/** An error of the servers' OpenPGP library about a key. Not an `Error`, because it becomes part of an answer. */
+/**
+ * An error of the servers' OpenPGP library about a key. It is not an `Error`, because it becomes part of a
+ * response.
+ */
 export class PgpProblem {
   readonly text: string;
 
@@ -8,7 +11,7 @@ export class PgpProblem {
 }
 
 /** Thrown for a packet type that the library ignores. */
-export class PassedOver {}
+export class IgnoredPacket {}
 
 export function invalidData(text: string): PgpProblem {
   return new PgpProblem(`openpgp: invalid data: ${text}`);

@@ -1,11 +1,11 @@
 import { pathPattern } from '../../hcl/path-pattern.ts';
 import type { Facts, FakeFlavor } from '../wire/flavor.ts';
 import type { JsonObject } from '../wire/json.ts';
-import { refuse } from '../wire/server-error.ts';
+import { errorResponse } from '../wire/server-error.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
 import { type AclBlock, CompiledAcl } from './acl.ts';
 import type { Verdict } from './acl-rule.ts';
-import type { Acl, AclQuestion, ParsedPolicy } from './decision.ts';
+import type { Acl, AclRequest, ParsedPolicy } from './decision.ts';
 import { PolicyError, parsePolicyText } from './parse-policy.ts';
 import type { PathBlock } from './policy.ts';
 import { fillTemplate, type TemplateSubject } from './templates.ts';
@@ -19,7 +19,7 @@ export interface PolicyFlags {
 /** The rules of one caller, with more detail than requests need. */
 export interface PolicyAcl extends Acl {
   /** The decision, and which rule of which policy made it. */
-  explain(question: AclQuestion): Verdict;
+  explain(request: AclRequest): Verdict;
   readonly root: boolean;
   /** The allowed paths and patterns, as the web interface gets them. */
   grants(): { readonly exact: JsonObject; readonly patterns: JsonObject };
@@ -46,13 +46,13 @@ function blocksOf(text: string, flavor: FakeFlavor): readonly PathBlock[] {
   return blocks;
 }
 
-/** Parses a policy. Throws the server's refusal, `failed to parse policy: …`. */
+/** Parses a policy. Throws an `ErrorResponse` that starts with `failed to parse policy: `. */
 export function parsePolicy(name: string, text: string, facts: Facts, flags: PolicyFlags = {}): ParsedPolicy {
   try {
     const read: ReadPolicy = { name, blocks: blocksOf(text, facts.flavor), flags };
     return read;
   } catch (error) {
-    throw error instanceof PolicyError ? refuse(error.message) : error;
+    throw error instanceof PolicyError ? errorResponse(error.message) : error;
   }
 }
 
@@ -100,9 +100,9 @@ export function buildAcl(
   return {
     root: false,
     grants: () => current().grants(),
-    decide: question => withoutApproval(current().decide(question), question),
+    decide: request => withoutApproval(current().decide(request), request),
     capabilities: path => current().capabilities(path),
-    explain: question => current().decide(question),
+    explain: request => current().decide(request),
     reachesBelow: mountPath => current().reachesBelow(mountPath),
   };
 }
@@ -125,16 +125,16 @@ const rootAcl: PolicyAcl = {
   reachesBelow: () => true,
 };
 
-/** Control groups would answer with a token for the result, which the fake does not support. */
-function withoutApproval(verdict: Verdict, { path }: AclQuestion): Verdict {
+/** A control group would return a wrapping token for the result, which the fake does not support. */
+function withoutApproval(verdict: Verdict, { path }: AclRequest): Verdict {
   if (verdict.needsApproval)
     throw new UnsupportedByFake(`a request on ${path} that a control group has to approve`);
   return verdict;
 }
 
 /**
- * Handles values with wildcards or slashes, unless the policy allows them. OpenBao 2.6 ignores the path, 2.7 refuses
- * every request of the token with 400. Vault accepts the values.
+ * Handles template values with wildcards or slashes, unless the policy allows them. OpenBao 2.6 ignores the path,
+ * and 2.7 rejects every request of the token with 400. Vault accepts the values.
  */
 function guard(value: string, flags: PolicyFlags, facts: Facts): string | undefined {
   if (!facts.openbao) return value;
@@ -142,6 +142,6 @@ function guard(value: string, flags: PolicyFlags, facts: Facts): string | undefi
     (/[*+]/.test(value) && flags.allow_wildcards_in_identity_templates !== true) ||
     (value.includes('/') && flags.allow_slashes_in_identity_templates !== true);
   if (!wide) return value;
-  if (facts.flavor === 'openbao-2.7') throw refuse('Forbidden');
+  if (facts.flavor === 'openbao-2.7') throw errorResponse('Forbidden');
   return undefined;
 }

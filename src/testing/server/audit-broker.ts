@@ -3,7 +3,7 @@ import { auditHash, formatAuditLine } from '../audit/index.ts';
 import type { AuditDevice, AuditedHeaders } from '../records/audit-device.ts';
 import type { CoreStore } from '../storage/store.ts';
 import type { Facts } from '../wire/flavor.ts';
-import { refuse } from '../wire/server-error.ts';
+import { errorResponse } from '../wire/server-error.ts';
 
 const prefix = 'core/audit/';
 const headersKey = 'core/audited-headers';
@@ -41,7 +41,7 @@ export interface AuditRecord {
 /** Called before each line: whether the device fails now. */
 export type AuditSinkFails = (device: string, phase: 'request' | 'response') => boolean;
 
-/** The audit devices of one node. Writes every line to each of them, and refuses the request if all fail. */
+/** The audit devices of one node. Writes every line to each of them, and rejects the request if all fail. */
 export class AuditBroker {
   readonly #store: CoreStore;
   readonly #facts: Facts;
@@ -102,7 +102,7 @@ export class AuditBroker {
       else this.write({ device, headers, event });
       written++;
     }
-    if (written === 0) throw refuse('internal error', 500);
+    if (written === 0) throw errorResponse('internal error', 500);
   }
 
   write({ device, headers, event }: AuditRecord): void {

@@ -5,7 +5,7 @@ import type { AuthBlock, LogicalResponse } from '../endpoint/logical-response.ts
 import { DroppedConnection } from '../wire/dropped-connection.ts';
 import { struct } from '../wire/go-json-write.ts';
 import type { Json, JsonObject } from '../wire/json.ts';
-import { multiError, refuse } from '../wire/server-error.ts';
+import { errorResponse, multiError } from '../wire/server-error.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
 import {
   type LoginEnforcement,
@@ -21,7 +21,7 @@ import { totpCode } from './totp.ts';
 const pending = 'sys/mfa/login/';
 const attemptsOf = 'sys/mfa/attempts/';
 /** How long a login waits for its second factor. */
-const patienceMs = 300_000;
+const mfaTimeoutMs = 300_000;
 
 /** A login that waits for its second factor. */
 interface Waiting {
@@ -48,7 +48,7 @@ export function secondFactorFor(
   if (enforcements.length === 0) return undefined;
   if (request.headers['x-vault-mfa'] !== undefined)
     throw new UnsupportedByFake('X-Vault-MFA with a login; send the code to sys/mfa/validate');
-  // its handler crashes on an answer without a token
+  // OpenBao's wrapping handler crashes on a login response without a token.
   if (core.facts.openbao && request.wrapTtl > 0) throw new DroppedConnection();
   const id = core.random.uuid();
   const waiting: Waiting = { spec, enforcements: enforcements.map(({ name }) => name), atMs: core.now() };
@@ -98,12 +98,13 @@ function unfinished(requirement: JsonObject): AuthBlock {
   };
 }
 
-/** Completes a login with the codes for its methods, given by id or name. Throws the server's refusal. */
+/** Completes a login with the codes for its MFA methods, given by ID or name. Throws an `ErrorResponse`. */
 export function completeLogin(core: ServerCore, id: string, payload: JsonObject): LogicalResponse {
-  if (id === '') throw refuse('missing request ID');
+  if (id === '') throw errorResponse('missing request ID');
   const waiting = core.root.get(pending + id) as unknown as Waiting | undefined;
-  if (waiting === undefined || core.now() - waiting.atMs >= patienceMs) throw refuse('invalid request ID');
-  if (Object.values(payload).some(codes => !Array.isArray(codes))) throw refuse('invalid mfa payload');
+  if (waiting === undefined || core.now() - waiting.atMs >= mfaTimeoutMs)
+    throw errorResponse('invalid request ID');
+  if (Object.values(payload).some(codes => !Array.isArray(codes))) throw errorResponse('invalid mfa payload');
   for (const name of waiting.enforcements) {
     const enforcement = loginEnforcement(core.root, name);
     if (enforcement) satisfy(core, enforcement, waiting.spec.entityId ?? '', payload);
@@ -120,15 +121,15 @@ function satisfy(
   payload: JsonObject,
 ): void {
   const failed = (text: string): never => {
-    throw refuse(`failed to satisfy enforcement ${name}. error: ${text}`, 403);
+    throw errorResponse(`failed to satisfy enforcement ${name}. error: ${text}`, 403);
   };
   const methods = ids.flatMap(id => mfaMethod(core.root, id) ?? []);
   const codesOf = (method: TotpMethod): Json | undefined => {
     const key = [method.id, method.name].find(one => one !== '' && Object.hasOwn(payload, one));
     return key === undefined ? undefined : payload[key];
   };
-  const answered = methods.filter(method => codesOf(method) !== undefined);
-  if (answered.length === 0) {
+  const withCodes = methods.filter(method => codesOf(method) !== undefined);
+  if (withCodes.length === 0) {
     const missing = methods.map(
       method =>
         `failed to find MFA credentials associated with an MFA method ID ${method.id}, method name ${method.name}`,
@@ -136,7 +137,7 @@ function satisfy(
     failed(`failed to sanitize MFA creds, ${multiError(...missing)}`);
   }
   const problems: string[] = [];
-  for (const method of answered) {
+  for (const method of withCodes) {
     const problem = problemOf(core, method, entityId, codesOf(method) as readonly Json[]);
     if (problem === undefined) return;
     problems.push(problem);
@@ -144,7 +145,7 @@ function satisfy(
   failed(multiError(...problems, `login MFA validation failed for methodID: [${ids.join(' ')}]`));
 }
 
-/** Why the codes for a method are refused. `undefined` if they are accepted. */
+/** Why the codes for a method are rejected, or `undefined` if they are accepted. */
 function problemOf(
   core: ServerCore,
   method: TotpMethod,
@@ -172,18 +173,18 @@ function problemOfCode(
   { code, key }: { readonly code: string; readonly key: Uint8Array },
 ): string | undefined {
   const { openbao } = core.facts;
-  const { period, skew, max_validation_attempts: most } = method;
+  const { period, skew, max_validation_attempts: max } = method;
   const now = core.now();
   const before = core.root.get(place) as unknown as Attempts | undefined;
   const isRecent = before !== undefined && now - before.lastMs < period * 1000;
   const count = (isRecent ? before.count : 0) + 1;
   const used = before?.used ?? [];
   const note = (attempts: Attempts): void => core.root.put(place, attempts as unknown as Json);
-  if (count > most) {
-    // Vault stops counting here
+  if (count > max) {
+    // Vault stops counting attempts at this point.
     if (openbao) note({ count, lastMs: now, used });
     const again = `${period}${openbao ? '.000000002' : ''}s`;
-    return `maximum TOTP validation attempts ${count} exceeded the allowed attempts ${most}. Please try again in ${again} seconds`;
+    return `maximum TOTP validation attempts ${count} exceeded the allowed attempts ${max}. Please try again in ${again} seconds`;
   }
   const current = Math.floor(now / 1000 / period);
   const periods = Array.from({ length: 2 * skew + 1 }, (_, index) => current - skew + index);

@@ -92,14 +92,14 @@ export class MountTable implements Mounts {
     this.#store.deletePrefix(storagePrefix(mount));
   }
 
-  /** A mount that another version made runs with the plugin of this one, or with none. */
+  /** A mount that another version created runs with this version's plugin, or without one. */
   #running(mount: Mount): Mount {
     const version = pluginVersion(this.#facts, mount.class, mount.type);
     const { lacksPlugins, openbao } = this.#facts;
-    const made = mount.running_plugin_version;
-    if (made === version && !mount.dead) return mount;
+    const storedVersion = mount.running_plugin_version;
+    if (storedVersion === version && !mount.dead) return mount;
     if (!lacksPlugins.includes(mount.type)) return { ...mount, dead: false, running_plugin_version: version };
-    return { ...mount, dead: true, running_plugin_version: openbao ? '' : made };
+    return { ...mount, dead: true, running_plugin_version: openbao ? '' : storedVersion };
   }
 
   #table(): Map<string, Mount> {

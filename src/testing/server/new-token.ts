@@ -32,13 +32,13 @@ export function newToken(
   let ttl = spec.ttl ?? 0;
   let warnings: readonly string[] = [];
   if (!spec.uncapped && (period > 0 || ttl > 0 || !isRoot)) {
-    const asked = { ttl, period, maxTtl: spec.maxTtl ?? 0, explicitMaxTtl, ...limits };
-    ({ ttl, warnings } = calculateTtl({ ...asked, startMs: nowMs, nowMs }));
+    const requested = { ttl, period, maxTtl: spec.maxTtl ?? 0, explicitMaxTtl, ...limits };
+    ({ ttl, warnings } = calculateTtl({ ...requested, startMs: nowMs, nowMs }));
   } else if (ttl === 0 && explicitMaxTtl > 0) {
     ttl = explicitMaxTtl;
   }
   const id = spec.id ?? facts.servicePrefix + random.base62(24) + suffix;
-  // a number this large is a bigint
+  // A number this large was parsed as a bigint.
   if (!Number.isSafeInteger(Number(spec.numUses ?? 0)))
     throw new UnsupportedByFake('num_uses of 2^53 and more');
   const hasNoLease = type === 'batch' || (isRoot && ttl === 0 && spec.path === 'auth/token/root');

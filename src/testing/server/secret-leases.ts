@@ -6,7 +6,7 @@ import type { Mount } from '../records/mount.ts';
 import type { TokenEntry } from '../records/token.ts';
 import type { CoreStore } from '../storage/store.ts';
 import type { JsonObject } from '../wire/json.ts';
-import { Refusal, refuse } from '../wire/server-error.ts';
+import { ErrorResponse, errorResponse } from '../wire/server-error.ts';
 import { calculateTtl } from './calculate-ttl.ts';
 import type { MountTable } from './mount-table.ts';
 
@@ -19,7 +19,7 @@ export type StoredLease = {
   /** The path of the request that created it. */
   readonly path: string;
   readonly mount: string;
-  /** The inner id of the caller's token. The lease ends with it. */
+  /** The inner ID of the caller's token. The lease is revoked with that token. */
   readonly token: string;
   readonly issueMs: number;
   readonly expireMs: number;
@@ -43,7 +43,7 @@ export interface SecretLeasesParts {
   placeOf(mount: Mount): Place;
 }
 
-/** Leases for secrets. They end when they are revoked, when they expire, and with their token. */
+/** Leases for secrets. A lease lasts until it expires, or until it or its token is revoked. */
 export class SecretLeases {
   readonly #parts: SecretLeasesParts;
   /** No lease expires before this time. 0: not known. */
@@ -62,9 +62,9 @@ export class SecretLeases {
     const nowMs = this.#parts.now();
     const maxTtl = spec.maxTtl ?? 0;
     const limits = mounts.ttls(request.mount);
-    const asked = { ttl: spec.ttl, maxTtl, period: 0, explicitMaxTtl: 0, ...limits };
-    const granted = calculateTtl({ ...asked, startMs: nowMs, nowMs });
-    // ends with the batch token
+    const requested = { ttl: spec.ttl, maxTtl, period: 0, explicitMaxTtl: 0, ...limits };
+    const granted = calculateTtl({ ...requested, startMs: nowMs, nowMs });
+    // A lease cannot outlive the batch token that created it.
     const left =
       caller.type === 'batch'
         ? Math.floor(caller.creation_ttl - (nowMs - caller.creationMs) / 1000)
@@ -96,10 +96,10 @@ export class SecretLeases {
     lease: StoredLease,
     increment: number,
   ): { readonly lease: StoredLease; readonly warnings: readonly string[] } {
-    if (!lease.renewable) throw refuse('lease is not renewable');
+    if (!lease.renewable) throw errorResponse('lease is not renewable');
     const mount = this.#mountOf(lease);
     const engine = mount && this.#parts.engineOf(mount, lease.path);
-    if (mount === undefined) throw refuse('lease not found');
+    if (mount === undefined) throw errorResponse('lease not found');
     const nowMs = this.#parts.now();
     const { ttl: wanted = lease.ttl, maxTtl = lease.maxTtl } =
       engine?.leaseRenewed?.({ ...lease, increment }, this.#parts.placeOf(mount)) ?? {};
@@ -118,7 +118,10 @@ export class SecretLeases {
     return { lease: renewed, warnings };
   }
 
-  /** If the engine refuses, the lease ends all the same, unless `mayFail`: then it stays, and the refusal is thrown. */
+  /**
+   * If the engine fails to revoke the secret, the lease is deleted anyway. With `mayFail`, the lease is kept and
+   * the error is thrown.
+   */
   revoke(lease: StoredLease, { mayFail = false }: RevokeOptions = {}): void {
     const { store } = this.#parts;
     store.delete(prefix + lease.id);
@@ -128,7 +131,7 @@ export class SecretLeases {
     try {
       this.#parts.engineOf(mount, lease.path)?.leaseRevoked?.(lease, this.#parts.placeOf(mount));
     } catch (error) {
-      if (!(error instanceof Refusal)) throw error;
+      if (!(error instanceof ErrorResponse)) throw error;
       if (!mayFail) return;
       this.#add(lease);
       throw error;

@@ -105,9 +105,9 @@ export class ServerCore implements Core {
     const known = top.#children.get(namespace.id);
     if (known) return known;
     const parts = { ...top.#parts, store: top.store.below(namespacePrefix(namespace)) };
-    const made = new ServerCore(parts, top, namespace);
-    top.#children.set(namespace.id, made);
-    return made;
+    const created = new ServerCore(parts, top, namespace);
+    top.#children.set(namespace.id, created);
+    return created;
   }
 
   /** Whether there are namespaces besides the root. */
@@ -131,15 +131,15 @@ export class ServerCore implements Core {
     return this.#parts.activeSinceMs();
   }
 
-  /** The rules of a caller. They belong to the namespace of its token: ask them about `pathFor`. */
+  /** The ACL of a caller. It belongs to the namespace of the token, so translate paths with `pathFor` first. */
   acl(entry: TokenEntry): PolicyAcl {
     return this.of(entry.namespace).policies.acl(entry, this.tokens);
   }
 
   /** A path of this namespace, as seen from the namespace of a caller. `undefined` if it is outside. */
   pathFor({ namespace }: TokenEntry, path: string): string | undefined {
-    const whole = this.namespace.path + path;
-    return whole.startsWith(namespace.path) ? whole.slice(namespace.path.length) : undefined;
+    const fullPath = this.namespace.path + path;
+    return fullPath.startsWith(namespace.path) ? fullPath.slice(namespace.path.length) : undefined;
   }
 
   /** Called when the storage was replaced: drops what was cached. */
@@ -150,7 +150,7 @@ export class ServerCore implements Core {
     this.wakeEngines();
   }
 
-  /** The engine of a mount, to tell it that something happened. `undefined` if its code was never needed. */
+  /** The engine of a mount, to notify it of an event. `undefined` if its code was never loaded. */
   engineOf(mount: Mount, path?: string): Engine | undefined {
     if (mount.dead) return undefined;
     return this.stubOf(mount, path) ?? this.#parts.engines.loadedEngineFor(mount);
@@ -162,7 +162,7 @@ export class ServerCore implements Core {
     return this.stubOf(mount, path) ?? this.#parts.engines.engineFor(mount);
   }
 
-  /** The test's stub for a path of a mount. Of several, the one with the longest path answers. */
+  /** The test's stub for a path of a mount. If several match, the one with the longest path wins. */
   stubOf(mount: Mount, path: string = mount.path): Engine | undefined {
     const wanted = `${mount.uuid}/${path.slice(mount.path.length)}/`;
     const keys = [...this.#stubs.keys()].filter(key => wanted.startsWith(key));
@@ -185,7 +185,7 @@ export class ServerCore implements Core {
     for (const child of this.#children.values()) child.#catchUp(now);
   }
 
-  /** Called when the periodic work of an engine may be due earlier than it said. */
+  /** Called when the periodic work of an engine may be due earlier than scheduled. */
   wakeEngines(): void {
     this.#nextWorkMs = 0;
   }

@@ -7,7 +7,7 @@ import type { Namespace } from '../records/namespace.ts';
 import type { TokenEntry } from '../records/token.ts';
 import type { CoreStore } from '../storage/store.ts';
 import type { Facts } from '../wire/flavor.ts';
-import { refuse } from '../wire/server-error.ts';
+import { errorResponse } from '../wire/server-error.ts';
 import { calculateTtl } from './calculate-ttl.ts';
 import type { IdentityStore } from './identity-store.ts';
 import type { MountTable } from './mount-table.ts';
@@ -83,28 +83,28 @@ export class TokenStore implements Tokens {
     const { store, facts, random, clock, realm } = this.#parts;
     const { mounts, store: its } = realm(spec.namespace);
     const salt = store.get<string>('core/token-salt') ?? '';
-    const { entry: made, warnings } = newToken(spec, {
+    const { entry: result, warnings } = newToken(spec, {
       facts,
       random,
       limits: mounts.ttls(spec.mount),
       salt,
       nowMs: clock.now(),
     });
-    if (made.type === 'batch') {
-      const text = batchToken(made, this.#key(), random, facts) + namespaceSuffix(spec.namespace);
-      const entry = { ...made, id: text };
+    if (result.type === 'batch') {
+      const text = batchToken(result, this.#key(), random, facts) + namespaceSuffix(spec.namespace);
+      const entry = { ...result, id: text };
       return { entry, auth: this.auth(entry), warnings };
     }
-    const { accessor, id, lease, parent } = made;
-    this.#put(made);
+    const { accessor, id, lease, parent } = result;
+    this.#put(result);
     store.put(byAccessor + accessor, id);
     if (parent !== '') store.put(`${byParent}${parent}/${id}`, true);
     if (lease) its.put(leases + lease.id, { token: id });
     if (lease?.expireMs) this.nextExpiryMs = Math.min(this.nextExpiryMs, lease.expireMs);
-    return { entry: made, auth: this.auth(made), warnings };
+    return { entry: result, auth: this.auth(result), warnings };
   }
 
-  /** The `auth` object of an answer about a token. */
+  /** The `auth` object of a response about a token. */
   auth(entry: TokenEntry): AuthBlock {
     const fromEntity = sanitizePolicies(this.#identityOf(entry).policiesOf(entry.entity_id));
     return {
@@ -165,14 +165,14 @@ export class TokenStore implements Tokens {
     increment: number,
   ): { readonly auth: AuthBlock; readonly warnings: readonly string[] } {
     const { clock, realm } = this.#parts;
-    if (entry.type === 'batch') throw refuse('batch tokens cannot be renewed');
-    if (entry.lease === null) throw refuse('invalid lease ID');
-    if (!entry.lease.renewable) throw refuse('lease is not renewable');
+    if (entry.type === 'batch') throw errorResponse('batch tokens cannot be renewed');
+    if (entry.lease === null) throw errorResponse('invalid lease ID');
+    if (!entry.lease.renewable) throw errorResponse('lease is not renewable');
     const granted = this.#parts.onRenewal(entry);
     const nowMs = clock.now();
     const { mounts, store } = realm(entry.namespace);
     const mount = mounts.matching(entry.path) ?? mounts.at('auth/token/');
-    if (mount === undefined) throw refuse('lease not found');
+    if (mount === undefined) throw errorResponse('lease not found');
     const limits = mounts.ttls(mount);
     const { ttl, warnings } = calculateTtl({
       increment,

@@ -5,14 +5,14 @@ import type { Namespace } from '../records/namespace.ts';
 import type { TokenEntry } from '../records/token.ts';
 import { goTime } from '../wire/go-time.ts';
 import type { Json } from '../wire/json.ts';
-import { Refusal, refuse } from '../wire/server-error.ts';
+import { ErrorResponse, errorResponse } from '../wire/server-error.ts';
 import type { ServerCore } from './server-core.ts';
 
-/** What is behind a wrapping token. */
+/** The content of a wrapping token. */
 export type Wrapped = {
-  /** The body of the wrapped answer. */
+  /** The body of the wrapped response. */
   readonly body: string;
-  /** The status of the wrapped answer. Absent: 200. */
+  /** The status of the wrapped response. Default 200. */
   readonly status?: number;
   readonly creation_time: string;
   readonly creation_path: string;
@@ -22,18 +22,18 @@ export type Wrapped = {
 
 const prefix = 'sys/wrapping/';
 
-/** Stores an answer behind a single-use token. */
-export function wrapAnswer(
+/** Stores a response under a single-use wrapping token. */
+export function wrapResponse(
   core: ServerCore,
   request: LogicalRequest,
-  answer: LogicalResponse,
+  response: LogicalResponse,
   body: string,
 ): WrapInfo {
-  const accessor = answer.wrappedAccessor ?? answer.auth?.accessor;
+  const accessor = response.wrappedAccessor ?? response.auth?.accessor;
   return keepWrapped(core, request.mount, request.namespace, {
     body,
-    ...(answer.status !== undefined && { status: answer.status }),
-    // slightly later than the wrapped answer
+    ...(response.status !== undefined && { status: response.status }),
+    // On a real server, the token is created slightly after the wrapped response.
     creation_time: goTime(core.now() + 0.125),
     creation_path: request.path,
     ttl: request.wrapTtl,
@@ -64,29 +64,29 @@ export function keepWrapped(
   return { token: core.tokens.textOf(entry), accessor: entry.accessor, ttl, ...info };
 }
 
-/** Checks the token that a wrapping endpoint is about, before anything else. Throws the server's refusal. */
+/** Validates the wrapping token of a `sys/wrapping` request, before any other check. Throws an `ErrorResponse`. */
 export function wrappingToken(core: ServerCore, clientToken: string, inBody: Json | undefined): TokenEntry {
-  const refused = (problem: string): Refusal =>
-    new Refusal(403, `error validating wrapping token: ${problem}`);
-  if (inBody === '') throw refused('empty token in request body');
+  const invalid = (problem: string): ErrorResponse =>
+    new ErrorResponse(403, `error validating wrapping token: ${problem}`);
+  if (inBody === '') throw invalid('empty token in request body');
   if (inBody !== undefined && inBody !== null && typeof inBody !== 'string') {
-    throw refused('could not decode token in request body');
+    throw invalid('could not decode token in request body');
   }
   const text = inBody ?? clientToken;
-  if (text === '') throw refused('token is empty');
+  if (text === '') throw invalid('token is empty');
   const entry = core.tokens.find(text);
   const unreadable = entry && core.namespaces.unreadable(entry.namespace);
   if (unreadable) {
-    throw inBody ? refused(unreadable) : refuse(`error performing token check: ${unreadable}`, 503);
+    throw inBody ? invalid(unreadable) : errorResponse(`error performing token check: ${unreadable}`, 503);
   }
   if (entry === undefined || core.of(entry.namespace).store.get(prefix + entry.id) === undefined) {
-    throw refuse('wrapping token is not valid or does not exist');
+    throw errorResponse('wrapping token is not valid or does not exist');
   }
   return entry;
 }
 
 export function wrappedBy(core: ServerCore, entry: TokenEntry): Wrapped {
   const wrapped = core.of(entry.namespace).store.get<Wrapped>(prefix + entry.id);
-  if (wrapped === undefined) throw refuse('wrapping token is not valid or does not exist');
+  if (wrapped === undefined) throw errorResponse('wrapping token is not valid or does not exist');
   return wrapped;
 }

@@ -1,13 +1,13 @@
 import { goQuote } from './go-quote.ts';
 import type { Json } from './json.ts';
 
-/** The parser whose words an error has: Go's first, its second, or Vault's check before the first. */
+/** The parser that produces the error messages: Go's JSON v1, its v2, or Vault's own check followed by v1. */
 export type JsonDialect = 'v1' | 'v2' | 'vault';
 
 /** The server's error for invalid JSON. */
 export class GoSyntaxError {
   readonly text: string;
-  /** Whether Vault's own check found it, which answers 500. */
+  /** Whether Vault's own check found the error, in which case the status is 500. */
   readonly byCheck: boolean;
 
   constructor(text: string, byCheck = false) {
@@ -16,7 +16,7 @@ export class GoSyntaxError {
   }
 }
 
-/** More than OpenBao accepts. It is reported in other words than invalid JSON. */
+/** JSON that exceeds OpenBao's complexity limits. Its message differs from that of invalid JSON. */
 export class TooComplex extends GoSyntaxError {}
 
 const tooManyStrings = new TooComplex(
@@ -26,10 +26,10 @@ const tooMuchMemory = new TooComplex(
   'refused JSON input due to high complexity: exceeded maximum estimated memory limits',
 );
 /** How OpenBao measures the size of a value, and its limit. */
-const estimate = { number: 24, literal: 17, list: 40, object: 88, string: 32, most: 34_078_720 };
+const estimate = { number: 24, literal: 17, list: 40, object: 88, string: 32, limits: 34_078_720 };
 
 /** The limits of Vault's check, and OpenBao's limit for strings. */
-const most = { depth: 300, stringBytes: 1024 * 1024, members: 10_000, elements: 10_000, strings: 1000 };
+const limits = { depth: 300, stringBytes: 1024 * 1024, members: 10_000, elements: 10_000, strings: 1000 };
 /** The depth at which Go's decoders stop. */
 const deepest = 10_000;
 
@@ -56,7 +56,7 @@ const loneSurrogate = /[\ud800-\udbff](?![\udc00-\udfff])|(?<![\ud800-\udbff])[\
 const loneSurrogates = new RegExp(loneSurrogate, 'g');
 
 /**
- * Parses the first JSON value of a string as the server does, with the server's words for errors, and checks the
+ * Parses the first JSON value of a string as the server does, with the server's error messages, and checks the
  * rest.
  */
 export function parseGoJson(text: string, dialect: JsonDialect): Json {
@@ -66,13 +66,13 @@ export function parseGoJson(text: string, dialect: JsonDialect): Json {
 
   const reckon = (bytes: number): void => {
     memory += bytes;
-    if (memory > estimate.most && dialect !== 'vault') throw tooMuchMemory;
+    if (memory > estimate.limits && dialect !== 'vault') throw tooMuchMemory;
   };
 
   const fail = (context: string): never => {
     const char = text[at];
     if (char === undefined) throw endOfText(dialect);
-    throw refusedChar(char, context, dialect);
+    throw invalidCharError(char, context, dialect);
   };
 
   const skipSpace = (): void => {
@@ -89,16 +89,16 @@ export function parseGoJson(text: string, dialect: JsonDialect): Json {
   };
 
   const readString = (): string => {
-    if (++strings > most.strings && dialect !== 'vault') throw tooManyStrings;
+    if (++strings > limits.strings && dialect !== 'vault') throw tooManyStrings;
     at++;
     const start = at;
-    let made = '';
+    let decoded = '';
     let from = at;
     for (;;) {
       const code = text.charCodeAt(at);
       if (code === 0x22) break;
       if (Number.isNaN(code)) {
-        checkLength(made + text.slice(from, at), dialect);
+        checkLength(decoded + text.slice(from, at), dialect);
         throw endOfText(dialect, true);
       }
       if (code < 0x20) fail(dialect === 'v2' ? 'in string' : 'in string literal');
@@ -106,7 +106,7 @@ export function parseGoJson(text: string, dialect: JsonDialect): Json {
         at++;
         continue;
       }
-      made += text.slice(from, at);
+      decoded += text.slice(from, at);
       at++;
       const letter = text[at];
       if (letter === undefined) throw endOfText(dialect, true);
@@ -117,20 +117,20 @@ export function parseGoJson(text: string, dialect: JsonDialect): Json {
           if (hex === undefined) throw endOfText(dialect, true);
           if (!/[0-9a-fA-F]/.test(hex)) badEscape(at - digit - 2, 6, 'in \\u hexadecimal character escape');
         }
-        made += String.fromCharCode(Number.parseInt(text.slice(at - 4, at), 16));
+        decoded += String.fromCharCode(Number.parseInt(text.slice(at - 4, at), 16));
       } else {
         const plain = escapes[letter];
         if (plain === undefined) badEscape(at - 1, 2, 'in string escape code');
-        made += plain;
+        decoded += plain;
         at++;
       }
       from = at;
     }
-    made = from === start ? text.slice(start, at) : made + text.slice(from, at);
+    decoded = from === start ? text.slice(start, at) : decoded + text.slice(from, at);
     at++;
-    checkLength(made, dialect);
-    reckon(estimate.string + made.length);
-    return loneSurrogate.test(made) ? made.replaceAll(loneSurrogates, '\ufffd') : made;
+    checkLength(decoded, dialect);
+    reckon(estimate.string + decoded.length);
+    return loneSurrogate.test(decoded) ? decoded.replaceAll(loneSurrogates, '\ufffd') : decoded;
   };
 
   const digits = (start: number, context: string): void => {
@@ -148,14 +148,14 @@ export function parseGoJson(text: string, dialect: JsonDialect): Json {
     if (text[at] === '-') at++;
     if (text[at] === '0') at++;
     else digits(start, 'in numeric literal');
-    let whole = true;
+    let isInteger = true;
     if (text[at] === '.') {
-      whole = false;
+      isInteger = false;
       at++;
       digits(start, 'after decimal point in numeric literal');
     }
     if (text[at] === 'e' || text[at] === 'E') {
-      whole = false;
+      isInteger = false;
       at++;
       if (text[at] === '+' || text[at] === '-') at++;
       digits(start, 'in exponent of numeric literal');
@@ -167,7 +167,7 @@ export function parseGoJson(text: string, dialect: JsonDialect): Json {
         ? new GoSyntaxError(`malformed JSON, invalid number syntax for '${literal}'`, true)
         : new GoSyntaxError(`json: cannot unmarshal number ${literal} into Go value of type float64`);
     }
-    return whole && !Number.isSafeInteger(value) ? BigInt(literal) : value;
+    return isInteger && !Number.isSafeInteger(value) ? BigInt(literal) : value;
   };
 
   const readLiteral = (word: string, value: Json): Json => {
@@ -213,7 +213,7 @@ export function parseGoJson(text: string, dialect: JsonDialect): Json {
     const name = readString();
     if (dialect === 'vault') {
       if (Object.hasOwn(top.object, name)) throw new GoSyntaxError(`duplicate key '${name}' in object`, true);
-      if (top.count >= most.members) throw exceeds('object exceeds allowed entry count');
+      if (top.count >= limits.members) throw exceeds('object exceeds allowed entry count');
     }
     skipSpace();
     if (text[at] !== ':') fail('after object key');
@@ -223,7 +223,7 @@ export function parseGoJson(text: string, dialect: JsonDialect): Json {
 
   /** Starts an object or array. Returns it if it is empty. */
   const openContainer = (open: Open[], isList: boolean): Json | undefined => {
-    if (dialect === 'vault' && open.length >= most.depth)
+    if (dialect === 'vault' && open.length >= limits.depth)
       throw exceeds('input exceeds allowed nesting depth');
     if (open.length >= deepest) {
       const found = dialect === 'v1' ? `invalid character '${text[at]}' ` : '';
@@ -250,7 +250,7 @@ export function parseGoJson(text: string, dialect: JsonDialect): Json {
       const char = text[at];
       let value =
         char === '{' || char === '[' ? openContainer(open, char === '[') : readScalar(open.length === 0);
-      // adds it to its parent, and closes those that end with it
+      // Adds the value to its parent, and closes the containers that end after it.
       while (value !== undefined) {
         const top = open[open.length - 1];
         if (top === undefined) return value;
@@ -285,7 +285,7 @@ export function parseGoJson(text: string, dialect: JsonDialect): Json {
 function addTo(top: Open, value: Json, dialect: JsonDialect): void {
   top.count++;
   if (top.list !== undefined) {
-    if (dialect === 'vault' && top.count > most.elements)
+    if (dialect === 'vault' && top.count > limits.elements)
       throw exceeds('array exceeds allowed element count');
     top.list.push(value);
   } else if (top.name === '__proto__') {
@@ -303,8 +303,8 @@ function exceeds(what: string): GoSyntaxError {
 }
 
 function checkLength(text: string, dialect: JsonDialect): void {
-  if (dialect !== 'vault' || text.length * 3 <= most.stringBytes) return;
-  if (Buffer.byteLength(text) > most.stringBytes) throw exceeds('string value exceeds allowed length');
+  if (dialect !== 'vault' || text.length * 3 <= limits.stringBytes) return;
+  if (Buffer.byteLength(text) > limits.stringBytes) throw exceeds('string value exceeds allowed length');
 }
 
 function endOfText(dialect: JsonDialect, inString = false): GoSyntaxError {
@@ -313,7 +313,7 @@ function endOfText(dialect: JsonDialect, inString = false): GoSyntaxError {
 }
 
 /** Vault's check only looks at tokens, and leaves the rest to the decoder. */
-function refusedChar(char: string, context: string, dialect: JsonDialect): GoSyntaxError {
+function invalidCharError(char: string, context: string, dialect: JsonDialect): GoSyntaxError {
   const text = `invalid character ${quoteChar(char, dialect)} ${context}`;
   if (dialect !== 'vault') return new GoSyntaxError(text);
   if (context === 'in string escape code') return new GoSyntaxError(text, true);

@@ -2,14 +2,14 @@ import type { Facts } from './flavor.ts';
 import { GoSyntaxError, parseGoJson, TooComplex } from './go-json-parse.ts';
 import type { Json, JsonObject } from './json.ts';
 import { anyNames } from './null-prototype.ts';
-import { type Refusal, refuse } from './server-error.ts';
+import { type ErrorResponse, errorResponse } from './server-error.ts';
 import { Texts } from './weak-decode.ts';
 
 const utf8 = new TextDecoder('utf-8', { ignoreBOM: true });
 
 /** The largest body that the servers accept. */
-export const mostBodyBytes: number = 32 * 1024 * 1024;
-const tooLarge = refuse('http: request body too large', 413);
+export const maxBodyBytes: number = 32 * 1024 * 1024;
+const tooLarge = errorResponse('http: request body too large', 413);
 
 /** The members of the body of a request to a mounted engine. An empty body has none. */
 export function parseLogicalBody(body: Uint8Array, contentType: string, facts: Facts): JsonObject {
@@ -25,12 +25,12 @@ export function parseLogicalBody(body: Uint8Array, contentType: string, facts: F
   const value = readJson(body, text, facts, start);
   if (isObject(value)) return value;
   if (value === null) return {};
-  throw refuse(
+  throw errorResponse(
     `${start}: json: cannot unmarshal ${kindOf(value)} into Go value of type map[string]interface {}`,
   );
 }
 
-/** OpenBao refuses a body that is too long before anything else, Vault when it reaches the end. */
+/** OpenBao rejects an oversized body before anything else, whereas Vault rejects it only when it reaches the end. */
 function readJson(body: Uint8Array, text: string, facts: Facts, start: string): Json {
   let value: Json;
   try {
@@ -38,10 +38,10 @@ function readJson(body: Uint8Array, text: string, facts: Facts, start: string): 
   } catch (error) {
     if (!(error instanceof GoSyntaxError)) throw error;
     if (isCut(error, body)) throw tooLarge;
-    if (error.byCheck) throw refuse(error.text, 500);
-    throw refuse(error instanceof TooComplex ? error.text : `${start}: ${error.text}`);
+    if (error.byCheck) throw errorResponse(error.text, 500);
+    throw errorResponse(error instanceof TooComplex ? error.text : `${start}: ${error.text}`);
   }
-  if (body.length > mostBodyBytes) throw tooLarge;
+  if (body.length > maxBodyBytes) throw tooLarge;
   return value;
 }
 
@@ -68,14 +68,16 @@ export function parseRawBody(body: Uint8Array, struct: string, shape: RawShape, 
   const text = utf8.decode(body);
   if (text.trim() === '') {
     if (facts.openbao) return {};
-    throw refuse('EOF');
+    throw errorResponse('EOF');
   }
   const value = readJson(body, text, facts, start);
   if (value === null) return {};
   if (!isObject(value)) {
-    throw refuse(`${start}: json: cannot unmarshal ${kindOf(value)} into Go value of type http.${struct}`);
+    throw errorResponse(
+      `${start}: json: cannot unmarshal ${kindOf(value)} into Go value of type http.${struct}`,
+    );
   }
-  const made = anyNames<Json>();
+  const result = anyNames<Json>();
   for (const [sent, member] of Object.entries(value)) {
     const name = Object.hasOwn(shape, sent) ? sent : sent.toLowerCase();
     const kind = Object.hasOwn(shape, name) ? shape[name] : undefined;
@@ -84,15 +86,15 @@ export function parseRawBody(body: Uint8Array, struct: string, shape: RawShape, 
     const isV2 = facts.jsonDialect === 'v2';
     const hasJsonName = isV2 || (facts.vault2 && struct === 'GenerateRootUpdateRequest');
     checkKind(member, kind, hasJsonName ? field : (goNames[field] ?? field), start, isV2);
-    made[name] = Array.isArray(member) ? member.map(item => item ?? '') : member;
+    result[name] = Array.isArray(member) ? member.map(item => item ?? '') : member;
   }
-  return made;
+  return result;
 }
 
 function checkKind(member: Json, kind: RawShape[string], field: string, start: string, isV2: boolean): void {
-  const cannot = (value: Json, type: string, where = `Go struct field ${field}`): Refusal => {
+  const cannot = (value: Json, type: string, where = `Go struct field ${field}`): ErrorResponse => {
     const shown = type === 'int' ? numberText(value) : kindOf(value);
-    return refuse(`${start}: json: cannot unmarshal ${shown} into ${where} of type ${type}`);
+    return errorResponse(`${start}: json: cannot unmarshal ${shown} into ${where} of type ${type}`);
   };
   if (kind === 'strings') {
     if (!Array.isArray(member)) throw cannot(member, '[]string');
@@ -108,7 +110,7 @@ function checkKind(member: Json, kind: RawShape[string], field: string, start: s
   }
 }
 
-/** Vault checks every JSON body, even if nothing reads it. Throws its refusal. */
+/** Vault validates every JSON body, even if no endpoint reads it. Throws an `ErrorResponse`. */
 export function checkBody(body: Uint8Array, facts: Facts): void {
   if (facts.openbao || body.length === 0) return;
   const text = utf8.decode(body);
@@ -117,29 +119,29 @@ export function checkBody(body: Uint8Array, facts: Facts): void {
     parseGoJson(text, facts.jsonDialect);
   } catch (error) {
     if (!(error instanceof GoSyntaxError)) throw error;
-    if (error.byCheck && !isCut(error, body)) throw refuse(error.text, 500);
+    if (error.byCheck && !isCut(error, body)) throw errorResponse(error.text, 500);
   }
 }
 
 function isCut({ text }: GoSyntaxError, body: Uint8Array): boolean {
-  return body.length > mostBodyBytes && text.startsWith('malformed JSON, unclosed');
+  return body.length > maxBodyBytes && text.startsWith('malformed JSON, unclosed');
 }
 
-/** The members of a form. Repeated names are joined with commas. */
+/** The members of a form. The values of a duplicate name are joined with commas. */
 function formMembers(text: string): JsonObject {
-  if (/;|%(?![0-9A-Fa-f]{2})/.test(text)) throw refuse('error parsing form data');
+  if (/;|%(?![0-9A-Fa-f]{2})/.test(text)) throw errorResponse('error parsing form data');
   const form = new URLSearchParams(text);
   return Object.fromEntries([...new Set(form.keys())].map(name => [name, form.getAll(name).join(',')]));
 }
 
-/** Query parameters as strings, repeated ones as lists. */
+/** Query parameters as strings, or as lists if they occur more than once. */
 export function queryMembers(query: URLSearchParams): JsonObject {
-  const made = anyNames<Json>();
+  const result = anyNames<Json>();
   for (const name of new Set(query.keys())) {
     const values = query.getAll(name);
-    made[name] = values.length === 1 ? (values[0] as string) : Texts.from(values);
+    result[name] = values.length === 1 ? (values[0] as string) : Texts.from(values);
   }
-  return made;
+  return result;
 }
 
 export function isObject(value: Json | undefined): value is JsonObject {

@@ -4,16 +4,16 @@ import type { TokenEntry } from '../../records/token.ts';
 import { inCidrs } from '../../server/cidr.ts';
 import { checkLockout, countFailure, forgetFailures } from '../../server/user-lockout.ts';
 import { goQuote } from '../../wire/go-quote.ts';
-import { Refusal, refuse, refuseMulti } from '../../wire/server-error.ts';
+import { ErrorResponse, errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { addressesOf } from '../token-fields.ts';
 import { type AppRole, readAppRole, roleOfId } from './approle-role.ts';
 import { checkSubset, dropSecretId, findSecretId, putSecretId, type SecretId } from './secret-id.ts';
 
 type LoginInput = { readonly role_id?: string; readonly secret_id?: string };
 
-/** Without a role id, the servers fail before the login, while they look up the alias to count it for. */
-export function nobody({ core }: Call): never {
-  throw new Refusal(
+/** Without a role ID, the servers fail before the login, when they look up the alias for user lockout. */
+export function rejectMissingRoleId({ core }: Call): never {
+  throw new ErrorResponse(
     500,
     core.facts.openbao ? 'missing role_id' : 'failed to determine alias name from login request',
   );
@@ -22,14 +22,16 @@ export function nobody({ core }: Call): never {
 export function logIn(call: Call<LoginInput>): LogicalResponse {
   const { storage, mount, input } = call;
   const roleId = (input.role_id ?? '').trim();
-  if (roleId === '') nobody(call);
+  if (roleId === '') rejectMissingRoleId(call);
   checkLockout(call, roleId);
   const role = roleOfId(storage, roleId);
-  if (role === undefined) throw refuse('invalid role or secret ID');
+  if (role === undefined) throw errorResponse('invalid role or secret ID');
   const secret = role.bind_secret_id ? useSecretId(call, role, (input.secret_id ?? '').trim()) : undefined;
   const from = call.request.remoteAddress;
   if (role.secret_id_bound_cidrs?.length && !inCidrs(from, role.secret_id_bound_cidrs)) {
-    throw refuse(`source address ${goQuote(from)} unauthorized by CIDR restrictions on the role: %!w(<nil>)`);
+    throw errorResponse(
+      `source address ${goQuote(from)} unauthorized by CIDR restrictions on the role: %!w(<nil>)`,
+    );
   }
   forgetFailures(call, roleId);
   const metadata = { ...secret?.metadata, role_name: role.name };
@@ -61,23 +63,23 @@ function boundCidrs(role: AppRole, from: string): readonly string[] {
 /** Finds the secret id and counts one use. */
 function useSecretId(call: Call<LoginInput>, role: AppRole, secretId: string): SecretId {
   const { storage, core, request } = call;
-  if (secretId === '') throw refuse('missing secret_id');
+  if (secretId === '') throw errorResponse('missing secret_id');
   const found = findSecretId(storage, role, secretId, core);
   if (found === undefined) {
     countFailure(call, role.role_id);
-    throw refuse('invalid role or secret ID');
+    throw errorResponse('invalid role or secret ID');
   }
   const limited = found.numUses > 0;
   if (found.numUses === 1) dropSecretId(storage, role, secretId);
   else if (limited) {
-    // slightly before the token is created
+    // On a real server, this update happens slightly before the token is created.
     const updatedMs = core.now() - 0.01;
     putSecretId(storage, role, secretId, { ...found, numUses: found.numUses - 1, updatedMs });
   }
   checkSubset(found.cidrs, role.secret_id_bound_cidrs ?? []);
   const from = request.remoteAddress;
   if (!inCidrs(from, found.cidrs)) {
-    throw refuse(
+    throw errorResponse(
       limited
         ? `source address ${goQuote(from)} unauthorized by CIDR restrictions on the secret ID: %!w(<nil>)`
         : `source address ${goQuote(from)} unauthorized through CIDR restrictions on the secret ID`,
@@ -86,12 +88,12 @@ function useSecretId(call: Call<LoginInput>, role: AppRole, secretId: string): S
   return found;
 }
 
-/** Applies the present limits of the role. If the role is gone, the token is not renewed. */
+/** Applies the current limits of the role. If the role was deleted, the token is not renewed. */
 export function renewedLogin(entry: TokenEntry, storage: Call['storage']): Partial<LoginGrant> {
   const name = String(entry.internal?.['role_name'] ?? '');
   const role = readAppRole(storage, name);
   if (role === undefined) {
-    throw refuseMulti(`failed to renew entry: role ${goQuote(name)} does not exist during renewal`);
+    throw multiErrorResponse(`failed to renew entry: role ${goQuote(name)} does not exist during renewal`);
   }
   return { ttl: role.token_ttl, maxTtl: role.token_max_ttl, period: role.token_period };
 }

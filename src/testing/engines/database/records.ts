@@ -1,6 +1,6 @@
 import type { Place } from '../../endpoint/engine.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { multiError, Refusal } from '../../wire/server-error.ts';
+import { ErrorResponse, multiError } from '../../wire/server-error.ts';
 
 export type Connection = {
   readonly plugin_name: string;
@@ -36,8 +36,8 @@ export type StaticRole = AnyRole & {
   readonly rotatedMs: number;
 };
 
-/** An error of the engine or the database. The routes of leases put other words around its `reason`. */
-export class Failure extends Refusal {
+/** An error of the engine or the database. The lease routes wrap its `reason` in their own message. */
+export class Failure extends ErrorResponse {
   readonly reason: string;
 
   constructor(reason: string) {

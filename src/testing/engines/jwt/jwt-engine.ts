@@ -4,7 +4,7 @@ import type { LoginGrant } from '../../endpoint/logical-response.ts';
 import { openbao } from '../../engine-parts/settings.ts';
 import type { TokenEntry } from '../../records/token.ts';
 import { vaultFlavors } from '../../wire/flavor.ts';
-import { refuseMulti } from '../../wire/server-error.ts';
+import { multiErrorResponse } from '../../wire/server-error.ts';
 import { listPage, pageFields } from '../list-page.ts';
 import { limitsOf } from '../login-grant.ts';
 import { tokenFieldsOnly } from '../token-fields.ts';
@@ -13,12 +13,12 @@ import { logIn } from './jwt-login.ts';
 import { readRole, roleFields, roleView, writeRole } from './jwt-role.ts';
 import { oidcRoutes } from './oidc-routes.ts';
 
-/** Applies the present limits of the role. */
+/** Applies the current limits of the role. */
 function renewed(entry: TokenEntry, storage: Call['storage']): Partial<LoginGrant> {
   const name = String(entry.internal?.['role'] ?? '');
   const role = readRole(storage, name);
   if (role === undefined) {
-    throw refuseMulti(`failed to renew entry: role ${name} does not exist during renewal`);
+    throw multiErrorResponse(`failed to renew entry: role ${name} does not exist during renewal`);
   }
   return limitsOf(role);
 }

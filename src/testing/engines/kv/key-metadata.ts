@@ -4,7 +4,7 @@ import type { Storage } from '../../storage/storage.ts';
 import { struct } from '../../wire/go-json-write.ts';
 import { goDuration, goTime } from '../../wire/go-time.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
-import { refuseMulti } from '../../wire/server-error.ts';
+import { multiErrorResponse } from '../../wire/server-error.ts';
 
 /** Who made the last change. Only Vault stores it. */
 export type Attribution = {
@@ -82,8 +82,8 @@ function placeOf(path: string): string {
 }
 
 export function readSecret(storage: Storage, path: string, version: number): JsonObject | null {
-  // except here
-  if (path.endsWith('/')) throw refuseMulti('could not find version data');
+  // Unlike the metadata, the data of a version is not found with a trailing slash.
+  if (path.endsWith('/')) throw multiErrorResponse('could not find version data');
   return storage.get<JsonObject | null>(`data/${path}/${version}`) ?? null;
 }
 
@@ -132,7 +132,7 @@ export function attribution(
   };
 }
 
-export function isGone(version: KeyVersion, nowMs: number): boolean {
+export function isDeletedOrDestroyed(version: KeyVersion, nowMs: number): boolean {
   return version.destroyed || (version.deletionMs !== null && version.deletionMs <= nowMs);
 }
 
@@ -179,7 +179,7 @@ function timeText(ms: number | null): string {
   return ms === null ? '' : goTime(ms);
 }
 
-/** The metadata beside a secret, which is also the answer to a write. */
+/** The metadata of a version, which is returned with a secret and in the response to a write. */
 export function versionView(key: KeyMetadata, version: number): JsonObject {
   const { createdMs, deletionMs, destroyed } = key.versions[version] as KeyVersion;
   return {

@@ -1,7 +1,7 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, Engine } from '../../endpoint/engine.ts';
 import type { LogicalResponse } from '../../endpoint/logical-response.ts';
-import { refuseMulti } from '../../wire/server-error.ts';
+import { multiErrorResponse } from '../../wire/server-error.ts';
 import { listPage, pageFields } from '../list-page.ts';
 import { invalidPath, notFound } from './invalid-path.ts';
 import { readConfig, readKey, uint32 } from './key-metadata.ts';
@@ -119,13 +119,14 @@ function unmatched(call: Call): LogicalResponse | undefined {
   if (/^(data|metadata|delete|undelete|destroy)$/.test(relative))
     return notFound('Non-listing operations on the root of a K/V v2 mount are not supported.');
   if (/^(subkeys|detailed-metadata)$/.test(relative)) return invalidPath(call);
-  // a path without the name of a secret
+  // The path does not name a secret.
   if (relative === 'metadata/' || (relative === 'data/' && openbao)) {
     if (operation === 'read') return { status: 404 };
     if (operation === 'delete') return undefined;
   }
   if (relative === 'subkeys/' && operation === 'read') return { status: 404 };
-  if ((openbao ? ownPaths : ownPathsOfVault).test(relative)) throw refuseMulti('unsupported operation', 405);
+  if ((openbao ? ownPaths : ownPathsOfVault).test(relative))
+    throw multiErrorResponse('unsupported operation', 405);
   return invalidPath(call);
 }
 

@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import type { Storage } from '../../storage/storage.ts';
-import { refuse } from '../../wire/server-error.ts';
+import { errorResponse } from '../../wire/server-error.ts';
 import { writeCrl } from '../../x509/documents.ts';
 import { allIssuers, findIssuer, type Issuer, isSignedBy, signerFor, usagesOf } from './issuers.ts';
 
@@ -54,7 +54,7 @@ export function crlProblems(storage: Storage): string[] {
     );
 }
 
-/** What servers say after they have rebuilt the lists. */
+/** The warnings that servers return after they rebuild the CRLs. */
 export function crlWarnings(storage: Storage): string[] {
   return crlProblems(storage).map((text, index) => `Warning ${index + 1} during CRL rebuild: ${text}`);
 }
@@ -64,6 +64,6 @@ export function findCrl(storage: Storage, { id }: Issuer, nowMs: number): string
   return (storage.get<Crls>('crls') ?? buildCrls(storage, nowMs))[id];
 }
 
-export function refuseMissingCrl({ id }: Issuer, reference: string): never {
-  throw refuse(`unable to find CRL for issuer: id:${id}/ref:${reference}`, 500);
+export function rejectMissingCrl({ id }: Issuer, reference: string): never {
+  throw errorResponse(`unable to find CRL for issuer: id:${id}/ref:${reference}`, 500);
 }

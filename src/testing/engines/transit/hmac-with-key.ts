@@ -13,15 +13,15 @@ export function hmacAlgorithm(name: string, facts: Facts): HashAlgorithm {
   if (algorithm === undefined) throw new KeyFailure("unsupported algorithm '\\x00'");
   if (algorithm.name === 'none') {
     if (facts.flavor === 'openbao-2.7') throw new KeyFailure('algorithm cannot be none');
-    // the server crashes, and the connection is reset
+    // The server panics here, and the connection is reset.
     throw new UnsupportedByFake('an HMAC with the algorithm none');
   }
   return algorithm;
 }
 
 /** The version for an HMAC. 0 is the latest. */
-export function hmacVersion(key: TransitKey, asked: number): number {
-  const version = asked === 0 ? key.latest : asked;
+export function hmacVersion(key: TransitKey, requested: number): number {
+  const version = requested === 0 ? key.latest : requested;
   if (key.minEncryption > 0 && version < key.minEncryption) {
     throw new KeyFailure('cannot generate HMAC: version is too old (disallowed by policy)');
   }

@@ -1,6 +1,6 @@
 import type { Facts } from '../../wire/flavor.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
-import { Refusal, refuse, refuseMulti } from '../../wire/server-error.ts';
+import { ErrorResponse, errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { goPrint } from '../../wire/weak-decode.ts';
 import { goType } from './cipher-batch.ts';
@@ -17,11 +17,13 @@ export function readTextBatch(sent: Json, kind: ItemKind, facts: Facts): readonl
   if (!Array.isArray(sent)) {
     const colon = facts.openbao ? '' : ':';
     const text = `failed to parse batch input: ''${colon} source data must be an array or slice, got ${kindOf(sent)}`;
-    // Vault's verify checks the input first
-    throw kind === 'batchRequestVerifyItem' && !facts.openbao ? refuse(text) : refuseMulti(text);
+    // Vault's verify checks the input first.
+    throw kind === 'batchRequestVerifyItem' && !facts.openbao
+      ? errorResponse(text)
+      : multiErrorResponse(text);
   }
   const items = sent as readonly Json[];
-  if (items.length === 0) throw refuse('missing batch input to process');
+  if (items.length === 0) throw errorResponse('missing batch input to process');
   const texts: string[] = [];
   let broken = false;
   const read = items.map((item, index) => {
@@ -38,7 +40,7 @@ export function readTextBatch(sent: Json, kind: ItemKind, facts: Facts): readonl
   const lines = facts.openbao ? texts : [...texts].sort().map(text => `* ${text}`);
   const text = `failed to parse batch input: ${head} error(s)${facts.openbao ? '' : ' decoding'}:\n\n${lines.join('\n')}`;
   const worded = kind === 'batchRequestVerifyItem' && !facts.openbao && broken;
-  throw worded ? new Refusal(400, text) : refuseMulti(text);
+  throw worded ? new ErrorResponse(400, text) : multiErrorResponse(text);
 }
 
 function notAnItem(item: Json, kind: ItemKind, facts: Facts): string {
@@ -55,7 +57,7 @@ function readItem(item: JsonObject, index: number, kind: ItemKind, facts: Facts,
     const good = isVersion ? isNumber(value) : typeof value === 'string' || isNumber(value);
     if (value === null) read[name] = '';
     else if (!good && isLazy && !facts.openbao) {
-      // Vault converts the other parameters when it reaches the item
+      // Vault converts the other parameters when it reaches the item.
       throw new UnsupportedByFake('transit/verify of a batch with members that are not strings');
     } else if (isVersion && good && !Number.isInteger(Number(value))) {
       const at = `[${index}].${name}`;

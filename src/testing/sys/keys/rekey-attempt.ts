@@ -4,7 +4,7 @@ import { kmsKeyOfData } from '../../cluster/seal-migration.ts';
 import type { FakeNode } from '../../cluster/world.ts';
 import { combineParts, type SealConfig, splitKey } from '../../storage/barrier.ts';
 import { openByShares, type ShareProblem } from '../../storage/recover-root-key.ts';
-import { giveOut, readPgpKeys } from './pgp-shares.ts';
+import { encodeShares, readPgpKeys } from './pgp-shares.ts';
 import { putBackup } from './rekey-backup.ts';
 
 export interface RekeyOptions extends SealConfig {
@@ -30,7 +30,7 @@ export function startRekey(node: FakeNode, options: RekeyOptions): RekeyAttempt 
   return attempt;
 }
 
-/** The result of one more share of the present key. */
+/** The result of submitting one more share of the current key. */
 export type RekeyStep =
   | { readonly kind: 'duplicate' }
   | { readonly kind: 'more' }
@@ -64,13 +64,13 @@ export function addRekeyPart(node: FakeNode, attempt: RekeyAttempt, part: Uint8A
   }
   const { random } = world;
   const unsealKey = random.bytes(32);
-  const made = giveOut(node, splitKey(unsealKey, attempt.config, random), attempt.pgp);
-  if ('problem' in made) {
+  const encoded = encodeShares(node, splitKey(unsealKey, attempt.config, random), attempt.pgp);
+  if ('problem' in encoded) {
     state.rekey = { ...attempt, parts: [] };
-    return { kind: 'pgp-problem', text: made.problem };
+    return { kind: 'pgp-problem', text: encoded.problem };
   }
-  const { shares } = made;
-  // saved before the new shares are valid, and even if they never will be
+  const { shares } = encoded;
+  // The backup is saved before the new shares are valid, and even if they never will be.
   if (attempt.pgp && attempt.backup)
     putBackup(group.store, node.unsealsItself ? 'recovery' : 'unseal', attempt.nonce, attempt.pgp, shares);
   if (attempt.verificationRequired) {
@@ -93,10 +93,10 @@ export function addVerificationPart(
   attempt: RekeyAttempt,
   verification: RekeyVerification,
   part: Uint8Array,
-  options: { readonly refusesDuplicates: boolean },
+  options: { readonly rejectsDuplicates: boolean },
 ): VerifyStep {
   const { state } = node;
-  if (options.refusesDuplicates && verification.parts.some(known => sameBytes(known, part))) {
+  if (options.rejectsDuplicates && verification.parts.some(known => sameBytes(known, part))) {
     return { kind: 'duplicate' };
   }
   const parts = [...verification.parts, part];
