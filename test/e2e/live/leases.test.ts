@@ -21,11 +21,13 @@ async function connect(server: SessionServer, port: number): Promise<void> {
     db_name: 'influx',
     creation_statements: `CREATE USER "{{username}}" WITH PASSWORD '{{password}}'`,
     revocation_statements: 'DROP USER "{{username}}"',
-    default_ttl: '5s',
-    max_ttl: '12s',
+    default_ttl: '7s',
+    max_ttl: '10s',
   });
 }
 
+// With these TTLs the first renewal is already capped, and grants at least 4 s. A capped renewal of one second would
+// leave as little as 270 ms for the login and the new credentials.
 describeOnServers('database leases', flavor => {
   // The Vault that the tests build has no database plugins.
   it.skipIf(flavor.source === 'go')(
@@ -40,8 +42,8 @@ describeOnServers('database leases', flavor => {
       await connect(server, database.port);
       const { method } = await server.role('app', {
         token_policies: ['creds'],
-        token_ttl: '6s',
-        token_max_ttl: '10s',
+        token_ttl: '10s',
+        token_max_ttl: '14s',
       });
       const sessionLog = eventLog();
       const session = await openSession(server.client(), method, { onEvent: sessionLog.onEvent });
@@ -53,8 +55,10 @@ describeOnServers('database leases', flavor => {
       }
       let checks = 0;
       const dead: string[] = [];
-      const endsMs = performance.now() + 25_000;
+      // The loop ends 2 s after the third login, when every lease is new and nothing else is due.
+      let endsMs = performance.now() + 40_000;
       while (performance.now() < endsMs) {
+        if (sessionLog.count('login') === 3) endsMs = Math.min(endsMs, performance.now() + 2000);
         for (const lease of held) {
           checks++;
           if (!lease.usable || !database.users.has(lease.data.username)) dead.push(lease.leaseId);
@@ -64,12 +68,13 @@ describeOnServers('database leases', flavor => {
       expect(checks).toBeGreaterThan(3000);
       expect(dead).toEqual([]);
       const count = (type: LeaseEvent['type']): number => events.filter(event => event.type === type).length;
-      expect(count('renewed')).toBeGreaterThan(10);
-      expect(count('issued')).toBeGreaterThan(14);
+      expect(count('renewed')).toBeGreaterThanOrEqual(10);
+      // Three tokens explain 15, and the max TTL of the leases explains the rest.
+      expect(count('issued')).toBeGreaterThanOrEqual(25);
       expect(count('issued')).toBeLessThan(50);
       expect(events.filter(({ type }) => ['lost', 'expired', 'issue-failed'].includes(type))).toEqual([]);
       expect(sessionLog.count('token-lost') + sessionLog.count('token-expired')).toBe(0);
-      expect(sessionLog.count('login')).toBeGreaterThanOrEqual(3);
+      expect(sessionLog.count('login')).toBe(3);
 
       // Revoking the token revokes all leases at once. Each must be reissued exactly once.
       const before = count('issued');
