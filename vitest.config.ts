@@ -96,11 +96,12 @@ const throughAnyNode = [
   'transit',
 ];
 
+const skipAfterFailure = 'test/servers/vitest/skip-after-failure.ts';
+
 /** Whatever runs on real servers. */
 const onServers = {
   globalSetup: ['test/servers/vitest/install-selected.ts'],
-  // Elections and schedulers of real servers on a busy machine: one more try, and vitest says that it took it.
-  retry: 1,
+  setupFiles: [skipAfterFailure],
   testTimeout: 120_000,
   hookTimeout: 180_000,
   // They wait for elections, leases and outages four fifths of the time: more at once than there are processors.
@@ -125,13 +126,17 @@ function contractProject(id: TargetId, entry: Entry): TestProjectInlineConfigura
         entry === 'leader'
           ? ['test/contract/*.contract.ts']
           : throughAnyNode.map(name => `test/contract/${name}.contract.ts`),
-      setupFiles: ['test/support/property-seed.ts', 'test/contract/setup.ts'],
       provide: { target: id, entry },
       // Files of one worker share the servers they start.
       isolate: false,
       ...(real
         ? { ...onServers, runner: 'test/contract/skipping-runner.ts' }
         : { maxWorkers: workers, testTimeout: 60_000, hookTimeout: 60_000 }),
+      setupFiles: [
+        'test/support/property-seed.ts',
+        'test/contract/setup.ts',
+        ...(real ? [skipAfterFailure] : []),
+      ],
     },
   };
 }

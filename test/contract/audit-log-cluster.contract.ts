@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import {
   type AuditLogEntry,
   auditAlerts,
@@ -41,10 +41,6 @@ async function play(): Promise<void> {
 }
 beforeAll(play, 120_000);
 afterAll(() => subject.stop());
-// An election on a busy machine changes the traffic, so a retry sends it again.
-beforeEach(async ({ task }) => {
-  if (task.result?.retryCount) await subject.stop().then(play);
-});
 
 const requests = (): Sent[] => played.map(({ request }) => request);
 const logOf = (node: number): AuditLogEntry[] => played.flatMap(({ added }) => added[node] ?? []);

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
 import type { Transport } from '../../src/http/transport.ts';
 import {
@@ -65,19 +65,13 @@ async function unsealKeyOf(subject: ReadySubject): Promise<Uint8Array> {
 describe('on a cluster of three', () => {
   let subject: ReadySubject;
   let other: ReadySubject;
-  const start = async (): Promise<void> => {
+  beforeAll(async () => {
     subject = await startReady({ nodes: 3, timing: 'restore' });
     other = await startReady({ shares: 3, threshold: 2 });
-  };
-  const stop = async (): Promise<void> => {
+  });
+  afterAll(async () => {
     await subject.stop();
     await other.stop();
-  };
-  beforeAll(start);
-  afterAll(stop);
-  // Vault sometimes deadlocks at the start of a restore, so a retry needs new servers.
-  beforeEach(async ({ task }) => {
-    if (task.result?.retryCount) await stop().then(start);
   });
 
   /** A client whose first node is a standby. */

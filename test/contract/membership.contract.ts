@@ -111,7 +111,7 @@ describe('raft.join', () => {
   });
 
   // A retry would start a second background join, whose errors would hide the first failure in the node's log.
-  it('retries in the background with retry: true, also through a standby', { retry: 0 }, async () => {
+  it('retries in the background with retry: true, also through a standby', async () => {
     const joined = await at(node3).raft.join({ leader_api_addr: node2.address, retry: true });
     expect(joined).toBe(false);
     await subject.eventually('it has begun to join', async () => await at(node3).sys.initialized());

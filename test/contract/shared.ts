@@ -122,6 +122,12 @@ export async function sharedCluster(): Promise<ReadySubject> {
   return await cluster;
 }
 
+/** Makes later tests start new shared servers, because a failed test may have left these unusable. */
+export function abandonSharedServers(): void {
+  node = undefined;
+  cluster = undefined;
+}
+
 let counter = 0;
 
 /** A name that no other test of this run uses. */

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
 import { verifySnapshot } from '../../src/raft/archive/index.ts';
 import { failure, responseError } from './errors.ts';
@@ -9,18 +9,13 @@ import type { SubjectNode } from './target.ts';
 let subject: ReadySubject;
 let leader: VaultClient;
 let active: SubjectNode;
-async function setUp(): Promise<void> {
+beforeAll(async () => {
   // Not the shared cluster: a restore leaves the standbys of OpenBao stale.
   subject = await startReady({ nodes: 3, timing: 'restore' });
   active = await subject.active();
   leader = subject.root.withNode(active.address);
-}
-beforeAll(setUp);
-afterAll(async () => await subject.stop());
-// Vault sometimes deadlocks at the start of a restore. A retry needs new servers.
-beforeEach(async ({ task }) => {
-  if (task.result?.retryCount) await subject.stop().then(setUp);
 });
+afterAll(async () => await subject.stop());
 
 async function bytesOf(stream: ReadableStream<Uint8Array>): Promise<Uint8Array> {
   return new Uint8Array(await new Response(stream).arrayBuffer());

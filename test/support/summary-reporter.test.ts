@@ -9,11 +9,7 @@ import { totals } from './summary-reporter.ts';
 function moduleOf(
   state: 'passed' | 'failed',
   tests: readonly string[],
-  {
-    errors = [],
-    suiteErrors = [],
-    flaky = false,
-  }: { errors?: readonly Error[]; suiteErrors?: readonly Error[]; flaky?: boolean } = {},
+  { errors = [], suiteErrors = [] }: { errors?: readonly Error[]; suiteErrors?: readonly Error[] } = {},
 ): TestModule {
   const module = {
     state: () => state,
@@ -27,9 +23,8 @@ function moduleOf(
     fullName: `number ${index}`,
     result: () => ({
       state: result,
-      errors: result === 'failed' || flaky ? [new Error('1 is not 2\n\n- 1\n+ 2')] : [],
+      errors: result === 'failed' ? [new Error('1 is not 2\n\n- 1\n+ 2')] : [],
     }),
-    diagnostic: () => ({ flaky }),
   }));
   return module as unknown as TestModule;
 }
@@ -48,14 +43,6 @@ test('totals counts the tests of a run and names those that failed', () => {
   });
 });
 
-test('totals names a test that passed only on a retry, with its first error', () => {
-  expect(totals([moduleOf('passed', ['passed'], { flaky: true })], 0)).toMatchObject({
-    passed: 1,
-    failed: 0,
-    passedLater: ['unit test/a.test.ts > number 0: 1 is not 2'],
-  });
-});
-
 test('totals counts a load error, a hook error and an unhandled error as failures', () => {
   const errors = [new Error('cannot be found')];
   expect(totals([moduleOf('failed', [], { errors })], 0)).toMatchObject({
@@ -71,7 +58,7 @@ test('totals counts a load error, a hook error and an unhandled error as failure
   expect(totals([moduleOf('passed', ['passed'])], 2)).toMatchObject({
     passed: 1,
     failed: 2,
-    failures: ['2 errors outside of every test'],
+    failures: ['2 unhandled errors'],
   });
 });
 
@@ -116,6 +103,6 @@ test('totals counts a test that never finished as a failure', () => {
   expect(totals([moduleOf('passed', ['passed', 'pending'])], 0)).toMatchObject({
     passed: 1,
     failed: 1,
-    failures: ['unit test/a.test.ts > number 1: never came to an end'],
+    failures: ['unit test/a.test.ts > number 1: did not finish'],
   });
 });

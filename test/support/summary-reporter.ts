@@ -8,10 +8,12 @@ import type { Reporter, TestCase, TestModule } from 'vitest/node';
  */
 export default class SummaryReporter implements Reporter {
   onTestRunEnd(modules: readonly TestModule[], unhandledErrors: readonly unknown[] = []): void {
-    const file = process.env['VAULT_LIFECYCLE_TOTALS'];
-    if (file === undefined || file === '') return;
-    appendFileSync(file, `${JSON.stringify(totals(modules, unhandledErrors.length))}\n`);
+    appendTotals(process.env['VAULT_LIFECYCLE_TOTALS'], totals(modules, unhandledErrors.length));
   }
+}
+
+export function appendTotals(file: string | undefined, result: Totals): void {
+  if (file) appendFileSync(file, `${JSON.stringify(result)}\n`);
 }
 
 export interface Totals {
@@ -20,23 +22,20 @@ export interface Totals {
   readonly skipped: number;
   /** Each failure, with its error. */
   readonly failures: readonly string[];
-  /** Each test that passed only on a retry, with its first error. */
+  /** Each failure of a file that passed on its retry. */
   readonly passedLater: readonly string[];
 }
 
 /** Load errors and unhandled errors count as failures, so that such a run never reports "0 failed". */
 export function totals(modules: readonly TestModule[], unhandledErrors: number): Totals {
   const counts = { passed: 0, failed: unhandledErrors, skipped: 0 };
-  const failures = unhandledErrors > 0 ? [`${unhandledErrors} errors outside of every test`] : [];
-  const passedLater: string[] = [];
+  const failures = unhandledErrors > 0 ? [`${unhandledErrors} unhandled errors`] : [];
   for (const module of modules) {
     const before = failures.length;
     for (const test of module.children.allTests()) {
       const { state, errors } = test.result();
-      if (state === 'passed') {
-        counts.passed++;
-        if (test.diagnostic()?.flaky) passedLater.push(`${nameOf(test)}: ${firstLine(errors)}`);
-      } else if (state === 'skipped') counts.skipped++;
+      if (state === 'passed') counts.passed++;
+      else if (state === 'skipped') counts.skipped++;
       else failures.push(`${nameOf(test)}: ${firstLine(errors)}`);
     }
     failures.push(...hookFailures(module));
@@ -44,7 +43,7 @@ export function totals(modules: readonly TestModule[], unhandledErrors: number):
       failures.push(`${module.relativeModuleId}: failed without an error`);
     counts.failed += failures.length - before;
   }
-  return { ...counts, failures, passedLater };
+  return { ...counts, failures, passedLater: [] };
 }
 
 /** The errors of a file that does not load, and of its `beforeAll` and `afterAll` hooks. They belong to no test. */
@@ -60,5 +59,5 @@ function nameOf(test: TestCase): string {
 }
 
 function firstLine(errors: readonly { readonly message: string }[] | undefined): string {
-  return (errors?.[0]?.message ?? 'never came to an end').split('\n', 1)[0] ?? '';
+  return (errors?.[0]?.message ?? 'did not finish').split('\n', 1)[0] ?? '';
 }

@@ -1,0 +1,55 @@
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+
+/** Runs these test files in a project of their own. `isFirstRun()` is true for its first caller only. */
+function run(files: Record<string, string>) {
+  const cwd = mkdtempSync(join(tmpdir(), 'retry-'));
+  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  symlinkSync(join(import.meta.dirname, '../../../node_modules'), join(cwd, 'node_modules'));
+  const setupFiles = [join(import.meta.dirname, 'skip-after-failure.ts')];
+  const config = { test: { globals: true, isolate: false, setupFiles } };
+  writeFileSync(join(cwd, 'vitest.config.mjs'), `export default ${JSON.stringify(config)};`);
+  for (const [name, code] of Object.entries(files)) {
+    const prelude = `import { existsSync, mkdirSync } from 'node:fs';
+      const isFirstRun = () => !existsSync('${name}.ran') && !mkdirSync('${name}.ran');`;
+    writeFileSync(join(cwd, `${name}.test.mjs`), prelude + code);
+  }
+  const program = join(import.meta.dirname, 'run-with-retry.ts');
+  const env = { ...process.env, VAULT_LIFECYCLE_TOTALS: join(cwd, 'totals') };
+  const { status } = spawnSync(process.execPath, ['--import', 'tsx', program], { cwd, env });
+  return { status, ...JSON.parse(readFileSync(env.VAULT_LIFECYCLE_TOTALS, 'utf8')) };
+}
+
+test('a failed file is retried in a new process, and is reported with its first error', () => {
+  const flaky = `beforeAll(() => { globalThis.setups = (globalThis.setups ?? 0) + 1; });
+    test('elects', () => { if (isFirstRun()) throw new Error('no leader'); });
+    test('starts fresh', () => expect(globalThis.setups).toBe(1));`;
+  expect(run({ flaky, steady: `test('runs once', () => expect(isFirstRun()).toBe(true));` })).toEqual({
+    status: 0,
+    passed: 3,
+    failed: 0,
+    skipped: 0,
+    failures: [],
+    passedLater: [expect.stringContaining('flaky.test.mjs > elects: no leader')],
+  });
+});
+
+test('a failure skips only the tests that share its beforeAll, and is final with retry: 0', () => {
+  const broken = `describe('shared', () => {
+      beforeAll(() => {});
+      test('seals', () => { throw new Error('sealed'); });
+      test('waits', () => new Promise(() => {}));
+    });
+    test('independent', () => {});`;
+  const strict = `test('once', { retry: 0 }, () => { if (isFirstRun()) throw new Error('lost a write'); });
+    test('independent', () => {});`;
+  const { failures, ...counts } = run({ broken, strict });
+  expect(counts).toEqual({ status: 1, passed: 2, failed: 2, skipped: 1, passedLater: [] });
+  expect(failures.sort()).toEqual([
+    expect.stringContaining('broken.test.mjs > shared > seals: sealed'),
+    expect.stringContaining('strict.test.mjs > once: lost a write'),
+  ]);
+});
