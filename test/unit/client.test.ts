@@ -15,12 +15,12 @@ function open(options: Partial<VaultClientOptions> = {}) {
   };
 }
 
-describe('a client', () => {
-  test('knows its nodes once each, the address first', () => {
+describe('VaultClient', () => {
+  test('deduplicates its nodes and lists the address first', () => {
     expect(open().vault.nodes).toEqual([one, two]);
   });
 
-  test('is not changed by what is derived from it', async () => {
+  test('is not mutated by withToken, withNamespace or withNode', async () => {
     const { vault, sent } = open({ token: 'own', namespace: 'team/' });
     const derived = vault.withToken(new Secret('other')).withNamespace('/org/app').withNode(two);
     const [call] = [{ route: 'GET /sys/leader' }];
@@ -38,7 +38,7 @@ describe('a client', () => {
     expect(vault.nodes).toEqual([one, two]);
   });
 
-  test('asks its authority for the token of each request', async () => {
+  test('gets the token for each request from its authority', async () => {
     const { vault, sent } = open();
     let count = 0;
     const derived = vault.withAuthority({ current: async () => `token-${++count}` });
@@ -47,14 +47,14 @@ describe('a client', () => {
     expect(sent.map(request => request.headers['X-Vault-Token'])).toEqual(['token-1', 'token-2']);
   });
 
-  test('sends its token to no node that it was not told of', () => {
+  test('rejects withNode for an unknown node, so that the token is not sent there', () => {
     const { vault } = open({ token: 'own' });
     expect(() => vault.withNode('http://evil.example:8200')).toThrow(
       'address: http://evil.example:8200 is not among the nodes of this client (http://node1:8200, http://node2:8200)',
     );
   });
 
-  test('moves to other nodes with its token, and tells the same observer', async () => {
+  test('keeps the token and the onEvent observer in withNodes', async () => {
     const events: string[] = [];
     const { vault, sent } = open({ token: 'own', onEvent: event => events.push(event.type) });
     const moved = vault.withNodes(['http://node3:8200/', 'http://node4:8200', 'http://node3:8200']);
@@ -71,28 +71,28 @@ describe('a client', () => {
     expect(vault.nodes).toEqual([one, two]);
   });
 
-  test('lives on when its observer fails later, beside a diagnostics channel too', async () => {
-    const heard: unknown[] = [];
-    const listener = (event: unknown): void => void heard.push(event);
+  test('survives an async onEvent that rejects, and still publishes to the diagnostics channel', async () => {
+    const published: unknown[] = [];
+    const listener = (event: unknown): void => void published.push(event);
     subscribe('@org/vault-lifecycle:request', listener);
-    const failing = async () => await Promise.reject(new Error('observer')); // left alone, it would end the process
+    const failing = async () => await Promise.reject(new Error('observer')); // unhandled, it would crash the process
     await open({ onEvent: failing }).vault.sys.mounts.list();
     unsubscribe('@org/vault-lifecycle:request', listener);
-    expect(heard).toHaveLength(1);
+    expect(published).toHaveLength(1);
   });
 
-  test('sends its requests with the fetch that it was given', async () => {
-    const asked: unknown[] = [];
+  test('sends requests with a custom fetch', async () => {
+    const urls: unknown[] = [];
     const fetch = async (...call: Parameters<typeof globalThis.fetch>) => {
-      asked.push(call[0]);
+      urls.push(call[0]);
       return Response.json({ data: { data: { password: 'p' }, metadata: { version: 1 } } });
     };
     const vault = new VaultClient({ address: one, fetch });
     expect((await vault.kv('secret').get('app')).data).toEqual({ password: 'p' });
-    expect(asked).toEqual([`${one}/v1/secret/data/app`]);
+    expect(urls).toEqual([`${one}/v1/secret/data/app`]);
   });
 
-  test('sends what request says: wrapping, headers, parameters, query', async () => {
+  test('applies the params, wrapTtl, headers and timeoutMs of request()', async () => {
     const { vault, sent } = open({ nodes: [] });
     await vault.request('GET /sys/policies/acl/{+name}', {
       params: { name: 'app' },
@@ -108,7 +108,7 @@ describe('a client', () => {
     });
   });
 
-  test('shows no token when it is printed, copied or serialized', () => {
+  test('does not expose its token when inspected, copied or serialized', () => {
     const { vault } = open({ token: 'hvs.CANARY' });
     for (const thing of [
       vault,
@@ -153,14 +153,14 @@ test.each([
   [{ address: one, fetch, tls: {} }, 'fetch: cannot be combined with "tls"'],
   [{ address: one, fetch, transport: scriptedTransport({}) }, 'fetch: cannot be combined with "transport"'],
   [{ address: one, tls: { ca: 'CANARY' } }, 'tls.ca: must be a PEM string, not a path'],
-])('%o is refused at once', (options, message) => {
-  const make = () => new VaultClient(options as VaultClientOptions);
-  expect(make).toThrow(message);
-  expect(make).not.toThrow(/CANARY/);
+])('the constructor rejects the options %o', (options, message) => {
+  const create = () => new VaultClient(options as VaultClientOptions);
+  expect(create).toThrow(message);
+  expect(create).not.toThrow(/CANARY/);
 });
 
 test.each(['', '..', 'a/../b', 'a//b', undefined, 5])(
-  'a KV mount of %j is refused before anything is sent',
+  'a KV mount of %j is rejected before any request is sent',
   async mount => {
     const { vault, sent } = open();
     await expect(vault.kv(mount as string).read('x')).rejects.toMatchObject({ code: 'INVALID_INPUT' });

@@ -27,7 +27,7 @@ import type { CachedSecret, SecretCache } from '../../src/secrets/index.ts';
 declare const vault: VaultClient;
 declare const cache: SecretCache;
 
-test('a route gives its own answer', () => {
+test('each route has its own response type', () => {
   expectTypeOf(vault.request('GET /sys/seal-status')).resolves.toEqualTypeOf<SealStatus>();
   expectTypeOf<ReplyOf<'PUT /sys/seal'>>().toEqualTypeOf<undefined>();
   expectTypeOf<ReplyOf<'GET /sys/key-status'>['data']['term']>().toEqualTypeOf<number>();
@@ -35,7 +35,7 @@ test('a route gives its own answer', () => {
   expectTypeOf<ReplyOf<'GET /sys/storage/raft/snapshot'>>().toEqualTypeOf<ReadableStream<Uint8Array>>();
 });
 
-test('no route and no answer is any', () => {
+test('no route, call or response type is any', () => {
   expectTypeOf<KnownRoute>().not.toBeAny();
   expectTypeOf<string>().not.toExtend<KnownRoute>();
   expectTypeOf<{ [R in KnownRoute]: 0 extends 1 & ReplyOf<R> ? R : never }[KnownRoute]>().toBeNever();
@@ -53,7 +53,7 @@ test('a misspelt route does not compile', () => {
   void vault.request('get /sys/seal-status');
 });
 
-test('the error for a route outside the contract names the way for any route', () => {
+test('the type error for an unknown route suggests vault.send', () => {
   expectTypeOf<RouteOutsideContract<'GET /sys/seal-state'>>()
     .toHaveProperty('hint')
     .toEqualTypeOf<'vault.send({ route, params, body }) takes any route'>();
@@ -77,7 +77,7 @@ test('a misspelt field does not compile', () => {
   void vault.raft.join({ leader_address: 'https://node1:8200' });
 });
 
-test('what a route needs is needed, and what it has not is refused', () => {
+test('required params and bodies are enforced, and unexpected ones are rejected', () => {
   // @ts-expect-error: no body
   void vault.request('POST /auth/token/lookup', {});
   // @ts-expect-error: no params
@@ -88,7 +88,7 @@ test('what a route needs is needed, and what it has not is refused', () => {
   void vault.request('GET /{+kv2}/data/{+path}', { params: { kv2: 'secret' } });
   // @ts-expect-error: a body where there is none
   void vault.request('GET /sys/seal-status', { body: {} });
-  // @ts-expect-error: a stream must be asked for
+  // @ts-expect-error: a stream must be requested explicitly
   void vault.request('GET /sys/storage/raft/snapshot', {});
   void vault.request('GET /sys/storage/raft/snapshot', { expect: 'stream' });
   void vault.request('GET /sys/policies/acl/{+name}', { params: { name: 'app' } });
@@ -108,7 +108,7 @@ test('a misspelt method does not compile', () => {
   void cache.forget('secret/app');
 });
 
-test('what may be left out may be undefined, as a variable of the environment is', () => {
+test('optional fields accept undefined, such as an unset environment variable', () => {
   const text = process.env['ANY'];
   const count = text === undefined ? undefined : Number(text);
   const client = new VaultClient({ address: '', token: text, namespace: text, retry: { attempts: count } });
@@ -121,12 +121,12 @@ test('what may be left out may be undefined, as a variable of the environment is
   void bootstrapCluster([], { init: { secret_shares: count }, onKeys: () => {} }, { token: text });
 });
 
-test('a session has the client that it was opened with, and the usual one by default', () => {
+test('Session defaults to the VaultClient type', () => {
   const opening: Promise<Session> = openSession(vault, appRole({ roleId: 'r', secretId: 's' }));
   expectTypeOf(opening).resolves.toHaveProperty('vault').toEqualTypeOf<VaultClient>();
 });
 
-test('AppRole credentials are taken under Vault’s names and in camelCase', () => {
+test('AppRole credentials are accepted in snake_case and in camelCase', () => {
   const approle = vault.auth.approle();
   void appRole({ role_id: 'r', secret_id: () => 's', mount: 'machines' });
   void approle.login({ role_id: 'r', secret_id: 's' });
@@ -141,7 +141,7 @@ test('AppRole credentials are taken under Vault’s names and in camelCase', () 
   void appRole({ roleId: 'r', secretID: 's' });
 });
 
-test('a code tells the class of an error', () => {
+test('isVaultError narrows the error type by its code', () => {
   const error: unknown = undefined;
   if (isVaultError(error, 'NOT_FOUND')) {
     expectTypeOf(error).toExtend<NotFoundError>();
@@ -184,13 +184,13 @@ test('lease times of a mount are read as numbers', () => {
     .toEqualTypeOf<number>();
 });
 
-test('getting a secret gives its data, never null', async () => {
+test('kv get() returns data that is never null', async () => {
   const { data } = await vault.kv('secret').get<{ password: string }>('app/db');
   expectTypeOf(data.password).toBeString();
   expectTypeOf(vault.kv('secret').get('app')).resolves.toHaveProperty('data').toEqualTypeOf<SecretData>();
 });
 
-test('what is optional on the wire is optional here', () => {
+test('fields that the server may omit are optional or nullable', () => {
   expectTypeOf<AuthInfo['metadata']>().toEqualTypeOf<Readonly<Record<string, string>> | null>();
   expectTypeOf<SealStatus['cluster_id']>().toEqualTypeOf<string | undefined>();
   // Deleted versions have no data.
@@ -209,14 +209,14 @@ test('what is optional on the wire is optional here', () => {
   const login: Login = { password: '' };
   void vault.kv('secret').write('app', login);
   void vault.kv1('old').write('app', login);
-  // @ts-expect-error: a secret is no list
+  // @ts-expect-error: a secret is not an array
   void vault.kv('secret').write('app', [login]);
-  // @ts-expect-error: and no text
+  // @ts-expect-error: a secret is not a string
   void vault.kv('secret').write('app', 'password');
-  // @ts-expect-error: and no bytes
+  // @ts-expect-error: a secret is not a byte array
   void vault.kv('secret').write('app', new Uint8Array(1));
   expectTypeOf(cache.kv('secret').read<Login>('app')).resolves.toEqualTypeOf<CachedSecret<Login>>();
-  // It follows from the fallback too, also from a function that gives it.
+  // The type is also inferred from the fallback, or from a function that returns it.
   const fallback = (): Promise<Login> => Promise.resolve({ password: '' });
   expectTypeOf(cache.kv('secret').read('app', { fallback })).resolves.toEqualTypeOf<CachedSecret<Login>>();
   expectTypeOf(cache.kv1('old').read('app', { fallback: { port: 1 } })).resolves.toEqualTypeOf<

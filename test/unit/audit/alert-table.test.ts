@@ -22,7 +22,7 @@ const tune = (mount: string, key: string) => [
 const twenty = (call: string, more: Parameters<typeof entryOf>[2]) =>
   Array.from({ length: 20 }, (_, n) => entryOf(n, call, more));
 
-/** For each rule, requests or logs that each give one alert. */
+/** For each rule, requests or logs that each raise one alert. */
 // biome-ignore format: a table
 const cases: Record<string, readonly (string | AuditLogEntry[])[]> = {
   'root-token: uses a root token': [[entryOf(1, 'read a', { auth: { policies: ['root'] } })]],

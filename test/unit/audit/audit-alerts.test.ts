@@ -34,12 +34,12 @@ it.each([
   ['update identity/lookup/entity', ''],
   ['update secret/sys/policy/a', ''],
   ['help auth/approle/survey', ''],
-])('%s is "%s"', async (call, type) => {
+])('"%s" raises the alert types "%s"', async (call, type) => {
   expect((await all(auditAlerts([entryOf(1, call)]))).flatMap(({ types }) => types).join()).toBe(type);
 });
 
 it.each(['kv', 'generic'])(
-  'a path as the CLI names it covers values, lists and metadata of %s',
+  'a CLI-style sensitive path covers the data, lists and metadata of a %s mount',
   async type => {
     const entries = [
       'read shop/data/pay/a',
@@ -53,7 +53,7 @@ it.each(['kv', 'generic'])(
   },
 );
 
-it('reports a tune of hashing beside an empty list, as log_raw shows it', async () => {
+it('a tune of audit_non_hmac keys raises an alert even with an empty value, as log_raw writes it', async () => {
   const entries = [
     { audit_non_hmac_request_keys: '', audit_non_hmac_response_keys: 'data' },
     { audit_non_hmac_request_keys: '' },
@@ -69,7 +69,7 @@ it('counts a failed login with a CEL role towards a burst', async () => {
   ]);
 });
 
-it('gives one alert for a request, whichever of its lines the log has', async () => {
+it('raises one alert per request, whether the log has its request line, its response line or both', async () => {
   const line = (n: number, type: AuditLogEntry['type']) => entryOf(n, 'update sys/policy/a', { type });
   expect(
     await keysOf([line(1, 'request'), line(2, 'response'), line(3, 'request'), line(1, 'response')]),
@@ -83,7 +83,7 @@ it('reports a root token that is unwrapped', async () => {
   ]);
 });
 
-it('reports each burst once, and neither slow denials nor those of different addresses', async () => {
+it('reports each denial burst once, and ignores slow denials and denials from different addresses', async () => {
   const options = { denials: { count: 3, withinMs: 10_000 } };
   expect(
     await keysOf(
@@ -105,7 +105,7 @@ it('reports each burst once, and neither slow denials nor those of different add
   ).toEqual([]);
 });
 
-it('keeps text from the log as text, and a token in a path out', async () => {
+it('alerts and whoRead escape control characters and redact a token in a path', async () => {
   const text = 'a\x1b[2J\n\x9b\u202e';
   const auth = { policies: ['root'], display_name: text, entity_id: text, metadata: { role: text } };
   const entries = [
@@ -123,7 +123,7 @@ it('keeps text from the log as text, and a token in a path out', async () => {
   expect(texts.join()).not.toMatch(/[^ -~]|canary/);
 });
 
-it('is written by the writers of a watch', async () => {
+it('alerts and their status work with formatNdjson and formatPrometheus', async () => {
   const alerts = auditAlerts([entryOf(1, 'delete sys/audit/file'), entryOf(2)], { clusterId: 'c' });
   expect(formatPrometheus(alerts.status())).not.toContain('timestamp');
   expect((await all(alerts)).map(alert => JSON.parse(formatNdjson(alert)))).toMatchObject([
@@ -155,16 +155,19 @@ it.each([
   { denials: 5 },
   { denials: { count: 0 } },
   { signal: AbortSignal.abort() },
-])('refuses the options %j, which would have no effect', options => {
+])('auditAlerts rejects the ineffective options %j', options => {
   expect(() => auditAlerts([], options as never)).toThrow(expect.objectContaining({ code: 'INVALID_INPUT' }));
 });
 
-it.each([['audit.log'], [[Buffer.from('{}')]]])('does not take %j for a quiet log', async entries => {
-  await expect(keysOf(entries as never)).rejects.toThrow('pass readAuditLog');
-  await expect(whoRead(entries as never, 'a')).rejects.toThrow('pass readAuditLog');
-});
+it.each([['audit.log'], [[Buffer.from('{}')]]])(
+  'auditAlerts and whoRead reject %j instead of treating it as an empty log',
+  async entries => {
+    await expect(keysOf(entries as never)).rejects.toThrow('pass readAuditLog');
+    await expect(whoRead(entries as never, 'a')).rejects.toThrow('pass readAuditLog');
+  },
+);
 
-it('a policy from entries has nothing that the log does not show as granted', () => {
+it('leastPolicy grants only what the log shows as allowed', () => {
   const unclear = [
     denied(2),
     entryOf(3, 'update sys/seal', { auth: {} }),

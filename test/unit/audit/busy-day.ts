@@ -16,7 +16,7 @@ export interface BusyDay {
   login(): Promise<string>;
   /** Plays 20 acts among this many ordinary requests. The first enables the device that writes `audit.log`. */
   play(ordinary: number, afterAct?: (done: number) => Promise<void>): Promise<void>;
-  /** The alerts that the acts must give, as `summaryOf` writes them. */
+  /** The alerts that the acts must raise, as `summaryOf` writes them. */
   readonly expected: readonly string[];
 }
 

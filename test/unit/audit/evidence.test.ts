@@ -14,18 +14,18 @@ const readsOf = async (entries: AuditLogEntry[], path = 'shop/*'): Promise<numbe
   (await whoRead(entries, path)).map(({ reads }) => reads);
 
 it.each<[string, More]>([
-  ['an error that is new to us', { auth: {}, error: 'lease count quota exceeded' }],
-  ['an error beside a verdict', { error: 'the request needs approval' }],
+  ['an unknown error', { auth: {}, error: 'lease count quota exceeded' }],
+  ['an error and a policy result', { error: 'the request needs approval' }],
   ['a caller and an error', { auth: { policies: ['root'] }, error: 'wrapping token is not valid' }],
-  ['neither a caller nor a verdict', { auth: {} }],
-])('a request line with %s is no read and gives no alert', async (_, more) => {
+  ['neither a caller nor a policy result', { auth: {} }],
+])('a request line with %s is not a read and raises no alert', async (_, more) => {
   expect((await readsOf([entryOf(1, 'read shop/a', more)])).filter(Boolean)).toEqual([]);
   expect(await typesOf([entryOf(1, 'read shop/a', more), entryOf(2, 'delete sys/audit/a', more)])).toEqual(
     [],
   );
 });
 
-it('the message of an alert tells a sensitive write from a read', async () => {
+it('the alert message distinguishes a sensitive write from a read', async () => {
   const alerts = auditAlerts([entryOf(1, 'read a'), entryOf(2, 'delete a')], { sensitivePaths: ['a'] });
   expect((await all(alerts)).map(({ message }) => message.split(':')[0])).toEqual([
     'sensitive read',
@@ -33,7 +33,7 @@ it('the message of an alert tells a sensitive write from a read', async () => {
   ]);
 });
 
-it('a read in a KV 1 folder named destroy is no read of the secret beside it', async () => {
+it('a read in a KV 1 folder named "destroy" is not attributed to the sibling secret', async () => {
   const request = { mount_type: 'kv', mount_point: 'shop/' };
   expect(await readsOf([entryOf(1, 'read shop/destroy/db', { request })], 'shop/db')).toEqual([]);
 });
@@ -46,24 +46,27 @@ it('a rate-limited login, which has only a request line, counts towards a burst'
   expect(await typesOf([throttled])).toEqual(['denial-burst']);
 });
 
-it('a failed login below a sensitive path is no write, and counts towards a burst', async () => {
+it('a failed login below a sensitive path is not a write, and counts towards a burst', async () => {
   const request = { namespace: { id: 'a', path: 'shop/' }, mount_point: 'shop/auth/userpass/' };
   const call = 'update auth/userpass/login/bob';
   const failed = entryOf(1, call, { request, type: 'response', error: 'invalid credentials' });
   expect(await typesOf([entryOf(1, call, { request }), failed])).toEqual(['denial-burst']);
 });
 
-describe('a log without mounts and verdicts, as older versions of Vault write it,', () => {
+describe('a log without mounts and policy results, as older versions of Vault write it,', () => {
   const caller = { policies: ['default', 'shop'], metadata: { role_name: 'shop' } };
   const old = (call: string, more: More = {}): AuditLogEntry[] =>
     (['request', 'response'] as const).map(type =>
       entryOf(1, call, { type, auth: caller, error: '', ...more }),
     );
 
-  it.each(['shop', 'team/shop'])('has the readers of %s by the name that the CLI uses', async mount => {
-    expect(await readsOf(old(`read ${mount}/data/pay/data/card`), `${mount}/pay/data/card`)).toEqual([1]);
-    expect(await readsOf(old(`read ${mount}/data/pay/data/card`), `${mount}/data/pay/card`)).toEqual([]);
-  });
+  it.each(['shop', 'team/shop'])(
+    'lets whoRead find the readers of mount %s by the CLI-style path',
+    async mount => {
+      expect(await readsOf(old(`read ${mount}/data/pay/data/card`), `${mount}/pay/data/card`)).toEqual([1]);
+      expect(await readsOf(old(`read ${mount}/data/pay/data/card`), `${mount}/data/pay/card`)).toEqual([]);
+    },
+  );
 
   it.each([
     ['update auth/k8s/prod/login', []],
@@ -71,11 +74,11 @@ describe('a log without mounts and verdicts, as older versions of Vault write it
     ['update auth/team/oidc/oidc/auth_url', []],
     ['update auth/k8s/prod/config', ['auth-change']],
     ['update auth/team/people/users/login', ['auth-change']],
-  ])('takes %s for %j', async (call, types) => {
+  ])('raises for "%s" the alert types %j', async (call, types) => {
     expect(await typesOf(old(call))).toEqual(types);
   });
 
-  it('has failed logins at a nested mount', async () => {
+  it('counts failed logins at a nested mount towards a burst', async () => {
     const failed = entryOf(1, 'update auth/k8s/prod/login', {
       type: 'response',
       auth: {},
@@ -84,7 +87,7 @@ describe('a log without mounts and verdicts, as older versions of Vault write it
     expect(await typesOf([failed])).toEqual(['denial-burst']);
   });
 
-  it('gives a policy without what was denied or needs no policy', () => {
+  it('yields a leastPolicy without denied requests and paths that need no policy', () => {
     const entries = [
       ...old('read shop/data/a'),
       ...old('delete team/pki/root'),
@@ -142,7 +145,7 @@ describe('a request that a standby forwards', () => {
     await expect(found.next()).rejects.toThrow('pass readAuditLog');
   });
 
-  it('is still found, and still gives its alert, when the source fails', async () => {
+  it('is still found, and still raises its alert, when the source fails', async () => {
     function* failing(): Generator<AuditLogEntry> {
       yield* linesOf(1, 'delete sys/audit/a');
       yield linesOf(2, 'delete sys/audit/a')[0];
@@ -158,7 +161,7 @@ describe('a request that a standby forwards', () => {
     expect([ids.join(''), keys.join('')]).toEqual(['112', '12']);
   });
 
-  it('is not paired with a later request, or with another', async () => {
+  it('is not paired with a much later request or a different request', async () => {
     const attempt = linesOf(1, 'update shop/a', readOnly);
     for (const other of [
       linesOf(60, 'update shop/a'),
@@ -168,7 +171,7 @@ describe('a request that a standby forwards', () => {
       expect(await typesOf([...attempt, ...other])).toHaveLength(2);
   });
 
-  it('does not hide a repeated request that has no response', async () => {
+  it('does not hide a second identical request that has no response', async () => {
     const [first, [again]] = [linesOf(1, 'delete sys/audit/a'), linesOf(2, 'delete sys/audit/a')];
     expect(await typesOf([...first, again])).toHaveLength(2);
     expect(await typesOf([...first, again, entryOf(30, 'read shop/a')])).toEqual([
@@ -179,7 +182,7 @@ describe('a request that a standby forwards', () => {
     expect(await idsOf([...first, again])).toBe('112');
   });
 
-  it('delays no alert for a request that is not repeated', async () => {
+  it('does not delay the alert for a request that has no duplicate', async () => {
     async function* live(): AsyncGenerator<AuditLogEntry> {
       yield linesOf(1, 'delete sys/audit/a')[0];
       throw new Error('the alert waits for another line');

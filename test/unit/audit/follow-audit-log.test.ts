@@ -29,7 +29,7 @@ beforeEach(() => {
 const write = (...numbers: number[]): void => appendFileSync(path, linesOf(...numbers));
 type Step = () => unknown;
 
-/** A reader that takes a step instead of each pause, and stops after the last. */
+/** A reader that runs one step in place of each poll interval, and stops after the last step. */
 function reader(steps: Step[] = [], options?: FollowAuditLogOptions) {
   const stop = new AbortController();
   const schedule = (_: number, wake: () => void) => {
@@ -66,7 +66,7 @@ it.for([
   ['extension .log'],
   ['olddir old'],
   ['copytruncate'],
-])('goes on after three rotations with %s that it did not see', async (directives, context) => {
+])('resumes after three missed rotations with %s (%#)', async (directives, context) => {
   needsProgram(context, 'logrotate');
   mkdirSync(join(folder, 'old'));
   writeFileSync(join(folder, 'audit-2.log'), linesOf(99));
@@ -94,7 +94,7 @@ it('reads what the server writes to the renamed file before it reopens', async c
   expect(events).toEqual(['rotated']);
 });
 
-it('notices copytruncate in a file that has grown again, and takes the rest from the copy', async context => {
+it('detects copytruncate in a file that has grown again, and reads the rest from the copy', async context => {
   needsProgram(context, 'logrotate');
   write(1);
   const rotate = async (): Promise<void> => {
@@ -106,15 +106,18 @@ it('notices copytruncate in a file that has grown again, and takes the rest from
   expect(events).toEqual(['truncated', 'rotated']);
 });
 
-it.each([[[1, 4]], [[1, 10, 11, 12]]])('reads %j again if the file has lost the end it had', async left => {
-  write(1, 2, 3);
-  await follow();
-  writeFileSync(path, linesOf(...left));
-  expect(await follow()).toEqual(left);
-  expect(events).toEqual(['truncated']);
-});
+it.each([[[1, 4]], [[1, 10, 11, 12]]])(
+  'rereads %j from the start if the content before the saved position has changed',
+  async left => {
+    write(1, 2, 3);
+    await follow();
+    writeFileSync(path, linesOf(...left));
+    expect(await follow()).toEqual(left);
+    expect(events).toEqual(['truncated']);
+  },
+);
 
-it('loses nothing if its first run saw only an empty file', async () => {
+it('loses no entry if the first run saw only an empty file', async () => {
   writeFileSync(`${path}.2`, linesOf(0));
   write();
   expect(await follow()).toEqual([]);
@@ -124,7 +127,7 @@ it('loses nothing if its first run saw only an empty file', async () => {
   expect(await follow()).toEqual([1, 2]);
 });
 
-it('warns of a gap if the file of its position is gone', async () => {
+it('warns of a gap if the file at the saved position was deleted', async () => {
   const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
   write(1);
   await follow();
@@ -134,20 +137,20 @@ it('warns of a gap if the file of its position is gone', async () => {
   expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('may be missing (gap)'));
 });
 
-it('repeats the entry that the loop did not finish', async () => {
+it('redelivers the entry that the consumer did not finish', async () => {
   write(1, 2, 3);
   for await (const { request } of reader()) if (request.id === '2') break;
   expect(await follow()).toEqual([2, 3]);
 });
 
-it('saves its position while it runs', async () => {
+it('saves the position while following', async () => {
   write(1, 2);
   let saved = '';
   await follow([() => (saved = readFileSync(positionFile, 'utf8'))], { intervalMs: 1000 });
   expect(JSON.parse(saved)).toMatchObject({ format: 1, offset: linesOf(1, 2).length, line: 2 });
 });
 
-it('gives one alert for a request whose lines lie on both sides of a restart', async () => {
+it('raises one alert for a request whose two lines span a restart', async () => {
   const found = [];
   for (const type of ['request', 'response'] as const) {
     appendFileSync(path, `${JSON.stringify(entryOf(1, 'update sys/policy/a', { type }))}\n`);
@@ -156,7 +159,7 @@ it('gives one alert for a request whose lines lie on both sides of a restart', a
   expect(found).toHaveLength(1);
 });
 
-it('close() ends a loop that waits', async () => {
+it('close() stops an iteration that is waiting for entries', async () => {
   write(1);
   const log = followAuditLog(path, { intervalMs: 3_600_000 });
   await log.next();
@@ -165,7 +168,7 @@ it('close() ends a loop that waits', async () => {
   expect(await rest).toEqual([]);
 });
 
-it('refuses what is no log, and overwrites nothing that is no position', async () => {
+it('rejects a path that is not an audit log, and never overwrites a file that is not a position file', async () => {
   await expect(follow()).rejects.toThrow('audit.log: there is no such file');
   await expect(all(followAuditLog(folder))).rejects.toThrow('not a regular file');
   writeFileSync(path, 'other\n');
@@ -181,7 +184,7 @@ it('refuses what is no log, and overwrites nothing that is no position', async (
   expect(readFileSync(positionFile, 'utf8')).toBe('{"keys":[]}');
 });
 
-it('holds back no alert for a repeated request, so that a restart loses none', async () => {
+it('does not buffer the alert for a duplicate request, so that a restart cannot lose it', async () => {
   const lineOf = (n: number, type: 'request' | 'response'): string =>
     `${JSON.stringify(entryOf(n, 'read sys/storage/raft/snapshot', { type, request: { remote_port: 1 } }))}\n`;
   appendFileSync(path, lineOf(1, 'request') + lineOf(1, 'response') + lineOf(2, 'request'));
@@ -191,7 +194,7 @@ it('holds back no alert for a repeated request, so that a restart loses none', a
   expect(whileQuiet).toEqual(['1', '2']);
 });
 
-it("holds back no entry of a token, also in a standby's log", async () => {
+it('tokenEntries does not buffer entries of a followed log, even from a standby', async () => {
   const token = 'hmac-sha256:0';
   const request = { remote_port: 1, client_token: token };
   const lines = [

@@ -15,7 +15,7 @@ it.each(
     'an array, with CRLF': JSON.stringify(lines, null, '\t').replaceAll('\n', '\r\n'),
     'a record on each line': `{"results": [\n${lines.map(_raw => JSON.stringify({ _raw })).join(',\n')}]}`,
   }),
-)('reports an export that is cut at any line end: %s', async (_, text) => {
+)('reports an export that is truncated at any line boundary: %s', async (_, text) => {
   expect(await losses(`${text}\n${text}`)).toEqual({ ids: [1, 2, 3, 1, 2, 3], losses: [] });
   const all = text.split('\n');
   for (let count = all.findIndex(line => line.includes('time')) + 1; count < all.length; count++) {
@@ -30,7 +30,7 @@ it('reports an indented export that has lost its beginning', async () => {
   expect((await losses(text.split('\n').slice(5).join('\n'))).losses).not.toEqual([]);
 });
 
-it('reads an entry once that an indented record has twice', async () => {
+it('deduplicates an entry that appears twice in an indented record', async () => {
   const both = [...lines, JSON.stringify(entryOf(3, 'read a', { type: 'response' }))];
   const hits = both.map(message => ({ _source: { message, event: { original: message } } }));
   expect(await losses(JSON.stringify({ hits }, null, 2))).toEqual({ ids: [1, 2, 3, 3], losses: [] });
@@ -51,7 +51,7 @@ it.each([
   expect(await read(linesOf(1) + text)).toEqual({ ids: [1, 2], skipped: ['2 damaged'] });
 });
 
-it('reports the beginning and the end of an entry, of any length', async () => {
+it('reports a prefix or suffix of an entry, of any length, as a loss', async () => {
   const line = JSON.stringify(
     entryOf(9, 'read a', { request: { remote_port: 4711, data: { keys: [], options: {} } } }),
   );
@@ -79,12 +79,12 @@ it.each([
   '  | }',
   'vault[7]: {"@level":"error","@message":"invalid character }"}',
   '{"@level":"info","@message":"cu',
-])("does not call the server's own line %s damaged", async line => {
+])('does not report the server log line %s as damaged', async line => {
   expect(await read(`${line}\n${linesOf(1)}`)).toEqual({ ids: [1], skipped: ['1 not-an-entry'] });
 });
 
 it.each(['{', '[', '"}', '{"vault":', '{"type":"audit","entry":'])(
-  'does not call the prefix %s damaged',
+  'does not report the prefix %s as damaged',
   async prefix => {
     expect(await read(prefix + linesOf(1) + prefix + linesOf(2))).toEqual({ ids: [1, 2], skipped: [] });
   },

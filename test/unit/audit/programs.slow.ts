@@ -67,7 +67,7 @@ it('the programs of the manual run', async () => {
   expect(outputs).toEqual(expected.map(words => expect.stringMatching(words)));
 });
 
-it('the command log of the operator example gives alerts and answers', async () => {
+it('the operator example\'s "log" command prints alerts and query results', async () => {
   const { fake, folder, text } = await afterBusyDay();
   const { run, printed } = operatorIn(folder);
   fs.writeFileSync(join(folder, 'old.gz'), gzipSync(text));
@@ -104,7 +104,7 @@ it('the command log of the operator example gives alerts and answers', async () 
   expect(printed()).not.toContain('canary');
 });
 
-it('the command log reads rotated files oldest first, also empty and damaged ones', async () => {
+it('the "log" command reads rotated files oldest first, including empty and damaged files', async () => {
   const folder = testFolder();
   const { run } = operatorIn(folder);
   const client_token = 'hmac-sha256:token';

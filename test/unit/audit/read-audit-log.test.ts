@@ -18,7 +18,7 @@ const inParts = (line: string, wrap: (part: string, isLast: boolean) => string):
   (line.match(/.{1,16384}/gsu) ?? []).map((part, n, { length }) => wrap(part, n === length - 1)).join('\n');
 const cri = each(line => inParts(line, (part, isLast) => `${time} stdout ${isLast ? 'F' : 'P'} ${part}`));
 
-/** Fills one buffer again and again, as a loop over `read` does. */
+/** Reuses one buffer for every chunk, as a loop over `read` does. */
 function* inPieces(bytes: Buffer, size: number): Generator<Uint8Array> {
   const buffer = Buffer.alloc(size);
   for (let at = 0; at < bytes.length; at += size) yield buffer.subarray(0, bytes.copy(buffer, 0, at));
@@ -53,7 +53,7 @@ it.each(
     Docker: each(line => inParts(`${line}\n`, log => JSON.stringify({ log, stream: 'stdout', time }))),
     containerd: cri,
   }),
-)('reads %s, in pieces of any size', async (_, bytes) => {
+)('reads %s, in chunks of any size', async (_, bytes) => {
   const property = fc.asyncProperty(fc.integer({ min: 99, max: 40_000 }), async size => {
     const log = readAuditLog(inPieces(bytes, size));
     expect(await all(log)).toEqual(entries);
@@ -62,7 +62,7 @@ it.each(
   await fc.assert(property, { numRuns: 5, examples: [[99]] });
 });
 
-it.each([1, 2, 3, 1000])('reads joined gzip files and split characters in pieces of %i', async size => {
+it.each([1, 2, 3, 1000])('reads concatenated gzip files and split characters in chunks of %i', async size => {
   const line = Buffer.from(`${JSON.stringify(entries[0])}\n`);
   for (const one of [line, gzipSync(line), Buffer.from(`${line}`, 'utf16le')])
     expect(await all(readAuditLog(inPieces(Buffer.concat([one, one, one]), size)))).toEqual(
@@ -70,7 +70,7 @@ it.each([1, 2, 3, 1000])('reads joined gzip files and split characters in pieces
     );
 });
 
-it('reports other lines, the remains of a crash and a cut end by their numbers', async () => {
+it('reports non-entries, crash remnants and a truncated last line with their line numbers', async () => {
   const cut = linesOf(9).slice(0, 80);
   const text = `==> started\n${linesOf(1)}{"@level":"info"}\nnull\n${cut}\n${cut}${linesOf(2)}${cut}`;
   expect(await read(text)).toEqual({
@@ -79,26 +79,26 @@ it('reports other lines, the remains of a crash and a cut end by their numbers',
   });
 });
 
-it('takes a line that journalctl left out for a loss', async () => {
+it('reports a message that journalctl omitted as too-long', async () => {
   expect(await read(`${linesOf(1)}{"_PID":"7","MESSAGE":null}\n`)).toEqual({
     ids: [1],
     skipped: ['2 too-long'],
   });
 });
 
-it('joins the parts of a line around a line of the other stream', async () => {
+it('reassembles a split line that is interleaved with stderr', async () => {
   const text = `${cri}`.split('\n').toSpliced(2, 0, `${time} stderr F [INFO] core: unsealed`).join('\n');
   expect(await read(text)).toEqual({ ids: [1, 2, 3], skipped: ['3 not-an-entry'] });
 });
 
-it('skips a line one byte above the limit, also one that comes in parts', async () => {
+it('skips a line that exceeds maxLineBytes, even if it arrives in parts', async () => {
   const maxLineBytes = linesOf(1).length - 1;
   expect(await read(linesOf(1, 10, 2), { maxLineBytes })).toEqual({ ids: [1, 2], skipped: ['2 too-long'] });
   expect(await read(`${cri}`, { maxLineBytes: 17_000 })).toEqual({ ids: [1, 3], skipped: ['3 too-long'] });
 });
 
 it.each(['', 'canary\n', '{"type":"request","canary":1}', '{"canary'])(
-  'refuses %j without quoting it',
+  'rejects the input %j without quoting it',
   async text => {
     const events: unknown[] = [];
     const error = await failure(
@@ -112,7 +112,7 @@ it.each(['', 'canary\n', '{"type":"request","canary":1}', '{"canary'])(
 it.each([
   ['cut', gzipSync(plain, { finishFlush: constants.Z_SYNC_FLUSH })],
   ['damaged', Buffer.concat([gzipSync(plain).subarray(0, -8), Buffer.alloc(8)])],
-])('yields what a %s gzip file has, and then throws', async (_, bytes) => {
+])('yields the readable entries of a %s gzip file, then throws', async (_, bytes) => {
   const log = readAuditLog(bytes);
   await expect(all(log)).rejects.toThrow('cut off or damaged');
   expect(log.counts.entries).toBe(3);
@@ -151,7 +151,7 @@ it.each(
   }
 });
 
-it('reads records that CloudWatch has joined without a newline, and reports a cut one', async () => {
+it('reads CloudWatch records joined without a newline, and reports a truncated record', async () => {
   const text = lines.map(message => JSON.stringify({ logEvents: [{ id: 'a', message }] })).join('');
   expect(await read(text)).toEqual({ ids: [1, 2, 3], skipped: [] });
   expect(await read(text.slice(0, -40))).toEqual({ ids: [1, 2], skipped: ['1 damaged'] });
@@ -162,7 +162,7 @@ it('reads a line that journalctl has written as an array of bytes', async () => 
   expect(await read(`${JSON.stringify({ MESSAGE })}\n`)).toEqual({ ids: [1], skipped: [] });
 });
 
-it('reports the remains behind an entry, and a shortened line in a record', async () => {
+it('reports a fragment after an entry, and a truncated line in a record', async () => {
   const cut = linesOf(9).slice(0, 60);
   expect(await read(`${lines[0]}${cut}\n${JSON.stringify({ events: [lines[2], cut] })}\n`)).toEqual({
     ids: [1, 3],
@@ -170,7 +170,7 @@ it('reports the remains behind an entry, and a shortened line in a record', asyn
   });
 });
 
-it('does not take the path of a damaged entry for an entry', async () => {
+it('does not parse the path of a damaged entry as an entry', async () => {
   const forged = JSON.stringify(entryOf(2, `read ${linesOf(7).trim()}`)).slice(0, -5);
   expect(await read(`${linesOf(1)}${forged}\n`)).toEqual({ ids: [1], skipped: ['2 damaged'] });
 });
@@ -194,12 +194,12 @@ it('rejects indented entries, and names the command that converts them', async (
 
 it.each([
   ['a shortened line', `${linesOf(2).slice(0, 80)}\n`.repeat(2), true],
-  ['glued lines', linesOf(2).trim() + linesOf(3), true],
+  ['concatenated lines', linesOf(2).trim() + linesOf(3), true],
   ['a line that is too long', `${'a'.repeat(2000)}\n`, true],
-  ['a cut end', '{"ti', true],
+  ['a truncated last line', '{"ti', true],
   ["the server's own log", 'core: post-unseal setup complete\n', false],
 ])(
-  'a log with %s says once whether it is incomplete, and so does its policy',
+  'a log with %s causes one warning and an "Incomplete" policy only if entries may be missing',
   async (_, text, isIncomplete) => {
     const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
     onTestFinished(() => warn.mockRestore());
@@ -228,6 +228,6 @@ it.each([
     'an entry without a path in a record',
     `{"_source":{"time":"${time}","type":"request","request":{"operation":"read","headers":{"user-agent":[${forged}]}}}}`,
   ],
-])("does not take a client's text in %s for an entry", async (_, line) => {
+])('does not parse client-supplied text in %s as an entry', async (_, line) => {
   expect((await read(`${linesOf(1)}${line}\n`)).ids).toEqual([1]);
 });

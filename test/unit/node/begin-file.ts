@@ -1,6 +1,6 @@
 import { fileSink } from '../../../src/node/files/snapshot-file.ts';
 
-/** A program that begins to write a file and stands still, as a long download does, until it is killed. */
+/** Opens a file sink and then stalls, like a long download, until the process is killed. */
 const [, , path = ''] = process.argv;
 await fileSink(path).open();
 process.send?.('open');

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import {
-  nodeTransport as makeTransport,
+  nodeTransport as createTransport,
   type NodeTransportOptions,
 } from '../../../src/node/transport/node-transport.ts';
 import { createCertificateAuthority } from '../../servers/certificate-authority.ts';
@@ -14,17 +14,17 @@ const tls = { cert, key };
 beforeEach(() => void vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval', 'performance'] }));
 afterEach(() => void vi.useRealTimers());
 
-describe.each(transports)('over %s', (_way, way) => {
-  const nodeTransport = (options?: NodeTransportOptions) => makeTransport({ ...way, ...options });
+describe.each(transports)('over %s', (_variant, variant) => {
+  const nodeTransport = (options?: NodeTransportOptions) => createTransport({ ...variant, ...options });
 
   test.each(['http', 'https'])(
-    'a connection (%s) is kept for 20 seconds after its last use and closed within 40',
+    'an idle %s connection is kept for 20 seconds and closed within 40',
     async scheme => {
       const { origin, server, sockets } = await loopback(
         (_request, response) => response.end('ok'),
         scheme === 'https' ? { tls } : {},
       );
-      server.keepAliveTimeout = 0; // this one never closes by itself
+      server.keepAliveTimeout = 0; // the server never closes idle connections
       const transport = nodeTransport({ tls: { ca: caPem } });
       const request = async (): Promise<void> => {
         await (await transport({ method: 'GET', origin, path: '/v1/x', headers: {}, streams: false })).text();
@@ -49,12 +49,12 @@ describe.each(transports)('over %s', (_way, way) => {
   );
 
   test.each(['timeout=0', 'timeout=2', 'max=9, Timeout = "2"'])(
-    'one that the server keeps for a while (%s) is closed before the server does',
+    'a connection with Keep-Alive %s is closed before the server closes it',
     async parameters => {
       const { origin, server, sockets } = await loopback((_request, response) => {
         response.setHeader('Keep-Alive', parameters).end('ok');
       });
-      server.keepAliveTimeout = 0; // this one never closes by itself
+      server.keepAliveTimeout = 0; // the server never closes idle connections
       const transport = nodeTransport();
       await (await transport({ method: 'GET', origin, path: '/v1/x', headers: {}, streams: false })).text();
       await vi.waitFor(() => expect(sockets[0]?.destroyed).toBe(true), patiently);

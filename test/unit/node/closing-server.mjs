@@ -1,4 +1,4 @@
-// Gives every request the answer it was started with, and closes its connection 200 ms later.
+// Sends the response in its first argument for every request, and closes the connection 200 ms later.
 import { createServer } from 'node:net';
 
 const server = createServer(socket => {

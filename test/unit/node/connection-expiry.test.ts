@@ -9,8 +9,8 @@ import { transports } from './transports.ts';
 const { caPem: ca, issue } = createCertificateAuthority();
 const { certificatePem: cert, keyPem: key } = issue();
 
-describe.each(transports)('over %s', (_way, way) => {
-  /** `ask` has the server answer with this status and body, and returns the client's port. Status 0 waits for `held`. */
+describe.each(transports)('over %s', (_variant, variant) => {
+  /** `send` requests a response with this status and body, and returns the client's port. Status 0 waits for `held`. */
   async function connect(options?: NodeTransportOptions) {
     const held: (() => void)[] = [];
     const { origin, server } = await loopback(
@@ -22,8 +22,8 @@ describe.each(transports)('over %s', (_way, way) => {
       { tls: { cert, key } },
     );
     server.keepAliveTimeout = 0;
-    const transport = nodeTransport({ ...way, ...options, tls: { ca } });
-    const ask = async (
+    const transport = nodeTransport({ ...variant, ...options, tls: { ca } });
+    const send = async (
       status = 200,
       body = '',
       timeoutMs?: number,
@@ -43,7 +43,7 @@ describe.each(transports)('over %s', (_way, way) => {
       return Number(response.header('port'));
     };
     const hold = async (count: number) => {
-      const ports = Promise.all(Array.from({ length: count }, () => ask(0)));
+      const ports = Promise.all(Array.from({ length: count }, () => send(0)));
       await vi.waitUntil(() => held.length === count, { interval: 2, timeout: 20_000 });
       return () => {
         for (const release of held.splice(0)) release();
@@ -51,7 +51,7 @@ describe.each(transports)('over %s', (_way, way) => {
       };
     };
     const arrived = () => vi.waitUntil(() => held.length > 0, { interval: 2, timeout: 20_000 });
-    return { ask, hold, arrived, three: async () => await (await hold(3))() };
+    return { send, hold, arrived, three: async () => await (await hold(3))() };
   }
 
   test.each([
@@ -61,64 +61,64 @@ describe.each(transports)('over %s', (_way, way) => {
     [307, '', 0],
     [500, 'internal error', 3],
     [403, 'permission denied', 3],
-  ])('after %d "%s", %d of 3 connections are used again', async (status, body, kept) => {
-    const { ask, three } = await connect();
+  ])('after %d "%s", %d of 3 connections are reused', async (status, body, kept) => {
+    const { send, three } = await connect();
     const before = await three();
-    await ask(status, body);
+    await send(status, body);
     const after = await three();
     expect(after.filter(port => before.includes(port))).toHaveLength(kept);
-    expect(after).toContain(await ask());
+    expect(after).toContain(await send());
   });
 
-  test('after a timeout, no connection is used again', async () => {
-    const { ask, three } = await connect();
+  test('after a timeout, no connection is reused', async () => {
+    const { send, three } = await connect();
     const before = await three();
-    await expect(ask(0, '', 100)).rejects.toMatchObject({ code: 'TRANSPORT_TIMEOUT' });
-    expect(before).not.toContain(await ask());
+    await expect(send(0, '', 100)).rejects.toMatchObject({ code: 'TRANSPORT_TIMEOUT' });
+    expect(before).not.toContain(await send());
   });
 
   test.each([
     ['no response', false],
     ['another response', true],
-  ])('after an abort with %s in the meantime, connections are used again: %s', async (_, isAlive) => {
-    const { ask, three, arrived } = await connect();
+  ])('after an abort with %s in the meantime, connections are reused: %s', async (_, isAlive) => {
+    const { send, three, arrived } = await connect();
     const before = await three();
     const caller = new AbortController();
-    const aborted = expect(ask(0, '', undefined, caller.signal)).rejects.toThrow();
+    const aborted = expect(send(0, '', undefined, caller.signal)).rejects.toThrow();
     await arrived();
-    if (isAlive) await ask();
+    if (isAlive) await send();
     caller.abort();
     await aborted;
-    expect(before.includes(await ask())).toBe(isAlive);
+    expect(before.includes(await send())).toBe(isAlive);
   });
 
-  test('a request that is under way gets its answer, and is the last on its connection', async () => {
-    const { ask, hold } = await connect();
+  test('after a 503, an in-flight request completes and its connection is then retired', async () => {
+    const { send, hold } = await connect();
     const release = await hold(1);
-    await ask(503);
-    expect(await release()).not.toContain(await ask());
+    await send(503);
+    expect(await release()).not.toContain(await send());
   });
 
-  test('a request that waits for a connection does not get that of a sealed node', async () => {
-    const { ask } = await connect({ maxSockets: 1 });
-    const [sealed, second, third] = await Promise.all([ask(503), ask(), ask()]);
+  test('a queued request does not reuse the connection that returned a 503', async () => {
+    const { send } = await connect({ maxSockets: 1 });
+    const [sealed, second, third] = await Promise.all([send(503), send(), send()]);
     expect(second).not.toBe(sealed);
     expect(third).toBe(second);
   });
 
-  test('a connection in use is replaced at its greatest age', async () => {
+  test('a busy connection is replaced at its maximum age', async () => {
     vi.useFakeTimers({ toFake: ['performance'] });
     onTestFinished(() => void vi.useRealTimers());
-    const { ask } = await connect();
-    const first = await ask();
+    const { send } = await connect();
+    const first = await send();
     vi.advanceTimersByTime(maxAgeMs - 1);
-    expect(await ask()).toBe(first);
+    expect(await send()).toBe(first);
     vi.advanceTimersByTime(1);
-    expect(await ask()).not.toBe(first);
+    expect(await send()).not.toBe(first);
   });
 
   test.runIf(process.platform === 'linux')('the kernel runs TCP keep-alive on a TLS connection', async () => {
-    const port = (await (await connect()).ask()).toString(16).toUpperCase().padStart(4, '0');
+    const port = (await (await connect()).send()).toString(16).toUpperCase().padStart(4, '0');
     // Local and remote address, the state "established", the queues, and the kind of timer.
     const line = new RegExp(`: \\w+:${port} \\S+ 01 \\S+ (\\d+):`);
     await expect

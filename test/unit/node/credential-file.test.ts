@@ -29,8 +29,8 @@ async function read(source: ReturnType<typeof secretIdFile>): Promise<string> {
   return reveal((await source.read(context)) as string | Secret);
 }
 
-describe('a credential in a file', () => {
-  it('is read anew each time, without the line end', async () => {
+describe('a credential file', () => {
+  it('is reread each time, without the trailing newline', async () => {
     const source = secretIdFile(path);
     await put('one\n');
     expect(await read(source)).toBe('one');
@@ -41,7 +41,7 @@ describe('a credential in a file', () => {
   it.each([
     ['is missing', async () => {}, 'there is no such file'],
     ['is empty', () => put('\n'), 'the file is empty'],
-  ])('that %s is a typed error', async (_what, prepare, message) => {
+  ])('that %s throws CREDENTIALS_REJECTED', async (_what, prepare, message) => {
     await prepare();
     await expect(read(secretIdFile(path))).rejects.toMatchObject({
       code: 'CREDENTIALS_REJECTED',
@@ -49,7 +49,7 @@ describe('a credential in a file', () => {
     });
   });
 
-  it('that is a directory or far too large is a typed error', async () => {
+  it('that is a directory or far too large throws INVALID_INPUT', async () => {
     await expect(read(tokenFile(folder))).rejects.toMatchObject({
       code: 'INVALID_INPUT',
       message: `${folder}: is a directory, not a file`,
@@ -58,7 +58,7 @@ describe('a credential in a file', () => {
     await expect(read(tokenFile(path))).rejects.toMatchObject({ code: 'INVALID_INPUT' });
   });
 
-  it('that is written this very moment is waited for', async () => {
+  it('that is still being written is read once it is complete', async () => {
     await writeFile(path, 'half');
     const reading = read(secretIdFile(path));
     await new Promise(resolve => setTimeout(resolve, 30));
@@ -66,7 +66,7 @@ describe('a credential in a file', () => {
     expect(await reading).toBe('half-and-the-rest');
   });
 
-  it('says when it changes, also by a rename, and stops when told to', async () => {
+  it('notifies a watcher when it is replaced by a rename, until the watcher is stopped', async () => {
     await put('one');
     const source = tokenFile(path, { pollMs: 20 });
     let changes = 0;
@@ -86,7 +86,7 @@ describe('a credential in a file', () => {
     expect(changes).toBe(seen);
   });
 
-  it('may be deleted after the login and is then remembered', async () => {
+  it('with removeAfterLogin is deleted after the login, and its value is cached', async () => {
     await put('one');
     const source = secretIdFile(path, { removeAfterLogin: true });
     expect(await read(source)).toBe('one');
@@ -107,7 +107,7 @@ describe('a credential in a file', () => {
   });
 
   it.skipIf(process.platform === 'win32')(
-    'is not awaited from a pipe if the login can do without it',
+    'that is a named pipe is not read if the credential is optional',
     async () => {
       execFileSync('mkfifo', [path]);
       await expect(secretIdFile(path).read({ ...context, isOptional: true })).rejects.toThrow(
@@ -120,13 +120,13 @@ describe('a credential in a file', () => {
     ['a byte order mark', Buffer.from('\uFEFFhvs.one\r\n')],
     ['UTF-16', Buffer.from('\uFEFFhvs.one\r\n', 'utf16le')],
     ['white space around it', Buffer.from('\n  hvs.one \n')],
-  ])('is read from a file with %s', async (_what, bytes) => {
+  ])('is read with %s', async (_what, bytes) => {
     await putSettled(path, bytes);
     expect(await read(secretIdFile(path))).toBe('hvs.one');
     expect(await read(tokenFile(path))).toBe('hvs.one');
   });
 
-  it('that was passed in place of its file is never repeated', async () => {
+  it('error never echoes a credential that was passed as the path', async () => {
     const { message } = await failure(read(tokenFile('hvs.CANARY')));
     expect(message).toBe('token: (name not shown, it may be a credential): there is no such file');
     const pem = `-----BEGIN PRIVATE KEY-----\n${'CANARY/'.repeat(999)}`;
@@ -135,7 +135,7 @@ describe('a credential in a file', () => {
         expect(shown(await failure(read(source)))).not.toContain('CANARY');
   });
 
-  it('without a path is where the command line tools keep it', async () => {
+  it('defaults to the token path of the CLI', async () => {
     const home = vi.stubEnv('HOME', folder).stubEnv('BAO_TOKEN_PATH', undefined);
     await putSettled(join(folder, '.vault-token'), 'from-home');
     expect(await read(tokenFile())).toBe('from-home');
@@ -147,7 +147,7 @@ describe('a credential in a file', () => {
     vi.unstubAllEnvs();
   });
 
-  it('must have a path', () => {
+  it('rejects an empty path', () => {
     expect(() => secretIdFile('')).toThrow('path: must name the file with the secret_id');
   });
 });

@@ -35,8 +35,8 @@ function sealedCache(): { kv: CachedKv2; events: CacheEvent[]; server: ScriptedS
   return { kv, events, server };
 }
 
-describe('a file to fall back on', () => {
-  it('is given while the server is away, marked, with an event each time, and read anew', async () => {
+describe('a fallback file', () => {
+  it('is reread and served as "fallback" with an event on each read while the server is sealed', async () => {
     const { kv, events } = sealedCache();
     const fallback = fallbackFile<{ password: string; port: bigint }>(path);
     await put('{ "password": "one", "port": 9007199254740993 }');
@@ -48,15 +48,15 @@ describe('a file to fall back on', () => {
     });
     await put('{ "password": "two" }');
     expect(await kv.read('db', { fallback })).toMatchObject({ data: { password: 'two' }, from: 'fallback' });
-    const told = events.filter(({ type }) => type === 'fallback');
-    expect(told).toMatchObject([
+    const fallbackEvents = events.filter(({ type }) => type === 'fallback');
+    expect(fallbackEvents).toMatchObject([
       { mount: 'secret', path: 'db', code: 'SEALED' },
       { mount: 'secret', path: 'db', code: 'SEALED' },
     ]);
     expect(JSON.stringify(events)).not.toContain('one');
   });
 
-  it('is not given to those who did not ask for it', async () => {
+  it('is not served to a read without the fallback option', async () => {
     await put('{ "password": "one" }');
     await expect(sealedCache().kv.read('db')).rejects.toMatchObject({ code: 'SEALED' });
   });
@@ -73,7 +73,7 @@ describe('a file to fall back on', () => {
     ['holds a list', () => put('["canary"]'), 'must hold one JSON object, the data of the secret'],
     ['is far too large', () => put(' '.repeat(2 ** 20 + 1)), 'is larger than 1 MB; is this the right file?'],
   ])(
-    'that %s is an error in words, an event, and the read fails as without it',
+    'that %s emits fallback-failed, and the read throws the original error',
     async (_what, prepare, words) => {
       await prepare();
       const fallback = fallbackFile(path);
@@ -90,24 +90,24 @@ describe('a file to fall back on', () => {
   it.each([
     ['a byte order mark', Buffer.from('\uFEFF{ "password": "Grüße" }')],
     ['UTF-16', Buffer.from('\uFEFF{ "password": "Grüße" }', 'utf16le')],
-  ])('is read from a file with %s', async (_what, bytes) => {
+  ])('is read with %s', async (_what, bytes) => {
     await putSettled(path, bytes);
     expect(await fallbackFile(path)()).toEqual({ password: 'Grüße' });
   });
 
-  it('in a code page is refused, not misread', async () => {
+  it('in a legacy code page is rejected rather than misread', async () => {
     await putSettled(path, Buffer.from('{ "password": "Grüße" }', 'latin1'));
     await expect(fallbackFile(path)()).rejects.toThrow(
       `${path}: is not UTF-8 (perhaps "ANSI"); save it as UTF-8`,
     );
   });
 
-  it('whose content was passed in place of its name is not repeated', async () => {
+  it('error never echoes content that was passed as the path', async () => {
     const error = await failure(fallbackFile('{ "password": "CANARY" }')());
     expect(shown(error)).not.toContain('CANARY');
   });
 
-  it('that is written this very moment is waited for', async () => {
+  it('that is still being written is read once it is complete', async () => {
     await writeFile(path, '{ "password": ');
     const reading = fallbackFile(path)();
     await new Promise(resolve => setTimeout(resolve, 30));
@@ -115,7 +115,7 @@ describe('a file to fall back on', () => {
     expect(await reading).toEqual({ password: 'whole' });
   });
 
-  it('must have a path', () => {
+  it('rejects an empty path', () => {
     expect(() => fallbackFile('')).toThrow('path: must name the file of the fallback');
   });
 });

@@ -29,12 +29,12 @@ const keyFile = file('key.pem', keyPem);
 
 const address = { VAULT_ADDR: 'https://vault.example:8200' };
 
-test('an address alone makes a client, and nothing else is set', () => {
+test('fromEnv with only VAULT_ADDR returns only the address', () => {
   expect(fromEnv(address)).toEqual({ address: 'https://vault.example:8200' });
   expect(new VaultClient(fromEnv(address)).nodes).toEqual(['https://vault.example:8200']);
 });
 
-test('everything that is read, in one', () => {
+test('fromEnv maps the token, namespace, TLS, timeout and retry variables to options', () => {
   const { token, ...rest } = fromEnv({
     ...address,
     VAULT_TOKEN: 'hvs.CANARY',
@@ -65,23 +65,23 @@ test('everything that is read, in one', () => {
   expect(inspect({ token, key: rest.tls?.key })).toBe('{ token: [secret], key: [secret] }');
 });
 
-describe('precedence', () => {
+describe('fromEnv precedence', () => {
   test('BAO_ wins over VAULT_', () => {
     expect(fromEnv({ ...address, BAO_ADDR: 'http://bao.example:1' }).address).toBe('http://bao.example:1');
   });
 
-  test('BAO_ that is set to nothing switches VAULT_ off', () => {
+  test('an empty BAO_ variable disables its VAULT_ counterpart', () => {
     expect(fromEnv({ ...address, VAULT_TOKEN: 'a', BAO_TOKEN: '' })).not.toHaveProperty('token');
     expect(() => fromEnv({ ...address, BAO_ADDR: '' })).toThrow('BAO_ADDR or VAULT_ADDR: must be set');
   });
 
-  test('a CA file goes before bytes, and those before a folder', () => {
+  test('CACERT wins over CACERT_BYTES, which wins over CAPATH', () => {
     const all = { VAULT_CACERT: caFile, VAULT_CACERT_BYTES: other, VAULT_CAPATH: folder };
     expect(fromEnv({ ...address, ...all }).tls).toEqual({ ca: caPem });
     expect(fromEnv({ ...address, ...all, BAO_CACERT: '' }).tls).toEqual({ ca: other });
   });
 
-  test('files of a client certificate go before its bytes', () => {
+  test('client certificate files win over the _BYTES variables', () => {
     const bytes = { BAO_CLIENT_CERT_BYTES: certificatePem, BAO_CLIENT_KEY_BYTES: keyPem };
     const expected = { cert: certificatePem, key: new Secret(keyPem) };
     expect(fromEnv({ ...address, ...bytes }).tls).toEqual(expected);
@@ -93,13 +93,13 @@ describe('precedence', () => {
     expect(fromEnv({ ...address, ...bytes, ...files }).tls?.cert).toBe(own.certificatePem);
   });
 
-  test('the address of an agent goes before that of the server, and is enough', () => {
+  test('VAULT_AGENT_ADDR wins over the server address, and is sufficient alone', () => {
     const agent = { VAULT_AGENT_ADDR: 'http://127.0.0.1:8100' };
     expect(fromEnv(agent)).toEqual({ address: 'http://127.0.0.1:8100' });
     expect(fromEnv({ ...agent, BAO_ADDR: 'https://bao.example' }).address).toBe('http://127.0.0.1:8100');
   });
 
-  test('a token goes before the file of one, which may still be missing', () => {
+  test('VAULT_TOKEN wins over BAO_TOKEN_PATH, whose file may be missing', () => {
     const path = file('token', '\uFEFFhvs.stored\r\n');
     const token = (more: object): unknown => {
       const found = fromEnv({ ...address, ...more }).token;
@@ -110,11 +110,11 @@ describe('precedence', () => {
     expect(token({ BAO_TOKEN_PATH: join(folder, 'none') })).toBeUndefined();
   });
 
-  test('a timeout of 0 is the default', () => {
+  test('VAULT_CLIENT_TIMEOUT=0 means the default timeout', () => {
     expect(fromEnv({ ...address, VAULT_CLIENT_TIMEOUT: '0' })).toEqual(fromEnv(address));
   });
 
-  test('a check that is left on sets nothing', () => {
+  test('a false VAULT_SKIP_VERIFY sets no TLS option', () => {
     for (const value of ['0', 'f', 'F', 'false', 'FALSE', '']) {
       expect(fromEnv({ ...address, VAULT_SKIP_VERIFY: value })).not.toHaveProperty('tls');
     }
@@ -174,13 +174,13 @@ test.each([
   [{ VAULT_CLIENT_TIMEOUT: '-5s' }, 'VAULT_CLIENT_TIMEOUT: must not be negative'],
   [{ BAO_MAX_RETRIES: '-1' }, 'BAO_MAX_RETRIES: must be a whole number'],
   [{ BAO_MAX_RETRIES: '1.5' }, 'BAO_MAX_RETRIES: must be a whole number'],
-])('%j is refused by the name of the variable, its value not repeated', async (change, message) => {
+])("%j is rejected with the variable's name but not its value", async (change, message) => {
   const error = await failure((async () => fromEnv({ ...address, ...change }))());
   expect(error.message).toContain(message);
   expect(inspect(error)).not.toContain('CANARY');
 });
 
-test('a folder of CAs brings all certificates in it, also through the links of Kubernetes', () => {
+test('VAULT_CAPATH loads every certificate in the folder, following Kubernetes symlinks', () => {
   const mount = join(folder, 'mount');
   mkdirSync(join(mount, '..data'), { recursive: true });
   writeFileSync(join(mount, '..data', 'ca.crt'), caPem);
@@ -202,7 +202,7 @@ test.each([
   expect(fromEnv({ ...address, VAULT_CACERT: file('saved.pem', bytes) }).tls).toEqual({ ca: caPem });
 });
 
-test('a CA file that is far too large is refused without a look into it', () => {
+test('an oversized CA file is rejected without being read', () => {
   const path = file('large.pem', '');
   truncateSync(path, 3 * 2 ** 30);
   const read = vi.spyOn(fs, 'readSync');
@@ -218,7 +218,7 @@ test('a CA file that is far too large is refused without a look into it', () => 
   }
 });
 
-test('headers go with every request', async () => {
+test('VAULT_HEADERS are sent with requests', async () => {
   const { origin } = await loopback((request, response) =>
     response.end(JSON.stringify({ sealed: request.headers['x-extra'] === 'yes' })),
   );
@@ -226,7 +226,7 @@ test('headers go with every request', async () => {
   expect(await vault.sys.sealStatus()).toEqual({ sealed: true });
 });
 
-test("a client's header replaces that of the environment in any letter case", async () => {
+test("a client's header overrides the same header in VAULT_HEADERS, case-insensitively", async () => {
   const { origin } = await loopback(({ headersDistinct }, response) =>
     response.end(JSON.stringify(headersDistinct)),
   );
@@ -235,7 +235,7 @@ test("a client's header replaces that of the environment in any letter case", as
   expect((await vault.send({ route: 'GET /kv/a' })).body).toMatchObject({ authorization: ['new'] });
 });
 
-test('without an argument the process is asked', () => {
+test('fromEnv() reads process.env by default', () => {
   for (const name of Object.keys(process.env)) if (/^(?:VAULT|BAO)_/.test(name)) vi.stubEnv(name, undefined);
   expect(() => fromEnv()).toThrow('BAO_ADDR or VAULT_ADDR');
   vi.stubEnv('BAO_ADDR', 'http://127.0.0.1:1');

@@ -11,7 +11,7 @@ import { Interceptors } from '../../../src/node/transport/interceptors.ts';
 import { nodeTransport } from '../../../src/node/transport/node-transport.ts';
 import { loopback } from './loopback.ts';
 
-const answerOk = (_request: IncomingMessage, response: ServerResponse): void =>
+const respondOk = (_request: IncomingMessage, response: ServerResponse): void =>
   void response.end('{"sealed":false}');
 
 test.each([
@@ -24,7 +24,7 @@ test.each([
   ['net.connect', net, 'connect'],
   ['tls.connect', tls, 'connect'],
   ['connect of sockets', net.Socket.prototype, 'connect'],
-])('a replaced %s is noticed until it is restored', (_what, holder: object, name) => {
+])('a patched %s is detected until it is restored', (_what, holder: object, name) => {
   const interceptors = new Interceptors(true, () => {});
   expect(interceptors.arePresent()).toBe(false);
   const spy = vi.spyOn(holder as Record<string, () => void>, name);
@@ -33,7 +33,7 @@ test.each([
   expect(interceptors.arePresent()).toBe(false);
 });
 
-test('a tracer that copies the headers to add its own loses none', async () => {
+test('no header is lost when a tracer copies the headers to add its own', async () => {
   const { origin } = await loopback(({ headers }, response) => response.end(JSON.stringify(headers)));
   const { request } = http;
   vi.spyOn(http, 'request').mockImplementation(given => {
@@ -51,8 +51,8 @@ test('a tracer that copies the headers to add its own loses none', async () => {
   expect(JSON.parse(await response.text())).toMatchObject({ own: 'kept', traceparent: 'added' });
 });
 
-test('MSW answers requests of a client that was used before', async () => {
-  const { origin } = await loopback(answerOk);
+test('MSW intercepts the requests of a client that has already been used', async () => {
+  const { origin } = await loopback(respondOk);
   const vault = new VaultClient({ address: origin, transport: nodeTransport({ useNodeHttp: false }) });
   expect(await vault.sys.sealStatus()).toEqual({ sealed: false });
   const server = setupServer(
@@ -66,7 +66,7 @@ test('MSW answers requests of a client that was used before', async () => {
 });
 
 test('a library that wraps http.request sees every request', async () => {
-  const { origin } = await loopback(answerOk);
+  const { origin } = await loopback(respondOk);
   const request = vi.spyOn(http, 'request');
   onTestFinished(() => request.mockRestore());
   await new VaultClient({
@@ -76,8 +76,8 @@ test('a library that wraps http.request sees every request', async () => {
   expect(request).toHaveBeenCalledTimes(1);
 });
 
-test("whoever listens to node:http's diagnostics channel hears of every request", async () => {
-  const { origin } = await loopback(answerOk);
+test('a subscriber to the node:http diagnostics channel sees every request', async () => {
+  const { origin } = await loopback(respondOk);
   const started = channel('http.client.request.start');
   const listener = vi.fn();
   started.subscribe(listener);

@@ -9,17 +9,17 @@ import { failure } from '../../support/failure.ts';
 import { loopback, rawLoopback } from './loopback.ts';
 
 const status = '{"sealed":false}';
-const answer = `HTTP/1.1 200 OK\r\nContent-Length: ${status.length}\r\n\r\n${status}`;
+const rawResponse = `HTTP/1.1 200 OK\r\nContent-Length: ${status.length}\r\n\r\n${status}`;
 
-describe('a connection that the server closes in the moment it is used again', () => {
+describe('a keep-alive connection that is reset as it is reused', () => {
   /** A client whose second request meets a connection that breaks. */
-  async function closing(): Promise<{ readonly vault: VaultClient; readonly asked: string[] }> {
-    const asked: string[] = [];
+  async function closing(): Promise<{ readonly vault: VaultClient; readonly received: string[] }> {
+    const received: string[] = [];
     const { origin } = await rawLoopback((socket: Socket) => {
-      asked.push('first');
-      socket.write(answer);
+      received.push('first');
+      socket.write(rawResponse);
       socket.on('data', bytes => {
-        asked.push(String(bytes).split(' ')[0] as string);
+        received.push(String(bytes).split(' ')[0] as string);
         socket.resetAndDestroy();
       });
     });
@@ -30,40 +30,40 @@ describe('a connection that the server closes in the moment it is used again', (
       retry,
     });
     await vault.sys.sealStatus();
-    return { vault, asked };
+    return { vault, received };
   }
 
-  test('costs no failed read', async () => {
-    const { vault, asked } = await closing();
+  test('does not fail a read, which is retried', async () => {
+    const { vault, received } = await closing();
     expect(await vault.sys.sealStatus()).toEqual({ sealed: false });
-    expect(asked).toEqual(['first', 'GET', 'first']);
+    expect(received).toEqual(['first', 'GET', 'first']);
   });
 
-  test('costs no second write where the first may have been carried out', async () => {
-    const { vault, asked } = await closing();
+  test('does not cause a retry of a write that may have been applied', async () => {
+    const { vault, received } = await closing();
     const error = await failure(vault.sys.init({ secret_shares: 1, secret_threshold: 1 }));
     expect(error).toMatchObject({ code: 'NETWORK', unsent: false });
-    expect(asked).toHaveLength(2);
+    expect(received).toHaveLength(2);
   });
 });
 
 test('a write is sent once, over a new connection, when the old one was closed while the process was busy', async () => {
   const program = fileURLToPath(new URL('closing-server.mjs', import.meta.url));
-  const server = fork(program, [answer]);
+  const server = fork(program, [rawResponse]);
   onTestFinished(() => void server.kill());
   const port = await new Promise<unknown>(resolve => server.once('message', resolve));
-  const asked: unknown[] = [];
-  server.on('message', method => asked.push(method));
+  const received: unknown[] = [];
+  server.on('message', method => received.push(method));
 
   const transport = nodeTransport({ useNodeHttp: false });
   const request = { origin: `http://127.0.0.1:${port}`, path: '/v1/x', headers: {}, streams: false };
   await (await transport({ ...request, method: 'GET' })).text();
   for (const until = performance.now() + 1200; performance.now() < until; );
   expect(await (await transport({ ...request, method: 'PUT', body: '{}' })).text()).toBe(status);
-  await expect.poll(() => asked).toEqual(['GET', 'PUT']);
+  await expect.poll(() => received).toEqual(['GET', 'PUT']);
 });
 
-describe('requests that are sent at the same time', () => {
+describe('concurrent requests', () => {
   const authority = createCertificateAuthority();
 
   async function connected() {
@@ -89,13 +89,13 @@ describe('requests that are sent at the same time', () => {
     expect((await connected()).sockets.length).toBeLessThanOrEqual(8);
   });
 
-  test('are answered while a test runner has replaced all timers', async () => {
+  test('complete under fake timers', async () => {
     vi.useFakeTimers();
     onTestFinished(() => void vi.useRealTimers());
     expect((await connected()).methods).toHaveLength(161);
   });
 
-  test('are not written when their caller gives up first', async () => {
+  test('are not sent if their signal aborts first', async () => {
     const { origin, methods } = await connected();
     const transport = nodeTransport({ tls: { ca: authority.caPem } });
     const read = { origin, method: 'GET', path: '/v1/x', headers: {}, streams: false };

@@ -11,7 +11,7 @@ export interface Loopback {
   readonly sockets: Socket[];
 }
 
-/** A server on a free port of 127.0.0.1, or on a socket file, gone when the test is over. */
+/** A server on a free port of 127.0.0.1, or on a socket file, closed when the test finishes. */
 export async function loopback(
   listener: RequestListener,
   options: { readonly tls?: ServerOptions; readonly path?: string } = {},
@@ -27,15 +27,15 @@ export async function loopback(
   return { origin, server, sockets };
 }
 
-/** A server that answers nothing by itself: `asked` gives the next request's answer, to be written by the test. */
+/** A server that never responds by itself. `asked` waits for the next request and returns its response object. */
 export async function heldBack(): Promise<Loopback & { asked(): Promise<ServerResponse> }> {
-  const asked: ServerResponse[] = [];
+  const pending: ServerResponse[] = [];
   const server = await loopback((_request, response) => {
-    asked.push(response);
+    pending.push(response);
     server.server.emit('asked');
   });
   const next = async (): Promise<ServerResponse> => {
-    const response = asked.shift();
+    const response = pending.shift();
     if (response !== undefined) return response;
     await once(server.server, 'asked');
     return await next();
@@ -43,13 +43,13 @@ export async function heldBack(): Promise<Loopback & { asked(): Promise<ServerRe
   return { ...server, asked: next };
 }
 
-/** In the tests around it time passes only when they say so: a machine may stand still for a moment. */
+/** Uses fake timers in the enclosing tests, so that a stalled machine cannot trigger a timeout. */
 export function stopTime(): void {
   beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] }));
   afterEach(() => void vi.useRealTimers());
 }
 
-/** Lets time pass until a piece of work has ended. */
+/** Advances the fake timers until `work` settles. */
 export async function whileTimePasses<T>(work: Promise<T>): Promise<T> {
   let ended = false;
   const end = (): void => {
@@ -63,10 +63,10 @@ export async function whileTimePasses<T>(work: Promise<T>): Promise<T> {
   return await work;
 }
 
-/** For `vi.waitFor`, which has one second. */
+/** Options for `vi.waitFor`, whose default timeout is one second. */
 export const patiently: { readonly timeout: number } = { timeout: 20_000 };
 
-/** A server that says exactly these bytes to every request and may hang up after them. */
+/** A TCP server. `onRequest` writes the raw response, and may close the connection. */
 export async function rawLoopback(onRequest: (socket: Socket) => void): Promise<{ origin: string }> {
   const server = createTcpServer(socket => {
     socket.on('error', () => {});
@@ -89,7 +89,7 @@ async function listen(server: Server, path: string | undefined): Promise<Socket[
   return sockets;
 }
 
-/** The body of a request that came in. */
+/** Reads the body of an incoming request. */
 export async function bodyOf(request: AsyncIterable<unknown>): Promise<string> {
   let text = '';
   for await (const piece of request) text += String(piece);

@@ -9,7 +9,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { provablyUnsent, type TransportRequest } from '../../../src/http/transport.ts';
 import {
-  nodeTransport as makeTransport,
+  nodeTransport as createTransport,
   type NodeTransportOptions,
 } from '../../../src/node/transport/node-transport.ts';
 import { failureOf } from '../../support/failure.ts';
@@ -20,19 +20,19 @@ import { transports } from './transports.ts';
 const get = { method: 'GET', path: '/v1/x', headers: {}, streams: false } as const;
 const getStream = { ...get, streams: true } as const;
 
-function answerOk(_request: IncomingMessage, response: ServerResponse): void {
+function respondOk(_request: IncomingMessage, response: ServerResponse): void {
   response.end('{"a":1}');
 }
 
-describe.each(transports)('over %s', (_way, way) => {
-  const nodeTransport = (options?: NodeTransportOptions) => makeTransport({ ...way, ...options });
+describe.each(transports)('over %s', (_variant, variant) => {
+  const nodeTransport = (options?: NodeTransportOptions) => createTransport({ ...variant, ...options });
 
   async function send(origin: string, request: Partial<TransportRequest> = {}): Promise<string> {
     return await (await nodeTransport()({ ...get, origin, ...request })).text();
   }
 
   describe('a request', () => {
-    test('goes out as it is, and its answer comes back with status, headers and text', async () => {
+    test('is sent unchanged, and returns the status, headers and text of the response', async () => {
       const seen: object[] = [];
       const { origin } = await loopback(async (request, response) => {
         const { method, url, headers } = request;
@@ -69,16 +69,19 @@ describe.each(transports)('over %s', (_way, way) => {
       ]);
     });
 
-    test.each(['POST', 'PUT', 'DELETE', 'GET', 'PATCH'])('%s without a body announces none', async method => {
-      const { origin } = await loopback(async (request, response) => {
-        expect(request.headers['transfer-encoding']).toBeUndefined();
-        expect(request.headers['content-length'] ?? '0').toBe('0');
-        response.end(await bodyOf(request));
-      });
-      expect(await send(origin, { method })).toBe('');
-    });
+    test.each(['POST', 'PUT', 'DELETE', 'GET', 'PATCH'])(
+      '%s without a body declares no content',
+      async method => {
+        const { origin } = await loopback(async (request, response) => {
+          expect(request.headers['transfer-encoding']).toBeUndefined();
+          expect(request.headers['content-length'] ?? '0').toBe('0');
+          response.end(await bodyOf(request));
+        });
+        expect(await send(origin, { method })).toBe('');
+      },
+    );
 
-    test.each([204, 304])('a %i ends at its head and leaves the connection usable', async status => {
+    test.each([204, 304])('a %i response has no body and leaves the connection reusable', async status => {
       const { origin, sockets } = await loopback((_request, response) => response.writeHead(status).end());
       const transport = nodeTransport();
       for (let count = 0; count < 3; count++)
@@ -86,7 +89,7 @@ describe.each(transports)('over %s', (_way, way) => {
       expect(sockets).toHaveLength(1);
     });
 
-    test('HEAD ends at its head, whatever length it names', async () => {
+    test('a HEAD response has no body, whatever its Content-Length', async () => {
       const { origin, sockets } = await loopback((_request, response) =>
         response.writeHead(200, { 'Content-Length': '500' }).end(),
       );
@@ -99,21 +102,21 @@ describe.each(transports)('over %s', (_way, way) => {
   });
 
   describe('connections', () => {
-    test('are kept: a hundred requests one after the other use one', async () => {
-      const { origin, sockets } = await loopback(answerOk);
+    test('are reused: 100 sequential requests share one', async () => {
+      const { origin, sockets } = await loopback(respondOk);
       const transport = nodeTransport();
       for (let count = 0; count < 100; count++) await (await transport({ ...get, origin })).text();
       expect(sockets).toHaveLength(1);
     });
 
-    test('are bounded: what is over the bound waits its turn', async () => {
-      const { origin, sockets } = await loopback(answerOk);
+    test('are limited by maxSockets, and excess requests are queued', async () => {
+      const { origin, sockets } = await loopback(respondOk);
       const transport = nodeTransport({ maxSockets: 4 });
       await Promise.all(Array.from({ length: 40 }, async () => (await transport({ ...get, origin })).text()));
       expect(sockets).toHaveLength(4);
     });
 
-    test('are kept up to the bound, also when that is high, and the bound is at least one', async () => {
+    test('are all kept alive under a high maxSockets, which must be at least 1', async () => {
       const { origin, sockets } = await loopback((_request, response) => {
         waiting.push(response);
         if (waiting.length === 300) for (const one of waiting.splice(0)) one.end('ok');
@@ -132,7 +135,7 @@ describe.each(transports)('over %s', (_way, way) => {
     });
 
     test('that the server closed while they were idle are replaced', async () => {
-      const { origin, sockets } = await loopback(answerOk);
+      const { origin, sockets } = await loopback(respondOk);
       const transport = nodeTransport();
       await (await transport({ ...get, origin })).text();
       const [first] = sockets;
@@ -143,15 +146,15 @@ describe.each(transports)('over %s', (_way, way) => {
       expect(sockets).toHaveLength(2);
     });
 
-    test('that break under a request are ECONNRESET, which may have been carried out', async () => {
+    test('that break mid-request give ECONNRESET, and the request may have been processed', async () => {
       const { origin } = await loopback(request => request.socket.destroy());
       const error = await send(origin).catch((thrown: unknown) => thrown);
       expect(error).toMatchObject({ code: 'ECONNRESET' });
       expect(provablyUnsent(error)).toBe(false);
     });
 
-    test('that nobody accepts are ECONNREFUSED, and nothing was sent', async () => {
-      const { origin, server } = await loopback(answerOk);
+    test('to a closed port give ECONNREFUSED, and the request counts as unsent', async () => {
+      const { origin, server } = await loopback(respondOk);
       await new Promise(resolve => server.close(resolve));
       const error = await send(origin).catch((thrown: unknown) => thrown);
       expect(error).toMatchObject({ code: 'ECONNREFUSED' });
@@ -160,7 +163,7 @@ describe.each(transports)('over %s', (_way, way) => {
   });
 
   describe('a unix socket', () => {
-    test('is spoken to like any server', async () => {
+    test('is supported as an origin', async () => {
       const folder = await mkdtemp(join(tmpdir(), 'sock-'));
       onTestFinished(() => rm(folder, { recursive: true }));
       const { origin } = await loopback((request, response) => response.end(request.headers.host), {
@@ -169,21 +172,21 @@ describe.each(transports)('over %s', (_way, way) => {
       expect(await send(origin)).toBe('localhost');
     });
 
-    test('that is not there is ENOENT, and nothing was sent', async () => {
+    test('that does not exist gives ENOENT, and the request counts as unsent', async () => {
       const error = await send('unix:///nowhere/bao.sock').catch((thrown: unknown) => thrown);
       expect(error).toMatchObject({ code: 'ENOENT' });
       expect(provablyUnsent(error)).toBe(true);
     });
   });
 
-  describe('an answer that is cut off', () => {
+  describe('a truncated or malformed response', () => {
     test.each([
-      ['in its announced length', 'HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\n{"a":'],
-      ['in its chunks', 'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n5\r\n{"a":\r\n'],
-      ['between chunk and end', 'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n5\r\n{"a":\r\n0\r\n'],
-      ['in its head', 'HTTP/1.1 200 OK\r\nContent-Le'],
-      ['before its head', ''],
-    ])('%s is an error, as text and as stream', async (_where, bytes) => {
+      ['short of its Content-Length', 'HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\n{"a":'],
+      ['after a chunk', 'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n5\r\n{"a":\r\n'],
+      ['after the last chunk', 'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n5\r\n{"a":\r\n0\r\n'],
+      ['in the headers', 'HTTP/1.1 200 OK\r\nContent-Le'],
+      ['before the status line', ''],
+    ])('that ends %s fails both text() and stream()', async (_where, bytes) => {
       const { origin } = await rawLoopback(socket => socket.end(bytes));
       const transport = nodeTransport();
       const text = async () => await (await transport({ ...get, origin })).text();
@@ -193,7 +196,7 @@ describe.each(transports)('over %s', (_way, way) => {
       await expect(stream()).rejects.toThrow();
     });
 
-    test('while nobody reads yet, breaks the stream when someone does', async () => {
+    test('that is reset before the first read fails the stream on that read', async () => {
       const { origin } = await rawLoopback(socket => {
         socket.write('HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\n{"a":');
         setTimeout(() => socket.resetAndDestroy(), 20);
@@ -204,7 +207,7 @@ describe.each(transports)('over %s', (_way, way) => {
       await expect(new Response(stream).text()).rejects.toThrow();
     });
 
-    test('that is not HTTP is an error', async () => {
+    test('that is not HTTP is rejected', async () => {
       const { origin } = await rawLoopback(socket => socket.end('SSH-2.0-OpenSSH_9.6\r\n'));
       await expect(send(origin)).rejects.toMatchObject({
         code: expect.stringMatching(/^HPE_|^INVALID_HTTP$/),
@@ -212,10 +215,10 @@ describe.each(transports)('over %s', (_way, way) => {
     });
   });
 
-  describe('time', () => {
+  describe('a timeout', () => {
     stopTime();
 
-    test('runs out before the head', async () => {
+    test('before the response headers throws TRANSPORT_TIMEOUT and closes the connection', async () => {
       const { origin, sockets, asked } = await heldBack();
       const sending = failureOf(send(origin, { timeoutMs: 50 }));
       await asked();
@@ -230,7 +233,7 @@ describe.each(transports)('over %s', (_way, way) => {
     testTimeOfPieces(nodeTransport());
 
     test.each([2 ** 40, Number.POSITIVE_INFINITY])(
-      'of %d ms, longer than a timer can wait, is not taken for no time at all',
+      'of %d ms, beyond the range of setTimeout, does not fire immediately',
       async timeoutMs => {
         const { origin, asked } = await heldBack();
         const sending = send(origin, { timeoutMs });
@@ -241,7 +244,7 @@ describe.each(transports)('over %s', (_way, way) => {
       },
     );
 
-    test('that runs out while the request waits for a connection means that nothing was sent', async () => {
+    test('while the request is queued for a connection counts as unsent', async () => {
       const { origin, asked } = await heldBack();
       const transport = nodeTransport({ maxSockets: 1 });
       const first = failureOf(transport({ ...get, origin, timeoutMs: 200 }));
@@ -255,11 +258,11 @@ describe.each(transports)('over %s', (_way, way) => {
       expect(await whileTimePasses(first)).toMatchObject({ unsent: false });
     });
 
-    test('and an abort end the wait for a connection while others keep theirs', async () => {
+    test('or an abort dequeues a request without affecting the in-flight request', async () => {
       const { origin, asked } = await heldBack();
       const transport = nodeTransport({ maxSockets: 1 });
       const first = transport({ ...get, origin });
-      const answer = await asked();
+      const firstResponse = await asked();
       const controller = new AbortController();
       const waiting = [
         failureOf(transport({ ...get, origin, timeoutMs: 50 })),
@@ -269,33 +272,33 @@ describe.each(transports)('over %s', (_way, way) => {
       const ended = whileTimePasses(Promise.all(waiting));
       const held = new Promise(resolve => setImmediate(() => setTimeout(resolve, 5000, 'held up')));
       expect(await Promise.race([ended, held])).toMatchObject([{ unsent: true }, { message: 'shutdown' }]);
-      answer.end('ok');
+      firstResponse.end('ok');
       expect(await (await first).text()).toBe('ok');
     });
   });
 
   describe('an abort', () => {
     test('before the request opens no connection', async () => {
-      const { origin, sockets } = await loopback(answerOk);
+      const { origin, sockets } = await loopback(respondOk);
       const reason = new Error('shutdown');
       await expect(send(origin, { signal: AbortSignal.abort(reason) })).rejects.toBe(reason);
       expect(sockets).toHaveLength(0);
     });
 
-    test('during the wait for the head gives the reason and closes the connection', async () => {
+    test('while awaiting the headers throws the reason and closes the connection', async () => {
       const { origin, sockets } = await loopback(() => controller.abort(new Error('shutdown')));
       const controller = new AbortController();
       await expect(send(origin, { signal: controller.signal })).rejects.toThrow('shutdown');
       await vi.waitFor(() => expect(sockets.every(socket => socket.destroyed)).toBe(true), patiently);
     });
 
-    test('with a reason that is no error gives just that', async () => {
+    test('with a non-Error reason throws that value', async () => {
       const { origin } = await loopback(() => controller.abort('enough'));
       const controller = new AbortController();
       await expect(send(origin, { signal: controller.signal })).rejects.toBe('enough');
     });
 
-    test('in the middle of a text ends it', async () => {
+    test('in the middle of a text body rejects the request', async () => {
       const { origin } = await loopback((_request, response) => {
         response.write('{"a":');
         setTimeout(() => controller.abort(new Error('shutdown')), 20);
@@ -304,7 +307,7 @@ describe.each(transports)('over %s', (_way, way) => {
       await expect(send(origin, { signal: controller.signal })).rejects.toThrow('shutdown');
     });
 
-    test('in the middle of a stream breaks it, also when all bytes have come', async () => {
+    test('fails an unread stream, even if all bytes have arrived', async () => {
       const { origin, sockets } = await loopback((_request, response) => response.end('x'.repeat(1000)));
       const controller = new AbortController();
       const response = await nodeTransport()({ ...getStream, origin, signal: controller.signal });
@@ -315,8 +318,8 @@ describe.each(transports)('over %s', (_way, way) => {
       await vi.waitFor(() => expect(sockets.every(socket => socket.destroyed)).toBe(true), patiently);
     });
 
-    test('after the answer does nothing, and leaves no listener behind', async () => {
-      const { origin, sockets } = await loopback(answerOk);
+    test('after the response has no effect, and no listener is leaked', async () => {
+      const { origin, sockets } = await loopback(respondOk);
       const controller = new AbortController();
       const added = vi.spyOn(controller.signal, 'addEventListener');
       const removed = vi.spyOn(controller.signal, 'removeEventListener');
@@ -332,8 +335,8 @@ describe.each(transports)('over %s', (_way, way) => {
     });
   });
 
-  describe('a stream', () => {
-    test('is read no faster than its reader reads', async () => {
+  describe('a response stream', () => {
+    test('applies backpressure to the server', async () => {
       let written = 0;
       const { origin } = await loopback(async (_request, response) => {
         for (let count = 0; count < 200 && !response.destroyed; count++) {
@@ -354,7 +357,7 @@ describe.each(transports)('over %s', (_way, way) => {
       expect(written).toBe(2e7);
     });
 
-    test.each([0, 1])('that is cancelled after %i reads gives its connection up', async reads => {
+    test.each([0, 1])('that is cancelled after %i reads closes its connection', async reads => {
       const { origin, sockets } = await loopback(
         (_request, response) => void response.write('x'.repeat(1000)),
       );
@@ -365,7 +368,7 @@ describe.each(transports)('over %s', (_way, way) => {
       await vi.waitFor(() => expect(sockets.every(socket => socket.destroyed)).toBe(true), patiently);
     });
 
-    test('that is cancelled while a read waits ends the read', async () => {
+    test('that is cancelled resolves a pending read as done', async () => {
       const { origin } = await loopback((_request, response) => void response.writeHead(200).flushHeaders());
       const response = await nodeTransport()({ ...getStream, origin });
       const reader = response.stream().getReader();
@@ -375,13 +378,13 @@ describe.each(transports)('over %s', (_way, way) => {
     });
   });
 
-  describe('a body that streams', () => {
+  describe('a streamed request body', () => {
     async function* pieces(count: number, size = 1000): AsyncGenerator<Uint8Array> {
       for (let at = 0; at < count; at++) yield new Uint8Array(size).fill(97);
     }
     const post = { ...getStream, method: 'POST' };
 
-    test('arrives whole', async () => {
+    test('arrives complete, with chunked encoding', async () => {
       const { origin } = await loopback(async (request, response) => {
         expect(request.headers['transfer-encoding']).toBe('chunked');
         response.end(String((await bodyOf(request)).length));
@@ -389,11 +392,11 @@ describe.each(transports)('over %s', (_way, way) => {
       expect(await send(origin, { ...post, body: pieces(100) })).toBe('100000');
     });
 
-    test('is read no faster than it is sent', async () => {
-      let made = 0;
+    test('applies backpressure to its source', async () => {
+      let produced = 0;
       async function* counted(): AsyncGenerator<Uint8Array> {
         for (let at = 0; at < 400; at++) {
-          made++;
+          produced++;
           yield new Uint8Array(1e5);
         }
       }
@@ -407,12 +410,12 @@ describe.each(transports)('over %s', (_way, way) => {
       });
       const sent = send(origin, { ...post, body: counted() });
       await delay(150);
-      expect(made).toBeLessThan(200);
+      expect(produced).toBeLessThan(200);
       proceed();
       expect(await sent).toBe(String(400 * 1e5));
     });
 
-    test('whose source fails breaks the request off and says so', async () => {
+    test('whose source fails aborts the request with INVALID_INPUT', async () => {
       const { origin, sockets } = await loopback((request, response) => {
         request.resume();
         request.once('end', () => response.end('complete'));
@@ -430,7 +433,7 @@ describe.each(transports)('over %s', (_way, way) => {
       await vi.waitFor(() => expect(sockets.every(socket => socket.destroyed)).toBe(true), patiently);
     });
 
-    test('that is refused at the head is not sent, and the refusal is read', async () => {
+    test('is not sent if the server rejects 100-continue, and the error response is returned', async () => {
       let begun = false;
       let ended = false;
       async function* watched(): AsyncGenerator<Uint8Array> {
@@ -451,7 +454,7 @@ describe.each(transports)('over %s', (_way, way) => {
       expect({ begun, ended }).toEqual({ begun: false, ended: false });
     });
 
-    test('that is refused on the way stops, and its source is closed', async () => {
+    test('that is rejected mid-upload stops, and its source is closed', async () => {
       let ended = false;
       async function* watched(): AsyncGenerator<Uint8Array> {
         try {
@@ -469,8 +472,8 @@ describe.each(transports)('over %s', (_way, way) => {
       await vi.waitFor(() => expect(ended).toBe(true), patiently);
     });
 
-    test('is closed when nobody wants it: refused at the head, or without a connection', async () => {
-      const { origin, server } = await loopback(answerOk);
+    test('is closed after an early redirect or a failed connection', async () => {
+      const { origin, server } = await loopback(respondOk);
       server.on('checkContinue', (_request, response) => void response.writeHead(307).end());
       for (const address of [origin, 'unix:///nowhere/bao.sock']) {
         const body = Readable.from([Buffer.alloc(10), Buffer.alloc(10)]);
@@ -479,8 +482,8 @@ describe.each(transports)('over %s', (_way, way) => {
       }
     });
 
-    test('whose source fails before the server has asked for it says so', async () => {
-      const { origin, server } = await loopback(answerOk);
+    test('whose source fails before 100 Continue throws INVALID_INPUT', async () => {
+      const { origin, server } = await loopback(respondOk);
       server.on('checkContinue', () => {});
       const error = await failureOf(
         send(origin, { method: 'POST', body: createReadStream('/nowhere/raft.snap') }),
@@ -488,7 +491,7 @@ describe.each(transports)('over %s', (_way, way) => {
       expect(error).toMatchObject({ code: 'INVALID_INPUT', cause: { code: 'ENOENT' } });
     });
 
-    test('goes to a server that does not know 100-continue after a second', async () => {
+    test('is sent after one second if the server ignores 100-continue', async () => {
       const { origin } = await rawLoopback(socket => {
         socket.on('data', piece => {
           if (String(piece).endsWith('0\r\n\r\n'))
@@ -498,7 +501,7 @@ describe.each(transports)('over %s', (_way, way) => {
       expect(await send(origin, { ...post, body: pieces(1) })).toBe('ok');
     });
 
-    test('is let go when the caller gives up', async () => {
+    test('is closed when the caller aborts', async () => {
       let ended = false;
       async function* endless(): AsyncGenerator<Uint8Array> {
         try {
@@ -516,7 +519,7 @@ describe.each(transports)('over %s', (_way, way) => {
       await vi.waitFor(() => expect(ended).toBe(true), patiently);
     });
 
-    test('is closed when the caller gives up while its source stands still', async () => {
+    test('is closed when the caller aborts while its source is stalled', async () => {
       const { origin } = await loopback(
         request => void request.once('data', () => controller.abort(new Error('enough'))),
       );
@@ -528,7 +531,7 @@ describe.each(transports)('over %s', (_way, way) => {
       await vi.waitFor(() => expect(source.destroyed).toBe(true), patiently);
     });
 
-    test.each([10, 1e6])('of %i bytes at once arrives whole', async length => {
+    test.each([10, 1e6])('of %i bytes in one buffer arrives complete', async length => {
       const { origin } = await loopback(async (request, response) => {
         response.end(`${request.headers['content-length']} ${(await bodyOf(request)).length}`);
       });

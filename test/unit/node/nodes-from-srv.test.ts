@@ -4,7 +4,7 @@ import { nodesFromSrv } from '../../../src/node/nodes-from-srv.ts';
 const record = (name: string, priority: number, weight: number) => ({ name, port: 8200, priority, weight });
 
 describe('nodesFromSrv', () => {
-  it('gives addresses in the order in which they should be tried', async () => {
+  it('returns addresses sorted by priority and weight', async () => {
     const resolve = async () => [
       record('c.example.', 20, 1),
       record('b.example', 10, 1),
@@ -17,7 +17,7 @@ describe('nodesFromSrv', () => {
     ]);
   });
 
-  it('says which name has no records or does not resolve', async () => {
+  it('names the host that has no SRV records or does not resolve', async () => {
     await expect(nodesFromSrv('x.example', { resolve: async () => [] })).rejects.toThrow(
       'nodesFromSrv: x.example has no SRV records',
     );

@@ -26,7 +26,7 @@ async function writeElsewhere(file: string): Promise<ReturnType<typeof fork>> {
   return child;
 }
 
-test('what a killed process has left goes with the next file of that name, and what a living one writes stays', async () => {
+test('opening a sink removes the partial file of a killed process, but not of a running one', async () => {
   const [killed, living, other] = await Promise.all([
     writeElsewhere(path),
     writeElsewhere(path),
@@ -45,7 +45,7 @@ test('what a killed process has left goes with the next file of that name, and w
   expect(left.some(name => name.includes(`-${living.pid}-`))).toBe(true);
   expect(left.some(name => name.includes(`-${other.pid}-`))).toBe(true);
 
-  // Each backup has another name: there, what was left of any goes.
+  // Every backup has a new name, so a backup folder removes the leftovers of any name.
   const backup = await backupFolder(folder).put('next.snap').open();
   expect(readdirSync(folder).some(name => name.includes(`-${other.pid}-`))).toBe(false);
   expect(readdirSync(folder).some(name => name.includes(`-${living.pid}-`))).toBe(true);
@@ -54,11 +54,11 @@ test('what a killed process has left goes with the next file of that name, and w
 });
 
 test.each([
-  ['of another machine that has been silent for long', 'aaaaaaaa-1-5-bbbbbbbb', 20, false],
-  ['of another machine that has just shown life', 'aaaaaaaa-1-5-bbbbbbbb', 10, true],
-  ['of an earlier version', 'h5t-mxusg5uu-0', 20, false],
-  ['of a process before this one with the same number', 'started', 0, false],
-])('a file %s', async (_whose, run, silentMinutes, stays) => {
+  ['from another machine is removed after 20 idle minutes', 'aaaaaaaa-1-5-bbbbbbbb', 20, false],
+  ['from another machine is kept after 10 idle minutes', 'aaaaaaaa-1-5-bbbbbbbb', 10, true],
+  ['from an earlier release is removed after 20 idle minutes', 'h5t-mxusg5uu-0', 20, false],
+  ['from an earlier process with the same pid is removed', 'started', 0, false],
+])('a partial file %s', async (_whose, run, silentMinutes, stays) => {
   const own = basename(partialPath(path));
   const [before, after] = own.split(/-\d+-(?=[0-9a-f]{8}\.partial)/) as [string, string];
   const name = run === 'started' ? `${before}-1-${after}` : `.daily.snap.${run}.partial`;
@@ -70,7 +70,7 @@ test.each([
   await writing.discard(undefined);
 });
 
-test('files with other names are left alone', async () => {
+test('files that do not match the partial file pattern are kept', async () => {
   const names = [
     '.daily.snap.partial',
     'daily.snap.aaaaaaaa-1-5-bbbbbbbb.partial',

@@ -13,12 +13,12 @@ import { transports } from './transports.ts';
 const authority = createCertificateAuthority();
 const { certificatePem: cert, keyPem: key } = authority.issue();
 
-/** Runs a program that has `transport`, `request` and `late` in a process of its own; gives what it prints. */
-async function run(program: string, way: object, origin: string): Promise<string> {
+/** Runs a program that has `transport`, `request` and `late` in a process of its own; returns its output. */
+async function run(program: string, variant: object, origin: string): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'ends-'));
   onTestFinished(() => rm(folder, { recursive: true }));
   const outfile = join(folder, 'program.mjs');
-  const options = JSON.stringify({ ...way, tls: { ca: authority.caPem } });
+  const options = JSON.stringify({ ...variant, tls: { ca: authority.caPem } });
   const request = JSON.stringify({ method: 'GET', origin, path: '/v1/x', headers: {}, streams: false });
   await build({
     stdin: {
@@ -36,19 +36,21 @@ async function run(program: string, way: object, origin: string): Promise<string
   return (await promisify(execFile)(process.execPath, [outfile], { timeout: 60_000 })).stdout.trim();
 }
 
-test.each(transports.flatMap(([name, way]) => ['http', 'https'].map(scheme => [scheme, name, way] as const)))(
-  'over %s by %s, a process ends while connections are idle, and not while an answer is awaited',
-  async (scheme, _name, way) => {
+test.each(
+  transports.flatMap(([name, variant]) => ['http', 'https'].map(scheme => [scheme, name, variant] as const)),
+)(
+  'over %s with %s, idle connections do not keep the process alive, but a pending response does',
+  async (scheme, _name, variant) => {
     const { origin, server } = await loopback(
       (_request, response) => void setTimeout(() => response.end('late'), 300),
       scheme === 'https' ? { tls: { cert, key } } : {},
     );
     server.keepAliveTimeout = 0; // never closes a connection by itself
     const program = `
-      const answers = await Promise.all([1, 2, 3].map(async () => (await transport(request)).text()));
-      console.log(answers.join());
+      const bodies = await Promise.all([1, 2, 3].map(async () => (await transport(request)).text()));
+      console.log(bodies.join());
       process.on('exit', () => console.log(performance.now() - ended < 5000 ? 'at once' : 'later'));
       const ended = performance.now();`;
-    expect(await run(program, way, origin)).toBe('late,late,late\nat once');
+    expect(await run(program, variant, origin)).toBe('late,late,late\nat once');
   },
 );

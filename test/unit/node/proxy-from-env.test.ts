@@ -5,7 +5,7 @@ const proxies = { HTTPS_PROXY: 'http://secure:1', HTTP_PROXY: 'http://plain:2' }
 const proxyOf = (address: string, environment: object): string | undefined =>
   proxyFromEnv({ ...proxies, ...environment })(address)?.value;
 
-test('the scheme of the address chooses the proxy', () => {
+test('the scheme of the address selects HTTPS_PROXY or HTTP_PROXY', () => {
   expect(proxyOf('https://vault.example:8200', {})).toBe('http://secure:1');
   expect(proxyOf('http://vault.example:8200', {})).toBe('http://plain:2');
   expect(proxyOf('https://vault.example', { HTTPS_PROXY: undefined })).toBeUndefined();
@@ -15,7 +15,7 @@ test('the scheme of the address chooses the proxy', () => {
 });
 
 test.each(['http://localhost:8200', 'https://127.0.0.1:8200', 'https://127.8.8.8', 'http://[::1]:8200'])(
-  'this machine (%s) is asked directly, except through a proxy of Vault alone',
+  'loopback (%s) bypasses the general proxy, but not a Vault-specific proxy',
   address => {
     expect(proxyOf(address, {})).toBeUndefined();
     expect(proxyOf(address, { VAULT_HTTP_PROXY: 'http://own:4', NO_PROXY: '*' })).toBe('http://own:4');
@@ -46,7 +46,7 @@ test.each([
   ['fd00::5', 'https://[fd00::5]:8200', true],
   ['[fd00::5]:8200', 'https://[fd00::5]:8200', true],
   ['10.0.0.0/99,,x/y', 'https://10.1.2.3', false],
-])('NO_PROXY=%s for %s: %s', (entry, address, direct) => {
+])('NO_PROXY=%s bypasses the proxy for %s: %s', (entry, address, direct) => {
   expect(proxyOf(address, { NO_PROXY: entry }) === undefined).toBe(direct);
 });
 

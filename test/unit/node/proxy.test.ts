@@ -5,7 +5,7 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { VaultClient } from '../../../src/index.ts';
 import { fromEnv } from '../../../src/node/environment/from-env.ts';
 import {
-  nodeTransport as makeTransport,
+  nodeTransport as createTransport,
   type NodeTransportOptions,
 } from '../../../src/node/transport/node-transport.ts';
 import { createCertificateAuthority } from '../../servers/certificate-authority.ts';
@@ -19,22 +19,22 @@ const { certificatePem: cert, keyPem: key } = authority.issue({ dnsNames: ['vaul
 const tls = { ca: authority.caPem };
 const sealed = '{"sealed":false}';
 
-/** A proxy that lets people with the right password through, whatever name they ask for, to the server on this port. */
-async function proxyTo(origin: string): Promise<{ readonly address: string; readonly asked: string[] }> {
+/** A proxy that forwards every host name to the server at `origin`. CONNECT requires the right password. */
+async function proxyTo(origin: string): Promise<{ readonly address: string; readonly requests: string[] }> {
   const port = Number(new URL(origin).port);
-  const asked: string[] = [];
-  const welcome = `Basic ${Buffer.from('me:p@ss').toString('base64')}`;
+  const requests: string[] = [];
+  const validAuthorization = `Basic ${Buffer.from('me:p@ss').toString('base64')}`;
   const server = createServer((incoming, outgoing) => {
-    asked.push(`${incoming.method} ${incoming.url} for ${incoming.headers.host}`);
+    requests.push(`${incoming.method} ${incoming.url} for ${incoming.headers.host}`);
     const { headers, method, url } = incoming;
-    const to = request({ port, method, headers, path: new URL(url as string).pathname }, answer =>
-      answer.pipe(outgoing),
+    const to = request({ port, method, headers, path: new URL(url as string).pathname }, upstream =>
+      upstream.pipe(outgoing),
     );
     incoming.pipe(to);
   });
   server.on('connect', (incoming, socket) => {
-    asked.push(`CONNECT ${incoming.url}`);
-    if (incoming.headers['proxy-authorization'] !== welcome) {
+    requests.push(`CONNECT ${incoming.url}`);
+    if (incoming.headers['proxy-authorization'] !== validAuthorization) {
       socket.end('HTTP/1.1 407 Proxy Authentication Required\r\n\r\n');
       return;
     }
@@ -44,13 +44,13 @@ async function proxyTo(origin: string): Promise<{ readonly address: string; read
   });
   await new Promise<void>(resolve => server.listen(0, '127.0.0.1', resolve));
   onTestFinished(() => void server.close());
-  return { address: `127.0.0.1:${(server.address() as AddressInfo).port}`, asked };
+  return { address: `127.0.0.1:${(server.address() as AddressInfo).port}`, requests };
 }
 
-describe.each(transports)('over %s', (_way, way) => {
-  const nodeTransport = (options?: NodeTransportOptions) => makeTransport({ ...way, ...options });
+describe.each(transports)('over %s', (_variant, variant) => {
+  const nodeTransport = (options?: NodeTransportOptions) => createTransport({ ...variant, ...options });
 
-  test('https goes through a tunnel, which is kept, and the certificate is that of the node', async () => {
+  test("https uses a reusable CONNECT tunnel, and verifies the node's certificate", async () => {
     const { origin, sockets } = await loopback((_request, response) => response.end(sealed), {
       tls: { cert, key },
     });
@@ -58,26 +58,26 @@ describe.each(transports)('over %s', (_way, way) => {
     const transport = nodeTransport({ tls, proxy: `http://me:p%40ss@${proxy.address}` });
     const vault = new VaultClient({ address: 'https://vault.test:8200', transport });
     for (let count = 0; count < 3; count++) expect(await vault.sys.sealStatus()).toEqual({ sealed: false });
-    expect(proxy.asked).toEqual(['CONNECT vault.test:8200']);
+    expect(proxy.requests).toEqual(['CONNECT vault.test:8200']);
     expect(sockets).toHaveLength(1);
     const elsewhere = new VaultClient({ address: 'https://other.test', transport, retry: { attempts: 1 } });
     await expect(elsewhere.sys.sealStatus()).rejects.toThrow("the server's certificate is for another name");
   });
 
-  test('http is asked for by its whole address, with a path below which Vault is served', async () => {
+  test('http uses an absolute-form request target, including a path prefix', async () => {
     const { origin } = await loopback((_request, response) => response.end(sealed));
     const proxy = await proxyTo(origin);
     const transport = nodeTransport({ proxy: proxy.address });
     const get = { method: 'GET', path: '/v1/x', headers: {}, streams: false };
     expect(await (await transport({ ...get, origin: 'http://vault.test:8200' })).text()).toBe(sealed);
     expect(await (await transport({ ...get, origin: 'http://vault.test/vault' })).text()).toBe(sealed);
-    expect(proxy.asked).toEqual([
+    expect(proxy.requests).toEqual([
       'GET http://vault.test:8200/v1/x for vault.test:8200',
       'GET http://vault.test/vault/v1/x for vault.test',
     ]);
   });
 
-  test('a proxy that refuses or is down is named, and its password is not', async () => {
+  test('the error for a 407 or an unreachable proxy names the proxy but not its password', async () => {
     const { origin, sockets } = await loopback((_request, response) => response.end(sealed));
     const proxy = await proxyTo(origin);
     const server = createServer().listen(0, '127.0.0.1');
@@ -107,7 +107,7 @@ describe.each(transports)('over %s', (_way, way) => {
     expect(sockets).toHaveLength(0);
   });
 
-  test('a proxy that never answers ends with the time of the request', async () => {
+  test('a request through an unresponsive proxy times out as unsent', async () => {
     const server = createServer().on('connect', () => {});
     await new Promise<void>(resolve => server.listen(0, '127.0.0.1', resolve));
     onTestFinished(() => server.closeAllConnections());
@@ -121,7 +121,7 @@ describe.each(transports)('over %s', (_way, way) => {
     await expect(vault.sys.sealStatus()).rejects.toMatchObject({ code: 'TIMEOUT', unsent: true });
   });
 
-  test('fromEnv goes through the proxy of the environment', async () => {
+  test('fromEnv uses the proxy from HTTPS_PROXY or VAULT_PROXY_ADDR', async () => {
     const { origin } = await loopback((_request, response) => response.end(sealed), { tls: { cert, key } });
     const proxy = await proxyTo(origin);
     const environment = { VAULT_ADDR: 'https://vault.test:8200', VAULT_CACERT_BYTES: authority.caPem };
@@ -131,13 +131,13 @@ describe.each(transports)('over %s', (_way, way) => {
       );
       expect(await vault.sys.sealStatus()).toEqual({ sealed: false });
     }
-    expect(proxy.asked).toEqual(['CONNECT vault.test:8200', 'CONNECT vault.test:8200']);
+    expect(proxy.requests).toEqual(['CONNECT vault.test:8200', 'CONNECT vault.test:8200']);
   });
 
   test.each([
     ['ftp://x', 'proxy: is a proxy of the kind "ftp"; only http:// is supported'],
     ['http://', 'proxy: is not a URL'],
-  ])('the address %s is refused at once', (proxy, message) => {
+  ])('the proxy address %s is rejected synchronously', (proxy, message) => {
     expect(() => nodeTransport({ proxy })).toThrow(message);
   });
 });

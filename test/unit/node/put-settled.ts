@@ -1,6 +1,6 @@
 import { utimes, writeFile } from 'node:fs/promises';
 
-/** Makes a file look as it does some time after somebody wrote it: the library waits for one that is still written to. */
+/** Backdates a file, because the library waits for a file that may still be being written. */
 export async function settle(path: string): Promise<void> {
   const past = new Date(Date.now() - 10_000);
   await utimes(path, past, past);

@@ -9,8 +9,8 @@ import { loopback } from './loopback.ts';
 import { transports } from './transports.ts';
 
 test.each(transports)(
-  'a write whose answer is no TLS record is not called unsent, over %s',
-  async (_way, options) => {
+  'a write whose response is not a TLS record is not reported as unsent, over %s',
+  async (_variant, options) => {
     const authority = createCertificateAuthority();
     const { certificatePem: cert, keyPem: key } = authority.issue();
     const clients: Socket[] = [];

@@ -20,11 +20,11 @@ test.each([
   'test/no-such-file',
   'package.json',
   'daily.snap',
-])('shows the path %s', path => {
+])('redactPath keeps the path %s', path => {
   expect(redactPath(path)).toBe(path);
 });
 
-test('shows no credential that was passed in place of a path', () => {
+test('redactPath hides a credential that was passed as a path', () => {
   for (let count = 0; count < 1000; count++) {
     const bytes = randomBytes(33);
     const credentials = [
@@ -40,7 +40,7 @@ test('shows no credential that was passed in place of a path', () => {
   }
 });
 
-test('no function that takes a path repeats a credential', async () => {
+test('fileSource, fileSink and spool never echo a credential that was passed as a path', async () => {
   const credential = 'CANARY/+x==';
   const empty = (async function* () {})();
   for (const work of [

@@ -52,7 +52,7 @@ async function bytesOf(source: AsyncIterable<Uint8Array>): Promise<Buffer> {
   return Buffer.concat(parts);
 }
 
-/** A disk of half a megabyte; `undefined` where this user may not make one. */
+/** A disk of half a megabyte; `undefined` where this user may not mount one. */
 function tinyDisk(): string | undefined {
   const place = join(folder, 'disk');
   mkdirSync(place);
@@ -65,8 +65,8 @@ function tinyDisk(): string | undefined {
   return place;
 }
 
-describe('a file as a sink', () => {
-  it('holds the snapshot, for its owner only, and nothing else is left in the folder', async () => {
+describe('fileSink', () => {
+  it('writes the snapshot with mode 0600 and leaves no other file', async () => {
     const path = join(folder, 'raft.snap');
     const saved = await saveSnapshot(new ScriptedCluster('leader').client(), fileSink(path));
     expect(saved.path).toBe(path);
@@ -75,7 +75,7 @@ describe('a file as a sink', () => {
     expect(readdirSync(folder)).toEqual(['raft.snap']);
   });
 
-  it('has another name until it is verified', async () => {
+  it('writes to a partial file until the snapshot is verified', async () => {
     const path = join(folder, 'raft.snap');
     const seen: string[][] = [];
     await saveSnapshot(new ScriptedCluster('leader').client(), fileSink(path), {
@@ -85,7 +85,7 @@ describe('a file as a sink', () => {
     for (const names of seen) expect(names).toEqual([expect.stringMatching(/^\.raft\.snap\..+\.partial$/)]);
   });
 
-  it('is never written over another, and the server is not asked', async () => {
+  it('rejects an existing file before requesting a snapshot', async () => {
     const path = join(folder, 'raft.snap');
     writeFileSync(path, 'older');
     const cluster = new ScriptedCluster('leader');
@@ -95,7 +95,7 @@ describe('a file as a sink', () => {
     expect(readFileSync(path, 'utf8')).toBe('older');
   });
 
-  it('does not take the place of a file that came in between', async () => {
+  it('does not overwrite a file that appeared during the write', async () => {
     const path = join(folder, 'raft.snap');
     const writing = await fileSink(path).open();
     await writing.write(archive);
@@ -109,16 +109,12 @@ describe('a file as a sink', () => {
 
   it.each([
     ['a directory', (place: string) => place, 'is a directory; give the name of a file in it'],
-    [
-      'in a folder that is not there',
-      (place: string) => join(place, 'no', 'x.snap'),
-      'ENOENT, it does not exist',
-    ],
+    ['in a missing folder', (place: string) => join(place, 'no', 'x.snap'), 'ENOENT, it does not exist'],
     ['below a file', (place: string) => join(place, 'file', 'x.snap'), 'ENOTDIR'],
-    ['a link that leads nowhere', (place: string) => join(place, 'link'), 'already exists'],
-    ['a folder to be', (place: string) => join(place, 'new/'), 'must name a file'],
+    ['a dangling symlink', (place: string) => join(place, 'link'), 'already exists'],
+    ['a new name with a trailing slash', (place: string) => join(place, 'new/'), 'must name a file'],
     ['empty', () => '', 'must name a file'],
-  ])('is refused when the path is %s', async (_, pathIn, words) => {
+  ])('rejects a path that is %s', async (_, pathIn, words) => {
     writeFileSync(join(folder, 'file'), '');
     symlinkSync(join(folder, 'stick', 'x.snap'), join(folder, 'link'));
     const error = await failure(fileSink(pathIn(folder)).open());
@@ -127,9 +123,9 @@ describe('a file as a sink', () => {
     expect(readdirSync(folder)).toEqual(['file', 'link']);
   });
 
-  it('on a disk that fills up says so, and gives the room back', async context => {
+  it('reports ENOSPC when the disk fills up, and frees the space', async context => {
     const disk = tinyDisk();
-    if (disk === undefined) return notRun(context, 'the right to mount a tmpfs');
+    if (disk === undefined) return notRun(context, 'permission to mount a tmpfs');
     const writing = await fileSink(join(disk, 'raft.snap')).open();
     const error = await failure(
       (async () => {
@@ -146,9 +142,9 @@ describe('a file as a sink', () => {
     expect(readdirSync(disk)).toEqual([]);
   });
 
-  it('on a full disk stops the saving of a snapshot, with nothing left', async context => {
+  it('fails saveSnapshot on a full disk and leaves no file', async context => {
     const disk = tinyDisk();
-    if (disk === undefined) return notRun(context, 'the right to mount a tmpfs');
+    if (disk === undefined) return notRun(context, 'permission to mount a tmpfs');
     writeFileSync(join(disk, 'ballast'), new Uint8Array(500_000));
     const path = join(disk, 'raft.snap');
     const error = await failure(saveSnapshot(new ScriptedCluster('leader').client(), fileSink(path)));
@@ -157,15 +153,15 @@ describe('a file as a sink', () => {
     expect(readdirSync(disk)).toEqual(['ballast']);
   });
 
-  it('on a full disk makes takeBackup say how to prune', async context => {
+  it('fails takeBackup on a full disk with advice to run pruneBackups', async context => {
     const disk = tinyDisk();
-    if (disk === undefined) return notRun(context, 'the right to mount a tmpfs');
+    if (disk === undefined) return notRun(context, 'permission to mount a tmpfs');
     writeFileSync(join(disk, 'ballast'), new Uint8Array(500_000));
     const error = await failure(takeBackup(new ScriptedCluster('leader').client(), backupFolder(disk)));
     expect(error.message).toMatch(/the disk is full.*run pruneBackups/);
   });
 
-  it('on a disk that becomes read-only says so', async () => {
+  it('reports EROFS when the disk becomes read-only', async () => {
     const path = join(folder, 'raft.snap');
     const writing = await fileSink(path).open();
     const handle = await open(join(folder, 'other'), 'w');
@@ -181,7 +177,7 @@ describe('a file as a sink', () => {
     expect(readdirSync(folder)).toEqual(['other']);
   });
 
-  it('whose folder fails after it has its name says that it is there', async () => {
+  it('reports that the file was written when the directory fsync fails', async () => {
     const path = join(folder, 'raft.snap');
     const writing = await fileSink(path).open();
     await writing.write(archive);
@@ -201,7 +197,7 @@ describe('a file as a sink', () => {
     expect(readdirSync(folder)).toEqual(['other', 'raft.snap']);
   });
 
-  it('on a file system without hard links, or whose folders cannot be synced, is there all the same', async () => {
+  it('works on a file system without hard links or directory fsync', async () => {
     withoutLinks('EPERM');
     const path = join(folder, 'raft.snap');
     const handle = await open(join(folder, 'other'), 'w');
@@ -216,7 +212,7 @@ describe('a file as a sink', () => {
     expect(readdirSync(folder)).toEqual(['other', 'raft.snap']);
   });
 
-  it('without hard links does not take the place of a file that came in between either', async () => {
+  it('does not overwrite a file that appeared during the write, even without hard links', async () => {
     withoutLinks('ENOTSUP');
     const path = join(folder, 'raft.snap');
     const writing = await fileSink(path).open();
@@ -229,7 +225,7 @@ describe('a file as a sink', () => {
     expect(readdirSync(folder)).toEqual(['raft.snap']);
   });
 
-  it('that is called off while it gets its name leaves nothing', async () => {
+  it('leaves no file when aborted during the commit', async () => {
     const control = new AbortController();
     const handle = await open(join(folder, 'other'), 'w');
     const prototype = Object.getPrototypeOf(handle) as { sync(): Promise<void> };
@@ -250,7 +246,7 @@ describe('a file as a sink', () => {
     expect(readdirSync(folder)).toEqual(['other']);
   });
 
-  it('that is given up as too slow after it got its name stays, since whoever gave it up is told to look', async () => {
+  it('keeps a committed file when it is discarded as too slow', async () => {
     const handle = await open(join(folder, 'other'), 'w');
     const prototype = Object.getPrototypeOf(handle) as { sync(): Promise<void> };
     await handle.close();
@@ -270,16 +266,16 @@ describe('a file as a sink', () => {
     expect(readdirSync(folder)).toEqual(['other', 'raft.snap']);
   });
 
-  it('takes what a short write left over', async () => {
+  it('continues after a short write', async () => {
     const path = join(folder, 'raft.snap');
     const writing = await fileSink(path).open();
     const handle = await open(join(folder, 'other'), 'w');
     const prototype = Object.getPrototypeOf(handle) as { writev: Writev };
     await handle.close();
-    const whole = prototype.writev;
+    const original = prototype.writev;
     const spy = vi.spyOn(prototype, 'writev').mockImplementation(function short(this: unknown, buffers) {
       const [first] = buffers;
-      return whole.call(this, [(first as Uint8Array).subarray(0, 777)]);
+      return original.call(this, [(first as Uint8Array).subarray(0, 777)]);
     });
     onTestFinished(() => spy.mockRestore());
     for (const piece of pieces(archive, 5000)) await writing.write(piece);
@@ -287,7 +283,7 @@ describe('a file as a sink', () => {
     expect(readFileSync(path).equals(archive)).toBe(true);
   });
 
-  it('that is called off at any byte leaves nothing', async () => {
+  it('leaves no file when aborted at any byte', async () => {
     for (let at = 0; at <= archive.length; at += Math.ceil(archive.length / 25)) {
       const control = new AbortController();
       const saving = saveSnapshot(
@@ -306,8 +302,8 @@ describe('a file as a sink', () => {
 
 type Writev = (this: unknown, buffers: readonly Uint8Array[]) => Promise<{ bytesWritten: number }>;
 
-describe('a file as a source', () => {
-  it('is opened anew each time', async () => {
+describe('fileSource', () => {
+  it('reopens the file for each read of a restore', async () => {
     const path = join(folder, 'raft.snap');
     writeFileSync(path, archive);
     const cluster = new ScriptedCluster('leader');
@@ -317,8 +313,8 @@ describe('a file as a source', () => {
 
   it.each([
     ['is a directory', () => folder, /is a directory$/],
-    ['is not there', () => join(folder, 'none'), /cannot be read: ENOENT$/],
-  ])('that %s is told in words', async (_, pathOf, words) => {
+    ['does not exist', () => join(folder, 'none'), /cannot be read: ENOENT$/],
+  ])('throws INVALID_INPUT if the path %s', async (_, pathOf, words) => {
     const error = await failure(
       restoreSnapshot(new ScriptedCluster('leader').client(), fileSource(pathOf())),
     );
@@ -326,7 +322,7 @@ describe('a file as a source', () => {
     expect(error.message).toMatch(words);
   });
 
-  it('that is empty is no snapshot', async () => {
+  it('fails a restore with SNAPSHOT_INVALID if the file is empty', async () => {
     const path = join(folder, 'raft.snap');
     writeFileSync(path, '');
     const error = await failure(restoreSnapshot(new ScriptedCluster('leader').client(), fileSource(path)));
@@ -335,7 +331,7 @@ describe('a file as a source', () => {
 });
 
 describe('spool', () => {
-  it('lets a stream that comes once be read twice, from a file without a name', async () => {
+  it('makes a one-shot stream rereadable through an unlinked file', async () => {
     const stream = new Blob([archive as Uint8Array<ArrayBuffer>]).stream();
     await using spooled = await spool(stream, { folder });
     expect(readdirSync(folder)).toEqual([]);
@@ -345,12 +341,12 @@ describe('spool', () => {
     expect((await bytesOf(spooled.open())).equals(archive)).toBe(true);
   });
 
-  it('takes pieces out of one buffer that is filled again and again', async () => {
+  it('copies chunks from a reused buffer', async () => {
     await using spooled = await spool(reusing(archive), { folder });
     expect((await bytesOf(spooled.open())).equals(archive)).toBe(true);
   });
 
-  it('lets a failure of the stream through, and keeps nothing', async () => {
+  it('rethrows a stream error and leaves no file', async () => {
     const failing = async function* () {
       yield archive.subarray(0, 100);
       throw new Error('the bucket is gone');
@@ -359,9 +355,9 @@ describe('spool', () => {
     expect(readdirSync(folder)).toEqual([]);
   });
 
-  it('on a full disk says so', async context => {
+  it('reports ENOSPC on a full disk', async context => {
     const disk = tinyDisk();
-    if (disk === undefined) return notRun(context, 'the right to mount a tmpfs');
+    if (disk === undefined) return notRun(context, 'permission to mount a tmpfs');
     const endless = async function* () {
       for (;;) yield new Uint8Array(100_000);
     };
@@ -371,7 +367,7 @@ describe('spool', () => {
     );
   });
 
-  it('can be called off', async () => {
+  it('can be aborted', async () => {
     const control = new AbortController();
     const stopping = async function* () {
       yield archive;
@@ -381,7 +377,7 @@ describe('spool', () => {
     expect((await failure(spool(stopping(), { folder, signal: control.signal }))).code).toBe('ABORTED');
   });
 
-  it('can be called off while the stream stands still', async () => {
+  it('can be aborted while the stream is stalled', async () => {
     const control = new AbortController();
     const stalled = async function* () {
       yield archive;
@@ -396,13 +392,13 @@ describe('spool', () => {
   it.each([
     ['bytes', archive],
     ['nothing', undefined],
-  ])('refuses %s', async (_, source) => {
+  ])('rejects %s in place of a stream', async (_, source) => {
     const error = await failure(spool(source as unknown as ReadableStream<Uint8Array>, { folder }));
     expect(error.message).toBe('source: must be a stream of bytes');
   });
 });
 
-describe('a folder of backups', () => {
+describe('backupFolder', () => {
   const put = async (name: string, bytes: Uint8Array): Promise<SnapshotWriting> => {
     const writing = await backupFolder(join(folder, 'a', 'b'))
       .put(name)
@@ -411,7 +407,7 @@ describe('a folder of backups', () => {
     return writing;
   };
 
-  it('is made when it is needed, and lists what is complete', async () => {
+  it('creates the folder on demand, and lists only committed files', async () => {
     const store = backupFolder(join(folder, 'a', 'b'));
     expect(await store.list()).toEqual([]);
     await store.delete('none.snap');
@@ -425,7 +421,7 @@ describe('a folder of backups', () => {
     expect(await store.list()).toEqual([]);
   });
 
-  it('sweeps what a process that died left behind, when it is old enough', async () => {
+  it('sweeps the partial file of a dead process once it is old enough', async () => {
     const store = backupFolder(join(folder, 'a', 'b'));
     await put('dead.snap', archive);
     expect(await store.sweep?.(60_000)).toEqual([]);
@@ -434,7 +430,7 @@ describe('a folder of backups', () => {
     expect(readdirSync(join(folder, 'a', 'b'))).toEqual([]);
   });
 
-  it('takes no name that leads out of it', async () => {
+  it('rejects invalid names and path traversal', async () => {
     const store = backupFolder(folder);
     for (const name of ['../x', 'a/b', '.hidden', '', 'a\0b']) {
       expect(() => store.put(name)).toThrow(/is not a valid backup name/);
@@ -442,7 +438,7 @@ describe('a folder of backups', () => {
     }
   });
 
-  it('that cannot be made is refused in words', async () => {
+  it('reports a folder that cannot be created', async () => {
     writeFileSync(join(folder, 'file'), '');
     const sink = backupFolder(join(folder, 'file', 'sub')).put('x.snap');
     const error = await failure(sink.open());

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { RequestTimer } from '../../../src/http/request-timer.ts';
 import { readTextBody } from '../../../src/node/transport/text-body.ts';
 
-test('an answer without an end is broken off before it is longer than a text can be', async () => {
+test('an endless response fails with TRANSPORT_TOO_LARGE before it exceeds the string length limit', async () => {
   const incoming = Object.assign(new PassThrough(), { headers: {} }) as unknown as IncomingMessage;
   const watch = new RequestTimer({
     timeoutMs: undefined,

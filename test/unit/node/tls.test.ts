@@ -6,7 +6,7 @@ import { Secret } from '../../../src/core/secret.ts';
 import { provablyUnsent, type TlsOptions } from '../../../src/http/transport.ts';
 import { VaultClient } from '../../../src/index.ts';
 import {
-  nodeTransport as makeTransport,
+  nodeTransport as createTransport,
   type NodeTransportOptions,
 } from '../../../src/node/transport/node-transport.ts';
 import { createCertificateAuthority } from '../../servers/certificate-authority.ts';
@@ -20,8 +20,8 @@ const { caPem } = ca;
 const server = ca.issue();
 const tls = { cert: server.certificatePem, key: server.keyPem };
 
-describe.each(transports)('over %s', (_way, way) => {
-  const nodeTransport = (options?: NodeTransportOptions) => makeTransport({ ...way, ...options });
+describe.each(transports)('over %s', (_variant, variant) => {
+  const nodeTransport = (options?: NodeTransportOptions) => createTransport({ ...variant, ...options });
 
   async function read(origin: string, options?: TlsOptions): Promise<string> {
     const transport = nodeTransport({ tls: options });
@@ -30,17 +30,17 @@ describe.each(transports)('over %s', (_way, way) => {
   }
 
   describe('a private CA', () => {
-    test('is trusted when it is given, alone or among others', async () => {
+    test('is trusted when passed as tls.ca, alone or in a list', async () => {
       const { origin } = await loopback((_request, response) => response.end('ok'), { tls });
       expect(await read(origin, { ca: caPem })).toBe('ok');
       expect(await read(origin, { ca: [stranger.caPem, caPem] })).toBe('ok');
     });
 
-    test('is not trusted when it is not given, and nothing was sent', async () => {
-      let asked = false;
+    test('is not trusted unless passed as tls.ca, and the request is not sent', async () => {
+      let received = false;
       const { origin } = await loopback(
         (_request, response) => {
-          asked = true;
+          received = true;
           response.end();
         },
         { tls },
@@ -50,10 +50,10 @@ describe.each(transports)('over %s', (_way, way) => {
         expect(error).toMatchObject({ code: expect.stringMatching(/CERT|UNABLE_TO_VERIFY/) });
         expect(provablyUnsent(error)).toBe(true);
       }
-      expect(asked).toBe(false);
+      expect(received).toBe(false);
     });
 
-    test('that is missing is told by the client in words that help, without a repeat', async () => {
+    test('that is missing produces an error that names "tls.ca", without a retry', async () => {
       const { origin, sockets } = await loopback((_request, response) => response.end(), { tls });
       const vault = new VaultClient({ address: origin, token: 'hvs.CANARY' });
       await expect(vault.sys.sealStatus()).rejects.toMatchObject({
@@ -65,7 +65,7 @@ describe.each(transports)('over %s', (_way, way) => {
       expect(sockets).toHaveLength(1);
     });
 
-    test('does not excuse a certificate that is over, or of another name', async () => {
+    test('does not make an expired certificate or a wrong host name acceptable', async () => {
       const past = new Date(Date.now() - 1000);
       for (const [issued, code] of [
         [ca.issue({ notAfter: past }), 'CERT_HAS_EXPIRED'],
@@ -78,12 +78,12 @@ describe.each(transports)('over %s', (_way, way) => {
       }
     });
 
-    test('is not asked for when every check is switched off', async () => {
+    test('is not required with insecureSkipVerify', async () => {
       const { origin } = await loopback((_request, response) => response.end('ok'), { tls });
       expect(await read(origin, { insecureSkipVerify: true })).toBe('ok');
     });
 
-    test('is asked for whatever the environment says', async () => {
+    test('is required even with NODE_TLS_REJECT_UNAUTHORIZED=0', async () => {
       const { origin } = await loopback((_request, response) => response.end('ok'), { tls });
       vi.stubEnv('NODE_TLS_REJECT_UNAUTHORIZED', '0');
       try {
@@ -95,7 +95,7 @@ describe.each(transports)('over %s', (_way, way) => {
     });
   });
 
-  test('a handshake that breaks off means that nothing was sent, and the next node is asked', async () => {
+  test('an interrupted handshake counts as unsent, and the client fails over to the next node', async () => {
     const { origin } = await rawLoopback(socket => socket.destroy());
     const broken = origin.replace('http:', 'https:');
     expect(provablyUnsent(await read(broken).catch((thrown: unknown) => thrown))).toBe(true);
@@ -107,11 +107,11 @@ describe.each(transports)('over %s', (_way, way) => {
     expect(await vault.sys.unseal({ reset: true })).toEqual({ sealed: false });
   });
 
-  describe('the name in the handshake', () => {
+  describe('the SNI name', () => {
     const named = ca.issue({ ipAddresses: [], dnsNames: ['vault.example'] });
     const serverName = { tls: { cert: named.certificatePem, key: named.keyPem } };
 
-    test('is the one that was given, and the certificate is checked against it', async () => {
+    test('is tls.servername if set, and the certificate is verified against it', async () => {
       const { origin } = await loopback(
         (request, response) =>
           response.end(String((request.socket as TLSSocket & { servername?: string }).servername)),
@@ -123,7 +123,7 @@ describe.each(transports)('over %s', (_way, way) => {
       });
     });
 
-    test('is the host of the address, and none when that is a number', async () => {
+    test('defaults to the host of the address, and is omitted for an IP address', async () => {
       const { origin } = await loopback(
         (request, response) =>
           response.end(String((request.socket as TLSSocket & { servername?: string }).servername)),
@@ -133,7 +133,7 @@ describe.each(transports)('over %s', (_way, way) => {
       expect(await read(origin, { ca: caPem })).toBe('false');
     });
 
-    test('has no dot at its end, which Go refuses, although the address may', async () => {
+    test('omits the trailing dot of the host, which Go servers reject', async () => {
       const { origin } = await loopback(
         (request, response) =>
           response.end(String((request.socket as TLSSocket & { servername?: string }).servername)),
@@ -154,11 +154,11 @@ describe.each(transports)('over %s', (_way, way) => {
     });
   });
 
-  describe('a certificate of the client', () => {
+  describe('a client certificate', () => {
     const own = ca.issue({ commonName: 'app' });
     const mutual = { tls: { ...tls, ca: caPem, requestCert: true, rejectUnauthorized: true } };
 
-    test('is shown to a server that wants one', async () => {
+    test('is presented to a server that requests one', async () => {
       const { origin } = await loopback(
         (request, response) => response.end((request.socket as TLSSocket).getPeerCertificate().subject.CN),
         mutual,
@@ -167,7 +167,7 @@ describe.each(transports)('over %s', (_way, way) => {
         expect(await read(origin, { ca: caPem, cert: own.certificatePem, key })).toBe('app');
     });
 
-    test('that is missing or of another CA is refused by the server', async () => {
+    test('that is missing or from another CA is rejected by the server', async () => {
       const { origin } = await loopback((_request, response) => response.end('in'), mutual);
       const other = stranger.issue();
       await expect(read(origin, { ca: caPem })).rejects.toThrow();
@@ -182,7 +182,7 @@ describe.each(transports)('over %s', (_way, way) => {
   });
 
   describe('connections', () => {
-    test('are kept, and shared by nobody with other settings', async () => {
+    test('are reused, but not by a transport with other TLS settings', async () => {
       const { origin, sockets } = await loopback((_request, response) => response.end('ok'), { tls });
       const transport = nodeTransport({ tls: { ca: caPem } });
       const request = { method: 'GET', origin, path: '/v1/x', headers: {}, streams: false };
@@ -192,7 +192,7 @@ describe.each(transports)('over %s', (_way, way) => {
     });
   });
 
-  describe('a certificate that is out of date', () => {
+  describe('a certificate outside its validity period', () => {
     const dayMs = 86_400_000;
     const [yesterday, tomorrow] = [new Date(Date.now() - dayMs), new Date(Date.now() + dayMs)];
     const inSeconds = (date: Date): string => date.toISOString().replace(/\.\d+Z/, '.000Z');
@@ -200,7 +200,7 @@ describe.each(transports)('over %s', (_way, way) => {
     test.each([
       [{ notBefore: new Date(0), notAfter: yesterday }, `has expired on ${inSeconds(yesterday)}`],
       [{ notBefore: tomorrow }, `is not valid before ${inSeconds(tomorrow)}`],
-    ])("of the server is told by its date, and nobody asks for the server's CA", async (dates, words) => {
+    ])('on the server is reported with its date, not as a missing CA (%#)', async (dates, words) => {
       const issued = ca.issue(dates);
       const { origin, sockets } = await loopback((_request, response) => response.end(), {
         tls: { cert: issued.certificatePem, key: issued.keyPem },
@@ -213,7 +213,7 @@ describe.each(transports)('over %s', (_way, way) => {
       expect(sockets).toHaveLength(1);
     });
 
-    test("of the client is the server's to judge", async () => {
+    test('on the client is left for the server to validate', async () => {
       const own = ca.issue({ notBefore: new Date(0), notAfter: yesterday });
       const { origin } = await loopback((_request, response) => response.end('in'), { tls });
       expect(await read(origin, { ca: caPem, cert: own.certificatePem, key: own.keyPem })).toBe('in');
@@ -288,9 +288,9 @@ describe.each(transports)('over %s', (_way, way) => {
     [{ cert, key: other.keyPem }, 'tls.key: belongs to another certificate than the one in tls.cert'],
     [{ cert, key: encrypted }, 'tls.key: is a private key with a passphrase; decrypt it with "openssl pkey'],
     [{ cert, key: key.replace(/M[\s\S]{9}/, '') }, 'tls.key: is a private key that cannot be read'],
-  ])('settings that cannot work are refused when the client is made (%#)', (options, message) => {
-    const make = () => new VaultClient({ address: 'https://127.0.0.1:1', tls: options as TlsOptions });
-    expect(make).toThrow(message);
-    expect(make).not.toThrow(/CANARY|BEGIN [A-Z]/);
+  ])('invalid TLS options are rejected by the client constructor (%#)', (options, message) => {
+    const create = () => new VaultClient({ address: 'https://127.0.0.1:1', tls: options as TlsOptions });
+    expect(create).toThrow(message);
+    expect(create).not.toThrow(/CANARY|BEGIN [A-Z]/);
   });
 });

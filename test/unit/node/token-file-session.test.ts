@@ -52,7 +52,7 @@ describe('a session with a token file', () => {
       'CREDENTIALS_REJECTED',
       'the server does not know this token',
     ],
-  ])('does not open when it %s, and says so', async (_what, prepare, code, words) => {
+  ])('fails to open with a specific error when the file %s', async (_what, prepare, code, words) => {
     await prepare();
     const error: unknown = await open().catch((thrown: unknown) => thrown);
     expect(error).toMatchObject({ code });
@@ -64,14 +64,14 @@ describe('a session with a token file', () => {
     ['half a token', async () => put((await newToken()).slice(0, 9))],
     ['nothing', () => put('')],
   ])(
-    'that finds %s in it when its token is dead waits for the rest, and goes on then',
+    'that finds %s in the file after its token is revoked recovers once the file is complete',
     async (_what, spoil) => {
       await put(await newToken());
       const session = await open();
       await read(session);
       server.killTokens();
       await spoil();
-      // The failing read also has the file read: what it then finds is refused or nothing at all.
+      // The failing read also rereads the file, which is empty or has a token that the server rejects.
       await expect(read(session)).rejects.toMatchObject({ code: 'CREDENTIALS_REJECTED' });
       await writeFile(path, '');
       await appendFile(path, await newToken());

@@ -1,7 +1,7 @@
 import type { NodeTransportOptions } from '../../../src/node/transport/node-transport.ts';
 
-/** Both ways of the Node transport. Whatever one of them does is tested on the other too. */
+/** Both implementations of the Node transport. Every behaviour is tested on each. */
 export const transports: readonly (readonly [string, NodeTransportOptions])[] = [
-  ['its own HTTP/1.1', { useNodeHttp: false }],
+  ['the built-in HTTP/1.1 client', { useNodeHttp: false }],
   ['node:http', { useNodeHttp: true }],
 ];

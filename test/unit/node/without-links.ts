@@ -2,7 +2,7 @@ import fileSystem from 'node:fs/promises';
 import { syncBuiltinESMExports } from 'node:module';
 import { onTestFinished } from 'vitest';
 
-/** Until the test is over this is a file system that knows no hard links, such as exFAT and many shares. */
+/** Simulates a file system without hard links, such as exFAT and many network shares, until the test finishes. */
 export function withoutLinks(code: string): void {
   const { link } = fileSystem;
   const replace = (by: typeof link): void => {

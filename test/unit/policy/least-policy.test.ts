@@ -10,7 +10,7 @@ function setUp() {
   return { fake, root: new VaultClient({ address: fake.url, transport: fake.transport, token: 'root' }) };
 }
 
-it('writes what the manual shows', async () => {
+it('leastPolicy generates the policy shown in the manual', async () => {
   const { fake, root } = setUp();
   await root.kv('secret').write('shop/config', { mode: 'on' });
   await root.kv('secret').list('shop');
@@ -18,7 +18,7 @@ it('writes what the manual shows', async () => {
   expect(leastPolicy(fake.requests.needs())).toBe(/```hcl\n(.*?)```/s.exec(manual)?.[1]);
 });
 
-it('leaves out seeding, open paths and denied requests', async () => {
+it('needs() omits seeding, unauthenticated paths and denied requests', async () => {
   const { fake, root } = setUp();
   const client = await clientWith(root, policyOf('secret/data/a read'));
   fake.requests.clear();
@@ -29,7 +29,7 @@ it('leaves out seeding, open paths and denied requests', async () => {
   await root.sys.policies.write('nothing', leastPolicy([]));
 });
 
-it('names paths from the namespace of the token, and sudo only where it was used', async () => {
+it("needs() lists paths relative to the token's namespace, and sudo only where it was used", async () => {
   const { fake, root } = setUp();
   await root.send({ route: 'POST /sys/namespaces/team' });
   fake.requests.clear();
@@ -48,7 +48,7 @@ it('names paths from the namespace of the token, and sudo only where it was used
 });
 
 it.each(['a/*', 'a/+/b', '+', 'a/{{identity.entity.id}}'])(
-  'does not turn the name %s into a pattern',
+  'leastPolicy rejects the literal path %s, which would act as a pattern',
   path => {
     expect(() => leastPolicy({ [path]: ['read'] })).toThrow('as a pattern');
   },
@@ -62,6 +62,6 @@ it.each([
   [{ a: [] }],
   [{ a: ['write'] }],
   [{ '/v1/a': ['read'] }],
-])('refuses the needs %o', needs => {
+])('leastPolicy rejects the invalid needs %o', needs => {
   expect(() => leastPolicy(needs as never)).toThrow(expect.objectContaining({ code: 'INVALID_INPUT' }));
 });

@@ -22,7 +22,7 @@ export async function clientWith(root: VaultClient, policy: string): Promise<Vau
   return root.withToken(client_token);
 }
 
-/** Whether a request gets past the policies, whatever its endpoint then says. */
+/** Returns whether the policies allow a request, regardless of how its endpoint then responds. */
 export async function isAllowed(client: VaultClient, route: string, body?: object): Promise<boolean> {
   const { status } = await client.send({
     route,

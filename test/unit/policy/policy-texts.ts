@@ -102,7 +102,7 @@ const groups = [
 ];
 const jsonFactor = { controlled_capabilities: ['read'], identity: { group_names: ['ops'], approvals: 1 } };
 
-/** Right and wrong policies: every key with every shape of value, and what each key has of its own. */
+/** Valid and invalid policies: every key with every shape of value, and the special cases of each key. */
 export const policyTexts: readonly string[] = [
   ...['', ' ', '# nothing', `\uFEFF${block('')}`, '\uFEFF', block('').replaceAll('\n', '\r\n')],
   ...['name = "a"', 'name = ["a"]', 'name = "a"\nname = "b"', block('') + block('')],
@@ -139,7 +139,7 @@ export const policyTexts: readonly string[] = [
   '{"path":{"kv/app":{"capabilities":["read"],"capabilities":["list"]}}}',
 ];
 
-/** Whether the lint says that a server, such as `openbao-2.6.2`, refuses a policy. */
+/** Returns whether the lint predicts that a server, such as `openbao-2.6.2`, rejects a policy. */
 export function lintRefuses(text: string, server: string): boolean {
   const product = server.startsWith('vault') ? 'vault' : 'openbao';
   const name = `OpenBao ${/\d+\.\d+/.exec(server)?.[0]}`;

@@ -1,6 +1,6 @@
 // The four ways in which shares go wrong in real life, drawn from a seeded source.
 
-/** Uniform whole numbers below 2^32 from a seed (xorshift). For tests: repeatable, not secret. */
+/** Seeded uniform integers below 2^32 (xorshift). They are reproducible, and not for secrets. */
 export class Dice {
   #state: number;
 
@@ -48,7 +48,7 @@ export const accidents: readonly Accident[] = [
 ];
 
 /** The share after the accident. `older` is the share of the same holder from another split of another key. */
-export function befall(accident: Accident, share: Uint8Array, older: Uint8Array, dice: Dice): Uint8Array {
+export function corrupt(accident: Accident, share: Uint8Array, older: Uint8Array, dice: Dice): Uint8Array {
   const length = share.length - 1;
   const changed = share.slice();
   switch (accident) {

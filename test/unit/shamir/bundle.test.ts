@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 
 const entry = fileURLToPath(new URL('../../../src/shamir/index.ts', import.meta.url));
 
-describe('what ./shamir brings along', () => {
+describe('the ./shamir bundle', () => {
   const build = (minify: boolean) =>
     buildSync({
       entryPoints: [entry],
@@ -16,7 +16,7 @@ describe('what ./shamir brings along', () => {
       metafile: true,
     });
 
-  it('is its own module, the errors and the check of numbers, nothing else', () => {
+  it('contains only its own module, the errors and the number check', () => {
     const inputs = Object.keys(build(false).metafile!.inputs);
     expect(inputs.filter(path => !path.includes('src/shamir/'))).toEqual([
       'src/core/errors.ts',
@@ -24,7 +24,7 @@ describe('what ./shamir brings along', () => {
     ]);
   });
 
-  it('knows no Node and no network', () => {
+  it('uses no Node or network APIs', () => {
     const code = build(true).outputFiles[0]!.text;
     for (const word of [
       'node:',

@@ -20,16 +20,16 @@ describe('combine', () => {
     expect(text(combine(byHand, { threshold: 3 }))).toBe('test');
   });
 
-  it('gives, without a threshold, what the server gives for too few shares: another secret', () => {
+  it('returns a wrong secret for too few shares if no threshold is given, as the server does', () => {
     expect(combine(byHand.slice(0, 2))).toEqual(Uint8Array.of(0x30, 0xed, 0x71, 0x74));
   });
 
-  it('gives, without a surplus share, what the textbook gives for a wrong share', () => {
+  it('matches the reference implementation for a wrong share if there is no surplus share', () => {
     const wrong = [changed(fives[0]!, 4, 0x20), fives[1]!, fives[2]!];
     expect(combine(wrong, { threshold: 3 })).toEqual(valueAt(wrong, 0));
   });
 
-  it('refuses a surplus share that does not fit, whichever share is wrong and wherever', () => {
+  it('rejects inconsistent surplus shares, whichever share and byte is wrong', () => {
     for (let index = 0; index < 5; index++) {
       for (const at of [0, 13, 31]) {
         const shares = fives.map((share, other) => (other === index ? changed(share, at, 1) : share));
@@ -40,7 +40,7 @@ describe('combine', () => {
     }
   });
 
-  it('refuses shares that need a higher threshold than the one given', () => {
+  it('rejects shares that need a higher threshold than the given one', () => {
     expect(() => combine(fives, { threshold: 2 })).toThrow(
       'shares: the 5 given do not fit one secret with a threshold of 2; a share is wrong, or the threshold; diagnose tells which share',
     );
@@ -123,7 +123,7 @@ describe('combine', () => {
       undefined,
     ],
     [
-      'half a threshold',
+      'a fractional threshold',
       fives,
       2.5,
       'INVALID_INPUT',
@@ -139,27 +139,27 @@ describe('combine', () => {
       [],
     ],
     [
-      'an empty only share',
+      'a single empty share',
       [new Uint8Array(0)],
       1,
       'INVALID_INPUT',
       'shares: must be an array of one Uint8Array, not empty',
       undefined,
     ],
-  ])('refuses %s', (_, shares, threshold, code, message, positions) => {
+  ])('rejects %s', (_, shares, threshold, code, message, positions) => {
     const options = threshold === undefined ? {} : { threshold };
     const attempt = (): Uint8Array => combine(shares as Uint8Array[], options);
     expect(attempt).toThrow(expect.objectContaining({ code, message }));
     if (positions !== undefined) expect(attempt).toThrow(expect.objectContaining({ positions }));
   });
 
-  it('refuses a single share in place of a list', () => {
+  it('rejects a single share in place of an array', () => {
     expect(() => combine(fives[0] as unknown as Uint8Array[])).toThrow(
       'shares: must be an array of Uint8Array',
     );
   });
 
-  it('never shows bytes of a share in an error', () => {
+  it('has errors whose JSON contains only the name, code, message, retryable and positions', () => {
     const error = new ShamirError('SHARES_INVALID', 'shares[1]: is short', [1]);
     expect(JSON.parse(JSON.stringify(error))).toEqual({
       name: 'ShamirError',

@@ -75,7 +75,7 @@ function work(shamir: Shamir, shape: Shape, material: Material, watch: (step: st
   );
   watch('recover with a mistyped share');
   shamir.recover(typo, { threshold });
-  watch('refused surplus');
+  watch('rejected surplus');
   expect(() => shamir.combine(typo, { threshold })).toThrow();
   watch('formatShare');
   const texts = shares.map(
@@ -86,8 +86,8 @@ function work(shamir: Shamir, shape: Shape, material: Material, watch: (step: st
   watch('end');
 }
 
-describe('block coverage of V8, with the count of every block', { timeout: 240_000 }, () => {
-  // A function that an optimizer put into its caller is no longer counted, and when that happens is chance.
+describe('V8 block coverage, with execution counts', { timeout: 240_000 }, () => {
+  // V8 does not count calls of an inlined function, and inlining happens unpredictably.
   beforeAll(() => {
     v8.setFlagsFromString('--no-opt');
     v8.setFlagsFromString('--no-maglev'); // the second one, on by default from Node 22 on
@@ -102,9 +102,9 @@ describe('block coverage of V8, with the count of every block', { timeout: 240_0
     const take = (next: string): void => {
       session.post(
         'Profiler.takePreciseCoverage',
-        (error, answer: Profiler.TakePreciseCoverageReturnType) => {
+        (error, coverage: Profiler.TakePreciseCoverageReturnType) => {
           if (error !== null) throw error;
-          const script = answer.result.find(({ url }) => url === filename);
+          const script = coverage.result.find(({ url }) => url === filename);
           steps[current] = JSON.stringify(
             (script?.functions ?? [])
               .map(({ functionName, ranges }) => ({ functionName, ranges }))
@@ -144,13 +144,13 @@ describe('block coverage of V8, with the count of every block', { timeout: 240_0
       );
       for (const [name, steps] of seen) {
         for (const [step, coverage] of Object.entries(steps)) {
-          expect(coverage === first[step], `${step} of ${name} takes other blocks`).toBe(true);
+          expect(coverage === first[step], `${step} of ${name} executes different blocks`).toBe(true);
         }
       }
     },
   );
 
-  it('differs for products by tables with a shortcut for 0 (control)', () => {
+  it('differs for table-based multiplication with a shortcut for 0 (control)', () => {
     const leaky = moduleCode('./leaky-module.ts');
     const run = (byte: number, filename: string): string | undefined =>
       coverageOf(filename, take => {
@@ -164,7 +164,7 @@ describe('block coverage of V8, with the count of every block', { timeout: 240_0
   });
 });
 
-describe('the sequence of all indices', { timeout: 240_000 }, () => {
+describe('the sequence of array indices', { timeout: 240_000 }, () => {
   /** For each step how many indices there were, and a hash of them in order. */
   function tracesOf(
     code: string,
@@ -204,7 +204,7 @@ describe('the sequence of all indices', { timeout: 240_000 }, () => {
     },
   );
 
-  it('differs for products by tables (control)', () => {
+  it('differs for table-based multiplication (control)', () => {
     const leaky = instrument(moduleCode('./leaky-module.ts'));
     const run = (byte: number): string | undefined =>
       tracesOf(leaky, ({ combine }, watch) => {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { combine, type Diagnosis, diagnose, recover, reissue, split } from '../../../src/shamir/index.ts';
 import { locateErrors } from '../../../src/shamir/locate-errors.ts';
 import { syndromes } from '../../../src/shamir/parity.ts';
-import { accidents, befall, Dice } from './accidents.ts';
+import { accidents, corrupt, Dice } from './accidents.ts';
 import { times } from './textbook.ts';
 import { smallestExplanations } from './textbook-diagnosis.ts';
 
@@ -34,7 +34,7 @@ describe('diagnose and recover', () => {
   const byte = (share: Uint8Array, at: number, by = 1): Uint8Array =>
     share.map((value, index) => (index === at ? value ^ by : value));
 
-  it('find all shares consistent, certain up to as many wrong ones as there are surplus shares', () => {
+  it('report consistent shares, with a bound equal to the number of surplus shares', () => {
     expect(recover(shares, { threshold: 3 })).toEqual({
       status: 'consistent',
       secret,
@@ -45,7 +45,7 @@ describe('diagnose and recover', () => {
     });
   });
 
-  it('name two wrong ones of seven as the only explanation, and the bytes that were mistyped', () => {
+  it('identify two wrong shares of seven as "unique", including the mistyped bytes', () => {
     const given = replace({ 1: byte(byte(shares[1]!, 4), 31), 5: older[5]! });
     expect(recover(given, { threshold: 3 })).toEqual({
       status: 'unique',
@@ -61,7 +61,7 @@ describe('diagnose and recover', () => {
     });
   });
 
-  it('round half of an odd surplus down', () => {
+  it('round the bound down for an odd surplus', () => {
     const given = replace({ 4: older[4]! }).slice(0, 6);
     expect(diagnose(given, { threshold: 3 })).toMatchObject({
       status: 'unique',
@@ -70,7 +70,7 @@ describe('diagnose and recover', () => {
     });
   });
 
-  it('name three wrong ones of seven as probable, and accuse nobody by it', () => {
+  it('report three wrong shares of seven as "probable", without blaming a holder', () => {
     const given = replace({
       0: dice.bytes(33).map((b, at) => (at === 32 ? shares[0]![32]! : b)),
       2: older[2]!,
@@ -85,7 +85,7 @@ describe('diagnose and recover', () => {
     expect(found.summary).not.toMatch(/wrong|bad|guilty|culprit|fault/i);
   });
 
-  it('say that a share has the bytes of another x coordinate when only its last byte is wrong', () => {
+  it('report fits-another-x when only the last byte of a share is wrong', () => {
     const unused = Array.from({ length: 255 }, (_, at) => at + 1).find(x =>
       shares.every(share => share[32] !== x),
     )!;
@@ -96,7 +96,7 @@ describe('diagnose and recover', () => {
     });
   });
 
-  it('call an eighth of the bytes few, and one more not', () => {
+  it('report few-bytes-differ for at most an eighth of the bytes', () => {
     const differing = (count: number): Uint8Array =>
       shares[2]!.map((value, at) => (at < count ? value ^ 1 : value));
     expect(diagnose(replace({ 2: differing(4) }), { threshold: 3 }).bad).toEqual([
@@ -107,14 +107,14 @@ describe('diagnose and recover', () => {
     ]);
   });
 
-  it('do not say that a share is of another x coordinate when only its first bytes are', () => {
+  it('do not report fits-another-x when only the first bytes match', () => {
     const half = shares[3]!.map((value, at) => (at < 8 ? shares[0]![at]! : value));
     expect(diagnose(replace({ 3: half }), { threshold: 3 }).bad).toEqual([
       { index: 3, x: shares[3]![32], reason: 'does-not-fit' },
     ]);
   });
 
-  it('judge both claimants of one x coordinate by the others', () => {
+  it('use the other shares to decide between two shares with the same x coordinate', () => {
     const given = replace({ 3: byte(shares[3]!, 32, shares[3]![32]! ^ shares[5]![32]!) });
     const found = recover(given, { threshold: 3 });
     expect(found).toMatchObject({
@@ -126,7 +126,7 @@ describe('diagnose and recover', () => {
     });
   });
 
-  it('take as no more than probable what only a claimant of a shared x coordinate confirms', () => {
+  it('report at most "probable" if only a share with a duplicate x coordinate confirms the secret', () => {
     const rival = byte(shares[1]!, 0);
     const found = recover([shares[0]!, shares[1]!, rival, shares[2]!, shares[3]!], { threshold: 3 });
     expect(found).toMatchObject({ status: 'probable', secret, good: [0, 1, 3, 4], bound: 0 });
@@ -139,7 +139,7 @@ describe('diagnose and recover', () => {
     });
   });
 
-  it('count a share given twice once', () => {
+  it('count a duplicate share once', () => {
     const found = recover([shares[0]!, shares[1]!, shares[0]!.slice(), shares[2]!, shares[3]!], {
       threshold: 3,
     });
@@ -154,7 +154,7 @@ describe('diagnose and recover', () => {
     });
   });
 
-  it('name a share with an x coordinate of 0 whatever the others say', () => {
+  it('always flag a share with an x coordinate of 0', () => {
     const zero = byte(shares[2]!, 32, shares[2]![32]!);
     expect(recover(replace({ 2: zero }), { threshold: 3 })).toMatchObject({
       status: 'unique',
@@ -170,7 +170,7 @@ describe('diagnose and recover', () => {
     });
   });
 
-  it('prove nothing, and give no secret, with exactly as many shares as the threshold', () => {
+  it('are undecided and return no secret with exactly the threshold of shares', () => {
     const found = recover(shares.slice(0, 3), { threshold: 3 });
     expect(found).toEqual({
       status: 'undecided',
@@ -184,7 +184,7 @@ describe('diagnose and recover', () => {
     expect('secret' in found).toBe(false);
   });
 
-  it('see that one of threshold + 1 shares is wrong, but not which', () => {
+  it('detect, but cannot identify, one wrong share among threshold + 1', () => {
     expect(recover([shares[0]!, shares[1]!, older[2]!, shares[3]!], { threshold: 3 })).toMatchObject({
       status: 'undecided',
       why: 'too-many-wrong',
@@ -195,15 +195,15 @@ describe('diagnose and recover', () => {
     });
   });
 
-  it('do not decide when the threshold said is lower than the real one', () => {
+  it('are undecided when the given threshold is lower than the real one', () => {
     expect(diagnose(shares, { threshold: 2 })).toMatchObject({ status: 'undecided', why: 'too-many-wrong' });
   });
 
-  it('give the same verdict, and diagnose none with a secret', () => {
+  it('return the same verdict, except that diagnose omits the secret', () => {
     for (let trial = 0; trial < 200; trial++) {
       const given = pile(dice, 6, 3);
       for (const index of dice.choose(6, dice.below(4))) {
-        given.shares[index] = befall(
+        given.shares[index] = corrupt(
           accidents[dice.below(4)]!,
           given.shares[index]!,
           given.older[index]!,
@@ -233,14 +233,14 @@ describe('diagnose and recover', () => {
       2,
       'shares[2]: has 9 bytes and shares[0] has 33; shares of one secret are equally long, so one is truncated or belongs to another secret',
     ],
-  ])('refuse %s', (_, list, threshold, message) => {
+  ])('reject %s', (_, list, threshold, message) => {
     const scheme = { threshold: threshold as number };
     expect(() => diagnose(list as Uint8Array[], scheme)).toThrow(expect.objectContaining({ message }));
     expect(() => recover(list as Uint8Array[], scheme)).toThrow(expect.objectContaining({ message }));
   });
 });
 
-describe(`in ${trials} trials (seed ${seed})`, { timeout: 240_000 + trials * 20 }, () => {
+describe(`recover in ${trials} trials (seed ${seed})`, { timeout: 240_000 + trials * 20 }, () => {
   const shapes = [
     [4, 2],
     [5, 2],
@@ -254,14 +254,14 @@ describe(`in ${trials} trials (seed ${seed})`, { timeout: 240_000 + trials * 20 
   ] as const;
 
   it.each(shapes)(
-    '%i given, threshold %i: up to half of the surplus wrong are found, whatever happened to them',
+    '%i shares, threshold %i: finds any wrong shares up to half of the surplus',
     (count, threshold) => {
       const dice = new Dice(seed + count * 100 + threshold);
       for (let trial = 0; trial < trials / 4; trial++) {
         const { secret, shares, older } = pile(dice, count, threshold);
         const wrong = dice.choose(count, 1 + dice.below(Math.floor((count - threshold) / 2)));
         for (const index of wrong) {
-          shares[index] = befall(accidents[dice.below(4)]!, shares[index]!, older[index]!, dice);
+          shares[index] = corrupt(accidents[dice.below(4)]!, shares[index]!, older[index]!, dice);
         }
         const clash =
           new Set(shares.map(share => share.at(-1))).size < count || shares.some(share => share.at(-1) === 0);
@@ -275,7 +275,7 @@ describe(`in ${trials} trials (seed ${seed})`, { timeout: 240_000 + trials * 20 
   );
 
   it.each(shapes)(
-    '%i given, threshold %i: random and old shares are all found up to one less than the surplus',
+    '%i shares, threshold %i: finds random and outdated shares up to one less than the surplus',
     (count, threshold) => {
       const dice = new Dice(seed + count * 100 + threshold + 1);
       const most = Math.min(count - threshold - 1, 32);
@@ -285,7 +285,7 @@ describe(`in ${trials} trials (seed ${seed})`, { timeout: 240_000 + trials * 20 
         // More old shares than the threshold agree among themselves: then nobody can say which key is meant.
         const limit = accident === 'random bytes' ? most : Math.min(most, threshold);
         const wrong = dice.choose(count, 1 + dice.below(limit));
-        for (const index of wrong) shares[index] = befall(accident, shares[index]!, older[index]!, dice);
+        for (const index of wrong) shares[index] = corrupt(accident, shares[index]!, older[index]!, dice);
         const found = recover(shares, { threshold });
         expect(found.status).toBe(2 * wrong.length <= count - threshold ? 'unique' : 'probable');
         expect(positions(found)).toEqual(ascending(wrong));
@@ -294,7 +294,7 @@ describe(`in ${trials} trials (seed ${seed})`, { timeout: 240_000 + trials * 20 
     },
   );
 
-  it('never give a wrong secret, for all kinds of accident together and up to one less than the surplus', () => {
+  it('never returns a wrong secret with fewer accidental errors than surplus shares', () => {
     const dice = new Dice(seed + 7);
     const count = { right: 0, undecided: 0 };
     for (let trial = 0; trial < trials * 2; trial++) {
@@ -302,7 +302,7 @@ describe(`in ${trials} trials (seed ${seed})`, { timeout: 240_000 + trials * 20 
       const { secret, shares, older } = pile(dice, given, threshold);
       const kind = dice.below(5);
       for (const index of dice.choose(given, 1 + dice.below(given - threshold - 1))) {
-        shares[index] = befall(
+        shares[index] = corrupt(
           accidents[kind === 4 ? dice.below(4) : kind]!,
           shares[index]!,
           older[index]!,
@@ -325,8 +325,8 @@ describe(`in ${trials} trials (seed ${seed})`, { timeout: 240_000 + trials * 20 
   });
 });
 
-describe('the verdict against trying every set of shares', { timeout: 240_000 }, () => {
-  it('names the smallest set when it is the only one, and is sure up to half of the surplus', () => {
+describe('the verdict, compared with an exhaustive search,', { timeout: 240_000 }, () => {
+  it('names the smallest set of wrong shares if unique, and is certain up to half of the surplus', () => {
     const dice = new Dice(seed + 8);
     let ambiguous = 0;
     for (let trial = 0; trial < 1_000; trial++) {
@@ -336,7 +336,7 @@ describe('the verdict against trying every set of shares', { timeout: 240_000 },
       const { shares, older } = pile(dice, threshold + surplus, threshold, dice.below(4) === 0 ? 2 : 1);
       for (const index of dice.choose(shares.length, Math.max(0, surplus - dice.below(3)))) {
         const kind = accidents[dice.below(4)]!;
-        if (kind !== 'wrong x') shares[index] = befall(kind, shares[index]!, older[index]!, dice);
+        if (kind !== 'wrong x') shares[index] = corrupt(kind, shares[index]!, older[index]!, dice);
       }
       const explanations = smallestExplanations(shares, threshold);
       const found = diagnose(shares, { threshold });
@@ -349,7 +349,7 @@ describe('the verdict against trying every set of shares', { timeout: 240_000 },
     expect(ambiguous).toBeGreaterThan(4);
   });
 
-  it('is undecided for two wrong of six in one and the same byte: other pairs may explain it as well', () => {
+  it('is never "probable" when two of six shares are wrong in the same byte', () => {
     const dice = new Dice(seed + 15);
     for (let trial = 0; trial < 500; trial++) {
       const { shares } = pile(dice, 6, 3);
@@ -363,7 +363,7 @@ describe('the verdict against trying every set of shares', { timeout: 240_000 },
     }
   });
 
-  it('decides exactly when the equations for the wrong coordinates have one solution', () => {
+  it('locates errors exactly when the error locator equations have one solution', () => {
     const dice = new Dice(seed + 9);
     let decided = 0;
     for (let trial = 0; trial < 1_000; trial++) {
@@ -371,7 +371,7 @@ describe('the verdict against trying every set of shares', { timeout: 240_000 },
       const count = threshold + 2 + dice.below(7);
       const { shares, older } = pile(dice, count, threshold, 1 + dice.below(4));
       for (const index of dice.choose(count, 1 + dice.below(count - threshold - 1))) {
-        shares[index] = befall(
+        shares[index] = corrupt(
           dice.below(2) === 0 ? 'mistyped byte' : 'other generation',
           shares[index]!,
           older[index]!,
@@ -388,7 +388,7 @@ describe('the verdict against trying every set of shares', { timeout: 240_000 },
   });
 });
 
-describe('shares made to deceive', () => {
+describe('forged shares', () => {
   /** Liars add one polynomial that is zero at `threshold - 1` honest shares: those and the liars agree. */
   function collude(
     dice: Dice,
@@ -418,7 +418,7 @@ describe('shares made to deceive', () => {
   ] as const;
 
   it.each(shapes)(
-    '%i given, threshold %i: up to half of the surplus are named, and frame nobody',
+    '%i shares, threshold %i: forgeries up to half of the surplus are found, and frame nobody',
     (count, threshold) => {
       const dice = new Dice(seed + 10);
       for (let trial = 0; trial < 50; trial++) {
@@ -435,7 +435,7 @@ describe('shares made to deceive', () => {
   );
 
   it.each(shapes)(
-    '%i given, threshold %i: honest shares are called wrong only by more liars than `bound`',
+    '%i shares, threshold %i: framing an honest share takes more forgeries than "bound"',
     (count, threshold) => {
       const dice = new Dice(seed + 11);
       for (let size = 1; size <= count - threshold + 1; size++) {
@@ -451,7 +451,7 @@ describe('shares made to deceive', () => {
     },
   );
 
-  it('two liars among six of threshold three cannot get a third share called wrong', () => {
+  it('two forgeries among six shares with threshold 3 cannot frame an honest share', () => {
     const dice = new Dice(seed + 12);
     for (let trial = 0; trial < 200; trial++) {
       const { shares } = pile(dice, 6, 3);
@@ -461,7 +461,7 @@ describe('shares made to deceive', () => {
     }
   });
 
-  it('two liars among five of threshold three can, which is why the verdict says up to how many it holds', () => {
+  it('two forgeries among five shares with threshold 3 can frame a share, so the verdict states its bound', () => {
     const dice = new Dice(seed + 13);
     const { shares } = pile(dice, 5, 3);
     const found = diagnose(collude(dice, shares, [0, 1], [2, 3]), { threshold: 3 });
@@ -469,7 +469,7 @@ describe('shares made to deceive', () => {
     expect(found.summary).toMatch(/Certain with up to 1 wrong/);
   });
 
-  it('a surplus liar cannot choose the secret with an x coordinate of 0', () => {
+  it('a forged surplus share with an x coordinate of 0 cannot choose the secret', () => {
     const dice = new Dice(seed + 14);
     const { secret, shares } = pile(dice, 5, 3);
     const chosen = Uint8Array.from([...dice.bytes(32), 0]);

@@ -2,14 +2,14 @@ import { describe, expect, it } from 'vitest';
 import { double, invert, multiply } from '../../../src/shamir/gf256.ts';
 import { times } from './textbook.ts';
 
-describe('the field', () => {
-  it('multiplies all 65,536 pairs as the textbook does', () => {
+describe('GF(256)', () => {
+  it('multiplies all 65,536 pairs like the reference implementation', () => {
     let wrong = 0;
     for (let a = 0; a < 256; a++) for (let b = 0; b < 256; b++) if (multiply(a, b) !== times(a, b)) wrong++;
     expect(wrong).toBe(0);
   });
 
-  it('inverts every byte but 0, and gives 0 for 0', () => {
+  it('inverts every nonzero byte, and returns 0 for 0', () => {
     for (let a = 1; a < 256; a++) expect(times(a, invert(a))).toBe(1);
     expect(invert(0)).toBe(0);
   });

@@ -1,5 +1,5 @@
-// What this library must not be: products by tables that secret bytes index, with a shortcut for 0. It is right,
-// and it is here so that the tests of data-independence can show that they would notice.
+// A correct but leaky implementation: it multiplies with tables that secret bytes index, and has a shortcut for 0. The
+// data-independence tests use it as a control, to show that they would detect a leak.
 import { times } from './textbook.ts';
 
 const exp = new Uint8Array(510);

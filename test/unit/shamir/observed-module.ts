@@ -28,7 +28,7 @@ export function moduleCode(entry = '../../../src/shamir/index.ts'): string {
   return built.outputFiles[0]!.text;
 }
 
-/** Loads the script under a file name of its own, so that its coverage can be told from everything else. */
+/** Loads the script under a file name of its own, so that its coverage can be separated from everything else. */
 export function loadModule(code: string, filename: string, observer?: Observer): Shamir {
   const wrapped = `(function (module, exports, __index, __made) {${code}\n})`;
   const run = vm.runInThisContext(wrapped, { filename }) as (...args: unknown[]) => void;

@@ -9,7 +9,7 @@ const shares = split(secret, { shares: 6, threshold: 3 }, { random: dice.fill })
 const xs = shares.map(share => share[32]!);
 
 describe('reissue', () => {
-  it('makes each share again, byte for byte, from any three others and from all of them', () => {
+  it('recreates each share byte for byte from three or all of the other shares', () => {
     for (const [index, share] of shares.entries()) {
       const others = shares.filter((_, other) => other !== index);
       expect(reissue(others.slice(0, 3), { threshold: 3, x: xs[index]! })).toEqual(share);
@@ -18,13 +18,13 @@ describe('reissue', () => {
     }
   });
 
-  it('gives back a share that is among those given', () => {
+  it('returns a copy if the requested share is among the inputs', () => {
     const again = reissue(shares.slice(0, 3), { threshold: 3, x: xs[1]! });
     expect(again).toEqual(shares[1]);
     expect(again).not.toBe(shares[1]);
   });
 
-  it('makes a share that nobody had at every other x coordinate, and it combines with the others', () => {
+  it('creates a new, combinable share at every unused x coordinate', () => {
     for (let x = 1; x < 256; x++) {
       const further = reissue(shares.slice(0, 3), { threshold: 3, x });
       expect(Buffer.from(further).equals(Buffer.from([...valueAt(shares.slice(3), x), x]))).toBe(true);
@@ -42,7 +42,7 @@ describe('reissue', () => {
     ],
     ['x = 256', shares, { threshold: 3, x: 256 }, 'INVALID_INPUT', 'x: must be a whole number from 1 to 255'],
     [
-      'half an x',
+      'a fractional x',
       shares,
       { threshold: 3, x: 1.5 },
       'INVALID_INPUT',
@@ -78,7 +78,7 @@ describe('reissue', () => {
       'SHARES_INCONSISTENT',
       'shares: the 5 given do not fit one secret with a threshold of 3; a share is wrong, or the threshold; diagnose tells which share',
     ],
-  ])('refuses %s', (_, list, scheme, code, message) => {
+  ])('rejects %s', (_, list, scheme, code, message) => {
     expect(() => reissue(list as Uint8Array[], scheme as { threshold: number; x: number })).toThrow(
       expect.objectContaining({ code, message }),
     );

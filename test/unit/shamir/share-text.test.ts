@@ -24,7 +24,7 @@ describe('parseShare', () => {
     );
   });
 
-  it('writes what Buffer writes', () => {
+  it('has a counterpart, formatShare, that matches the hex and base64 of Buffer', () => {
     fc.assert(
       fc.property(bytes, share => {
         expect(formatShare(share, 'hex')).toBe(Buffer.from(share).toString('hex'));
@@ -33,7 +33,7 @@ describe('parseShare', () => {
     );
   });
 
-  it('forgives white space and upper case', () => {
+  it('ignores white space and accepts upper-case hex', () => {
     const share = Uint8Array.from({ length: 33 }, (_, at) => 255 - at * 7);
     const hex = formatShare(share, 'hex');
     const grouped = hex.toUpperCase().replace(/(.{6})/g, '$1 ');
@@ -42,11 +42,11 @@ describe('parseShare', () => {
     expect(parseShare(`${base64.slice(0, 20)}\n  ${base64.slice(20)}\n`)).toEqual(share);
   });
 
-  it('reads the 64 digits of an only share as 32 bytes', () => {
+  it('reads the 64 hex digits of a 1-of-1 share as 32 bytes', () => {
     expect(parseShare('00'.repeat(32))).toEqual(new Uint8Array(32));
   });
 
-  it('takes only characters that are hex or base64, over all of the first 0x3000', () => {
+  it('accepts only hex and base64 characters among the first 0x3000 code points', () => {
     for (let code = 0; code < 0x3000; code++) {
       const character = String.fromCharCode(code);
       if (/\s/.test(character)) continue;
@@ -81,19 +81,19 @@ describe('parseShare', () => {
     ['too much padding', 'zzzzz===', 'share: character 6 of 8 is neither hex nor base64'],
     ['padding in the middle', 'zz==zzzz', 'share: character 3 of 8 is neither hex nor base64'],
     ['base64 with loose bits', 'zzzzzzz=', 'share: character 7 of 8 cannot be the last one of base64'],
-  ])('refuses %s and says where', (_, text, message) => {
+  ])('rejects %s with a specific message', (_, text, message) => {
     expect(() => parseShare(text)).toThrow(
       expect.objectContaining({ code: 'INVALID_INPUT', name: 'InvalidInputError', message }),
     );
   });
 
-  it('refuses what is not a string', () => {
+  it('rejects a value that is not a string', () => {
     expect(() => parseShare(new Uint8Array(33) as unknown as string)).toThrow('share: must be a string');
   });
 });
 
 describe('formatShare', () => {
-  it('refuses an unknown format and a share that is not bytes', () => {
+  it('rejects an unknown format and a share that is not bytes', () => {
     expect(() => formatShare(Uint8Array.of(1, 2), 'hex64' as 'hex')).toThrow(
       "format: must be 'hex' or 'base64'",
     );

@@ -8,7 +8,7 @@ const scheme: fc.Arbitrary<Scheme> = fc
   .map(([shares, part]) => ({ shares, threshold: 2 + Math.floor(part * (shares - 2)) }));
 
 describe('split', () => {
-  it('makes shares that combine again, for any length and scheme, with any of them in any order', () => {
+  it('creates shares of which any threshold recombines in any order, for any length and scheme', () => {
     fc.assert(
       fc.property(
         fc.uint8Array({ minLength: 1, maxLength: 300 }),
@@ -32,20 +32,20 @@ describe('split', () => {
     );
   });
 
-  it('makes shares that the textbook combines', () => {
+  it('creates shares that the reference implementation combines', () => {
     const secret = Uint8Array.of(0, 1, 2, 0x80, 0xff);
     const shares = split(secret, { shares: 6, threshold: 4 });
     expect(valueAt(shares.slice(2), 0)).toEqual(secret);
   });
 
-  it('splits long secrets, where the row is cut into pieces', () => {
+  it('splits long secrets, which are processed in chunks', () => {
     const secret = Uint8Array.from({ length: 100_003 }, (_, at) => (at * 31 + (at >>> 7)) & 0xff);
     const shares = split(secret, { shares: 5, threshold: 3 });
     expect(Buffer.compare(combine(shares.slice(2)), secret)).toBe(0);
     expect(Buffer.compare(combine(shares, { threshold: 3 }), secret)).toBe(0);
   });
 
-  it('gives the secret itself, without x coordinate, as the only share of a scheme of 1 and 1', () => {
+  it('returns a copy of the secret, without an x coordinate, for a 1-of-1 scheme', () => {
     const secret = Uint8Array.of(7, 0);
     const shares = split(secret, { shares: 1, threshold: 1 });
     expect(shares).toEqual([secret]);
@@ -53,7 +53,7 @@ describe('split', () => {
     expect(combine(shares, { threshold: 1 })).toEqual(secret);
   });
 
-  it('copies the secret of a Buffer and leaves the secret as it was', () => {
+  it('neither aliases nor modifies a Buffer secret', () => {
     const secret = Buffer.from('a key of the cluster');
     const [only] = split(secret, { shares: 1, threshold: 1 });
     only!.fill(0);
@@ -62,13 +62,13 @@ describe('split', () => {
     expect(secret.toString()).toBe('a key of the cluster');
   });
 
-  it('gives shares that do not look into one common buffer', () => {
+  it('returns each share in its own ArrayBuffer', () => {
     const shares = split(new Uint8Array(32), { shares: 5, threshold: 3 });
     expect(new Set(shares.map(share => share.buffer)).size).toBe(5);
     for (const share of shares) expect(share.buffer.byteLength).toBe(33);
   });
 
-  it('draws every byte of long secrets, beyond what the system gives at once', () => {
+  it('randomizes all of a secret that exceeds the getRandomValues quota', () => {
     const [first] = split(new Uint8Array(200_000), { shares: 3, threshold: 2 });
     for (let from = 0; from + 1_000 <= 200_000; from += 1_000) {
       const zeros = first!.subarray(from, from + 1_000).filter(byte => byte === 0).length;
@@ -78,23 +78,23 @@ describe('split', () => {
   });
 
   it('calls the source of randomness once', () => {
-    const asked: number[] = [];
+    const lengths: number[] = [];
     const random = (bytes: Uint8Array): void => {
-      asked.push(bytes.length);
+      lengths.push(bytes.length);
       globalThis.crypto.getRandomValues(bytes as Uint8Array<ArrayBuffer>);
     };
     split(new Uint8Array(32), { shares: 5, threshold: 3 }, { random });
-    expect(asked).toEqual([2 * 32 + 26]);
+    expect(lengths).toEqual([2 * 32 + 26]);
   });
 
-  it('stops when the source of randomness only repeats itself', () => {
+  it('throws if the source of randomness returns a constant', () => {
     const random = (bytes: Uint8Array): void => void bytes.fill(0xff);
     expect(() => split(Uint8Array.of(1), { shares: 5, threshold: 3 }, { random })).toThrow(
       'options.random: repeats itself; it is not a source of random bytes',
     );
   });
 
-  it('refuses a source of randomness that answers later', () => {
+  it('rejects an async source of randomness', () => {
     const random = async (bytes: Uint8Array): Promise<void> => void bytes.fill(1);
     expect(() => split(Uint8Array.of(1), { shares: 5, threshold: 3 }, { random })).toThrow(
       'options.random: must fill the bytes before it returns, not in a promise',
@@ -123,7 +123,7 @@ describe('split', () => {
     ['no shares', secret, { shares: 0, threshold: 0 }, {}, 'shares: must be a whole number from 1 to 255'],
     ['256 shares', secret, { shares: 256, threshold: 3 }, {}, 'shares: must be a whole number from 1 to 255'],
     [
-      'half a share',
+      'a fractional share count',
       secret,
       { shares: 2.5, threshold: 2 },
       {},
@@ -171,7 +171,7 @@ describe('split', () => {
       { random: 4 },
       'options.random: must be a function',
     ],
-  ])('refuses %s before anything is drawn', (_, bytes, shape, options, message) => {
+  ])('rejects %s before drawing random bytes', (_, bytes, shape, options, message) => {
     let drawn = 0;
     const random = (): void => void drawn++;
     expect(() => split(bytes as Uint8Array, shape as Scheme, { random, ...(options as object) })).toThrow(

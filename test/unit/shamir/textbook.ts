@@ -90,7 +90,7 @@ export function splitSlowly(
   return shares;
 }
 
-/** The secret, or the code of the error that has to come. */
+/** Returns the secret, or the code of the expected error. */
 export function combineSlowly(shares: readonly Uint8Array[], threshold?: number): Uint8Array | string {
   const needed = threshold ?? Math.max(2, shares.length);
   const xs = shares.map(share => share.at(-1));

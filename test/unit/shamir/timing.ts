@@ -1,4 +1,4 @@
-// Asks the clock whether time depends on secrets: two classes of input, thousands of samples, Welch's t (dudect).
+// Measures whether the running time depends on secrets: two classes of input, thousands of samples, Welch's t (dudect).
 // On demand, about a minute, on a quiet machine: npx tsx test/unit/shamir/timing.ts
 // |t| below 4.5 is no evidence of a leak. A table-based combine in the same run shows that one would be seen.
 
@@ -50,11 +50,11 @@ function steadyRandom(bytes: Uint8Array): void {
  * Which class is next must not show before the clock starts: inputs of both lie in one list and are laid into the
  * same arrays, so that neither their place in memory nor a branch taken for them has a time of its own.
  */
-function welch(make: (kind: Kind) => Uint8Array[], work: Work): number {
+function welch(generate: (kind: Kind) => Uint8Array[], work: Work): number {
   const pool = 1_024;
   const kinds = Uint8Array.from({ length: pool }, () => dice.below(2));
-  const inputs = Array.from(kinds, kind => make(kind === 0 ? 'fixed' : 'random'));
-  const desk = make('random');
+  const inputs = Array.from(kinds, kind => generate(kind === 0 ? 'fixed' : 'random'));
+  const desk = generate('random');
   const lay = (input: readonly Uint8Array[]): void => {
     for (let index = 0; index < desk.length; index++) desk[index]!.set(input[index]!);
   };
@@ -100,10 +100,10 @@ const cases: readonly (readonly [string, (kind: Kind) => Uint8Array[], Work])[] 
 
 console.log(`Node ${process.version}, ${samples} samples for each case`);
 let failed = false;
-for (const [name, make, work] of cases) {
+for (const [name, generate, work] of cases) {
   // A busy machine alone can lift one run over the limit; a leak does it every time.
-  const t = [welch(make, work)];
-  while (Math.abs(t.at(-1)!) >= limit && t.length < 3) t.push(welch(make, work));
+  const t = [welch(generate, work)];
+  while (Math.abs(t.at(-1)!) >= limit && t.length < 3) t.push(welch(generate, work));
   const passed = Math.abs(t.at(-1)!) < limit;
   failed ||= !passed;
   console.log(

@@ -3,10 +3,10 @@ import { describe, expect, it } from 'vitest';
 import { isVaultError } from '../../../src/core/errors.ts';
 import { combineRows } from '../../../src/shamir/combine-rows.ts';
 import { combine, reissue, split } from '../../../src/shamir/index.ts';
-import { accidents, befall, Dice } from './accidents.ts';
+import { accidents, corrupt, Dice } from './accidents.ts';
 import { combineSlowly, splitSlowly, times, valueAt } from './textbook.ts';
 
-// The library against the textbook, byte for byte, on whatever the fuzzer thinks of.
+// Differential fuzzing: the library must match the textbook implementation byte for byte.
 const numRuns = Number(process.env['VAULT_LIFECYCLE_TRIALS'] ?? 300);
 const parameters = { numRuns, seed: Number(process.env['VAULT_LIFECYCLE_SEED'] ?? 7) };
 
@@ -34,7 +34,7 @@ function outcome(work: () => Uint8Array): Uint8Array | string {
 }
 
 describe(`in ${numRuns} runs (seed ${parameters.seed})`, { timeout: 240_000 + numRuns * 50 }, () => {
-  it('split makes the shares of the textbook from the same random bytes', () => {
+  it('split matches the reference implementation for the same random bytes', () => {
     fc.assert(
       fc.property(secret, scheme, seed, (bytes, shape, start) => {
         const fast = split(bytes, shape, { random: new Dice(start).fill });
@@ -44,7 +44,7 @@ describe(`in ${numRuns} runs (seed ${parameters.seed})`, { timeout: 240_000 + nu
     );
   });
 
-  it('combine and reissue give what the textbook gives, or refuse with the code it asks for', () => {
+  it('combine and reissue match the results and error codes of the reference implementation', () => {
     const seen = new Map<string, number>();
     fc.assert(
       fc.property(secret, small, seed, (bytes, shape, start) => {
@@ -56,7 +56,7 @@ describe(`in ${numRuns} runs (seed ${parameters.seed})`, { timeout: 240_000 + nu
           given.length,
           Math.min(given.length, dice.below(5) === 0 ? 1 + dice.below(2) : 0),
         )) {
-          given[index] = befall(accidents[dice.below(4)]!, given[index]!, other[index]!, dice);
+          given[index] = corrupt(accidents[dice.below(4)]!, given[index]!, other[index]!, dice);
         }
         if (given.length > 0 && dice.below(12) === 0) given.push(given[0]!.slice());
         if (given.length > 0 && dice.below(12) === 0)
@@ -82,7 +82,7 @@ describe(`in ${numRuns} runs (seed ${parameters.seed})`, { timeout: 240_000 + nu
     expect([...seen.keys()].sort()).toEqual(['SHARES_INCONSISTENT', 'SHARES_INVALID', 'secret']);
   });
 
-  it('the kernel adds up rows by weights as the textbook does, at every length, count and weight', () => {
+  it('combineRows matches the reference weighted sum at every length, count and weight', () => {
     fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 140 }),
@@ -110,8 +110,8 @@ describe(`in ${numRuns} runs (seed ${parameters.seed})`, { timeout: 240_000 + nu
   });
 });
 
-describe('the kernel', () => {
-  it('multiplies every byte by every weight as the textbook does', () => {
+describe('combineRows', () => {
+  it('multiplies every byte by every weight like the reference implementation', () => {
     const row = Uint8Array.from({ length: 256 }, (_, at) => at);
     const weights = Uint8Array.from({ length: 256 }, (_, at) => at);
     const outputs = Array.from(weights, () => new Uint8Array(256));
@@ -121,7 +121,7 @@ describe('the kernel', () => {
     );
   });
 
-  it('does so by tables too, on rows that are cut into pieces', () => {
+  it('multiplies correctly with lookup tables, on rows that are processed in chunks', () => {
     const row = Uint8Array.from({ length: 1_031 }, (_, at) => at);
     const outputs = Array.from({ length: 256 }, () => new Uint8Array(row.length));
     const weights = outputs.flatMap((_, weight) => [weight, 1]);
@@ -132,7 +132,7 @@ describe('the kernel', () => {
     expect(wrong).toBe(-1);
   });
 
-  it('cuts long rows into pieces without losing a byte, for one row and for 255', () => {
+  it('processes long rows in chunks without losing a byte, for 1 to 255 rows', () => {
     const dice = new Dice(3);
     for (const [count, length] of [
       [1, 4_095],

@@ -4,7 +4,7 @@ import { randomCoordinates } from '../../../src/shamir/random-coordinates.ts';
 import { Dice } from './accidents.ts';
 import { shareAt } from './textbook.ts';
 
-/** A source that gives these bytes first and then the coordinates. */
+/** A random source that yields these bytes first and then the coordinates. */
 function source(first: readonly number[], coordinates: Uint8Array): (bytes: Uint8Array) => void {
   return bytes => {
     bytes.set(first);
@@ -16,8 +16,8 @@ const dice = new Dice(4_711);
 const settings = (count: number): Uint8Array[] =>
   Array.from({ length: count }, () => dice.bytes(40).map(byte => byte & 127));
 
-describe('all 256 choices of a split with threshold 2', () => {
-  it('give each value of each share exactly once, for every one of the 256 secrets', () => {
+describe('all 256 random inputs of a split with threshold 2', () => {
+  it('produce each value of each share exactly once, for all 256 secrets', () => {
     for (let secret = 0; secret < 256; secret++) {
       const [coordinates] = settings(1);
       const counts = [0, 1, 2, 3].map(() => new Uint16Array(256));
@@ -34,11 +34,11 @@ describe('all 256 choices of a split with threshold 2', () => {
   });
 });
 
-describe('all 65,536 choices', () => {
+describe('all 65,536 random inputs of a split', () => {
   it.each(
     [0, 1, 0x53, 0xff].flatMap(secret => settings(2).map(coordinates => [secret, coordinates] as const)),
   )(
-    'with threshold 3 give each pair of values of each two shares exactly once (secret %i)',
+    'with threshold 3 produce each value pair of any two shares exactly once (secret %i, case %#)',
     { timeout: 240_000 },
     (secret, coordinates) => {
       const pairs = [0, 1, 2, 3, 4].flatMap(a =>
@@ -56,7 +56,7 @@ describe('all 65,536 choices', () => {
     },
   );
 
-  it('with threshold 2 and two bytes give each share exactly once: the bytes do not depend on each other', () => {
+  it('with threshold 2 produce each two-byte share exactly once, so the bytes are independent', () => {
     const [coordinates] = settings(1);
     const counts = [0, 1, 2].map(() => new Uint16Array(65_536));
     for (let choice = 0; choice < 65_536; choice++) {
@@ -69,7 +69,7 @@ describe('all 65,536 choices', () => {
 });
 
 describe('x coordinates', () => {
-  it('take each ordered pair exactly once over all pairs of bytes that are not thrown away', () => {
+  it('cover each ordered pair exactly once over all accepted pairs of random bytes', () => {
     const seen = new Uint8Array(65_536);
     for (let first = 0; first < 255; first++) {
       for (let second = 0; second < 254; second++) {
@@ -85,7 +85,7 @@ describe('x coordinates', () => {
     expect(seen.reduce((sum, count) => sum + count, 0)).toBe(255 * 254);
   });
 
-  it('throw away the bytes that would favour some of them', () => {
+  it('use rejection sampling to avoid bias', () => {
     const bytes = [255, 0, 254, 255, 9];
     expect([...randomCoordinates(2, () => bytes.shift()!)]).toEqual([1, 11]);
     expect(bytes).toEqual([]);
@@ -118,7 +118,7 @@ describe('x coordinates', () => {
 });
 
 describe('fewer shares than the threshold', () => {
-  it('leave every secret possible: each value of the missing share gives another one', () => {
+  it('leave every secret possible: each value of the missing share yields a different secret', () => {
     const shares = split(Uint8Array.of(42), { shares: 4, threshold: 4 });
     const secrets = new Set<number>();
     for (let value = 0; value < 256; value++) {
@@ -139,10 +139,12 @@ describe('fewer shares than the threshold', () => {
   });
 });
 
-describe('one holder of 2 of 5 who watches 6,000 splits of one secret again and again', () => {
+describe('a holder in a 2-of-5 scheme who observes 6,000 splits of one secret', () => {
   const secret = new Dice(99).bytes(16);
 
-  /** The byte values that the holder's share never had. A scheme that avoids 0 leaves the secret alone here. */
+  /**
+   * The byte values that the holder's share never had. If a scheme avoids 0, these are exactly the bytes of the secret.
+   */
   function neverSeen(makeShare: () => Uint8Array): number[][] {
     const seen = Array.from(secret, () => new Set<number>());
     for (let round = 0; round < 6_000; round++) {
@@ -154,7 +156,7 @@ describe('one holder of 2 of 5 who watches 6,000 splits of one secret again and 
     );
   }
 
-  it('learns all of it from a scheme whose top coefficient is never 0 (control)', () => {
+  it('learns the secret from a scheme whose top coefficient is never 0 (control)', () => {
     const biased = (): Uint8Array =>
       shareAt(
         Array.from(secret, byte => [byte, 1 + dice.below(255)]),
@@ -163,7 +165,7 @@ describe('one holder of 2 of 5 who watches 6,000 splits of one secret again and 
     expect(neverSeen(biased)).toEqual(Array.from(secret, byte => [byte]));
   });
 
-  it('learns nothing here: no byte of it stays out', () => {
+  it('learns nothing from split: no byte of the secret is excluded from the share', () => {
     const share = (): Uint8Array => split(secret, { shares: 5, threshold: 2 }, { random: dice.fill })[4]!;
     expect(neverSeen(share).filter((values, at) => values.includes(secret[at]!))).toEqual([]);
   });

@@ -34,19 +34,19 @@ const mistyped = shares.map((share, index) =>
 
 const kernel = made.filter(({ where }) => where === '/words' || where === '/bytes');
 
-describe('what the library made and does not hand over is overwritten', () => {
+describe('internal buffers are zeroed', () => {
   beforeEach(() => {
     made = [...kernel];
   });
 
-  it('sees the words of the kernel', () => {
+  it("(control) the observer tracks the kernel's buffers", () => {
     expect(kernel.map(({ where, array }) => [where, array.length])).toEqual([
       ['/words', 16_384],
       ['/bytes', 65_536],
     ]);
   });
 
-  it('after split, for short secrets and for long ones that are cut into pieces', () => {
+  it('after split, for short secrets and for long secrets that are processed in chunks', () => {
     for (const length of [1, 32, 33, 1_000, 70_001]) {
       const result = shamir.split(new Uint8Array(length).fill(0x77), { shares: 6, threshold: 4 });
       expect(made.map(({ where }) => where)).toContain('split/entropy');
@@ -68,7 +68,7 @@ describe('what the library made and does not hand over is overwritten', () => {
     expect(leftOver([])).toEqual([]);
   });
 
-  it('after split, when the source of randomness repeats itself until it is given up', () => {
+  it('after split, when the source of randomness returns a constant', () => {
     const random = (bytes: Uint8Array): void => void bytes.fill(0xff);
     expect(() => shamir.split(secret, { shares: 3, threshold: 2 }, { random })).toThrow('repeats itself');
     expect(leftOver([])).toEqual([]);
@@ -111,7 +111,7 @@ describe('what the library made and does not hand over is overwritten', () => {
     ['probable', () => wrong(4)],
     ['undecided', () => wrong(5)],
     ['unique', () => mistyped],
-  ] as const)('after recover and diagnose that say %s', (status, given) => {
+  ] as const)('after recover and diagnose with the status %s (%#)', (status, given) => {
     const list = given();
     const recovered = shamir.recover(list, { threshold: 4 });
     const diagnosed = shamir.diagnose(list, { threshold: 4 });
@@ -119,7 +119,7 @@ describe('what the library made and does not hand over is overwritten', () => {
     expect(leftOver([recovered.secret])).toEqual([]);
   });
 
-  it('after parseShare, also of a wrong text; what it returns is its only copy in bytes', () => {
+  it('after parseShare, for valid and invalid text', () => {
     const hex = shamir.formatShare(shares[0]!, 'hex');
     const result = shamir.parseShare(hex);
     expect(() => shamir.parseShare(`${hex}0`)).toThrow();
@@ -140,12 +140,12 @@ describe('the secret', () => {
     const holders = new Set<string>();
     const arrays: { array: Bytes; where: string }[] = [];
     let steps = 0;
-    const look = (): void => {
+    const scan = (): void => {
       for (const { array, where } of arrays) if (indexOfRun(array, small) >= 0) holders.add(where);
     };
     const watched = loadModule(instrument(moduleCode()), 'watched-module.js', {
       index: (_, where) => {
-        if (where.startsWith('store/') && ++steps % 4 === 0) look();
+        if (where.startsWith('store/') && ++steps % 4 === 0) scan();
       },
       made: (array, where) => {
         if (where !== '/words')
@@ -156,7 +156,7 @@ describe('the secret', () => {
     watched.reissue(given, { threshold: 3, x: 77 });
     expect([steps > 1_000, [...holders]]).toEqual([true, []]);
     watched.combine(given, { threshold: 3 });
-    look();
+    scan();
     expect([...holders]).toContain('combine/secret');
   });
 });

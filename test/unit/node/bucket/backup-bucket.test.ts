@@ -15,12 +15,12 @@ import { createCertificateAuthority } from '../../../servers/certificate-authori
 import { failure } from '../../../support/failure.ts';
 import { startHttpStandIn } from '../../../support/logins/http-stand-in.ts';
 import { bytesOf, responseOf, S3StandIn } from './s3-stand-in.ts';
-import { refusal, standInPageSize } from './stand-in-bucket.ts';
+import { errorResponse, standInPageSize } from './stand-in-bucket.ts';
 import { begin, byHand, facts, keysOf, large, put, runningVault, small, storeBehind } from './tools.ts';
 
 const lock = { mode: 'COMPLIANCE', forMs: 3_600_000 } as const;
 
-/** A bucket whose time the test moves. */
+/** A bucket with a clock that the test advances. */
 function newBucket(objectLock = false) {
   let nowMs = Date.now();
   const options = new S3StandIn({ clock: { ...systemClock, nowMs: () => nowMs } }).createBucket({
@@ -32,7 +32,7 @@ function newBucket(objectLock = false) {
   return { options, pass, keys: options.credentials as AwsCredentials };
 }
 
-describe('options', () => {
+describe('backupBucket options', () => {
   it.each([
     ['bucket', { bucket: 's3://backups' }],
     ['bucket', { bucket: undefined }],
@@ -52,7 +52,7 @@ describe('options', () => {
     ['lock.forMs', { lock: { ...lock, forMs: Date.UTC(2030) } }],
     ['encryption', { encryption: { type: 'aws:kms', kmsKeyId: 'a' } }],
     ['encryption.keyId', { encryption: { type: 'AES256', keyId: 'a' } }],
-  ])('a bad %s is refused (%#)', (where, bad) => {
+  ])('rejects an invalid %s (%#)', (where, bad) => {
     expect(() => backupBucket({ ...newBucket().options, ...(bad as object) })).toThrow(
       expect.objectContaining({ where, message: expect.not.stringContaining('hunter2') }),
     );
@@ -64,19 +64,19 @@ describe('options', () => {
     ['https://s3.eu-west-1.amazonaws.com/a.b', { bucket: 'a.b', region: 'eu-west-1' }],
     ['http://s3.invalid:9000/abc', { environment: { AWS_ENDPOINT_URL_S3: 'http://s3.invalid:9000/' } }],
     ['https://abc.s3.invalid', { endpoint: 'https://s3.invalid', region: 'auto', pathStyle: false }],
-  ])('the address %s is worked out', (expected, options) => {
+  ])('resolves the bucket address to %s', (expected, options) => {
     const { origin, root } = bucketAddress({ bucket: 'abc', environment: {}, ...options });
     expect(origin + root).toBe(expected);
   });
 });
 
-describe('the probe', () => {
+describe('the bucket capability probe', () => {
   it.each([
     ['conditions', 'ignores If-None-Match'],
     ['conditions of uploads', 'ignores If-None-Match'],
     ['locks', 'ignores Object Lock'],
     ['encryption', 'ignores "encryption"'],
-  ] as const)('finds a server that ignores %s, each time', async (ignores, words) => {
+  ] as const)('detects a server that ignores %s, on every write', async (ignores, words) => {
     const options = new S3StandIn({ ignores }).createBucket({ objectLock: true });
     const store = backupBucket({ ...options, lock, encryption: { type: 'AES256' } });
     for (const name of ['a', 'b'])
@@ -87,7 +87,7 @@ describe('the probe', () => {
     expect([await store.list(), await keysOf(options, 'uploads')]).toEqual([[], []]);
   });
 
-  it('keeps one object, also after its lock has ended', async () => {
+  it('reuses one probe object, even after its lock has expired', async () => {
     const { options, pass } = newBucket(true);
     for (const name of ['a', 'b', 'c']) {
       await put(backupBucket({ ...options, lock }), name);
@@ -96,11 +96,11 @@ describe('the probe', () => {
     expect(await keysOf(options, 'versions')).toEqual(['_probe', 'a', 'b', 'c']);
   });
 
-  it('is repeated after a failure, and not for reads or after a success', async () => {
+  it('runs again after a failure, but not for reads or after a success', async () => {
     let mayProbe = false;
     const store = storeBehind(newBucket().options, async (request, send) =>
       request.path.includes('_probe') && !mayProbe
-        ? responseOf(refusal(403, 'AccessDenied'))
+        ? responseOf(errorResponse(403, 'AccessDenied'))
         : await send(request),
     );
     expect(await store.list()).toEqual([]);
@@ -112,11 +112,11 @@ describe('the probe', () => {
   });
 });
 
-describe('keys', () => {
-  it('come from where the AWS login finds them, and again after a minute', async () => {
+describe('bucket credentials', () => {
+  it('come from the AWS credential chain and are refreshed after a minute', async () => {
     const { options, pass, keys } = newBucket();
-    const answer = { AccessKeyId: keys.accessKeyId, SecretAccessKey: keys.secretAccessKey, Token: 'session' };
-    await using agent = await startHttpStandIn(() => [200, answer]);
+    const issued = { AccessKeyId: keys.accessKeyId, SecretAccessKey: keys.secretAccessKey, Token: 'session' };
+    await using agent = await startHttpStandIn(() => [200, issued]);
     const { address } = agent;
     const store = backupBucket({
       ...options,
@@ -132,14 +132,14 @@ describe('keys', () => {
     expect([await store.list(), agent.requests.length]).toEqual([['a'], 2]);
   });
 
-  it('are replaced when they have expired, and are in no error', async () => {
+  it('are refreshed on ExpiredToken and never appear in an error', async () => {
     const { options, keys } = newBucket();
     const tokens = ['old-token', 'new-token'];
     const credentials = () => ({ ...keys, sessionToken: tokens.shift() ?? 'old-token' });
     const newStore = () =>
       storeBehind({ ...options, credentials }, async (request, send) =>
         request.headers['x-amz-security-token'] === 'old-token'
-          ? responseOf(refusal(400, 'ExpiredToken', element('Message', 'old-token')))
+          ? responseOf(errorResponse(400, 'ExpiredToken', element('Message', 'old-token')))
           : await send(request),
       );
     expect(await newStore().list()).toEqual([]);
@@ -156,10 +156,10 @@ it.each([
     { body: '<ListBucketResult><IsTruncated>true</IsTruncated></ListBucketResult>' },
   ],
   ['in the region eu-west-1', { status: 301, headers: { 'x-amz-bucket-region': 'eu-west-1' } }],
-  ['have s3:ListBucket', refusal(403, 'AccessDenied')],
+  ['have s3:ListBucket', errorResponse(403, 'AccessDenied')],
   ['try again later', { status: 502 }],
-])('a list that fails is not empty, and says "%s"', async (words, answer) => {
-  await expect(storeBehind(newBucket().options, async () => responseOf(answer)).list()).rejects.toThrow(
+])('a failed list() throws "%s" instead of returning an empty list', async (words, response) => {
+  await expect(storeBehind(newBucket().options, async () => responseOf(response)).list()).rejects.toThrow(
     words,
   );
 });
@@ -194,10 +194,10 @@ it.each([
   ['these keys have s3:GetObject', 403, 'AccessDenied', 'because no identity-based policy allows it'],
   ['denied the request with AllAccessDisabled', 403, 'AllAccessDisabled', ''],
   ['rejected these keys', 401, 'Unauthorized', ''],
-])('a denial says "%s" for %i %s, without quoting the server', async (words, status, code, message) => {
+])('the error says "%s" for %i %s, without quoting the server', async (words, status, code, message) => {
   const store = storeBehind(newBucket().options, async (request, send) =>
     request.path.endsWith('/a')
-      ? responseOf(refusal(status, code, element('Message', `${message} hunter2`)))
+      ? responseOf(errorResponse(status, code, element('Message', `${message} hunter2`)))
       : await send(request),
   );
   const error = await failure(bytesOf(store.read('a')));
@@ -205,10 +205,10 @@ it.each([
   expect(inspect(error)).not.toContain('hunter2');
 });
 
-it('uploads of another machine are removed 15 minutes after their last part', async () => {
+it('multipart uploads from another machine are aborted 15 minutes after their last part', async () => {
   const { options, pass } = newBucket();
   const names = Array.from({ length: standInPageSize + 1 }, (_, n) => `vault-2020010${n + 1}T000000Z.snap`);
-  const [alive = ''] = names;
+  const [active = ''] = names;
   const markers = names.map(name => `.${name}.aaaaaaaa-1-1-bbbbbbbb.partial`);
   let uploadId: string | undefined;
   for (const name of [...names, ...markers]) {
@@ -216,16 +216,16 @@ it('uploads of another machine are removed 15 minutes after their last part', as
     uploadId ??= textOf(await response.text(), 'UploadId');
   }
   pass(14);
-  await byHand(options, { method: 'PUT', name: alive, query: { uploadId, partNumber: '1' }, body: 'x' });
+  await byHand(options, { method: 'PUT', name: active, query: { uploadId, partNumber: '1' }, body: 'x' });
   await put(backupBucket(options), 'a');
   expect(await keysOf(options, 'uploads')).toEqual([...markers, ...names]);
   pass(2);
   await put(backupBucket(options), 'b');
-  expect(await keysOf(options, 'uploads')).toEqual([markers[0], alive]);
+  expect(await keysOf(options, 'uploads')).toEqual([markers[0], active]);
 });
 
-describe('an abort', () => {
-  it('of the store still removes its upload', async () => {
+describe('aborting a bucket operation', () => {
+  it("the store's signal still cleans up the multipart upload", async () => {
     const { options } = newBucket();
     const stop = new AbortController();
     const store = storeBehind({ ...options, signal: stop.signal }, async (request, send) => {
@@ -239,7 +239,7 @@ describe('an abort', () => {
   it.each([
     ['ABORTED', []],
     ['SNAPSHOT_NOT_TAKEN', ['a']],
-  ] as const)('of a commit with %s leaves %j', async (code, left) => {
+  ] as const)('discard() with %s after a commit leaves %j', async (code, left) => {
     const store = backupBucket(newBucket().options);
     const writing = await begin(store, 'a', small);
     await writing.commit(facts);
@@ -247,7 +247,7 @@ describe('an abort', () => {
     expect(await store.list()).toEqual(left);
   });
 
-  it('ends the wait for a bucket that does not answer', async () => {
+  it('stops waiting for an unresponsive bucket', async () => {
     const { vault } = runningVault();
     let stop = new AbortController();
     const store = storeBehind(newBucket().options, () => new Promise(() => stop.abort()));
@@ -264,7 +264,7 @@ describe('an abort', () => {
 it('a private CA is trusted only with "tls", and the proxy for Vault is not used', async () => {
   const authority = createCertificateAuthority();
   const { certificatePem: cert, keyPem: key } = authority.issue();
-  const server = createServer({ cert, key }, (_, answer) => answer.end(element('ListBucketResult', '')));
+  const server = createServer({ cert, key }, (_, response) => response.end(element('ListBucketResult', '')));
   await once(server.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => server.close().closeAllConnections());
   await using proxy = await startHttpStandIn(() => [403, '']);
@@ -278,7 +278,7 @@ it('a private CA is trusted only with "tls", and the proxy for Vault is not used
   expect(await backupBucket({ ...options, tls: { ca: authority.caPem } }).list()).toEqual([]);
 });
 
-it('any text survives XML', () => {
+it('any string round-trips through XML escaping', () => {
   fc.assert(fc.property(fc.string(), text => textOf(`<KeyCount/>${element('Key', text)}`, 'Key') === text));
   expect(textOf('<Key a="b">&amp;lt;&#39;&#x22;&#99999999;</Key>', 'Key')).toBe(`&lt;'"&#99999999;`);
 });

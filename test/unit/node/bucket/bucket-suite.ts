@@ -10,7 +10,7 @@ import type { S3Server } from '../../../servers/start-s3.ts';
 import { waitUntil } from '../../../servers/wait-until.ts';
 import { failure } from '../../../support/failure.ts';
 import { bytesOf, responseOf } from './s3-stand-in.ts';
-import { refusal } from './stand-in-bucket.ts';
+import { errorResponse } from './stand-in-bucket.ts';
 import { describeStore } from './store-suite.ts';
 import {
   byHand,
@@ -26,7 +26,7 @@ import {
   storeBehind,
 } from './tools.ts';
 
-/** How servers differ. */
+/** The ways in which S3 servers differ. */
 export interface S3Facts {
   readonly pageSize: number;
   readonly checksRegion: boolean;
@@ -36,39 +36,39 @@ export interface S3Facts {
 
 type NewBucket = (objectLock?: boolean) => Promise<BackupBucketOptions>;
 
-/** The suite of all stores, and what only a bucket must do. */
+/** Runs the `BackupStore` suite and the bucket-specific tests. */
 export function describeBucket(title: string, server: () => S3Server, facts: S3Facts): void {
   const newBucket: NewBucket = async (objectLock = false) => ({
     ...(await server().createBucket({ objectLock })),
     partBytes,
   });
   describeStore(title, async () => ({ ...(await newBucket()), folder: "vault/R&D's (ü) +1" }));
-  describe(`${title}, on a bad line,`, () => onBadLine(newBucket));
+  describe(`${title}, on an unreliable network,`, () => onUnreliableNetwork(newBucket));
   describe(`${title}, with Object Lock,`, () => withLock(newBucket));
   describe(title, () => withSettings(newBucket, facts));
 }
 
-function onBadLine(newBucket: NewBucket): void {
+function onUnreliableNetwork(newBucket: NewBucket): void {
   const isPart = ({ path }: TransportRequest, number: number): boolean =>
     path.includes(`/a?partNumber=${number}&`);
   const publishes = ({ path, headers }: TransportRequest): boolean =>
     /\/a\b/.test(path) && 'if-none-match' in headers;
 
-  it('sends only that part again which was damaged, cut off or turned away', async () => {
-    const tries = { first: 0, second: 0 };
+  it('retries only the part that was corrupted, reset or throttled', async () => {
+    const attempts = { first: 0, second: 0 };
     const store = storeBehind(await newBucket(), async (request, send) => {
-      if (isPart(request, 1)) tries.first++;
-      const attempt = isPart(request, 2) && ++tries.second;
+      if (isPart(request, 1)) attempts.first++;
+      const attempt = isPart(request, 2) && ++attempts.second;
       if (attempt === 1) return await send({ ...request, body: (await bytesOf(request.body)).reverse() });
       if (attempt === 2) throw connectionReset();
-      return attempt === 3 ? responseOf(refusal(503, 'SlowDown')) : await send(request);
+      return attempt === 3 ? responseOf(errorResponse(503, 'SlowDown')) : await send(request);
     });
     await put(store, 'a', large);
-    expect(tries).toEqual({ first: 1, second: 4 });
+    expect(attempts).toEqual({ first: 1, second: 4 });
     expect(await holds(store, 'a', large)).toBe(true);
   });
 
-  it('keeps nothing when a part is damaged every time', async () => {
+  it('stores nothing when a part is corrupted on every attempt', async () => {
     const options = await newBucket();
     const store = storeBehind(options, async (request, send) =>
       send(isPart(request, 1) ? { ...request, body: (await bytesOf(request.body)).fill(0, 0, 16) } : request),
@@ -77,20 +77,24 @@ function onBadLine(newBucket: NewBucket): void {
     expect([await store.list(), await keysOf(options, 'uploads')]).toEqual([[], []]);
   });
 
-  it.each(sizes)('knows its own %s object when the last answer was lost', async (_, bytes) => {
+  it.each(sizes)('recognizes its own %s object when the final response was lost', async (_, bytes) => {
     const options = await newBucket();
-    let tries = 0;
+    let attempts = 0;
     const store = storeBehind(options, async (request, send) => {
       const response = await send(request);
-      if (!publishes(request) || ++tries > 1) return response;
+      if (!publishes(request) || ++attempts > 1) return response;
       await response.text();
       throw connectionReset();
     });
     expect(await put(store, 'a', bytes)).toBe(`s3://${options.bucket}/a`);
-    expect([tries, await holds(store, 'a', bytes), await keysOf(options, 'uploads')]).toEqual([2, true, []]);
+    expect([attempts, await holds(store, 'a', bytes), await keysOf(options, 'uploads')]).toEqual([
+      2,
+      true,
+      [],
+    ]);
   });
 
-  it('removes its object when every answer was lost', async () => {
+  it('deletes its object when every final response was lost', async () => {
     const store = storeBehind(await newBucket(), async (request, send) => {
       const response = await send(request);
       if (!publishes(request)) return response;
@@ -101,16 +105,18 @@ function onBadLine(newBucket: NewBucket): void {
     expect(await store.list()).toEqual([]);
   });
 
-  it('does not take a 200 with an error in it for a stored object', async () => {
-    let tries = 0;
+  it('retries a 200 response that has an error body', async () => {
+    let attempts = 0;
     const store = storeBehind(await newBucket(), async (request, send) =>
-      publishes(request) && ++tries === 1 ? responseOf(refusal(200, 'InternalError')) : await send(request),
+      publishes(request) && ++attempts === 1
+        ? responseOf(errorResponse(200, 'InternalError'))
+        : await send(request),
     );
     await put(store, 'a', large);
-    expect([tries, await store.list()]).toEqual([2, ['a']]);
+    expect([attempts, await store.list()]).toEqual([2, ['a']]);
   });
 
-  it('continues a broken download, but not with another object', async () => {
+  it('resumes an interrupted download, unless the object was replaced', async () => {
     const options = await newBucket();
     await put(backupBucket(options), 'a');
     const store = storeBehind(options, async (request, send) => {
@@ -137,7 +143,7 @@ function withLock(newBucket: NewBucket): void {
   it.each([
     ['COMPLIANCE', large],
     ['GOVERNANCE', small],
-  ] as const)('stores an object that the server keeps in the mode %s', async (mode, bytes) => {
+  ] as const)('stores an object that cannot be deleted in %s mode', async (mode, bytes) => {
     const options = await newBucket(true);
     const store = backupBucket({ ...options, lock: { ...lock, mode } });
     const beforeMs = Date.now();
@@ -155,7 +161,7 @@ function withLock(newBucket: NewBucket): void {
     expect(await holds(store, 'a', bytes)).toBe(true);
   });
 
-  it('finds a backup that was deleted, and then written over, also without "lock"', async () => {
+  it('finds a backup that was deleted and then overwritten, even without "lock"', async () => {
     const options = await newBucket(true);
     const manifest = await takeBackup(runningVault().vault, backupBucket({ ...options, lock }));
     const names = await keysOf(options, 'objects');
@@ -169,7 +175,7 @@ function withLock(newBucket: NewBucket): void {
     expect(await findGoodBackup(store)).toEqual({ manifest, passedOver: [] });
   });
 
-  it('reads a name that another tool wrote as its current version', async () => {
+  it('reads the current version of an object that another tool wrote', async () => {
     const options = await newBucket(true);
     const store = backupBucket(options);
     const name = 'vault-20260101T000000Z.snap';
@@ -181,12 +187,12 @@ function withLock(newBucket: NewBucket): void {
     await expect(put(store, name)).rejects.toThrow('already exists');
   });
 
-  it('prunes every version of a backup whose lock has ended, and nothing of one that is locked or held', async () => {
+  it('prunes all versions of a backup whose lock expired, and none under a lock or legal hold', async () => {
     const options = await newBucket(true);
     const { vault } = runningVault();
     const store = backupBucket({ ...options, lock });
-    const ended = await takeBackup(vault, backupBucket({ ...options, lock: { ...lock, forMs: 1000 } }));
-    await byHand(options, { method: 'DELETE', name: ended.snapshot });
+    const expired = await takeBackup(vault, backupBucket({ ...options, lock: { ...lock, forMs: 1000 } }));
+    await byHand(options, { method: 'DELETE', name: expired.snapshot });
     const held = await takeBackup(vault, backupBucket(options));
     const headers = { 'x-amz-object-lock-legal-hold': 'ON' };
     await byHand(options, {
@@ -196,9 +202,11 @@ function withLock(newBucket: NewBucket): void {
       body: await bytesOf(store.read(held.snapshot)),
     });
     const kept = [held, await takeBackup(vault, store), await takeBackup(vault, store)];
-    const names = [`${ended.snapshot}.json`, ended.snapshot];
+    const names = [`${expired.snapshot}.json`, expired.snapshot];
     for (const name of names)
-      await waitUntil('the lock has ended', async () => !(await store.isRetained?.(name)), { everyMs: 250 });
+      await waitUntil('the lock has expired', async () => !(await store.isRetained?.(name)), {
+        everyMs: 250,
+      });
     expect(await pruneBackups(store, { last: 1 }, { nowMs: Date.now() })).toEqual(names);
     expect(await listBackups(store)).toEqual({ backups: kept.reverse(), unverified: [], broken: [] });
     const others = (await keysOf(options, 'versions')).filter(
@@ -207,7 +215,7 @@ function withLock(newBucket: NewBucket): void {
     expect(others).toEqual(['_probe']);
   });
 
-  it('refuses "lock" in a bucket that has none, before it writes', async () => {
+  it('rejects "lock" before writing if the bucket has no Object Lock', async () => {
     const options = await newBucket();
     await expect(put(backupBucket({ ...options, lock }), 'a')).rejects.toThrow(
       'the bucket has no Object Lock',
@@ -217,7 +225,7 @@ function withLock(newBucket: NewBucket): void {
 }
 
 function withSettings(newBucket: NewBucket, { pageSize, checksRegion, hasKms }: S3Facts): void {
-  it('lists more than a page, of objects and of versions', async () => {
+  it('paginates object and version listings', async () => {
     const options = {
       ...(await newBucket(true)),
       folder: 'vault',
@@ -233,14 +241,14 @@ function withSettings(newBucket: NewBucket, { pageSize, checksRegion, hasKms }: 
       const store = storeBehind(options, async (request, send) => {
         if (request.path.includes(list)) pages++;
         const hidesLock = list === 'list-type=' && request.path.includes('object-lock');
-        return hidesLock ? responseOf(refusal(403, 'AccessDenied')) : await send(request);
+        return hidesLock ? responseOf(errorResponse(403, 'AccessDenied')) : await send(request);
       });
       expect(await store.list()).toEqual(names);
       expect(pages).toBe(2);
     }
   });
 
-  it('neither lists nor sweeps what belongs to others', async () => {
+  it('neither lists nor sweeps objects and uploads that it does not own', async () => {
     const options = await newBucket();
     const others = [
       'a/below/vault-20200101T000000Z.snap',
@@ -256,18 +264,21 @@ function withSettings(newBucket: NewBucket, { pageSize, checksRegion, hasKms }: 
   });
 
   const encryptions = [{ type: 'AES256' }, { type: 'aws:kms', keyId: 'backups' }] as const;
-  it.each(hasKms ? encryptions : [encryptions[0]])('has objects encrypted with $type', async encryption => {
-    const options = await newBucket();
-    const store = backupBucket({ ...options, encryption });
-    for (const [name, bytes] of sizes) {
-      await put(store, name, bytes);
-      const { header } = await byHand(options, { method: 'HEAD', name });
-      expect(header('x-amz-server-side-encryption')).toBe(encryption.type);
-      if ('keyId' in encryption)
-        expect(header('x-amz-server-side-encryption-aws-kms-key-id')).toContain('backups');
-      expect(await holds(store, name, bytes)).toBe(true);
-    }
-  });
+  it.each(hasKms ? encryptions : [encryptions[0]])(
+    'requests server-side encryption with $type',
+    async encryption => {
+      const options = await newBucket();
+      const store = backupBucket({ ...options, encryption });
+      for (const [name, bytes] of sizes) {
+        await put(store, name, bytes);
+        const { header } = await byHand(options, { method: 'HEAD', name });
+        expect(header('x-amz-server-side-encryption')).toBe(encryption.type);
+        if ('keyId' in encryption)
+          expect(header('x-amz-server-side-encryption-aws-kms-key-id')).toContain('backups');
+        expect(await holds(store, name, bytes)).toBe(true);
+      }
+    },
+  );
 
   const clockAt = (offsetMs: number) => ({ ...systemClock, nowMs: () => Date.now() + offsetMs });
   const mistakes: [string, string, Partial<BackupBucketOptions>][] = [
@@ -287,7 +298,7 @@ function withSettings(newBucket: NewBucket, { pageSize, checksRegion, hasKms }: 
   ];
   if (checksRegion)
     mistakes.push(['in the region us-east-1, not in eu-west-1', 'INVALID_REQUEST', { region: 'eu-west-1' }]);
-  it.each(mistakes)('says "%s"', async (words, code, mistake) => {
+  it.each(mistakes)('reports a misconfiguration as "%s"', async (words, code, mistake) => {
     const store = backupBucket({ ...(await newBucket()), ...mistake });
     for (const use of [() => put(store, 'a'), () => findGoodBackup(store), () => bytesOf(store.read('a'))]) {
       const error = await failure(use());

@@ -201,13 +201,13 @@ async function addUnfinished(
   }
 }
 
-/** What a run on another machine leaves: a hidden file, or an upload and its marker. */
+/** The leftovers of a run on another machine: a hidden file, or an upload and its marker. */
 function killedNames(place: Place, name: string): string[] {
   const partial = `.${name}.aaaaaaaa-1-1-bbbbbbbb.partial`;
   return typeof place === 'string' ? [partial] : [partial, name];
 }
 
-/** Lists past the store, which hides some names. */
+/** Lists the folder or bucket directly, because the store hides some names. */
 async function namesIn(place: Place): Promise<string[]> {
   if (typeof place === 'string') return readdirSync(place).sort();
   const client = new BucketClient(place);

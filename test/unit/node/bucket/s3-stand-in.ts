@@ -8,14 +8,14 @@ import type { BackupBucketOptions } from '../../../../src/node/bucket/bucket-opt
 import { element } from '../../../../src/node/bucket/xml.ts';
 import { signAwsRequest } from '../../../../src/node/logins/sign-aws-request.ts';
 import type { S3Server } from '../../../servers/start-s3.ts';
-import { type Ignored, refusal, type S3Response, StandInBucket } from './stand-in-bucket.ts';
+import { errorResponse, type Ignored, type S3Response, StandInBucket } from './stand-in-bucket.ts';
 
 const credentials = { accessKeyId: 'testaccess', secretAccessKey: 'testsecret123' };
 const region = 'us-east-1';
 
 /**
- * As much of S3 as `backupBucket` uses, without sockets and timers: `backupBucket(new S3StandIn().createBucket())`. It
- * passes the same suite as the real servers.
+ * The subset of S3 that `backupBucket` uses, without sockets and timers: `backupBucket(new
+ * S3StandIn().createBucket())`. It passes the same suite as the real servers.
  */
 export class S3StandIn {
   readonly #buckets = new Map<string, StandInBucket>();
@@ -27,7 +27,7 @@ export class S3StandIn {
     this.#ignores = ignores;
   }
 
-  /** Makes an empty bucket, and returns the options for `backupBucket`. */
+  /** Creates an empty bucket, and returns the options for `backupBucket`. */
   createBucket({ objectLock = false }: { readonly objectLock?: boolean } = {}): BackupBucketOptions {
     const bucket = `bucket-${this.#buckets.size + 1}`;
     this.#buckets.set(bucket, new StandInBucket(objectLock, () => this.#clock.nowMs(), this.#ignores));
@@ -38,7 +38,7 @@ export class S3StandIn {
       credentials,
       environment: {},
       clock: this.#clock,
-      transport: async request => responseOf(await this.#answer(request)),
+      transport: async request => responseOf(await this.#handle(request)),
     };
   }
 
@@ -46,7 +46,7 @@ export class S3StandIn {
   async listen(): Promise<S3Server> {
     const server = createServer((incoming, outgoing) => {
       const { method = '', url: path = '' } = incoming;
-      this.#answer({
+      this.#handle({
         method,
         path,
         origin: '',
@@ -70,39 +70,39 @@ export class S3StandIn {
     };
   }
 
-  async #answer(request: TransportRequest): Promise<S3Response> {
+  async #handle(request: TransportRequest): Promise<S3Response> {
     const { method, headers } = request;
     const body = await bytesOf(request.body);
     const [path = '', search] = request.path.split('?');
     const [, bucket = '', ...key] = path.split('/').map(decodeURIComponent);
     const query = Object.fromEntries(new URLSearchParams(search));
-    const answer =
-      this.#refuse(request, body) ??
+    const response =
+      this.#validate(request, body) ??
       this.#buckets.get(bucket)?.answer({ method, key: key.join('/'), query, headers, body }) ??
-      refusal(404, 'NoSuchBucket');
+      errorResponse(404, 'NoSuchBucket');
     const date = new Date(this.#clock.nowMs()).toUTCString();
-    return { ...answer, headers: { ...answer.headers, date }, ...(method === 'HEAD' && { body: '' }) };
+    return { ...response, headers: { ...response.headers, date }, ...(method === 'HEAD' && { body: '' }) };
   }
 
-  /** Uses the signer of the package. Only the real servers show that this one is right. */
-  #refuse({ method, path: target, headers }: TransportRequest, body: Buffer): S3Response | undefined {
+  /** Checks the signature with the package's own signer, so only real servers can show that the signer is correct. */
+  #validate({ method, path: target, headers }: TransportRequest, body: Buffer): S3Response | undefined {
     const { authorization = '', 'x-amz-date': date = '', 'content-md5': md5 } = headers;
     const [, id, signedRegion, names = ''] =
       /=(.*?)\/\d+\/(.*?)\/.*SignedHeaders=(.*?),/.exec(authorization) ?? [];
-    if (id !== credentials.accessKeyId) return refusal(403, 'InvalidAccessKeyId');
+    if (id !== credentials.accessKeyId) return errorResponse(403, 'InvalidAccessKeyId');
     if (signedRegion !== region)
-      return refusal(400, 'AuthorizationHeaderMalformed', element('Region', region));
+      return errorResponse(400, 'AuthorizationHeaderMalformed', element('Region', region));
     const nowMs = Date.parse(date.replace(/(....)(..)(..T..)(..)/, '$1-$2-$3:$4:'));
-    if (Math.abs(nowMs - this.#clock.nowMs()) > 900_000) return refusal(403, 'RequestTimeTooSkewed');
+    if (Math.abs(nowMs - this.#clock.nowMs()) > 900_000) return errorResponse(403, 'RequestTimeTooSkewed');
     const [path = '', query = ''] = target.split('?');
     const signed = Object.fromEntries(names.split(';').map(name => [name, headers[name] ?? '']));
     const expected = signAwsRequest(
       { region, service: 's3', method, path, query, headers: signed, nowMs },
       credentials,
     );
-    if (expected['authorization'] !== authorization) return refusal(403, 'SignatureDoesNotMatch');
+    if (expected['authorization'] !== authorization) return errorResponse(403, 'SignatureDoesNotMatch');
     return md5 && md5 !== createHash('md5').update(body).digest('base64')
-      ? refusal(400, 'BadDigest')
+      ? errorResponse(400, 'BadDigest')
       : undefined;
   }
 }

@@ -16,7 +16,7 @@ export interface S3Response {
   readonly body?: string | Buffer;
 }
 
-/** What a careless server accepts and does not do. */
+/** A feature that a nonconforming server accepts but ignores. */
 export type Ignored = 'conditions' | 'conditions of uploads' | 'locks' | 'encryption';
 
 interface Entry {
@@ -35,7 +35,7 @@ type Upload = Entry & {
 /** Small, so that ordinary tests meet a second page. */
 export const standInPageSize = 5;
 
-export function refusal(status: number, code: string, more = ''): S3Response {
+export function errorResponse(status: number, code: string, more = ''): S3Response {
   return { status, body: `<Error>${element('Code', code)}${more}</Error>` };
 }
 
@@ -58,7 +58,7 @@ export class StandInBucket {
   answer(request: S3Request): S3Response {
     const { method, key, query, headers, body } = request;
     if (key === '') return this.#list(query);
-    if (headers['x-amz-object-lock-mode'] && !this.#objectLock) return refusal(400, 'InvalidRequest');
+    if (headers['x-amz-object-lock-mode'] && !this.#objectLock) return errorResponse(400, 'InvalidRequest');
     if ('uploadId' in query) return this.#inUpload(request);
     if ('uploads' in query) {
       const upload = { ...this.#entry(request), at: this.#now(), parts: new Map() };
@@ -67,7 +67,7 @@ export class StandInBucket {
     }
     if (method === 'DELETE') return this.#delete(request);
     if (method !== 'PUT') return this.#get(request);
-    if (this.#isTaken(request)) return refusal(412, 'PreconditionFailed');
+    if (this.#isTaken(request)) return errorResponse(412, 'PreconditionFailed');
     this.#store({ ...this.#entry(request), body });
     return {};
   }
@@ -76,7 +76,7 @@ export class StandInBucket {
     if ('object-lock' in query)
       return this.#objectLock
         ? { body: element('ObjectLockEnabled', 'Enabled') }
-        : refusal(404, 'ObjectLockConfigurationNotFoundError');
+        : errorResponse(404, 'ObjectLockConfigurationNotFoundError');
     if ('uploads' in query)
       return page(
         [...this.#uploads.values()],
@@ -104,7 +104,7 @@ export class StandInBucket {
 
   #get({ key, query, headers }: S3Request): S3Response {
     const found = this.#find(key, query['versionId']);
-    if (found?.body === undefined) return refusal(404, 'NoSuchKey');
+    if (found?.body === undefined) return errorResponse(404, 'NoSuchKey');
     const own = { ...found.headers, etag: `"${found.id}"`, 'x-amz-version-id': found.id };
     if (headers['range'] === undefined) return { headers: own, body: found.body };
     const from = Number(/\d+/.exec(headers['range']));
@@ -120,7 +120,7 @@ export class StandInBucket {
       found?.headers['x-amz-object-lock-legal-hold'] === 'ON';
     if (this.#objectLock && versionId === undefined) this.#store(this.#entry(request));
     else if (isLocked && this.#ignores !== 'locks')
-      return refusal(400, 'InvalidRequest', element('Message', 'Object is WORM protected'));
+      return errorResponse(400, 'InvalidRequest', element('Message', 'Object is WORM protected'));
     else this.#versions = this.#versions.filter(version => version !== found);
     return { status: 204 };
   }
@@ -128,7 +128,7 @@ export class StandInBucket {
   #inUpload(request: S3Request): S3Response {
     const { method, query, body } = request;
     const upload = this.#uploads.get(query['uploadId'] ?? '');
-    if (upload?.key !== request.key) return refusal(404, 'NoSuchUpload');
+    if (upload?.key !== request.key) return errorResponse(404, 'NoSuchUpload');
     if (method === 'POST') return this.#complete(upload, request);
     if (method === 'GET') {
       const parts = [...upload.parts.values()].map(({ at }) => `<Part>${element('LastModified', at)}</Part>`);
@@ -145,14 +145,15 @@ export class StandInBucket {
 
   #complete(upload: Upload, request: S3Request): S3Response {
     if (this.#ignores !== 'conditions of uploads' && this.#isTaken(request))
-      return refusal(412, 'PreconditionFailed');
+      return errorResponse(412, 'PreconditionFailed');
     const bodies: Buffer[] = [];
     for (const xml of elementsOf(request.body.toString(), 'Part')) {
       const part = upload.parts.get(textOf(xml, 'PartNumber') ?? '');
-      if (part === undefined || part.etag !== textOf(xml, 'ETag')) return refusal(400, 'InvalidPart');
+      if (part === undefined || part.etag !== textOf(xml, 'ETag')) return errorResponse(400, 'InvalidPart');
       bodies.push(part.body);
     }
-    if (bodies.slice(0, -1).some(({ length }) => length < 5 << 20)) return refusal(400, 'EntityTooSmall');
+    if (bodies.slice(0, -1).some(({ length }) => length < 5 << 20))
+      return errorResponse(400, 'EntityTooSmall');
     const { key, id, headers } = upload;
     this.#store({ key, id, headers, body: Buffer.concat(bodies) });
     this.#uploads.delete(id);
@@ -189,7 +190,7 @@ export class StandInBucket {
   }
 }
 
-/** One page, by key and then the newest first. A marker is a place in that order, so it outlives its entry. */
+/** One page, sorted by key and then newest first. A marker is a position in that order, so it outlives its entry. */
 function page<One extends Entry>(
   entries: readonly One[],
   after: string | undefined,

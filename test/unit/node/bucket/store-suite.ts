@@ -25,7 +25,7 @@ import { checkPruning } from './pruning-property.ts';
 import { bytesOf } from './s3-stand-in.ts';
 import { begin, finish, holds, keysOf, large, partBytes, put, runningVault, sizes, small } from './tools.ts';
 
-/** What every `BackupStore` must do. `emptyPlace` returns a new folder, or the options for a new bucket. */
+/** The contract of `BackupStore`. `emptyPlace` returns a new folder, or the options for a new bucket. */
 export function describeStore(title: string, emptyPlace: () => Promise<string | BackupBucketOptions>): void {
   let place: string | BackupBucketOptions;
   let store: BackupStore;
@@ -45,16 +45,19 @@ export function describeStore(title: string, emptyPlace: () => Promise<string | 
       store = newStore();
     });
 
-    it.each([0, 1, partBytes, 5 * partBytes + 1])('shows %i bytes only after the commit', async length => {
-      const bytes = randomBytes(length);
-      const writing = await begin(store, 'a.snap', bytes);
-      expect(await store.list()).toEqual([]);
-      await expect(bytesOf(store.read('a.snap'))).rejects.toThrow(/ENOENT|NoSuchKey/);
-      expect(await finish(writing)).toMatch(/a\.snap$/);
-      expect(await store.list()).toEqual(['a.snap']);
-      expect(await holds(store, 'a.snap', bytes)).toBe(true);
-      expect(await unfinished()).toEqual([]);
-    });
+    it.each([0, 1, partBytes, 5 * partBytes + 1])(
+      'exposes a write of %i bytes only after the commit',
+      async length => {
+        const bytes = randomBytes(length);
+        const writing = await begin(store, 'a.snap', bytes);
+        expect(await store.list()).toEqual([]);
+        await expect(bytesOf(store.read('a.snap'))).rejects.toThrow(/ENOENT|NoSuchKey/);
+        expect(await finish(writing)).toMatch(/a\.snap$/);
+        expect(await store.list()).toEqual(['a.snap']);
+        expect(await holds(store, 'a.snap', bytes)).toBe(true);
+        expect(await unfinished()).toEqual([]);
+      },
+    );
 
     it.each(sizes)('keeps nothing of a %s write that is discarded', async (_, bytes) => {
       await (await begin(store, 'a', bytes)).discard(new Error('damaged'));
@@ -70,21 +73,21 @@ export function describeStore(title: string, emptyPlace: () => Promise<string | 
       expect(await unfinished()).toEqual([]);
     });
 
-    it('lets one of four writers of a name win', async () => {
+    it('lets exactly one of four concurrent writers of a name succeed', async () => {
       const writings = await Promise.all([0, 1, 2, 3].map(n => begin(newStore(), 'a', Buffer.of(n))));
       const results = await Promise.allSettled(writings.map(finish));
       const winners = results.flatMap(({ status }, n) => (status === 'fulfilled' ? n : []));
       expect([...(await bytesOf(store.read('a')))]).toEqual(winners);
     });
 
-    it('deletes one name, also twice', async () => {
+    it('delete() removes only the given name and is idempotent', async () => {
       for (const name of ['a', 'a.json']) await put(store, name);
       await store.delete('a');
       await store.delete('a');
       expect(await store.list()).toEqual(['a.json']);
     });
 
-    it('refuses names that lead elsewhere', async () => {
+    it('rejects empty names, hidden names and path traversal', async () => {
       for (const name of ['', '../a', 'a/b', '.a']) {
         expect(() => store.put(name)).toThrow('not a valid backup name');
         await expect(store.delete(name)).rejects.toThrow('not a valid backup name');
@@ -92,7 +95,7 @@ export function describeStore(title: string, emptyPlace: () => Promise<string | 
       }
     });
 
-    it('leaves the write of another process alone, and removes it once that was killed', async () => {
+    it('keeps an unfinished write of a running process, and removes it once the process is killed', async () => {
       const program = fileURLToPath(new URL('unfinished-run.ts', import.meta.url));
       const child = spawn(process.execPath, ['--import', 'tsx', program, JSON.stringify(place)]);
       onTestFinished(() => void child.kill('SIGKILL'));
@@ -115,13 +118,11 @@ export function describeStore(title: string, emptyPlace: () => Promise<string | 
       expect([await store.list(), await unfinished()]).toEqual([[], []]);
     });
 
-    it(
-      'loses no foreign file to pruning, nor the newest good backup of any source',
-      { timeout: 600_000 },
-      () => checkPruning(emptyPlace),
+    it('never prunes a foreign file or the newest good backup of any source', { timeout: 600_000 }, () =>
+      checkPruning(emptyPlace),
     );
 
-    it('serves a schedule, which prunes', async () => {
+    it('works with backupSchedule, including pruning', async () => {
       await using schedule = backupSchedule(runningVault().vault, {
         store,
         everyMs: 3_600_000,
@@ -132,7 +133,7 @@ export function describeStore(title: string, emptyPlace: () => Promise<string | 
       expect(await listBackups(store)).toEqual({ backups: kept.reverse(), unverified: [], broken: [] });
     });
 
-    it('serves a restore past a damaged backup, and a drill after a rekey', async () => {
+    it('supports a restore that skips a damaged backup, and a restore drill after a rekey', async () => {
       const { fake, vault, token, shares } = runningVault();
       const sandbox = createFakeCluster({ flavor: 'openbao-2.7', nodes: 1 });
       const hurry = setInterval(() => [fake, sandbox].map(({ clock }) => clock.advance(500)), 10);

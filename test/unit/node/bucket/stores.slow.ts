@@ -14,8 +14,8 @@ afterAll(async () => {
   await server[Symbol.asyncDispose]();
 });
 
-describeStore('a folder', async () => mkdtempSync(join(folder, 'backups-')));
-describeBucket('a bucket of the stand-in', () => server, {
+describeStore('backupFolder', async () => mkdtempSync(join(folder, 'backups-')));
+describeBucket('backupBucket on the S3 stand-in', () => server, {
   pageSize: standInPageSize,
   checksRegion: true,
   hasKms: true,

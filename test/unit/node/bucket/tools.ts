@@ -52,7 +52,7 @@ export async function holds(store: BackupStore, name: string, bytes: Uint8Array)
   return (await bytesOf(store.read(name))).equals(bytes);
 }
 
-/** Sends a request past the store, as another program would. */
+/** Sends a request directly to the bucket, as another program would. */
 export async function byHand(
   options: BackupBucketOptions,
   request: Omit<BucketRequest, 'permission'> & { readonly permission?: string },
@@ -68,7 +68,7 @@ export async function keysOf(
   return elementsOf(await listPages(new BucketClient(options), kind), 'Key').sort();
 }
 
-/** Returns a store with `fault` between it and its server. It repeats requests without a pause. */
+/** Returns a store with `fault` between it and its server. It retries without backoff. */
 export function storeBehind(
   options: BackupBucketOptions,
   fault: (request: TransportRequest, send: Transport) => Promise<TransportResponse>,

@@ -9,7 +9,7 @@ import { mountPki } from './tools.ts';
 
 const minute = 60_000;
 
-it('is replaced after two thirds of its life, shows no key, and ends with its session', async () => {
+it('a certificate is renewed at two thirds of its lifetime, hides its key and closes with its session', async () => {
   const { open, clock, session } = await onFake();
   const events: CertificateEvent[] = [];
   const tls = await open({ onEvent: event => events.push(event) });
@@ -28,7 +28,7 @@ it('is replaced after two thirds of its life, shows no key, and ends with its se
   await expect(tls.renew()).rejects.toMatchObject({ code: 'SESSION_CLOSED' });
 });
 
-it('stays in use while the server is sealed, and is replaced within a second once it has expired', async () => {
+it('a certificate stays in use while Vault is sealed, and is replaced within 1 s of recovery if expired', async () => {
   const { open, clock, fake } = await onFake();
   const tls = await open();
   const first = tls.current;
@@ -47,7 +47,7 @@ it('stays in use while the server is sealed, and is replaced within a second onc
   expect([...new Set(types)]).toEqual(['issue-failed', 'expired', 'issued']);
 });
 
-it('waits for the first certificate until openWithinMs or the signal', async () => {
+it('certificate() waits for the first certificate until openWithinMs elapses or the signal aborts', async () => {
   const { open, clock, fake } = await onFake();
   fake.faults.on({ path: 'pki/*' }).respond(503, { errors: ['Vault is sealed'] });
   const stop = new AbortController();
@@ -69,7 +69,7 @@ it('waits for the first certificate until openWithinMs or the signal', async () 
   ]);
 });
 
-it('goes on when a deleted role is written again', async () => {
+it('renewal recovers when a deleted role is recreated', async () => {
   const { open, clock, root } = await onFake();
   const tls = await open();
   const role = await pki(root).readRole('web');
@@ -81,7 +81,7 @@ it('goes on when a deleted role is written again', async () => {
   expect(tls.health().state).toBe('fresh');
 });
 
-it('gives up an attempt that gets no answer, and tries again', async () => {
+it('a renewal that gets no response times out and is retried', async () => {
   const { open, clock, fake } = await onFake();
   const events: CertificateEvent[] = [];
   await open({ onEvent: event => events.push(event) });
@@ -90,7 +90,7 @@ it('gives up an attempt that gets no answer, and tries again', async () => {
   expect(events).toMatchObject([{ type: 'issued' }, { code: 'TIMEOUT' }, { type: 'issued' }]);
 });
 
-it('is replaced within a minute after the machine slept', async () => {
+it('an expired certificate is replaced within a minute after a system suspend', async () => {
   const { open, clock } = await onFake();
   const tls = await open();
   clock.sleepMachine(120 * minute);
@@ -99,13 +99,13 @@ it('is replaced within a minute after the machine slept', async () => {
   expect(tls.health().ready).toBe(true);
 });
 
-it('names the clocks when a new certificate has already expired', async () => {
+it('the error suggests clock skew when a new certificate has already expired', async () => {
   const { open, clock } = await onFake();
   clock.sleepMachine(120 * minute);
   await expect(open()).rejects.toThrow('compare the clocks');
 });
 
-it('makes one certificate for calls of renew at the same time', async () => {
+it('concurrent renew() calls issue one certificate', async () => {
   const tls = await (await onFake()).open();
   expect(new Set([tls.current, ...(await Promise.all([tls.renew(), tls.renew()]))]).size).toBe(2);
 });
@@ -117,14 +117,14 @@ it.each([
   ['alt_names', { request: { alt_names: ['a.example.com,b.example.com'] } }],
   ['request.format', { request: { format: 'pem_bundle' } }],
   ['openWithinMs', { openWithinMs: -1 }],
-])('refuses a bad %s', async (where, options) => {
+])('certificate() rejects an invalid %s', async (where, options) => {
   await expect((await onFake()).open(options as never)).rejects.toMatchObject({
     code: 'INVALID_INPUT',
     where,
   });
 });
 
-it('ends with the session of session.vault, and refuses a closed session', async () => {
+it('a certificate from session.vault closes with the session, and a closed session is rejected', async () => {
   const { session, open } = await onFake();
   const tls = await certificate(session.vault, { role: 'web', request: { common_name: 'localhost' } });
   await session.close();
@@ -132,7 +132,7 @@ it('ends with the session of session.vault, and refuses a closed session', async
   await expect(open()).rejects.toMatchObject({ code: 'SESSION_CLOSED' });
 });
 
-it('the fake fails loudly for routes and settings that it lacks', async () => {
+it('the fake throws UNSUPPORTED_BY_FAKE for PKI and SSH routes and settings that it lacks', async () => {
   const { root, open } = await onFake();
   await root.sys.mounts.enable('ssh', { type: 'ssh' });
   await pki(root).writeRole('web', { allowed_domains_template: true });
@@ -147,7 +147,7 @@ it('the fake fails loudly for routes and settings that it lacks', async () => {
   }
 });
 
-it('ready returns a valid certificate after a suspend, and says why it has none in an outage', async () => {
+it('ready() returns a valid certificate after a suspend, and reports the cause during an outage', async () => {
   const { open, clock, fake } = await onFake();
   const tls = await open();
   const first = await tls.ready();
@@ -162,7 +162,7 @@ it('ready returns a valid certificate after a suspend, and says why it has none 
   ]);
 });
 
-it('calls a failing listener again, and is not ready while that has an expired certificate', async () => {
+it('a failing onChange listener is retried, and health is not ready once its certificate expires', async () => {
   const { open, clock } = await onFake();
   const tls = await open();
   const onError = vi.fn();
@@ -178,7 +178,7 @@ it('calls a failing listener again, and is not ready while that has an expired c
   expect([tls.health().state, listener.mock.lastCall]).toEqual(['fresh', [tls.current]]);
 });
 
-it('with a lease, is not ready from the loss of its token until it is replaced', async () => {
+it('a leased certificate is not ready from the revocation of its token until it is replaced', async () => {
   const { open, clock, fake, root, session } = await onFake();
   await pki(root).writeRole('web', { key_type: 'ec', ttl: '1h', generate_lease: true });
   const tls = await open();
@@ -192,7 +192,7 @@ it('with a lease, is not ready from the loss of its token until it is replaced',
   expect((await pki(root).readCertificate(serialNumber)).revocation_time).toBe(0);
 });
 
-it('lasts to the end of its authority without a flood of requests, and moves to the next one', async () => {
+it('renewal does not flood the server as the CA expires, and switches to the next issuer', async () => {
   const { open, clock, root } = await onFake();
   const issueFrom = async (name: string, ttl: string) => {
     await pki(root).generateRoot({ common_name: name, issuer_name: name, key_type: 'ec', ttl });
@@ -213,7 +213,7 @@ it('lasts to the end of its authority without a flood of requests, and moves to 
 });
 
 it.each(['transport', 'fetch', 'port'])(
-  'the fake dates its answers by its own clock through its %s',
+  'the fake sets the Date header from its own clock (%s adapter)',
   async adapter => {
     await using fake = createFakeVault();
     fake.clock.freeze();

@@ -9,7 +9,7 @@ import { writeVersion } from '../../../../src/node/certificates/write-version.ts
 import { onFake } from './on-fake.ts';
 import { workshop } from './tools.ts';
 
-it('a reader always finds a whole pair, only the owner can read the key, and old keys are removed', async () => {
+it('certificateFiles swaps the pair atomically, writes keys with mode 0600 and removes old keys', async () => {
   const tls = await (await onFake()).open();
   const { folder, read } = workshop();
   writeFileSync(join(folder, 'notes'), 'mine');
@@ -29,7 +29,7 @@ it('a reader always finds a whole pair, only the owner can read the key, and old
   expect(readdirSync(folder).sort().slice(2)).toEqual(['current', 'notes']);
 });
 
-it('a failed write and a failed reload are reported and tried again', async () => {
+it('certificateFiles reports and retries a failed write and a failed reload', async () => {
   const tls = await (await onFake()).open();
   const folder = join(workshop().folder, 'tls');
   const [reload, onError] = [vi.fn(), vi.fn()];
@@ -45,7 +45,7 @@ it('a failed write and a failed reload are reported and tried again', async () =
   expect(readFileSync(files.certPath, 'utf8')).toBe(cert);
 });
 
-it('writes neither a key that does not fit, nor over what is not its own', async () => {
+it('certificateFiles rejects a mismatched key, and does not overwrite a foreign "current" folder', async () => {
   const tls = await (await onFake()).open();
   const { folder } = workshop();
   const first = tls.current;
@@ -57,7 +57,7 @@ it('writes neither a key that does not fit, nor over what is not its own', async
   expect(readdirSync(folder)).toEqual(['current']);
 });
 
-it('has events and health, and ends with its signal', async () => {
+it('certificateFiles emits events, reports health and closes when its signal aborts', async () => {
   const tls = await (await onFake()).open();
   const stop = new AbortController();
   const types: string[] = [];

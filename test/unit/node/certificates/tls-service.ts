@@ -77,7 +77,7 @@ export async function startService(
   onTestFinished(() => void child.kill('SIGKILL'));
   const ended = once(child, 'exit');
   const port = await new Promise<number>((resolve, reject) => {
-    child.on('exit', code => reject(new Error(`the service ended with ${code}`)));
+    child.on('exit', code => reject(new Error(`the service exited with ${code}`)));
     createInterface(child.stdout).on('line', line => {
       const { type, address } = JSON.parse(line);
       if (type === 'listening') resolve(address.port);
@@ -103,10 +103,10 @@ export async function startServiceOnFake(cwd?: string): Promise<{ fake: FakeVaul
 }
 
 export interface Load {
-  /** Requests that were answered with 200. */
+  /** Requests that got a 200 response. */
   requests: number;
   handshakes: number;
-  /** From the start to the last answer. */
+  /** From the start to the last response. */
   seconds: number;
   readonly serials: Set<string>;
   readonly users: Set<string>;
@@ -114,7 +114,7 @@ export interface Load {
 }
 
 /**
- * Opens connections on a fixed schedule, however slow the answers are. Each makes a full handshake and sends its requests
+ * Opens connections on a fixed schedule, however slow the responses are. Each makes a full handshake and sends its requests
  * 100 ms apart, so some are open when the certificate changes. Every tenth request uses transit.
  */
 export async function putLoad(

@@ -53,7 +53,7 @@ it('a running request survives a renewal, and its connection is not used again',
   expect(Object.values(target.agent.freeSockets).flat()).toHaveLength(1);
 });
 
-it('an existing server follows the certificate until it is told to stop', async () => {
+it('serveCertificate updates an existing server until it is stopped', async () => {
   const tls = await (await onFake()).open();
   const server = createSecureServer({ allowHTTP1: true }, (_request, response) => response.end());
   const stop = serveCertificate(server, tls);
@@ -63,14 +63,14 @@ it('an existing server follows the certificate until it is told to stop', async 
   expect((await visit({ port: await listen(server), ca })).serial).toBe(serialNumber);
 });
 
-it('refuses to drop the ca of a server, and a certificate that was not awaited', async () => {
+it('httpsServer rejects an unawaited certificate, and serveCertificate a server whose ca it would drop', async () => {
   const opening = (await onFake()).open();
   expect(() => httpsServer(opening as never)).toThrow('await certificate');
   const tls = await opening;
   expect(() => serveCertificate(createServer({ ca: tls.current.ca }), tls)).toThrow('options.ca');
 });
 
-it('a server that refuses a new certificate is reported, and gets it again', async () => {
+it('a failed setSecureContext emits a warning and is retried', async () => {
   const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
   const { open, clock } = await onFake();
   const tls = await open();

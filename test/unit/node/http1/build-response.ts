@@ -1,4 +1,4 @@
-/** A whole number from 0 up to, and without, `below`. */
+/** Returns an integer from 0 up to, but excluding, `below`. */
 export type Below = (below: number) => number;
 
 const statusLines = [
@@ -75,23 +75,23 @@ const codings = [
 const pick = <T>(below: Below, list: readonly T[]): T => list[below(list.length)] as T;
 
 /**
- * Makes the bytes of an answer: most are valid or nearly so, with a body in one of the ways there are, and two of five are
- * damaged somewhere.
+ * Builds the bytes of a response. Most are valid or nearly valid, with one of the possible body framings. Two in five
+ * are then corrupted.
  */
-export function makeAnswer(below: Below): Buffer {
+export function buildResponse(below: Below): Buffer {
   const body = pick(below, ['', '{}', '{"data":{"a":"\u00c3\u00a9"}}', 'x'.repeat(below(600))]);
   const lines = [below(8) > 0 ? 'HTTP/1.1 200 OK' : pick(below, statusLines)];
   for (let count = below(4); count > 0; count--) {
     lines.push(below(15) > 0 ? pick(below, fields.slice(0, 4)) : pick(below, fields));
   }
   let tail = body;
-  const way = below(20);
-  if (way < 8) lines.push(`Content-Length: ${body.length}`);
-  else if (way < 16) {
+  const framing = below(20);
+  if (framing < 8) lines.push(`Content-Length: ${body.length}`);
+  else if (framing < 16) {
     lines.push('Transfer-Encoding: chunked');
     tail = chunked(below, body);
-  } else if (way === 16) lines.push(`Content-Length: ${pick(below, lengths)}`);
-  else if (way === 17) {
+  } else if (framing === 16) lines.push(`Content-Length: ${pick(below, lengths)}`);
+  else if (framing === 17) {
     lines.push(`Transfer-Encoding: ${pick(below, codings)}`);
     tail = chunked(below, body);
   }
@@ -126,7 +126,7 @@ function chunked(below: Below, body: string): string {
 }
 
 function damage(below: Below, bytes: Buffer): Buffer {
-  // Most of what matters stands in the head.
+  // The headers affect parsing most, so most corruption goes there.
   const at = below(below(3) === 0 ? bytes.length + 1 : Math.min(bytes.length + 1, 160));
   const odd = Buffer.from([pick(below, [0, 9, 10, 13, 32, 44, 48, 49, 58, 59, 127, 128, 255, below(256)])]);
   const [before, after] = [bytes.subarray(0, at), bytes.subarray(at)];

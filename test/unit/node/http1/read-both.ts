@@ -4,26 +4,26 @@ import { Exchange } from '../../../../src/node/transport/http1/exchange.ts';
 import { Pool } from '../../../../src/node/transport/http1/pool.ts';
 import { ScriptedSocket } from './scripted-socket.ts';
 
-/** What an HTTP client makes of an answer. */
+/** A response as an HTTP client parsed it. */
 export interface Read {
   readonly status: number;
   readonly text: string;
   readonly type: string | undefined;
 }
 
-/** A server that says these pieces to the first request, then ends the connection. */
-function saying(pieces: readonly Buffer[]): ScriptedSocket {
+/** A server that sends these chunks in response to the first request, then closes the connection. */
+function respondingWith(pieces: readonly Buffer[]): ScriptedSocket {
   return new ScriptedSocket(socket => {
-    for (const piece of pieces) socket.say(piece);
+    for (const piece of pieces) socket.respond(piece);
     socket.hangUp();
   });
 }
 
-/** What our reader makes of an answer: it, or why it was refused. */
+/** Parses a response with the package's parser. Returns the result or the error. */
 export function readByOurs(pieces: readonly Buffer[], method: string): Promise<Read | Error> {
-  const pool = new Pool(caller => caller.created(null, saying(pieces) as unknown as Socket), 1);
+  const pool = new Pool(caller => caller.created(null, respondingWith(pieces) as unknown as Socket), 1);
   return new Promise(resolve => {
-    const asker = {
+    const handlers = {
       pool,
       reject: (reason: unknown) => resolve(reason as Error),
       resolve: async (response: {
@@ -37,14 +37,16 @@ export function readByOurs(pieces: readonly Buffer[], method: string): Promise<R
           type: response.header('content-type'),
         }),
     };
-    pool.send(new Exchange('GET / HTTP/1.1\r\n\r\n', { method, origin: '', path: '/', headers: {} }, asker));
+    pool.send(
+      new Exchange('GET / HTTP/1.1\r\n\r\n', { method, origin: '', path: '/', headers: {} }, handlers),
+    );
   });
 }
 
-/** What `node:http` makes of it. */
+/** Parses a response with `node:http`. */
 export function readByNode(pieces: readonly Buffer[], method: string): Promise<Read | Error> {
   const agent = new Agent({ keepAlive: false });
-  agent.createConnection = () => saying(pieces);
+  agent.createConnection = () => respondingWith(pieces);
   return new Promise(resolve => {
     const outgoing = request({ agent, method, path: '/' }, incoming => {
       const got: Buffer[] = [];

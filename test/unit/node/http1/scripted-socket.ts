@@ -1,6 +1,6 @@
 import { Duplex } from 'node:stream';
 
-/** A connection in memory: what is sent to the server is handed to `onRequest`, which answers with `say` and `end`. */
+/** An in-memory connection. Each request is passed to `onRequest`, which replies with `respond` and `hangUp`. */
 export class ScriptedSocket extends Duplex {
   /** Everything that was sent over it. */
   sent = '';
@@ -12,7 +12,7 @@ export class ScriptedSocket extends Duplex {
     process.nextTick(() => this.emit('connect'));
   }
 
-  say(bytes: Buffer): void {
+  respond(bytes: Buffer): void {
     if (!this.destroyed && !this.readableEnded) this.push(bytes);
   }
 
@@ -28,7 +28,7 @@ export class ScriptedSocket extends Duplex {
     if (this.sent.endsWith('\r\n\r\n')) this.#onRequest(this);
   }
 
-  // What Node's sockets have besides.
+  // The other methods of `net.Socket` that callers use.
   ref(): this {
     return this;
   }

@@ -37,20 +37,27 @@ function ceremony(attendance: Partial<Attendance> = {}, keyStore: MemoryStore = 
   const scheme = { secret_shares: 5, secret_threshold: 3 };
   const rekey = () =>
     rekeyCluster(cluster.vault, { ...scheme, shares: prompt(), keyStore, newShares: prompt() });
-  return { ...cluster, asked: people.asked, input, prompt, anonymous: () => promptShares(terminal), rekey };
+  return {
+    ...cluster,
+    prompted: people.asked,
+    input,
+    prompt,
+    anonymous: () => promptShares(terminal),
+    rekey,
+  };
 }
 
 describe('absent holders', () => {
   it('are skipped once each when a rehearsal has the threshold', async () => {
-    const { vault, prompt, asked } = ceremony({ present: three });
+    const { vault, prompt, prompted } = ceremony({ present: three });
     expect(await rehearseShares(vault, prompt())).toEqual({ proven: three, wrong: [] });
-    expect(asked).toEqual(current(...holderNames));
+    expect(prompted).toEqual(current(...holderNames));
   });
 
   it('are skipped with one empty line if they have no names', async () => {
-    const { vault, anonymous, asked } = ceremony({ present: three });
+    const { vault, anonymous, prompted } = ceremony({ present: three });
     expect((await rehearseShares(vault, anonymous())).proven).toHaveLength(3);
-    expect(asked).toHaveLength(4);
+    expect(prompted).toHaveLength(4);
   });
 
   it('are skipped by askShares, even if it was given a higher threshold than the cluster has', async () => {
@@ -62,10 +69,10 @@ describe('absent holders', () => {
     expect(prompts).toBe(5);
   });
 
-  it('are not skipped for the new shares of a rekey, and Ctrl-C says which set is valid', async () => {
-    const { rekey, asked } = ceremony({ present: three });
+  it('are not skipped for the new shares of a rekey, and Ctrl-C reports which set is valid', async () => {
+    const { rekey, prompted } = ceremony({ present: three });
     expect((await failure(rekey())).message).toMatch(/Ctrl-C; the old shares are still valid$/);
-    expect(asked.slice(-3)).toEqual(['Dan new', 'Eve new', 'Dan new']);
+    expect(prompted.slice(-3)).toEqual(['Dan new', 'Eve new', 'Dan new']);
   });
 });
 
@@ -81,7 +88,7 @@ describe('a holder who was skipped', () => {
     return askShares({ threshold: 3, holders, ask });
   }
 
-  it('is asked again if another generator wraps askShares', async () => {
+  it('is prompted again if another generator wraps askShares', async () => {
     const { vault, keys: shares } = openCluster();
     const keyStore = envelopeStore();
     async function* wrapped() {
@@ -91,7 +98,7 @@ describe('a holder who was skipped', () => {
     expect((await rekeyCluster(vault, plan)).valid).toBe('new');
   });
 
-  it('is followed by the next one if another generator wraps promptShares', async () => {
+  it('is followed by the next holder if another generator wraps promptShares', async () => {
     const { vault, keys } = openCluster();
     const { input, output } = keyboard(
       ...[...keys.slice(0, 3), '', keys[3]].map(line => `${line}\r`),
@@ -104,7 +111,7 @@ describe('a holder who was skipped', () => {
     expect(output.shown).toContain('Enter alone asks the next holder; Ctrl-D goes on without more shares');
   });
 
-  it.each([false, true])('is asked again when the shares are rejected (cached: %s)', async isCached => {
+  it.each([false, true])('is prompted again when the shares are rejected (cached: %s)', async isCached => {
     const { vault, keys } = openCluster();
     const entries = keys.with(0, mistyped(keys[0] ?? ''));
     const source = lateDan(holder => entries[holderNames.indexOf(holder)] ?? '', holderNames.slice(0, 4));
@@ -114,7 +121,7 @@ describe('a holder who was skipped', () => {
     expect(await rehearsal).toEqual({ proven: ['Bob', 'Carol', 'Dan'], wrong: ['Alice'] });
   });
 
-  it('is asked again on a terminal, also without a name', async () => {
+  it('is prompted again on a terminal, even without a name', async () => {
     const { vault, keys } = openCluster();
     const lines = [mistyped(keys[0] ?? ''), keys[1], keys[2], '', keys[3], ''];
     const { input, output } = keyboard(...lines.map(line => `${line}\r`));
@@ -127,34 +134,34 @@ describe('a holder retypes a well-formed but wrong share', () => {
   const typos = current('Bob');
 
   it('alone, when the other shares of a rehearsal identify it', async () => {
-    const { vault, prompt, asked } = ceremony({ typos });
+    const { vault, prompt, prompted } = ceremony({ typos });
     expect(await rehearseShares(vault, prompt())).toEqual({ proven: holderNames, wrong: [] });
-    expect(asked).toEqual(current(...holderNames, 'Bob'));
+    expect(prompted).toEqual(current(...holderNames, 'Bob'));
   });
 
-  it('with the others, when only a threshold has come, and the terminal is released afterwards', async () => {
-    const { vault, anonymous, asked, input } = ceremony({ typos, present: three });
+  it('with all other holders if only a threshold is present, and the terminal is then released', async () => {
+    const { vault, anonymous, prompted, input } = ceremony({ typos, present: three });
     await generateRootToken(vault, anonymous());
-    expect(asked).toEqual(current(...three, 'Dan', ...three));
+    expect(prompted).toEqual(current(...three, 'Dan', ...three));
     expect([input.isRaw, input.listenerCount('data')]).toEqual([false, 0]);
   });
 
   it('once for all nodes of a seal migration', async () => {
-    const { vault, fake, prompt, asked } = ceremony({ typos, present: three });
+    const { vault, fake, prompt, prompted } = ceremony({ typos, present: three });
     const nodes = fake.nodes.map(({ id, url }) => ({ id, vault: vault.withNode(url) }));
     const restart = ({ id }: { readonly id: string }) => fake.restart(id, { seal: { type: 'transit' } });
     const report = await migrateSeal(nodes, { from: 'shamir', to: 'transit', shares: prompt(), restart });
     expect(report.wrongShares).toEqual([]);
-    expect(asked).toEqual(current(...holderNames, 'Dan', 'Eve', ...three));
+    expect(prompted).toEqual(current(...holderNames, 'Dan', 'Eve', ...three));
   });
 
   it.each([
     ['check codes', envelopeStore],
     ['the other shares', memoryStore],
   ])('of the new set, which %s identify', async (_, store) => {
-    const { rekey, asked } = ceremony({ typos: ['Bob new'] }, store());
+    const { rekey, prompted } = ceremony({ typos: ['Bob new'] }, store());
     expect((await rekey()).valid).toBe('new');
-    expect(asked.slice(3)).toEqual([...holderNames, 'Bob'].map(name => `${name} new`));
+    expect(prompted.slice(3)).toEqual([...holderNames, 'Bob'].map(name => `${name} new`));
   });
 
   it('of the new set, which only the server can reject', async () => {
@@ -182,15 +189,15 @@ describe('a holder retypes a well-formed but wrong share', () => {
 
   it('unless the callback of askShares has stopped', async () => {
     const { vault, keys } = openCluster();
-    const answers = [mistyped(keys[0] ?? ''), ...keys.slice(1, 3)];
+    const inputs = [mistyped(keys[0] ?? ''), ...keys.slice(1, 3)];
     let prompts = 0;
-    const shares = askShares({ threshold: 3, ask: async () => answers[prompts++] });
+    const shares = askShares({ threshold: 3, ask: async () => inputs[prompts++] });
     expect((await failure(rehearseShares(vault, shares))).code).toBe('SHARES_REJECTED');
     expect(prompts).toBe(4);
   });
 
   it('unless an earlier node has accepted the same shares', async () => {
-    const { vault, fake, prompt, asked } = ceremony({ present: three });
+    const { vault, fake, prompt, prompted } = ceremony({ present: three });
     const other = openCluster();
     const plan = { secret_shares: 5, secret_threshold: 3, shares: other.keys, keyStore: memoryStore() };
     await rekeyCluster(other.vault, plan);
@@ -200,7 +207,7 @@ describe('a holder retypes a well-formed but wrong share', () => {
       const rejected = unsealNode(other.vault.withNode(vault.nodes[1] ?? ''), shares);
       expect((await failure(rejected)).code).toBe('SHARES_REJECTED');
     });
-    expect(asked).toEqual(current(...holderNames));
+    expect(prompted).toEqual(current(...holderNames));
   });
 
   it('until the signal aborts, which releases the terminal', async () => {
@@ -216,7 +223,7 @@ describe('a holder retypes a well-formed but wrong share', () => {
   });
 });
 
-it("a prompt for the shares of a snapshot says that it wants those of the snapshot's time", async () => {
+it('openSnapshot prompts for the shares that were valid when the snapshot was taken', async () => {
   const { vault, keys } = openCluster();
   const chunks: Uint8Array[] = [];
   for await (const chunk of await vault.raft.snapshot()) chunks.push(chunk);

@@ -21,7 +21,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(parent, { recursive: true, force: true }));
 
-it('keeps whole files when it is called again on a disk that is full by now', async () => {
+it('holderFiles keeps complete files when save() is retried on a full disk', async () => {
   const store = holderFiles(folder, holders, { threshold: 2, rootTokenTo: 'nobody' });
   mkdirSync(join(folder, 'in the way'), { recursive: true });
   await expect(store.save(keys)).rejects.toThrow('the files are complete in');
@@ -47,10 +47,10 @@ it('keeps whole files when it is called again on a disk that is full by now', as
   expect(readdirSync(parent)).toEqual(['envelopes']);
 });
 
-it('gives whole files of a run that was killed their name, when the next one looks for keys', async () => {
-  const make = () => holderFiles(folder, holders, { threshold: 2, rootTokenTo: 'nobody' });
-  await make().save(keys);
+it('holderFiles load() renames the complete folder of a killed run into place', async () => {
+  const createStore = () => holderFiles(folder, holders, { threshold: 2, rootTokenTo: 'nobody' });
+  await createStore().save(keys);
   renameSync(folder, `${folder}.killed.partial`);
-  expect(await make().load()).toBeUndefined();
+  expect(await createStore().load()).toBeUndefined();
   expect(readdirSync(parent)).toEqual(['envelopes']);
 });

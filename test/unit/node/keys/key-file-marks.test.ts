@@ -27,7 +27,7 @@ async function saved(name: string, byte = '5a') {
   return store;
 }
 
-it('keeps the keys when it is killed at any moment of saving their mark', async () => {
+it('keyFile keeps the keys if the process is killed at any point in saveMark', async () => {
   const store = await saved('keys');
   for (let limit = 0; (await store.loadMark?.()) === undefined; limit++) {
     await killedAfter(limit, async () => await store.saveMark?.(mark));
@@ -37,7 +37,7 @@ it('keeps the keys when it is killed at any moment of saving their mark', async 
   expect(statSync(store.name).mode & 0o777).toBe(0o600);
 });
 
-it('leaves the keys where a link points to', async () => {
+it('saveMark writes through a symlink without replacing it', async () => {
   const store = await saved('keys');
   const link = join(folder, 'link');
   symlinkSync(store.name, link);
@@ -45,14 +45,14 @@ it('leaves the keys where a link points to', async () => {
   expect([lstatSync(link).isSymbolicLink(), await store.loadMark?.()]).toEqual([true, mark]);
 });
 
-it('does not mark a store that has other keys than the rest', async () => {
+it('keyStores saveMark skips a store whose keys differ from the other stores', async () => {
   const outdated = await saved('c', '11');
   const all = keyStores([await saved('a'), await saved('b'), outdated], { atLeast: 2 });
   await all.saveMark?.(mark);
   expect([await all.loadMark?.(), await outdated.loadMark?.()]).toEqual([mark, undefined]);
 });
 
-it('works on a disk without links, and finds one that cannot name files before there are keys', async () => {
+it('keyFile works without hard links, and fails early if link() returns EIO', async () => {
   const link = vi.spyOn(fileSystem, 'link').mockRejectedValue({ code: 'EISDIR' });
   syncBuiltinESMExports();
   expect(await (await saved('keys')).load()).toMatchObject(keysOf('5a'));

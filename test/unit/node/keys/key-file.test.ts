@@ -25,7 +25,7 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 const keys = { keys: ['aa', 'bb'], keys_base64: ['qg==', 'uw=='], root_token: 'r' };
 const others = { ...keys, root_token: 'other' };
 
-it('stores the whole answer, readable by its owner only, under its name when all of it is on the disk', async () => {
+it('keyFile writes the full init response atomically with mode 0600', async () => {
   const path = join(folder, 'keys.json');
   const store = await keyFile(path);
   expect(readdirSync(folder)).toEqual([]);
@@ -37,7 +37,7 @@ it('stores the whole answer, readable by its owner only, under its name when all
   expect(statSync(path).mode & 0o777).toBe(0o600);
 });
 
-it('returns the keys to a later run, and refuses to write others over them', async () => {
+it('keyFile loads the keys in a later run, and does not overwrite them with different keys', async () => {
   const path = join(folder, 'keys.json');
   const first = await keyFile(path);
   expect(first.name).toBe(path);
@@ -46,7 +46,7 @@ it('returns the keys to a later run, and refuses to write others over them', asy
   await first.save(keys);
   const later = await keyFile(path);
   expect(await later.load()).toEqual(keys);
-  await later.save(keys); // the same keys are no other keys
+  await later.save(keys); // saving the same keys is idempotent
   await expect(later.prepare()).rejects.toMatchObject({
     name: 'KeysExistError',
     message: `keyFile: ${path} already exists; keys are never written over other keys. For another cluster use another file`,
@@ -55,7 +55,7 @@ it('returns the keys to a later run, and refuses to write others over them', asy
   expect(JSON.parse(readFileSync(path, 'utf8'))).toEqual(keys);
 });
 
-it('reads the keys after an editor saved them', async () => {
+it('keyFile reads a file that an editor saved with a byte order mark, CRLF or UTF-16', async () => {
   const path = join(folder, 'keys.json');
   const text = JSON.stringify(keys, undefined, 2).replaceAll('\n', '\r\n');
   for (const saved of [`\ufeff${text}`, Buffer.from(`\ufeff${text}`, 'utf16le')]) {
@@ -64,7 +64,7 @@ it('reads the keys after an editor saved them', async () => {
   }
 });
 
-it('names a damaged file and what is wrong, and never shows its text', async () => {
+it('keyFile names a damaged file and the problem, but never its content', async () => {
   const path = join(folder, 'keys.json');
   const text = JSON.stringify({ ...keys, root_token: 'canary' }, undefined, 2);
   for (const [content, problem] of [
@@ -80,11 +80,11 @@ it('names a damaged file and what is wrong, and never shows its text', async () 
   }
 });
 
-it('is refused before any key exists when its folder is not there', async () => {
+it('keyFile fails early if its folder does not exist', async () => {
   await expect(keyFile(join(folder, 'none', 'keys.json'))).rejects.toThrow('cannot be written: ENOENT');
 });
 
-it('is refused before any key exists when the path is a link to a disk that is not there, or no file', async () => {
+it('keyFile fails early if the path is a dangling symlink or not a file', async () => {
   const path = join(folder, 'keys.json');
   symlinkSync(join(folder, 'stick', 'keys.json'), path);
   await expect(keyFile(path)).rejects.toThrow('is a link whose target does not exist; is its disk mounted?');
@@ -94,7 +94,7 @@ it('is refused before any key exists when the path is a link to a disk that is n
   expect(readdirSync(folder)).toEqual(['keys.json']);
 });
 
-it('never takes the place of keys that came in between', async () => {
+it('keyFile does not overwrite a file that appeared after it was opened', async () => {
   const path = join(folder, 'keys.json');
   const store = await keyFile(path);
   writeFileSync(path, 'other keys');
@@ -104,7 +104,7 @@ it('never takes the place of keys that came in between', async () => {
   expect(JSON.parse(readFileSync(join(folder, kept), 'utf8'))).toEqual(keys);
 });
 
-it('gives them no name, and says where they are, when the disk gives back other bytes than it got', async () => {
+it('keyFile keeps and names the partial file if read-back fails', async () => {
   const path = join(folder, 'keys.json');
   const store = await keyFile(path);
   const { readFile } = fileSystem;
@@ -118,7 +118,7 @@ it('gives them no name, and says where they are, when the disk gives back other 
   expect(readdirSync(folder)).toEqual([expect.stringMatching(/\.partial$/)]);
 });
 
-it('stores them on a stick without hard links too, and never over others there', async () => {
+it('keyFile works without hard links, and still does not overwrite other keys', async () => {
   withoutLinks('EPERM');
   const path = join(folder, 'keys.json');
   const [first, second] = [await keyFile(path), await keyFile(path)];
@@ -127,7 +127,7 @@ it('stores them on a stick without hard links too, and never over others there',
   expect(JSON.parse(readFileSync(path, 'utf8'))).toEqual(keys);
 });
 
-it('of two runs at once only the first gets the name, and neither loses its keys', async () => {
+it('the first of two concurrent keyFile runs gets the path, and neither loses its keys', async () => {
   const path = join(folder, 'keys.json');
   const [first, second] = [await keyFile(path), await keyFile(path)];
   await first(keys);
@@ -137,32 +137,32 @@ it('of two runs at once only the first gets the name, and neither loses its keys
   expect(JSON.parse(readFileSync(join(folder, kept), 'utf8'))).toEqual(others);
 });
 
-it('goes on after a run that ended before there were keys', async () => {
+it('keyFile recovers from a run that exited after prepare()', async () => {
   const path = join(folder, 'keys.json');
   await (await keyFile(path)).prepare();
   await (await keyFile(path))(keys);
   expect(readdirSync(folder)).toEqual(['keys.json']);
 });
 
-it('a file that an earlier run left before its keys got their name is not emptied', async () => {
+it('keyFile does not truncate a non-empty partial file of an earlier run', async () => {
   const partial = join(folder, 'keys.json.partial');
   writeFileSync(partial, 'the only copy');
   await expect(keyFile(join(folder, 'keys.json'))).rejects.toMatchObject({ code: 'INVALID_INPUT' });
   expect(readFileSync(partial, 'utf8')).toBe('the only copy');
 });
 
-it('gives whole keys their name when the run that wrote them was killed before it could', async () => {
+it('keyFile renames the complete partial file of a killed run into place', async () => {
   const path = join(folder, 'keys.json');
   writeFileSync(`${path}.7-abc.partial`, JSON.stringify(keys));
   expect(await (await keyFile(path)).load()).toEqual(keys);
   expect(readdirSync(folder)).toEqual(['keys.json']);
-  // Killed after that, and before the other name was gone.
+  // The run was killed after linking, before it removed the partial file.
   writeFileSync(`${path}.7-abc.partial`, JSON.stringify(keys));
   await keyFile(path);
   expect(readdirSync(folder)).toEqual(['keys.json']);
 });
 
-it('does not choose between a file and other keys that an earlier run left beside it', async () => {
+it('keyFile throws if a leftover partial file has different keys than the key file', async () => {
   const path = join(folder, 'keys.json');
   writeFileSync(path, JSON.stringify(keys));
   writeFileSync(`${path}.7-abc.partial`, JSON.stringify(others));
@@ -170,7 +170,7 @@ it('does not choose between a file and other keys that an earlier run left besid
   expect(readdirSync(folder)).toHaveLength(2);
 });
 
-it('stores the keys though another run took their place for an empty file and deleted it', async () => {
+it('keyFile saves the keys even if another run deleted its placeholder file', async () => {
   const path = join(folder, 'keys.json');
   const store = await keyFile(path);
   await keyFile(path);
@@ -179,7 +179,7 @@ it('stores the keys though another run took their place for an empty file and de
   expect(readdirSync(folder)).toEqual(['keys.json']);
 });
 
-it('leaves alone what a run for a file with a longer name left', async () => {
+it('keyFile ignores the partial file of a store with a longer name', async () => {
   const partial = join(folder, 'keys.prod.7-abc.partial');
   writeFileSync(partial, JSON.stringify(keys));
   expect(await (await keyFile(join(folder, 'keys'))).load()).toBeUndefined();

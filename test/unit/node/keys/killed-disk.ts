@@ -6,8 +6,8 @@ const calls = ['open', 'link', 'rename', 'unlink', 'mkdir', 'rm', 'rmdir', 'read
 const onFile = new Set<PropertyKey>(['write', 'writeFile', 'truncate', 'sync']);
 
 /**
- * Runs `work` as a process that is killed before its call number `limit` to the file system: this one and all later ones
- * never happen. Returns how many there were.
+ * Runs `work` as if its process were killed after `limit` file system calls: all later calls fail. Returns the number
+ * of attempted calls.
  */
 export async function killedAfter(limit: number, work: () => Promise<unknown>): Promise<number> {
   let count = 0;

@@ -16,28 +16,28 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-/** Every whole copy of the keys that is anywhere in the folder. */
+/** Every complete copy of the keys that is anywhere in the folder. */
 const copies = (): string[] =>
   readdirSync(folder).filter(name =>
     readFileSync(join(folder, name), 'utf8').includes('"root_token": "r"\n}'),
   );
 
-it('a key file whose run is killed at any moment has the keys in the next run, or says where something is', async () => {
+it('after a kill at any point in save(), keyFile recovers complete keys or reports the leftover', async () => {
   let found = 0;
   for (let limit = 0; ; limit++) {
     const path = join(folder, `keys-${limit}.json`);
     const store = await keyFile(path);
     const calls = await killedAfter(limit, async () => await store.save(keys));
-    const whole = copies();
+    const complete = copies();
     const outcome = await failureOf(keyFile(path));
     if (outcome === undefined) {
       const loaded = await (await keyFile(path)).load();
       expect(loaded?.keys, `killed before call ${limit + 1}`).toEqual(
-        whole.length > 0 ? keys.keys : undefined,
+        complete.length > 0 ? keys.keys : undefined,
       );
       if (loaded !== undefined) found++;
     } else {
-      expect(whole, `killed before call ${limit + 1}`).toEqual([]);
+      expect(complete, `killed before call ${limit + 1}`).toEqual([]);
       expect(String(outcome)).toContain('holds what an earlier run left');
     }
     for (const name of readdirSync(folder)) rmSync(join(folder, name));
@@ -46,7 +46,7 @@ it('a key file whose run is killed at any moment has the keys in the next run, o
   expect(found).toBeGreaterThan(3);
 });
 
-it('envelopes whose run is killed at any moment are all there or none, or the next run says what is left', async () => {
+it('after a kill at any point in save(), holderFiles has all files or none, and reports leftovers', async () => {
   const holders = [
     { name: 'Alice', age: 'age1ffnu458dfkhrunv3x9cjrtmhq5dhdj3x5yj23y87tmxfr7l7ne2s0f3tws' },
     { name: 'Bob', age: 'age12zu3jnlclnfmg3hjuxsylvaxejln42mrlg5wexu7tyddddd68ass67mhsk' },
@@ -54,9 +54,9 @@ it('envelopes whose run is killed at any moment are all there or none, or the ne
   const outcomes = new Set<string>();
   for (let limit = 0; ; limit++) {
     const path = join(folder, 'envelopes');
-    const make = () => holderFiles(path, holders, { threshold: 2, rootTokenTo: 'Alice' });
-    const calls = await killedAfter(limit, async () => await make().save(keys));
-    const error = await failureOf(make().prepare());
+    const createStore = () => holderFiles(path, holders, { threshold: 2, rootTokenTo: 'Alice' });
+    const calls = await killedAfter(limit, async () => await createStore().save(keys));
+    const error = await failureOf(createStore().prepare());
     const there = readdirSync(folder).includes('envelopes') ? readdirSync(path) : [];
     outcomes.add(
       `${there.length} named, ${String(error).replace(/.*(is not empty|has \d of \d files|undefined).*/, '$1')}`,

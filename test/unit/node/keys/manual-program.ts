@@ -13,7 +13,7 @@ export function programOf(words: string): string {
   );
 }
 
-/** Runs that block. `given` has what the reader brings along, and what takes the place of an import. */
+/** Runs that block. `given` has the variables that the block assumes, and replacements for its imports. */
 export async function runProgram(words: string, given: object): Promise<void> {
   const scope = { ...lifecycle, ...keys, ...given };
   const body = programOf(words).replaceAll(/^import .*?;$/gms, '');

@@ -32,7 +32,7 @@ const storeWith = (options: Partial<HolderFilesOptions>, passphrase: unknown = t
     ...options,
   });
 
-async function answer(...typed: (string | Buffer)[]) {
+async function enter(...typed: (string | Buffer)[]) {
   const { input, output } = keyboard(...typed);
   const lines = new HiddenInput(input, { where: 'test', keepsTabs: true });
   return {
@@ -48,14 +48,14 @@ it.each([
   ['begins or ends with white space', [`${good} \r`]],
   ['is not UTF-8', [Buffer.from(`${good}ä\r`, 'latin1')]],
   ['The two passphrases differ', [`${good}!\r`, `${good}?\r`]],
-])('says "%s" and asks again', async (problem, typed) => {
-  const { passphrase, shown } = await answer(...typed, `${good}\r`, `${good}\r`);
+])('the passphrase prompt reports "%s" and prompts again', async (problem, typed) => {
+  const { passphrase, shown } = await enter(...typed, `${good}\r`, `${good}\r`);
   expect(passphrase).toBe(good);
   expect(shown).toContain(problem);
   expect(shown).not.toContain('canary');
 });
 
-it('never takes what one holder typed too often as the passphrase of the next', async () => {
+it("extra input from one holder is never used as the next holder's passphrase", async () => {
   const other = 'canary words of Carol';
   const { input, output } = keyboard(`${good}\r`, `${`${good}\r`.repeat(3)}can`, `${other}\r`, `${other}\r`);
   const terminal = { lines: new HiddenInput(input, { where: 'test' }), output, signal: undefined };
@@ -64,7 +64,7 @@ it('never takes what one holder typed too often as the passphrase of the next', 
   expect(await promptPassphrase('Carol', terminal)).toBe(other);
 });
 
-it('refuses a holder with a key and a passphrase, and takes an empty key for none', () => {
+it('holderFiles rejects a holder with both a key and a passphrase, and treats an empty key as absent', () => {
   const withBob = (age: string | undefined) =>
     holderFiles(folder, [alice, { name: 'Bob', age: age as string, passphrase: true }], {
       threshold: 2,
@@ -76,16 +76,16 @@ it('refuses a holder with a key and a passphrase, and takes an empty key for non
   for (const age of ['', undefined]) expect(withBob(age).asksPeople).toBe(true);
 });
 
-it('erases a whole character with one backspace', async () => {
+it('one backspace erases a complete multibyte character', async () => {
   const typed = `\u007f${good}ä🔑\u007f\r`;
-  expect((await answer(typed, typed)).passphrase).toBe(`${good}ä`);
+  expect((await enter(typed, typed)).passphrase).toBe(`${good}ä`);
 });
 
 it.each([
   ['Ctrl-C', () => keyboard(`${good}\r`, '\u0003'), 'holderFiles: aborted with Ctrl-C'],
   ['Ctrl-D', () => keyboard('\u0004'), 'the input ended before Bob chose a passphrase'],
   ['a pipe', () => ({ input: new PassThrough() }), 'the input is not a terminal'],
-])('makes no cluster after %s', async (_, streams, message) => {
+])('the cluster is not initialized when the passphrase prompt gets %s', async (_, streams, message) => {
   const fake = createFakeCluster({ nodes: 1 });
   const vault = new VaultClient({ address: fake.node('node1').url, transport: fake.transport });
   const keyStore = storeWith({ ...streams(), rootTokenTo: 'Bob' });
@@ -94,20 +94,20 @@ it.each([
   expect((await vault.sys.sealStatus()).initialized).toBe(false);
 });
 
-it('ends the prompt with the signal of a bootstrap', async () => {
+it('the signal of bootstrapCluster aborts the passphrase prompt', async () => {
   const fake = createFakeCluster({ nodes: 1 });
   const vault = new VaultClient({ address: fake.node('node1').url, transport: fake.transport });
   const stop = new AbortController();
   const keyStore = storeWith({ ...keyboard(), output: { write: () => stop.abort() }, rootTokenTo: 'Bob' });
-  const made = bootstrapCluster(
+  const bootstrap = bootstrapCluster(
     [{ id: 'node1', vault }],
     { keyStore, init: keyStore.init },
     { signal: stop.signal },
   );
-  expect((await failure(made)).message).toContain('holderFiles: aborted');
+  expect((await failure(bootstrap)).message).toContain('holderFiles: aborted');
 });
 
-it('ends the prompt with the signal of a rekey, and restores the terminal', async () => {
+it('the signal of rekeyCluster aborts the passphrase prompt and restores the terminal', async () => {
   const { vault, keys: shares } = openCluster();
   const { input } = keyboard();
   const stop = new AbortController();
@@ -124,13 +124,13 @@ it.each([
   ['needs a public key', false],
   ['must return a string or a Secret', () => undefined],
   ['has a tab, a line break', async () => new Secret(`${good}\n`)],
-])('refuses a holder with "%s"', async (problem, passphrase) => {
+])('an invalid passphrase option is rejected with "%s"', async (problem, passphrase) => {
   const error = await failure((async () => await storeWith({}, passphrase).prepare())());
   expect(error).toMatchObject({ code: 'INVALID_INPUT', message: expect.stringContaining(problem) });
   expect(error.message).not.toContain('canary');
 });
 
-it('among several stores, waits as long as the holder needs, and Ctrl-C stops all', async () => {
+it('keyStores does not time out a passphrase prompt, and Ctrl-C aborts all stores', async () => {
   const [clock, terminal] = [new VirtualClock(), keyboard()];
   const stores = keyStores([keyStores([storeWith(terminal)], { clock }), memoryStore()], {
     atLeast: 1,
@@ -143,14 +143,14 @@ it('among several stores, waits as long as the holder needs, and Ctrl-C stops al
   expect((await prepared).code).toBe('ABORTED');
 });
 
-it('asks nobody when another of the stores has keys already', async () => {
+it('keyStores does not prompt if another store already has keys', async () => {
   const terminal = keyboard();
   const used = Object.assign(memoryStore(), { keys: {} });
   expect((await failure(keyStores([storeWith(terminal), used]).prepare())).name).toBe('KeysExistError');
   expect(terminal.output.shown).toBe('');
 });
 
-it('writes a letter that says how to open it, and asks nobody in a later run', async () => {
+it("a passphrase holder's letter explains how to decrypt, and a later run does not prompt", async () => {
   const keys = { keys: ['01'.repeat(33), '02'.repeat(33)] };
   await storeWith({}, () => new Secret(good)).save(keys);
   const read = (name: string): string => readFileSync(join(folder, name), 'utf8');
@@ -168,8 +168,9 @@ it('writes a letter that says how to open it, and asks nobody in a later run', a
   const binary = Buffer.from(read('key-share-Bob.age').replaceAll(/-.*-/g, ''), 'base64');
   expect(binary.toString('latin1')).toMatch(/^-> scrypt \S{22} 18$/m);
   writeFileSync(join(folder, 'binary'), binary);
-  const refusal = async (name: string) => (await failure(shareFiles([join(folder, name)]).next())).message;
-  expect(await refusal('key-share-Bob.txt')).toContain('"age -d key-share-Bob.age"');
-  expect(await refusal('key-share-Bob.age')).toContain('"age -d key-share-Bob.age"');
-  expect(await refusal('binary')).toContain('"age -d binary"');
+  const errorMessage = async (name: string) =>
+    (await failure(shareFiles([join(folder, name)]).next())).message;
+  expect(await errorMessage('key-share-Bob.txt')).toContain('"age -d key-share-Bob.age"');
+  expect(await errorMessage('key-share-Bob.age')).toContain('"age -d key-share-Bob.age"');
+  expect(await errorMessage('binary')).toContain('"age -d binary"');
 });

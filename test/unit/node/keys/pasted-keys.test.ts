@@ -18,7 +18,7 @@ it.each(['utf8', 'utf16le'] as const)('reads piped shares with labels and quotes
   expect(taken).toEqual(hex);
 });
 
-it('reads printed keys with colours, and refuses those of two clusters', () => {
+it('parseClusterKeys reads colored CLI output, and rejects keys from two clusters', () => {
   const text = `\x1b[0mRecovery Key 1: ${a}\x1b[0m\r\nRecovery Key 2: ${b}\r\n\r\nInitial Root Token: t\r\n`;
   expect(parseClusterKeys(text, 'init.txt')).toMatchObject({
     recovery_keys: hex.slice(0, 2),
@@ -29,14 +29,14 @@ it('reads printed keys with colours, and refuses those of two clusters', () => {
   );
 });
 
-it('takes the lines of age-keygen, and calls a whole key file a secret', () => {
+it('readRecipient accepts the public key lines of age-keygen, and rejects a full key file as secret', () => {
   const key = 'age1ffnu458dfkhrunv3x9cjrtmhq5dhdj3x5yj23y87tmxfr7l7ne2s0f3tws';
   for (const line of [`Public key: ${key}\n`, `# public key: ${key}`, `"${key}"`])
     expect(readRecipient(line, 'age')).toEqual(readRecipient(key, 'age'));
   expect(() => readRecipient(`# public key: ${key}\nAGE-SECRET-KEY-1QQ`, 'age')).toThrow('is a secret key');
 });
 
-it('takes an armored PGP key that is indented and has trailing spaces', () => {
+it('readPgpKey accepts an armored key with indentation and trailing spaces', () => {
   const key = Buffer.alloc(120, 0x98);
   const armored = writePgpMessage(key).replaceAll('MESSAGE', 'PUBLIC KEY BLOCK');
   expect(readPgpKey(armored.replaceAll('\n', ' \r\n    '), 'pgp')).toEqual(key);

@@ -1,4 +1,4 @@
-/** Asks for key shares on its terminal or from a pipe, and prints how many came from whom: a program under test. */
+/** A program under test. It reads key shares from its terminal or a pipe, and prints each holder and a share hash. */
 import { createHash } from 'node:crypto';
 import { promptShares } from '../../../../src/node/keys/prompt-shares.ts';
 

@@ -8,7 +8,7 @@ import { needsProgram } from '../../../support/needs-program.ts';
 import { runOnTerminal, type Session, type Step } from './terminal.ts';
 
 const share = (at: number): string => `${createHash('sha256').update(`${at}`).digest('hex')}0${at}`;
-const mark = (at: number): string => createHash('sha256').update(share(at)).digest('hex').slice(0, 8);
+const fingerprint = (at: number): string => createHash('sha256').update(share(at)).digest('hex').slice(0, 8);
 const here = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
 
 async function onTerminal(
@@ -21,7 +21,7 @@ async function onTerminal(
   return await runOnTerminal(command, ...steps);
 }
 
-it('takes pasted shares without showing them, and says who answered and how many are missing', async context => {
+it('promptShares reads pasted shares without echo, and shows who entered one and how many remain', async context => {
   const session = await onTerminal(
     context,
     ['3', 'Alice,Bob,Carol,Dan'],
@@ -35,11 +35,13 @@ it('takes pasted shares without showing them, and says who answered and how many
     ['TAKEN', ''],
   );
   expect(session).toMatchObject({ code: 0, echoes: true, left: 0 });
-  expect(session.shown).toContain(`TAKEN Alice=${mark(1)} Carol=${mark(3)} Dan=${mark(4)}`);
+  expect(session.shown).toContain(
+    `TAKEN Alice=${fingerprint(1)} Carol=${fingerprint(3)} Dan=${fingerprint(4)}`,
+  );
   for (const at of [1, 3, 4]) expect(session.shown).not.toContain(share(at).slice(0, 8));
 });
 
-it('refuses at once what cannot be a share, and asks the same holder again', async context => {
+it('promptShares rejects a malformed or duplicate share and prompts the same holder again', async context => {
   const session = await onTerminal(
     context,
     ['2', 'Alice,Bob'],
@@ -52,18 +54,18 @@ it('refuses at once what cannot be a share, and asks the same holder again', asy
     ['TAKEN', ''],
   );
   expect(session).toMatchObject({ code: 0, echoes: true, left: 0 });
-  expect(session.shown).toContain(`TAKEN Alice=${mark(1)} Bob=${mark(2)}`);
+  expect(session.shown).toContain(`TAKEN Alice=${fingerprint(1)} Bob=${fingerprint(2)}`);
   expect(session.shown).not.toMatch(/canary|abab/);
 });
 
-it('ends with Ctrl-C, and gives the terminal back', async context => {
+it('promptShares aborts on Ctrl-C and restores the terminal', async context => {
   const session = await onTerminal(context, ['2'], ['holder 1, paste', `${share(1)}\u0003`], ['FAILED', '']);
   expect(session).toMatchObject({ code: 0, echoes: true, left: 0 });
   expect(session.shown).toContain('FAILED ABORTED promptShares: aborted with Ctrl-C');
   expect(session.shown).not.toContain(share(1).slice(0, 8));
 });
 
-it('reads one share from each line of a pipe, and asks nothing there', async () => {
+it('promptShares reads one share per line from a pipe, without prompting', async () => {
   const input = new PassThrough();
   const output = new PassThrough();
   input.end(`${share(1)}\r\n\r\n  ${share(2)}`);
@@ -80,7 +82,7 @@ it('reads one share from each line of a pipe, and asks nothing there', async () 
   expect(input.listenerCount('data')).toBe(0);
 });
 
-it('refuses a pipe with a line that is no share', async () => {
+it('promptShares rejects a piped line that is not a share', async () => {
   const input = new PassThrough();
   input.end(`${share(1)}\ncanary\n${share(2)}\n`);
   const shares = promptShares({ threshold: 2, input })[Symbol.asyncIterator]();
@@ -90,7 +92,7 @@ it('refuses a pipe with a line that is no share', async () => {
   expect(error.message).not.toContain('canary');
 });
 
-it('gives a question up when its source is closed', async () => {
+it('promptShares cancels a pending prompt when its iterator is closed', async () => {
   const input = new PassThrough();
   const shares = promptShares({ threshold: 2, input })[Symbol.asyncIterator]();
   const waiting = shares.next();
@@ -99,16 +101,19 @@ it('gives a question up when its source is closed', async () => {
   expect(input.listenerCount('data')).toBe(0);
 });
 
-it.each(['end', 'destroy'] as const)('has no shares during and after the %s of a pipe', async how => {
-  const input = new PassThrough();
-  const prompt = promptShares({ threshold: 2, input });
-  const first = prompt[Symbol.asyncIterator]().next();
-  await new Promise(resolve => input.once('close', resolve)[how]());
-  expect((await first).done).toBe(true);
-  expect((await prompt[Symbol.asyncIterator]().next()).done).toBe(true);
-});
+it.each(['end', 'destroy'] as const)(
+  'promptShares finishes without shares during and after %s() on a pipe',
+  async how => {
+    const input = new PassThrough();
+    const prompt = promptShares({ threshold: 2, input });
+    const first = prompt[Symbol.asyncIterator]().next();
+    await new Promise(resolve => input.once('close', resolve)[how]());
+    expect((await first).done).toBe(true);
+    expect((await prompt[Symbol.asyncIterator]().next()).done).toBe(true);
+  },
+);
 
-it('calls no share wrong just because more than the threshold are asked for', async () => {
+it('promptShares accepts more shares than the threshold', async () => {
   const input = Object.assign(new PassThrough(), { isTTY: true });
   const output = new PassThrough();
   input.end([1, 2, 3].map(share).join('\r'));

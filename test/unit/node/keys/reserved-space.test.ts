@@ -10,7 +10,7 @@ import { unsealNode } from '../../../../src/seal/unseal-node.ts';
 import { createFakeVault } from '../../../../src/testing/index.ts';
 import { movingClock } from '../../../support/moving-clock.ts';
 
-it('a key file that is only "onKeys" has its space reserved while the keys are made', async () => {
+it('a keyFile passed as "onKeys" reserves disk space before init and rekey generate keys', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'reserved-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const fake = createFakeVault({ state: 'uninitialized' });

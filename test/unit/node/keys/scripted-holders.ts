@@ -7,9 +7,9 @@ export const mistyped = (share: string): string => `${share.startsWith('0') ? '1
 export interface Attendance {
   /** Returns the share of one set that a holder has. */
   readonly shareOf: (set: string, holder: string) => string;
-  /** Who has come. Default: everybody. */
+  /** The holders who are present. Default: all. */
   readonly present?: readonly string[];
-  /** Who has come to enter a new share. Default: `present`. */
+  /** The holders who are present to enter a new share. Default: `present`. */
   readonly presentForNew?: readonly string[];
   /** The entries that are mistyped the first time, such as `Bob current`. */
   readonly typos?: readonly string[];
@@ -19,7 +19,7 @@ export interface Attendance {
 
 /** Key holders who know nothing about the procedure, and do what each prompt says. */
 export class ScriptedHolders {
-  /** Who was asked for which set, such as `Bob current`. */
+  /** The holder and the set of each prompt, such as `Bob current`. */
   readonly asked: string[] = [];
   readonly #attendance: Attendance;
   readonly #skipped = new Set<string>();
@@ -57,7 +57,7 @@ export class ScriptedHolders {
       const share = shareOf(set, holder);
       return `${isFirst && typos.includes(entry) ? mistyped(share) : share}\r`;
     }
-    // They give up when a share that is needed is asked of the same absent holder again.
+    // They press Ctrl-C when the same absent holder is prompted again for a required share.
     if (this.#skipped.has(entry) && enter === 'asks the next holder') return ctrlC;
     this.#skipped.add(entry);
     return '\r';

@@ -15,7 +15,7 @@ const put = (name: string, content: string | Uint8Array): string => {
   return join(folder, name);
 };
 
-it('supplies one share from each file, whatever saved it', async () => {
+it('shareFiles yields one share per file, in UTF-8 or UTF-16', async () => {
   const text = `${'5a'.repeat(32)}01`;
   const paths = [put('alice', `${text}\r\n`), put('bob', Buffer.from(`\ufeff${text}`, 'utf16le'))];
   const shares = [];
@@ -27,7 +27,7 @@ it('supplies one share from each file, whatever saved it', async () => {
   ]);
 });
 
-it('says how to open a file that is still encrypted', async () => {
+it('shareFiles explains how to decrypt a file that is still encrypted', async () => {
   const path = put('key-share-alice.age', '-----BEGIN AGE ENCRYPTED FILE-----\n');
   await expect(shareFiles([path]).next()).rejects.toThrow(
     `${path}: is still encrypted; its holder opens it with "age -d -i key.txt key-share-alice.age"`,

@@ -41,7 +41,7 @@ interface Keyboard {
   readonly output: { shown: string; write(text: string): void };
 }
 
-/** A terminal in this process, at which somebody types the next of these texts after each question. */
+/** A terminal in this process, at which somebody types the next of these texts after each prompt. */
 export function keyboard(...typed: (string | Buffer)[]): Keyboard {
   const setRawMode = (isRaw: boolean): object => Object.assign(input, { isRaw });
   const input = Object.assign(new PassThrough(), { isTTY: true, isRaw: false, setRawMode });

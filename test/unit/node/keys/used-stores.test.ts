@@ -25,33 +25,33 @@ function site() {
       holderFiles(join(folder, name), holders, { threshold: 2, rootTokenTo: 'nobody' }),
     /** Uses the cluster's first shares, unless the plan has others. */
     async rekey(keyStore: KeyStore, plan: Partial<RekeyPlan> = {}) {
-      const made: string[] = [];
+      const created: string[] = [];
       const report = await rekeyCluster(vault, {
         secret_shares: 2,
         secret_threshold: 2,
         shares: keys,
         keyStore,
-        onKeys: fresh => void made.push(...(fresh.keys ?? [])),
+        onKeys: fresh => void created.push(...(fresh.keys ?? [])),
         ...plan,
       });
-      return { ...report, made };
+      return { ...report, created };
     },
   };
 }
 
-it('does not call the old shares valid when a later rekey has replaced both sets', async () => {
+it('rekeyCluster does not report the old shares as valid when a later rekey replaced both sets', async () => {
   const { file, rekey } = site();
   const plan = { secret_shares: 5, secret_threshold: 3 };
-  const { made } = await rekey(await file('a'), plan);
-  const last = await rekey(await file('b'), { ...plan, shares: made });
+  const { created } = await rekey(await file('a'), plan);
+  const last = await rekey(await file('b'), { ...plan, shares: created });
   expect((await failure(rekey(await file('a'), plan))).code).toBe('SHARES_REJECTED');
-  expect((await rekey(await file('a'), { ...plan, shares: last.made })).valid).toBe('old');
+  expect((await rekey(await file('a'), { ...plan, shares: last.created })).valid).toBe('old');
 });
 
-it('does not take the envelopes of a cancelled rekey for those that the holders opened', async () => {
+it('rekeyCluster does not mistake the envelopes of a cancelled rekey for the valid ones', async () => {
   const { envelopes, rekey } = site();
   await failure(rekey(envelopes('cancelled'), { onKeys: () => Promise.reject(new Error('no printer')) }));
-  const { made: newShares } = await rekey(envelopes('valid'));
+  const { created: newShares } = await rekey(envelopes('valid'));
   expect((await failure(rekey(envelopes('cancelled'), { newShares }))).message).toContain(
     'are not the shares in',
   );
@@ -59,28 +59,28 @@ it('does not take the envelopes of a cancelled rekey for those that the holders 
   expect((await rekey(envelopes('valid'), { newShares })).valid).toBe('new');
 });
 
-it('goes by the mark where envelopes have no check codes', async () => {
+it('rekeyCluster compares the key generation when envelopes have no check codes', async () => {
   const { envelopes, rekey } = site();
-  const { made } = await rekey(envelopes('a'));
-  const { made: newShares } = await rekey(envelopes('b'), { shares: made });
+  const { created } = await rekey(envelopes('a'));
+  const { created: newShares } = await rekey(envelopes('b'), { shares: created });
   const unchecked = { ...envelopes('a'), loadChecks: async () => [] };
   expect((await failure(rekey(unchecked, { newShares }))).code).toBe('NOT_CONVERGED');
   const finished = { ...envelopes('b'), loadChecks: async () => [] };
   expect((await rekey(finished, { newShares })).valid).toBe('new');
 });
 
-it('does not mark envelopes of which nothing is known', async () => {
+it('rekeyCluster records no key generation for envelopes that it cannot verify', async () => {
   const { envelopes, rekey } = site();
   await failure(rekey(envelopes('cancelled'), { newShares: [] }));
-  const { made: newShares } = await rekey(envelopes('valid'));
+  const { created: newShares } = await rekey(envelopes('valid'));
   const unchecked = { ...envelopes('cancelled'), loadChecks: async () => [] };
   expect((await failure(rekey(unchecked, { newShares }))).message).toContain('rehearseShares');
   expect((await envelopes('cancelled').loadMark?.())?.generation).toBeUndefined();
 });
 
-it('keeps the mark of old envelopes that are listed beside the current key file', async () => {
+it('rekeyCluster keeps the key generation of old envelopes listed beside the current key file', async () => {
   const { file, envelopes, rekey } = site();
-  const { made: shares, mark } = await rekey(envelopes('old'));
+  const { created: shares, mark } = await rekey(envelopes('old'));
   await failure(rekey(envelopes('cancelled'), { shares, newShares: [] }));
   const current = await rekey(keyStores([file('current'), envelopes('new')]), { shares });
   await rekey(keyStores([file('current'), envelopes('old'), envelopes('cancelled')]), { shares });
@@ -89,7 +89,7 @@ it('keeps the mark of old envelopes that are listed beside the current key file'
   expect(await envelopes('old').loadMark?.()).toEqual(mark);
 });
 
-it('refuses "compromised" with the store of a finished rekey, which has the exposed shares', async () => {
+it('rekeyCluster rejects "compromised" with a store that holds the current, exposed shares', async () => {
   const { file, rekey } = site();
   await rekey(await file('a'));
   expect((await failure(rekey(await file('a'), { compromised: true }))).message).toContain(
@@ -97,7 +97,7 @@ it('refuses "compromised" with the store of a finished rekey, which has the expo
   );
 });
 
-it('asks for a rehearsal when no holder has opened an envelope', async () => {
+it('nextSteps recommends rehearseShares when no holder has decrypted an envelope', async () => {
   const { envelopes, rekey } = site();
   expect((await rekey(envelopes('a'))).nextSteps?.[0]).toContain('rehearseShares');
 });

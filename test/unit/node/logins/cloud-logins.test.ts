@@ -12,10 +12,10 @@ import { loginContext } from '../../../support/logins/describe-login.ts';
 import { startHttpStandIn } from '../../../support/logins/http-stand-in.ts';
 import { temporaryFile } from '../../../support/logins/temporary-file.ts';
 
-/** A cloud that answers these paths. `at` puts it in the place of every default address, and of the environment. */
-async function cloud(answers: Readonly<Record<string, unknown>> = {}, status = 200) {
+/** A cloud stand-in that serves these paths. The options in `at` replace every default address and the environment. */
+async function cloud(responses: Readonly<Record<string, unknown>> = {}, status = 200) {
   const server = await startHttpStandIn(({ url: { pathname } }) =>
-    pathname in answers ? [status, answers[pathname]] : [404, ''],
+    pathname in responses ? [status, responses[pathname]] : [404, ''],
   );
   onTestFinished(async () => await server[Symbol.asyncDispose]());
   const { address, requests } = server;
@@ -96,7 +96,7 @@ describe('aws', () => {
     },
   };
 
-  it('takes keys from the environment or a function, and does not send the secret one', async () => {
+  it('reads keys from the environment or a function, and does not send the secret key', async () => {
     const { at, requests } = await cloud();
     const environment = {
       AWS_ACCESS_KEY_ID: 'AKID',
@@ -140,7 +140,7 @@ describe('aws', () => {
     expect(stsAddressOfPod(environment)).toBe(address);
   });
 
-  it('exchanges a web identity at the STS of the pod, and signs for that of the mount', async () => {
+  it("exchanges a web identity at the pod's STS endpoint, and signs for the mount's endpoint", async () => {
     const { at, address, requests } = await cloud({
       '/': '<SessionToken>t</SessionToken><SecretAccessKey>s</SecretAccessKey><AccessKeyId>AKID</AccessKeyId>',
     });
@@ -158,7 +158,7 @@ describe('aws', () => {
     expect(requests).toHaveLength(1);
   });
 
-  it('asks the agent of a container', async () => {
+  it('fetches keys from the container credentials endpoint', async () => {
     const { at, address, requests } = await cloud({ '/keys': keys });
     for (const environment of [
       { AWS_CONTAINER_CREDENTIALS_RELATIVE_URI: '/keys' },
@@ -172,7 +172,7 @@ describe('aws', () => {
     expect(requests.map(({ headers }) => headers.authorization)).toEqual([undefined, 'pod']);
   });
 
-  it('asks the metadata service with a token, and not through a proxy', async () => {
+  it('fetches keys with IMDSv2, bypassing the proxy', async () => {
     const roles = '/latest/meta-data/iam/security-credentials/';
     const { at, requests } = await cloud({
       '/latest/api/token': 'v2',
@@ -193,7 +193,7 @@ describe('aws', () => {
     [{ AWS_PROFILE: 'dev' }, 'profiles are not read'],
     [{ AWS_ACCESS_KEY_ID: 'AKID' }, 'AWS_SECRET_ACCESS_KEY must be set too'],
     [{ AWS_EC2_METADATA_DISABLED: 'true' }, 'the environment has no keys'],
-  ])('does not use the identity of the machine with %o', async (environment, words) => {
+  ])('does not fall back to the instance identity with %o', async (environment, words) => {
     const { at, requests } = await cloud();
     expect((await failure(sentBy(aws({ ...at, environment })))).message).toContain(words);
     expect(requests).toEqual([]);
@@ -212,7 +212,7 @@ describe('gcp', () => {
     expect(claims).toMatchObject({ sub: 'app@example.com', aud: 'vault/app', exp: claims.iat + 600 });
   });
 
-  it('asks the metadata service for an identity token', async () => {
+  it('requests an identity token from the metadata service', async () => {
     const { at, requests } = await cloud({
       '/computeMetadata/v1/instance/service-accounts/default/identity': 'a.b.c',
     });
@@ -221,7 +221,7 @@ describe('gcp', () => {
     expect(requests[0]?.url.search).toBe('?audience=http%3A%2F%2Fvault%2Fapp&format=full');
   });
 
-  it('lets Google sign for a service account, and names the role that this needs', async () => {
+  it('calls signJwt for a service account, and names the required IAM role on failure', async () => {
     const { at, requests } = await cloud({
       '/computeMetadata/v1/instance/service-accounts/default/token': { access_token: 'hidden' },
       '/v1/projects/-/serviceAccounts/app%40example.com:signJwt': { signedJwt: 'a.b.c' },
@@ -242,7 +242,7 @@ describe('gcp', () => {
     );
   });
 
-  it('refuses a file that is no key, without quoting it', async () => {
+  it('rejects an invalid key file without quoting it', async () => {
     const error = await failure(sentBy(gcp({ ...(await cloud()).at, keyFile: temporaryFile('{"hidden') })));
     expect(error.message).toBe('gcp: the key of a service account: expected JSON with "private_key"');
     expect(inspect(error)).not.toContain('hidden');
@@ -257,7 +257,7 @@ describe('azure', () => {
   it.each([
     ['', { vm_name: 'vm' }],
     ['set', { vmss_name: 'set' }],
-  ])('names its machine, with the scale set "%s"', async (vmScaleSetName, name) => {
+  ])('sends the VM\'s identity, with the scale set "%s"', async (vmScaleSetName, name) => {
     const machine = { subscriptionId: 's', resourceGroupName: 'g', name: 'vm', vmScaleSetName };
     const { at, requests } = await cloud({
       '/metadata/identity/oauth2/token': token,
@@ -274,7 +274,7 @@ describe('azure', () => {
     expect(requests[0]?.url.searchParams.get('client_id')).toBe('client');
   });
 
-  it('asks App Service, unless it was given a token', async () => {
+  it('requests a token from App Service, unless "jwt" is set', async () => {
     const { at, address, requests } = await cloud({ '/msi': token });
     const options = {
       ...at,
@@ -319,7 +319,7 @@ describe('azure', () => {
   it.each([
     [401, 'CREDENTIALS_REJECTED'],
     [429, 'SERVER_ERROR'],
-  ])('shows only the code of a refusal with status %d', async (status, code) => {
+  ])('reports only the AADSTS code of a %d response', async (status, code) => {
     const { at } = await cloud(
       { [tokenPath]: { error: 'invalid_client', error_description: 'AADSTS70021: hidden' } },
       status,
@@ -334,7 +334,7 @@ describe('azure', () => {
   });
 });
 
-it('the token of a container goes in plain text only to this machine', () => {
+it('the container authorization token is sent over plain HTTP only to loopback', () => {
   const urls = [
     'http://[::1]/keys',
     'https://agent.example',
@@ -344,7 +344,7 @@ it('the token of a container goes in plain text only to this machine', () => {
   expect(urls.map(isSafeForAgent)).toEqual([true, true, false, false]);
 });
 
-it('azure does not use the identity of the machine in place of a client secret', () => {
+it('azure rejects AZURE_CLIENT_SECRET instead of falling back to the managed identity', () => {
   expect(() => azure({ role: 'app', environment: { AZURE_CLIENT_SECRET: 'x' } })).toThrow(
     'AZURE_CLIENT_SECRET: is not supported',
   );

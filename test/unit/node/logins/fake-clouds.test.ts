@@ -21,7 +21,7 @@ it.each([
   );
 });
 
-it('oidcRedirect refuses what is no link of a login', () => {
+it('oidcRedirect rejects a URL that is not an auth_url', () => {
   for (const link of ['', 'https://provider.example'])
     expect(() => oidcRedirect(link, {})).toThrow('must be the auth_url');
 });

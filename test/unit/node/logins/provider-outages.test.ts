@@ -8,12 +8,12 @@ import { loginContext } from '../../../support/logins/describe-login.ts';
 import { temporaryFile } from '../../../support/logins/temporary-file.ts';
 import { loopback } from '../loopback.ts';
 
-/** One server for all providers, whose first answer is a failure, and for a Vault that accepts every login. */
+/** One server for all providers, whose first response is a failure, and for a Vault that accepts every login. */
 async function failingOnce(status: number | 'reset', body = '') {
-  let asked = 0;
+  let requestCount = 0;
   const { origin } = await loopback(({ url, socket }, response) => {
     if (url?.startsWith('/v1/')) response.end('{"auth":{"client_token":"token","lease_duration":0}}');
-    else if (asked++ > 0) response.end('a.b.c');
+    else if (requestCount++ > 0) response.end('a.b.c');
     else if (status === 'reset') socket.destroy();
     else response.writeHead(status).end(body);
   });
@@ -34,10 +34,10 @@ async function failingOnce(status: number | 'reset', body = '') {
     ecs: aws({ ...at, environment: { AWS_CONTAINER_CREDENTIALS_RELATIVE_URI: '/keys' } }),
     sts: aws({ ...at, environment: { AWS_WEB_IDENTITY_TOKEN_FILE: file, AWS_ROLE_ARN: 'arn' } }),
   };
-  return { vault: new VaultClient({ address: origin }), methods, asked: () => asked };
+  return { vault: new VaultClient({ address: origin }), methods, requestCount: () => requestCount };
 }
 
-const passing = [
+const transientFailures = [
   ['gcp', 'reset', ''],
   ['gcp', 408, ''],
   ['azure', 404, ''],
@@ -52,12 +52,12 @@ const passing = [
   ['sts', 400, '<Code>Throttling</Code>'],
 ] as const;
 
-test.each(passing)('%s: %s %s counts as an outage', async (name, status, body) => {
+test.each(transientFailures)('%s: %s %s counts as an outage', async (name, status, body) => {
   const { vault, methods } = await failingOnce(status, body);
   expect(classifyLogin(await failure(methods[name].login(loginContext(vault)))).kind).toBe('transient');
 });
 
-test.each(passing)('%s: after %s %s, firstOf uses its next method', async (name, status, body) => {
+test.each(transientFailures)('%s: after %s %s, firstOf uses its next method', async (name, status, body) => {
   const { vault, methods } = await failingOnce(status, body);
   const token = { client_token: 'next', lease_duration: 0, renewable: false };
   const next: AuthMethod = { name: 'next', login: async () => token };
@@ -68,18 +68,18 @@ test.each([
   ['gcp', 404, ''],
   ['azure', 400, '{"error":"invalid_request"}'],
   ['sts', 403, '<Code>AccessDenied</Code>'],
-] as const)('%s: %s %s ends the start at once', async (name, status, body) => {
-  const { vault, methods, asked } = await failingOnce(status, body);
+] as const)('%s: %s %s fails openSession without a retry', async (name, status, body) => {
+  const { vault, methods, requestCount } = await failingOnce(status, body);
   expect(await failure(openSession(vault, methods[name]))).toMatchObject({ code: 'CREDENTIALS_REJECTED' });
-  expect(asked()).toBe(1);
+  expect(requestCount()).toBe(1);
 });
 
-test('a session waits for a late metadata service, also in a firstOf whose other methods have nothing', async () => {
+test('openSession retries a late metadata service, also in a firstOf with no other credentials', async () => {
   const [alone, first] = [await failingOnce('reset'), await failingOnce('reset')];
   const sessions = await Promise.all([
     openSession(alone.vault, alone.methods.gcp),
     openSession(first.vault, firstOf(first.methods.gcp, tokenMethod(envCredential('NO_SUCH_VARIABLE')))),
   ]);
   for (const session of sessions) await session.close();
-  expect([alone.asked(), first.asked()]).toEqual([2, 2]);
+  expect([alone.requestCount(), first.requestCount()]).toEqual([2, 2]);
 });

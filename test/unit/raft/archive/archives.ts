@@ -16,7 +16,7 @@ export interface Fixture {
   readonly bytes: Uint8Array;
   readonly unsealKey: Uint8Array;
   readonly nonce: Uint8Array;
-  /** What `vault operator raft snapshot inspect` says. */
+  /** What `vault operator raft snapshot inspect` prints. */
   readonly inspected: { readonly depth2: InspectOutput; readonly depth3core: InspectOutput };
 }
 
@@ -55,7 +55,7 @@ export function fixture(flavor: SnapshotFlavor): Fixture {
   return found;
 }
 
-/** A file for {@link tarOf}. What is not given is as Go writes it. */
+/** A file for {@link tarOf}. Omitted fields are written as Go writes them. */
 export interface TarFile {
   readonly name: string;
   readonly data: Uint8Array;
@@ -104,7 +104,7 @@ export function archiveOf(files: readonly TarFile[], end?: Uint8Array): Uint8Arr
   return new Uint8Array(gzipSync(tarOf(files, end)));
 }
 
-/** Whole numbers below `below`, repeatable from `seed` (xorshift). */
+/** Returns seeded integers below `below` (xorshift). */
 export function randomNumbers(seed: number): (below: number) => number {
   let state = (seed | 0) ^ 0x9e3779b9 || 1;
   return below => {

@@ -25,33 +25,33 @@ const openbao = fixture('openbao-2.7');
 const files = filesOf(openbao.bytes);
 const [meta, state, sums, sealed] = files as [TarFile, TarFile, TarFile, TarFile];
 
-function judge(bytes: Uint8Array): Promise<SnapshotVerdict> {
+function verify(bytes: Uint8Array): Promise<SnapshotVerdict> {
   const verifier = snapshotVerifier({ hasher: () => createHash('sha256') });
   verifier.write(bytes);
   return verifier.finish();
 }
 
 async function problemsOf(archive: Uint8Array): Promise<readonly SnapshotProblem[]> {
-  return (await judge(archive)).problems;
+  return (await verify(archive)).problems;
 }
 
 describe.each(fixtures)('an archive of $server', ({ bytes }) => {
-  it('is refused when cut at every 97 bytes, and the place is told', async () => {
+  it('is rejected when truncated at any multiple of 97 bytes, with the offset', async () => {
     for (let length = 1; length < bytes.length; length += 97) {
-      const verdict = await judge(bytes.subarray(0, length));
+      const verdict = await verify(bytes.subarray(0, length));
       expect(verdict.ok).toBe(false);
       expect(verdict.problems[0]).toMatchObject({ code: 'truncated', archiveOffset: length });
       expect(verdict.sha256).toBe(createHash('sha256').update(bytes.subarray(0, length)).digest('hex'));
     }
   });
 
-  it('is refused when cut at every 4 KiB and at every byte of the gzip header and trailer', async () => {
+  it('is rejected when truncated at every 4 KiB and at every byte of the gzip header and trailer', async () => {
     const cuts = new Set<number>();
     for (let length = 4096; length < bytes.length; length += 4096) cuts.add(length);
     for (let at = 1; at <= 40; at++) cuts.add(at).add(bytes.length - at);
     const within = new Map<number, unknown>();
     for (const length of cuts) {
-      const [problem] = (await judge(bytes.subarray(0, length))).problems;
+      const [problem] = (await verify(bytes.subarray(0, length))).problems;
       expect(problem?.code).toBe('truncated');
       within.set(length, problem?.code === 'truncated' && problem.within);
     }
@@ -61,7 +61,7 @@ describe.each(fixtures)('an archive of $server', ({ bytes }) => {
     expect(within.get(bytes.length - 9)).toBe('gzip-data');
   });
 
-  it('is refused when its tar is cut at every boundary in it, with a gzip that is whole', async () => {
+  it('is rejected when its tar is truncated at any boundary inside an intact gzip stream', async () => {
     const tar = gunzipSync(bytes);
     const edges = [0];
     for (const file of filesOf(bytes)) {
@@ -73,7 +73,7 @@ describe.each(fixtures)('an archive of $server', ({ bytes }) => {
     for (const edge of edges) {
       for (const length of [edge - 1, edge, edge + 1]) {
         if (length < 0 || length >= tar.length) continue;
-        const verdict = await judge(gzipSync(tar.subarray(0, length), { level: 1 }));
+        const verdict = await verify(gzipSync(tar.subarray(0, length), { level: 1 }));
         const [problem] = verdict.problems;
         expect(problem).toMatchObject({ code: 'truncated', unpackedOffset: length });
         if (problem?.code === 'truncated') where.add(problem.within);
@@ -82,23 +82,23 @@ describe.each(fixtures)('an archive of $server', ({ bytes }) => {
     expect([...where].sort()).toEqual(['tar-end', 'tar-header', 'tar-member', 'tar-padding']);
   });
 
-  it(`is refused for each of ${trials} random bits, unless it unpacks to the very same tar`, {
+  it(`is rejected for each of ${trials} random bit flips, unless it unpacks to the same tar`, {
     timeout: 600_000,
   }, async () => {
     const next = randomNumbers(seed);
-    const whole = gunzipSync(bytes);
+    const original = gunzipSync(bytes);
     const damaged = bytes.slice();
     const accepted: number[] = [];
     for (let trial = 0; trial < trials; trial++) {
       const bit = next(bytes.length * 8);
       damaged[bit >> 3] = (damaged[bit >> 3] as number) ^ (1 << (bit & 7));
-      if ((await judge(damaged)).ok && !gunzipSync(damaged).equals(whole)) accepted.push(bit);
+      if ((await verify(damaged)).ok && !gunzipSync(damaged).equals(original)) accepted.push(bit);
       damaged[bit >> 3] = bytes[bit >> 3] as number;
     }
     expect(accepted, `seed ${seed}`).toEqual([]);
   });
 
-  it(`is refused for ${trials >> 2} random stretches of garbage, holes and repeats`, {
+  it(`is rejected for ${trials >> 2} random overwritten, deleted or duplicated ranges`, {
     timeout: 600_000,
   }, async () => {
     const next = randomNumbers(seed + 1);
@@ -119,19 +119,19 @@ describe.each(fixtures)('an archive of $server', ({ bytes }) => {
             ? new Uint8Array(0)
             : Buffer.concat([part, part]);
       const damaged = Buffer.concat([before, middle, after]);
-      if ((await judge(damaged)).ok && !damaged.equals(bytes)) accepted.push(`${kind} ${at}+${length}`);
+      if ((await verify(damaged)).ok && !damaged.equals(bytes)) accepted.push(`${kind} ${at}+${length}`);
     }
     expect(accepted, `seed ${seed}`).toEqual([]);
   });
 
-  it('is refused with one byte behind it', async () => {
+  it('is rejected with trailing bytes', async () => {
     for (const extra of [[0], [0x1f], [10], [0x1f, 0x8c], [0, 0, 0, 0]]) {
       const [problem] = await problemsOf(Buffer.concat([bytes, Uint8Array.from(extra)]));
       expect(problem).toMatchObject({ code: 'trailing-bytes', after: 'gzip', archiveOffset: bytes.length });
     }
   });
 
-  it('is refused with a second gzip stream behind it, however they are cut', async () => {
+  it('is rejected with a second gzip stream appended, however the input is chunked', async () => {
     const two = Buffer.concat([bytes, bytes]);
     for (const length of [1, 1000, two.length]) {
       const { problems } = await verifySnapshot(inPieces(two, length));
@@ -139,50 +139,50 @@ describe.each(fixtures)('an archive of $server', ({ bytes }) => {
     }
   });
 
-  it('is refused with an empty gzip stream before or behind it', async () => {
+  it('is rejected with an empty gzip stream before or after it', async () => {
     const nothing = gzipSync(Buffer.alloc(0));
-    expect((await judge(Buffer.concat([bytes, nothing]))).ok).toBe(false);
-    expect((await judge(Buffer.concat([nothing, bytes]))).ok).toBe(false);
+    expect((await verify(Buffer.concat([bytes, nothing]))).ok).toBe(false);
+    expect((await verify(Buffer.concat([nothing, bytes]))).ok).toBe(false);
   });
 });
 
-it('refuses all of a single bit of an OpenBao archive, one by one', { timeout: 120_000 }, async () => {
+it('rejects single-bit flips throughout an OpenBao archive', { timeout: 120_000 }, async () => {
   const { bytes } = fixture('openbao-2.6');
   const damaged = bytes.slice();
   const step = trials >= 10_000 ? 1 : 37;
   let accepted = 0;
   for (let bit = 0; bit < bytes.length * 8; bit += step) {
     damaged[bit >> 3] = (damaged[bit >> 3] as number) ^ (1 << (bit & 7));
-    if ((await judge(damaged)).ok) accepted++;
+    if ((await verify(damaged)).ok) accepted++;
     damaged[bit >> 3] = bytes[bit >> 3] as number;
   }
   expect(accepted).toBe(0);
 });
 
-describe('what is no snapshot at all', () => {
+describe('input that is not a snapshot', () => {
   const cases: readonly (readonly [string, Uint8Array, object])[] = [
     ['nothing', new Uint8Array(0), { code: 'empty' }],
     ['JSON', Buffer.from('{"errors":[]}'), { code: 'not-gzip', looksLike: 'json' }],
-    ['a page', Buffer.from('<!doctype html>'), { code: 'not-gzip', looksLike: 'html' }],
+    ['an HTML page', Buffer.from('<!doctype html>'), { code: 'not-gzip', looksLike: 'html' }],
     ['the bare tar', tarOf(files), { code: 'not-gzip', looksLike: 'tar' }],
     ['some text', Buffer.from('hello'), { code: 'not-gzip', looksLike: 'unknown' }],
     ['gzip of text', gzipSync(Buffer.alloc(2000, 'words ')), { code: 'not-tar' }],
     ['gzip of zeros', gzipSync(Buffer.alloc(2000)), { code: 'not-tar' }],
     ['gzip of nothing', gzipSync(Buffer.alloc(0)), { code: 'truncated', within: 'tar-end' }],
   ];
-  it.each(cases)('refuses %s', async (_, bytes, problem) => {
+  it.each(cases)('is rejected: %s', async (_, bytes, problem) => {
     expect((await problemsOf(bytes))[0]).toMatchObject(problem);
   });
 });
 
-describe('a gzip that says something untrue', () => {
-  it('is refused for its CRC', async () => {
+describe('a gzip stream with invalid metadata', () => {
+  it('is rejected for a wrong CRC', async () => {
     const wrong = openbao.bytes.slice();
     wrong[wrong.length - 5] = (wrong[wrong.length - 5] as number) ^ 1;
     expect(await problemsOf(wrong)).toMatchObject([{ code: 'gzip-crc' }]);
   });
 
-  it('is refused for its length', async () => {
+  it('is rejected for a wrong length', async () => {
     const wrong = openbao.bytes.slice();
     wrong[wrong.length - 1] = (wrong[wrong.length - 1] as number) ^ 1;
     expect(await problemsOf(wrong)).toMatchObject([{ code: 'gzip-length' }]);
@@ -196,13 +196,13 @@ describe('a gzip that says something untrue', () => {
     [8, 1, 'unknown compression hint'],
     [8, 2, 'it has a compression hint, but the data is not compressed'],
     [9, 0x7f, 'unknown operating system'],
-  ])('is refused for byte %i of its header', async (at, value, detail) => {
+  ])('is rejected when header byte %i is %i', async (at, value, detail) => {
     const wrong = openbao.bytes.slice();
     wrong[at] = value;
     expect(await problemsOf(wrong)).toMatchObject([{ code: 'gzip-header', detail }]);
   });
 
-  it('is refused for a name that does not end', async () => {
+  it('is rejected for an unterminated file name', async () => {
     const wrong = new Uint8Array(10_000).fill(0x41);
     wrong.set([0x1f, 0x8b, 8, 8, 0, 0, 0, 0, 0, 255]);
     for (const length of [1, 100, 10_000]) {
@@ -212,43 +212,43 @@ describe('a gzip that says something untrue', () => {
   });
 });
 
-describe('members', () => {
-  it.each(files)('is refused without $name', async ({ name }) => {
+describe('an archive with invalid tar members', () => {
+  it.each(files)('is rejected without $name', async ({ name }) => {
     const problems = await problemsOf(archiveOf(files.filter(file => file.name !== name)));
     expect(problems).toContainEqual(expect.objectContaining({ code: 'member-missing', member: name }));
   });
 
-  it.each(files)('is refused with $name twice', async file => {
+  it.each(files)('is rejected with $name twice', async file => {
     const [problem] = await problemsOf(archiveOf([...files, file]));
     expect(problem).toMatchObject({ code: 'member-duplicated', member: file.name });
   });
 
   it.each(['extra', './meta.json', '../state.bin', 'META.JSON', 'state.bin ', 'SHA256SUMS.sealed.1'])(
-    'is refused with a member named %j more',
+    'is rejected with an extra member named %j',
     async name => {
       const [problem] = await problemsOf(archiveOf([{ name, data: Buffer.from('x') }, ...files]));
       expect(problem).toMatchObject({ code: 'member-unexpected', member: name });
     },
   );
 
-  it.each(['1', '2', '5', '3'])('is refused when a member has tar type %s', async type => {
+  it.each(['1', '2', '5', '3'])('is rejected when a member has tar type %s', async type => {
     const [problem] = await problemsOf(archiveOf([{ ...meta, type }, state, sums, sealed]));
     expect(problem).toMatchObject({ code: 'member-type', member: 'meta.json', type });
   });
 
-  it('is refused with bytes behind the end of the tar', async () => {
+  it('is rejected with bytes after the end of the tar', async () => {
     const [problem] = await problemsOf(
       archiveOf(files, Buffer.concat([Buffer.alloc(1024), Buffer.from('x')])),
     );
     expect(problem).toMatchObject({ code: 'trailing-bytes', after: 'tar' });
   });
 
-  it('is refused with endless zeros behind the end of the tar', async () => {
+  it('is rejected with 4 MiB of zeros after the end of the tar', async () => {
     const [problem] = await problemsOf(archiveOf(files, Buffer.alloc(4 << 20)));
     expect(problem).toMatchObject({ code: 'trailing-bytes', after: 'tar' });
   });
 
-  it('is refused for a header that does not match its checksum', async () => {
+  it('is rejected for a header that does not match its checksum', async () => {
     const problems = await problemsOf(
       archiveOf([meta, { ...state, checksum: '000000\u0000 ' }, sums, sealed]),
     );
@@ -259,7 +259,7 @@ describe('members', () => {
     '-0000000001\u0000',
     'garbage    \u0000',
     '\u0080\u00ff\u00ff\u00ff\u00ff\u00ff\u00ff\u00ff\u00ff\u00ff\u00ff\u00ff',
-  ])('is refused for a size that is no number', async size => {
+  ])('is rejected for a size that is not a number (%#)', async size => {
     const problems = await problemsOf(archiveOf([{ ...meta, size }, state, sums, sealed]));
     expect(problems).toMatchObject([{ code: 'tar-header', detail: 'its size is not a number' }]);
   });
@@ -269,26 +269,26 @@ describe('members', () => {
     ['x', Buffer.from('10 size=x\n'), 'its extended attributes cannot be read'],
     ['x', Buffer.alloc(9000), 'its extended attributes are too long'],
     ['L', Buffer.from('x'), 'it declares a long name, which no snapshot file has'],
-  ])('is refused for unusable attributes of type %s', async (type, data, detail) => {
+  ])('is rejected for unusable attributes of type %s (%#)', async (type, data, detail) => {
     const problems = await problemsOf(archiveOf([{ name: 'attributes', data, type }, ...files]));
     expect(problems).toMatchObject([{ code: 'tar-header', detail }]);
   });
 
-  it('stops counting problems at a bound', async () => {
+  it('reports a bounded number of problems', async () => {
     const many = Array.from({ length: 500 }, (_, at) => ({ name: `extra-${at}`, data: new Uint8Array(0) }));
     expect((await problemsOf(archiveOf([...many, ...files]))).length).toBeLessThan(32);
   });
 });
 
-describe('sums', () => {
+describe('an archive with invalid checksums', () => {
   const withSums = (text: string): Uint8Array =>
     archiveOf([meta, state, { ...sums, data: Buffer.from(text) }, sealed]);
   const right = Buffer.from(sums.data).toString();
 
-  it('is refused when state.bin is another', async () => {
+  it('is rejected when state.bin was modified', async () => {
     const data = state.data.slice();
     data[1000] = (data[1000] as number) ^ 1;
-    const verdict = await judge(archiveOf([meta, { ...state, data }, sums, sealed]));
+    const verdict = await verify(archiveOf([meta, { ...state, data }, sums, sealed]));
     expect(verdict.problems).toMatchObject([
       {
         code: 'sum-mismatch',
@@ -299,19 +299,19 @@ describe('sums', () => {
     ]);
   });
 
-  it('is refused when meta.json is another', async () => {
+  it('is rejected when meta.json was modified', async () => {
     const data = Buffer.from(Buffer.from(meta.data).toString().replace('"Term":3', '"Term":4'));
     expect(await problemsOf(archiveOf([{ ...meta, data }, state, sums, sealed]))).toMatchObject([
       { code: 'sum-mismatch', member: 'meta.json' },
     ]);
   });
 
-  it('is refused when the sums were made to fit, once the unseal key is at hand', async () => {
+  it('is rejected with the unseal key when SHA256SUMS was forged to match', async () => {
     const data = state.data.slice();
     data[1000] = (data[1000] as number) ^ 1;
     const text = right.replace(/[0-9a-f]{64}(?= {2}state)/, createHash('sha256').update(data).digest('hex'));
     const forged = archiveOf([meta, { ...state, data }, { ...sums, data: Buffer.from(text) }, sealed]);
-    expect((await judge(forged)).ok).toBe(true);
+    expect((await verify(forged)).ok).toBe(true);
     const verdict = await verifySnapshot(forged, { unsealKey: openbao.unsealKey });
     expect(verdict.problems).toMatchObject([{ code: 'sealed-sums-mismatch' }]);
   });
@@ -330,7 +330,7 @@ describe('sums', () => {
     ['an empty line', `\n${right}`, { code: 'sums-line', line: 1 }],
     ['only one line', `${right.split('\n')[0]}\n`, { code: 'sums-missing' }],
     ['nothing', '', { code: 'sums-missing' }],
-  ])('is refused with %s in SHA256SUMS', async (_, text, problem) => {
+  ])('is rejected with %s in SHA256SUMS', async (_, text, problem) => {
     expect((await problemsOf(withSums(text)))[0]).toMatchObject(problem);
   });
 });
@@ -339,14 +339,14 @@ describe('SHA256SUMS.sealed', () => {
   const withSealed = (data: Uint8Array): Uint8Array => archiveOf([meta, state, sums, { ...sealed, data }]);
   const { unsealKey } = openbao;
 
-  it('is refused when empty, with and without the unseal key', async () => {
+  it('is rejected when empty, with and without the unseal key', async () => {
     for (const options of [{}, { unsealKey }]) {
       const { problems } = await verifySnapshot(withSealed(new Uint8Array(0)), options);
       expect(problems).toMatchObject([{ code: 'sealed-sums-empty' }]);
     }
   });
 
-  it('is refused for any flipped bit of what is sealed, once the unseal key is at hand', async () => {
+  it('is rejected with the unseal key for a bit flip in any byte of the ciphertext', async () => {
     const data = sealed.data.slice();
     for (let at = 3; at < data.length - 2; at++) {
       data[at] = (data[at] as number) ^ (1 << (at & 7));
@@ -365,12 +365,12 @@ describe('SHA256SUMS.sealed', () => {
     ['a field longer than the message', Uint8Array.of(0x0a, 0xff, 1)],
     ['too few bytes', Uint8Array.of(0x0a, 2, 1, 2)],
     ['an endless number', new Uint8Array(40).fill(0xff)],
-  ])('is refused with %s, once the unseal key is at hand', async (_, data) => {
+  ])('is rejected with the unseal key when it contains %s', async (_, data) => {
     const { problems } = await verifySnapshot(withSealed(data), { unsealKey });
     expect(problems).toMatchObject([{ code: 'sealed-sums-malformed' }]);
   });
 
-  it('says so when a key service sealed it', async () => {
+  it('is reported as KMS-encrypted when auto-unseal wrote it', async () => {
     // field 5 (key info) with a key id, as auto-unseal writes it
     const data = Buffer.concat([sealed.data.subarray(0, -2), Uint8Array.of(0x2a, 4, 0x1a, 2, 0x6b, 0x31)]);
     const { problems } = await verifySnapshot(withSealed(data), { unsealKey: new Uint8Array(32) });
@@ -382,7 +382,7 @@ describe('SHA256SUMS.sealed', () => {
 
 describe('meta.json', () => {
   const text = Buffer.from(meta.data).toString();
-  /** An archive whose sums fit the changed meta.json. */
+  /** An archive whose checksums match the changed meta.json. */
   function withMeta(changed: string): Uint8Array {
     const sum = createHash('sha256').update(changed).digest('hex');
     const lines = Buffer.from(sums.data)
@@ -396,7 +396,7 @@ describe('meta.json', () => {
     ]);
   }
 
-  it('is taken with more fields and with spaces behind it', async () => {
+  it('is accepted with unknown fields and trailing spaces', async () => {
     expect(await problemsOf(withMeta(text.replace('{', '{"New":[1],')))).toEqual([]);
     expect(await problemsOf(withMeta(`${text}${' '.repeat(500)}`))).toEqual([]);
   });
@@ -426,27 +426,30 @@ describe('meta.json', () => {
       text.replace('"ID":"node1",', ''),
       'a server has no ID, no Address or an unknown Suffrage',
     ],
-  ])('is refused with %s', async (_, changed, detail) => {
+  ])('is rejected with %s', async (_, changed, detail) => {
     expect(await problemsOf(withMeta(changed))).toMatchObject([{ code: 'meta-invalid', detail }]);
   });
 
-  it('is refused when its size is not that of state.bin', async () => {
+  it('is rejected when Size does not match state.bin', async () => {
     const size = state.data.length;
     const problems = await problemsOf(withMeta(text.replace(`"Size":${size}`, `"Size":${size + 1}`)));
     expect(problems).toMatchObject([{ code: 'size-mismatch', expected: size + 1, actual: size }]);
   });
 });
 
-describe('bounds', () => {
-  it.each(['meta.json', 'SHA256SUMS', 'SHA256SUMS.sealed'])('refuses a large %s unread', async name => {
-    const large = files.map(file => (file.name === name ? { ...file, data: new Uint8Array(8193) } : file));
-    const problems = await problemsOf(archiveOf(large));
-    expect(problems[0]).toMatchObject({ code: 'member-too-large', member: name, bytes: 8193, limit: 8192 });
-    const { problems: others } = await verifySnapshot(archiveOf(large), { maxSmallMemberBytes: 10_000 });
-    expect(others.map(({ code }) => code)).not.toContain('member-too-large');
-  });
+describe('size limits', () => {
+  it.each(['meta.json', 'SHA256SUMS', 'SHA256SUMS.sealed'])(
+    'reject an oversized %s without reading it',
+    async name => {
+      const large = files.map(file => (file.name === name ? { ...file, data: new Uint8Array(8193) } : file));
+      const problems = await problemsOf(archiveOf(large));
+      expect(problems[0]).toMatchObject({ code: 'member-too-large', member: name, bytes: 8193, limit: 8192 });
+      const { problems: others } = await verifySnapshot(archiveOf(large), { maxSmallMemberBytes: 10_000 });
+      expect(others.map(({ code }) => code)).not.toContain('member-too-large');
+    },
+  );
 
-  it('stops at the bounds that are given', async () => {
+  it('are configurable with maxUnpackedBytes and maxArchiveBytes', async () => {
     const unpacked = await verifySnapshot(openbao.bytes, { maxUnpackedBytes: 20_000 });
     expect(unpacked.problems).toMatchObject([{ code: 'too-large', bound: 'unpacked', limit: 20_000 }]);
     const archive = await verifySnapshot(openbao.bytes, { maxArchiveBytes: openbao.bytes.length - 1 });
@@ -458,7 +461,7 @@ describe('bounds', () => {
     expect((await verifySnapshot(openbao.bytes, exact)).ok).toBe(true);
   });
 
-  it('refuses 10 GB of zeros in 10 MB, having unpacked little of it, in flat memory', {
+  it('reject a 10 GB gzip bomb early, in constant memory', {
     timeout: 240_000,
   }, async () => {
     const bomb = zerosBomb(10_000);

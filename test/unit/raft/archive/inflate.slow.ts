@@ -42,7 +42,7 @@ const contents = fc
   .map(parts => Buffer.concat(parts));
 
 describe('inflateRaw', () => {
-  it('unpacks what zlib packs, at any level and strategy, however the bytes are cut', () => {
+  it('inflates zlib output of any level and strategy, however the input is chunked', () => {
     fc.assert(
       fc.property(
         contents,
@@ -62,7 +62,7 @@ describe('inflateRaw', () => {
     );
   });
 
-  it('unpacks megabytes with matches across the whole window', { timeout: 240_000 }, () => {
+  it('inflates megabytes with matches across the entire window', { timeout: 240_000 }, () => {
     const next = randomNumbers(7);
     const words = Array.from({ length: 2000 }, () =>
       Buffer.from(
@@ -80,7 +80,7 @@ describe('inflateRaw', () => {
     }
   });
 
-  it('takes and refuses what zlib takes and refuses, when bits are flipped', () => {
+  it('accepts and rejects the same corrupted streams as zlib', () => {
     fc.assert(
       fc.property(contents, fc.integer({ min: 0, max: 9 }), fc.nat(), fc.nat(), (bytes, level, one, two) => {
         const data = deflateRawSync(bytes, { level });
@@ -88,9 +88,9 @@ describe('inflateRaw', () => {
           const at = bit % (data.length * 8);
           data[at >> 3] = (data[at >> 3] as number) ^ (1 << (at & 7));
         }
-        const ours = outcome(() => unpackWhole(data));
+        const ours = outcome(() => inflateByOurs(data));
         fc.pre(ours !== strictness);
-        expect(ours).toBe(outcome(() => zlibWhole(data)));
+        expect(ours).toBe(outcome(() => inflateByZlib(data)));
       }),
       { numRuns: trials * 3 },
     );
@@ -103,7 +103,7 @@ describe('inflateRaw', () => {
     ['too many codes in a block header', [0xfd, 0xff, 0xff]],
     ['a match reaches back before the beginning', [0x03, 0x02, 0x00]],
     ['invalid code lengths', [0x05, 0x00, 0x00, 0x00]],
-  ])('says: %s', (message, bytes) => {
+  ])('throws "%s"', (message, bytes) => {
     const inflate = inflateRaw(() => {});
     const push = (): number => inflate.push(Uint8Array.from([...bytes, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0]));
     expect(push).toThrow(new InflateError(message));
@@ -113,13 +113,13 @@ describe('inflateRaw', () => {
 /** The one point in which ours is stricter: bits that pad a stored block. */
 const strictness = 'padding bits that are not zero';
 
-function unpackWhole(data: Uint8Array): string {
+function inflateByOurs(data: Uint8Array): string {
   const { bytes, done } = unpack(data, 700);
   if (!done) throw new Error('truncated');
   return bytes.toString('base64');
 }
 
-function zlibWhole(data: Uint8Array): string {
+function inflateByZlib(data: Uint8Array): string {
   return inflateRawSync(data).toString('base64');
 }
 
@@ -127,6 +127,6 @@ function outcome(run: () => string): string {
   try {
     return run();
   } catch (error) {
-    return (error as Error).message === strictness ? strictness : 'refused';
+    return (error as Error).message === strictness ? strictness : 'rejected';
   }
 }

@@ -27,16 +27,16 @@ function asVaultPrints(inspection: Awaited<ReturnType<typeof inspectSnapshot>>):
 describe.each(fixtures)(
   'an archive of $server',
   ({ bytes, inspected, flavor, server, shares, threshold }) => {
-    it('is inspected as `vault operator raft snapshot inspect` does', async () => {
+    it('has the same statistics as `vault operator raft snapshot inspect` prints', async () => {
       expect(asVaultPrints(await inspectSnapshot(bytes))).toEqual(inspected.depth2);
     });
 
-    it('is inspected alike with a depth and a filter', async () => {
+    it('has the same statistics as the CLI with a depth and a filter', async () => {
       const inspection = await inspectSnapshot(bytes, { depth: 3, filter: 'core/' });
       expect(asVaultPrints(inspection)).toEqual(inspected.depth3core);
     });
 
-    it('tells what unseals it and what wrote it', async () => {
+    it('reports its seal configuration, product and version', async () => {
       const inspection = await inspectSnapshot(bytes);
       expect(inspection.verdict.ok).toBe(true);
       expect(inspection.seal).toEqual({ type: 'shamir', secretShares: shares, secretThreshold: threshold });
@@ -45,11 +45,11 @@ describe.each(fixtures)(
       expect(inspection.hasKeyring).toBe(true);
     });
 
-    it('gives the same however it is cut', async () => {
-      const whole = await inspectSnapshot(bytes, { depth: 0 });
-      expect(whole.prefixes).toHaveLength(whole.total.count);
+    it('has the same inspection however the input is chunked', async () => {
+      const expected = await inspectSnapshot(bytes, { depth: 0 });
+      expect(expected.prefixes).toHaveLength(expected.total.count);
       for (const length of [1, 3, 1000]) {
-        expect(await inspectSnapshot(inPieces(bytes, length), { depth: 0 })).toEqual(whole);
+        expect(await inspectSnapshot(inPieces(bytes, length), { depth: 0 })).toEqual(expected);
       }
     });
   },
@@ -58,7 +58,7 @@ describe.each(fixtures)(
 const files = filesOf(fixture('openbao-2.6').bytes);
 const [meta, state, sums, sealed] = files as [TarFile, TarFile, TarFile, TarFile];
 
-/** An archive that is right but for what state.bin says. */
+/** An archive that is valid except, possibly, for the content of state.bin. */
 function withState(data: Uint8Array): Uint8Array {
   const text = Buffer.from(meta.data)
     .toString()
@@ -79,7 +79,7 @@ describe('state.bin', () => {
     expect(inspection.verdict.ok).toBe(true);
   });
 
-  it('may have records without a value, and fields that are new', async () => {
+  it('may have records without a value, and unknown fields', async () => {
     const data = Buffer.concat([record(0x0a, 1, 0x61), record(0x0a, 1, 0x62, 0x18, 1, 0x22, 2, 9, 9)]);
     const { prefixes, verdict } = await inspectSnapshot(withState(data));
     expect(verdict.ok).toBe(true);
@@ -96,29 +96,29 @@ describe('state.bin', () => {
     ['has an empty record', record(), 'a record without a key'],
     ['has a field longer than its record', record(0x0a, 9, 0x61), 'a field longer than its record'],
     ['has a field without its length', record(0x0a), 'a record that ends inside a field'],
-    ['is no storage', record(0x0d, 1, 2, 3, 4), 'not a storage record'],
+    ['is not a storage record', record(0x0d, 1, 2, 3, 4), 'not a storage record'],
     ['claims a record of 2^60 bytes', new Uint8Array(9).fill(0xff), 'invalid record length'],
     [
       'has a key of a megabyte',
       Uint8Array.of(0xff, 0xff, 0x7f, 0x0a, 0x80, 0x80, 0x40),
       'a key exceeds the maximum key length',
     ],
-  ])('is refused when it %s, although the sums fit', async (_, data, detail) => {
+  ])('is rejected when it %s, although the checksums match', async (_, data, detail) => {
     const { verdict } = await inspectSnapshot(withState(data));
     expect(verdict.problems).toMatchObject([{ code: 'state-invalid', detail }]);
   });
 });
 
-it('counts further prefixes together past a bound', async () => {
-  const whole = await inspectSnapshot(fixture('vault-1.21').bytes);
+it('inspectSnapshot groups the prefixes beyond maxPrefixes as "others"', async () => {
+  const expected = await inspectSnapshot(fixture('vault-1.21').bytes);
   const bounded = await inspectSnapshot(fixture('vault-1.21').bytes, { maxPrefixes: 3 });
   expect(bounded.prefixes).toHaveLength(3);
-  expect(bounded.total).toEqual(whole.total);
+  expect(bounded.total).toEqual(expected.total);
   const listed = bounded.prefixes.reduce((sum, { count }) => sum + count, 0);
-  expect(bounded.others.count).toBe(whole.total.count - listed);
+  expect(bounded.others.count).toBe(expected.total.count - listed);
 });
 
-it('still tells what it could read of a damaged archive', async () => {
+it('inspectSnapshot returns partial results for a damaged archive', async () => {
   const tar = gunzipSync(fixture('vault-1.21').bytes);
   const { verdict, total } = await inspectSnapshot(gzipSync(tar.subarray(0, 40_000)));
   expect(verdict.ok).toBe(false);
@@ -126,7 +126,7 @@ it('still tells what it could read of a damaged archive', async () => {
   expect(total.count).toBeGreaterThan(10);
 });
 
-it('refuses a depth that is none', async () => {
+it('inspectSnapshot rejects a negative depth', async () => {
   await expect(inspectSnapshot([], { depth: -1 })).rejects.toThrow(
     'depth: must be a whole number, 0 or more',
   );

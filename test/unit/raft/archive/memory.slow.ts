@@ -9,7 +9,7 @@ describe('the memory of verifySnapshot', () => {
   it.each([
     ['without a signal', undefined],
     ['with a signal', new AbortController().signal],
-  ])('stays flat over 256 MiB in fresh pieces, %s', { timeout: 240_000 }, async (_, signal) => {
+  ])('stays flat over 256 MiB of newly allocated chunks, %s', { timeout: 240_000 }, async (_, signal) => {
     let most = 0;
     async function* pieces(): AsyncGenerator<Uint8Array> {
       yield vault.bytes.subarray(0, 10);

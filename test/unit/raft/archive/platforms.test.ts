@@ -78,7 +78,7 @@ it('the subpath imports nothing that a browser cannot resolve without a bundler'
 it.each([
   ['a browser', 'browser', {}],
   ['a runtime that poses as Node and has no getBuiltinModule', 'node', { process: {}, Buffer }],
-] as const)('a bundle gives the same results with only the globals of %s', async (_, platform, more) => {
+] as const)('a bundle returns the same results with only the globals of %s', async (_, platform, more) => {
   const { outputFiles } = await build({
     entryPoints: [platform === 'node' ? nodeEntry : portableEntry],
     bundle: true,

@@ -29,7 +29,7 @@ it('agrees with node:crypto at every length around the block boundaries', () => 
   }
 });
 
-it('agrees with node:crypto however the bytes are cut', () => {
+it('agrees with node:crypto however the input is chunked', () => {
   fc.assert(
     fc.property(fc.array(fc.uint8Array({ maxLength: 300 }), { maxLength: 20 }), pieces => {
       expect(digestOf(pieces)).toBe(createHash('sha256').update(Buffer.concat(pieces)).digest('hex'));

@@ -29,7 +29,7 @@ function streamOf(pieces: Iterable<Uint8Array>): ReadableStream<Uint8Array> {
 }
 
 describe.each(fixtures)('an archive of $server', ({ bytes, index, term, sha256, unsealKey, flavor }) => {
-  it('is good, with the metadata it was taken with', async () => {
+  it('is valid, and reports its metadata', async () => {
     const verdict = await verifySnapshot(bytes);
     expect(verdict.ok).toBe(true);
     expect(verdict).toMatchObject({ problems: [], sha256, archiveBytes: bytes.length, usualOrder: true });
@@ -40,7 +40,7 @@ describe.each(fixtures)('an archive of $server', ({ bytes, index, term, sha256, 
     expect(verdict.sealedSums).toBe('unopened');
   });
 
-  it('has the four members with the sums of their bytes', async () => {
+  it('lists its four members with their sizes and checksums', async () => {
     const { members } = await verifySnapshot(bytes);
     const expected = filesOf(bytes).map(({ name, data }) => {
       return { name, bytes: data.length, sha256: createHash('sha256').update(data).digest('hex') };
@@ -48,13 +48,13 @@ describe.each(fixtures)('an archive of $server', ({ bytes, index, term, sha256, 
     expect(members).toEqual(expected);
   });
 
-  it('opens with the unseal key of its cluster', async () => {
+  it("has sealed checksums that the cluster's unseal key decrypts", async () => {
     const verdict = await verifySnapshot(bytes, { unsealKey });
     expect(verdict.ok).toBe(true);
     expect(verdict.sealedSums).toBe('opened');
   });
 
-  it('is refused with the unseal key of another cluster', async () => {
+  it('is rejected with the unseal key of another cluster', async () => {
     const other = fixtures.find(one => one.flavor !== flavor);
     const verdict = await verifySnapshot(bytes, { unsealKey: other?.unsealKey });
     expect(verdict.ok).toBe(false);
@@ -62,14 +62,14 @@ describe.each(fixtures)('an archive of $server', ({ bytes, index, term, sha256, 
     expect(verdict.sealedSums).toBe('refused');
   });
 
-  it('gives the same verdict however it is cut', async () => {
-    const whole = await verifySnapshot(bytes);
+  it('has the same verdict however the input is chunked', async () => {
+    const expectedVerdict = await verifySnapshot(bytes);
     for (const length of [1, 7, 511, 512, 513, 4096, 65_537]) {
-      expect(await verifySnapshot(inPieces(bytes, length))).toEqual(whole);
+      expect(await verifySnapshot(inPieces(bytes, length))).toEqual(expectedVerdict);
     }
   });
 
-  it('is good at any level of compression', async () => {
+  it('is valid at any compression level', async () => {
     for (let level = 0; level <= 9; level++) {
       const again = gzipSync(gunzipSync(bytes), { level });
       expect(await verifySnapshot(again, { unsealKey })).toMatchObject({ ok: true, problems: [] });
@@ -77,13 +77,13 @@ describe.each(fixtures)('an archive of $server', ({ bytes, index, term, sha256, 
   });
 });
 
-describe('what is good although no server writes it so', () => {
-  it('takes the members in any order, and says so', async () => {
+describe('a valid archive that no server would write', () => {
+  it('may have its members in any order, which usualOrder reports', async () => {
     const verdict = await verifySnapshot(archiveOf(filesOf(openbao.bytes).reverse()), openbao);
     expect(verdict).toMatchObject({ ok: true, usualOrder: false, sealedSums: 'opened' });
   });
 
-  it('takes the lines of SHA256SUMS in any order', async () => {
+  it('may have the lines of SHA256SUMS in any order', async () => {
     const files = filesOf(openbao.bytes).map(file => {
       if (file.name !== 'SHA256SUMS') return file;
       const [first, second] = Buffer.from(file.data).toString().split('\n');
@@ -93,12 +93,12 @@ describe('what is good although no server writes it so', () => {
     expect(verdict).toMatchObject({ ok: true, sealedSums: 'opened' });
   });
 
-  it('takes the zeros that tar programs put at the end', async () => {
+  it('may end with the zero padding that tar programs add', async () => {
     const archive = archiveOf(filesOf(openbao.bytes), Buffer.alloc(10_240));
     expect((await verifySnapshot(archive)).ok).toBe(true);
   });
 
-  it('takes a gzip header with a name, a time and a comment', async () => {
+  it('may have a gzip header with a name, a time and a comment', async () => {
     const zipped = Buffer.from(openbao.bytes);
     const header = Buffer.from(zipped.subarray(0, 10));
     header[3] = 8 | 16;
@@ -109,7 +109,7 @@ describe('what is good although no server writes it so', () => {
     }
   });
 
-  it('takes sizes in extended attributes and in base 256', async () => {
+  it('may have sizes in PAX attributes and in base 256', async () => {
     const [meta, state, sums, sealed] = filesOf(openbao.bytes);
     if (!meta || !state || !sums || !sealed) throw new Error('not four files');
     const attributes = Buffer.from(`19 size=${String(state.data.length).padStart(10, '0')}\n`);
@@ -129,9 +129,9 @@ describe('what is good although no server writes it so', () => {
   });
 });
 
-describe('where the bytes come from', () => {
+describe('verifySnapshot with different sources', () => {
   const sources: readonly (readonly [string, () => ByteSource])[] = [
-    ['one piece', () => vault.bytes],
+    ['a Uint8Array', () => vault.bytes],
     ['a list', () => [...inPieces(vault.bytes, 1000)]],
     ['a generator', () => inPieces(vault.bytes, 1000)],
     ['a Web stream', () => streamOf(inPieces(vault.bytes, 1000))],
@@ -145,7 +145,7 @@ describe('where the bytes come from', () => {
     expect(await verifySnapshot(source())).toMatchObject({ ok: true, sha256: vault.sha256 });
   });
 
-  it('passes an error of the source on as it is', async () => {
+  it('rethrows a source error unchanged', async () => {
     const cut = new Error('socket hang up');
     async function* broken(): AsyncGenerator<Uint8Array> {
       yield vault.bytes.subarray(0, 1000);
@@ -174,21 +174,21 @@ describe('where the bytes come from', () => {
     ['a number', 7],
     ['a list of texts', ['a']],
     ['a list of numbers', [1, 2, 3]],
-  ])('refuses %s', async (_, source) => {
+  ])('rejects %s', async (_, source) => {
     await expect(verifySnapshot(source as never)).rejects.toSatisfy(error =>
       isVaultError(error, 'INVALID_INPUT'),
     );
   });
 
-  it('refuses a stream that someone else reads', async () => {
+  it('rejects a locked stream', async () => {
     const stream = streamOf([vault.bytes]);
     stream.getReader();
     await expect(verifySnapshot(stream)).rejects.toThrow('source: the stream is being read by someone else');
   });
 });
 
-describe('calling it off', () => {
-  it('ends at once while the source hangs, and closes it', async () => {
+describe('aborting verifySnapshot', () => {
+  it('rejects immediately while the source hangs, and cancels the source', async () => {
     const controller = new AbortController();
     let cancelled: unknown;
     const stream = new ReadableStream<Uint8Array>({
@@ -205,12 +205,12 @@ describe('calling it off', () => {
     expect(cancelled).toBe('cancelled');
   });
 
-  it('does not begin when the signal has fired already', async () => {
+  it('rejects if the signal is already aborted', async () => {
     const read = verifySnapshot([vault.bytes], { signal: AbortSignal.abort() });
     await expect(read).rejects.toThrow('verifySnapshot: aborted by the caller');
   });
 
-  it('lets a timer through while it reads from memory', async () => {
+  it('works from a timer while the source is synchronous', async () => {
     const controller = new AbortController();
     function* zeros(): Generator<Uint8Array> {
       yield vault.bytes.subarray(0, 10);
@@ -226,8 +226,8 @@ describe('calling it off', () => {
   });
 });
 
-describe('options', () => {
-  it('reports progress up to the last byte', async () => {
+describe('verifySnapshot options', () => {
+  it('onProgress reports up to the last byte', async () => {
     const seen: SnapshotReadProgress[] = [];
     const verdict = await verifySnapshot(inPieces(openbao.bytes, 10_000), {
       onProgress: one => seen.push(one),
@@ -240,13 +240,13 @@ describe('options', () => {
     });
   });
 
-  it('gives the same verdict with the hash of the platform', async () => {
+  it('a custom hasher produces the same verdict', async () => {
     const hasher = () => createHash('sha256');
     const other = await verifySnapshot(vault.bytes, { hasher, unsealKey: vault.unsealKey });
     expect(other).toEqual(await verifySnapshot(vault.bytes, { unsealKey: vault.unsealKey }));
   });
 
-  it('knows the archive again by its SHA-256', async () => {
+  it('expectedSha256 accepts only the matching archive', async () => {
     const expectedSha256 = openbao.sha256.toUpperCase();
     expect((await verifySnapshot(openbao.bytes, { expectedSha256 })).ok).toBe(true);
     const other = await verifySnapshot(vault.bytes, { expectedSha256 });
@@ -255,7 +255,7 @@ describe('options', () => {
     ]);
   });
 
-  it('refuses an unseal key that cannot be one, before it reads', async () => {
+  it('a malformed unsealKey or expectedSha256 is rejected before reading', async () => {
     let pulled = false;
     function* source(): Generator<Uint8Array> {
       pulled = true;
@@ -273,7 +273,7 @@ describe('options', () => {
 });
 
 describe('snapshotVerifier', () => {
-  it('keeps no piece it was given', async () => {
+  it('retains no reference to a written chunk', async () => {
     const verifier = snapshotVerifier();
     const reused = new Uint8Array(300);
     for (const piece of inPieces(vault.bytes, reused.length)) {
@@ -284,7 +284,7 @@ describe('snapshotVerifier', () => {
     expect(await verifier.finish()).toMatchObject({ ok: true, sha256: vault.sha256 });
   });
 
-  it('keeps no piece that is a Buffer either, whose "slice" is no copy', async () => {
+  it('retains no reference to a Buffer chunk, whose slice() does not copy', async () => {
     const entries = Array.from({ length: 60 }, (_, at) => ({
       key: `logical/${at}`,
       value: new Uint8Array(1000).fill(at),
@@ -300,7 +300,7 @@ describe('snapshotVerifier', () => {
         reused.fill(0xff);
       }
     }
-    // Ends of pieces everywhere in the small files that come last.
+    // These sizes put chunk boundaries throughout the small files at the end of the archive.
     for (let size = bytes.length - 4000; size < bytes.length; size += 50) {
       expect((await verifySnapshot(reusing(size))).problems).toEqual([]);
     }
@@ -309,7 +309,7 @@ describe('snapshotVerifier', () => {
     expect(found).toEqual(entries);
   });
 
-  it('shows the first problem while it is fed, and stops looking', () => {
+  it('exposes the first problem during writing, and ignores further input', () => {
     const verifier = snapshotVerifier();
     verifier.write(openbao.bytes.subarray(0, 20_000));
     expect(verifier.problem).toBeUndefined();
@@ -321,19 +321,19 @@ describe('snapshotVerifier', () => {
     expect(verifier.archiveBytes).toBe(archiveBytes);
   });
 
-  it('gives one verdict, and takes no bytes after it', async () => {
+  it('has an idempotent finish(), and rejects writes after it', async () => {
     const verifier = snapshotVerifier();
     verifier.write(openbao.bytes);
     expect(await verifier.finish()).toBe(await verifier.finish());
     expect(() => verifier.write(new Uint8Array(1))).toThrow('write: the verifier was finished already');
   });
 
-  it('gives a verdict that another thread can be sent', async () => {
+  it('returns a verdict that survives structuredClone', async () => {
     const verdict = await verifySnapshot(openbao.bytes);
     expect(structuredClone(verdict)).toEqual(verdict);
   });
 
-  it('takes an end without a trailer for no end', async () => {
+  it('reports an incomplete tar trailer as truncated', async () => {
     const verdict = await verifySnapshot(gzipSync(tarOf(filesOf(openbao.bytes), tarEnd.subarray(0, 512))));
     expect(verdict.problems).toMatchObject([{ code: 'truncated', within: 'tar-end' }]);
   });

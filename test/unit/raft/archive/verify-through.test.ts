@@ -44,7 +44,7 @@ function streamOf(pieces: Iterable<Uint8Array>, failure?: Error): ReadableStream
 }
 
 describe('verifyThrough', () => {
-  it('lets a good archive through unchanged, and closes the sink', async () => {
+  it('passes a valid archive through unchanged, and closes the sink', async () => {
     const through = verifyThrough({ unsealKey });
     const to = sink();
     await streamOf(inPieces(bytes, 1000)).pipeThrough(through).pipeTo(to.stream);
@@ -53,7 +53,7 @@ describe('verifyThrough', () => {
     expect(await through.verified).toMatchObject({ ok: true, sha256, sealedSums: 'opened' });
   });
 
-  it('aborts the sink when the archive ends too early', async () => {
+  it('aborts the sink when the archive is truncated', async () => {
     const through = verifyThrough();
     const to = sink();
     const pipe = streamOf(inPieces(bytes.subarray(0, -1), 1000))
@@ -77,7 +77,7 @@ describe('verifyThrough', () => {
     expect(to.taken.length).toBeLessThan(5);
   });
 
-  it('hands on the failure of the source', async () => {
+  it('propagates a source error', async () => {
     const failure = new Error('terminated');
     const to = sink();
     const through = verifyThrough();
@@ -89,7 +89,7 @@ describe('verifyThrough', () => {
     expect(to.ended).toBe('aborted');
   });
 
-  it('ends when nobody reads on', async () => {
+  it('cancels the source when the reader cancels', async () => {
     const through = verifyThrough();
     let cancelled = false;
     const source = new ReadableStream<Uint8Array>({
@@ -105,7 +105,7 @@ describe('verifyThrough', () => {
     expect(cancelled).toBe(true);
   });
 
-  it('reads no faster than the sink takes', async () => {
+  it('applies backpressure to the source', async () => {
     let pulled = 0;
     const source = new ReadableStream<Uint8Array>(
       {
@@ -123,7 +123,7 @@ describe('verifyThrough', () => {
   });
 });
 
-it('keeps the problems, and nothing else, in the JSON of the error', async () => {
+it('the JSON of SnapshotInvalidError has the problems but not the rest of the verdict', async () => {
   const through = verifyThrough();
   const writer = through.writable.getWriter();
   writer.closed.catch(() => {});

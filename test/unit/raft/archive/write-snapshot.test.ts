@@ -60,7 +60,7 @@ describe.each(fixtures)('an archive of $server, read and written again', fixed =
 });
 
 describe('writeSnapshot', () => {
-  it.each(flavors)('writes what reads back, as %s', async flavor => {
+  it.each(flavors)('round-trips any entries in the %s format', async flavor => {
     await fc.assert(
       fc.asyncProperty(
         fc.array(
@@ -89,7 +89,7 @@ describe('writeSnapshot', () => {
     expect((await verifySnapshot(two, { unsealKey: new Uint8Array(32) })).ok).toBe(false);
   });
 
-  it('is given only what it can write', () => {
+  it('rejects a bad unseal key, a bad nonce and a one-shot iterator', () => {
     expect(() => writeSnapshot({ ...plain, unsealKey: new Uint8Array(33) })).toThrow(
       /^unsealKey: not an AES key/,
     );
@@ -100,7 +100,7 @@ describe('writeSnapshot', () => {
     );
   });
 
-  it('fails when the entries are others the second time', async () => {
+  it('fails if the entries change between its two passes', async () => {
     let walks = 0;
     const entries = {
       *[Symbol.iterator]() {
@@ -112,7 +112,7 @@ describe('writeSnapshot', () => {
     );
   });
 
-  it.each(flavors)('stops walking when nobody reads on, as %s', async flavor => {
+  it.each(flavors)('stops iterating when the reader cancels (%s)', async flavor => {
     let given = 0;
     const entries = {
       *[Symbol.iterator]() {
@@ -130,7 +130,7 @@ describe('writeSnapshot', () => {
 });
 
 describe('snapshotEntries', () => {
-  it('gives only the keys under a prefix', async () => {
+  it('yields only the keys under a prefix', async () => {
     const { bytes } = fixture('vault-1.21');
     const some = await entriesOf(bytes, 'core/hsm/');
     expect(some.map(({ key }) => key)).toEqual(['core/hsm/barrier-unseal-keys']);
@@ -138,12 +138,12 @@ describe('snapshotEntries', () => {
     expect(all.find(({ key }) => key === 'core/hsm/barrier-unseal-keys')).toEqual(some[0]);
   });
 
-  it('ends with the verdict', async () => {
+  it('returns the verdict when it is done', async () => {
     const walk = snapshotEntries(fixture('openbao-2.6').bytes, { prefix: 'none' });
     expect(await walk.next()).toMatchObject({ done: true, value: { ok: true } });
   });
 
-  it('throws at the end of what is not whole', async () => {
+  it('throws at the end of a truncated archive', async () => {
     const { bytes } = fixture('openbao-2.7');
     const walk = entriesOf(bytes.subarray(0, 60_000));
     await expect(walk).rejects.toMatchObject({
@@ -155,7 +155,7 @@ describe('snapshotEntries', () => {
     });
   });
 
-  it('does not put together a value past the bound', async () => {
+  it('rejects a value larger than maxValueBytes', async () => {
     const written = await bytesOf(
       writeSnapshot({ ...plain, entries: [{ key: 'a', value: new Uint8Array(2000) }] }),
     );

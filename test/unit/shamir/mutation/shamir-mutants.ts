@@ -136,26 +136,26 @@ export const mutants: readonly Mutant[] = [
   mutant('split', 'coordinates are not random', 'byteSource(entropy, drawn, random)', '() => 0'),
   mutant(
     'split',
-    'coordinates repeat the bytes of the shares',
+    'coordinates reuse the bytes of the shares',
     'byteSource(entropy, drawn, random)',
     'byteSource(entropy, 0, random)',
   ),
   mutant(
     'split',
-    'a threshold over the shares is taken',
+    'a threshold over the shares is accepted',
     'if (threshold > shares)',
     'if (threshold > shares + 255)',
   ),
   mutant(
     'split',
-    'a threshold of 1 with several shares is taken',
+    'a threshold of 1 with several shares is accepted',
     'if (threshold === 1 && shares > 1)',
     'if (threshold === 0)',
   ),
-  mutant('split', 'an empty secret is taken', 'if (secret.length === 0)', 'if (secret.length < 0)'),
+  mutant('split', 'an empty secret is accepted', 'if (secret.length === 0)', 'if (secret.length < 0)'),
   mutant(
     'split',
-    '256 shares are taken',
+    '256 shares are accepted',
     'scheme?.shares, { min: 1, max: 255',
     'scheme?.shares, { min: 1, max: 256',
   ),
@@ -169,7 +169,7 @@ export const mutants: readonly Mutant[] = [
   mutant('split', 'shares are not overwritten on throw', 'for (const share of made) share.fill(0);', ''),
   mutant(
     'split',
-    'a source that answers later is taken',
+    'an async source is accepted',
     'if ((result as Partial<Promise<void>> | undefined)?.then)',
     'if (result === null)',
   ),
@@ -182,7 +182,7 @@ export const mutants: readonly Mutant[] = [
 
   mutant(
     'combine',
-    'too few shares are taken',
+    'too few shares are accepted',
     'checkShares(shares, threshold ?? 2)',
     'checkShares(shares, 2)',
   ),
@@ -199,20 +199,25 @@ export const mutants: readonly Mutant[] = [
     'interpolate(rows, xs, needed, 0, secret)',
     'interpolate(rows, xs, needed - 1, 0, secret)',
   ),
-  mutant('check-arguments', 'an x coordinate of 0 is taken', 'if (x === 0) {', 'if (x < 0) {'),
+  mutant('check-arguments', 'an x coordinate of 0 is accepted', 'if (x === 0) {', 'if (x < 0) {'),
   mutant(
     'check-arguments',
-    'an x coordinate that comes twice is taken',
+    'an x coordinate that comes twice is accepted',
     'if (first >= 0) {',
     'if (first > 255) {',
   ),
   mutant(
     'check-arguments',
-    'unequal lengths are taken',
+    'unequal lengths are accepted',
     'if (row.length !== length) {',
     'if (row.length > length) {',
   ),
-  mutant('check-arguments', 'a share of one byte is taken', 'if (row.length < 2) {', 'if (row.length < 1) {'),
+  mutant(
+    'check-arguments',
+    'a share of one byte is accepted',
+    'if (row.length < 2) {',
+    'if (row.length < 1) {',
+  ),
 
   mutant('parity', 'only the last byte of the check counts', 'any |= row[at]!', 'any = row[at]!'),
   mutant(
@@ -223,13 +228,13 @@ export const mutants: readonly Mutant[] = [
   ),
   mutant(
     'parity',
-    'checks of refused shares are not overwritten',
+    'checks of rejected shares are not overwritten',
     'for (const check of checks) check.fill(0);',
     '',
   ),
   mutant(
     'locate-errors',
-    'one of several answers is given',
+    'one of several solutions is returned',
     'if (shorter + count + 1 - step <= length) return undefined;',
     '',
   ),
@@ -253,7 +258,7 @@ export const mutants: readonly Mutant[] = [
   ),
   mutant(
     'locate-errors',
-    'only the first column is looked at',
+    'only the first column is checked',
     'const columns = syndromes[0]!.length;',
     'const columns = 1;',
   ),
@@ -261,7 +266,7 @@ export const mutants: readonly Mutant[] = [
 
   mutant(
     'examine-shares',
-    'more wrong ones than half count as proven',
+    'more wrong shares than half count as proven',
     '2 * wrong.length <= surplus',
     '2 * wrong.length <= surplus + 1',
   ),
@@ -301,11 +306,11 @@ export const mutants: readonly Mutant[] = [
   ),
   mutant('explain-misfits', 'the difference is not overwritten', 'difference.fill(0);', ''),
   mutant('reissue', 'surplus shares are not checked', 'requireConsistent(rows, xs, threshold);', ''),
-  mutant('reissue', 'the secret can be asked for as a share', 'scheme.x, { min: 1', 'scheme.x, { min: 0'),
+  mutant('reissue', 'the secret can be requested as a share', 'scheme.x, { min: 1', 'scheme.x, { min: 0'),
 
   mutant(
     'share-text',
-    'text that is hex and base64 is taken',
+    'text that is hex and base64 is accepted',
     'const AMBIGUOUS = 44;',
     'const AMBIGUOUS = 1;',
   ),

@@ -1,4 +1,4 @@
-// Makes one mistake at a time in a copy of ./shamir and runs its tests: each has to fail. On demand, some minutes:
+// Applies one mutant at a time to a copy of ./shamir, and expects its tests to fail. It takes some minutes:
 //   npx tsx test/unit/shamir/mutation/shamir.ts [part of a description]
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -72,6 +72,6 @@ function runTests(files: readonly string[]): string | undefined {
     killSignal: 'SIGKILL', // with its threads, which a mutant may have sent into an endless loop
   });
   if (status === 0) return undefined;
-  if (status === null) return 'time is up';
+  if (status === null) return 'timed out';
   return /"status":"failed","title":"((?:[^"\\]|\\.)*)"/.exec(stdout)?.[1] ?? 'a file does not load';
 }

@@ -1,4 +1,4 @@
-// Makes vault-shamir.json: known answers of the shamir package of HashiCorp Vault itself.
+// Generates vault-shamir.json: test vectors from the shamir package of HashiCorp Vault itself.
 //
 // Splits secrets of several lengths and schemes, and combines the lists of shares in ours.json, which were made
 // by this library or are wrong on purpose. See README.md for how to run it.
@@ -58,21 +58,21 @@ func main() {
 			result.Splits = append(result.Splits, split{scheme[0], scheme[1], hex.EncodeToString(secret), toHex(parts)})
 		}
 	}
-	var asked []combined
+	var inputs []combined
 	text, err := os.ReadFile(os.Args[1])
 	if err != nil {
 		panic(err)
 	}
-	if err := json.Unmarshal(text, &asked); err != nil {
+	if err := json.Unmarshal(text, &inputs); err != nil {
 		panic(err)
 	}
-	for _, question := range asked {
-		secret, err := shamir.Combine(fromHex(question.Parts))
-		answer := combined{Name: question.Name, Parts: question.Parts, Secret: hex.EncodeToString(secret)}
+	for _, input := range inputs {
+		secret, err := shamir.Combine(fromHex(input.Parts))
+		entry := combined{Name: input.Name, Parts: input.Parts, Secret: hex.EncodeToString(secret)}
 		if err != nil {
-			answer.Error = err.Error()
+			entry.Error = err.Error()
 		}
-		result.Combined = append(result.Combined, answer)
+		result.Combined = append(result.Combined, entry)
 	}
 	encoder := json.NewEncoder(os.Stdout)
 	encoder.SetIndent("", " ")
@@ -81,7 +81,7 @@ func main() {
 	}
 }
 
-// secretOf makes bytes that anybody can make again: SHA-256 of a label and a counter.
+// secretOf returns reproducible bytes: SHA-256 of a label and a counter.
 func secretOf(scheme [2]int, length int) []byte {
 	var secret []byte
 	for block := 0; len(secret) < length; block++ {

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 
-/** A source of bytes that anybody can make again: SHA-256 of the seed and a counter. Not for secrets. */
+/** A reproducible source of bytes: SHA-256 of the seed and a counter. Not for secrets. */
 export function seededRandom(seed: string): (bytes: Uint8Array) => void {
   let block = 0;
   let rest = new Uint8Array(0);

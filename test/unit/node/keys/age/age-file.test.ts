@@ -6,12 +6,12 @@ import { needsProgram } from '../../../../support/needs-program.ts';
 import { AgeKey } from './age-tool.ts';
 import { openAge, readIdentity } from './open-age.ts';
 
-// The pair that the specification of the format prints.
+// The example key pair from the age specification.
 const secret = 'AGE-SECRET-KEY-1GFPYYSJZGFPYYSJZGFPYYSJZGFPYYSJZGFPYYSJZGFPYYSJZGFPQ4EGAEX';
 const recipient = 'age1zvkyg2lqzraa2lnjvqej32nkuu0ues2s82hzrye869xeexvn73equnujwj';
 const [identity, key] = [readIdentity(secret, 'identity'), readRecipient(recipient, 'recipient')];
 
-it('opens what the real age sealed, and the real age opens its files', context => {
+it('files round-trip in both directions with the age CLI', context => {
   needsProgram(context, 'age', 'age-keygen');
   const tool = new AgeKey();
   try {
@@ -28,14 +28,14 @@ it('opens what the real age sealed, and the real age opens its files', context =
   }
 });
 
-it('opens what it sealed, and never writes the same file twice', () => {
+it('sealAge output decrypts, and differs on every call', () => {
   const content = Buffer.from('a key share');
   const files = [sealAge(content, key), sealAge(content, key)];
   expect(files[0]).not.toBe(files[1]);
   for (const file of files) expect(openAge(Buffer.from(file), identity).toString()).toBe('a key share');
 });
 
-it('opens nothing of a file in which any byte was changed, or that was cut off', () => {
+it('decryption fails if any byte is changed or the file is truncated', () => {
   const text = sealAge(Buffer.from('a key share'), key);
   const file = Buffer.from(text.split('\n').slice(1, -2).join(''), 'base64');
   expect(openAge(file, identity).toString()).toBe('a key share');
@@ -47,7 +47,7 @@ it('opens nothing of a file in which any byte was changed, or that was cut off',
   }
 });
 
-it('takes a public key in both spellings, and knows them as the same', () => {
+it('equivalent encodings of a public key are the same recipient', () => {
   const upper = readRecipient(` ${recipient.toUpperCase()}\n`, 'recipient');
   expect(isSameRecipient(key, upper)).toBe(true);
   // X25519 ignores the highest bit.
@@ -68,12 +68,12 @@ it.each([
   [recipient.replace('age1z', 'age1Z'), 'is mistyped or cut off'],
   ['ssh-ed25519 AAAAC3Nz alice', 'is an SSH key'],
   ['', 'is mistyped or cut off'],
-  // A point of low order: everybody knows the secret that it makes. (32 zero bytes)
+  // A low-order point (32 zero bytes), whose shared secret is predictable.
   [
     'age1qqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqq5cu47z',
     'is an insecure public key (a low-order point)',
   ],
-])('refuses what is no public key, without showing it (%#)', (text, problem) => {
+])('readRecipient rejects an invalid public key without echoing it (%#)', (text, problem) => {
   expect(() => readRecipient(text, 'alice.age')).toThrow(`alice.age: ${problem}`);
   try {
     readRecipient(text, 'alice.age');

@@ -36,7 +36,7 @@ export function openAge(file: Uint8Array, identity: Uint8Array): Buffer {
 }
 
 function findFileKey(stanzas: readonly Stanza[], identity: Uint8Array): Buffer {
-  // A passphrase is only ever the one way to open a file.
+  // The format requires a passphrase to be the only recipient of a file.
   if (stanzas.length > 1 && stanzas.some(({ args }) => args[0] === 'scrypt'))
     throw new InvalidInputError('age', 'the header is damaged: it has a passphrase beside other recipients');
   for (const stanza of stanzas.filter(({ args }) => args[0] === 'X25519')) {
@@ -71,7 +71,7 @@ function unwrapFileKey({ args, body }: Stanza, identity: Uint8Array): Buffer | u
 }
 
 /**
- * Reads it back; white space around it does not matter.
+ * Decodes an armored file, ignoring surrounding white space.
  *
  * @throws {@link InvalidInputError} when it is not exactly as `writeArmor` writes it.
  */
@@ -82,12 +82,12 @@ function readArmor(text: string): Buffer {
   throw new InvalidInputError('age', 'the text is damaged: a line was changed, is missing or was added');
 }
 
-/** Tells text from the bytes of a file of age. */
+/** Returns whether an age file is armored rather than binary. */
 function isArmored(file: Buffer): boolean {
   return file.toString('latin1', 0, 2048).trimStart().startsWith('-----BEGIN');
 }
 
-/** The plaintext; `undefined` when the key is another or a byte was changed. */
+/** Returns the plaintext, or `undefined` if the key is wrong or a byte was changed. */
 function decrypt(key: Uint8Array, nonce: Uint8Array, sealed: Uint8Array): Buffer | undefined {
   if (sealed.length < tagBytes) return undefined;
   const decipher = createDecipheriv(algorithm, key, nonce, { authTagLength: tagBytes });
@@ -106,7 +106,7 @@ interface Header {
   readonly stanzas: readonly Stanza[];
   /** How many bytes it has; the payload follows. */
   readonly length: number;
-  /** Returns whether the header is as the one who has the file key wrote it. */
+  /** Returns whether the header's MAC is valid for this file key. */
   isGenuine(fileKey: Uint8Array): boolean;
 }
 

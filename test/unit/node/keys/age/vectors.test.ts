@@ -4,7 +4,7 @@ import * as published from 'cctv-age';
 import { expect, it } from 'vitest';
 import { openAge, readIdentity } from './open-age.ts';
 
-/** What the authors of the format call a failure, and how we call it. */
+/** The failure kinds of the test vectors, and the matching error messages. */
 const words: Readonly<Record<string, RegExp>> = {
   'no match': /the file is for another key/,
   'HMAC failure': /the header was changed/,
@@ -31,7 +31,7 @@ function vectors(): Vector[] {
   });
 }
 
-it('agrees with the vectors of the authors of age', () => {
+it('age decryption passes the official test vectors', () => {
   const ours = vectors().filter(({ fields }) => /^AGE-SECRET-KEY-1/.test(fields.get('identity') ?? ''));
   expect(ours.length).toBeGreaterThan(60);
   for (const { name, fields, file } of ours) {

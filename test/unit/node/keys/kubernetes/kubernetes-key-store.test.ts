@@ -11,16 +11,19 @@ import { failure } from '../../../../support/failure.ts';
 import { loopback } from '../../loopback.ts';
 import { keyStoreSuite, keysOf } from './suite.ts';
 
-type Answer = readonly [status: number, body: object | string];
-/** Stands between the store and the server. Without an answer, the connection breaks. */
-type Fault = (verb: string, serve: () => Answer, body: string) => Answer | undefined;
+type Reply = readonly [status: number, body: object | string];
+/** Sits between the store and the server. Returning `undefined` breaks the connection. */
+type Fault = (verb: string, serve: () => Reply, body: string) => Reply | undefined;
 
 const authority = createCertificateAuthority();
 const { certificatePem: cert, keyPem: key } = authority.issue();
 const clock: Clock = { ...systemClock, schedule: (_, callback) => systemClock.schedule(0, callback) };
-const refusal = (status: number, fields = {}): Answer => [status, { kind: 'Status', ...fields }];
+const errorReply = (status: number, fields = {}): Reply => [status, { kind: 'Status', ...fields }];
 
-/** An API server with room for one secret. A token lists its rights. `test/e2e/long/kubernetes.test.ts` has the real one. */
+/**
+ * An API server that holds one secret. A token lists its allowed verbs. `test/e2e/long/kubernetes.test.ts` uses a real
+ * one.
+ */
 async function standIn(fault: Fault = (_, serve) => serve()) {
   let secret: object | undefined;
   const { origin: address } = await loopback(
@@ -32,18 +35,18 @@ async function standIn(fault: Fault = (_, serve) => serve()) {
       } = request;
       const verb = method === 'POST' ? 'create' : method.toLowerCase();
       const body = await text(request);
-      const serve = (): Answer => {
-        if (!authorization.startsWith('Bearer may:')) return refusal(401);
+      const serve = (): Reply => {
+        if (!authorization.startsWith('Bearer may:')) return errorReply(401);
         if (!authorization.includes(verb) || !url.startsWith('/api/v1/namespaces/ops/secrets'))
-          return refusal(403);
-        if (verb === 'create' && secret) return refusal(409);
+          return errorReply(403);
+        if (verb === 'create' && secret) return errorReply(409);
         if (url.endsWith('?dryRun=All')) return [201, body];
         if (verb !== 'get') secret = { ...secret, ...JSON.parse(body) };
-        return secret ? [200, secret] : refusal(404, { details: { kind: 'secrets', name: 'keys' } });
+        return secret ? [200, secret] : errorReply(404, { details: { kind: 'secrets', name: 'keys' } });
       };
-      const [status, answer] = fault(verb, serve, body) ?? [];
+      const [status, reply] = fault(verb, serve, body) ?? [];
       if (status === undefined) response.destroy();
-      else response.writeHead(status).end(typeof answer === 'string' ? answer : JSON.stringify(answer));
+      else response.writeHead(status).end(typeof reply === 'string' ? reply : JSON.stringify(reply));
     },
     { tls: { cert, key } },
   );
@@ -60,23 +63,23 @@ async function standIn(fault: Fault = (_, serve) => serve()) {
 
 keyStoreSuite(standIn);
 
-it.each<[string, string, Answer | undefined]>([
+it.each<[string, string, Reply | undefined]>([
   ['the 404 of a gateway', 'PROTOCOL', [404, 'not found']],
-  ['a 404 for another resource', 'NOT_FOUND', refusal(404, { details: {} })],
+  ['a 404 for another resource', 'NOT_FOUND', errorReply(404, { details: {} })],
   ['a login page', 'PROTOCOL', [200, '<html>']],
   ['a redirect', 'PROTOCOL', [302, '']],
-  ['a lasting 429', 'RATE_LIMITED', refusal(429)],
-  ['a lasting 500', 'SERVER_ERROR', refusal(500)],
+  ['a persistent 429', 'RATE_LIMITED', errorReply(429)],
+  ['a persistent 500', 'SERVER_ERROR', errorReply(500)],
   ['a broken connection', 'NETWORK', undefined],
-])('does not take %s for "no keys"', async (_, code, answer) => {
-  expect((await failure((await standIn(() => answer)).store.load())).code).toBe(code);
+])('load() does not treat %s as "no keys"', async (_, code, reply) => {
+  expect((await failure((await standIn(() => reply)).store.load())).code).toBe(code);
 });
 
-it('saves through a 503 and a lost answer', async () => {
+it('save() retries after a 503 and a lost response', async () => {
   let creates = 0;
   const { store } = await standIn((verb, serve) => {
     if (verb !== 'create' || ++creates > 2) return serve();
-    return creates === 1 ? refusal(503) : void serve();
+    return creates === 1 ? errorReply(503) : void serve();
   });
   await store.save(keysOf(1));
   expect([creates, await store.load()]).toEqual([3, keysOf(1)]);
@@ -84,7 +87,7 @@ it('saves through a 503 and a lost answer', async () => {
 
 it('retries each write after a conflict on a quota', async () => {
   let writes = 0;
-  const conflict = refusal(409, { reason: 'Conflict', details: { kind: 'resourcequotas' } });
+  const conflict = errorReply(409, { reason: 'Conflict', details: { kind: 'resourcequotas' } });
   const { allowing } = await standIn((verb, serve) => (verb !== 'get' && ++writes % 2 ? conflict : serve()));
   const store = kubernetesKeyStore('keys', await allowing('get', 'create', 'patch'));
   await store.prepare();
@@ -93,26 +96,26 @@ it('retries each write after a conflict on a quota', async () => {
   expect([writes, await store.load()]).toEqual([6, keysOf(1)]);
 });
 
-it('does not report keys as saved that cannot be read back', async () => {
+it('save() fails if the keys cannot be read back', async () => {
   const { store } = await standIn((verb, serve, body) => (verb === 'create' ? [201, body] : serve()));
   expect((await failure(store.save(keysOf(1)))).code).toBe('KEYS_NOT_HANDED_OVER');
 });
 
-it('quotes an admission rule only before there are keys', async () => {
+it('an admission error is quoted by prepare() but not by save(), where it could contain keys', async () => {
   const { store } = await standIn((verb, serve, message) =>
-    verb === 'create' ? refusal(422, { message }) : serve(),
+    verb === 'create' ? errorReply(422, { message }) : serve(),
   );
   await expect(store.prepare()).rejects.toThrow('"keys.json"');
   expect(inspect(await failure(store.save(keysOf(1))))).not.toContain('keys.json');
 });
 
-it('stops prepare with its signal', async () => {
+it('prepare() aborts with its signal', async () => {
   const stop = new AbortController();
   const { store } = await standIn(() => void stop.abort());
   expect((await failure(store.prepare({ signal: stop.signal }))).code).toBe('ABORTED');
 });
 
-it('takes everything from its pod, and follows a token that is replaced', async () => {
+it('kubernetesKeyStore uses the in-cluster configuration, and picks up a rotated token', async () => {
   const { address } = (await standIn()).options;
   const serviceAccountFolder = mkdtempSync(join(tmpdir(), 'pod-'));
   onTestFinished(() => rmSync(serviceAccountFolder, { recursive: true }));
@@ -130,7 +133,7 @@ it('takes everything from its pod, and follows a token that is replaced', async 
   expect(() => kubernetesKeyStore('keys', { serviceAccountFolder, address })).toThrow('token: is missing');
 });
 
-it('refuses wrong names and options at once', async () => {
+it('kubernetesKeyStore rejects invalid names and options synchronously', async () => {
   const { options } = await standIn();
   for (const name of ['', 'Keys', 'a/b', '..', 'a'.repeat(254)])
     expect(() => kubernetesKeyStore(name, options)).toThrow('name: must be a Kubernetes name');

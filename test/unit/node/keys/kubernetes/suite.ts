@@ -5,7 +5,7 @@ import { failure } from '../../../../support/failure.ts';
 
 /** An empty namespace of an API server. */
 export interface Namespace {
-  /** The options of an account that has only these rights on secrets. */
+  /** The options of an account that has only these verbs on secrets. */
   allowing(...verbs: string[]): Promise<KubernetesKeyStoreOptions>;
   /** Creates the secret `keys`, as somebody else would. */
   create(data: Readonly<Record<string, string>>): Promise<unknown>;
@@ -27,7 +27,7 @@ export function keyStoreSuite(newNamespace: () => Promise<Namespace>): void {
   const storeIn = async (namespace: Namespace, ...verbs: string[]) =>
     kubernetesKeyStore('keys', await namespace.allowing(...verbs));
 
-  it('stores nothing in prepare, then keeps the keys and their mark, and never other keys', async () => {
+  it('prepare() stores nothing; save() and saveMark() persist, and different keys are rejected', async () => {
     const store = await storeIn(await newNamespace(), 'get', 'create', 'patch');
     await store.prepare();
     await store.saveMark?.(mark);
@@ -40,11 +40,11 @@ export function keyStoreSuite(newNamespace: () => Promise<Namespace>): void {
     expect([await store.load(), await store.loadMark?.()]).toEqual([keysOf(1), mark]);
   });
 
-  it('lets exactly one of several callers win', async () => {
+  it('exactly one of several concurrent save() calls succeeds', async () => {
     const options = await (await newNamespace()).allowing('get', 'create');
     const stores = Array.from({ length: 4 }, () => kubernetesKeyStore('keys', options));
     await Promise.all(stores.map(store => store.prepare()));
-    const ends = await Promise.all(
+    const outcomes = await Promise.all(
       stores.map((store, at) =>
         store.save(keysOf(at)).then(
           () => 'saved',
@@ -52,11 +52,11 @@ export function keyStoreSuite(newNamespace: () => Promise<Namespace>): void {
         ),
       ),
     );
-    expect(ends.toSorted()).toEqual(['KeysExistError', 'KeysExistError', 'KeysExistError', 'saved']);
-    expect(await stores[0]?.load()).toEqual(keysOf(ends.indexOf('saved')));
+    expect(outcomes.toSorted()).toEqual(['KeysExistError', 'KeysExistError', 'KeysExistError', 'saved']);
+    expect(await stores[0]?.load()).toEqual(keysOf(outcomes.indexOf('saved')));
   });
 
-  it.each(['there', 'missing'])('does not take a 403 for "no keys" when they are %s', async state => {
+  it.each(['there', 'missing'])('a 403 is not treated as "no keys" (the keys are %s)', async state => {
     const namespace = await newNamespace();
     if (state === 'there') await (await storeIn(namespace, 'get', 'create')).save(keysOf(1));
     const store = await storeIn(namespace, 'create');
@@ -64,20 +64,20 @@ export function keyStoreSuite(newNamespace: () => Promise<Namespace>): void {
       await expect(store[method]?.()).rejects.toMatchObject({ code: 'PERMISSION_DENIED', status: 403 });
   });
 
-  it('finds in prepare that it may not create the secret', async () => {
+  it('prepare() detects a missing "create" permission', async () => {
     await expect((await storeIn(await newNamespace(), 'get')).prepare()).rejects.toThrow(
       'must allow "create"',
     );
   });
 
-  it('says that a token is rejected, without showing it', async () => {
+  it('a rejected token throws CREDENTIALS_REJECTED without exposing the token', async () => {
     const options = await (await newNamespace()).allowing('get');
     const error = await failure(kubernetesKeyStore('keys', { ...options, token: 'canary' }).load());
     expect(error.code).toBe('CREDENTIALS_REJECTED');
     expect(JSON.stringify(error)).not.toContain('canary');
   });
 
-  it('says that the CA is missing', async () => {
+  it('the error for an untrusted API server names "tls.ca"', async () => {
     const options = await (await newNamespace()).allowing('get');
     const error = await failure(kubernetesKeyStore('keys', { ...options, tls: undefined }).load());
     expect(error).toMatchObject({ retryable: false, message: expect.stringContaining('"tls.ca"') });
@@ -86,7 +86,7 @@ export function keyStoreSuite(newNamespace: () => Promise<Namespace>): void {
   it.each([
     ['has no entry "keys.json"', { password: btoa('canary') }],
     ['is cut off', { 'keys.json': btoa('{"root_token":"canary') }],
-  ])('refuses a secret that %s', async (problem, data) => {
+  ])('rejects a secret that %s', async (problem, data) => {
     const namespace = await newNamespace();
     await namespace.create(data);
     const store = await storeIn(namespace, 'get', 'create');
@@ -97,7 +97,7 @@ export function keyStoreSuite(newNamespace: () => Promise<Namespace>): void {
     }
   });
 
-  it('reads a secret that was made from the output of "operator init" on Windows', async () => {
+  it('reads a secret created from the output of "operator init" on Windows', async () => {
     const namespace = await newNamespace();
     const { keys_base64: unseal_keys_b64, root_token } = keysOf(1);
     const file = Buffer.from(`\ufeff${JSON.stringify({ unseal_keys_b64, root_token })}\r\n`, 'utf16le');
