@@ -4,7 +4,7 @@ import { type Entry, fakeTargets, type TargetId, targets } from './test/contract
 import { type FlavorId, selectedFlavors } from './test/servers/flavors.ts';
 import LongFirstSequencer from './test/support/long-first-sequencer.ts';
 
-/** Two more than there are processors, since some tests wait for timers. Vitest would take one less. */
+/** Two more workers than processors, since some tests wait for timers. Vitest's default is one fewer. */
 const workers = availableParallelism() + 2;
 
 const defaultFake: TargetId = 'fake-openbao-2.7';
@@ -67,11 +67,11 @@ function unitProject(): TestProjectInlineConfiguration {
       ],
       setupFiles: ['test/support/property-seed.ts'],
       maxWorkers: workers,
-      // Files of one worker share what they import, which takes a third of the time of this project otherwise.
+      // Files in one worker share their imports, which would otherwise take a third of this project's time.
       isolate: false,
       restoreMocks: true,
       unstubEnvs: true,
-      // Property tests, and programs that are started, on a busy machine; nothing here waits for anything.
+      // Property tests and child processes are slow on a busy machine. No test here waits on purpose.
       testTimeout: 120_000,
       hookTimeout: 120_000,
     },
@@ -79,9 +79,8 @@ function unitProject(): TestProjectInlineConfiguration {
 }
 
 /**
- * What is stored through one node and used through the next: only there does it matter where a client comes in. The
- * other files start, stop and ask each node by its address, or are about one answer of one node. `standby` has
- * the test for wrapped answers.
+ * Contract tests that write through one node and read through another, so the client's entry point matters. The other
+ * files address each node directly, or test a single response of one node. `standby` covers wrapped responses.
  */
 const throughAnyNode = [
   'approle',
@@ -96,21 +95,22 @@ const throughAnyNode = [
   'transit',
 ];
 
-/** Whatever runs on real servers. */
+/** The settings of every project that uses real servers. */
 const onServers = {
   globalSetup: ['test/servers/vitest/install-selected.ts'],
-  // Elections and schedulers of real servers on a busy machine: one more try, and vitest says that it took it.
+  // Elections on real servers can time out on a busy machine, so a test is retried once. The report names it.
   retry: 1,
   testTimeout: 120_000,
   hookTimeout: 180_000,
-  // They wait for elections, leases and outages four fifths of the time: more at once than there are processors.
+  // These tests spend four fifths of their time waiting for elections, leases and outages, so workers outnumber
+  // processors.
   maxWorkers: 6,
   sequence: { groupOrder: 1 },
 } satisfies TestProjectInlineConfiguration['test'];
 
-/** What is used through any node, once more with a standby first and behind a balancer. */
+/** Runs the `throughAnyNode` tests again, through a standby and through a load balancer. */
 function throughOtherEntries(id: TargetId): readonly TestProjectInlineConfiguration[] {
-  // a balancer hides the active node of OpenBao 2.6, whose standbys cannot be told to wait for a write
+  // A balancer hides the active node of OpenBao 2.6, whose standbys do not support read-your-writes consistency.
   const entries: readonly Entry[] =
     targets[id].line === 'openbao-2.6' ? ['standby'] : ['standby', 'balancer'];
   return entries.map(entry => contractProject(id, entry));
@@ -136,7 +136,7 @@ function contractProject(id: TargetId, entry: Entry): TestProjectInlineConfigura
   };
 }
 
-/** Tests that choose their servers themselves: of what starts servers, and of other people's clients. */
+/** Tests that choose their own servers: those of the server harness, and of third-party clients. */
 const harness = ['test/e2e/live/harness.test.ts', 'test/e2e/live/outside-clients.test.ts'];
 
 function harnessProject(): TestProjectInlineConfiguration {
@@ -186,7 +186,7 @@ function longProject(id: FlavorId): TestProjectInlineConfiguration {
   };
 }
 
-/** The package beside other people's libraries and proxies. Each file chooses its servers. */
+/** Interop tests with third-party libraries and proxies. Each file chooses its servers. */
 function neighboursProject(): TestProjectInlineConfiguration {
   return {
     test: {
@@ -198,7 +198,7 @@ function neighboursProject(): TestProjectInlineConfiguration {
   };
 }
 
-/** Needs no server, but much processor time: many seeded runs, large inputs, compilers and whole programs. */
+/** Tests that need no server but much CPU time: many seeded runs, large inputs, compilers and complete programs. */
 function slowProject(): TestProjectInlineConfiguration {
   return {
     test: {

@@ -1,6 +1,6 @@
 // Figures of ./raft/archive: `npx tsx bench/archive.ts [MiB …] [word …] [--no-<flavor>]`: 512 MiB unless
 // given, only lines that have all words.
-// Each line is a process of its own; `rss` is its peak. The file is made once, by our own writer, in a temporary folder.
+// Each line is a process of its own; `rss` is its peak. The file is created once, by our own writer, in a temporary folder.
 import { fork } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
@@ -129,7 +129,7 @@ function reading(file: string): AsyncIterable<Uint8Array> {
 }
 
 function expectOk(verdict: { readonly ok: boolean }): void {
-  if (!verdict.ok) throw new Error('the archive was refused');
+  if (!verdict.ok) throw new Error('the archive was rejected');
 }
 
 async function save(
@@ -195,7 +195,7 @@ async function measure(sizes: readonly number[]): Promise<void> {
     buildSync({ entryPoints, bundle: true, format: 'esm', minify: true, target: 'es2022', outfile });
     const small = readFileSync(outfile);
     console.log(
-      `whole subpath: ${small.length} bytes minified, ${zlib.gzipSync(small, { level: 9 }).length} gzipped`,
+      `entire subpath: ${small.length} bytes minified, ${zlib.gzipSync(small, { level: 9 }).length} gzipped`,
     );
     const onNode = [fileURLToPath(new URL('../src/node/archive.ts', import.meta.url))];
     buildSync({

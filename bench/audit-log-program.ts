@@ -11,7 +11,7 @@ export interface Measured {
   readonly peakMegabytes?: number;
 }
 
-const [way, file = ''] = process.argv.slice(2);
+const [reader, file = ''] = process.argv.slice(2);
 const path = 'secret/data/pay';
 const source = createReadStream(file, { highWaterMark: 1 << 20 });
 const found = createHash('sha256');
@@ -26,9 +26,9 @@ function filter({ type, request }: AuditLogEntry): void {
   if (request.path === path && type === 'request') note(request.id);
 }
 
-if (way === 'readAuditLog') {
+if (reader === 'readAuditLog') {
   for await (const entry of readAuditLog(source)) filter(entry);
-} else if (way === 'auditAlerts') {
+} else if (reader === 'auditAlerts') {
   for await (const { key } of auditAlerts(readAuditLog(source), { sensitivePaths: [path] })) note(key);
 } else {
   let rest = '';

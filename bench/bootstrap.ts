@@ -16,17 +16,17 @@ const rounds = 3;
 async function bare(cluster: ServerCluster): Promise<void> {
   const { first, nodes } = cluster;
   const call = async (method: string, path: string, body?: object, node = first) => {
-    const answer = await plainRequest(node, method, path, { token, ...(body !== undefined && { body }) });
-    if (answer.status >= 400) throw new Error(`${method} ${path}: ${answer.status}`);
-    return answer.body as Record<string, never>;
+    const response = await plainRequest(node, method, path, { token, ...(body !== undefined && { body }) });
+    if (response.status >= 400) throw new Error(`${method} ${path}: ${response.status}`);
+    return response.body as Record<string, never>;
   };
   let token = '';
-  const made = (await call('PUT', 'sys/init', { secret_shares: 5, secret_threshold: 3 })) as unknown as {
+  const init = (await call('PUT', 'sys/init', { secret_shares: 5, secret_threshold: 3 })) as unknown as {
     keys: string[];
     root_token: string;
   };
-  const keys = made.keys.slice(0, 3);
-  token = made.root_token;
+  const keys = init.keys.slice(0, 3);
+  token = init.root_token;
   await unsealWith(first, keys);
   await waitUntil('active', async () => (await plainRequest(first, 'GET', 'sys/health')).status === 200);
   await call('POST', 'sys/storage/raft/autopilot/configuration', { server_stabilization_time: '1s' });
@@ -62,7 +62,7 @@ async function ours(cluster: ServerCluster): Promise<void> {
   );
 }
 
-/** Bootstraps of three real nodes, in turns, as rows of a table. The least of each counts: elections take their time. */
+/** Alternating bootstraps of three real nodes, as table rows. The fastest run counts, because election times vary. */
 export async function bootstrapRows(): Promise<readonly object[]> {
   const seconds: Record<'bare' | 'ours', number[]> = { bare: [], ours: [] };
   for (let round = 0; round < rounds; round++) {

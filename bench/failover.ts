@@ -31,7 +31,7 @@ const failures = options.failure.map(name => {
 });
 const clients = prepareClients();
 
-/** How long the clients go on after there is a leader. A balancer notices a frozen node within this time. */
+/** How long the clients keep running after there is a leader. A balancer notices a frozen node within this time. */
 const watchMs = 5000;
 
 interface Row {

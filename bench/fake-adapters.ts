@@ -1,6 +1,6 @@
 // The throughput of the adapters of the fake: npx tsx bench/fake-adapters.ts
-// Loopback is measured in turn with a node:http server that answers the same bytes and does nothing else: it reads no
-// body and looks at no header. Client and server share one process and one thread, as they do in a test.
+// Loopback is measured in turn with a node:http server that responds with the same bytes and does nothing else: it reads no
+// body and inspects no header. Client and server share one process and one thread, as they do in a test.
 import { Agent, createServer, type RequestOptions, request } from 'node:http';
 import { type AddressInfo, createServer as createPort } from 'node:net';
 import { serveConnection } from '../src/testing/http1/index.ts';
@@ -11,7 +11,7 @@ const rounds = 15;
 const perRound = 1500;
 const parallel = 8;
 
-function ask(url: string, options: RequestOptions): Promise<void> {
+function send(url: string, options: RequestOptions): Promise<void> {
   return new Promise((resolve, reject) => {
     request(url, options, response => {
       response.on('error', reject);
@@ -37,19 +37,19 @@ const headers = { 'X-Vault-Token': 'root' };
 const path = '/v1/secret/data/app';
 
 /** A fake with a secret in it, with or without an audit device. */
-async function madeVault(audited: boolean): Promise<FakeVault> {
-  const made = createFakeVault({ rootToken: 'root', flavor: 'vault-1.21' });
+async function createVault(audited: boolean): Promise<FakeVault> {
+  const fake = createFakeVault({ rootToken: 'root', flavor: 'vault-1.21' });
   if (audited) {
     const body = '{"type":"file","options":{"file_path":"discard"}}';
-    const enabled = await made.fetch('/v1/sys/audit/file', { method: 'PUT', headers, body });
+    const enabled = await fake.fetch('/v1/sys/audit/file', { method: 'PUT', headers, body });
     if (enabled.status !== 204) throw new Error('the audit device was not enabled');
   }
-  made.seed({ kv: { 'secret/app': { password: 'correct horse' } } });
-  return made;
+  fake.seed({ kv: { 'secret/app': { password: 'correct horse' } } });
+  return fake;
 }
 
-const vault = await madeVault(true);
-const silent = await madeVault(false);
+const vault = await createVault(true);
+const silent = await createVault(false);
 const body = Buffer.from(await (await vault.fetch(path, { headers })).arrayBuffer());
 const { url, close } = await vault.listen();
 const { url: silentUrl, close: closeSilent } = await silent.listen();
@@ -98,12 +98,12 @@ const adapters: Readonly<Record<string, () => Promise<unknown>>> = {
         signal: undefined,
       } as never)
     ).text(),
-  'Agent, audited KV read': () => ask(url + path, { agent: inMemory, headers }),
-  'listen, KV read, no audit device': () => ask(silentUrl + path, { agent: sockets, headers }),
-  'listen, audited KV read': () => ask(url + path, { agent: sockets, headers }),
-  'own HTTP, a constant': () => ask(bareUrl + path, { agent: sockets, headers }),
-  'node:http, a constant': () => ask(plainUrl + path, { agent: sockets, headers }),
-  'listen, sys/seal-status': () => ask(`${url}/v1/sys/seal-status`, { agent: sockets }),
+  'Agent, audited KV read': () => send(url + path, { agent: inMemory, headers }),
+  'listen, KV read, no audit device': () => send(silentUrl + path, { agent: sockets, headers }),
+  'listen, audited KV read': () => send(url + path, { agent: sockets, headers }),
+  'own HTTP, a constant': () => send(bareUrl + path, { agent: sockets, headers }),
+  'node:http, a constant': () => send(plainUrl + path, { agent: sockets, headers }),
+  'listen, sys/seal-status': () => send(`${url}/v1/sys/seal-status`, { agent: sockets }),
 };
 const results = new Map<string, number[]>(Object.keys(adapters).map(name => [name, []]));
 for (let round = 0; round < rounds; round++) {
@@ -125,7 +125,7 @@ const part = (name: string): number => {
 const share = (name: string): string => `${(part(name) * 100).toFixed(0)} %`;
 console.log(`of node:http with a constant, ${parallel} requests at a time, median of ${rounds} rounds:`);
 console.log(`  ${share('own HTTP, a constant')} own HTTP with the same constant`);
-console.log(`  ${share('listen, sys/seal-status')} the cheapest answer of the fake`);
+console.log(`  ${share('listen, sys/seal-status')} the cheapest response of the fake`);
 console.log(`  ${share('listen, KV read, no audit device')} a KV read without an audit device`);
 console.log(`  ${share('listen, audited KV read')} an audited KV read`);
 const throughAgent = median(results.get('Agent, audited KV read') ?? []);

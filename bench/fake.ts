@@ -21,11 +21,11 @@ async function readsPerSecond(): Promise<number> {
   const read = () =>
     fake
       .transport({ method: 'GET', origin: fake.url, path: '/v1/secret/data/app', headers })
-      .then(answer => answer.text());
+      .then(response => response.text());
   const body = JSON.stringify({ data: { colour: 'blue' } });
   await fake
     .transport({ method: 'POST', origin: fake.url, path: '/v1/secret/data/app', headers, body })
-    .then(answer => answer.text());
+    .then(response => response.text());
   let best = 0;
   for (let round = 0; round < 6; round++) {
     const startedMs = performance.now();

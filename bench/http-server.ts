@@ -1,6 +1,6 @@
 import { createServer } from 'node:http';
 
-export const answer: string = JSON.stringify({
+export const responseBody: string = JSON.stringify({
   request_id: '5d1a4f5e-6a0c-4c07-9b80-9a7c0d5e9a53',
   lease_id: '',
   renewable: false,
@@ -21,15 +21,15 @@ export const answer: string = JSON.stringify({
   mount_type: 'kv',
 });
 
-/** Answers every request with the same KV read, as a real server words it, and tells its port to the parent. */
+/** Responds to every request with the same KV read, in a real server's format, and sends its port to the parent. */
 export function serveSecret(): void {
   const server = createServer((_request, response) => {
     response.writeHead(200, {
       'Content-Type': 'application/json',
       'Cache-Control': 'no-store',
-      'Content-Length': answer.length,
+      'Content-Length': responseBody.length,
     });
-    response.end(answer);
+    response.end(responseBody);
   });
   server.keepAliveTimeout = 60_000;
   server.listen(0, '127.0.0.1', () => {

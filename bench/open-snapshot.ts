@@ -1,6 +1,6 @@
 // One secret from a snapshot: `npx tsx bench/open-snapshot.ts [SECRETS[xBYTES] …] [--vault] [--quick]`.
 // Goals: within 3 times a verifySnapshot, and memory that does not grow with the values.
-// `--quick` has one round, and no proof or drill. The first run makes the files, in .servers/bench-snapshots.
+// `--quick` has one round, and no proof or drill. The first run creates the files, in .servers/bench-snapshots.
 import { statSync } from 'node:fs';
 import { VaultClient } from '../src/client.ts';
 import { restoreDrill } from '../src/lifecycle/snapshots/restore-drill.ts';
@@ -10,24 +10,24 @@ import { type BenchFile, benchFile } from './open-snapshot-file.ts';
 import type { Figure, Job } from './open-snapshot-program.ts';
 import { runPlain } from './run-plain.ts';
 
-const asked = process.argv.slice(2).filter(word => /^\d/.test(word));
+const requested = process.argv.slice(2).filter(word => /^\d/.test(word));
 const flavor = process.argv.includes('--vault') ? 'vault-2.0.1' : 'openbao-2.7.2';
 const quick = process.argv.includes('--quick');
 
-for (const size of asked.length > 0 ? asked : ['10000', '100000', '10000x8000', '10000x24000']) {
+for (const size of requested.length > 0 ? requested : ['10000', '100000', '10000x8000', '10000x24000']) {
   const [secrets = 0, valueBytes = 200] = size.split('x').map(Number);
-  const made = await benchFile({ flavor, secrets, valueBytes });
+  const snapshot = await benchFile({ flavor, secrets, valueBytes });
   console.log(
-    `\n${flavor}, ${secrets} secrets of ${valueBytes} bytes: ${(statSync(made.file).size / 2 ** 20).toFixed(0)} MiB`,
+    `\n${flavor}, ${secrets} secrets of ${valueBytes} bytes: ${(statSync(snapshot.file).size / 2 ** 20).toFixed(0)} MiB`,
   );
   // Sizes with a length of their own are there for the memory.
   const isBrief = quick || size.includes('x');
   const rounds = isBrief ? 1 : 3;
-  const verified = await measure('verifySnapshot', made, rounds);
-  const { ms } = await measure('open and get', made, rounds);
+  const verified = await measure('verifySnapshot', snapshot, rounds);
+  const { ms } = await measure('open and get', snapshot, rounds);
   console.log(`  = ${(ms / verified.ms).toFixed(1)} times verifySnapshot (goal: 3)`);
-  if (!quick) await measure('open and prove', made, 1);
-  if (!isBrief) console.log(`  ${'restoreDrill'.padEnd(28)}${column(await drillMs(made))} ms`);
+  if (!quick) await measure('open and prove', snapshot, 1);
+  if (!isBrief) console.log(`  ${'restoreDrill'.padEnd(28)}${column(await drillMs(snapshot))} ms`);
 }
 
 function column(value: number): string {

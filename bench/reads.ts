@@ -71,6 +71,6 @@ async function prepare(cluster: ServerCluster): Promise<Place> {
 }
 
 function printCompared(what: string, [bare = Number.NaN, ...others]: readonly number[]): void {
-  const whole = (figure: number): string => Math.round(figure).toLocaleString('en');
-  printRow([what, whole(bare), ...others.map(each => `${whole(each)} (${(each / bare).toFixed(2)}×)`)]);
+  const rounded = (figure: number): string => Math.round(figure).toLocaleString('en');
+  printRow([what, rounded(bare), ...others.map(each => `${rounded(each)} (${(each / bare).toFixed(2)}×)`)]);
 }

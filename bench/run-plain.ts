@@ -8,7 +8,7 @@ import { build } from 'esbuild';
 
 /**
  * Bundles a program of this folder as tsup builds the package, and runs it under plain Node: what tsx adds to
- * every function costs as much as what is measured. Gives what the program wrote, read as JSON.
+ * every function costs as much as what is measured. Returns the program's output, parsed as JSON.
  */
 export async function runPlain<Result>(program: string, given: readonly string[] = []): Promise<Result> {
   const folder = await mkdtemp(join(tmpdir(), 'bench-'));

@@ -20,14 +20,14 @@ const quick = [
 ];
 const slow = ['snapshot', 'snapshot-cli', 'bucket', 'open-snapshot', 'audit-log', 'failover'];
 
-const asked = process.argv.slice(2);
-const unknown = asked.filter(name => ![...quick, ...slow].includes(name));
+const requested = process.argv.slice(2);
+const unknown = requested.filter(name => ![...quick, ...slow].includes(name));
 if (unknown.length > 0) {
   console.error(`no such bench: ${unknown.join(', ')}; there are ${[...quick, ...slow].join(', ')}`);
   process.exit(1);
 }
 let broken = 0;
-for (const name of asked.length > 0 ? asked : quick) {
+for (const name of requested.length > 0 ? requested : quick) {
   console.log(`\n== ${name} (Node ${process.version}, load ${loadavg()[0]?.toFixed(1)})`);
   const program = fileURLToPath(new URL(`./${name}.ts`, import.meta.url));
   const { status } = spawnSync(process.execPath, [...process.execArgv, program], { stdio: 'inherit' });

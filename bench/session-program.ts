@@ -10,7 +10,7 @@ import {
   VaultClient,
 } from '../src/index.ts';
 import { LeaseSet, secretCache } from '../src/secrets/index.ts';
-import { answer, serveSecret } from './http-server.ts';
+import { responseBody, serveSecret } from './http-server.ts';
 
 export interface SessionFigures {
   /** CPU of a read through a session over that of one with a token of its own. */
@@ -44,17 +44,17 @@ async function measure(): Promise<SessionFigures> {
   }
 }
 
-/** Answers at once: what is left of a read is the client's own work. */
+/** Responds immediately, so that a read costs only the client's own work. */
 const instant: Transport = async () => ({
   status: 200,
   header: () => 'application/json',
-  text: async () => answer,
+  text: async () => responseBody,
   stream: () => new ReadableStream<Uint8Array>(),
 });
 
 /**
- * What the session adds, measured where nothing else happens, over what a bare read over HTTP costs: side by side on
- * the network the noise of the one is larger than the other. In alternating rounds, for whatever else the machine does.
+ * Returns the CPU cost of a session relative to a bare read over HTTP. The overhead is measured without a network,
+ * whose noise would exceed it. The rounds alternate to cancel out other load on the machine.
  */
 async function compareCpu(overHttp: () => Promise<unknown>): Promise<number> {
   const address = 'http://127.0.0.1:8200';
@@ -64,14 +64,14 @@ async function compareCpu(overHttp: () => Promise<unknown>): Promise<number> {
   const other = (): Promise<unknown> => bare.kv('secret').read('app');
   for (const warm of [one, other, overHttp, one, other]) await cpuOf(warm);
   const added: number[] = [];
-  const whole: number[] = [];
+  const total: number[] = [];
   for (let round = 0; round < 21; round++) {
     const first = await cpuOf(round % 2 === 0 ? one : other);
     const second = await cpuOf(round % 2 === 0 ? other : one);
     added.push(round % 2 === 0 ? first - second : second - first);
-    whole.push(await cpuOf(overHttp));
+    total.push(await cpuOf(overHttp));
   }
-  return 1 + median(added) / median(whole);
+  return 1 + median(added) / median(total);
 }
 
 function median(values: number[]): number {
@@ -89,7 +89,7 @@ async function cpuOf(read: () => Promise<unknown>): Promise<number> {
   return user + system;
 }
 
-/** A second of this process's own time: what else the machine does is no cost of a read. */
+/** Returns reads per second of this process's CPU time, so that other load on the machine does not count. */
 async function rate(read: () => Promise<unknown>): Promise<number> {
   const rates: number[] = [];
   for (let round = 0; round < 7; round++) {
@@ -125,8 +125,8 @@ async function keepLeases(
   const set = new LeaseSet(new VaultClient({ address, token: 'hvs.token', clock }));
   const idleCpu = await cpuPercent();
   for (let number = 0; number < 10_000; number++) {
-    const answer = { lease_id: `creds/${number}`, lease_duration: 3600, renewable: true, data: {} };
-    await set.issue({ name: 'creds', issue: async () => answer as never });
+    const lease = { lease_id: `creds/${number}`, lease_duration: 3600, renewable: true, data: {} };
+    await set.issue({ name: 'creds', issue: async () => lease as never });
   }
   const leases = set.size;
   const timersSet = timers;

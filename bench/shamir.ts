@@ -90,7 +90,7 @@ async function prepare(contestant: Contestant, cell: Cell, verb: 'split' | 'comb
   const secret = new Uint8Array(randomBytes(Math.min(contestant.longest[verb], cell.bytes)));
   const some = (await contestant.split(secret, shares, threshold)).slice(0, threshold);
   const back = contestant.read(await contestant.combine(some));
-  if (Buffer.compare(back, secret) !== 0) throw new Error(`${contestant.name} does not give the secret back`);
+  if (Buffer.compare(back, secret) !== 0) throw new Error(`${contestant.name} does not recover the secret`);
   return verb === 'split'
     ? () => contestant.split(secret, shares, threshold)
     : () => contestant.combine(some);

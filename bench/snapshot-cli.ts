@@ -2,7 +2,7 @@
 // Goals: verify 1.5 times as fast as the command's inspect, inspect 1.2 times, and save 1.2 times as fast as its save.
 //
 //   npm run servers && npm run build && npx tsx bench/snapshot-cli.ts [SECRETSxBYTES …]
-//     --server openbao-2.7.2   who writes the snapshots; the first run makes them, in .servers/bench-snapshots
+//     --server openbao-2.7.2   who writes the snapshots; the first run creates them, in .servers/bench-snapshots
 //     --rounds 5               how often each command runs; the table has the medians
 //     --save                   also restores each snapshot into a server, and saves it from there
 import { execFile } from 'node:child_process';
@@ -35,8 +35,8 @@ const ours = [process.execPath, fileURLToPath(new URL('snapshot-cli-program.mjs'
 
 for (const size of sizes.length > 0 ? sizes : ['155000x200', '14000x8000']) {
   const [secrets = 0, valueBytes = 200] = size.split('x').map(Number);
-  const made = await benchFile({ flavor, secrets, valueBytes });
-  const megabytes = (statSync(made.file).size / 1e6).toFixed(0);
+  const snapshot = await benchFile({ flavor, secrets, valueBytes });
+  const megabytes = (statSync(snapshot.file).size / 1e6).toFixed(0);
   console.log();
   printRow([
     `${flavor}, ${secrets} secrets of ${valueBytes} B, ${megabytes} MB`,
@@ -46,12 +46,12 @@ for (const size of sizes.length > 0 ? sizes : ['155000x200', '14000x8000']) {
   ]);
   printRow(['---', '--:', '--:', '--:']);
   await compare({
-    'vault operator raft snapshot inspect': () => run([...peer, 'inspect', made.file]),
-    verifySnapshot: () => run([...ours, 'verify', made.file]),
-    'verifySnapshot, reads of 64 KiB': () => run([...ours, 'verify', made.file, '65536']),
-    inspectSnapshot: () => run([...ours, 'inspect', made.file]),
+    'vault operator raft snapshot inspect': () => run([...peer, 'inspect', snapshot.file]),
+    verifySnapshot: () => run([...ours, 'verify', snapshot.file]),
+    'verifySnapshot, reads of 64 KiB': () => run([...ours, 'verify', snapshot.file, '65536']),
+    inspectSnapshot: () => run([...ours, 'inspect', snapshot.file]),
   });
-  if (options.save) await compareSaving(made);
+  if (options.save) await compareSaving(snapshot);
 }
 
 async function compareSaving({ file, shares, token }: BenchFile): Promise<void> {

@@ -46,9 +46,9 @@ const jobs: Readonly<Record<string, (job: Job) => Promise<number>>> = {
   async 'upload: file piped to node:http, unverified'({ url, archive }) {
     return await timed(async () => {
       const outgoing = request(`${url}/v1/sys/storage/raft/snapshot`, { method: 'POST' });
-      const answered = once(outgoing, 'response') as Promise<[IncomingMessage]>;
+      const responded = once(outgoing, 'response') as Promise<[IncomingMessage]>;
       await pipeline(createReadStream(archive), outgoing);
-      const [response] = await answered;
+      const [response] = await responded;
       response.resume();
       await once(response, 'end');
     });
@@ -78,7 +78,7 @@ const jobs: Readonly<Record<string, (job: Job) => Promise<number>>> = {
     const { fileSource, inspectSnapshot } = await ours();
     return await timed(async () => {
       const { verdict } = await inspectSnapshot(fileSource(archive)());
-      if (!verdict.ok) throw new Error('the archive was refused');
+      if (!verdict.ok) throw new Error('the archive was rejected');
     });
   },
 };

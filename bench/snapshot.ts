@@ -64,7 +64,7 @@ async function measure(
   mebibytes: number,
 ): Promise<void> {
   const archive = join(folder, 'made.snap');
-  await makeArchive(archive, flavor, mebibytes);
+  await createArchive(archive, flavor, mebibytes);
   const bytes = statSync(archive).size;
   const { url, process: server } = await startServer(archive);
   const rounds = mebibytes > 1024 ? 2 : 5;
@@ -122,7 +122,7 @@ async function inChild(path: string, job: Job): Promise<Figure> {
 }
 
 /** Random values, as encrypted storage has them. */
-async function makeArchive(
+async function createArchive(
   path: string,
   flavor: 'openbao-2.7' | 'vault-1.21',
   mebibytes: number,
@@ -155,9 +155,9 @@ async function startServer(
   return { url, process: child };
 }
 
-/** As much of a server as saving and restoring ask for. */
+/** Serves only the endpoints that saving and restoring need. */
 async function serve(archive: string): Promise<void> {
-  const answers: Readonly<Record<string, object>> = {
+  const bodies: Readonly<Record<string, object>> = {
     '/v1/sys/seal-status': {
       type: 'shamir',
       initialized: true,
@@ -190,9 +190,9 @@ async function serve(archive: string): Promise<void> {
       response.writeHead(204).end();
       return;
     }
-    const answer = answers[url];
-    response.writeHead(answer === undefined ? 404 : 200, { 'Content-Type': 'application/json' });
-    response.end(JSON.stringify(answer ?? { errors: [] }));
+    const body = bodies[url];
+    response.writeHead(body === undefined ? 404 : 200, { 'Content-Type': 'application/json' });
+    response.end(JSON.stringify(body ?? { errors: [] }));
   });
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');

@@ -7,21 +7,21 @@ import { median } from './shamir/measure.ts';
 
 const { cluster, vault, token } = onFake(300);
 
-/** Asks the fake once for each path. What is left is the work of the survey and the client. */
-const answers = new Map<string, TransportResponse>();
+/** Queries the fake once for each path, so that only the survey and the client are measured. */
+const responses = new Map<string, TransportResponse>();
 const transport: Transport = async request => {
   const key = request.origin + request.path;
-  if (!answers.has(key)) {
-    const answer = await cluster.transport(request);
-    const text = answer.text();
-    answers.set(key, {
-      status: answer.status,
-      header: name => answer.header(name),
+  if (!responses.has(key)) {
+    const response = await cluster.transport(request);
+    const text = response.text();
+    responses.set(key, {
+      status: response.status,
+      header: name => response.header(name),
       text: () => text,
-      stream: () => answer.stream(),
+      stream: () => response.stream(),
     });
   }
-  return answers.get(key) as TransportResponse;
+  return responses.get(key) as TransportResponse;
 };
 const replayed = new VaultClient({ address: vault.nodes[0] as string, nodes: vault.nodes, token, transport });
 
@@ -43,5 +43,5 @@ async function measure(name: string, client: VaultClient): Promise<object> {
 
 const rows = [];
 for (let turn = 0; turn < 3; turn++) rows.push(await measure('with the work of the fake', vault));
-rows.push(await measure('with its answers replayed', replayed));
+rows.push(await measure('with its responses replayed', replayed));
 console.log(JSON.stringify(rows));

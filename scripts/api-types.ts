@@ -1,8 +1,9 @@
 /**
  * Writes the types of every operation, `src/api/engines.ts`: `npm run api-types`.
  *
- * `npm run api-types -- openbao-2.7.2 vault-1.21.0`, or `-- all`, first starts these servers and records anew what they
- * offer and answer. The engines that the minimal build of Vault lacks are recorded from the nearest full build.
+ * `npm run api-types -- openbao-2.7.2 vault-1.21.0`, or `-- all`, first starts these servers and records their
+ * operations and responses again. The engines that the minimal build of Vault lacks are recorded from the nearest full
+ * build.
  */
 import { realpathSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,15 +12,15 @@ import { installServer } from '../test/servers/install-server.ts';
 import { createDoomedFolder } from '../test/servers/reaper.ts';
 import { startClouds } from '../test/support/logins/cloud-stand-ins.ts';
 import { fullVault } from '../test/support/logins/plugin-server.ts';
-import type { Sample } from './api/answers.ts';
-import { withSample } from './api/answers.ts';
-import { recordAnswers } from './api/answers-of-server.ts';
-import { readAnswers, readServers, writeAnswers, writeServer } from './api/api-files.ts';
+import { readAnswers, readServers, writeResponses, writeServer } from './api/api-files.ts';
 import { type Operations, partsOf } from './api/operation.ts';
+import { recordResponses } from './api/record-responses.ts';
 import { startApi } from './api/record-server.ts';
+import type { Sample } from './api/samples.ts';
+import { withSample } from './api/samples.ts';
 import { writeTypes } from './api/write-types.ts';
 
-/** Records the answers of a server, and returns its operations. */
+/** Records the responses of a server, and returns its operations. */
 async function tour(id: FlavorId): Promise<Operations> {
   await installServer(id);
   await using clouds = await startClouds();
@@ -34,21 +35,23 @@ async function tour(id: FlavorId): Promise<Operations> {
     },
     extra: `plugin_directory = ${JSON.stringify(plugins)}\nintrospection_endpoint = true`,
   });
-  const { answers, refusals } = await recordAnswers(api);
+  const { responses, rejections } = await recordResponses(api);
   const operations: Record<string, Operations[string]> = { ...api.operations };
-  for (const [name, reason] of refusals) {
+  for (const [name, reason] of rejections) {
     if (/enterprise-only/i.test(reason)) operations[name] = { ...operations[name], enterprise: true };
   }
 
   const all: Record<string, readonly Sample[]> = { ...readAnswers() };
-  for (const [name, samples] of answers) all[name] = samples.reduce(withSample, all[name] ?? []);
-  writeAnswers(all);
-  const unanswered = [...refusals].filter(
+  for (const [name, samples] of responses) all[name] = samples.reduce(withSample, all[name] ?? []);
+  writeResponses(all);
+  const unrecorded = [...rejections].filter(
     ([name]) => operations[name]?.gives === undefined && all[name] === undefined,
   );
-  console.log(`${id}: ${Object.keys(operations).length} operations, ${answers.size} of them answered`);
+  console.log(
+    `${id}: ${Object.keys(operations).length} operations, ${responses.size} with a recorded response`,
+  );
   for (const reason of api.notMounted) console.log(`  not mounted: ${reason}`);
-  for (const [name, reason] of unanswered) console.log(`  no answer: ${name}: ${reason}`);
+  for (const [name, reason] of unrecorded) console.log(`  no response: ${name}: ${reason}`);
   return operations;
 }
 

@@ -27,7 +27,7 @@ func main() {
 
 	var ended atomic.Bool
 	var loops sync.WaitGroup
-	repeat := func(operation string, send func(count int) (*api.KVSecret, error)) {
+	loop := func(operation string, send func(count int) (*api.KVSecret, error)) {
 		loops.Go(func() {
 			for count := 0; !ended.Load(); count++ {
 				_, err := send(count)
@@ -36,10 +36,10 @@ func main() {
 			}
 		})
 	}
-	repeat("read", func(int) (*api.KVSecret, error) {
+	loop("read", func(int) (*api.KVSecret, error) {
 		return kv.Get(context.Background(), "app")
 	})
-	repeat("write", func(count int) (*api.KVSecret, error) {
+	loop("write", func(count int) (*api.KVSecret, error) {
 		return kv.Put(context.Background(), path, map[string]any{"count": count})
 	})
 	io.Copy(io.Discard, os.Stdin)

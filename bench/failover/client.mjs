@@ -23,7 +23,7 @@ const clients = {
   },
 };
 
-async function repeat(operation, send) {
+async function loop(operation, send) {
   for (let count = 0; !process.stdin.readableEnded; count++) {
     const ok = await send(count).then(
       () => true,
@@ -35,4 +35,4 @@ async function repeat(operation, send) {
 }
 
 process.stdin.resume();
-await Promise.all(Object.entries(await clients[name]()).map(([operation, send]) => repeat(operation, send)));
+await Promise.all(Object.entries(await clients[name]()).map(([operation, send]) => loop(operation, send)));

@@ -1,4 +1,4 @@
-// One client in a process of its own, under plain Node. Reads its first secret, then does what the parent asks.
+// One client in a process of its own, under plain Node. Reads its first secret, then runs the loads that the parent sends.
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const [, , file, address] = process.argv;

@@ -1,4 +1,4 @@
-// Answers every request with the same bytes, on one processor, at little more than the cost of the system calls. A server
+// Responds to every request with the same bytes, on one processor, at little more than the cost of the system calls. A server
 // on Node is slower than the fastest clients. Prints its ports, and ends when its input does.
 package main
 
@@ -16,20 +16,20 @@ func main() {
 	pair := must(tls.X509KeyPair([]byte(os.Getenv("CERT")), []byte(os.Getenv("KEY"))))
 	plain := must(net.Listen("tcp", "127.0.0.1:0"))
 	secure := must(tls.Listen("tcp", "127.0.0.1:0", &tls.Config{Certificates: []tls.Certificate{pair}}))
-	answer := []byte(os.Getenv("ANSWER"))
-	go accept(plain, answer)
-	go accept(secure, answer)
+	response := []byte(os.Getenv("RESPONSE"))
+	go accept(plain, response)
+	go accept(secure, response)
 	fmt.Println(plain.Addr(), secure.Addr())
 	io.Copy(io.Discard, os.Stdin)
 }
 
-func accept(listener net.Listener, answer []byte) {
+func accept(listener net.Listener, response []byte) {
 	for {
-		go serve(must(listener.Accept()), answer)
+		go serve(must(listener.Accept()), response)
 	}
 }
 
-func serve(connection net.Conn, answer []byte) {
+func serve(connection net.Conn, response []byte) {
 	defer connection.Close()
 	request := make([]byte, 4096)
 	for {
@@ -38,7 +38,7 @@ func serve(connection net.Conn, answer []byte) {
 			return
 		}
 		if request[length-1] == '\n' {
-			connection.Write(answer)
+			connection.Write(response)
 		}
 	}
 }

@@ -38,6 +38,6 @@ export function installedBytes({ name }: Contestant): number {
 
 function npm<Result>(folder: string, ...words: string[]): Result {
   const cwd = new URL(folder, import.meta.url);
-  const said = execFileSync('npm', [...words, '--json'], { cwd, encoding: 'utf8', maxBuffer: 2 ** 26 });
-  return JSON.parse(said.slice(said.search(/^\[/m))) as Result;
+  const output = execFileSync('npm', [...words, '--json'], { cwd, encoding: 'utf8', maxBuffer: 2 ** 26 });
+  return JSON.parse(output.slice(output.search(/^\[/m))) as Result;
 }

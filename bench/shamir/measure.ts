@@ -12,8 +12,8 @@ async function calibrate(work: Work, ms: number): Promise<number> {
 async function time(work: Work, calls: number): Promise<number> {
   const start = performance.now();
   for (let call = 0; call < calls; call++) {
-    const answer = work();
-    if (answer instanceof Promise) await answer;
+    const result = work();
+    if (result instanceof Promise) await result;
   }
   return performance.now() - start;
 }

@@ -1,9 +1,9 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import type { Sample } from './answers.ts';
 import type { OperationName, Operations } from './operation.ts';
+import type { Sample } from './samples.ts';
 
-/** What was recorded of one server. */
+/** The recording of one server. */
 export interface RecordedServer {
   readonly id: string;
   /** `YYYY-MM-DD`. */
@@ -11,11 +11,11 @@ export interface RecordedServer {
   readonly operations: Operations;
 }
 
-export type Answers = Readonly<Record<OperationName, readonly Sample[]>>;
+export type RecordedResponses = Readonly<Record<OperationName, readonly Sample[]>>;
 
 const folder = new URL('./recorded/', import.meta.url);
-/** What the answers of all servers looked like. */
-const answersFile = new URL('answers.json', folder);
+/** The response shapes of all servers. */
+const responsesFile = new URL('responses.json', folder);
 
 /** The newest first, OpenBao before Vault. */
 export function readServers(): readonly RecordedServer[] {
@@ -28,8 +28,10 @@ export function readServers(): readonly RecordedServer[] {
     );
 }
 
-export function readAnswers(): Answers {
-  return existsSync(answersFile) ? (JSON.parse(readFileSync(answersFile, 'utf8')) as Answers) : {};
+export function readAnswers(): RecordedResponses {
+  return existsSync(responsesFile)
+    ? (JSON.parse(readFileSync(responsesFile, 'utf8')) as RecordedResponses)
+    : {};
 }
 
 export function writeServer({ id, recorded, operations }: RecordedServer): void {
@@ -37,11 +39,11 @@ export function writeServer({ id, recorded, operations }: RecordedServer): void 
   writeFileSync(new URL(`${id}.json`, folder), `{\n${head}${linesOf(operations)}\n}\n`);
 }
 
-export function writeAnswers(answers: Answers): void {
-  writeFileSync(answersFile, `${linesOf(answers)}\n`);
+export function writeResponses(responses: RecordedResponses): void {
+  writeFileSync(responsesFile, `${linesOf(responses)}\n`);
 }
 
-/** One entry a line, in order: a new version is read as a diff. */
+/** Writes one sorted entry per line, so that a new recording is readable as a diff. */
 function linesOf(entries: Readonly<Record<string, unknown>>): string {
   const lines = Object.keys(entries)
     .sort()

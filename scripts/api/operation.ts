@@ -1,11 +1,11 @@
-/** The words of the servers' command line, and how each travels. */
+/** The verbs of the servers' CLI. */
 export type Verb = 'read' | 'list' | 'scan' | 'write' | 'patch' | 'delete';
 
-/** One operation as a server's own documents have it. Types are TypeScript; a name that ends in `?` may be left out. */
+/** One operation from a server's OpenAPI document. Types are TypeScript, and a name that ends in `?` is optional. */
 export interface Operation {
   readonly takes?: Readonly<Record<string, string>>;
   readonly gives?: Readonly<Record<string, string>>;
-  /** The community edition refuses it as a feature of the other. */
+  /** The community edition rejects it as an Enterprise feature. */
   readonly enterprise?: true;
 }
 
@@ -27,7 +27,7 @@ export function partsOf(name: OperationName): {
   return { engine, verb: verb as Verb, path };
 }
 
-/** Second names for one engine: servers document them twice, alike. */
+/** Aliases of engines, which the servers document identically under both names. */
 export const sameEngines: Readonly<Record<string, string>> = {
   'auth/oidc': 'auth/jwt',
   'auth/pcf': 'auth/cf',

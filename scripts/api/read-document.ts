@@ -25,7 +25,7 @@ interface Described {
   readonly responses?: Readonly<Record<string, { readonly content?: Content }>>;
 }
 
-/** What is read of a server's OpenAPI document. */
+/** The parts of a server's OpenAPI document that the generator reads. */
 export interface ApiDocument {
   readonly paths: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
   readonly components: { readonly schemas: Readonly<Record<string, Schema>> };
@@ -34,7 +34,7 @@ export interface ApiDocument {
 const verbs = { post: 'write', patch: 'patch', delete: 'delete' } as const;
 
 /**
- * The operations of an OpenAPI document that was asked for with `generic_mount_paths`.
+ * The operations of an OpenAPI document that was requested with `generic_mount_paths`.
  *
  * @param patternOf - What a parameter of a path may be. The document does not say whether it takes slashes, or may be
  * left out.
@@ -50,8 +50,8 @@ export function readDocument(
   for (const [given, item] of Object.entries(paths)) {
     if (given.includes('^')) continue; // a Go pattern that the server could not write as a path
     const { engine, path } = placeOf(given);
-    const marked = path.replace(/\{(\w+)\}/g, (whole, name) =>
-      patternOf(given, name)?.test('a/b') ? `{+${name}}` : whole,
+    const marked = path.replace(/\{(\w+)\}/g, (match, name) =>
+      patternOf(given, name)?.test('a/b') ? `{+${name}}` : match,
     );
     const shared = (item['parameters'] as readonly Parameter[] | undefined) ?? [];
     const add = (verb: Verb, described: Described, at = marked): void => {
@@ -81,7 +81,7 @@ export function readDocument(
     );
     if (!flags.some(({ required }) => required)) add('read', get);
     for (const { name } of flags) add(name as Verb, get);
-    // A list of what is at the top: `metadata` beside `metadata/{+path}`.
+    // Adds the top-level list, such as `metadata` beside `metadata/{+path}`.
     const [, folder = '', last = ''] = /^(.*?)\/?\{(\w+)\}$/.exec(path) ?? [];
     if (patternOf(given, last)?.test('')) for (const { name } of flags) add(name as Verb, get, folder);
   }

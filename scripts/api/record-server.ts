@@ -10,7 +10,7 @@ export interface RunningApi extends AsyncDisposable {
   readonly cluster: ServerCluster;
   readonly token: string;
   readonly keys: readonly string[];
-  readonly initAnswer: string;
+  readonly initResponse: string;
   readonly operations: Operations;
   /** Engines and auth methods that are built in and could not be mounted, each with the server's reason. */
   readonly notMounted: readonly string[];
@@ -28,7 +28,7 @@ export async function startApi(
     extraListener: oldCeremonies(flavor),
   });
   try {
-    const { body, text: initAnswer } = await plainRequest(cluster.first, 'PUT', 'sys/init', {
+    const { body, text: initResponse } = await plainRequest(cluster.first, 'PUT', 'sys/init', {
       body: { secret_shares: 1, secret_threshold: 1 },
     });
     const { keys, root_token: token } = body as unknown as { keys: readonly string[]; root_token: string };
@@ -42,7 +42,7 @@ export async function startApi(
       cluster,
       token,
       keys,
-      initAnswer,
+      initResponse,
       operations,
       notMounted,
       [Symbol.asyncDispose]: () => cluster.stop(),
@@ -53,7 +53,7 @@ export async function startApi(
   }
 }
 
-/** OpenBao refuses to make keys and root tokens without a token, unless it is told otherwise. */
+/** OpenBao disables the unauthenticated rekey and generate-root endpoints by default. */
 function oldCeremonies(flavor: FlavorId): string {
   const options = [
     'disable_unauthed_rekey_endpoints = false',
@@ -68,19 +68,19 @@ async function mountAll({ first }: ServerCluster, token: string): Promise<readon
   const mounts: Readonly<Record<string, object>> = {
     ...Object.fromEntries([...secret, 'database'].map(type => [`mounts/${type}`, { type }])),
     ...Object.fromEntries(auth.map(type => [`auth/${type}`, { type }])),
-    // Both versions of KV are one type; the document tells them apart by these places.
+    // Both versions of KV are one type; the document distinguishes them by these mount paths.
     'mounts/kv': {},
     'mounts/kv1': { type: 'kv', options: { version: '1' } },
     'mounts/secret': { type: 'kv', options: { version: '2' } },
   };
-  const refused: string[] = [];
+  const failures: string[] = [];
   for (const [place, mount] of Object.entries(mounts)) {
     const [kind, type = ''] = place.split('/');
     if (type === 'kv' || type in sameEngines || `auth/${type}` in sameEngines) continue;
     const { status, text } = await plainRequest(first, 'POST', `sys/${place}`, { token, body: mount });
-    if (status > 299) refused.push(`${kind} ${type}: ${text.trim()}`);
+    if (status > 299) failures.push(`${kind} ${type}: ${text.trim()}`);
   }
-  return refused;
+  return failures;
 }
 
 async function readOperations({ first }: ServerCluster, token: string): Promise<Operations> {

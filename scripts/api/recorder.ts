@@ -1,20 +1,20 @@
-import { type Sample, sampleOf, withSample } from './answers.ts';
 import { type OperationName, type Operations, partsOf, type Verb } from './operation.ts';
+import { type Sample, sampleOf, withSample } from './samples.ts';
 
 export type Fields = Readonly<Record<string, unknown>>;
 
 type Headers = Readonly<Record<string, string>>;
 
-/** What a call answered: `data`, or `auth` of a login. Empty when it was refused. */
-export type Answer = Readonly<Record<string, string>>;
+/** The `data` of a response, or the `auth` of a login. It is empty if the call was rejected. */
+export type ResponseData = Readonly<Record<string, string>>;
 
 /** The operations of one engine, as calls. */
 export interface EngineCalls {
-  read(path?: string, fields?: Fields): Promise<Answer>;
-  list(path?: string, fields?: Fields): Promise<Answer>;
-  write(path?: string, fields?: Fields): Promise<Answer>;
-  patch(path: string, fields: Fields): Promise<Answer>;
-  delete(path: string, fields?: Fields): Promise<Answer>;
+  read(path?: string, fields?: Fields): Promise<ResponseData>;
+  list(path?: string, fields?: Fields): Promise<ResponseData>;
+  write(path?: string, fields?: Fields): Promise<ResponseData>;
+  patch(path: string, fields: Fields): Promise<ResponseData>;
+  delete(path: string, fields?: Fields): Promise<ResponseData>;
 }
 
 const methods = {
@@ -26,12 +26,12 @@ const methods = {
   delete: 'DELETE',
 } as const;
 
-/** Calls operations of a server and keeps what their answers look like. */
+/** Calls a server's operations and records the shape of each response. */
 export class Recorder {
-  readonly answers: Map<OperationName, readonly Sample[]> = new Map();
-  /** What was refused, with the server's words. */
-  readonly refusals: Map<OperationName, string> = new Map();
-  /** The latest answer as it came. */
+  readonly responses: Map<OperationName, readonly Sample[]> = new Map();
+  /** The rejected operations, each with the server's error. */
+  readonly rejections: Map<OperationName, string> = new Map();
+  /** The latest raw response. */
   last: { readonly headers: globalThis.Headers; readonly text: string } = {
     headers: new Headers(),
     text: '',
@@ -59,22 +59,22 @@ export class Recorder {
     };
   }
 
-  /** Keeps an answer that was had in another way. */
-  keep(name: OperationName, text: string): Answer {
-    const { sample, answer } = readAnswer(text);
-    this.answers.set(name, withSample(this.answers.get(name) ?? [], sample));
-    this.refusals.delete(name);
-    return answer;
+  /** Records a response, including one that was obtained without this class. */
+  keep(name: OperationName, text: string): ResponseData {
+    const { sample, result } = parseResponse(text);
+    this.responses.set(name, withSample(this.responses.get(name) ?? [], sample));
+    this.rejections.delete(name);
+    return result;
   }
 
-  /** Calls an operation, when this server has it. A refusal is noted, and the tour goes on. */
+  /** Calls an operation if this server has it. A rejection is recorded, and the tour continues. */
   async #call(
     verb: Verb,
     engine: string,
     path = '',
     fields: Fields = {},
     headers: Headers = {},
-  ): Promise<Answer> {
+  ): Promise<ResponseData> {
     const name = this.#names.get(`${engine} ${verb} ${path}`.trimEnd());
     if (name === undefined) return {};
     const rest: Record<string, unknown> = { ...fields };
@@ -95,8 +95,8 @@ export class Recorder {
       headers,
     );
     if (status < 200 || status > 299) {
-      if (!this.answers.has(name) && !this.refusals.has(name))
-        this.refusals.set(name, `${status} ${text.trim().slice(0, 300)}`);
+      if (!this.responses.has(name) && !this.rejections.has(name))
+        this.rejections.set(name, `${status} ${text.trim().slice(0, 300)}`);
       return {};
     }
     for (const [, parameter = ''] of path.matchAll(/\{(\w+)\}/g)) {
@@ -128,9 +128,9 @@ export class Recorder {
   }
 
   /**
-   * Calls what has not answered yet, with values that worked in other calls of the same engine.
+   * Calls each operation that has no response yet, with parameter values that worked elsewhere in the same engine.
    *
-   * @param otherwise - A value for parameters that had none. The refusal tells why there is no answer.
+   * @param otherwise - A value for parameters without a known one, so that the server's error explains the gap.
    */
   async sweep(
     verbs: readonly Verb[],
@@ -139,12 +139,12 @@ export class Recorder {
   ): Promise<void> {
     for (const [plain, name] of this.#names) {
       const { engine, verb, path } = partsOf(plain);
-      if (!verbs.includes(verb) || this.answers.has(name) || leaveOut(plain)) continue;
+      if (!verbs.includes(verb) || this.responses.has(name) || leaveOut(plain)) continue;
       const parameters = [...path.matchAll(/\{(\w+)\}/g)].map(([, each = '']) => each);
       const known = parameters.map(each => [...(this.#values.get(`${engine} ${each}`) ?? [otherwise])]);
       if (known.some(each => each[0] === undefined)) continue;
       const turns = Math.max(1, ...known.map(each => each.length));
-      for (let turn = 0; turn < turns && !this.answers.has(name); turn++) {
+      for (let turn = 0; turn < turns && !this.responses.has(name); turn++) {
         const fields = parameters.map((each, at) => [each, known[at]?.[turn % (known[at]?.length ?? 1)]]);
         await this.#call(verb, engine, path, Object.fromEntries(fields));
       }
@@ -159,14 +159,14 @@ async function textOf(response: Response): Promise<string> {
   return '';
 }
 
-function readAnswer(text: string): { readonly sample: Sample; readonly answer: Answer } {
-  if (text.trim() === '') return { sample: null, answer: {} };
+function parseResponse(text: string): { readonly sample: Sample; readonly result: ResponseData } {
+  if (text.trim() === '') return { sample: null, result: {} };
   const body = parseObject(text);
-  if (body === undefined) return { sample: 'bytes', answer: {} };
-  if (body['auth']) return { sample: 'login', answer: body['auth'] as Answer };
-  if (body['wrap_info']) return { sample: 'wrapped', answer: body['wrap_info'] as Answer };
+  if (body === undefined) return { sample: 'bytes', result: {} };
+  if (body['auth']) return { sample: 'login', result: body['auth'] as ResponseData };
+  if (body['wrap_info']) return { sample: 'wrapped', result: body['wrap_info'] as ResponseData };
   const data = 'request_id' in body ? body['data'] : body;
-  return { sample: sampleOf(data), answer: (data ?? {}) as Answer };
+  return { sample: sampleOf(data), result: (data ?? {}) as ResponseData };
 }
 
 function parseObject(text: string): Readonly<Record<string, unknown>> | undefined {

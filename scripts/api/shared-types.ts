@@ -3,7 +3,7 @@ export class SharedTypes {
   readonly #operations = new Map<string, string[]>();
   readonly #names = new Map<string, string>();
 
-  /** A mark in place of a long type, which `unfold` replaces when all are known. */
+  /** Returns a placeholder for a long type, which `unfold` replaces once all types are known. */
   use(operation: string, type: string): string {
     if (type.length < 16) return type;
     this.#operations.set(type, [...(this.#operations.get(type) ?? []), operation]);

@@ -1,9 +1,9 @@
-import { answerType, type Field, type FieldTypes, membersOf } from './answer-type.ts';
-import type { Answers, RecordedServer } from './api-files.ts';
+import type { RecordedResponses, RecordedServer } from './api-files.ts';
 import { nameOf, type Operation, type OperationName, partsOf, sameEngines } from './operation.ts';
+import { type Field, type FieldTypes, membersOf, responseType } from './response-type.ts';
 import { SharedTypes, typeName } from './shared-types.ts';
 
-/** An operation as all servers together have it. */
+/** One operation, merged across all servers. */
 interface Entry {
   readonly on: readonly string[];
   readonly variants: readonly Operation[];
@@ -16,14 +16,14 @@ const openFields =
 /** Paths that are nothing but a name, where the fields next to it are a secret. */
 const secretsOfCallers = /^(?:kv1|cubbyhole) write /;
 
-/** Fields that servers take and their documents leave out. */
+/** Fields that servers accept but do not document. */
 const moreFields: Readonly<Record<OperationName, FieldTypes>> = {
   'kv2 read data/{+path}': { 'version?': 'number' },
   'kv2 read subkeys/{+path}': { 'depth?': 'number', 'version?': 'number' },
 };
 
 /** Writes the table of types for every operation of these servers. */
-export function writeTypes(servers: readonly RecordedServer[], answers: Answers): string {
+export function writeTypes(servers: readonly RecordedServer[], responses: RecordedResponses): string {
   const entries = join(servers);
   const shared = new SharedTypes();
   const engines = new Map<string, Map<string, string[]>>();
@@ -33,7 +33,7 @@ export function writeTypes(servers: readonly RecordedServer[], answers: Answers)
     const takes = shared.use(`${name} Fields`, fieldsType(name, path, variants));
     const gives = shared.use(
       `${name} Data`,
-      answerType(name, variants, answers[name] ?? [], plainFields(written)),
+      responseType(name, variants, responses[name] ?? [], plainFields(written)),
     );
     const where =
       on.join() === servers.map(({ id }) => id).join() ? '' : `, ${on.map(id => `'${id}'`).join(' | ')}`;
@@ -86,7 +86,7 @@ function join(servers: readonly RecordedServer[]): ReadonlyMap<OperationName, En
   return new Map([...entries].sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-/** Path parameters, then fields; a field is needed where every server needs it. */
+/** Path parameters, then fields; a field is required if every server requires it. */
 function fieldsType(name: OperationName, path: string, variants: readonly Operation[]): string {
   if (secretsOfCallers.test(name)) return 'OwnFields';
   const types = new Map<string, Set<string>>();
@@ -115,7 +115,7 @@ function fieldsType(name: OperationName, path: string, variants: readonly Operat
   return all.length === 0 ? 'None' : `{ ${all.join('; ')} }`;
 }
 
-/** What these take, as an answer has it: without marks, and durations in seconds. */
+/** Returns the input fields as a response would have them: without `?`, and with durations in seconds. */
 function plainFields(variants: readonly Operation[]): FieldTypes {
   const fields = variants.flatMap(({ takes = {} }) => Object.entries(takes));
   return Object.fromEntries(

@@ -1,4 +1,4 @@
-/** Refuses a release that is not ready: `npx tsx scripts/release/check.ts v1.2.3 owner/name`, in the checkout. */
+/** Rejects a release that is not ready: `npx tsx scripts/release/check.ts v1.2.3 owner/name`, in the checkout. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { problemsOf } from './problems.ts';
 

@@ -76,7 +76,11 @@ async function order(recorder: Recorder, directory: string, publish: (proof: str
     digest(`${challenges.find(({ type }) => type === 'dns-01')?.['token']}.${digest(JSON.stringify(jwk))}`),
   );
   await post('challenge/{auth_id}/{challenge_type}', {});
-  for (let tries = 0; tries < 60 && (await post('authorization/{auth_id}'))['status'] === 'pending'; tries++)
+  for (
+    let attempts = 0;
+    attempts < 60 && (await post('authorization/{auth_id}'))['status'] === 'pending';
+    attempts++
+  )
     await setTimeout(250);
   const { csr = '' } = await pki.write('intermediate/generate/{exported}', {
     exported: 'internal',

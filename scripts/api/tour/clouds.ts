@@ -77,8 +77,8 @@ function settingsAt(
   };
 }
 
-/** AWS answers a form with XML; Consul and Nomad make a token. */
-function answerOf(body: string): unknown {
+/** AWS responds to a form with XML. Consul and Nomad return a token. */
+function responseTo(body: string): unknown {
   const action = new URLSearchParams(body).get('Action');
   if (action === null) return { AccessorID: 'a', SecretID: 's' };
   const key = '<AccessKeyId>AKIDEXAMPLEEXAMPLE</AccessKeyId><SecretAccessKey>s</SecretAccessKey>';
@@ -90,7 +90,7 @@ function answerOf(body: string): unknown {
 
 /** The engines and logins that only Vault has. */
 export async function tourClouds(recorder: Recorder): Promise<void> {
-  await using services = await startHttpStandIn(({ body }) => [200, answerOf(body)]);
+  await using services = await startHttpStandIn(({ body }) => [200, responseTo(body)]);
   await using ldap = await startLdap();
   const { certificate } = await recorder.at('pki').read('cert/{serial}', { serial: 'ca' });
   const settings = Object.entries(settingsAt(services.address, `ldap://127.0.0.1:${ldap.port}`, certificate));
@@ -99,8 +99,8 @@ export async function tourClouds(recorder: Recorder): Promise<void> {
     for (const [path, fields] of Object.entries(paths)) {
       await write(path, { ...named(path), ...fields });
       // Without its configuration an engine would fall back to the real service.
-      if (recorder.refusals.has(`${engine} write ${path}`) && path.startsWith('config'))
-        throw new Error(`${engine}/${path} was refused: ${recorder.last.text}`);
+      if (recorder.rejections.has(`${engine} write ${path}`) && path.startsWith('config'))
+        throw new Error(`${engine}/${path} was rejected: ${recorder.last.text}`);
       await read(path, named(path));
       for (const get of [list, read]) await get(path.replace(/\/\{.*/, ''));
     }

@@ -82,7 +82,7 @@ async function tourLoginMfa(recorder: Recorder, ada: string | undefined): Promis
   const { read, write, list, delete: remove } = recorder.at('identity');
   let method_id: string | undefined;
   for (const [type, fields] of Object.entries(mfaMethods)) {
-    // OpenBao makes a method where Vault changes one.
+    // OpenBao creates a method on the path that Vault uses only for updates.
     method_id = (await write(`mfa/method/${type}`, fields))['method_id'];
     method_id ??= (await write(`mfa/method/${type}/{method_id}`, { method_id: '', ...fields }))['method_id'];
     await read(`mfa/method/${type}/{method_id}`, { method_id });

@@ -1,7 +1,7 @@
 import { generateKeyPairSync, sign } from 'node:crypto';
 import type { Recorder } from '../recorder.ts';
 
-/** Tokens, and roles that they are made from. */
+/** Tokens, and roles that they are created from. */
 export async function tourTokens(recorder: Recorder): Promise<void> {
   const { read, write, list } = recorder.at('auth/token');
   await write('roles/{role_name}', { role_name: 'role', allowed_policies: ['default'] });
@@ -82,7 +82,7 @@ export async function tourAppRole(recorder: Recorder): Promise<void> {
   await users.list('users');
 }
 
-/** JWT with a key of the tour's own, and what can be had of `cert` and others without a second party. */
+/** JWT with a generated key, and the operations of `cert` and other methods that need no external service. */
 export async function tourOtherLogins(recorder: Recorder): Promise<void> {
   const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const pem = publicKey.export({ type: 'spki', format: 'pem' }).toString();

@@ -29,7 +29,7 @@ export async function tourDatabase(recorder: Recorder): Promise<void> {
     await recorder.sweep([verb], name => !name.startsWith('database'));
 }
 
-/** Credentials are what has a lease that can be renewed. */
+/** Database credentials have a renewable lease, so the renewal endpoints are recorded here. */
 async function renewLease(recorder: Recorder): Promise<void> {
   const { list, write } = recorder.at('sys');
   const prefix = 'database/creds/app';
@@ -84,7 +84,7 @@ export async function tourWebServices(recorder: Recorder): Promise<void> {
     await recorder.sweep([verb], name => !/^(?:rabbitmq|kubernetes|auth\/kubernetes)/.test(name));
 }
 
-/** LDAP, as a way to log in and as a place for credentials. */
+/** LDAP, as an auth method and as a secrets engine. */
 export async function tourLdap(recorder: Recorder): Promise<void> {
   await using ldap = await startLdap();
   const url = `ldap://127.0.0.1:${ldap.port}`;

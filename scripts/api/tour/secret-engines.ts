@@ -67,7 +67,7 @@ function publicKeyForSsh(): string {
   return `ssh-rsa ${Buffer.concat(parts.map(part)).toString('base64')}`;
 }
 
-/** Codes that the server makes, and codes that it checks. */
+/** TOTP codes that the server generates and validates. */
 export async function tourTotp(recorder: Recorder): Promise<void> {
   const { read, write, list } = recorder.at('totp');
   await write('keys/{name}', { name: 'made', generate: true, issuer: 'tour', account_name: 'ada' });

@@ -2,7 +2,7 @@ import { createServer as createHttpServer, type IncomingMessage } from 'node:htt
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { der, sequence } from '../../../src/testing/x509/der.ts';
 
-/** A service on loopback that says yes to everything, so that engines which need it have something to answer. */
+/** A loopback service that accepts every request, so that the engines that depend on it can respond. */
 export interface StandIn extends AsyncDisposable {
   readonly port: number;
 }
@@ -42,8 +42,8 @@ export function startLdap(): Promise<StandIn> {
   return listen(createServer(socket => serveLdap(socket.unref())));
 }
 
-/** What answers which request of LDAP: bind, search, modify, add, delete, rename, extended. */
-const ldapAnswers: Readonly<Record<number, number>> = {
+/** The response tag for each LDAP request tag: bind, search, modify, add, delete, rename, extended. */
+const ldapResponseTags: Readonly<Record<number, number>> = {
   96: 0x61,
   99: 0x65,
   102: 0x67,
@@ -59,22 +59,22 @@ function serveLdap(socket: Socket): void {
     // A message: sequence, its length, then the id as an integer, then the operation.
     const start = 2 + ((data[1] ?? 0) > 0x80 ? (data[1] ?? 0) - 0x80 : 0);
     const id = data.subarray(start, start + 2 + (data[start + 1] ?? 0));
-    const answer = ldapAnswers[data[start + id.length] ?? 0];
-    if (answer === undefined) return void socket.end();
+    const tag = ldapResponseTags[data[start + id.length] ?? 0];
+    if (tag === undefined) return void socket.end();
     const message = (body: Buffer): Buffer =>
       Buffer.concat([Buffer.from([0x30, id.length + body.length]), id, body]);
     const text = (value: string): Buffer => der(4, Buffer.from(value));
     const changed = sequence(text('pwdLastSet'), der(0x31, text('132223104000000000')));
     const entry = der(0x64, text('cn=ada'), sequence(changed));
-    if (answer === 0x65) socket.write(message(entry));
-    socket.write(message(Buffer.from([answer, 7, 0x0a, 1, 0, 4, 0, 4, 0])));
+    if (tag === 0x65) socket.write(message(entry));
+    socket.write(message(Buffer.from([tag, 7, 0x0a, 1, 0, 4, 0, 4, 0])));
   });
 }
 
-/** Kubernetes, which knows every service account, and RabbitMQ, which makes every user. */
+/** A Kubernetes that accepts every service account, and a RabbitMQ that creates every user. */
 export function startWebServices(): Promise<StandIn> {
   const server = createHttpServer((request, response) => {
-    const [status, body] = answerOf(request);
+    const [status, body] = responseTo(request);
     request
       .resume()
       .on('end', () => response.writeHead(status, { 'Content-Type': 'application/json' }).end(body));
@@ -83,7 +83,7 @@ export function startWebServices(): Promise<StandIn> {
   return listen(server);
 }
 
-function answerOf({ method, url = '' }: IncomingMessage): readonly [number, string] {
+function responseTo({ method, url = '' }: IncomingMessage): readonly [number, string] {
   if (url.endsWith('/tokenreviews')) {
     const user = { username: 'system:serviceaccount:default:app', uid: 'uid-of-app' };
     return [201, JSON.stringify({ status: { authenticated: true, user } })];
@@ -92,7 +92,7 @@ function answerOf({ method, url = '' }: IncomingMessage): readonly [number, stri
   return method === 'GET' ? [200, '[]'] : [method === 'PUT' ? 201 : 204, ''];
 }
 
-/** What Kubernetes gives to a service account. The signature is none: only the stand-in looks at it. */
+/** A service account token. Its signature is a dummy, because only the stand-in reviews it. */
 export function serviceAccountToken(): string {
   const account = { namespace: 'default', serviceaccount: { name: 'app', uid: 'uid-of-app' } };
   const now = Math.floor(Date.now() / 1000);

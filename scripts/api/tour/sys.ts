@@ -1,6 +1,6 @@
 import type { Recorder } from '../recorder.ts';
 
-/** What a running server can be asked and told without harm to the rest of the tour. */
+/** The `sys` operations that do not disturb the rest of the tour. */
 export async function tourSys(recorder: Recorder): Promise<void> {
   const { read, write, patch, list, delete: remove } = recorder.at('sys');
   await write('audit/{path}', { path: 'log', type: 'file', options: { file_path: 'discard' } });
@@ -60,7 +60,7 @@ export async function tourSys(recorder: Recorder): Promise<void> {
   await write('loggers', { level: 'info' });
   await write('loggers/{name}', { name: 'core', level: 'info' });
   await read('loggers/{name}', { name: 'core' });
-  // The token is hidden by the password, letter by letter.
+  // The encoded token is the token XORed with the OTP.
   await write('decode-token', { encoded_token: Buffer.from('\0\0\0').toString('base64'), otp: 'abc' });
   await write('tools/hash', { input: 'eA==' });
   await write('tools/hash/{urlalgorithm}', { urlalgorithm: 'sha2-512', input: 'eA==' });
@@ -142,7 +142,7 @@ async function tourLeases(recorder: Recorder): Promise<void> {
   await write('leases/tidy');
 }
 
-/** New keys are begun and called off: the tour goes on with its own. */
+/** Each key ceremony is started and then cancelled, so that the tour's own keys stay valid. */
 async function tourKeys(recorder: Recorder): Promise<void> {
   const { read, write, delete: remove } = recorder.at('sys');
   await read('seal-status');
@@ -170,7 +170,7 @@ async function tourKeys(recorder: Recorder): Promise<void> {
 export async function tourSeal(recorder: Recorder, keys: readonly string[]): Promise<void> {
   const { read, write } = recorder.at('sys');
   await read('storage/raft/snapshot');
-  // The step-down gives the log something to say.
+  // The step-down produces log output for the monitor.
   await Promise.all([read('monitor'), write('step-down')]);
   // One node elects itself again within seconds.
   await new Promise(resolve => setTimeout(resolve, 15_000));

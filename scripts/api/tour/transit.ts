@@ -64,7 +64,7 @@ export async function tourTransit(recorder: Recorder): Promise<void> {
   });
   const { csr } = await write('keys/{name}/csr', { name: 'rsa' });
   const pki = recorder.at('pki');
-  // The leaf must say that it is no authority.
+  // The leaf certificate must declare that it is not a CA.
   await pki.write('roles/{name}', {
     name: 'leaf',
     allow_any_name: true,

@@ -13,14 +13,14 @@ import { tourKv, tourSsh, tourTotp } from './tour/secret-engines.ts';
 import { tourSeal, tourSys } from './tour/sys.ts';
 import { tourTransit } from './tour/transit.ts';
 
-/** What would end the tour, or hold it up. */
+/** Operations that would stop or block the tour. */
 const neverSwept =
   /^sys \w+ (?:seal$|step-down|monitor|pprof\/(?:profile|trace)|storage\/raft\/(?:remove-peer|snapshot$|snapshot-force|bootstrap)|raw)|^sys write (?:init|rekey|rotate\/root|unseal)/;
-/** What takes the ground from under the rest. */
+/** Operations that remove mounts or tokens that other operations need. */
 const sweptLast = /^(?:sys delete (?:mounts|auth|audit|namespaces)|auth\/token)/;
 
-/** Calls as many operations of a server as can be had here, and keeps what their answers look like. */
-export async function recordAnswers(api: RunningApi): Promise<Recorder> {
+/** Calls every operation that can run locally, and records the shape of each response. */
+export async function recordResponses(api: RunningApi): Promise<Recorder> {
   const recorder = new Recorder(api.cluster.first, api.token, api.operations);
   const tours = [
     tourAppRole,
@@ -50,7 +50,7 @@ export async function recordAnswers(api: RunningApi): Promise<Recorder> {
   await recorder.sweep(['delete'], name => never(name) || sweptLast.test(name));
   await recorder.sweep(['delete'], never);
   await recorder.sweep(['read', 'write', 'patch', 'delete'], never, 'x');
-  recorder.keep('sys write init', api.initAnswer);
+  recorder.keep('sys write init', api.initResponse);
   await tourSeal(recorder, api.keys);
   return recorder;
 }

@@ -1,6 +1,6 @@
 /**
- * An answer without its content: strings are `""`, numbers 0, and the names in a map that users fill are `*`. This is
- * what is kept of recorded answers. `"login"` stands for an answer in `auth`, `"bytes"` for one that is not JSON.
+ * The shape of a response, without its values: strings are `""`, numbers are 0, and the keys of a user-defined map are
+ * `*`. Only this is stored. `"login"` stands for a response with `auth`, and `"bytes"` for one that is not JSON.
  */
 export type Sample =
   | null
@@ -10,10 +10,10 @@ export type Sample =
   | readonly Sample[]
   | { readonly [name: string]: Sample };
 
-/** Deeper than this, and wider, an answer is a document of its own. */
+/** An object beyond these limits is treated as an opaque document. */
 const most = { levels: 5, fields: 200 };
 
-/** Takes the content out of an answer's data. */
+/** Removes the values from a response's data. */
 export function sampleOf(value: unknown, level = 0): Sample {
   if (Array.isArray(value)) return distinct(value.map(each => sampleOf(each, level)));
   if (typeof value === 'object' && value !== null) {
@@ -28,12 +28,12 @@ export function sampleOf(value: unknown, level = 0): Sample {
   return typeof value === 'boolean' ? false : null;
 }
 
-/** Fields of an API are words. Everything else was named by someone, nodes and fingerprints included. */
+/** API field names are plain words. Any other key is user-defined, including node names and fingerprints. */
 function isField(name: string): boolean {
   return /^[a-z]\w*$/i.test(name) && !/^(?:node\d+|[0-9a-f]{16,})$/i.test(name);
 }
 
-/** The samples that together say all; one that adds nothing is left out. */
+/** Adds a sample, unless it does not change the inferred type. */
 export function withSample(samples: readonly Sample[], sample: Sample): readonly Sample[] {
   const more = [...samples, sample];
   return typeOfSamples(more) === typeOfSamples(samples) ? samples : more;
@@ -78,7 +78,7 @@ function objectType(objects: readonly Readonly<Record<string, Sample>>[]): strin
   const fields = names.map(name => {
     const there = objects.filter(each => name in each);
     const type = typeOfSamples(there.map(each => each[name] as Sample));
-    // What was never there may be anything.
+    // A field that was always null can have any type.
     return `${name}${there.length < objects.length ? '?' : ''}: ${type === 'null' ? 'unknown' : type}`;
   });
   return `{ ${fields.join('; ')} }`;

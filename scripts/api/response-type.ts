@@ -1,11 +1,11 @@
-import { type Sample, typeOfSamples } from './answers.ts';
 import type { Operation, OperationName } from './operation.ts';
+import { type Sample, typeOfSamples } from './samples.ts';
 
 /** Names of fields, and the type of each. */
 export type FieldTypes = Readonly<Record<string, string>>;
 
-/** Answers whose content is the caller's own. */
-const ownAnswers: FieldTypes = {
+/** Responses whose content the caller defines. */
+const callerDefinedResponses: FieldTypes = {
   'cubbyhole read {+path}': 'Values',
   'kv1 read {+path}': 'Values',
   'sys read external-keys/configs/{config}': 'Values',
@@ -17,31 +17,31 @@ const ownAnswers: FieldTypes = {
   'sys write wrapping/unwrap': 'unknown',
 };
 
-/** The same for a field of an answer. */
-const ownFields: Readonly<Record<OperationName, FieldTypes>> = {
+/** Response fields whose content the caller defines. */
+const callerDefinedFields: Readonly<Record<OperationName, FieldTypes>> = {
   'kv2 read data/{+path}': { data: 'Values' },
   'kv2 read subkeys/{+path}': { subkeys: 'Values' },
 };
 
-/** What is not data: samples of these words. */
+/** Samples that stand for a kind of response, rather than for its data. */
 const kinds: FieldTypes = { login: "'login'", wrapped: "'wrapped'", bytes: "'bytes'" };
 
 /**
- * The type of an operation's answer: what was recorded, completed by what the documents declare.
+ * Returns an operation's response type: the recorded shape, completed by what the OpenAPI documents declare.
  *
- * @param written - What the same path takes when it is written: it tells what an empty list holds.
+ * @param written - The fields that a write to the same path accepts. They supply the item type of an empty list.
  */
-export function answerType(
+export function responseType(
   name: OperationName,
   variants: readonly Operation[],
   samples: readonly Sample[],
   written: FieldTypes,
 ): string {
-  const own = ownAnswers[name];
+  const own = callerDefinedResponses[name];
   if (own !== undefined) return own;
   for (const sample of samples)
     if (typeof sample === 'string' && sample in kinds) return kinds[sample] as string;
-  // Every login answers alike, and not all can be had without a second party.
+  // All logins have the same response, and some cannot be recorded without an external provider.
   if (/^auth\/\S+ write (?:\S+\/)?login\b/.test(name)) return "'login'";
   if (/^\S+ (?:list|scan)\b/.test(name)) return listType(samples);
 
@@ -54,8 +54,8 @@ export function answerType(
   if (fields.length === 0) return samples.length > 0 || /^\S+ delete\b/.test(name) ? 'null' : 'unknown';
   const lines = fields.map((field): Field => {
     const values = seen.flatMap(each => (field in each ? [each[field] as Sample] : []));
-    const said = declared[field] ?? written[field];
-    const type = ownFields[name]?.[field] ?? fieldType(values, said);
+    const declaredType = declared[field] ?? written[field];
+    const type = callerDefinedFields[name]?.[field] ?? fieldType(values, declaredType);
     return [field, values.length < seen.length ? '?' : '', type];
   });
   return `{ ${membersOf(lines).join('; ')} }${samples.includes(null) ? ' | null' : ''}`;
@@ -65,16 +65,16 @@ function hasFields(sample: Sample): sample is Readonly<Record<string, Sample>> {
   return typeof sample === 'object' && sample !== null && !Array.isArray(sample) && !('*' in sample);
 }
 
-/** The type of what was seen; what is said of it completes an empty list or `null`. */
-function fieldType(samples: readonly Sample[], said: string | undefined): string {
+/** Returns the recorded type. The declared type completes an empty list or `null`. */
+function fieldType(samples: readonly Sample[], declaredType: string | undefined): string {
   const type = typeOfSamples(samples);
-  if (said === undefined) return type === 'null' ? 'unknown' : type;
-  if (type === 'unknown') return said;
-  if (type === 'null') return `${said} | null`;
-  return said.endsWith('[]') ? type.replace('readonly unknown[]', said) : type;
+  if (declaredType === undefined) return type === 'null' ? 'unknown' : type;
+  if (type === 'unknown') return declaredType;
+  if (type === 'null') return `${declaredType} | null`;
+  return declaredType.endsWith('[]') ? type.replace('readonly unknown[]', declaredType) : type;
 }
 
-/** Lists answer names; some tell more about each. */
+/** A list returns keys, and some lists add `key_info` for each key. */
 function listType(samples: readonly Sample[]): string {
   const infos = samples.filter(hasFields).flatMap(({ key_info: info }) => {
     if (typeof info !== 'object' || info === null) return [];
@@ -85,13 +85,13 @@ function listType(samples: readonly Sample[]): string {
   return infos.length === 0 ? 'Keys' : `Keys<${typeOfSamples(infos)}>`;
 }
 
-export type Field = readonly [name: string, mark: '' | '?', type: string];
+export type Field = readonly [name: string, modifier: '' | '?', type: string];
 
 /** The members of an object type. Fields that differ only in their name share one, which `Op` splits again. */
 export function membersOf(fields: readonly Field[]): readonly string[] {
   const groups = new Map<string, string>();
-  for (const [name, mark, type] of fields) {
-    const rest = `${mark}: ${type}`;
+  for (const [name, modifier, type] of fields) {
+    const rest = `${modifier}: ${type}`;
     groups.set(rest, `${groups.get(rest) ?? ''} ${name}`.trim());
   }
   return [...groups].map(([rest, names]) => (/^[a-z_]\w*$/i.test(names) ? names : `'${names}'`) + rest);
