@@ -3,7 +3,7 @@
  * openbao-2.7.2 (2026-12-25), openbao-2.6.2 (2026-12-25), vault-1.21.0 (2026-12-25).
  * The engines that a minimal build of Vault lacks are from the nearest full build.
  *
- * Written by `npm run api-types` from their own OpenAPI documents and from recorded answers. Do not edit.
+ * Written by `npm run api-types` from their own OpenAPI documents and from recorded responses. Do not edit.
  */
 import type { Duration, Keys, None, Op, OwnFields, Texts, Values } from './operation.ts';
 

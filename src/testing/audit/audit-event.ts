@@ -12,7 +12,7 @@ export interface AuditEvent {
   /** The policies of the caller, if there is one. */
   readonly policies: readonly string[];
   readonly identityPolicies: readonly string[];
-  readonly answer: LogicalResponse | undefined;
+  readonly response: LogicalResponse | undefined;
   /** Set if the response was wrapped. */
   readonly wrapInfo: WrapInfo | undefined;
   readonly error: string | undefined;

@@ -20,15 +20,15 @@ export interface Outcome {
  * its own form in the log.
  */
 export function outcomeOf(event: AuditEvent, facts: Facts): Outcome {
-  const { phase, request, decision, answer, error } = event;
+  const { phase, request, decision, response, error } = event;
   const denied = decision === undefined || !decision.allowed;
   const routed = !denied || existenceChecked(request);
   const base: Outcome = { error, dataError: undefined, hasResponse: false, routed, auth: 'caller' };
   if (phase === 'request') return base;
   if (event.isForwarded) return { ...base, hasResponse: true, ...forwardingFailure(event) };
   if (error === undefined) {
-    const isLogin = request.token === undefined && answer?.auth !== undefined;
-    const hasResponse = facts.openbao || answer !== undefined || event.wrapInfo !== undefined;
+    const isLogin = request.token === undefined && response?.auth !== undefined;
+    const hasResponse = facts.openbao || response !== undefined || event.wrapInfo !== undefined;
     return { ...base, hasResponse, routed: true, auth: isLogin ? 'granted' : 'caller' };
   }
   const withResponse = { ...base, dataError: error, hasResponse: true };

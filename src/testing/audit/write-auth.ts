@@ -38,9 +38,9 @@ const grantOrder = memberOrder(['name', 'namespace_id', 'namespace_path', 'type'
 
 /** The `auth` of a line: the caller, or the user who logged in. Empty if there is neither. */
 export function writeLineAuth(event: AuditEvent, outcome: Outcome, style: AuditStyle): string {
-  const { request, decision, answer } = event;
-  if (outcome.auth === 'granted' && answer?.auth !== undefined) {
-    return writeGrantedAuth({ ...answer.auth, num_uses: 0 }, event, style);
+  const { request, decision, response } = event;
+  if (outcome.auth === 'granted' && response?.auth !== undefined) {
+    return writeGrantedAuth({ ...response.auth, num_uses: 0 }, event, style);
   }
   if (request.token !== undefined) return writeCaller(event, request.token, style);
   const open = outcome.auth === 'caller' && decision?.allowed === true;
@@ -138,15 +138,15 @@ export function writeGrantedAuth(auth: AuthBlock, event: AuditEvent, style: Audi
   });
 }
 
-function displayName({ answer, request }: AuditEvent): string {
-  if (answer?.login !== undefined) return answer.login.displayName;
+function displayName({ response, request }: AuditEvent): string {
+  if (response?.login !== undefined) return response.login.displayName;
   const { mount, token } = request;
   if (mount.class === 'auth' && token === undefined) {
     const where = mount.path
       .replace(/^auth\//, '')
       .replace(/\/$/, '')
       .replaceAll('/', '-');
-    const user = answer?.auth?.metadata?.['username'];
+    const user = response?.auth?.metadata?.['username'];
     return user === undefined ? where : `${where}-${user}`;
   }
   const requested = request.data['display_name'];

@@ -42,11 +42,11 @@ const wrapOrder = memberOrder([
 
 /** The `response` of a line. */
 export function writeResponse(event: AuditEvent, outcome: Outcome, style: AuditStyle): string {
-  const { request, answer, wrapInfo } = event;
+  const { request, response, wrapInfo } = event;
   const { mount } = request;
   const mounted = mount.path !== '';
   return writeMembers(namesOf(order, style.facts), {
-    auth: answer?.auth === undefined ? '' : writeGrantedAuth(answer.auth, event, style),
+    auth: response?.auth === undefined ? '' : writeGrantedAuth(response.auth, event, style),
     mount_point: writeText(mount.path),
     mount_type: mounted ? writeText(mount.type) : '',
     mount_accessor: mounted && outcome.routed ? writeText(mount.accessor) : '',
@@ -54,7 +54,7 @@ export function writeResponse(event: AuditEvent, outcome: Outcome, style: AuditS
     mount_class: mounted ? writeText(mount.class) : '',
     secret: writeSecret(event),
     data: writeData(event, outcome, style),
-    warnings: writeTexts(outerWarnings(answer)),
+    warnings: writeTexts(outerWarnings(response)),
     wrap_info: wrapInfo === undefined ? '' : writeWrapInfo(wrapInfo, style),
   });
 }
@@ -65,10 +65,10 @@ function isKv2({ request: { mount } }: AuditEvent): boolean {
 
 /** Every KV v1 response has a lease, often an empty one. */
 function writeSecret(event: AuditEvent): string {
-  const { request, answer } = event;
-  if (answer?.leaseId) return `{"lease_id":${writeGoJson(answer.leaseId)}}`;
+  const { request, response } = event;
+  if (response?.leaseId) return `{"lease_id":${writeGoJson(response.leaseId)}}`;
   const empty =
-    request.mount.type === 'kv' && !isKv2(event) && request.operation === 'read' && answer?.data != null;
+    request.mount.type === 'kv' && !isKv2(event) && request.operation === 'read' && response?.data != null;
   return empty ? '{}' : '';
 }
 
@@ -103,11 +103,11 @@ function writeData(event: AuditEvent, outcome: Outcome, style: AuditStyle): stri
 }
 
 function dataOf(event: AuditEvent, outcome: Outcome, style: AuditStyle): JsonObject | undefined {
-  const { answer } = event;
+  const { response } = event;
   if (outcome.dataError !== undefined) return { error: outcome.dataError };
-  if (answer?.raw !== undefined) return rawData(answer, answer.raw);
-  if (answer !== undefined && isWrittenByEngine(answer)) return writtenResponse(event, style);
-  return answer?.data ?? undefined;
+  if (response?.raw !== undefined) return rawData(response, response.raw);
+  if (response !== undefined && isWrittenByEngine(response)) return writtenResponse(event, style);
+  return response?.data ?? undefined;
 }
 
 /** A response that is not JSON is logged as one string. */
@@ -120,14 +120,14 @@ function rawData({ status }: LogicalResponse, raw: NonNullable<LogicalResponse['
 }
 
 /** A response with its own status is logged as the text that the engine wrote. */
-function writtenResponse({ request, answer }: AuditEvent, { facts }: AuditStyle): JsonObject {
-  const warnings = (answer?.warnings ?? []).filter(warning => !isFrameWarning(warning));
+function writtenResponse({ request, response }: AuditEvent, { facts }: AuditStyle): JsonObject {
+  const warnings = (response?.warnings ?? []).filter(warning => !isFrameWarning(warning));
   const envelope: JsonObject = {
     request_id: request.id,
     lease_id: '',
     renewable: false,
     lease_duration: 0,
-    data: answer?.data ?? null,
+    data: response?.data ?? null,
     wrap_info: null,
     warnings: warnings.length > 0 ? warnings : null,
     auth: null,
@@ -136,7 +136,7 @@ function writtenResponse({ request, answer }: AuditEvent, { facts }: AuditStyle)
   return {
     http_content_type: 'application/json',
     http_raw_body: writeGoJson(struct(envelope)),
-    http_status_code: answer?.status ?? 200,
+    http_status_code: response?.status ?? 200,
   };
 }
 
@@ -145,9 +145,9 @@ function isWrittenByEngine({ status, data, warnings }: LogicalResponse): boolean
 }
 
 /** The warnings that the server adds are logged outside the text that the engine wrote. */
-function outerWarnings(answer: LogicalResponse | undefined): readonly string[] {
-  const warnings = answer?.warnings ?? [];
-  return answer !== undefined && isWrittenByEngine(answer) ? warnings.filter(isFrameWarning) : warnings;
+function outerWarnings(response: LogicalResponse | undefined): readonly string[] {
+  const warnings = response?.warnings ?? [];
+  return response !== undefined && isWrittenByEngine(response) ? warnings.filter(isFrameWarning) : warnings;
 }
 
 function elide(data: JsonObject): JsonObject {

@@ -24,7 +24,7 @@ export function auditExchange(
     decision,
     policies: caller ? core.tokens.policiesOf(caller) : [],
     identityPolicies: caller ? core.identity.policiesOf(caller.entity_id) : [],
-    answer: response,
+    response,
     wrapInfo,
     error: rejection === undefined ? undefined : (rejection.text ?? ''),
     isForwarded,

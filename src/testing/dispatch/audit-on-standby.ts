@@ -45,7 +45,7 @@ const activeOnlyPaths = /^sys\/(ha-status|storage\/|internal\/counters|generate-
 
 function needsActive(last: AuditEvent | undefined, hasStored: boolean): boolean {
   if (last === undefined || last.error !== undefined) return false;
-  return hasStored || last.answer?.login !== undefined || activeOnlyPaths.test(last.request.path);
+  return hasStored || last.response?.login !== undefined || activeOnlyPaths.test(last.request.path);
 }
 
 /** The standby's request IDs come from a separate random stream, so that they do not shift the seeded IDs. */

@@ -22,7 +22,7 @@ export type ReadStep =
   | { readonly kind: 'request'; readonly request: ReadRequest }
   /** The client waits for `100 Continue` before it sends the body. */
   | { readonly kind: 'continue' }
-  | { readonly kind: 'refused'; readonly refusal: HttpError }
+  | { readonly kind: 'rejected'; readonly error: HttpError }
   | { readonly kind: 'broken'; readonly head: RequestHead; readonly text: string }
   /** Nothing until more bytes arrive. */
   | undefined;
@@ -69,7 +69,7 @@ export class RequestReader {
     } catch (error) {
       const head = this.#head;
       this.stop();
-      if (error instanceof HttpError) return { kind: 'refused', refusal: error };
+      if (error instanceof HttpError) return { kind: 'rejected', error: error };
       if (error instanceof BrokenBody && head) return { kind: 'broken', head, text: error.text };
       throw error;
     }
@@ -82,7 +82,7 @@ export class RequestReader {
     const inHead = this.place === 'head';
     this.stop();
     if (head) return { kind: 'broken', head, text };
-    return inHead ? { kind: 'refused', refusal: malformed } : undefined;
+    return inHead ? { kind: 'rejected', error: malformed } : undefined;
   }
 
   /** Stops reading. */

@@ -140,8 +140,8 @@ class ServedConnection implements Connection {
       case 'continue':
         this.#socket.write(continueBytes);
         return;
-      case 'refused':
-        this.#reject(step.refusal);
+      case 'rejected':
+        this.#reject(step.error);
         return;
       case 'broken':
         this.#respondToBrokenBody(step.text, step.head);

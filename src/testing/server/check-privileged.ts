@@ -67,7 +67,7 @@ function auditRequest(
       decision,
       policies: core.tokens.policiesOf(token),
       identityPolicies: core.identity.policiesOf(token.entity_id),
-      answer: undefined,
+      response: undefined,
       wrapInfo: undefined,
       error: undefined,
     });

@@ -111,7 +111,7 @@ function eventOf({ raw: line }: { raw: Line }): AuditEvent {
     decision,
     policies: texts(auth?.['policies']),
     identityPolicies: texts(auth?.['identity_policies']),
-    answer: responseOf(line),
+    response: responseOf(line),
     wrapInfo: response?.['wrap_info'] as AuditEvent['wrapInfo'],
     error: errorOf(line),
   };

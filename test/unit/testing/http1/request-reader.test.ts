@@ -37,8 +37,8 @@ function summarize(steps: readonly ReadStep[]): unknown[] {
           step.request.head.target,
           Buffer.from(step.request.body).toString('latin1'),
         ];
-      case 'refused':
-        return [step.refusal.status, step.refusal.detail];
+      case 'rejected':
+        return [step.error.status, step.error.detail];
       case 'broken':
         return [step.text];
       default:
@@ -142,13 +142,13 @@ describe('RequestReader', () => {
         const steps = stepsOf([bytes]);
         for (const step of steps) seen[step?.kind ?? ''] = (seen[step?.kind ?? ''] ?? 0) + 1;
         // Nothing is read after the first error.
-        const bad = steps.findIndex(step => step?.kind === 'refused' || step?.kind === 'broken');
+        const bad = steps.findIndex(step => step?.kind === 'rejected' || step?.kind === 'broken');
         return bad === -1 || bad === steps.length - 1;
       }),
       { numRuns: trials, seed },
     );
     // The inputs reach every kind of step.
-    expect(Object.keys(seen).sort()).toEqual(['broken', 'continue', 'refused', 'request']);
+    expect(Object.keys(seen).sort()).toEqual(['broken', 'continue', 'rejected', 'request']);
     noteFigure(
       'fuzz inputs of the HTTP parser',
       `${trials.toLocaleString('en')}, seed ${seed}`,
