@@ -12,7 +12,7 @@ import { installServer } from '../test/servers/install-server.ts';
 import { createDoomedFolder } from '../test/servers/reaper.ts';
 import { startClouds } from '../test/support/logins/cloud-stand-ins.ts';
 import { fullVault } from '../test/support/logins/plugin-server.ts';
-import { readAnswers, readServers, writeResponses, writeServer } from './api/api-files.ts';
+import { readResponses, readServers, writeResponses, writeServer } from './api/api-files.ts';
 import { type Operations, partsOf } from './api/operation.ts';
 import { recordResponses } from './api/record-responses.ts';
 import { startApi } from './api/record-server.ts';
@@ -41,7 +41,7 @@ async function tour(id: FlavorId): Promise<Operations> {
     if (/enterprise-only/i.test(reason)) operations[name] = { ...operations[name], enterprise: true };
   }
 
-  const all: Record<string, readonly Sample[]> = { ...readAnswers() };
+  const all: Record<string, readonly Sample[]> = { ...readResponses() };
   for (const [name, samples] of responses) all[name] = samples.reduce(withSample, all[name] ?? []);
   writeResponses(all);
   const unrecorded = [...rejections].filter(
@@ -67,7 +67,7 @@ async function record(id: FlavorId): Promise<void> {
 async function main(): Promise<void> {
   const wanted = process.argv.slice(2);
   for (const id of wanted[0] === 'all' ? recordedFlavorIds : wanted.map(flavorIdOf)) await record(id);
-  const text = writeTypes(readServers(), readAnswers());
+  const text = writeTypes(readServers(), readResponses());
   writeFileSync(new URL('../src/api/engines.ts', import.meta.url), text);
 }
 

@@ -28,7 +28,7 @@ export function readServers(): readonly RecordedServer[] {
     );
 }
 
-export function readAnswers(): RecordedResponses {
+export function readResponses(): RecordedResponses {
   return existsSync(responsesFile)
     ? (JSON.parse(readFileSync(responsesFile, 'utf8')) as RecordedResponses)
     : {};

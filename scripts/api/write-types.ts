@@ -47,7 +47,7 @@ export function writeTypes(servers: readonly RecordedServer[], responses: Record
     ` * ${servers.map(({ id, recorded }) => `${id} (${recorded})`).join(', ')}.`,
     ' * The engines that a minimal build of Vault lacks are from the nearest full build.',
     ' *',
-    ' * Written by `npm run api-types` from their own OpenAPI documents and from recorded answers. Do not edit.',
+    ' * Written by `npm run api-types` from their own OpenAPI documents and from recorded responses. Do not edit.',
     ' */',
     "import type { Duration, Keys, None, Op, OwnFields, Texts, Values } from './operation.ts';",
     '',

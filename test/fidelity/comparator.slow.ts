@@ -63,8 +63,8 @@ describe('the renamer', () => {
     const hmac = 'vault:v1:dGhpcyBpcyBhbiBITUFDLCBub3QgcmVhbGx5';
     const renamed = (exact?: readonly string[]) => {
       const text = JSON.stringify({ data: { hmac, other: hmac } });
-      const answer = { status: 200, headers: [], text };
-      const exchanges = [{ step: 1, what: 'POST transit/hmac/k', answer, exact, elapsedMs: 0 }];
+      const response = { status: 200, headers: [], text };
+      const exchanges = [{ step: 1, what: 'POST transit/hmac/k', response, exact, elapsedMs: 0 }];
       return rename({ exchanges, startedMs: 0, saved: new Map() }, 'openbao-2.7');
     };
     expect(renamed(['hmac']).exchanges[0]?.body).toBe(

@@ -29,7 +29,7 @@ for (const flavor of allFlavors) {
     const send = async (method: string, path: string, body?: unknown): Promise<string> => {
       const headers = { 'X-Vault-Token': running.rootToken };
       const text = body === undefined ? undefined : JSON.stringify(body);
-      const response = await running.ask(1, { method, path, headers, body: text });
+      const response = await running.send(1, { method, path, headers, body: text });
       if (response.status >= 300) throw new Error(`${flavor} ${method} ${path}: ${response.status}`);
       return response.text;
     };

@@ -9,7 +9,7 @@ export interface Exchange {
   readonly step: number;
   /** The step's `do`, with its variables unexpanded. */
   readonly what: string;
-  readonly answer: RawResponse;
+  readonly response: RawResponse;
   /** Keys whose values are deterministic. */
   readonly exact?: readonly string[] | undefined;
   /** Since the scenario began, by the target's clock. */
@@ -44,11 +44,11 @@ export async function play(
       saved.set('ceremony', flavor === 'vault-2.0' ? (saved.get('root') ?? '') : '');
       const where = `scenarios/${scenario.file}.json step ${index + 1} (${step.do})`;
       try {
-        const answer = await take(step, running, saved);
+        const response = await runStep(step, running, saved);
         exchanges.push({
           step: index + 1,
           what: step.do,
-          answer,
+          response,
           exact: step.exact,
           elapsedMs: running.nowMs() - startedMs,
         });
@@ -63,20 +63,24 @@ export async function play(
 }
 
 /** Runs one step, and adds the values that it saves to `saved`. */
-export async function take(step: Step, running: Running, saved: Map<string, string>): Promise<RawResponse> {
+export async function runStep(
+  step: Step,
+  running: Running,
+  saved: Map<string, string>,
+): Promise<RawResponse> {
   await running.passTime(step.after === undefined ? 1 : msOf(step.after));
   const request = requestOf(step, saved);
   const end = running.nowMs() + longestWaitMs;
-  let answer = await running.ask(step.node ?? 1, request);
-  while (step.until !== undefined && !matches(step.until, answer) && running.nowMs() < end) {
+  let response = await running.send(step.node ?? 1, request);
+  while (step.until !== undefined && !matches(step.until, response) && running.nowMs() < end) {
     await running.passTime(pollIntervalMs);
-    answer = await running.ask(step.node ?? 1, request);
+    response = await running.send(step.node ?? 1, request);
   }
   for (const [name, path] of Object.entries(step.save ?? {})) {
-    const value = valueAt(answer.text, path);
+    const value = valueAt(response.text, path);
     if (value !== undefined) saved.set(name, typeof value === 'string' ? value : JSON.stringify(value));
   }
-  return answer;
+  return response;
 }
 
 function requestOf(step: Step, saved: ReadonlyMap<string, string>): RawRequest {
@@ -109,10 +113,10 @@ function fill(
   return text.replace(/\$\{(\w+)\}/g, (_all, name: string) => quoted(saved.get(name) ?? 'not-saved'));
 }
 
-function matches(until: Until, answer: RawResponse): boolean {
-  if (until.status !== undefined && answer.status !== until.status) return false;
+function matches(until: Until, response: RawResponse): boolean {
+  if (until.status !== undefined && response.status !== until.status) return false;
   return Object.entries(until.body ?? {}).every(
-    ([path, value]) => JSON.stringify(valueAt(answer.text, path)) === JSON.stringify(value),
+    ([path, value]) => JSON.stringify(valueAt(response.text, path)) === JSON.stringify(value),
   );
 }
 

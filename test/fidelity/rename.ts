@@ -67,17 +67,17 @@ class Renamer {
     };
   }
 
-  exchange({ step, what, answer, exact, elapsedMs }: Exchange): RenamedExchange {
-    const read = readJson(answer.text);
+  exchange({ step, what, response, exact, elapsedMs }: Exchange): RenamedExchange {
+    const read = readJson(response.text);
     const place = { flavor: this.#flavor, what, key: '' };
     this.#touched = false;
     this.#exact = exact ?? [];
     const body =
-      read === undefined ? this.#text(answer.text, place) : writeJson(this.#tree(read.tree, place));
+      read === undefined ? this.#text(response.text, place) : writeJson(this.#tree(read.tree, place));
     const bodyRenamed = this.#touched || body.startsWith('<pem-');
-    this.#otherLeaves += 1 + answer.headers.length;
-    const headers = answer.headers.map(([name, value]): readonly [string, string] => {
-      const hidden = name === 'content-length' && (bodyRenamed || answer.text === '') && value !== '0';
+    this.#otherLeaves += 1 + response.headers.length;
+    const headers = response.headers.map(([name, value]): readonly [string, string] => {
+      const hidden = name === 'content-length' && (bodyRenamed || response.text === '') && value !== '0';
       // The length of a renamed body is meaningless, but the presence of the header is compared.
       const shown = hidden ? '<length@0>' : this.#text(value, { ...place, key: name });
       if (shown !== value) this.#otherRenamed++;
@@ -86,7 +86,7 @@ class Renamer {
     return {
       step,
       what,
-      status: answer.status,
+      status: response.status,
       headers,
       body,
       rest: read?.rest ?? '',

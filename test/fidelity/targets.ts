@@ -31,7 +31,7 @@ export interface Running {
   readonly rootToken: string;
   /** Further variables for the scenario, such as the address of `postgres`. */
   readonly names?: ReadonlyMap<string, string>;
-  ask(node: number, request: RawRequest): Promise<RawResponse>;
+  send(node: number, request: RawRequest): Promise<RawResponse>;
   passTime(ms: number): Promise<void>;
   nowMs(): number;
   stop(): Promise<void>;
@@ -59,13 +59,13 @@ export function realIdOf(flavor: FakeFlavor): FlavorId {
 function surroundings(
   fake: Fake<FakeFlavor>,
   kind: ServerKind,
-  ask: Running['ask'],
+  send: Running['ask'],
 ): Pick<Running, 'names' | 'ask'> {
-  if (kind !== 'dev-full') return { names: new Map([['postgres', '127.0.0.1:0']]), ask };
+  if (kind !== 'dev-full') return { names: new Map([['postgres', '127.0.0.1:0']]), send };
   return {
     names: proofsAt(fake.clock.now()),
-    async ask(node, request) {
-      const response = await ask(node, request);
+    async send(node, request) {
+      const response = await send(node, request);
       const mount = request.path.replace('sys/auth/', '');
       if (request.method === 'POST' && directories[mount]) fake.setDirectory(mount, directories[mount]);
       return response;
@@ -165,7 +165,7 @@ async function startRaft(flavor: FakeFlavor, kind: ServerKind): Promise<Running>
     return {
       ...realTime,
       rootToken,
-      ask: (node, request) => rawRequest(cluster.nodes[node - 1]?.address ?? '', request),
+      send: (node, request) => rawRequest(cluster.nodes[node - 1]?.address ?? '', request),
       stop: async () => await cluster.stop(),
     };
   } catch (error) {
@@ -273,7 +273,7 @@ async function startDev(
     ...realTime,
     address,
     rootToken: 'root',
-    ask: (_node, request) => rawRequest(address, request),
+    send: (_node, request) => rawRequest(address, request),
     stop,
   };
 }

@@ -48,7 +48,7 @@ export function plainRequest(
       },
     );
     outgoing.on('timeout', () =>
-      outgoing.destroy(new Error(`${method} ${path}: no answer in ${timeoutMs} ms`)),
+      outgoing.destroy(new Error(`${method} ${path}: no response within ${timeoutMs} ms`)),
     );
     outgoing.on('error', reject);
     outgoing.end(payload);

@@ -7,7 +7,7 @@ import { plainRequest } from './plain-request.ts';
 import { redactText } from './redact-text.ts';
 import type { NodePlan } from './server-config.ts';
 import { auditLogName } from './server-config.ts';
-import { GiveUp, waitUntil } from './wait-until.ts';
+import { StopPolling, waitUntil } from './wait-until.ts';
 
 const stopTimeoutMs = 20_000;
 
@@ -83,7 +83,8 @@ export class ServerNode {
     await waitUntil(
       `${this.id} responds`,
       async () => {
-        if (this.#child !== child) throw new GiveUp(`${this.id} ended by itself:\n${this.logTail(30)}`);
+        if (this.#child !== child)
+          throw new StopPolling(`${this.id} exited during startup:\n${this.logTail(30)}`);
         // Only the log proves that it is this process, not another one on the same port, that will respond.
         if (!readFileSync(this.logPath).subarray(logged).includes('server started!')) return false;
         return (await plainRequest(this, 'GET', 'sys/seal-status', { timeoutMs: 5000 })).status === 200;

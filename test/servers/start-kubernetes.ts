@@ -11,7 +11,7 @@ import { freePort } from './free-port.ts';
 import { condaCreate } from './install-from-conda.ts';
 import { lockFolder } from './lock-folder.ts';
 import { createDoomedFolder, removeDoomedFolder } from './reaper.ts';
-import { GiveUp, waitUntil } from './wait-until.ts';
+import { StopPolling, waitUntil } from './wait-until.ts';
 
 export interface Kubernetes {
   readonly address: string;
@@ -119,7 +119,7 @@ function start(binary: string, flags: Readonly<Record<string, string>>) {
   });
   return {
     expectAlive() {
-      if (child.exitCode !== null) throw new GiveUp(`${binary} has ended: ${log}`);
+      if (child.exitCode !== null) throw new StopPolling(`${binary} has ended: ${log}`);
     },
     async stop() {
       child.kill('SIGKILL');

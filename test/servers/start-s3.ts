@@ -8,7 +8,7 @@ import type { BackupBucketOptions } from '../../src/node/bucket/bucket-options.t
 import { freePort } from './free-port.ts';
 import { condaPrograms } from './install-from-conda.ts';
 import { createDoomedFolder, removeDoomedFolder } from './reaper.ts';
-import { GiveUp, waitUntil } from './wait-until.ts';
+import { StopPolling, waitUntil } from './wait-until.ts';
 
 export interface S3Server extends AsyncDisposable {
   /** Creates an empty bucket, and returns the options for `backupBucket`. */
@@ -57,7 +57,7 @@ export async function startS3(product: 'minio' | 'seaweedfs' | 'rclone'): Promis
     },
   };
   await waitUntil(`${product} stores an object`, async () => {
-    if (child.exitCode !== null) throw new GiveUp(`${product} ended with ${child.exitCode}`);
+    if (child.exitCode !== null) throw new StopPolling(`${product} ended with ${child.exitCode}`);
     const client = new BucketClient(await server.createBucket());
     return await client.send({ method: 'PUT', name: 'ready', body: 'yes', permission: 's3:PutObject' });
   }).catch(async (error: unknown) => {

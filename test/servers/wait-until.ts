@@ -16,7 +16,7 @@ export async function waitUntil<T>(
       if (result !== undefined && result !== false) return result;
       lastError = undefined;
     } catch (error) {
-      if (error instanceof GiveUp) throw error;
+      if (error instanceof StopPolling) throw error;
       lastError = error;
     }
     if (performance.now() - started >= timeoutMs) {
@@ -27,6 +27,6 @@ export async function waitUntil<T>(
 }
 
 /** A probe throws this to stop polling at once. */
-export class GiveUp extends Error {
-  override readonly name = 'GiveUp';
+export class StopPolling extends Error {
+  override readonly name = 'StopPolling';
 }

@@ -84,7 +84,7 @@ describeOnServers('the server harness', flavor => {
     const { first } = cluster;
     first.pause();
     await expect(plainRequest(first, 'GET', 'sys/seal-status', { timeoutMs: 300 })).rejects.toThrow(
-      'no answer in 300 ms',
+      'no response within 300 ms',
     );
     first.resume();
     expect((await plainRequest(first, 'GET', 'sys/seal-status')).status).toBe(200);
@@ -118,7 +118,7 @@ describeOnServers('the server harness', flavor => {
 
   it('shows the log of a server that does not start', { timeout }, async () => {
     await expect(startCluster({ flavor: flavor.id, extra: 'listener "carrier-pigeon" {}' })).rejects.toThrow(
-      /node1 ended by itself:[\s\S]*carrier-pigeon/,
+      /node1 exited during startup:[\s\S]*carrier-pigeon/,
     );
   });
 });

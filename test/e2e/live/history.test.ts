@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
 import { compareHistory, previousVersion } from '../../model/cluster/compare-history.ts';
-import { everyKind } from '../../model/cluster/history.ts';
+import { ciHistory } from '../../model/cluster/history.ts';
 import { describeOnServer, describeOnServers } from '../../servers/vitest/index.ts';
 
 describeOnServers('a cluster history', ({ id }) => {
   describeOnServer(previousVersion[id] ?? id, 'that begins', first => {
     it('keeps the invariants, and has the same outcomes as on the fake', { timeout: 900_000 }, async () => {
-      expect(await compareHistory(first, everyKind)).toHaveLength(everyKind.length);
+      expect(await compareHistory(first, ciHistory)).toHaveLength(ciHistory.length);
     });
   });
 });

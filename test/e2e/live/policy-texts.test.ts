@@ -3,7 +3,7 @@ import { VaultClient } from '../../../src/client.ts';
 import { isVaultError } from '../../../src/core/errors.ts';
 import { initAndUnseal, startCluster } from '../../servers/index.ts';
 import { describeOnServers } from '../../servers/vitest/index.ts';
-import { lintRefuses, policyTexts } from '../../unit/policy/policy-texts.ts';
+import { lintRejects, policyTexts } from '../../unit/policy/policy-texts.ts';
 
 describeOnServers('lintPolicy', flavor => {
   it('rejects exactly the policies that the server rejects', async () => {
@@ -16,7 +16,7 @@ describeOnServers('lintPolicy', flavor => {
         if (!isVaultError(error, 'INVALID_REQUEST')) throw error;
         return error.message;
       });
-      if (lintRefuses(text, flavor.id) !== (rejection !== undefined))
+      if (lintRejects(text, flavor.id) !== (rejection !== undefined))
         wrong.push(`${text}: ${rejection ?? 'stored'}`);
     }
     expect(wrong).toEqual([]);

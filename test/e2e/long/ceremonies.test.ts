@@ -24,7 +24,7 @@ import { startTransitSeal, type TransitSeal } from '../live/transit-seal.ts';
 import { bundleSources, programOf, runWithHolders, type TerminalRun } from './manual-on-terminal.ts';
 
 type People = Partial<Attendance>;
-type Run = TerminalRun & { readonly asked: readonly string[] };
+type Run = TerminalRun & { readonly prompted: readonly string[] };
 
 const slow = { timeout: 1_800_000, retry: 0 };
 const three = ['Alice', 'Bob', 'Carol'];
@@ -75,7 +75,7 @@ describeOnServers("the manual's ceremonies on a terminal", flavor => {
       const vault = new VaultClient(${JSON.stringify(connection())});`;
     const result = await runWithHolders(`${client}\n${program}`, { folder, bundle, holders, hangsUp });
     expect(/[0-9a-f]{64}/.test(result.shown), 'the terminal shows a share').toBe(false);
-    return { ...result, asked: holders.asked };
+    return { ...result, prompted: holders.prompted };
   }
 
   function expectSuccess({ code, shown }: Run): string {
@@ -93,7 +93,7 @@ describeOnServers("the manual's ceremonies on a terminal", flavor => {
       expect((await start({ ...thresholdWithTypo, interruptAt })).shown).toContain('aborted with Ctrl-C');
       await rerun();
     }
-    expect((await start(thresholdWithTypo)).asked, 'a prompt was left out').toHaveLength(prompts);
+    expect((await start(thresholdWithTypo)).prompted, 'a prompt was left out').toHaveLength(prompts);
   }
 
   async function restartStandby(): Promise<ServerNode> {
@@ -250,7 +250,7 @@ describeOnServers("the manual's ceremonies on a terminal", flavor => {
     });
 
     it('is finished after a lost connection, also if the reruns are interrupted', slow, async () => {
-      expect((await start({ interruptAt: 5 }, true)).asked.at(-1)).toBe('Bob new');
+      expect((await start({ interruptAt: 5 }, true)).prompted.at(-1)).toBe('Bob new');
       for (let interruptAt = 1; interruptAt <= 5; interruptAt++)
         expect((await rekey({ interruptAt })).shown).toContain('the rekey still waits');
       const { valid, shown } = await rekey({ typos });

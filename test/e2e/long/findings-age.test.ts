@@ -38,14 +38,14 @@ describeOnServers('age-based findings', flavor => {
 
   it('only KEY-4 reports an encryption key older than a year, and its fix rotates the key', async () => {
     expect(await changesAt(365)).toEqual(['KEY-4']);
-    await servers.mend(finding(await auditIn(366), 'KEY-4'));
+    await servers.applyFix(finding(await auditIn(366), 'KEY-4'));
     expect((await servers.root.read('sys/key-status')).data).toMatchObject({ term: 2 });
   });
 
   it('only TOK-3 reports a periodic orphan token older than 90 days, and its fix resolves it', async () => {
     await servers.root.write('auth/token/create-orphan', { policies: ['default'], period: '1h' });
     expect(await changesAt(90)).toEqual(['TOK-3']);
-    await servers.mend(finding(await auditIn(91), 'TOK-3'));
+    await servers.applyFix(finding(await auditIn(91), 'TOK-3'));
     expect(finding(await auditIn(91), 'TOK-3').result).toBe('pass');
   });
 

@@ -141,7 +141,7 @@ describeOnServers('findings for API settings', flavor => {
     await cause();
     const after = await servers.audit();
     expect(worsened(before, after)).toEqual([id]);
-    await (undo?.() ?? servers.mend(finding(after, id)));
+    await (undo?.() ?? servers.applyFix(finding(after, id)));
     expect(finding(await servers.audit(), id)).toMatchObject({ result: 'pass' });
   }
 

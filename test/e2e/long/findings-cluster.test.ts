@@ -40,7 +40,7 @@ describeOnServers('findings in a three-node cluster', flavor => {
   afterAll(() => servers?.cluster.stop());
 
   it('only RFT-5 reports the default autopilot configuration, and its fix resolves it', async () => {
-    await servers.mend(finding(sound, 'RFT-5'));
+    await servers.applyFix(finding(sound, 'RFT-5'));
     expect(worsened(await servers.audit(), sound)).toEqual(['RFT-5']);
   });
 

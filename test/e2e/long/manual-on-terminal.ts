@@ -68,7 +68,7 @@ export function runWithHolders(
       if (!/, paste .*: $/.test(prompt)) return;
       handledLength = shown.length;
       try {
-        const typed = holders.answer(prompt);
+        const typed = holders.respond(prompt);
         if (hangsUp && typed === '\u0003') child.stdin.end();
         else child.stdin.write(typed);
       } catch (error) {

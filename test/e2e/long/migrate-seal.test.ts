@@ -94,7 +94,7 @@ describeOnServers('migrateSeal on three nodes', flavor => {
 
   it('stops after one node if the new seal does not work, and the cluster still serves', slow, async () => {
     await expect(migrateSeal(nodes, plan(shamir, { ...kms.seal, mount_path: 'missing/' }))).rejects.toThrow(
-      'ended by itself',
+      'exited during startup',
     );
     expect(cluster.nodes.filter(node => node.pid !== undefined)).toHaveLength(2);
     await cluster.vault.withToken(token).kv('secret').write('still', { serving: true });

@@ -112,6 +112,6 @@ describeOnServers('"With auto-unseal" of docs/recovery.md', flavor => {
     const { root_token } = await cluster.bootstrap({ init: { recovery_shares: 3, recovery_threshold: 2 } });
     await kms.first.kill();
     expect(await cluster.vault.withToken(root_token).sys.policies.list()).toContain('default');
-    await expect(cluster.first.restart()).rejects.toThrow('ended by itself');
+    await expect(cluster.first.restart()).rejects.toThrow('exited during startup');
   });
 });

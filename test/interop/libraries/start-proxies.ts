@@ -5,7 +5,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePort } from '../../servers/free-port.ts';
 import { plainRequest, type ServerCluster, serverAvailable, waitUntil } from '../../servers/index.ts';
-import { GiveUp } from '../../servers/wait-until.ts';
+import { StopPolling } from '../../servers/wait-until.ts';
 
 export interface RunningProxy extends AsyncDisposable {
   readonly address: string;
@@ -100,7 +100,7 @@ async function start({ folder }: ServerCluster, program: Program): Promise<Runni
   };
   try {
     await waitUntil('the proxy responds', async () => {
-      if (/^sh: .*not found/.test(log)) throw new GiveUp('it is not installed');
+      if (/^sh: .*not found/.test(log)) throw new StopPolling('it is not installed');
       return (await plainRequest({ address, caPem: undefined }, 'GET', 'sys/seal-status')).status === 200;
     });
   } catch (cause) {

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { KeyStore } from '../../../src/seal/stores/key-store.ts';
 import { openAge, readIdentity } from '../../unit/node/keys/age/open-age.ts';
-import { type Beginning, type Model, type Scheme, type ShareSet, voidSets, wasTold } from './model.ts';
+import { type Beginning, type Model, type Scheme, type ShareSet, voidSets, wasReported } from './model.ts';
 
 /** Made by age-keygen for this test. */
 const holders = [
@@ -61,14 +61,14 @@ export const firstScheme: Scheme = { shares: 3, threshold: 2 };
 
 /** Makes another set the valid one. The old one is destroyed unless a report, or a holder's letter, says to keep it. */
 export function replaceValid(model: Model, next: ShareSet): void {
-  const { valid: old, stopped, site, heard } = model;
+  const { valid: old, stopped, site, messages } = model;
   if (next === old) return;
   model.valid = next;
-  if (stopped && heard.some(line => line.includes(site.address(stopped)) && /missed.*shares/.test(line)))
+  if (stopped && messages.some(line => line.includes(site.address(stopped)) && /missed.*shares/.test(line)))
     model.neededByStopped = [...model.neededByStopped, old];
   old.destroyed =
     model.birth.custody === 'key file'
-      ? !wasTold(model, /keep the .*shares.*backups/i)
+      ? !wasReported(model, /keep the .*shares.*backups/i)
       : !readFileSync(join(old.path, 'key-share-Alice.txt'), 'utf8').includes('backup');
 }
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { fakeSite } from './fake-site.ts';
-import { everyKind, playHistory } from './history.ts';
+import { ciHistory, playHistory } from './history.ts';
 import { allSteps, playHistories } from './play.ts';
 
 it('14 histories of 30 steps keep the six invariants', { timeout: 600_000 }, async () => {
@@ -13,8 +13,8 @@ it.each(['openbao-2.6', 'vault-1.21'] as const)(
   'the history that CI plays on real servers has every kind of step on %s',
   async flavor => {
     const outcomes = await playHistory(
-      { ...(await fakeSite(everyKind.seed, flavor)), aside: undefined },
-      everyKind,
+      { ...(await fakeSite(ciHistory.seed, flavor)), aside: undefined },
+      ciHistory,
     );
     expect(outcomes.flatMap(({ met }) => met)).toEqual(
       expect.arrayContaining([

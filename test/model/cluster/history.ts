@@ -5,10 +5,10 @@
 import fc from 'fast-check';
 import { messageOf } from '../../../src/core/is-error.ts';
 import { snapshotEntries } from '../../../src/raft/archive/index.ts';
-import { keyringTerm } from './ask.ts';
 import type { Birth, Model } from './model.ts';
 import { allSteps, live } from './play.ts';
 import { today } from './product.ts';
+import { keyringTerm } from './requests.ts';
 import { machines, type Site } from './site.ts';
 
 /** How often each step is drawn, by its name. */
@@ -64,7 +64,7 @@ export interface History {
 }
 
 /** The history that CI plays on real servers. histories.test.ts checks that it still has every kind of step. */
-export const everyKind: History = { seed: 24, length: 15, isQuick: true };
+export const ciHistory: History = { seed: 24, length: 15, isQuick: true };
 
 /**
  * The seeds of the nightly histories on real servers, by the version that they begin with. histories.slow.ts checks
@@ -129,12 +129,12 @@ export async function playHistory(
 }
 
 /** Returns the advice and error messages, without those that depend on a race among the servers. */
-function withoutRaces({ heard, stopped }: Model, met: readonly string[]): readonly string[] {
+function withoutRaces({ messages, stopped }: Model, met: readonly string[]): readonly string[] {
   // Vault's leader may seal itself before the standbys do, and a race decides whether they follow.
   if (met.includes('restore seals the nodes'))
-    return heard.filter(line => line.startsWith('restoreSnapshot:'));
+    return messages.filter(line => line.startsWith('restoreSnapshot:'));
   return (
-    heard
+    messages
       .filter(
         line => stopped !== undefined || !/may have missed the restore: it then needs the seal/.test(line),
       )

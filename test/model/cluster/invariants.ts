@@ -11,12 +11,12 @@
  */
 import { verifySnapshot } from '../../../src/raft/archive/index.ts';
 import { combine, parseShare } from '../../../src/shamir/index.ts';
-import { ask, askLeader, caughtUp, leader, typeShares, until } from './ask.ts';
 import { type Backup, invariant, type Model, running, voidSets } from './model.ts';
 import { unsealNamespace } from './namespace.ts';
 import { checkNextDay } from './next-day.ts';
 import { bringBack, createToken, logIn, restart, unseal } from './operator.ts';
 import { expectedSecrets, expectReads } from './reads.ts';
+import { caughtUp, leader, request, requestLeader, typeShares, until } from './requests.ts';
 
 export async function checkInvariants(model: Model, isAfterProcedure: boolean): Promise<void> {
   await logIn(model);
@@ -67,8 +67,8 @@ async function checkShares(model: Model): Promise<void> {
 function sealLeader(model: Model): Promise<string> {
   return until(model, 'the leader to seal', async () => {
     const id = await leader(model);
-    await ask(model, id, 'sys/seal', {});
-    return (await ask(model, id, 'sys/seal-status')).sealed && id;
+    await request(model, id, 'sys/seal', {});
+    return (await request(model, id, 'sys/seal-status')).sealed && id;
   });
 }
 
@@ -79,14 +79,14 @@ async function tryAllSets(model: Model, id: string): Promise<void> {
 }
 
 async function checkBeliefs(model: Model): Promise<void> {
-  const { type, t, n } = await askLeader(model, 'sys/seal-status');
+  const { type, t, n } = await requestLeader(model, 'sys/seal-status');
   const { threshold, shares } = model.valid.scheme;
   invariant(
     4,
     type === model.seal && t === threshold && n === shares,
     'the seal or the scheme is not the reported one',
   );
-  const servers = (await askLeader(model, 'sys/storage/raft/configuration')).data?.config?.servers;
+  const servers = (await requestLeader(model, 'sys/storage/raft/configuration')).data?.config?.servers;
   invariant(3, servers !== undefined, 'the administrator cannot list the members');
   const members = servers.map(server => server.node_id);
   invariant(
@@ -96,7 +96,7 @@ async function checkBeliefs(model: Model): Promise<void> {
   );
   invariant(
     4,
-    (await askLeader(model, 'secret/app')).data?.value === model.secret,
+    (await requestLeader(model, 'secret/app')).data?.value === model.secret,
     'the data is not the reported one',
   );
 }

@@ -1,6 +1,7 @@
 /** Real servers elect the voter with the longest log, so its rivals are frozen while the leader writes. */
-import { ask, leader, until } from './ask.ts';
+
 import { type Model, running } from './model.ts';
+import { leader, request, until } from './requests.ts';
 
 /** Makes one attempt to hand the leadership to this voter, and returns whether it is the active node. */
 export async function makeLeader(model: Model, id: string): Promise<boolean> {
@@ -22,7 +23,7 @@ export async function makeLeader(model: Model, id: string): Promise<boolean> {
 
 async function stepDown(model: Model, active: string, id: string): Promise<void> {
   await write(model, active);
-  await Promise.race([ask(model, active, 'sys/step-down', {}), model.site.pass(1000)]);
+  await Promise.race([request(model, active, 'sys/step-down', {}), model.site.pass(1000)]);
   await waitForAny(model, [id], 2000);
 }
 
@@ -42,11 +43,11 @@ async function freezeLeader(
 }
 
 function write(model: Model, active: string): Promise<unknown> {
-  return ask(model, active, 'secret/election', { value: active });
+  return request(model, active, 'secret/election', { value: active });
 }
 
 async function leads(model: Model, id: string): Promise<boolean> {
-  return (await ask(model, id, 'sys/leader')).is_self === true;
+  return (await request(model, id, 'sys/leader')).is_self === true;
 }
 
 /** Times out silently, because the caller checks which node leads and retries. */

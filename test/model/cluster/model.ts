@@ -64,7 +64,7 @@ export interface Beginning {
   readonly folder: string;
   readonly shelf: BackupStorage;
   /** The advice of all reports and the messages of all errors during this step. */
-  heard: string[];
+  messages: string[];
   /** Counts a situation, so that a test can check that its histories cover it. */
   met(situation: string): void;
   members: readonly string[];
@@ -107,8 +107,8 @@ export interface Model extends Beginning {
   stepsLeft: number;
 }
 
-export function wasTold({ heard }: Beginning, words: RegExp): boolean {
-  return heard.some(line => words.test(line));
+export function wasReported({ messages }: Beginning, words: RegExp): boolean {
+  return messages.some(line => words.test(line));
 }
 
 export function running({ members, stopped }: Beginning): readonly string[] {

@@ -1,6 +1,7 @@
 /** The operator's namespace with its own seal. */
-import { askLeader } from './ask.ts';
+
 import { invariant, type Model } from './model.ts';
+import { requestLeader } from './requests.ts';
 
 const name = 'tenant';
 
@@ -12,13 +13,15 @@ export const namespaceMount: string = `${name}/kv`;
 export const namespaceSecret: string = 'of the tenant';
 
 async function write(model: Model, path: string, body: object = {}): Promise<void> {
-  const { status, errors } = await askLeader(model, path, body);
+  const { status, errors } = await requestLeader(model, path, body);
   invariant(3, status < 300, `the administrator cannot write ${path}: ${errors}`);
 }
 
 export async function createNamespace(model: Model): Promise<void> {
   const seal = 'seal "shamir" {\n shares = 1\n threshold = 1\n}';
-  model.namespaceShare = (await askLeader(model, `sys/namespaces/${name}`, { seal })).data?.key_shares?.[0];
+  model.namespaceShare = (
+    await requestLeader(model, `sys/namespaces/${name}`, { seal })
+  ).data?.key_shares?.[0];
   invariant(3, model.namespaceShare !== undefined, 'the administrator cannot create a namespace');
   await unsealNamespace(model);
   await write(model, `${name}/sys/mounts/kv`, { type: 'kv' });
@@ -31,7 +34,7 @@ export function rotateNamespaceKeyring(model: Model): Promise<void> {
 
 export async function isNamespaceSealed(model: Model): Promise<boolean> {
   if (model.namespaceShare === undefined) return false;
-  return (await askLeader(model, `sys/namespaces/${name}/seal-status`)).data?.sealed === true;
+  return (await requestLeader(model, `sys/namespaces/${name}/seal-status`)).data?.sealed === true;
 }
 
 export async function sealNamespace(model: Model): Promise<void> {

@@ -1,10 +1,11 @@
 /** The sixth invariant: the cluster survives its next ordinary day, on which nodes restart and the leader changes. */
-import { ask, askLeader, leader, until } from './ask.ts';
+
 import { makeLeader } from './make-leader.ts';
 import { invariant, type Model } from './model.ts';
 import { namespaceMount, unsealNamespace } from './namespace.ts';
 import { bringBack, createToken, restartAndUnseal } from './operator.ts';
 import { expectedSecrets, expectReads } from './reads.ts';
+import { leader, request, requestLeader, until } from './requests.ts';
 
 /** Nodes restart one at a time. A restart of all would load the same keys everywhere, and hide a node that has others. */
 export async function checkNextDay(given: Model): Promise<void> {
@@ -14,7 +15,7 @@ export async function checkNextDay(given: Model): Promise<void> {
   const token = await createToken(model, 'ordinary', '1h');
   const expected = new Map(expectedSecrets(model));
   const write = async (path: string, value: string): Promise<void> => {
-    invariant(6, (await askLeader(model, path, { value })).status === 204, `${path} cannot be written`);
+    invariant(6, (await requestLeader(model, path, { value })).status === 204, `${path} cannot be written`);
     expected.set(path, value);
   };
   for (const mount of model.namespaceShare === undefined ? ['secret'] : ['secret', namespaceMount])
@@ -42,13 +43,13 @@ export async function checkNextDay(given: Model): Promise<void> {
 
 /** A node that is locked out reports itself as a healthy standby, and may still forward requests. */
 async function expectApplied(model: Model, when: string): Promise<void> {
-  const { raft_applied_index: goal } = await askLeader(model, 'sys/leader');
+  const { raft_applied_index: goal } = await requestLeader(model, 'sys/leader');
   invariant(6, goal !== undefined, 'the leader reports no index');
   for (const id of model.members) {
     await until(
       model,
       `invariant 6: ${when}, ${id} to apply a new write`,
-      async () => ((await ask(model, id, 'sys/leader')).raft_applied_index ?? 0) >= goal,
+      async () => ((await request(model, id, 'sys/leader')).raft_applied_index ?? 0) >= goal,
     );
   }
 }

@@ -1,8 +1,8 @@
 /** The operator's actions between procedures. */
 import type { VaultClient } from '../../../src/client.ts';
-import { ask, askLeader, caughtUp, lacksKey, until } from './ask.ts';
 import { invariant, type Model, running, type ShareSet } from './model.ts';
 import { namespaceMount } from './namespace.ts';
+import { caughtUp, lacksKey, request, requestLeader, until } from './requests.ts';
 import { reportOf, runScript } from './script.ts';
 
 /** Returns whether a node that was just started is unsealed by its key service, or by these shares. */
@@ -11,10 +11,10 @@ export async function unseal(model: Model, id: string, set: ShareSet): Promise<b
     return await until(
       model,
       `${id} to unseal itself`,
-      async () => (await ask(model, id, 'sys/seal-status')).sealed === false,
+      async () => (await request(model, id, 'sys/seal-status')).sealed === false,
     );
   const ending = await runScript(model, ({ node }) => model.product.unsealNode(node(id).vault, set.shares));
-  const destroys = 'code' in ending && /(delete|wipe|empty) (its|the) data/.test(model.heard.at(-1) ?? '');
+  const destroys = 'code' in ending && /(delete|wipe|empty) (its|the) data/.test(model.messages.at(-1) ?? '');
   invariant(4, !destroys, 'an error advises deleting the data of a member');
   return 'report' in ending;
 }
@@ -47,7 +47,7 @@ export async function bringBack(model: Model, id: string): Promise<void> {
     if (model.neededByStopped.length > 0 || model.stoppedNeedsRestart) await restartAndUnseal(model, [id]);
     invariant(
       4,
-      !lacksKey(await ask(model, id, 'sys/leader')),
+      !lacksKey(await request(model, id, 'sys/leader')),
       'a node cannot read the data, and no report warned of it',
     );
     return;
@@ -86,7 +86,9 @@ export async function logIn(model: Model): Promise<void> {
 
 async function logInAs(model: Model, role: string, mount: string): Promise<boolean> {
   const { role_id, secret_id } = model.logins[role] ?? {};
-  model.token = (await askLeader(model, `auth/${mount}/login`, { role_id, secret_id })).auth?.client_token;
+  model.token = (
+    await requestLeader(model, `auth/${mount}/login`, { role_id, secret_id })
+  ).auth?.client_token;
   return model.token !== undefined;
 }
 
@@ -114,7 +116,7 @@ export async function changeTeam(model: Model): Promise<void> {
     'sys/policies/acl/ordinary': { policy },
   };
   for (const [path, body] of Object.entries(writes)) {
-    const { status, errors } = await askLeader(model, path, body);
+    const { status, errors } = await requestLeader(model, path, body);
     // A request that is retried after an election finds its own mount.
     invariant(
       3,
@@ -126,13 +128,13 @@ export async function changeTeam(model: Model): Promise<void> {
 }
 
 export async function createToken(model: Model, policy: string, ttl: string): Promise<string> {
-  const { auth } = await askLeader(model, 'auth/token/create-orphan', { policies: [policy], ttl });
+  const { auth } = await requestLeader(model, 'auth/token/create-orphan', { policies: [policy], ttl });
   invariant(3, auth?.client_token !== undefined, 'the administrator cannot create a token');
   return auth.client_token;
 }
 
 export async function writeSecret(model: Model, value: string): Promise<void> {
-  const { status } = await askLeader(model, 'secret/app', { value });
+  const { status } = await requestLeader(model, 'secret/app', { value });
   invariant(3, status === 204, 'the administrator cannot write');
   model.secret = value;
 }

@@ -1,7 +1,7 @@
 /**
  * Plays histories of a cluster: procedures in any order, by an operator who knows only the reports, letters and
  * errors. invariants.ts lists what must hold. To add a procedure, write one `step` in steps/: it runs its script with
- * `runToEnd`, and updates the `Model` according to `wasTold`.
+ * `runToEnd`, and updates the `Model` according to `wasReported`.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -96,7 +96,7 @@ export async function live(
     ...setting,
     shelf: createBackupStorage(birth.shelf, site),
     folder: mkdtempSync(join(tmpdir(), 'history-')),
-    heard: [],
+    messages: [],
     members: machines.slice(0, 3),
     stopped: undefined,
     seal: birth.seal,
@@ -106,7 +106,7 @@ export async function live(
   try {
     await play(await begin(model, kill, length));
   } catch (cause) {
-    const story = [messageOf(cause), ...model.heard].join('\n  reported: ');
+    const story = [messageOf(cause), ...model.messages].join('\n  reported: ');
     throw new Error(`${story}\n${site.logs?.() ?? ''}`, { cause });
   } finally {
     await site.close();

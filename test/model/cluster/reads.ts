@@ -1,6 +1,6 @@
-import { ask, until } from './ask.ts';
 import { type Model, running } from './model.ts';
 import { namespaceMount, namespaceSecret } from './namespace.ts';
+import { request, until } from './requests.ts';
 
 /** The value of each path, or the status that denies it. */
 export type Expected = ReadonlyMap<string, string | number>;
@@ -30,7 +30,7 @@ export async function expectReads(
       async () => {
         wrong = [];
         for (const [path, wanted] of expected) {
-          const { status, data, errors } = await ask({ site: model.site, token }, id, path);
+          const { status, data, errors } = await request({ site: model.site, token }, id, path);
           const found = data?.value ?? status;
           const cause = status === 500 ? ` (${String(errors).replaceAll(/\s+/g, ' ').trim()})` : '';
           if (found !== wanted)

@@ -25,7 +25,7 @@ interface NodeResponse {
   };
 }
 
-export async function ask(
+export async function request(
   { site, token }: Pick<Beginning, 'site' | 'token'>,
   id: string,
   path: string,
@@ -57,7 +57,7 @@ export async function until<Found>(
     const found = await find();
     if (found) return found;
   }
-  throw new Error(`waited in vain for ${typeof what === 'string' ? what : what()}`);
+  throw new Error(`timed out waiting for ${typeof what === 'string' ? what : what()}`);
 }
 
 /** The last known leader is queried first, since it usually still leads. */
@@ -67,7 +67,7 @@ export async function leader(model: Beginning): Promise<string> {
   const last = lastLeader.get(model);
   const ids = [...running(model)].sort((a, b) => Number(b === last) - Number(a === last));
   const found = await until(model, 'a leader', async () => {
-    for (const id of ids) if ((await ask(model, id, 'sys/leader')).is_self) return id;
+    for (const id of ids) if ((await request(model, id, 'sys/leader')).is_self) return id;
     return undefined;
   });
   lastLeader.set(model, found);
@@ -75,34 +75,34 @@ export async function leader(model: Beginning): Promise<string> {
 }
 
 /** Returns the leader's response, and retries across elections. */
-export function askLeader(model: Beginning, path: string, body?: object): Promise<NodeResponse> {
+export function requestLeader(model: Beginning, path: string, body?: object): Promise<NodeResponse> {
   return until(model, `a response to ${path}`, async () => {
-    const response = await ask(model, await leader(model), path, body);
+    const response = await request(model, await leader(model), path, body);
     return [200, 204, 400, 403, 404].includes(response.status) && response;
   });
 }
 
 /** Waits until each of these nodes has applied the leader's log, has sealed itself, or cannot decrypt the data. */
 export async function caughtUp(model: Beginning, ids: readonly string[]): Promise<void> {
-  const { raft_applied_index: goal = 0 } = await askLeader(model, 'sys/leader');
+  const { raft_applied_index: goal = 0 } = await requestLeader(model, 'sys/leader');
   for (const id of ids) {
     await until(model, `${id} to catch up`, async () => {
-      const response = await ask(model, id, 'sys/leader');
+      const response = await request(model, id, 'sys/leader');
       return (
         (response.raft_applied_index ?? 0) >= goal ||
         lacksKey(response) ||
-        (await ask(model, id, 'sys/seal-status')).sealed
+        (await request(model, id, 'sys/seal-status')).sealed
       );
     });
   }
 }
 
 export async function keyringTerm(model: Beginning): Promise<number> {
-  return (await askLeader(model, 'sys/key-status')).data?.term ?? 0;
+  return (await requestLeader(model, 'sys/key-status')).data?.term ?? 0;
 }
 
 export async function leaderVersion(model: Beginning): Promise<string | undefined> {
-  return (await askLeader(model, 'sys/seal-status')).version;
+  return (await requestLeader(model, 'sys/seal-status')).version;
 }
 
 /** A node lacks the key of a term, or has another key for it because a restore has made the keyrings diverge. */
@@ -118,12 +118,12 @@ export async function typeShares(
   pause?: () => Promise<void>,
 ): Promise<boolean> {
   for (const key of shares) {
-    const { status, sealed, errors } = await ask(model, id, 'sys/unseal', { key });
+    const { status, sealed, errors } = await request(model, id, 'sys/unseal', { key });
     if (status !== 200 && status !== 400)
       throw new Error(`${id} does not accept shares: ${errors ?? 'no response'}`);
     if (sealed !== true) return sealed === false;
     await pause?.();
   }
-  await ask(model, id, 'sys/unseal', { reset: true });
+  await request(model, id, 'sys/unseal', { reset: true });
   return false;
 }

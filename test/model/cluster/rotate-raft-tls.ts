@@ -1,6 +1,6 @@
-import { askLeader, leader, until } from './ask.ts';
 import { makeLeader } from './make-leader.ts';
 import { invariant, type Model, running } from './model.ts';
+import { leader, requestLeader, until } from './requests.ts';
 
 const record = 'sys/raw/core/raft/tls';
 
@@ -9,12 +9,12 @@ export async function rotateRaftTlsKey(model: Model): Promise<void> {
   const { site } = model;
   const active = await leader(model);
   if (site.shortcuts) return site.shortcuts.rotateRaftTlsKey(active);
-  const read = async (): Promise<string> => (await askLeader(model, record)).data?.value ?? '';
+  const read = async (): Promise<string> => (await requestLeader(model, record)).data?.value ?? '';
   const before = await read();
   const yesterday = new Date(site.clock.nowMs() - 25 * 3_600_000).toISOString();
   // The record has integers that JSON.parse would round.
   const value = before.replace(/"created_time":"[^"]*"/, `"created_time":"${yesterday}"`);
-  const { status } = await askLeader(model, record, { value });
+  const { status } = await requestLeader(model, record, { value });
   invariant(3, value !== before && status === 204, 'the administrator cannot backdate the raft TLS key');
   // A node schedules the rotation when it becomes active.
   const next = running(model).find(id => id !== active) as string;

@@ -6,7 +6,7 @@ import type { Clock } from '../../../src/core/clock.ts';
 import type { Transport } from '../../../src/http/transport.ts';
 import type { BackupStore } from '../../../src/lifecycle/index.ts';
 import { bytesOf } from '../../unit/node/bucket/s3-stand-in.ts';
-import { type Beginning, wasTold } from './model.ts';
+import { type Beginning, wasReported } from './model.ts';
 import type { Site } from './site.ts';
 
 export interface Kill {
@@ -82,11 +82,11 @@ export async function runScript<Report>(
           : undefined;
       work(connect(model, machine)).then(report => resolve({ report }), reject);
     });
-    if ('report' in ending) model.heard.push(...(Object(ending.report).nextSteps ?? []));
+    if ('report' in ending) model.messages.push(...(Object(ending.report).nextSteps ?? []));
     return ending;
   } catch (error) {
     if (!(error instanceof Error && 'code' in error)) throw error;
-    model.heard.push(error.message);
+    model.messages.push(error.message);
     return { code: String(error.code) };
   }
 }
@@ -106,11 +106,11 @@ export async function runToEnd<Report>(
     if ('report' in ending || run === 3) return ending;
     if (
       'code' in ending &&
-      (!unsteady.includes(ending.code) || wasTold(model, /is not empty|data directory/))
+      (!unsteady.includes(ending.code) || wasReported(model, /is not empty|data directory/))
     )
       return ending;
     model.met('code' in ending ? 'unsteady cluster' : 'killed script');
-    model.heard.push('(another run)');
+    model.messages.push('(another run)');
     await model.site.pass(2000);
   }
 }

@@ -31,7 +31,7 @@ export function step<Choices>(
       check: model => model.stepsLeft > 0 && when(model),
       async run(model) {
         model.stepsLeft--;
-        model.heard = [];
+        model.messages = [];
         model.met(name);
         await run(model, chosen as Choices);
         await checkInvariants(model, isProcedure);

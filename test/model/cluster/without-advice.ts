@@ -3,7 +3,6 @@
  * failures. The same cases run on the fake and, in test/e2e/long, on real servers.
  */
 import { expect } from 'vitest';
-import { ask, askLeader, leader, typeShares, until } from './ask.ts';
 import { plainBirth } from './history.ts';
 import { checkInvariants } from './invariants.ts';
 import type { Model } from './model.ts';
@@ -11,6 +10,7 @@ import { createNamespace, rotateNamespaceKeyring } from './namespace.ts';
 import { writeSecret } from './operator.ts';
 import { live } from './play.ts';
 import { type Product, today } from './product.ts';
+import { leader, request, requestLeader, typeShares, until } from './requests.ts';
 import { connect } from './script.ts';
 import type { SealType, Site } from './site.ts';
 import { restoreAcrossTlsRotation, restoreIntoAnotherCluster } from './steps/restores.ts';
@@ -44,7 +44,7 @@ async function restoreUnsealedNamespace(model: Model): Promise<void> {
   await until(
     model,
     'the restore',
-    async () => (await askLeader(model, 'secret/app')).data?.value === secret,
+    async () => (await requestLeader(model, 'secret/app')).data?.value === secret,
   );
   model.secret = secret;
 }
@@ -54,10 +54,12 @@ async function joinOlderNode(model: Model): Promise<void> {
   const { site } = model;
   site.install('previous', ['node4']);
   await site.start('node4', model.seal);
-  await ask(model, 'node4', 'sys/storage/raft/join', { leader_api_addr: site.address(await leader(model)) });
+  await request(model, 'node4', 'sys/storage/raft/join', {
+    leader_api_addr: site.address(await leader(model)),
+  });
   await typeShares(model, 'node4', model.valid.shares);
   await until(model, 'node4 to become a voter', async () => {
-    const { data } = await askLeader(model, 'sys/storage/raft/configuration');
+    const { data } = await requestLeader(model, 'sys/storage/raft/configuration');
     return data?.config?.servers.some(({ node_id, voter }) => node_id === 'node4' && voter);
   });
   model.members = [...model.members, 'node4'];
@@ -82,7 +84,7 @@ export const cases: readonly Case[] = [
     title: 'a node that misses a restore across a raft TLS rotation never catches up',
     product,
     run: (model: Model) => restoreAcrossTlsRotation(model, 2),
-    breaks: /waited in vain for node3 to catch up/,
+    breaks: /timed out waiting for node3 to catch up/,
   })),
   {
     title: 'running nodes load a restored raft TLS key whose rotation counter differs',

@@ -62,5 +62,5 @@ function firstBroken(): string | undefined {
     maxBuffer: 1 << 26,
   });
   if (status === 0) return undefined;
-  return stdout.split('\n')[0] || (stderr.trim().split('\n').at(-1) ?? 'ended by itself');
+  return stdout.split('\n')[0] || (stderr.trim().split('\n').at(-1) ?? 'exited during startup');
 }

@@ -1,5 +1,5 @@
 import { createFakeCluster, createFakeVault, type Fake, type Flavor } from '../../../src/testing/index.ts';
-import { take } from '../../fidelity/play.ts';
+import { runStep } from '../../fidelity/play.ts';
 import { type RawResponse, rawFetch } from '../../fidelity/raw-request.ts';
 import type { Step } from '../../fidelity/scenario.ts';
 import type { Running } from '../../fidelity/targets.ts';
@@ -52,7 +52,7 @@ export class ServerUnderTest {
     this.#saved.set('root', this.rootToken);
     this.#running = {
       rootToken: this.rootToken,
-      ask: (_node, request) => rawFetch(fetch, 'http://127.0.0.1:8200', request),
+      send: (_node, request) => rawFetch(fetch, 'http://127.0.0.1:8200', request),
       passTime: async ms => this.fake.clock.advance(ms),
       nowMs: () => this.fake.clock.now(),
       stop: async () => {},
@@ -69,7 +69,7 @@ export class ServerUnderTest {
     } = {},
   ): Promise<Reply> {
     const { token = this.rootToken, body, headers } = options;
-    const { status, text } = await this.#running.ask(1, {
+    const { status, text } = await this.#running.send(1, {
       method,
       path,
       headers: { ...(token !== '' && { 'X-Vault-Token': token }), ...headers },
@@ -90,13 +90,13 @@ export class ServerUnderTest {
 
   /** Creates the state that the drawn steps depend on. */
   async prepare(): Promise<void> {
-    for (const step of preamble) await this.take(step);
+    for (const step of preamble) await this.runStep(step);
   }
 
   /** Runs a drawn step. Returns undefined if the fake does not support it, or if the connection was reset. */
-  async take(step: Step): Promise<RawResponse | undefined> {
+  async runStep(step: Step): Promise<RawResponse | undefined> {
     try {
-      return await take(step, this.#running, this.#saved);
+      return await runStep(step, this.#running, this.#saved);
     } catch (error) {
       if ((error as { readonly code?: unknown }).code === 'UNSUPPORTED_BY_FAKE') return undefined;
       if ((error as { readonly cause?: { readonly code?: unknown } }).cause?.code === 'ECONNRESET')

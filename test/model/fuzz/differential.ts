@@ -126,7 +126,7 @@ class Take implements fc.AsyncCommand<Symbols, Pair> {
   }
 
   async run(symbols: Symbols, pair: Pair): Promise<void> {
-    const differences = meant(await pair.take(this.step));
+    const differences = meant(await pair.runStep(this.step));
     for (const name of Object.keys(this.step.save ?? {})) symbols.names.add(name);
     taken++;
     this.#judge(this.step, differences);

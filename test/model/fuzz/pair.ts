@@ -1,6 +1,6 @@
 import type { FakeFlavor } from '../../../src/testing/wire/flavor.ts';
 import { Comparison, type Difference } from '../../fidelity/compare.ts';
-import { type Exchange, take } from '../../fidelity/play.ts';
+import { type Exchange, runStep } from '../../fidelity/play.ts';
 import type { RawResponse } from '../../fidelity/raw-request.ts';
 import { type RenamedExchange, rename } from '../../fidelity/rename.ts';
 import type { Step } from '../../fidelity/scenario.ts';
@@ -30,15 +30,15 @@ export class Pair {
   }
 
   /** Runs a step on both sides and returns the differences. */
-  async take(step: Step): Promise<readonly Difference[]> {
+  async runStep(step: Step): Promise<readonly Difference[]> {
     this.steps.push(step);
     const number = this.steps.length;
     const [fake, real] = await Promise.all([
-      this.#fake.take(step, number).catch((error: unknown) => {
+      this.#fake.runStep(step, number).catch((error: unknown) => {
         if ((error as { readonly code?: unknown } | null)?.code === 'UNSUPPORTED_BY_FAKE') return undefined;
         throw error;
       }),
-      this.#real.take(step, number),
+      this.#real.runStep(step, number),
     ]);
     if (!fake || !real) throw new NotServed(step.do);
     return this.#comparison.exchange(this.#fake.last(this.flavor), this.#real.last(this.flavor));
@@ -54,17 +54,17 @@ export class Pair {
     const health = { method: 'GET', path: 'sys/health', headers: {}, body: undefined };
     const { running } = this.#real;
     const end = running.nowMs() + longestWaitMs;
-    let { status } = await running.ask(1, health);
+    let { status } = await running.send(1, health);
     while (status === standby && running.nowMs() < end) {
       await running.passTime(50);
-      ({ status } = await running.ask(1, health));
+      ({ status } = await running.send(1, health));
     }
-    return await this.take({ do: 'GET sys/health', as: '', until: { status } });
+    return await this.runStep({ do: 'GET sys/health', as: '', until: { status } });
   }
 
   /** After a step-down, one node alone is a standby for a while. */
   async stepDown(): Promise<readonly Difference[]> {
-    const left = await this.take({ do: 'GET sys/health', as: '', until: { status: standby } });
+    const left = await this.runStep({ do: 'GET sys/health', as: '', until: { status: standby } });
     return left.length > 0 ? left : await this.settle();
   }
 
@@ -94,15 +94,15 @@ class Side {
     this.#startedMs = running.nowMs();
   }
 
-  async take(step: Step, number: number): Promise<boolean> {
-    const answer = await take(step, this.running, this.#saved).catch(cutOff);
+  async runStep(step: Step, number: number): Promise<boolean> {
+    const response = await runStep(step, this.running, this.#saved).catch(cutOff);
     const elapsedMs = this.running.nowMs() - this.#startedMs;
-    this.#exchanges.push({ step: number, what: step.do, answer, elapsedMs });
+    this.#exchanges.push({ step: number, what: step.do, response, elapsedMs });
     return true;
   }
 
   get status(): number {
-    return this.#exchanges.at(-1)?.answer.status ?? 0;
+    return this.#exchanges.at(-1)?.response.status ?? 0;
   }
 
   /** Symbols depend on earlier exchanges, so all of them are renamed again. */

@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { readAnswers, readServers } from '../../../scripts/api/api-files.ts';
+import { readResponses, readServers } from '../../../scripts/api/api-files.ts';
 import { writeTypes } from '../../../scripts/api/write-types.ts';
 import { readTable } from './read-table.ts';
 
 test('src/api/engines.ts matches the output of `npm run api-types`', () => {
   const written = readFileSync(new URL('../../../src/api/engines.ts', import.meta.url), 'utf8');
-  expect(writeTypes(readServers(), readAnswers()) === written).toBe(true);
+  expect(writeTypes(readServers(), readResponses()) === written).toBe(true);
 });
 
 test('the type table lists every recorded operation exactly once', () => {
@@ -27,6 +27,6 @@ test('no path parameter has the name of its engine, which is reserved for the mo
 test('recorded responses contain only placeholder values', () => {
   const values = (sample: unknown): unknown[] =>
     typeof sample === 'object' && sample !== null ? Object.values(sample).flatMap(values) : [sample];
-  const found = new Set(Object.values(readAnswers()).flatMap(values));
+  const found = new Set(Object.values(readResponses()).flatMap(values));
   expect([...found].map(String).sort()).toEqual(['', '0', 'bytes', 'false', 'login', 'null', 'wrapped']);
 });

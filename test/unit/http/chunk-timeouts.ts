@@ -4,26 +4,26 @@ import { failureOf } from '../../support/failure.ts';
 import { heldBack, whileTimePasses } from '../node/loopback.ts';
 
 /** Tests a transport's timeout once the response has begun. Call it in a `describe` with fake timers. */
-export function testTimeOfPieces(transport: Transport): void {
+export function testChunkTimeouts(transport: Transport): void {
   const get = { method: 'GET', path: '/v1/x', headers: {}, timeoutMs: 50 } as const;
 
   test('expires between two chunks, of a text and of a stream', async () => {
-    const { origin, asked } = await heldBack();
+    const { origin, nextResponse } = await heldBack();
     const sending = failureOf(
       transport({ ...get, origin, streams: false }).then(response => response.text()),
     );
-    (await asked()).write('{"a":');
+    (await nextResponse()).write('{"a":');
     expect(await whileTimePasses(sending)).toMatchObject({ code: 'TRANSPORT_TIMEOUT' });
     const responding = transport({ ...get, origin });
-    (await asked()).write('{"a":');
+    (await nextResponse()).write('{"a":');
     const text = failureOf(new Response((await responding).stream()).text());
     expect(await whileTimePasses(text)).toMatchObject({ code: 'TRANSPORT_TIMEOUT' });
   });
 
   test('restarts with every chunk', async () => {
-    const { origin, asked } = await heldBack();
+    const { origin, nextResponse } = await heldBack();
     const responding = transport({ ...get, origin, timeoutMs: 120 });
-    const response = await asked();
+    const response = await nextResponse();
     response.write('x');
     const reader = (await responding).stream().getReader();
     for (let count = 0; count < 6; count++) {
@@ -35,9 +35,9 @@ export function testTimeOfPieces(transport: Transport): void {
   });
 
   test('does not count the time that a slow reader takes', async () => {
-    const { origin, asked } = await heldBack();
+    const { origin, nextResponse } = await heldBack();
     const responding = transport({ ...get, origin });
-    (await asked()).end('x'.repeat(300_000));
+    (await nextResponse()).end('x'.repeat(300_000));
     const reader = (await responding).stream().getReader();
     let length = 0;
     for (;;) {

@@ -15,7 +15,7 @@ import {
   stopTime,
   whileTimePasses,
 } from '../node/loopback.ts';
-import { testTimeOfPieces } from './time-of-pieces.ts';
+import { testChunkTimeouts } from './chunk-timeouts.ts';
 
 const get = { method: 'GET', path: '/v1/x', headers: {} } as const;
 
@@ -186,16 +186,16 @@ describe('the timeout of fetchTransport', () => {
   stopTime();
 
   test('expires before the response headers arrive', async () => {
-    const { origin, asked } = await heldBack();
+    const { origin, nextResponse } = await heldBack();
     const sending = failureOf(send(origin, { timeoutMs: 50 }));
-    await asked();
+    await nextResponse();
     expect(await whileTimePasses(sending)).toMatchObject({
       code: 'TRANSPORT_TIMEOUT',
       message: 'no response within 50 ms',
     });
   });
 
-  testTimeOfPieces(fetchTransport());
+  testChunkTimeouts(fetchTransport());
 });
 
 describe('aborting fetchTransport', () => {

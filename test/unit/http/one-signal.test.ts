@@ -9,14 +9,14 @@ test.each([
   ...transports.map(([name, options]) => [name, nodeTransport(options)] as const),
   ['fetch', fetchTransport()] as const,
 ])('fifteen requests add one listener to their signal, over %s', async (_name, transport) => {
-  const { origin: address, asked } = await heldBack();
+  const { origin: address, nextResponse } = await heldBack();
   const vault = new VaultClient({ address, transport });
   const controller = new AbortController();
   const { signal } = controller;
   const outcomes = Array.from({ length: 15 }, () =>
     vault.sys.sealStatus({ signal }).catch(error => error.code),
   );
-  for (const _ of outcomes) await asked();
+  for (const _ of outcomes) await nextResponse();
   expect(getEventListeners(signal, 'abort')).toHaveLength(1);
   controller.abort();
   expect(await Promise.all(outcomes)).toEqual(Array(15).fill('ABORTED'));

@@ -11,7 +11,7 @@ const get = { method: 'GET', path: '/v1/x', headers: {} } as const;
 
 describe.each<[string, Transport]>([
   ['node:http', nodeTransport()],
-  ['its own HTTP/1.1', nodeTransport({ useNodeHttp: false })],
+  ['the built-in HTTP/1.1 client', nodeTransport({ useNodeHttp: false })],
   ['fetch', fetchTransport()],
 ])('over %s', (_name, transport) => {
   async function read(request: Partial<TransportRequest> & { readonly origin: string }): Promise<string> {
@@ -94,9 +94,9 @@ describe.each<[string, Transport]>([
     stopTime();
 
     test('does not abort a stream', async () => {
-      const { origin, asked } = await heldBack();
+      const { origin, nextResponse } = await heldBack();
       const responding = transport({ ...get, origin, totalTimeoutMs: 100 });
-      const response = await asked();
+      const response = await nextResponse();
       response.write('x');
       const reader = (await responding).stream().getReader();
       await reader.read();

@@ -27,20 +27,20 @@ export async function loopback(
   return { origin, server, sockets };
 }
 
-/** A server that never responds by itself. `asked` waits for the next request and returns its response object. */
-export async function heldBack(): Promise<Loopback & { asked(): Promise<ServerResponse> }> {
+/** A server that never responds by itself. `nextResponse` waits for the next request and returns its response object. */
+export async function heldBack(): Promise<Loopback & { nextResponse(): Promise<ServerResponse> }> {
   const pending: ServerResponse[] = [];
   const server = await loopback((_request, response) => {
     pending.push(response);
-    server.server.emit('asked');
+    server.server.emit('pending');
   });
   const next = async (): Promise<ServerResponse> => {
     const response = pending.shift();
     if (response !== undefined) return response;
-    await once(server.server, 'asked');
+    await once(server.server, 'pending');
     return await next();
   };
-  return { ...server, asked: next };
+  return { ...server, nextResponse: next };
 }
 
 /** Uses fake timers in the enclosing tests, so that a stalled machine cannot trigger a timeout. */

@@ -13,7 +13,7 @@ import {
   type NodeTransportOptions,
 } from '../../../src/node/transport/node-transport.ts';
 import { failureOf } from '../../support/failure.ts';
-import { testTimeOfPieces } from '../http/time-of-pieces.ts';
+import { testChunkTimeouts } from '../http/chunk-timeouts.ts';
 import { bodyOf, heldBack, loopback, patiently, rawLoopback, stopTime, whileTimePasses } from './loopback.ts';
 import { transports } from './transports.ts';
 
@@ -219,9 +219,9 @@ describe.each(transports)('over %s', (_variant, variant) => {
     stopTime();
 
     test('before the response headers throws TRANSPORT_TIMEOUT and closes the connection', async () => {
-      const { origin, sockets, asked } = await heldBack();
+      const { origin, sockets, nextResponse } = await heldBack();
       const sending = failureOf(send(origin, { timeoutMs: 50 }));
-      await asked();
+      await nextResponse();
       expect(await whileTimePasses(sending)).toMatchObject({
         code: 'TRANSPORT_TIMEOUT',
         message: 'no response within 50 ms',
@@ -230,14 +230,14 @@ describe.each(transports)('over %s', (_variant, variant) => {
       await vi.waitFor(() => expect(sockets.every(socket => socket.destroyed)).toBe(true), patiently);
     });
 
-    testTimeOfPieces(nodeTransport());
+    testChunkTimeouts(nodeTransport());
 
     test.each([2 ** 40, Number.POSITIVE_INFINITY])(
       'of %d ms, beyond the range of setTimeout, does not fire immediately',
       async timeoutMs => {
-        const { origin, asked } = await heldBack();
+        const { origin, nextResponse } = await heldBack();
         const sending = send(origin, { timeoutMs });
-        const response = await asked();
+        const response = await nextResponse();
         vi.advanceTimersByTime(50);
         response.end('ok');
         expect(await sending).toBe('ok');
@@ -245,10 +245,10 @@ describe.each(transports)('over %s', (_variant, variant) => {
     );
 
     test('while the request is queued for a connection counts as unsent', async () => {
-      const { origin, asked } = await heldBack();
+      const { origin, nextResponse } = await heldBack();
       const transport = nodeTransport({ maxSockets: 1 });
       const first = failureOf(transport({ ...get, origin, timeoutMs: 200 }));
-      await asked();
+      await nextResponse();
       const second = failureOf(transport({ ...get, origin, timeoutMs: 50 }));
       expect(await whileTimePasses(second)).toMatchObject({
         message: 'no connection within 50 ms',
@@ -259,10 +259,10 @@ describe.each(transports)('over %s', (_variant, variant) => {
     });
 
     test('or an abort dequeues a request without affecting the in-flight request', async () => {
-      const { origin, asked } = await heldBack();
+      const { origin, nextResponse } = await heldBack();
       const transport = nodeTransport({ maxSockets: 1 });
       const first = transport({ ...get, origin });
-      const firstResponse = await asked();
+      const firstResponse = await nextResponse();
       const controller = new AbortController();
       const waiting = [
         failureOf(transport({ ...get, origin, timeoutMs: 50 })),

@@ -140,7 +140,7 @@ export const policyTexts: readonly string[] = [
 ];
 
 /** Returns whether the lint predicts that a server, such as `openbao-2.6.2`, rejects a policy. */
-export function lintRefuses(text: string, server: string): boolean {
+export function lintRejects(text: string, server: string): boolean {
   const product = server.startsWith('vault') ? 'vault' : 'openbao';
   const name = `OpenBao ${/\d+\.\d+/.exec(server)?.[0]}`;
   try {

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { lintRefuses } from './policy-texts.ts';
+import { lintRejects } from './policy-texts.ts';
 
 type ParseError = string | null | Record<string, string | null>;
 
@@ -12,7 +12,7 @@ it.each(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])(
   server => {
     const rejected = cases.filter(([, error]) => typeof error === 'string' || error?.[server]);
     expect(rejected.length).toBeGreaterThan(100);
-    const passed = rejected.map(([text]) => text).filter(text => !lintRefuses(text, server));
+    const passed = rejected.map(([text]) => text).filter(text => !lintRejects(text, server));
     // sys.policies.write drops the byte order mark
     expect(passed).toEqual(['\uFEFFpath "x" {}']);
   },

@@ -6,7 +6,7 @@ import { join, resolve } from 'node:path';
 import { build } from 'esbuild';
 import { createDoomedFolder, removeDoomedFolder } from '../../../servers/reaper.ts';
 import { run } from '../../../servers/run-command.ts';
-import { GiveUp, waitUntil } from '../../../servers/wait-until.ts';
+import { StopPolling, waitUntil } from '../../../servers/wait-until.ts';
 import type { Report } from './service.ts';
 
 const page = ['database-libraries', 'database'].map(name => readFileSync(`docs/${name}.md`, 'utf8')).join('');
@@ -99,7 +99,7 @@ export function createProject(): Project {
         name,
         child,
         async send(command) {
-          if (!child.connected) throw new GiveUp(`${name} has exited: ${stderr}`);
+          if (!child.connected) throw new StopPolling(`${name} has exited: ${stderr}`);
           child.send(command);
           return await response();
         },

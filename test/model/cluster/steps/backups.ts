@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import type { BackupManifest } from '../../../../src/lifecycle/index.ts';
-import { keyringTerm } from '../ask.ts';
 import { lockMs } from '../backup-storage.ts';
 import { destroyUnneeded } from '../custody.ts';
-import { type Backup, invariant, type Model, wasTold } from '../model.ts';
+import { type Backup, invariant, type Model, wasReported } from '../model.ts';
 import { changeTeam, writeSecret } from '../operator.ts';
+import { keyringTerm } from '../requests.ts';
 import { type Kill, kills, reportOf, runToEnd } from '../script.ts';
 import { type Step, step } from '../step.ts';
 
@@ -17,7 +17,7 @@ export async function backUp(model: Model, kill?: Kill): Promise<void> {
 export async function noteBackup(model: Model, reported: BackupManifest): Promise<void> {
   const { product, store, valid: set, seal, secret, team, namespaceShare, logins } = model;
   const term = await keyringTerm(model);
-  const listed = wasTold(model, /another run/) ? (await product.listBackups(store)).backups : [];
+  const listed = wasReported(model, /another run/) ? (await product.listBackups(store)).backups : [];
   for (const { snapshot: name, takenAt, mark, version } of [
     ...listed.filter(one => one.snapshot !== reported.snapshot),
     reported,

@@ -1,7 +1,7 @@
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { firstScheme, keyStoreAt, readSet } from '../custody.ts';
-import { type Beginning, invariant, type ShareSet, wasTold } from '../model.ts';
+import { type Beginning, invariant, type ShareSet, wasReported } from '../model.ts';
 import { startStopped } from '../operator.ts';
 import { type Ending, type Kill, kills, reportOf, runToEnd } from '../script.ts';
 import { anyOne, pick, type Step, step } from '../step.ts';
@@ -51,7 +51,7 @@ async function bootstrap(
       }),
     kill,
   );
-  const end = /administrator's .*?expires at ([\d:.T-]+Z)/.exec(model.heard.join('\n'))?.[1];
+  const end = /administrator's .*?expires at ([\d:.T-]+Z)/.exec(model.messages.join('\n'))?.[1];
   if (end && logins['admin']) logins['admin'].endsMs ??= Date.parse(end);
   return ending;
 }
@@ -62,7 +62,7 @@ export async function firstBootstrap(model: Beginning, kill?: Kill): Promise<Sha
   const place = { path: join(mkdtempSync(join(model.folder, 'init-')), 'keys'), scheme: firstScheme };
   await Promise.all(members.map(id => site.start(id, model.seal)));
   const ending = await bootstrap(model, place, kill);
-  if (kill && 'code' in ending && wasTold(model, /data directory/)) {
+  if (kill && 'code' in ending && wasReported(model, /data directory/)) {
     invariant(
       4,
       (await (await keyStoreAt(model, place)).load()) === undefined,
@@ -87,10 +87,10 @@ export const bootstrapSteps: readonly Step[] = [
       const sameScheme = JSON.stringify(set.scheme) === JSON.stringify(model.valid.scheme);
       invariant(
         4,
-        sameScheme || wasTold(model, /plan asks for/),
+        sameScheme || wasReported(model, /plan asks for/),
         'a bootstrap passes a scheme that the cluster does not have',
       );
-      invariant(4, wasTold(model, /outdated/), 'a bootstrap passes an outdated key store');
+      invariant(4, wasReported(model, /outdated/), 'a bootstrap passes an outdated key store');
     },
   }),
 ];

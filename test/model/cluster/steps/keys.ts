@@ -1,10 +1,10 @@
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { keyringTerm } from '../ask.ts';
 import { firstScheme, keyStoreAt, noteGeneration, readSet, replaceValid } from '../custody.ts';
-import { invariant, type Model, type Scheme, type ShareSet, voidSets, wasTold } from '../model.ts';
+import { invariant, type Model, type Scheme, type ShareSet, voidSets, wasReported } from '../model.ts';
 import { startStopped } from '../operator.ts';
+import { keyringTerm } from '../requests.ts';
 import { type Kill, kills, reportOf, runToEnd } from '../script.ts';
 import { anyOne, pick, type Step, seldom, step } from '../step.ts';
 import { backUp } from './backups.ts';
@@ -47,7 +47,7 @@ function runRekey(model: Model, { shares }: ShareSet, path: string, { scheme, co
 
 function noteMissedKey(model: Model): void {
   const address = model.stopped && model.site.address(model.stopped);
-  if (!address || !wasTold(model, new RegExp(`${address}.* missed the new encryption key`))) return;
+  if (!address || !wasReported(model, new RegExp(`${address}.* missed the new encryption key`))) return;
   model.stoppedNeedsRestart = true;
   model.met('node missed a rotation');
 }
@@ -69,7 +69,7 @@ async function rekey(model: Model, how: Rekey): Promise<void> {
       (await keyringTerm(model)) > term,
       'compromised shares still yield the current encryption key',
     );
-  if (wasTold(model, /Take a backup now/)) await backUp(model);
+  if (wasReported(model, /Take a backup now/)) await backUp(model);
 }
 
 export const keySteps: readonly Step[] = [
@@ -95,7 +95,8 @@ export const keySteps: readonly Step[] = [
       const ending = await runRekey(model, pick(model.sets, shares), used.path, { scheme });
       invariant(4, `${readSet(model, used).shares}` === `${used.shares}`, 'shares were overwritten');
       if (!('report' in ending) || ending.report.valid === 'old') return;
-      const isRerun = used === model.valid && used.scheme === scheme && wasTold(model, /made no new shares/);
+      const isRerun =
+        used === model.valid && used.scheme === scheme && wasReported(model, /made no new shares/);
       invariant(4, isRerun, 'a rekey that changed nothing reports new shares');
     },
   }),
@@ -141,9 +142,9 @@ export const keySteps: readonly Step[] = [
         await runToEnd(model, ({ node }, again) => product.migrateSeal(members.map(node), plan, again), kill),
       );
       model.seal = to;
-      if (to === 'shamir' && model.sets.length > 1 && wasTold(model, /rekeyCluster/))
+      if (to === 'shamir' && model.sets.length > 1 && wasReported(model, /rekeyCluster/))
         await rekey(model, valid);
-      else if (wasTold(model, /Take a backup now/)) await backUp(model);
+      else if (wasReported(model, /Take a backup now/)) await backUp(model);
     },
   }),
 ];

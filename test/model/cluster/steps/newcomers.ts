@@ -1,7 +1,8 @@
 /** Nodes that join under unusual conditions. */
-import { ask, leader } from '../ask.ts';
-import { invariant, type Model, wasTold } from '../model.ts';
+
+import { invariant, type Model, wasReported } from '../model.ts';
 import { forgetStopped, restartAndUnseal } from '../operator.ts';
+import { leader, request } from '../requests.ts';
 import { reportOf, runToEnd, type Script } from '../script.ts';
 import { otherId } from '../site.ts';
 import { anyOne, pick, type Step, seldom, step } from '../step.ts';
@@ -26,10 +27,10 @@ export async function rebuild(model: Model, oldId: string, keepsId = false): Pro
       ? product.addNode(vault, node(joins), join)
       : product.replaceNode(vault, { oldId, node: node(joins), join }),
   );
-  invariant(4, !wasTold(model, /there is no member/), 'a replacement fails although it has succeeded');
+  invariant(4, !wasReported(model, /there is no member/), 'a replacement fails although it has succeeded');
   invariant(
     4,
-    keepsId || !wasTold(model, /wipe/),
+    keepsId || !wasReported(model, /wipe/),
     'a replacement advises wiping the machine of the new node',
   );
   await restartJoined(model, joins);
@@ -52,19 +53,19 @@ async function joinPreviousVersion(model: Model, leaves: string): Promise<void> 
     } catch (error) {
       if (!(error instanceof Error && error.message.includes(`Install ${site.versions.newest} on it`)))
         throw error;
-      model.heard.push(error.message);
+      model.messages.push(error.message);
     }
     model.met('older node rejected');
     invariant(
       4,
-      (await ask(model, joins, 'sys/seal-status')).initialized === false,
+      (await request(model, joins, 'sys/seal-status')).initialized === false,
       'a rejected node has joined',
     );
     site.install('newest', [joins]);
     await site.start(joins, model.seal);
     return await replace(script);
   });
-  if (wasTold(model, new RegExp(`^upgrade ${joins} `))) {
+  if (wasReported(model, new RegExp(`^upgrade ${joins} `))) {
     model.met('older node upgraded');
     site.install('newest', [joins]);
     await restartAndUnseal(model, [joins]);
@@ -72,7 +73,7 @@ async function joinPreviousVersion(model: Model, leaves: string): Promise<void> 
   // On OpenBao, the sixth invariant finds that such a node cannot lead.
   invariant(
     4,
-    site.isOpenBao || wasTold(model, /^upgrade /),
+    site.isOpenBao || wasReported(model, /^upgrade /),
     'an older node joins, and no report warned of it',
   );
   await restartJoined(model, joins);

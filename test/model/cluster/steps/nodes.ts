@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import type { Transport } from '../../../../src/http/transport.ts';
-import { ask, caughtUp, leader, typeShares, until } from '../ask.ts';
 import { makeLeader } from '../make-leader.ts';
-import { invariant, type Model, running, wasTold } from '../model.ts';
+import { invariant, type Model, running, wasReported } from '../model.ts';
 import { forgetStopped, restartAndUnseal, startStopped } from '../operator.ts';
+import { caughtUp, leader, request, typeShares, until } from '../requests.ts';
 import { connect, type Kill, kills, reportOf, runToEnd, type Script } from '../script.ts';
 import { machineOf, machines } from '../site.ts';
 import { anyOne, pick, type Step, step } from '../step.ts';
@@ -46,13 +46,13 @@ export async function changeMembers(
     ending = await runToEnd(model, change);
   }
   // On a busy machine, a node of Vault can mark itself as removed while it joins.
-  if ('code' in ending && joins && wasTold(model, /was removed from its cluster/)) {
+  if ('code' in ending && joins && wasReported(model, /was removed from its cluster/)) {
     model.met('unsteady cluster');
     await model.site.wipe(joins);
     await model.site.start(joins, model.seal);
     ending = await runToEnd(model, change);
   }
-  if (!wasTold(model, /there is no member/)) reportOf(ending);
+  if (!wasReported(model, /there is no member/)) reportOf(ending);
   if (leaves === undefined) return;
   await model.site.wipe(leaves);
   model.members = model.members.filter(id => id !== leaves);
@@ -200,7 +200,7 @@ export const nodeSteps: readonly Step[] = [
       };
       try {
         await nextEvent();
-        const { sealed } = await ask(model, id, 'sys/seal-status');
+        const { sealed } = await request(model, id, 'sys/seal-status');
         invariant(
           4,
           events.includes('opened') === !sealed && sealed === (set !== model.valid),

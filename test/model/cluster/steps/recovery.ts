@@ -1,8 +1,8 @@
 import fc from 'fast-check';
-import { askLeader } from '../ask.ts';
-import { type Backup, invariant, type Model, type ShareSet, wasTold } from '../model.ts';
+import { type Backup, invariant, type Model, type ShareSet, wasReported } from '../model.ts';
 import { namespacePath } from '../namespace.ts';
 import { writeSecret } from '../operator.ts';
+import { requestLeader } from '../requests.ts';
 import { kills, reportOf, runScript, runToEnd, type Script } from '../script.ts';
 import { anyOne, pick, type Step, step } from '../step.ts';
 
@@ -64,7 +64,7 @@ export const recoverySteps: readonly Step[] = [
         reportOf(
           await runToEnd(model, ({ vault }) => model.product.recoverSecrets(vault, opened, plan), kill),
         );
-        return (await askLeader(model, 'secret/app')).data?.value;
+        return (await requestLeader(model, 'secret/app')).data?.value;
       };
       invariant(4, (await recover({ planOnly: true })) !== backup.secret, 'the plan of a recovery writes');
       const value = await recover({});
@@ -73,7 +73,7 @@ export const recoverySteps: readonly Step[] = [
         loss !== 'overwritten' || value === model.secret,
         'a recovery overwrites without the overwrite option',
       );
-      if (wasTold(model, /pass "overwrite"/)) await recover({ overwrite: true });
+      if (wasReported(model, /pass "overwrite"/)) await recover({ overwrite: true });
       model.secret = backup.secret;
     },
   }),

@@ -1,10 +1,10 @@
 /** How the operator restores a backup, and follows the report. */
 import type { RestoreReport } from '../../../../src/lifecycle/index.ts';
-import { ask, askLeader, caughtUp, keyringTerm } from '../ask.ts';
 import { noteGeneration, replaceValid } from '../custody.ts';
-import { type Backup, invariant, type Model, running, wasTold } from '../model.ts';
+import { type Backup, invariant, type Model, running, wasReported } from '../model.ts';
 import { isNamespaceSealed, sealNamespace, unsealNamespace } from '../namespace.ts';
 import { logIn, restartAndUnseal, startStopped, unseal, writeSecret } from '../operator.ts';
+import { caughtUp, keyringTerm, request, requestLeader } from '../requests.ts';
 import { type Kill, reportOf, runScript } from '../script.ts';
 import { noteRestored } from './backups.ts';
 import { rebuild } from './newcomers.ts';
@@ -23,7 +23,7 @@ export async function restoreBackup(model: Model, backup: Backup, how: Restore =
     const ending = await runRestore(model, backup, { force: true });
     return invariant(
       4,
-      'code' in ending && wasTold(model, /"allowVersionMismatch"/),
+      'code' in ending && wasReported(model, /"allowVersionMismatch"/),
       'an old version gets the data of a newer one',
     );
   }
@@ -39,7 +39,7 @@ export async function restoreBackup(model: Model, backup: Backup, how: Restore =
   await model.site.pass(2000);
   if (how.withShares) {
     model.token = model.lastingToken;
-    if ((await askLeader(model, 'auth/token/lookup-self')).status !== 200) await logIn(model);
+    if ((await requestLeader(model, 'auth/token/lookup-self')).status !== 200) await logIn(model);
   }
   await restore(model, backup, how);
 }
@@ -57,11 +57,11 @@ function runRestore(model: Model, { name }: Backup, { force = false, withShares,
 async function restore(model: Model, backup: Backup, how: Restore): Promise<void> {
   const { force = false } = how;
   const ending = await runRestore(model, backup, how);
-  if ('killed' in ending || ('code' in ending && wasTold(model, /run this again/))) {
+  if ('killed' in ending || ('code' in ending && wasReported(model, /run this again/))) {
     model.met('killed' in ending ? 'killed restore' : 'unsteady cluster');
     return await afterInterruption(model, backup, force);
   }
-  const error = 'code' in ending ? (model.heard.at(-1) ?? '') : '';
+  const error = 'code' in ending ? (model.messages.at(-1) ?? '') : '';
   if (/seal that namespace/.test(error) && !(await isNamespaceSealed(model))) {
     model.met('namespace sealed before a restore');
     await sealNamespace(model);
@@ -76,18 +76,18 @@ async function restore(model: Model, backup: Backup, how: Restore): Promise<void
 function noteReport(model: Model, backup: Backup, { shares, nodes, leader }: RestoreReport): void {
   noteRestored(model, backup);
   noteGeneration(model.valid, shares?.previousMark);
-  if (wasTold(model, /shares (of the snapshot's time|that the snapshot's cluster had)/))
+  if (wasReported(model, /shares (of the snapshot's time|that the snapshot's cluster had)/))
     replaceValid(model, backup.set);
   noteGeneration(model.valid, shares?.mark);
-  if (wasTold(model, new RegExp(`configure the seal "${backup.seal}"`))) model.seal = backup.seal;
-  if (model.stopped && wasTold(model, new RegExp(`${model.site.address(model.stopped)} .*restart it`)))
+  if (wasReported(model, new RegExp(`configure the seal "${backup.seal}"`))) model.seal = backup.seal;
+  if (model.stopped && wasReported(model, new RegExp(`${model.site.address(model.stopped)} .*restart it`)))
     model.stoppedNeedsRestart = true;
   const having = (wanted: string): string[] =>
     nodes.filter(({ state }) => state === wanted).map(({ address }) => address);
   // A leader that loses an election in the middle of a restore seals itself, although the others have the snapshot.
   const lostElection = having('sealed').includes(leader) && having('applied').length > 0;
   // An OpenBao standby sometimes hangs when it is sealed for its reload.
-  const hangs = wasTold(model, /not every standby was reloaded: .*no response within/);
+  const hangs = wasReported(model, /not every standby was reloaded: .*no response within/);
   if (lostElection || hangs) model.met('unsteady cluster');
   else if (shares?.valid === 'same' && having('sealed').length > 0) model.met('restore seals the nodes');
 }
@@ -139,9 +139,9 @@ async function followReport(model: Model, report: RestoreReport): Promise<void> 
 /** There is no report, so this follows "A restore was interrupted" in docs/recovery.md. */
 async function afterInterruption(model: Model, backup: Backup, force: boolean): Promise<void> {
   await model.site.pass(10_000);
-  const statuses = await Promise.all(running(model).map(id => ask(model, id, 'sys/seal-status')));
+  const statuses = await Promise.all(running(model).map(id => request(model, id, 'sys/seal-status')));
   const hasOldData = async (): Promise<boolean> =>
-    (await askLeader(model, 'secret/app')).data?.value === model.secret;
+    (await requestLeader(model, 'secret/app')).data?.value === model.secret;
   const serves = statuses.every(({ sealed }) => sealed === false);
   if (serves && (await hasOldData())) return await restore(model, backup, { force });
   model.valid = backup.set;

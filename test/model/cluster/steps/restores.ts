@@ -30,7 +30,7 @@ export async function restoreIntoAnotherCluster(model: Model, how?: Restore): Pr
   model.valid = await firstBootstrap(model);
   model.namespaceShare = undefined;
   model.logins['emergency'] = emergency;
-  model.heard = [];
+  model.messages = [];
   await logIn(model);
   await restoreBackup(model, backup, how);
 }

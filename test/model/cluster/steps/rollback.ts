@@ -2,9 +2,9 @@
 import fc from 'fast-check';
 import { manifestName } from '../../../../src/lifecycle/backups/backup-manifest.ts';
 import { bytesOf } from '../../../unit/node/bucket/s3-stand-in.ts';
-import { ask, caughtUp, leader, typeShares } from '../ask.ts';
-import { type Backup, invariant, type Model, running, wasTold } from '../model.ts';
+import { type Backup, invariant, type Model, running, wasReported } from '../model.ts';
 import { logIn, restartAndUnseal, startStopped } from '../operator.ts';
+import { caughtUp, leader, request, typeShares } from '../requests.ts';
 import { reportOf, runScript, runToEnd } from '../script.ts';
 import { type Step, step } from '../step.ts';
 import { noteBackup, noteRestored } from './backups.ts';
@@ -37,7 +37,7 @@ async function failUpgrade(model: Model, failsAt: number): Promise<readonly stri
   );
   invariant(
     4,
-    'code' in ending && wasTold(model, /the service does not start/),
+    'code' in ending && wasReported(model, /the service does not start/),
     'an upgrade does not name its failure',
   );
   model.stopped = touched.at(-1);
@@ -45,7 +45,7 @@ async function failUpgrade(model: Model, failsAt: number): Promise<readonly stri
   invariant(2, name !== undefined, 'a failed upgrade leaves no backup');
   invariant(
     4,
-    wasTold(model, hasNotLed) || wasTold(model, new RegExp(`restore ${name} by force`)),
+    wasReported(model, hasNotLed) || wasReported(model, new RegExp(`restore ${name} by force`)),
     'a failed upgrade names no rollback',
   );
   const manifest = JSON.parse(Buffer.from(await bytesOf(model.store.read(manifestName(name)))).toString());
@@ -113,7 +113,7 @@ async function initializeEmpty(model: Model, id: string): Promise<void> {
     model.seal === 'shamir'
       ? { secret_shares: 1, secret_threshold: 1 }
       : { recovery_shares: 1, recovery_threshold: 1 };
-  const { root_token, keys = [] } = await ask(model, id, 'sys/init', scheme);
+  const { root_token, keys = [] } = await request(model, id, 'sys/init', scheme);
   if (root_token === undefined) throw new Error(`${id} was not initialized`);
   model.token = root_token;
   if (model.seal === 'shamir') await typeShares(model, id, keys);
@@ -122,7 +122,7 @@ async function initializeEmpty(model: Model, id: string): Promise<void> {
 
 async function checkOldVersion(model: Model): Promise<void> {
   for (const id of model.members) {
-    const { version } = await ask(model, id, 'sys/seal-status');
+    const { version } = await request(model, id, 'sys/seal-status');
     invariant(4, version === model.site.versions.first, `the rollback left ${id} behind`);
   }
 }
@@ -135,7 +135,7 @@ export const rollbackSteps: readonly Step[] = [
     async run(model, { at }) {
       await startStopped(model);
       const touched = await failUpgrade(model, model.members.length - (at === 'leader' ? 1 : 2));
-      const isBack = wasTold(model, hasNotLed) && (await rollBackInPlace(model, touched));
+      const isBack = wasReported(model, hasNotLed) && (await rollBackInPlace(model, touched));
       if (!isBack) await rollBackByRestore(model, lastOldBackup(model) as Backup);
       await checkOldVersion(model);
     },

@@ -1,6 +1,6 @@
-import { ask, leaderVersion } from '../ask.ts';
-import { invariant, type Model, wasTold } from '../model.ts';
+import { invariant, type Model, wasReported } from '../model.ts';
 import { startStopped } from '../operator.ts';
+import { leaderVersion, request } from '../requests.ts';
 import { type Kill, kills, reportOf, runScript, runToEnd } from '../script.ts';
 import { type Step, step } from '../step.ts';
 import { noteBackup } from './backups.ts';
@@ -22,7 +22,7 @@ async function upgrade(model: Model, kill: Kill | undefined): Promise<void> {
     await runScript(model, ({ vault, store }) => product.upgradeCluster(vault, { ...plan, backup: store }));
     invariant(
       4,
-      restarted.size === 0 && wasTold(model, /does not respond/),
+      restarted.size === 0 && wasReported(model, /does not respond/),
       'an upgrade begins while a member is down',
     );
     await startStopped(model);
@@ -36,7 +36,7 @@ async function upgrade(model: Model, kill: Kill | undefined): Promise<void> {
     ),
   );
   for (const id of model.members) {
-    const now = await ask(model, id, 'sys/seal-status');
+    const now = await request(model, id, 'sys/seal-status');
     invariant(
       4,
       restarted.has(id) && now.sealed === false && now.version === (to ?? version),

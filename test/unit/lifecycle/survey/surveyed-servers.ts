@@ -30,7 +30,7 @@ export interface SurveyedServers extends AsyncDisposable {
   survey(): Promise<ClusterSurvey>;
   audit(options?: AuditOptions): Promise<readonly Finding[]>;
   /** Runs the `fix` of a finding in a shell, with the product's own command line. Commands in comments are run too. */
-  mend(finding: Finding): Promise<void>;
+  applyFix(finding: Finding): Promise<void>;
 }
 
 export const inDays = (days: number): Date => new Date(Date.now() + days * 86_400_000);
@@ -80,7 +80,7 @@ export async function startSurveyed(
     keys,
     survey,
     audit: async more => auditCluster(await survey(), more),
-    async mend({ fix = 'false' }) {
+    async applyFix({ fix = 'false' }) {
       const env = {
         PATH: dirname(binaryOf(flavor)),
         HOME: cluster.folder,

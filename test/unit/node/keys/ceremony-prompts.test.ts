@@ -29,7 +29,7 @@ function ceremony(attendance: Partial<Attendance> = {}, keyStore: MemoryStore = 
   const input = Object.assign(new PassThrough(), { isTTY: true, isRaw: false, setRawMode });
   const write = (text: string): void => {
     if (!text.endsWith(': ')) return;
-    const typed = people.answer(text);
+    const typed = people.respond(text);
     setImmediate(() => input.write(typed));
   };
   const terminal = { threshold: 3, input: input as never, output: { write } };
@@ -39,7 +39,7 @@ function ceremony(attendance: Partial<Attendance> = {}, keyStore: MemoryStore = 
     rekeyCluster(cluster.vault, { ...scheme, shares: prompt(), keyStore, newShares: prompt() });
   return {
     ...cluster,
-    prompted: people.asked,
+    prompted: people.prompted,
     input,
     prompt,
     anonymous: () => promptShares(terminal),

@@ -20,7 +20,7 @@ export interface Attendance {
 /** Key holders who know nothing about the procedure, and do what each prompt says. */
 export class ScriptedHolders {
   /** The holder and the set of each prompt, such as `Bob current`. */
-  readonly asked: string[] = [];
+  readonly prompted: string[] = [];
   readonly #attendance: Attendance;
   readonly #skipped = new Set<string>();
 
@@ -29,7 +29,7 @@ export class ScriptedHolders {
   }
 
   /** Returns what they type. It throws if the prompt leaves out something that they need to know. */
-  answer(prompt: string): string {
+  respond(prompt: string): string {
     const {
       shareOf,
       present = holderNames,
@@ -50,9 +50,9 @@ export class ScriptedHolders {
     // Holders without names take their turns in order.
     const holder = holderNames[Number(/^holder (\d+)$/.exec(name)?.[1]) - 1] ?? name;
     const entry = `${holder} ${set}`;
-    const isFirst = !this.asked.includes(entry);
-    if (this.asked.push(entry) === interruptAt) return ctrlC;
-    if (this.asked.length > 40) throw new Error(`the prompts do not end: ${this.asked.join(', ')}`);
+    const isFirst = !this.prompted.includes(entry);
+    if (this.prompted.push(entry) === interruptAt) return ctrlC;
+    if (this.prompted.length > 40) throw new Error(`the prompts do not end: ${this.prompted.join(', ')}`);
     if ((set === 'new' ? presentForNew : present).includes(holder)) {
       const share = shareOf(set, holder);
       return `${isFirst && typos.includes(entry) ? mistyped(share) : share}\r`;
