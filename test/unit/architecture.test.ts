@@ -85,7 +85,7 @@ const allowedTypeImports: Readonly<Record<string, readonly string[]>> = {
   'client.ts': ['routes.ts'],
 };
 
-/** Their folders group the parts of one mechanism, and import each other. */
+/** The folders of the first two are parts of one mechanism. The fake has a test of its own, with finer layers. */
 const modulesWithoutLayers = ['http', 'seal', 'testing'];
 
 /** What the bundle of a subpath must not contain when it is built for no particular platform. */

@@ -1,8 +1,10 @@
+import { InvalidInputError } from '../../core/errors.ts';
+import { type AuditSpec, enableAudit } from '../server/enable-audit.ts';
 import { ServerCore } from '../server/server-core.ts';
 import { sealConfig } from '../storage/barrier.ts';
 import type { CoreStore } from '../storage/store.ts';
 import { type Facts, type FakeFlavor, factsOf } from '../wire/flavor.ts';
-import { applyDeclaredAudit } from './activate.ts';
+import { ErrorResponse } from '../wire/server-error.ts';
 import { appliedWrite } from './applied-write.ts';
 import { elect } from './election.ts';
 import { LaggingStore } from './lagging-store.ts';
@@ -244,5 +246,30 @@ export class NodeProcess implements FakeNode {
     this.state = { ...freshState(flavor), partition, cloggedUntilMs, configured };
     world.onEvent({ atMs: world.clock.now(), kind: 'restarted', node: this.id });
     statusChanged(world);
+  }
+}
+
+/** Applies the audit devices of the configuration when a node becomes active. */
+function applyDeclaredAudit(node: FakeNode): void {
+  const { core, world } = node;
+  if (!world.facts.openbao) return;
+  const wanted = new Map(
+    world.declaredAudit.map(spec => [spec.path.endsWith('/') ? spec.path : `${spec.path}/`, spec]),
+  );
+  for (const device of core.audit.devices()) {
+    if (device.declared && !wanted.has(device.path)) core.audit.remove(device.path);
+  }
+  for (const [path, spec] of wanted) {
+    if (core.audit.at(path) === undefined) declare(core, { ...spec, path });
+  }
+}
+
+/** Throws for an invalid device, where a real node would lose and regain leadership forever. */
+function declare(core: FakeNode['core'], spec: AuditSpec): void {
+  try {
+    enableAudit(core, spec, true);
+  } catch (error) {
+    if (!(error instanceof ErrorResponse)) throw error;
+    throw new InvalidInputError(`audit ${spec.path}`, `the server rejects this device: ${error.text}`);
   }
 }

@@ -7,10 +7,9 @@ import { absentMembers, keepSealRecords } from './local-seal-records.ts';
 import { keepNamespaceKeyrings } from './namespace-keyrings.ts';
 import { shareNamespaceKeys } from './namespace-seals.ts';
 import type { GroupState, RaftGroup } from './raft-group.ts';
-import { keepRaftTlsKey, loadRaftTlsKey } from './raft-tls.ts';
+import { keepRaftTlsKey, loadRaftTlsKey, newRaftTlsKey, raftTlsPeriodSeconds } from './raft-tls.ts';
 import { keyringOf, reloadKeys } from './reload-keys.ts';
 import { rewindTimers } from './rewind-timers.ts';
-import { rotateRaftTlsKey } from './rotate-raft-tls.ts';
 import { hasOtherSeal } from './seal-migration.ts';
 import { leaderPrefix } from './server-records.ts';
 import { openSealedEntries, putRestored } from './snapshot-entries.ts';
@@ -187,4 +186,25 @@ function replaceStorage(
   const active = members.find(node => node.isActive);
   if (active && canLead(active)) upgradeData(active);
   else active?.sealNow(restore.atMs);
+}
+
+/**
+ * The active node replaces the raft TLS key every 24 hours. It keeps using the previous key until every member has the
+ * new one, so a rotation never locks out a member that is down.
+ */
+function rotateRaftTlsKey(active: FakeNode): void {
+  const { group, world } = active;
+  const key = group?.state.raftTlsKey;
+  if (group === undefined || key === undefined) return;
+  const rotations = Math.floor((world.clock.now() / 1000 - key.createdSeconds) / raftTlsPeriodSeconds);
+  if (rotations < 1) return;
+  const members = world.nodes.filter(node => node.group === group && node.state.fed);
+  if (members.length < group.state.peers.length) return;
+  group.state.raftTlsKey = newRaftTlsKey(group, {
+    // Servers count the addition of the new key and the removal of the previous one.
+    term: key.term + 2 * rotations,
+    createdSeconds: key.createdSeconds + rotations * raftTlsPeriodSeconds,
+    keyringTerm: keyringOf(active)?.terms.length ?? 1,
+  });
+  for (const node of members) loadRaftTlsKey(node);
 }

@@ -1,11 +1,11 @@
 import { NodeProcess } from '../cluster/node-process.ts';
 import type { RaftGroup } from '../cluster/raft-group.ts';
-import type { FakeNode } from '../cluster/world.ts';
 import {
   type AuditedLine,
   type DeclaredAudit,
   type Diagnostics,
   defaultTiming,
+  type FakeNode,
   type StorageType,
   type Timing,
   type World,
@@ -30,13 +30,13 @@ import type { Engine } from '../endpoint/engine.ts';
 import { lazyParts, PartIsLoading } from '../endpoint/lazy-module.ts';
 import { expectPgp } from '../pgp/pgp.ts';
 import type { EngineCatalog } from '../server/engine-catalog.ts';
+import { namespaceTarget } from '../server/namespace-target.ts';
 import { DroppedConnection } from '../wire/dropped-connection.ts';
 import { type Facts, type FakeFlavor, factsOf } from '../wire/flavor.ts';
 import type { WireOutcome, WireRequest } from '../wire/message.ts';
 import { jsonReply } from '../wire/reply.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
 import { engineCatalog } from './engine-catalog.ts';
-import { kvMountOf } from './kv-mount.ts';
 import { RequestSignal } from './request-signal.ts';
 import { serveRequest } from './serve-request.ts';
 
@@ -291,4 +291,17 @@ function finished(request: ServedRequest, strike: Strike, outcome: WireOutcome):
 function diskOf({ storage, flavor }: HarnessOptions): Disk {
   if (storage === 'raft') return 'raft';
   return storage === 'file' && flavor === 'openbao-2.6' ? 'files' : 'none';
+}
+
+/**
+ * The KV v2 mount that a request is for, with the namespaces that its path names, such as `team/secret/`. A sealed
+ * node knows it too, so that a fault applies in every state of the node.
+ */
+function kvMountOf(node: FakeNode, wire: WireRequest, decodedPath: string): string | undefined {
+  if (node.group === undefined || !decodedPath.startsWith('/v1/')) return undefined;
+  const path = decodedPath.slice('/v1/'.length);
+  const target = namespaceTarget(node.core, wire, path);
+  const mount = target && node.core.of(target.namespace).mounts.matching(target.path);
+  if (target === undefined || mount?.type !== 'kv' || mount.options?.['version'] !== '2') return undefined;
+  return path.slice(0, path.length - target.path.length) + mount.path;
 }

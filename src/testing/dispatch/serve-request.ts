@@ -6,7 +6,6 @@ import { crashStandbysWithout } from '../cluster/versions.ts';
 import type { FakeNode } from '../cluster/world.ts';
 import type { LogicalResponse } from '../endpoint/logical-response.ts';
 import { type RouteHit, routeIndexOf } from '../endpoint/route-index.ts';
-import { checkLeaseId } from '../server/check-lease-id.ts';
 import { checkInNamespace } from '../server/in-namespace.ts';
 import { namespaceTarget } from '../server/namespace-target.ts';
 import { isHelpRequest, type LogicalInput, readRequest } from '../server/read-request.ts';
@@ -14,6 +13,8 @@ import type { ServerCore } from '../server/server-core.ts';
 import { StorageFailure } from '../server/storage-failure.ts';
 import { wrappingToken } from '../server/wrapping.ts';
 import { isCeremony } from '../sys/keys/ceremonies-with-token.ts';
+import { DroppedConnection } from '../wire/dropped-connection.ts';
+import type { Facts } from '../wire/flavor.ts';
 import type { WireOutcome, WireRequest, WireResponse } from '../wire/message.ts';
 import { emptyReply, errorReply, errorsReply } from '../wire/reply.ts';
 import { ErrorResponse, errorResponse, multiErrorResponse } from '../wire/server-error.ts';
@@ -285,4 +286,21 @@ function withHeaders(outcome: WireOutcome, headers: WireResponse['headers']): Wi
   if (outcome.kind !== 'response' || headers.length === 0) return outcome;
   const { response } = outcome;
   return responded({ ...response, headers: [...response.headers, ...headers] });
+}
+
+/**
+ * Handles a lease ID that is not a string. The servers read it before they check the token: OpenBao rejects it, and
+ * Vault's handler crashes.
+ */
+function checkLeaseId({ operation, path, data }: LogicalInput, facts: Facts): void {
+  if (operation !== 'update' || !path.startsWith('sys/leases/')) return;
+  const id = data['lease_id'];
+  if (id === undefined || id === null || typeof id === 'string') return;
+  const [, , name = '', ...rest] = path.split('/');
+  if (facts.openbao) {
+    const reads = name === 'lookup' ? rest.length === 0 : name === 'renew' || name === 'revoke';
+    if (reads) throw errorResponse('invalid lease ID');
+  } else if (/^(lookup|renew|revoke)$/.test(name) && rest.length === 0) {
+    throw new DroppedConnection('the lease id is no text');
+  }
 }

@@ -1,11 +1,10 @@
 import { HclError, type HclItem } from '../../hcl/hcl-tree.ts';
 import { parseHcl } from '../../hcl/parse-hcl.ts';
-import type { DeclaredAudit } from '../cluster/world.ts';
+import type { DeclaredAudit, Diagnostics } from '../cluster/world.ts';
 import type { Facts } from '../wire/flavor.ts';
 import { goQuote } from '../wire/go-quote.ts';
 import { blockOf, boolOf, labelsOf, lastOf, nameOf, secondsOf, textOf } from './field-values.ts';
 import { knownByBoth, knownByOpenBao, knownByVault, knownInListener } from './known-fields.ts';
-import { readDiagnostics } from './read-diagnostics.ts';
 import {
   type ConfiguredListener,
   type ConfiguredStorage,
@@ -150,4 +149,27 @@ function unknownFields(
     for (const field of blockOf(listener.value)) if (!knownInListener.has(nameOf(field))) note(field);
   }
   return [...found.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
+}
+
+/** The diagnostic endpoints that a configuration enables. */
+function readDiagnostics(items: readonly HclItem[], listeners: readonly HclItem[]): Partial<Diagnostics> {
+  const telemetry = items.filter(item => nameOf(item) === 'telemetry');
+  const fields = telemetry.flatMap(item => blockOf(item.value));
+  // Without a value, the stanza keeps metrics for a day.
+  const retention = secondsOf(lastOf(fields, 'prometheus_retention_time'), 'prometheus_retention_time');
+  const prometheus = telemetry.length > 0 && retention !== 0;
+  const openMetrics = listeners
+    .flatMap(listener => blockOf(listener.value))
+    .filter(item => nameOf(item) === 'telemetry')
+    .some(item => flag(blockOf(item.value), 'unauthenticated_metrics_access'));
+  return {
+    ...(prometheus && { prometheus }),
+    ...(openMetrics && { openMetrics }),
+    ...(flag(items, 'introspection_endpoint') && { introspection: true }),
+    ...(flag(items, 'raw_storage_endpoint') && { rawStorage: true }),
+  };
+}
+
+function flag(items: readonly HclItem[], name: string): boolean {
+  return boolOf(lastOf(items, name), name) ?? false;
 }

@@ -10,11 +10,9 @@ import { rekeyHandlers } from './keys/rekey.ts';
 import { seal, stepDown } from './keys/seal.ts';
 import { getSealStatus, unseal } from './keys/unseal.ts';
 import { raftBootstrap, raftJoin } from './raft/raft-join.ts';
-import { featureFlags } from './status/feature-flags.ts';
 import { health } from './status/health.ts';
 import { leader } from './status/leader.ts';
-import { replicationStatus } from './status/replication-status.ts';
-import { sealBackendStatus } from './status/seal-backend-status.ts';
+import { featureFlags, replicationStatus, sealBackendStatus } from './status/vault-only.ts';
 
 /**
  * Handles a request outside the mount table: without an envelope, and also on a sealed server. Throws an

@@ -8,8 +8,17 @@ import { type ErrorResponse, errorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { urlProblem } from '../../wire/url-problem.ts';
 import type { JwtConfig } from './config-record.ts';
-import { type KeyCache, keyCacheOf } from './key-cache.ts';
 import { discoveryProblem, jwksSources, requestProblem } from './key-sources.ts';
+
+/** What one node has fetched for one mount, by URL. */
+interface KeyCache {
+  readonly keys: Map<string, readonly PublishedKey[]>;
+  /** Vault 2 keeps the key IDs of `jwks_pairs` apart from the keys, and refreshes them separately. */
+  readonly kids: Map<string, readonly string[]>;
+}
+
+// A node holds its root key in memory until it is sealed, restarted or reset, which is also the lifetime of its caches.
+const caches = new WeakMap<object, Map<string, KeyCache & { readonly validFor: string }>>();
 
 type Login = Pick<Call, 'node' | 'mount' | 'core'>;
 
@@ -85,4 +94,16 @@ function setWithKid(text: string, sets: PublishedJwks, { kids }: KeyCache): Publ
   throw invalidToken(
     `error searching for key set with kid ${kid}: no key found with kid ${kid} in any JWKS endpoint`,
   );
+}
+
+/** The cache of a mount. It starts empty after a write of the configuration, and after an election. */
+function keyCacheOf(call: Pick<Call, 'node' | 'mount'>, config: JwtConfig): KeyCache {
+  const { id, state, group } = nodeOf(call);
+  const memory = state.rootKey ?? state;
+  const byMount = caches.get(memory) ?? new Map();
+  caches.set(memory, byMount);
+  const [name, validFor] = [`${id} ${call.mount.uuid}`, `${config.revision} ${group?.state.term}`];
+  if (byMount.get(name)?.validFor !== validFor)
+    byMount.set(name, { validFor, keys: new Map(), kids: new Map() });
+  return byMount.get(name);
 }

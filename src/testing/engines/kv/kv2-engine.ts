@@ -1,10 +1,13 @@
+import type { Core } from '../../endpoint/core.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, Engine } from '../../endpoint/engine.ts';
 import type { LogicalResponse } from '../../endpoint/logical-response.ts';
+import type { Storage } from '../../storage/storage.ts';
+import type { JsonObject } from '../../wire/json.ts';
 import { multiErrorResponse } from '../../wire/server-error.ts';
 import { listPage, pageFields } from '../list-page.ts';
 import { invalidPath, notFound } from './invalid-path.ts';
-import { readConfig, readKey, uint32 } from './key-metadata.ts';
+import { addVersion, newKey, readConfig, readKey, uint32, writeKey, writeSecret } from './key-metadata.ts';
 import {
   deleteNewest,
   deleteVersions,
@@ -25,7 +28,6 @@ import {
   readMetadata,
   writeMetadata,
 } from './kv2-metadata.ts';
-import { upgradeSecrets } from './upgrade.ts';
 
 const dataFields = { data: 'map', options: 'map', version: 'int' } as const;
 const versionsField = { versions: 'comma-ints' } as const;
@@ -137,3 +139,20 @@ export const kv2Engine: Engine = {
   unmatched,
   mounted: upgradeSecrets,
 };
+
+/** Upgrades the secrets of version 1. Each becomes the first version of its key. */
+function upgradeSecrets(storage: Storage, core: Core): void {
+  const secrets = storage.keys('').map(path => [path, storage.get<JsonObject>(path) ?? {}] as const);
+  for (const [path] of secrets) storage.delete(path);
+  const by = core.facts.openbao
+    ? null
+    : { actor: 'kv_upgrade', operation: 'upgrade', entity_id: '', client_id: '' };
+  const config = readConfig(storage);
+  for (const [index, [path, secret]] of secrets.entries()) {
+    // A real upgrade handles the secrets one by one, so their timestamps are microseconds apart.
+    const atMs = core.now() + index / 1000;
+    const { key } = addVersion(newKey(atMs), config, atMs, by);
+    writeKey(storage, path, { ...key, oldestVersion: 1 });
+    writeSecret(storage, path, 1, secret);
+  }
+}

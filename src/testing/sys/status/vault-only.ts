@@ -1,7 +1,7 @@
 import type { FakeNode } from '../../cluster/world.ts';
 import { struct } from '../../wire/go-json-write.ts';
 import type { WireRequest, WireResponse } from '../../wire/message.ts';
-import { jsonReply } from '../../wire/reply.ts';
+import { jsonReply, textReply } from '../../wire/reply.ts';
 import { errorResponse } from '../../wire/server-error.ts';
 
 /** Vault only. Needs no token, and is not audited. */
@@ -22,4 +22,19 @@ export function replicationStatus({ state, initialized, world }: FakeNode, wire:
       mount_type: '',
     }),
   );
+}
+
+const flags = '{"feature_flags":null}\n';
+
+/** Vault only, and also served while sealed. Methods other than GET get an error and the flags in one body. */
+export function featureFlags(_node: FakeNode, wire: WireRequest): WireResponse {
+  return wire.method === 'GET' ? textReply(200, flags) : textReply(405, `{"errors":[]}\n${flags}`);
+}
+
+/** Vault only. A Shamir seal is always healthy. */
+export function sealBackendStatus({ facts }: FakeNode): WireResponse {
+  const backends = [
+    struct({ name: 'shamir', ...(facts.vault2 && { configured: true, disabled: false }), healthy: true }),
+  ];
+  return jsonReply(200, struct({ healthy: true, backends, fully_wrapped: true }));
 }
