@@ -1,8 +1,11 @@
+import { mkdtempSync, rmSync } from 'node:fs';
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { HttpResponse, http } from 'msw';
 import { setupServer } from 'msw/node';
-import { describe, expect, test, vi } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { fetchTransport } from '../../../src/http/fetch-transport.ts';
 import { provablyUnsent, type TransportRequest } from '../../../src/http/transport.ts';
 import { failureOf } from '../../support/failure.ts';
@@ -58,13 +61,15 @@ describe('a request over fetchTransport', () => {
   });
 
   test('follows no redirect, so that fetch cannot send the token elsewhere', async () => {
+    const elsewhere = await loopback(respondOk);
     const { origin } = await loopback((_request, response) =>
-      response.writeHead(307, { Location: 'http://127.0.0.1:1/' }).end(),
+      response.writeHead(307, { Location: `${elsewhere.origin}/` }).end(),
     );
     const response = await fetchTransport()({ ...get, origin });
     expect(response.status).toBe(307);
-    expect(response.header('location')).toBe('http://127.0.0.1:1/');
+    expect(response.header('location')).toBe(`${elsewhere.origin}/`);
     expect(await response.text()).toBe('');
+    expect(elsewhere.sockets).toHaveLength(0);
   });
 
   test('is intercepted by MSW, and uses a custom fetch if one is passed', async () => {
@@ -85,7 +90,9 @@ describe('a request over fetchTransport', () => {
   });
 
   test('to a unix socket is rejected', async () => {
-    await expect(send('unix:///run/bao.sock')).rejects.toMatchObject({
+    const folder = mkdtempSync(join(tmpdir(), 'fetch-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    await expect(send(`unix://${join(folder, 'bao.sock')}`)).rejects.toMatchObject({
       code: 'INVALID_INPUT',
       message: 'address: fetch does not support unix sockets; use the Node transport',
     });

@@ -2,12 +2,18 @@ import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, it } from 'vitest';
+import { loopback } from '../node/loopback.ts';
 
 const script = fileURLToPath(new URL('waiting-script.ts', import.meta.url));
 
-function run(mode: string): Promise<{ stdout: string }> {
-  // Port 9 is the discard port, so nothing responds there.
-  return promisify(execFile)(process.execPath, ['--import', 'tsx', script, '9', mode], { timeout: 120_000 });
+async function run(mode: string): Promise<{ stdout: string }> {
+  // The server is closed at once, so that nothing responds on its port.
+  const { origin, server } = await loopback(() => {});
+  await new Promise(resolve => server.close(resolve));
+  const { port } = new URL(origin);
+  return await promisify(execFile)(process.execPath, ['--import', 'tsx', script, port, mode], {
+    timeout: 120_000,
+  });
 }
 
 it('a request that waits for a token keeps the process alive', {
