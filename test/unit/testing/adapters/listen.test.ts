@@ -143,6 +143,15 @@ describe('listen', () => {
     await expect(createFakeVault().listen({ host: '0.0.0.0' })).rejects.toThrow('host: must be 127.0.0.1');
   });
 
+  test('responds with 501 to a request that the fake does not support', async () => {
+    const { url } = kept(await createFakeVault({ rootToken: 'root' }).listen());
+    const { status, body } = await sendHttp(`${url}/v1/sys/pprof/heap`, {
+      headers: { 'X-Vault-Token': 'root' },
+    });
+    expect(status).toBe(501);
+    expect(body).toContain('GET /sys/pprof/heap: the fake does not support this');
+  });
+
   test('closes when the fake is disposed', async () => {
     let url = '';
     {
@@ -197,16 +206,6 @@ describe('faults on a socket', () => {
     expect(text).toContain('\r\n1f4\r\n');
     expect(text.endsWith('0\r\n\r\n')).toBe(false);
     expect(end).toBe('reset');
-  });
-
-  test('do not affect an unsupported request, which gets 501', async () => {
-    const vault = createFakeVault({ rootToken: 'root', flavor: 'vault-1.21' });
-    const { url } = kept(await vault.listen());
-    const { status, body } = await sendHttp(`${url}/v1/sys/replication/dr/status`, {
-      headers: { 'X-Vault-Token': 'root' },
-    });
-    if (status === 501) expect(body).toContain('the fake does not support this');
-    else expect(status).toBeLessThan(500);
   });
 });
 
@@ -277,7 +276,9 @@ describe('listen with TLS', () => {
     expect((await sendHttp(`${url.replace('127.0.0.1', 'localhost')}/v1/sys/health`, { ca })).status).toBe(
       200,
     );
-    await expect(sendHttp(`${url}/v1/sys/health`)).rejects.toMatchObject({ code: /VERIFY|SELF_SIGNED/ });
+    await expect(sendHttp(`${url}/v1/sys/health`)).rejects.toMatchObject({
+      code: expect.stringMatching(/VERIFY|SELF_SIGNED/),
+    });
   });
 
   test('accepts a supplied certificate and key', async () => {

@@ -163,6 +163,21 @@ describe.each(flavors)('a fake cluster of %s', flavor => {
     expect(rig.leader).toBe('node1');
   });
 
+  it('does not elect a node for 10 s after it stepped down', () => {
+    const rig = new Rig(flavor);
+    const leaders = rig.cluster.nodes.map(() => {
+      const { leader } = rig;
+      rig.cluster.stepDown();
+      rig.cluster.clock.advance(100);
+      return leader;
+    });
+    expect(leaders.sort()).toEqual(['node1', 'node2', 'node3']);
+    rig.cluster.clock.advance(9600);
+    expect(rig.leader).toBeUndefined();
+    rig.cluster.clock.advance(100);
+    expect(rig.leader).toBe('node1');
+  });
+
   it('reports its followers as unhealthy after an election, until each has reported', async () => {
     const rig = new Rig(flavor);
     rig.cluster.kill('node1');

@@ -48,7 +48,7 @@ describe.each(flavors)('a fake of %s', flavor => {
     });
   });
 
-  it('unseals with any threshold of shares, and not with fewer', async () => {
+  it('unseals with the shares in keys.unseal after each reset, and reports the progress', async () => {
     const vault = createFakeVault({ flavor, state: 'sealed', shares: 4, threshold: 3 });
     const [a = '', b = '', c = '', d = ''] = vault.keys.unseal;
     for (const chosen of [
@@ -206,11 +206,6 @@ describe('a route that the fake does not support', () => {
     expect((await send(vault, 'GET', 'sys/pprof/heap')).status).toBe(501);
   });
 
-  it('still denies callers without permission', async () => {
-    const vault = createFakeVault();
-    expect((await send(vault, 'GET', 'sys/pprof/heap', undefined, '')).status).toBe(403);
-  });
-
   it('differs from a path that the real server lacks too, which returns 404', async () => {
     const vault = createFakeVault();
     expect(await send(vault, 'GET', 'sys/no-such-thing')).toEqual({
@@ -292,13 +287,17 @@ describe('seeded state', () => {
     expect((await send(vault, 'GET', 'secret/data/b')).status).toBe(429);
   });
 
-  it('is created on the current leader', () => {
+  it('is created on the current leader', async () => {
     const cluster = createFakeCluster({ seed: 1 });
-    cluster.initAndUnseal();
+    const { rootToken } = cluster.initAndUnseal();
     cluster.kill('node1');
     cluster.clock.advance('1m');
-    cluster.seed({ policies: { app: 'path "a" { capabilities = ["read"] }' } });
-    expect(cluster.leader()).toBeDefined();
+    const policy = 'path "a" { capabilities = ["read"] }';
+    cluster.seed({ policies: { app: policy } });
+    const response = await cluster.leader()?.fetch('/v1/sys/policies/acl/app', {
+      headers: { 'X-Vault-Token': rootToken },
+    });
+    expect(await response?.json()).toMatchObject({ data: { policy } });
   });
 
   it('is rejected with a reason for a misspelt field and for an unknown engine', () => {

@@ -38,8 +38,12 @@ describe.each(flavors)('user lockout on %s', flavor => {
   });
 
   it('expires after fifteen minutes', async () => {
-    const { vault, send } = await setUp();
-    vault.clock.advance('15m');
+    const { vault, send, login } = await setUp();
+    vault.clock.advance('14m');
+    expect((await send('GET', 'sys/locked-users')).data['total']).toBe(1);
+    expect(await login('right')).toBe(403);
+    vault.clock.advance('1m');
     expect((await send('GET', 'sys/locked-users')).data['total']).toBe(0);
+    expect(await login('right')).toBe(200);
   });
 });

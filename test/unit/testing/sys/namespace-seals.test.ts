@@ -120,18 +120,3 @@ describe.each(openbao)('a namespace of %s with a seal of its own', flavor => {
     },
   );
 });
-
-describe.each([...openbao, 'vault-1.21'] as const)('the pprof endpoints of %s', flavor => {
-  it.each(['sys/pprof', 'sys/pprof/', 'sys/pprof/heap'])('throw UNSUPPORTED_BY_FAKE for %s', async path => {
-    const vault = createFakeVault({ flavor });
-    const pending = request(vault.fetch, vault.keys.root, 'GET', path);
-    await expect(pending).rejects.toMatchObject({ code: 'UNSUPPORTED_BY_FAKE' });
-  });
-
-  it('deny a request without a token, and reject an unknown method or profile', async () => {
-    const vault = createFakeVault({ flavor });
-    expect((await request(vault.fetch, '', 'GET', 'sys/pprof/')).status).toBe(403);
-    expect((await request(vault.fetch, vault.keys.root, 'LIST', 'sys/pprof/')).status).toBe(405);
-    expect((await request(vault.fetch, vault.keys.root, 'GET', 'sys/pprof/nothing')).status).toBe(404);
-  });
-});

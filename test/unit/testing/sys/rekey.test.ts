@@ -184,19 +184,22 @@ describe('Vault', () => {
 
   it('forwards a rekey to the active node, and discards it when the leader changes', async () => {
     const cluster = createFakeCluster({ flavor: 'vault-1.21' });
-    const { keys } = cluster.initAndUnseal({ shares: 3, threshold: 2 });
+    cluster.initAndUnseal({ shares: 3, threshold: 2 });
+    const active = cluster.nodes.find(node => node.active) as (typeof cluster.nodes)[number];
     const standby = cluster.nodes.find(node => !node.active) as (typeof cluster.nodes)[number];
     const started = await request(standby.fetch, '', 'POST', 'sys/rekey/init', {
       secret_shares: 1,
       secret_threshold: 1,
     });
-    expect((await request(cluster.lb(), '', 'GET', 'sys/rekey/init')).body['nonce']).toBe(
-      started.body['nonce'],
-    );
+    expect((await request(active.fetch, '', 'GET', 'sys/rekey/init')).body).toMatchObject({
+      started: true,
+      nonce: started.body['nonce'],
+    });
     cluster.stepDown();
     cluster.clock.advance('15s');
     expect((await request(cluster.lb(), '', 'GET', 'sys/rekey/init')).body).toMatchObject({ started: false });
-    expect(keys).toHaveLength(3);
+    cluster.elect(active.id);
+    expect((await request(active.fetch, '', 'GET', 'sys/rekey/init')).body).toMatchObject({ started: false });
   });
 });
 

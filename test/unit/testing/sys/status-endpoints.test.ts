@@ -257,9 +257,9 @@ describe.each(flavors)('the diagnostics of %s', flavor => {
     expect(data['telemetry']).toBeUndefined();
   });
 
-  it('throw for pprof, monitor and raw, which the fake does not support', async () => {
+  it('throw for monitor and raw, which the fake does not support', async () => {
     const vault = createFake(flavor);
-    for (const what of ['GET sys/pprof/heap', 'GET sys/monitor', 'LIST sys/raw/core'])
+    for (const what of ['GET sys/monitor', 'LIST sys/raw/core'])
       await expect(send(vault, what)).rejects.toMatchObject({ code: 'UNSUPPORTED_BY_FAKE' });
     expect(await errorsOf(vault, 'GET sys/monitor?log_level=zz')).toEqual([400, ['unknown log level']]);
   });
@@ -308,5 +308,21 @@ describe('diagnostics', () => {
       'sys/',
     ]);
     expect(rows.at(-1)?.storage_prefix).toBe('sys/');
+  });
+});
+
+describe.each(flavors)('the pprof endpoints of %s', flavor => {
+  it.each(['sys/pprof', 'sys/pprof/', 'sys/pprof/heap'])('throw UNSUPPORTED_BY_FAKE for %s', async path => {
+    await expect(send(createFake(flavor), `GET ${path}`)).rejects.toMatchObject({
+      code: 'UNSUPPORTED_BY_FAKE',
+    });
+  });
+
+  it('deny a request without a token, and reject an unknown method or profile', async () => {
+    const vault = createFake(flavor);
+    for (const what of ['GET sys/pprof/', 'GET sys/pprof/heap'])
+      expect((await send(vault, what, undefined, { token: '' })).status).toBe(403);
+    expect((await send(vault, 'LIST sys/pprof/')).status).toBe(405);
+    expect((await send(vault, 'GET sys/pprof/nothing')).status).toBe(404);
   });
 });
