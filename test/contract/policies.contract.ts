@@ -56,15 +56,9 @@ describe('policies', () => {
   });
 
   it('can be written as JSON', async () => {
-    const text = JSON.stringify({ path: { 'secret/*': { capabilities: ['list'] } } });
-    const limited = await holding(text);
-    expect(
-      await subject.root.sys.capabilities.ofToken(
-        (await subject.root.auth.token.create({ policies: ['default'] })).client_token,
-        ['secret/x'],
-      ),
-    ).toEqual({ 'secret/x': ['deny'] });
-    const error = await responseError('PERMISSION_DENIED', limited.sys.mounts.list());
+    const limited = await holding(JSON.stringify({ path: { 'sys/mounts': { capabilities: ['read'] } } }));
+    expect(await limited.sys.mounts.list()).toHaveProperty(['sys/']);
+    const error = await responseError('PERMISSION_DENIED', limited.sys.auth.list());
     expect(error.status).toBe(403);
   });
 

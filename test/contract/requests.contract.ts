@@ -1,6 +1,7 @@
-import { beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it, vi } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
 import type { HttpEvent } from '../../src/http/request/call.ts';
+import { freePort } from '../servers/free-port.ts';
 import { failure, messageLike, responseError } from './errors.ts';
 import { fact } from './facts.ts';
 import { type ReadySubject, sharedNode, unique } from './shared.ts';
@@ -108,10 +109,9 @@ describe('the client rejects before sending', () => {
   });
 
   it('withNode for an address that is not among its nodes', async () => {
-    const error = await failure(() => root.withNode('http://127.0.0.1:1'));
-    expect(error.message).toMatch(
-      /^address: http:\/\/127\.0\.0\.1:1 is not among the nodes of this client \(/,
-    );
+    const address = `http://127.0.0.1:${await freePort()}`;
+    const error = await failure(() => root.withNode(address));
+    expect(error.message).toContain(`address: ${address} is not among the nodes of this client (`);
   });
 
   it('a body that cannot be serialized as JSON', async () => {
@@ -124,7 +124,8 @@ describe('the client rejects before sending', () => {
   });
 
   it('a request whose signal is already aborted', async () => {
-    const { vault, sent } = counting();
+    const transport = vi.fn(subject.transport);
+    const vault = subject.connect({ token: subject.rootToken, transport });
     const reason = new Error('too late');
     const error = await failure(vault.kv1(mount).write('s', { n: 1 }, { signal: AbortSignal.abort(reason) }));
     expect(error).toMatchObject({ code: 'ABORTED', retryable: false, unsent: true });
@@ -133,7 +134,7 @@ describe('the client rejects before sending', () => {
     );
     expect(error.cause).toBe(reason);
     await responseError('NOT_FOUND', root.kv1(mount).read('s'));
-    expect(sent()).toBeLessThanOrEqual(1);
+    expect(transport).not.toHaveBeenCalled();
   });
 });
 
@@ -211,7 +212,8 @@ describe('a request', () => {
   });
 
   it('whose connection is refused reports that nothing was sent', async () => {
-    const unreachable = subject.connect({ address: 'http://127.0.0.1:9', nodes: [], retry: { attempts: 2 } });
+    const address = `http://127.0.0.1:${await freePort()}`;
+    const unreachable = subject.connect({ address, nodes: [], retry: { attempts: 2 } });
     const error = await failure(unreachable.sys.sealStatus());
     expect(error).toMatchObject({
       name: 'RequestFailedError',
@@ -221,14 +223,14 @@ describe('a request', () => {
       attempts: 2,
     });
     expect(error.message).toBe(
-      'GET /sys/seal-status: http://127.0.0.1:9: ECONNREFUSED (nothing was sent; check that the server is running and the address is right)',
+      `GET /sys/seal-status: ${address}: ECONNREFUSED (nothing was sent; check that the server is running and the address is right)`,
     );
   });
 
   it('fails over to the next node if nothing was sent, and the client stays on that node', async () => {
     const events: string[] = [];
     const vault = subject.connect({
-      address: 'http://127.0.0.1:9',
+      address: `http://127.0.0.1:${await freePort()}`,
       nodes: subject.nodes.map(({ address }) => address),
       token: subject.rootToken,
       onEvent: event => events.push(event.type === 'failure' ? event.code : event.type),
