@@ -71,8 +71,10 @@ it.each(rules)('$name', async ({ name, type, severity }) => {
   for (const one of cases[name] ?? []) {
     const entries = typeof one === 'string' ? [entryOf(1, one)] : one;
     const alerts = await all(auditAlerts(entries, { sensitivePaths: ['shop/data/pay/*', 'till/*'] }));
+    // A request that is a case of several rules raises one alert with all their types.
+    const types = rules.filter(rule => cases[rule.name]?.includes(one)).map(rule => rule.type);
     expect(alerts, entries[0]?.request.path).toMatchObject([
-      { severity, types: expect.arrayContaining([type]) },
+      { severity, types: typeof one === 'string' ? types : expect.arrayContaining([type]) },
     ]);
   }
 });

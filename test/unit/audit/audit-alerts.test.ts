@@ -15,12 +15,8 @@ const denied = (n: number, remote_address = 'a'): AuditLogEntry =>
   entryOf(n, 'update sys/policy/a', { error: 'permission denied', request: { remote_address } });
 
 it.each([
-  ['update sys/generate-root-token/update', 'root-token'],
   ['read sys/generate-root/attempt', ''],
-  ['update sys/rekey-recovery-key/init', 'rekey'],
-  ['update sys/storage/raft/snapshot-force', 'restore'],
   ['read sys/raw/core/mounts', 'sensitive-read'],
-  ['update sys/remount', 'auth-change'],
   ['update auth/login/config', 'auth-change'],
   ['update auth/approle/role/secret-id', 'auth-change'],
   ['update auth/approle/role/a/secret-id-ttl', 'auth-change'],
@@ -28,8 +24,6 @@ it.each([
   ['update auth/oidc/oidc/auth_url', ''],
   ['update auth/jwt/cel/login', ''],
   ['update auth/jwt/cel/role/login', 'auth-change'],
-  ['update sys/plugins/catalog/auth/ldap', 'auth-change'],
-  ['delete sys/namespaces/team', 'policy-change,auth-change'],
   ['update sys/namespaces/team', ''],
   ['update identity/lookup/entity', ''],
   ['update secret/sys/policy/a', ''],
