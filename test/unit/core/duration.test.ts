@@ -22,6 +22,7 @@ test.each([
   ['7µs', 0.007],
   ['7μs', 0.007],
   ['15ns', 0.000015],
+  // A floating-point multiplication would have a rounding error here.
   ['4.35h', 15_660_000],
 ] as const)('durationMs parses %j as %d ms', (value, ms) => {
   expect(durationMs(value)).toBe(ms);
@@ -34,7 +35,7 @@ test.each(['', ' ', 'h', '1x', '1h ', '1 h', '--1h', '1h-1m', 'Infinity', '1e3s'
   },
 );
 
-test.each([Number.NaN, Number.POSITIVE_INFINITY, undefined, null, {}, [], true, 5n])(
+test.each([Number.NaN, Number.POSITIVE_INFINITY, undefined, null, {}, [], true, 5n].map(value => [value]))(
   'durationMs rejects %s, and names the option in the error (%#)',
   value => {
     expect(() => durationMs(value as never, 'ttl')).toThrow(
@@ -49,9 +50,6 @@ test('durationMs rejects a very long string quickly', () => {
   expect(() => durationMs(`${'1s'.repeat(500_000)}x`)).toThrow(InvalidInputError);
   expect(performance.now() - startedMs).toBeLessThan(5000);
 });
-
-test('durationMs parses decimals without rounding errors', () =>
-  expect(durationMs('4.35h')).toBe(15_660_000));
 
 test('durationMs sums hours, minutes and seconds as Go does', () => {
   const unit = fc.nat({ max: 10_000 });

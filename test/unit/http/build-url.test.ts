@@ -94,7 +94,7 @@ describe('buildPath', () => {
     expect(decodeURIComponent(path(value))).toBe(`/v1/secret/data/${value}`);
   });
 
-  test.each([undefined, null, 5, true, {}, ['a'], Symbol('a')])(
+  test.each([undefined, null, 5, true, {}, ['a'], Symbol('a')].map(value => [value]))(
     'rejects the non-string parameter %s',
     value => {
       expect(() => path(value)).toThrow('path: must be a string');

@@ -45,7 +45,9 @@ test('redact keeps non-secret fields and very short values', () => {
 });
 
 test('redact does not scan a binary value', () => {
-  expect(redact(['x'], {}, { data: new Uint8Array(1e6) })).toEqual(['x']);
+  // A scan would visit every byte, and would then find this property too.
+  const data = Object.assign(new Uint8Array(8), { note: 'canary' });
+  expect(redact(['canary'], {}, { data })).toEqual(['canary']);
 });
 
 test('redact removes all of a secret that starts with another secret', () => {

@@ -1,5 +1,6 @@
+import { inspect } from 'node:util';
 import { describe, expect, it } from 'vitest';
-import { combine, parseShare, ShamirError, split } from '../../../src/shamir/index.ts';
+import { combine, parseShare, split } from '../../../src/shamir/index.ts';
 import { valueAt } from './textbook.ts';
 
 // Computed by hand from the definition: secret "test", coefficients [11 22] [33 44] [00 01] [ff 00] (hex).
@@ -12,6 +13,22 @@ const fives = split(
 );
 const changed = (share: Uint8Array, at: number, by: number): Uint8Array =>
   share.map((byte, index) => (index === (at < 0 ? share.length + at : at) ? byte ^ by : byte));
+
+function errorOf(shares: readonly Uint8Array[], threshold: number): unknown {
+  try {
+    combine(shares, { threshold });
+  } catch (error) {
+    return error;
+  }
+  throw new Error('combine accepted the shares');
+}
+
+/** The first bytes of a share as hex, base64, a list of numbers and JSON, without whitespace. */
+function encodingsOf(share: Uint8Array): readonly string[] {
+  const start = Buffer.from(share.subarray(0, 6));
+  const json = JSON.stringify(Uint8Array.from(start)).slice(1, -1);
+  return [start.toString('hex'), start.toString('base64'), start.join(), json];
+}
 
 describe('combine', () => {
   it('combines shares computed by hand, in any order and with surplus ones', () => {
@@ -160,13 +177,31 @@ describe('combine', () => {
   });
 
   it('has errors whose JSON contains only the name, code, message, retryable and positions', () => {
-    const error = new ShamirError('SHARES_INVALID', 'shares[1]: is short', [1]);
+    const error = errorOf([fives[0]!, Uint8Array.of(9)], 2);
     expect(JSON.parse(JSON.stringify(error))).toEqual({
       name: 'ShamirError',
       code: 'SHARES_INVALID',
-      message: 'shares[1]: is short',
+      message: 'shares[1]: has 1 bytes, a share has at least 2',
       retryable: false,
       positions: [1],
     });
+  });
+
+  it.each<[string, Uint8Array[], number]>([
+    ['too few shares', fives.slice(0, 2), 3],
+    ['a share of one byte', [fives[0]!, Uint8Array.of(9)], 2],
+    ['unequal lengths', [fives[0]!, fives[1]!.slice(1)], 2],
+    ['an x coordinate of 0', [fives[0]!, changed(fives[1]!, -1, fives[1]![32]!)], 2],
+    ['the same share twice', [fives[0]!, fives[0]!], 2],
+    ['inconsistent shares', [...fives.slice(1), changed(fives[0]!, 9, 1)], 3],
+    ['several shares with a threshold of 1', fives, 1],
+  ])('has no share bytes in its error for %s', (_, shares, threshold) => {
+    const error = errorOf(shares, threshold);
+    const shown = `${inspect(error, { showHidden: true, depth: null })}${JSON.stringify(error)}`.replace(
+      /\s/g,
+      '',
+    );
+    for (const encoded of shares.filter(share => share.length > 1).flatMap(encodingsOf))
+      expect(shown).not.toContain(encoded);
   });
 });

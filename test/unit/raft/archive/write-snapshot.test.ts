@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { gunzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -113,19 +114,26 @@ describe('writeSnapshot', () => {
   });
 
   it.each(flavors)('stops iterating when the reader cancels (%s)', async flavor => {
-    let given = 0;
+    // Random bytes do not compress, so the archive has output long before its last entry.
+    const value = randomBytes(100_000);
+    const passes: { given: number; closed: boolean }[] = [];
     const entries = {
       *[Symbol.iterator]() {
-        for (; given < 5000; given++) yield { key: `k${given}`, value: new Uint8Array(10_000) };
-        given = 0;
-        for (; given < 5000; given++) yield { key: `k${given}`, value: new Uint8Array(10_000) };
+        const pass = { given: 0, closed: false };
+        passes.push(pass);
+        try {
+          for (; pass.given < 200; pass.given++) yield { key: `k${pass.given}`, value };
+        } finally {
+          pass.closed = true;
+        }
       },
     };
     const reader = writeSnapshot({ ...plain, flavor, entries }).getReader();
-    await reader.read();
-    await reader.read();
+    // The first pass only adds up the sizes.
+    while (passes.length < 2) expect((await reader.read()).done).toBe(false);
     await reader.cancel();
-    expect(given).toBeLessThan(5001);
+    expect(passes[1]?.closed).toBe(true);
+    expect(passes[1]?.given).toBeLessThan(20);
   });
 });
 
