@@ -89,7 +89,7 @@ describe('the measurements in figures.json', () => {
 
 describe('the recordings', () => {
   it.each(allFlavors)('of %s contain no token or UUID', flavor => {
-    const secrets = /\b(?:s|b|r|hvs|hvb|hvr)\.[\w-]{20,}|\b[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-/g;
+    const secrets = /\b(?:s|b|r|hvs|hvb|hvr)\.[\w-]{20,}|\b[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-/;
     const found = [...(recordings.get(flavor)?.scenarios.values() ?? [])].flatMap(recorded =>
       recorded.exchanges
         .filter(({ body }) => secrets.test(body))

@@ -118,7 +118,6 @@ describeOnServers('a session under server faults', flavor => {
     const { method } = await server.role('app', { token_ttl: '6s', token_max_ttl: '10m' });
     const { port } = new URL(server.cluster.first.address);
     const sockets = new Set<Socket>();
-    let swallow = false;
     const relay = createTcpServer(incoming => {
       const onward = connect(Number(port), '127.0.0.1');
       for (const socket of [incoming, onward]) {
@@ -126,12 +125,11 @@ describeOnServers('a session under server faults', flavor => {
         socket.on('error', () => {});
         socket.once('close', () => sockets.delete(socket));
       }
-      const deaf = swallow;
       incoming.on('data', piece => {
-        if (!deaf && !cut.has(incoming)) onward.write(piece);
+        if (!cut.has(incoming)) onward.write(piece);
       });
       onward.on('data', piece => {
-        if (!deaf && !cut.has(incoming)) incoming.write(piece);
+        if (!cut.has(incoming)) incoming.write(piece);
       });
     });
     const cut = new Set<Socket>();
@@ -146,7 +144,6 @@ describeOnServers('a session under server faults', flavor => {
     // From here on, open connections drop all data and are never closed.
     for (const socket of sockets) cut.add(socket);
     const cutMs = performance.now();
-    swallow = false;
     await expect.poll(() => readers.lastGoodMs, { timeout: 6000, interval: 50 }).toBeGreaterThan(cutMs);
     await pause(8000);
     await readers.stop();

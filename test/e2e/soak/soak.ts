@@ -231,7 +231,7 @@ function report(): void {
     ['without a node that serves reads', lengths(witness.outages), !witness.isDown],
     ['without an active node', lengths(leaders.outages), !leaders.isDown],
     ['first read after each', first.map(seconds).join(', '), first.every(ms => ms <= recoveryLimitMs)],
-    ['all 50 readers after each', all.map(seconds).join(', '), true],
+    [`all ${readers} readers after each`, all.map(seconds).join(', '), true],
     ['logins', `${total}, ${(total / ranMinutes).toFixed(2)} a minute: ${list(logins)}`, true],
     ['logins beyond those forced', `${beyond.toFixed(2)} a minute`, beyond <= 1],
     ['logins that failed', list(failedLogins), true],

@@ -93,7 +93,7 @@ describe.each(readdirSync(kept))('the examples of %s', release => {
 
   const programs: readonly (readonly [string, readonly string[], RegExp])[] = [
     ['02-approle-service.ts', ['--demo'], /GET \/\S* 200 .*tokens left behind: 0/s],
-    ['04-backup.ts', [], /restored/i],
+    ['04-backup.ts', [], /^restored on a throw-away server: .* \(opened\) .* the value is there;/m],
     ['05-key-ceremony.ts', [], /valid: the new shares.*root tokens alive: 0/s],
     ['demo.ts', [], /taken and verified/],
   ];

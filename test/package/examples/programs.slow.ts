@@ -37,7 +37,7 @@ test('04-backup restores its backup on a throwaway server', {
   timeout: 240_000,
 }, async () => {
   const { stdout } = await program('04-backup.ts');
-  expect(stdout).toMatch(/restored/i);
+  expect(stdout).toMatch(/^restored on a throw-away server: .* \(opened\) .* the value is there;/m);
 });
 
 test('the demo runs every step on the fake, and prints no secret', { timeout: 240_000 }, async () => {
