@@ -59,8 +59,8 @@ export function realIdOf(flavor: FakeFlavor): FlavorId {
 function surroundings(
   fake: Fake<FakeFlavor>,
   kind: ServerKind,
-  send: Running['ask'],
-): Pick<Running, 'names' | 'ask'> {
+  send: Running['send'],
+): Pick<Running, 'names' | 'send'> {
   if (kind !== 'dev-full') return { names: new Map([['postgres', '127.0.0.1:0']]), send };
   return {
     names: proofsAt(fake.clock.now()),

@@ -38,7 +38,7 @@ describe.each(flavors)('random requests to %s', flavor => {
       fc.asyncProperty(steps, async drawn => {
         const server = new ServerUnderTest(flavor);
         await server.prepare();
-        for (const step of drawn) await server.take(step);
+        for (const step of drawn) await server.runStep(step);
         for (const path of listable) {
           const [list, get] = [
             await server.request('LIST', path),
@@ -57,12 +57,12 @@ describe.each(flavors)('random requests to %s', flavor => {
       fc.asyncProperty(steps, steps, async (before, after) => {
         const server = new ServerUnderTest(flavor, { raft: true });
         await server.prepare();
-        for (const step of before) await server.take(step);
+        for (const step of before) await server.runStep(step);
         // Short-lived tokens and leases must expire before the snapshot, not during the restore.
         server.fake.clock.advance('10s');
         const archive = await snapshotOf(server);
         const state = server.fake.inspect.storage();
-        for (const step of after) await server.take(step);
+        for (const step of after) await server.runStep(step);
         await restore(server, archive);
         expect(server.fake.inspect.storage()).toEqual(state);
       }),
@@ -77,13 +77,13 @@ describe.each(flavors)('random requests to %s', flavor => {
     await server.request('PUT', 'sys/seal');
     await fc.assert(
       fc.asyncProperty(anyStep, async step => {
-        const response = await server.take(step);
+        const response = await server.runStep(step);
         const sealed = step.do.startsWith('HEAD') ? '' : '{"errors":["Vault is sealed"]}\n';
         const observed = [response?.status, response?.text];
         if (response?.status === 503) expect(observed).toEqual([503, sealed]);
         else {
           expect(response?.status).toBe(400);
-          const rejected = await unsealed.take(step);
+          const rejected = await unsealed.runStep(step);
           expect(observed).toEqual([rejected?.status, rejected?.text]);
         }
       }),
@@ -122,7 +122,7 @@ async function checkAudited(server: ServerUnderTest, step: Step): Promise<void> 
   const token = server.tokenOf(step);
   audit.clear();
   const before = textOf(inspect.storage());
-  const response = await server.take(step);
+  const response = await server.runStep(step);
   const entries = audit.entries() as unknown as readonly AuditEntry[];
   const changed = textOf(inspect.storage()) !== before;
   const about = JSON.stringify(step);
@@ -174,7 +174,7 @@ async function transcript(flavor: Flavor, seed: number, drawn: readonly Step[]):
   await server.prepare();
   const observed: string[] = [];
   for (const step of drawn) {
-    const response = await server.take(step);
+    const response = await server.runStep(step);
     observed.push(`${step.do} ${response?.status} ${response?.text}`);
   }
   return [...observed, ...server.fake.audit.lines()];
