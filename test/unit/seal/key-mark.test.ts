@@ -44,3 +44,41 @@ it('keyGenerationOfRecords keeps the stored format of a key generation', () => {
   ]);
   expect(keyGenerationOfRecords(records, 'a')).toEqual({ ...mark, generation: '00000000-ba7816bf' });
 });
+
+it('compareKeyGenerations does not take a re-encrypted recovery key under a Shamir seal for a rekey', () => {
+  const shamir = { ...mark, seal: 'shamir', sealKey: undefined };
+  expect(compareKeyGenerations(shamir, { ...shamir, generation: '1-2' })).toBe('unknown');
+});
+
+it('compareKeyGenerations returns "unknown" if the second mark is missing', () => {
+  expect(compareKeyGenerations(mark, undefined)).toBe('unknown');
+});
+
+it('parseMark keeps every field of an unfinished rekey', () => {
+  const unfinished = { ...mark, pendingRekey: 'ab', previousGeneration: '0-1', cancelled: true };
+  expect(parseMark(unfinished)).toEqual(unfinished);
+});
+
+it.each([7, '', 'one\ntwo'])('parseMark drops optional fields with the value %j', value => {
+  const required = { seal: 'shamir', shares: 5, threshold: 3 };
+  const names = ['clusterId', 'sealKey', 'generation', 'pendingRekey', 'previousGeneration', 'cancelled'];
+  expect(parseMark({ ...required, ...Object.fromEntries(names.map(name => [name, value])) })).toEqual(
+    required,
+  );
+});
+
+it('parseMark rejects a mark without a threshold', () => {
+  expect(parseMark({ ...mark, threshold: undefined })).toBeUndefined();
+});
+
+it.each([
+  ['shamir', '2a041a027631'],
+  ['transit', '2a021801'],
+  ['transit', '2801'],
+])('keyGenerationOfRecords finds no KMS key for the seal %s in the blob %s', (type, blob) => {
+  const records = new Map([
+    ['core/seal-config', Buffer.from(JSON.stringify({ type }))],
+    ['core/hsm/barrier-unseal-keys', Buffer.from(blob, 'hex')],
+  ]);
+  expect(keyGenerationOfRecords(records)).toEqual({ seal: type, shares: 0, threshold: 0 });
+});

@@ -2,12 +2,16 @@ import { describe, expect, it } from 'vitest';
 import type { Transport } from '../../../src/http/transport.ts';
 import { type KeyMark, parseMark } from '../../../src/seal/key-generation/key-mark.ts';
 import { type RekeyPlan, rekeyCluster } from '../../../src/seal/rekey/rekey-cluster.ts';
+import { rekeyId } from '../../../src/seal/rekey/store-evidence.ts';
 import { rehearseShares } from '../../../src/seal/shares/rehearse-shares.ts';
 import { askShares, type ShareQuestion } from '../../../src/seal/stores/ask-shares.ts';
 import type { KeyStore } from '../../../src/seal/stores/key-store.ts';
 import { keyStores } from '../../../src/seal/stores/key-stores.ts';
+import { sysKeys } from '../../../src/sys/sys-keys.ts';
 import { failure } from '../../support/failure.ts';
 import { responseOf } from '../../support/response-of.ts';
+import { wrongShare } from '../../support/wrong-share.ts';
+import pgp from './fixtures/pgp-keys.json' with { type: 'json' };
 import { envelopeStore, type MemoryStore, memoryStore } from './memory-store.ts';
 import { openCluster } from './open-cluster.ts';
 
@@ -260,4 +264,253 @@ it.each([
     expect(nextSteps).toContainEqual(expect.stringContaining('in usbA is missing: usbB'));
     expect(await empty.loadMark?.()).toBeUndefined();
   }
+});
+
+it('rekeyId keeps the stored format of "pendingRekey"', () => {
+  // This is the first SHA-256 example of FIPS 180.
+  expect(rekeyId('abc')).toBe('ba7816bf8f01cfea');
+});
+
+describe('a resumed rekey that has the key generation record of another rekey in a second store', () => {
+  async function withStaleCopy(newFull: () => MemoryStore, newStale: () => MemoryStore) {
+    const cluster = site();
+    const full = Object.assign(newFull(), { name: 'usbA' });
+    const stale = Object.assign(newStale(), { name: 'usbB' });
+    await cluster.cancel(stale);
+    return { ...cluster, full, both: keyStores([full, stale], { atLeast: 1, onProblem() {} }) };
+  }
+
+  it.each([
+    ['pending', 'no check codes', pgpStore],
+    ['finished', 'no check codes', pgpStore],
+    ['pending', 'other check codes', ageStore],
+  ])('does not name that store if the rekey is %s, and the store has %s', async (state, _, newStale) => {
+    const { rekey, abandon, full, both } = await withStaleCopy(ageStore, newStale);
+    await (state === 'pending' ? abandon(full) : rekey(full, {}));
+    expect((await rekey(both, { newShares: sharesIn(full) })).detail).toMatch(/its shares are in usbA$/);
+  });
+
+  it('does not claim that this store has the current shares', async () => {
+    const { rekey, full, both } = await withStaleCopy(pgpStore, pgpStore);
+    await rekey(full, {});
+    await expect(rekey(both, { shares: sharesIn(full) })).rejects.toThrow('keyStore: usbA has the current');
+  });
+});
+
+describe('the rerun of a finished rekey with "compromised"', () => {
+  const unfinishedStore = (): MemoryStore =>
+    withMark(envelopeStore(), mark => mark.generation === undefined && mark);
+
+  it.each([
+    ['has recorded its key generation', ageStore, undefined],
+    ['has no key generation record', memoryStore, undefined],
+    ['lacks a key generation that the token cannot read', ageStore, withoutSnapshots],
+  ])('rejects a store that %s, because its shares may be the compromised ones', async (_, newStore, wrap) => {
+    const { rekey } = site(wrap);
+    const store = newStore();
+    await rekey(store, {});
+    const rerun = rekey(store, { newShares: sharesIn(store), compromised: true });
+    await expect(rerun).rejects.toThrow('has the current shares');
+  });
+
+  it('accepts the store of an interrupted run, and does not claim to have rotated the keyring', async () => {
+    const { rekey } = site();
+    const store = unfinishedStore();
+    await rekey(store, {});
+    const { valid, nextSteps } = await rekey(store, { newShares: sharesIn(store), compromised: true });
+    expect(valid).toBe('new');
+    expect(nextSteps).toContainEqual(expect.stringContaining('This run did not rotate the keyring'));
+  });
+});
+
+describe.each([{ secret_shares: 4 }, { secret_threshold: 2 }])(
+  'a rerun whose plan has changed to %j',
+  change => {
+    it('does not report a finished rekey as its own', async () => {
+      const { rekey } = site();
+      const store = ageStore();
+      await rekey(store, {});
+      const rerun = rekey(store, { ...change, newShares: sharesIn(store) });
+      await expect(rerun).rejects.toThrow('has the current shares');
+    });
+
+    it('does not finish the pending rekey', async () => {
+      const { rekey, abandon } = site();
+      const store = memoryStore();
+      await abandon(store);
+      await expect(rekey(store, change)).rejects.toThrow('another rekey is in progress');
+    });
+  },
+);
+
+describe('a rerun does not report the valid shares of its store as invalid', () => {
+  it.each<
+    [string, () => MemoryStore, (old: readonly string[], stored: readonly string[]) => readonly string[]]
+  >([
+    ['too few of them are entered', ageStore, (_, stored) => stored.slice(0, 2)],
+    ['other shares are entered, and it has check codes', ageStore, old => old],
+    ['other shares are entered, and it has no check codes', pgpStore, old => old],
+  ])('if %s', async (_, newStore, enter) => {
+    const { keys, rekey } = site();
+    const store = newStore();
+    await rekey(store, {});
+    const rerun = rekey(store, { shares: [], newShares: enter(keys, sharesIn(store)) });
+    await expect(rerun).rejects.toThrow('could not be verified against the cluster. Keep both');
+  });
+
+  it('if one of them is corrupt, and there is no spare one', async () => {
+    const { keys, rekey } = site();
+    const two = keys.slice(0, 2);
+    const store = Object.assign(memoryStore(), { keys: { keys: [...two, wrongShare(...two)] } });
+    await expect(rekey(store, { shares: [] })).rejects.toThrow('Keep both');
+  });
+
+  it('if they are entered as the current shares, and it has only check codes', async () => {
+    const { keys, rekey } = site();
+    const store = Object.assign(envelopeStore(), { keys: { keys } });
+    await expect(rekey(store, {})).rejects.toThrow('has the current shares');
+  });
+
+  it('if "takeOver" cancels the rekey of another operator', async () => {
+    const { vault, rekey } = site(withoutSnapshots);
+    const store = pgpStore();
+    await rekey(store, {});
+    await sysKeys(vault).rotate.root.start({ ...scheme, require_verification: true });
+    await expect(rekey(store, { shares: sharesIn(store) }, true)).rejects.toThrow('Keep both');
+  });
+});
+
+describe('a verification that a proxy delivers just before the cancellation', () => {
+  /** Responds to the last share of each round with a 502, and holds it back until a rekey is cancelled. */
+  function delayingLastShare(send: Transport): Transport {
+    let sent = 0;
+    let deliver: (() => Promise<unknown>) | undefined;
+    return withoutSnapshots(async request => {
+      if (request.method === 'POST' && request.path.endsWith('/verify') && ++sent % 3 === 0) {
+        deliver = () => send(request);
+        return responseOf(502, 'Bad Gateway');
+      }
+      if (request.method === 'DELETE' && request.path.endsWith('/init')) await deliver?.();
+      return await send(request);
+    });
+  }
+
+  it('is not recorded as cancelled by a first run', async () => {
+    const { rekey } = site(delayingLastShare);
+    const saved: KeyMark[] = [];
+    const store = withMark(memoryStore(), mark => saved.push(mark) && mark);
+    expect((await rekey(store, {})).valid).toBe('new');
+    expect(saved.filter(mark => mark.cancelled)).toEqual([]);
+  });
+
+  it('is not reported as "old" by a resumed run', async () => {
+    const { rekey, abandon } = site(delayingLastShare);
+    const store = pgpStore();
+    await abandon(store);
+    const rerun = rekey(store, { shares: sharesIn(store), newShares: sharesIn(store) }, true);
+    await expect(rerun).rejects.toThrow('Keep both');
+  });
+});
+
+describe('a rerun while a rekey into another store is pending', () => {
+  async function withOtherPending(store: MemoryStore) {
+    const { rekey, cancel, abandon } = site();
+    await cancel(store);
+    await abandon(memoryStore());
+    return (takeOver: boolean) => rekey(store, { newShares: sharesIn(store) }, takeOver);
+  }
+
+  it.each([
+    ['can be read', memoryStore, 'another rekey is in progress (its new shares'],
+    ['names its own rekey', pgpStore, 'did not create the shares in memory'],
+  ])('needs "takeOver" if its store %s', async (_, newStore, message) => {
+    const rerun = await withOtherPending(newStore());
+    await expect(rerun(false)).rejects.toThrow(message);
+    expect(await rerun(true)).toMatchObject({
+      valid: 'old',
+      detail: expect.stringContaining('are not valid for the cluster'),
+    });
+  });
+});
+
+it('a resumed rekey recognizes its store by check codes alone', async () => {
+  const { rekey, abandon } = site();
+  const store = envelopeStore();
+  await abandon(store);
+  expect((await rekey(store, { newShares: sharesIn(store) })).detail).toContain('its shares are in memory');
+});
+
+it('a resumed rekey with PGP keys verifies "newShares", and not the encrypted shares in its store', async () => {
+  const { keys, rekey, abandon } = site();
+  const store = memoryStore();
+  await abandon(store);
+  const newShares = sharesIn(store);
+  store.keys = { keys: newShares.map(share => `c1c04c${share.repeat(4)}`) };
+  const pgp_keys = keys.map(() => pgp.keys['ed25519 with a cv25519 subkey'].key);
+  expect((await rekey(store, { pgp_keys, newShares })).valid).toBe('new');
+});
+
+it('a resumed rekey reports the replaced key generation if the last verification response is lost', async () => {
+  let sent = 0;
+  const { rekey, abandon } = site(send => async request => {
+    const response = await send(request);
+    const isLast = request.path.endsWith('/verify') && request.method === 'POST' && ++sent === 3;
+    return isLast ? responseOf(502, 'Bad Gateway') : response;
+  });
+  const store = memoryStore();
+  await abandon(store);
+  const { mark, previousMark } = await rekey(store, {});
+  expect(previousMark?.generation).toBeDefined();
+  expect(previousMark?.generation).not.toBe(mark?.generation);
+});
+
+it('a resumed rekey advises keeping both share sets if the token expires', async () => {
+  const { vault, keys, rekey } = site();
+  const store = Object.assign(envelopeStore(), { keys: { keys } });
+  async function* newShares(): AsyncGenerator<string> {
+    await vault.auth.token.revokeSelf();
+    yield* keys;
+  }
+  await expect(rekey(store, { newShares: newShares() })).rejects.toThrow(/the token expired.*keep both/);
+});
+
+it.each(['first', 'resumed'])('a %s rekey closes the source of the new shares', async run => {
+  const { rekey, abandon } = site();
+  const store = pgpStore();
+  if (run === 'resumed') await abandon(store);
+  let isClosed = false;
+  async function* newShares(): AsyncGenerator<string> {
+    try {
+      yield* sharesIn(store);
+    } finally {
+      isClosed = true;
+    }
+  }
+  await rekey(store, { newShares: newShares() });
+  expect(isClosed).toBe(true);
+});
+
+it('the rerun of a cancelled rekey to a lower threshold reports "old" from a threshold of its shares', async () => {
+  const { rekey } = site();
+  const store = ageStore();
+  await failure(rekey(store, { secret_threshold: 2, newShares: [] }));
+  const newShares = sharesIn(store).slice(0, 2);
+  expect((await rekey(store, { secret_threshold: 2, newShares })).valid).toBe('old');
+});
+
+it('the rerun of a finished rekey prompts only a threshold of holders for their current shares', async () => {
+  const { keys, rekey } = site();
+  const store = memoryStore();
+  await rekey(store, {});
+  const prompted: unknown[] = [];
+  const ask = async ({ set }: ShareQuestion) => keys[prompted.push(set) - 1];
+  expect((await rekey(store, { shares: askShares({ threshold: 3, ask }) })).valid).toBe('new');
+  expect(prompted).toEqual(['current', 'current', 'current']);
+});
+
+it('rekeyCluster does not overwrite the current shares in a store whose prepare() accepts them', async () => {
+  const { keys, rekey } = site();
+  const store = Object.assign(memoryStore(), { keys: { keys }, prepare: async () => {} });
+  await expect(rekey(store, {})).rejects.toThrow('has the current shares');
+  expect(sharesIn(store)).toEqual(keys);
 });

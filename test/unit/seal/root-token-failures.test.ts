@@ -130,6 +130,14 @@ describe('revokeRootToken', () => {
     expect(await vault.auth.token.accessors()).toHaveLength(2);
   });
 
+  it('accepts a successor who may update only one of their policies', async () => {
+    const { vault } = openCluster();
+    await vault.sys.policies.write('admin', 'path "sys/policies/acl/admin" { capabilities = ["update"] }');
+    const { client_token } = await vault.auth.token.create({ policies: ['admin', 'audit'], no_parent: true });
+    await revokeRootToken(vault, { successor: vault.withToken(client_token) });
+    expect((await failure(vault.auth.token.lookupSelf())).code).toBe('PERMISSION_DENIED');
+  });
+
   it('accepts another root token as successor', async () => {
     const { vault, successor } = await withSuccessor('root');
     await revokeRootToken(vault, { successor });

@@ -1,0 +1,74 @@
+import { describe, expect, it } from 'vitest';
+import { VaultError } from '../../../src/core/errors.ts';
+import { rotateKeyring } from '../../../src/seal/rotate-keyring.ts';
+import { interceptedCluster, withFields } from './intercepted-cluster.ts';
+
+const onlyMissedBy = (name: string): unknown[] => [
+  expect.stringMatching(new RegExp(`^${name} may have missed the new encryption key`)),
+];
+
+describe('rotateKeyring with a standby that lags', () => {
+  function withLag(when?: (count: number) => boolean) {
+    const { fake, vault, intercept } = interceptedCluster();
+    const { url } = fake.node('node3');
+    const lagging = withFields({ raft_committed_index: 1, raft_applied_index: 1 });
+    intercept(new RegExp(`${url}/v1/sys/leader$`), lagging, when);
+    return { vault, url, clock: fake.clock };
+  }
+
+  it('waits only until it has caught up', async () => {
+    const { vault, clock } = withLag(count => count < 6);
+    const startMs = clock.now();
+    expect((await rotateKeyring(vault)).nextSteps).toEqual([]);
+    expect(clock.now() - startMs).toBeLessThan(2000);
+  });
+
+  it('names it, and no other node, if it does not catch up', async () => {
+    const { vault, url } = withLag();
+    expect((await rotateKeyring(vault)).nextSteps).toEqual(onlyMissedBy(url));
+  });
+});
+
+describe('rotateKeyring with a client that knows only the leader', () => {
+  const current = { last_index: 1_000_000 };
+
+  function withAutopilot(servers: object | undefined, when?: (count: number) => boolean) {
+    const { fake, vault, intercept } = interceptedCluster();
+    intercept(/autopilot\/state$/, withFields({ servers }), when);
+    return { leader: vault.withNode(fake.node('node1').url), clock: fake.clock };
+  }
+
+  it('waits only until autopilot shows that the members have caught up', async () => {
+    const { leader, clock } = withAutopilot({ node2: current, node3: { last_index: 1 } }, count => count < 3);
+    const startMs = clock.now();
+    expect((await rotateKeyring(leader)).nextSteps).toEqual([]);
+    expect(clock.now() - startMs).toBeLessThan(5000);
+  });
+
+  it('names a member that autopilot does not list', async () => {
+    const { leader } = withAutopilot({ node2: current });
+    expect((await rotateKeyring(leader)).nextSteps).toEqual(onlyMissedBy('node3'));
+  });
+});
+
+it('rotateKeyring names a node that times out, and does not query it again', async () => {
+  const { fake, vault, intercept } = interceptedCluster();
+  const { url } = fake.node('node3');
+  let queries = 0;
+  intercept(/^POST .*sys\/rotate/, send => {
+    intercept(new RegExp(`${url}/v1/sys/leader$`), async () => {
+      queries++;
+      throw new VaultError('TIMEOUT', 'no response');
+    });
+    return send();
+  });
+  expect((await rotateKeyring(vault)).nextSteps).toEqual(onlyMissedBy(url));
+  expect(queries).toBe(1);
+});
+
+it('rotateKeyring has no next steps on shared storage, even if a node is down', async () => {
+  const { fake, vault, intercept } = interceptedCluster();
+  fake.kill('node3');
+  intercept(/seal-status$/, withFields({ storage_type: 'consul' }));
+  expect((await rotateKeyring(vault)).nextSteps).toEqual([]);
+});

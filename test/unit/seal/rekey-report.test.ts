@@ -1,0 +1,191 @@
+import { describe, expect, it, vi } from 'vitest';
+import { type RekeyOptions, type RekeyPlan, rekeyCluster } from '../../../src/seal/rekey/rekey-cluster.ts';
+import { sysKeys } from '../../../src/sys/sys-keys.ts';
+import { failure } from '../../support/failure.ts';
+import { failWith, type InterceptedCluster, interceptedCluster, withFields } from './intercepted-cluster.ts';
+import { memoryStore } from './memory-store.ts';
+
+const scheme = { secret_shares: 3, secret_threshold: 2 };
+const autoUnseal = { seal: { type: 'transit' } } as const;
+
+const rekey = ({ vault, keys }: InterceptedCluster, plan: Partial<RekeyPlan> = {}, options?: RekeyOptions) =>
+  rekeyCluster(vault, { ...scheme, shares: keys, keyStore: memoryStore(), ...plan }, options);
+
+const containing = (...texts: string[]): unknown[] => texts.map(text => expect.stringContaining(text));
+
+describe('the next steps of a rekey', () => {
+  it('say that the keyring was not rotated, and which backups need the old shares', async () => {
+    const cluster = interceptedCluster();
+    const { nextSteps, previousMark } = await rekey(cluster);
+    expect(nextSteps).toEqual(
+      containing(
+        `Keep the old shares (3 of 5 unseal shares, generation ${previousMark?.generation})`,
+        'Give the new shares to whatever unseals nodes',
+        'The keyring was not rotated',
+      ),
+    );
+    expect((await cluster.direct.sys.keyStatus()).term).toBe(1);
+  });
+
+  it('say that a rerun of a finished rekey has replaced no shares', async () => {
+    const cluster = interceptedCluster();
+    const keyStore = memoryStore();
+    const { mark } = await rekey(cluster, { keyStore });
+    expect(await rekey(cluster, { keyStore })).toMatchObject({
+      mark,
+      previousMark: undefined,
+      nextSteps: containing(
+        'This run made no new shares',
+        'Keep the old shares as long as',
+        'Give the new shares',
+        'This run did not rotate the keyring',
+      ),
+    });
+  });
+
+  it.each([
+    ['ask for a rehearsal if no holder has decrypted a new share', false],
+    ['ask for no rehearsal if the holders have entered their new shares', true],
+  ])('%s', async (_, wereEntered) => {
+    const store = memoryStore();
+    async function* entered(): AsyncGenerator<string> {
+      yield* store.keys?.keys ?? [];
+    }
+    const plan = { keyStore: { ...store, init: scheme }, newShares: wereEntered ? entered() : undefined };
+    const { nextSteps = [] } = await rekey(interceptedCluster(), plan);
+    expect(nextSteps.some(step => step.includes('run rehearseShares'))).toBe(!wereEntered);
+  });
+
+  it('ask for a check of all members if the raft configuration cannot be read', async () => {
+    const cluster = interceptedCluster();
+    cluster.intercept(/raft\/configuration$/, failWith(403));
+    expect((await rekey(cluster)).nextSteps?.[0]).toContain('Check that every member was running');
+  });
+});
+
+describe('a member that is down during a rekey', () => {
+  function withMemberDown(cluster = interceptedCluster()) {
+    cluster.fake.kill('node3');
+    return { cluster, down: cluster.fake.node('node3').url };
+  }
+
+  it('is named once with "compromised", and needs the old shares', async () => {
+    const { cluster, down } = withMemberDown();
+    expect(await rekey(cluster, { compromised: true })).toMatchObject({
+      missedNodes: [down],
+      nextSteps: containing(
+        `${down} may have missed the rekey. Unseal such a node with the old shares`,
+        'Take a backup',
+        'Give the new shares',
+        'The keyring was rotated first',
+        'run findRootTokens',
+      ),
+    });
+  });
+
+  it('is not named with auto-unseal', async () => {
+    const { cluster } = withMemberDown(interceptedCluster(autoUnseal));
+    expect(await rekey(cluster)).toMatchObject({
+      missedNodes: [],
+      nextSteps: containing('3 of 5 recovery shares', 'Without the KMS key'),
+    });
+  });
+
+  it('is named with auto-unseal if "compromised" has rotated the keyring', async () => {
+    const { cluster, down } = withMemberDown(interceptedCluster(autoUnseal));
+    const { missedNodes, nextSteps } = await rekey(cluster, { compromised: true });
+    expect(missedNodes).toEqual([down]);
+    expect(nextSteps?.[0]).toContain(`${down} may have missed the new encryption key`);
+  });
+
+  it('is not named on shared storage', async () => {
+    const { cluster } = withMemberDown();
+    cluster.intercept(/seal-status$/, withFields({ storage_type: 'consul' }));
+    const { missedNodes, nextSteps } = await rekey(cluster, { compromised: true });
+    expect(missedNodes).toEqual([]);
+    expect(nextSteps?.join()).not.toMatch(/missed/);
+    expect(cluster.sent(/storage\/raft\/configuration/)).toEqual([]);
+  });
+
+  it.each([
+    ['is named after a failed verification if the keyring was rotated', true],
+    ['is not named after a failed verification if the keyring is unchanged', false],
+  ])('%s', async (_, compromised) => {
+    const { cluster, down } = withMemberDown();
+    cluster.intercept(/^POST .*verify$/, failWith(502));
+    const rotation = compromised ? [`${down} may have missed the new encryption key`] : [];
+    expect(await rekey(cluster, { compromised })).toMatchObject({
+      valid: 'old',
+      missedNodes: [],
+      nextSteps: containing('Keep all shares', ...rotation),
+    });
+  });
+});
+
+describe('the key generation of the new shares', () => {
+  it('is saved in a store that cannot read it back', async () => {
+    const saveMark = vi.fn(async () => {});
+    const { mark } = await rekey(interceptedCluster(), { keyStore: { ...memoryStore(), saveMark } });
+    expect(saveMark).toHaveBeenLastCalledWith(mark);
+  });
+
+  it('does not replace a generation that the store has recorded', async () => {
+    const cluster = interceptedCluster();
+    const store = memoryStore();
+    const { mark } = await rekey(cluster, { keyStore: store });
+    const saveMark = vi.fn(async () => {});
+    await rekey(cluster, { keyStore: { ...store, saveMark, loadMark: async () => mark } });
+    expect(saveMark).not.toHaveBeenCalled();
+  });
+
+  it('is not saved if it cannot be read', async () => {
+    const cluster = interceptedCluster();
+    const saveMark = vi.fn(async () => {});
+    const onKeys = (): void => cluster.intercept(/seal-status$/, failWith(400));
+    await rekey(cluster, { keyStore: { ...memoryStore(), saveMark }, onKeys });
+    expect(saveMark).not.toHaveBeenCalledWith(undefined);
+  });
+});
+
+describe('the wait of a rekey with "compromised"', () => {
+  it('continues while a snapshot has a key that an older key can decrypt', async () => {
+    const cluster = interceptedCluster();
+    const { clock } = cluster.fake;
+    let rotatedMs = 0;
+    cluster.intercept(
+      /snapshot$/,
+      async send => {
+        await sysKeys(cluster.direct).rotate.keyring();
+        rotatedMs = clock.now();
+        return await send();
+      },
+      count => count === 2,
+    );
+    let storedMs = 0;
+    const onKeys = (): void => {
+      storedMs = clock.now();
+    };
+    await rekey(cluster, { compromised: true, onKeys });
+    expect(storedMs - rotatedMs).toBeGreaterThanOrEqual(120_000);
+  });
+
+  it('reports the remaining time, and ends on an abort before new shares exist', async () => {
+    const stop = new AbortController();
+    const keyStore = memoryStore();
+    const options: RekeyOptions = {
+      signal: stop.signal,
+      onProgress: ({ step, remainingMs }) => void (step === 'waiting' && remainingMs && stop.abort()),
+    };
+    const error = await failure(rekey(interceptedCluster(), { keyStore, compromised: true }, options));
+    expect([error.code, keyStore.keys]).toEqual(['ABORTED', undefined]);
+  });
+});
+
+it.each([{ planOnly: true }, { wrapTtl: '5m' }])(
+  'rekeyCluster rejects %j before it sends a request',
+  async option => {
+    const cluster = interceptedCluster({ nodes: 1 });
+    expect((await failure(rekey(cluster, option as object))).code).toBe('INVALID_INPUT');
+    expect(cluster.sent(/./)).toEqual([]);
+  },
+);

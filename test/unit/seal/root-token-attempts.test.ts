@@ -1,0 +1,123 @@
+import { describe, expect, it, vi } from 'vitest';
+import { findRootTokens } from '../../../src/seal/root-token/find-root-tokens.ts';
+import { generateRootToken } from '../../../src/seal/root-token/generate-root-token.ts';
+import { withRootToken } from '../../../src/seal/root-token/with-root-token.ts';
+import { sysKeys } from '../../../src/sys/sys-keys.ts';
+import { failure } from '../../support/failure.ts';
+import { networkError } from '../http/scripted-transport.ts';
+import {
+  applyAndFailWith,
+  failWith,
+  type Handler,
+  interceptedCluster,
+  loseResponse,
+  nth,
+} from './intercepted-cluster.ts';
+
+const [start, update] = [/^POST .*attempt$/, /update$/];
+
+/** A process remembers the nonces that it could not cancel, so each cluster needs nonces of its own. */
+function site() {
+  const cluster = interceptedCluster({ seed: expect.getState().currentTestName ?? '' });
+  const api = sysKeys(cluster.direct).generateRootToken;
+  return {
+    ...cluster,
+    api,
+    /** Replaces any pending generation with that of another operator, who enters `entered` shares. */
+    async startOther(entered: number): Promise<void> {
+      await api.cancel();
+      const { nonce = '' } = await api.start();
+      for (const key of cluster.keys.slice(0, entered)) await api.update({ key, nonce });
+    },
+  };
+}
+
+describe('a root generation whose start gets no response', () => {
+  it('recognizes the pending generation as its own, and needs no "takeOver"', async () => {
+    const { vault, direct, keys, intercept } = site();
+    intercept(start, loseResponse, nth(1));
+    await generateRootToken(vault, keys);
+    expect(await findRootTokens(direct)).toHaveLength(1);
+  });
+
+  it('leaves no generation pending if it gives up', async () => {
+    const { vault, keys, intercept, api } = site();
+    intercept(start, loseResponse);
+    expect((await failure(generateRootToken(vault, keys, { timeoutMs: 100 }))).code).toBe('NETWORK');
+    expect((await api.status()).started).toBe(false);
+  });
+
+  it('does not cancel a pending generation that has received a share', async () => {
+    const { vault, keys, intercept, api, startOther } = site();
+    intercept(start, () => startOther(1).then(() => Promise.reject(networkError('ECONNRESET'))), nth(1));
+    await expect(generateRootToken(vault, keys)).rejects.toThrow('another generation');
+    expect((await api.status()).progress).toBe(1);
+  });
+});
+
+it("generateRootToken does not cancel another operator's generation that has replaced its own", async () => {
+  const { vault, keys, intercept, api, startOther } = site();
+  intercept(update, send => startOther(0).then(send), nth(1));
+  await expect(generateRootToken(vault, keys)).rejects.toThrow('another generation');
+  expect((await api.status()).started).toBe(true);
+});
+
+describe('generateRootToken warns of an orphaned root token, and creates no second one,', () => {
+  it.each<[string, (stepDown: () => void) => Handler]>([
+    ['a proxy replaces the last response with a 500', () => applyAndFailWith(500)],
+    ['a proxy sends the last share twice', () => send => send().then(send)],
+    [
+      'the leader steps down with a 500 after it has applied the last share',
+      stepDown => (send, request) => applyAndFailWith(500)(send, request).finally(stepDown),
+    ],
+  ])('if %s', async (_, handler) => {
+    const { fake, vault, direct, keys, intercept } = site();
+    intercept(
+      update,
+      handler(() => fake.stepDown()),
+      nth(3),
+    );
+    expect(await failure(generateRootToken(vault, keys))).toMatchObject({
+      message: expect.stringContaining('a root token now that nobody has'),
+      retryable: true,
+      cause: expect.any(Error),
+    });
+    expect(await findRootTokens(direct)).toHaveLength(1);
+  });
+});
+
+it('generateRootToken starts again if the connection for the last share is refused', async () => {
+  const { vault, direct, keys, intercept, sent } = site();
+  const refuse: Handler = () => Promise.reject(networkError('ECONNREFUSED', 'connect'));
+  intercept(update, refuse, count => count >= 3 && sent(start).length === 1);
+  await generateRootToken(vault, keys);
+  expect(await findRootTokens(direct)).toHaveLength(1);
+});
+
+it('generateRootToken does not start again if a share is denied', async () => {
+  const { vault, keys, intercept } = site();
+  intercept(update, failWith(403, 'permission denied'), nth(1));
+  expect((await failure(generateRootToken(vault, keys))).code).toBe('PERMISSION_DENIED');
+});
+
+it('generateRootToken returns as soon as every standby accepts the token', async () => {
+  const { fake, vault, keys, intercept, sent } = site();
+  const lookup = new RegExp(`${fake.node('node3').url}/.*lookup-self$`);
+  intercept(lookup, failWith(403, 'permission denied'), count => count <= 4);
+  await generateRootToken(vault, keys);
+  expect(sent(lookup)).toHaveLength(5);
+});
+
+it('generateRootToken discards the random bytes that would bias its one-time password', async () => {
+  const { vault, keys, sent } = site();
+  vi.spyOn(crypto, 'getRandomValues').mockImplementation(() => Uint8Array.of(248, 1, 255));
+  await generateRootToken(vault, keys);
+  expect(sent(start)[0]?.body).toMatch(/"otp":"B+"/);
+});
+
+it('withRootToken limits each request of the revocation to 5 s, so that it can retry within its minute', async () => {
+  const { vault, keys, sent } = site();
+  await withRootToken(vault, keys, async () => {});
+  for (const route of [/lookup-self$/, /revoke-self$/])
+    expect(sent(route).at(-1)?.timeoutMs).toBeLessThanOrEqual(5000);
+});
