@@ -141,9 +141,11 @@ export class RootAttempt {
           retryable: true,
         });
       } catch (error) {
-        if (!isVaultError(error) || error.code === 'NOT_CONVERGED' || error.code === 'PROTOCOL') throw error;
+        if (!isVaultError(error) || error.code === 'NOT_CONVERGED') throw error;
         if (isDenied(error) || error.code === 'INVALID_INPUT') throw error;
         const isLast = sent === shares.length;
+        // A response that cannot be parsed, such as a truncated one, may have contained the token.
+        if (error.code === 'PROTOCOL') throw isLast ? responseLostError(error) : error;
         const status = await api.status().catch(() => undefined);
         if (isLast && isServerVerdict(error) && status?.nonce === nonce && status.progress === 0) {
           this.rejection = error;

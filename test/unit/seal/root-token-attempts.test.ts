@@ -4,6 +4,7 @@ import { generateRootToken } from '../../../src/seal/root-token/generate-root-to
 import { withRootToken } from '../../../src/seal/root-token/with-root-token.ts';
 import { sysKeys } from '../../../src/sys/sys-keys.ts';
 import { failure } from '../../support/failure.ts';
+import { responseOf } from '../../support/response-of.ts';
 import { networkError } from '../http/scripted-transport.ts';
 import {
   applyAndFailWith,
@@ -65,6 +66,7 @@ it("generateRootToken does not cancel another operator's generation that has rep
 describe('generateRootToken warns of an orphaned root token, and creates no second one,', () => {
   it.each<[string, (stepDown: () => void) => Handler]>([
     ['a proxy replaces the last response with a 500', () => applyAndFailWith(500)],
+    ['a proxy truncates the last response', () => send => send().then(() => responseOf(200, '{"data":{'))],
     ['a proxy sends the last share twice', () => send => send().then(send)],
     [
       'the leader steps down with a 500 after it has applied the last share',
@@ -94,10 +96,13 @@ it('generateRootToken starts again if the connection for the last share is refus
   expect(await findRootTokens(direct)).toHaveLength(1);
 });
 
-it('generateRootToken does not start again if a share is denied', async () => {
+it.each<[string, Handler, string]>([
+  ['is denied', failWith(403, 'permission denied'), 'PERMISSION_DENIED'],
+  ['gets an HTML page', async () => responseOf(200, '<html></html>'), 'PROTOCOL'],
+])('generateRootToken does not start again if the first share %s', async (_, handler, code) => {
   const { vault, keys, intercept } = site();
-  intercept(update, failWith(403, 'permission denied'), nth(1));
-  expect((await failure(generateRootToken(vault, keys))).code).toBe('PERMISSION_DENIED');
+  intercept(update, handler, nth(1));
+  expect((await failure(generateRootToken(vault, keys))).code).toBe(code);
 });
 
 it('generateRootToken returns as soon as every standby accepts the token', async () => {
