@@ -34,9 +34,9 @@ it.each<[string, Procedure, RegExp]>([
     ({ vault, successor }, options) => revokeRootToken(vault, { successor }, options),
     /capabilities-self$/,
   ],
-  ['rotateKeyring', ({ vault }, options) => rotateKeyring(vault, options), /^POST .*sys\/rotate/],
+  ['rotateKeyring', ({ vault }, options) => rotateKeyring(vault, options), /raft\/configuration$/],
   ['readKeyAges', ({ vault }, options) => readKeyAges(vault, options), /lookup-accessor$/],
-])('an abort of %s ends any request that hangs before the cluster is changed', async (_, procedure, end) => {
+])('an abort of %s does not wait for a request that hangs', async (_, procedure, end) => {
   const cluster = interceptedCluster({ nodes: 1 });
   const { vault, direct, intercept, sent } = cluster;
   const { client_token } = await direct.auth.token.create({
@@ -53,6 +53,8 @@ it.each<[string, Procedure, RegExp]>([
   intercept(
     /./,
     async (_send, { method, path, signal }) => {
+      // The first request may be sent before `pending` is assigned.
+      await Promise.resolve();
       stop.abort();
       // A start is never aborted, because its nonce is needed to cancel it.
       const isStart = /^POST .*(init|attempt)$/.test(`${method} ${path}`);

@@ -12,6 +12,7 @@ import { responseOf } from '../../support/response-of.ts';
 import { wrongShare } from '../../support/wrong-share.ts';
 import { networkError } from '../http/scripted-transport.ts';
 import pgp from './fixtures/pgp-keys.json' with { type: 'json' };
+import { interceptedCluster } from './intercepted-cluster.ts';
 import { memoryStore } from './memory-store.ts';
 import { openCluster } from './open-cluster.ts';
 
@@ -172,4 +173,25 @@ it('rekeyCluster recognizes stored shares of another threshold as invalid', asyn
   );
   const keyStore = Object.assign(memoryStore(), { keys: { keys: others } });
   expect((await rekeyCluster(vault, { ...scheme, shares: keys, keyStore })).valid).toBe('old');
+});
+
+it('rekeyCluster fails if the store loses a new recovery share', async () => {
+  const { vault, keys } = interceptedCluster({ nodes: 1, seal: { type: 'transit' } });
+  const store = memoryStore();
+  const load = async () => store.keys?.recovery_keys && { recovery_keys: store.keys.recovery_keys.slice(1) };
+  const plan = { ...scheme, shares: keys, keyStore: { ...store, load } };
+  await expect(rekeyCluster(vault, plan)).rejects.toThrow('returned other shares');
+});
+
+it('rekeyCluster detects a wrong spare share of a 2 of 3 scheme, which the server would not see', async () => {
+  const { vault, keys } = openCluster();
+  const keyStore = memoryStore();
+  async function* newShares(): AsyncGenerator<string> {
+    const two = keyStore.keys?.keys?.slice(0, 2) ?? [];
+    yield* [...two, wrongShare(...two)];
+  }
+  const plan = { secret_shares: 3, secret_threshold: 2, shares: keys, keyStore, newShares: newShares() };
+  await expect(rekeyCluster(vault, plan)).rejects.toThrow(
+    'do not belong to one key; the old shares are still valid',
+  );
 });

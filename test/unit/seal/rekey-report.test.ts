@@ -169,6 +169,14 @@ describe('the wait of a rekey with "compromised"', () => {
     expect(storedMs - rotatedMs).toBeGreaterThanOrEqual(120_000);
   });
 
+  it('ends after two minutes if the token cannot take a snapshot', async () => {
+    const cluster = interceptedCluster({ nodes: 1 });
+    cluster.intercept(/snapshot$/, failWith(403));
+    const startMs = cluster.fake.clock.now();
+    expect((await rekey(cluster, { compromised: true })).valid).toBe('new');
+    expect(cluster.fake.clock.now() - startMs).toBeGreaterThan(120_000);
+  });
+
   it('reports the remaining time, and ends on an abort before new shares exist', async () => {
     const stop = new AbortController();
     const keyStore = memoryStore();
