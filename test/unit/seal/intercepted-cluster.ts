@@ -56,6 +56,13 @@ export function interceptedCluster(
   };
 }
 
+/** A single node that denies snapshots. Rekeys on it cost the least CPU time, but have no key generation. */
+export function singleNode(scheme?: Parameters<typeof interceptedCluster>[1]): InterceptedCluster {
+  const cluster = interceptedCluster({ nodes: 1 }, scheme);
+  cluster.intercept(/snapshot$/, failWith(403, 'permission denied'));
+  return cluster;
+}
+
 export const nth =
   (wanted: number) =>
   (count: number): boolean =>

@@ -9,9 +9,9 @@ import {
   applyAndFailWith,
   failWith,
   type Handler,
-  interceptedCluster,
   loseResponse,
   nth,
+  singleNode,
   withFields,
 } from './intercepted-cluster.ts';
 import { memoryStore } from './memory-store.ts';
@@ -19,7 +19,7 @@ import { memoryStore } from './memory-store.ts';
 const scheme = { secret_shares: 5, secret_threshold: 3 };
 const [start, cancel, update, verify] = [/^POST .*init$/, /^DELETE .*init$/, /update$/, /^POST .*verify$/];
 
-function site(cluster = interceptedCluster()) {
+function site(cluster = singleNode()) {
   const { vault, direct, keys } = cluster;
   const api = sysKeys(direct).rotate.root;
   const steps: string[] = [];
@@ -98,9 +98,9 @@ describe('a rekey that fails after it has created new shares', () => {
     ['has no effect', ignore],
   ];
 
-  it.each(obstacles)('is cancelled even if the first cancellation on each node %s', async (_, handler) => {
+  it.each(obstacles)('is cancelled even if each cancellation of the first round %s', async (_, handler) => {
     const { intercept, rekey, api, steps } = site();
-    intercept(cancel, handler, count => count <= 4);
+    intercept(cancel, handler, count => count <= 2);
     await failure(rekey(noneReadBack));
     expect((await api.status()).started).toBe(false);
     expect(steps).not.toContain('not-cancelled');
@@ -117,7 +117,7 @@ describe('a rekey that fails after it has created new shares', () => {
   );
 
   it('is cancelled even if no node reports a leader', async () => {
-    const { intercept, rekey, api, steps } = site(interceptedCluster({ nodes: 1 }));
+    const { intercept, rekey, api, steps } = site();
     const onKeys = (): void => intercept(/leader$/, withFields({ is_self: false, leader_address: '' }));
     await failure(rekey({ ...noneReadBack, onKeys }));
     expect((await api.status()).started).toBe(false);
@@ -150,7 +150,7 @@ describe('a rekey starts again, instead of blaming the current shares,', () => {
   });
 
   it('if the only share gets a 502 from a proxy', async () => {
-    const { intercept, rekey } = site(interceptedCluster({}, { shares: 1, threshold: 1 }));
+    const { intercept, rekey } = site(singleNode({ shares: 1, threshold: 1 }));
     intercept(update, failWith(502), nth(1));
     expect((await rekey()).valid).toBe('new');
   });

@@ -2,7 +2,13 @@ import { describe, expect, it, vi } from 'vitest';
 import { type RekeyOptions, type RekeyPlan, rekeyCluster } from '../../../src/seal/rekey/rekey-cluster.ts';
 import { sysKeys } from '../../../src/sys/sys-keys.ts';
 import { failure } from '../../support/failure.ts';
-import { failWith, type InterceptedCluster, interceptedCluster, withFields } from './intercepted-cluster.ts';
+import {
+  failWith,
+  type InterceptedCluster,
+  interceptedCluster,
+  singleNode,
+  withFields,
+} from './intercepted-cluster.ts';
 import { memoryStore } from './memory-store.ts';
 
 const scheme = { secret_shares: 3, secret_threshold: 2 };
@@ -15,7 +21,7 @@ const containing = (...texts: string[]): unknown[] => texts.map(text => expect.s
 
 describe('the next steps of a rekey', () => {
   it('say that the keyring was not rotated, and which backups need the old shares', async () => {
-    const cluster = interceptedCluster();
+    const cluster = interceptedCluster({ nodes: 1 });
     const { nextSteps, previousMark } = await rekey(cluster);
     expect(nextSteps).toEqual(
       containing(
@@ -28,7 +34,7 @@ describe('the next steps of a rekey', () => {
   });
 
   it('say that a rerun of a finished rekey has replaced no shares', async () => {
-    const cluster = interceptedCluster();
+    const cluster = interceptedCluster({ nodes: 1 });
     const keyStore = memoryStore();
     const { mark } = await rekey(cluster, { keyStore });
     expect(await rekey(cluster, { keyStore })).toMatchObject({
@@ -52,12 +58,12 @@ describe('the next steps of a rekey', () => {
       yield* store.keys?.keys ?? [];
     }
     const plan = { keyStore: { ...store, init: scheme }, newShares: wereEntered ? entered() : undefined };
-    const { nextSteps = [] } = await rekey(interceptedCluster(), plan);
+    const { nextSteps = [] } = await rekey(singleNode(), plan);
     expect(nextSteps.some(step => step.includes('run rehearseShares'))).toBe(!wereEntered);
   });
 
   it('ask for a check of all members if the raft configuration cannot be read', async () => {
-    const cluster = interceptedCluster();
+    const cluster = interceptedCluster({ nodes: 1 });
     cluster.intercept(/raft\/configuration$/, failWith(403));
     expect((await rekey(cluster)).nextSteps?.[0]).toContain('Check that every member was running');
   });
@@ -66,6 +72,7 @@ describe('the next steps of a rekey', () => {
 describe('a member that is down during a rekey', () => {
   function withMemberDown(cluster = interceptedCluster()) {
     cluster.fake.kill('node3');
+    cluster.intercept(/snapshot$/, failWith(403));
     return { cluster, down: cluster.fake.node('node3').url };
   }
 
@@ -125,12 +132,12 @@ describe('a member that is down during a rekey', () => {
 describe('the key generation of the new shares', () => {
   it('is saved in a store that cannot read it back', async () => {
     const saveMark = vi.fn(async () => {});
-    const { mark } = await rekey(interceptedCluster(), { keyStore: { ...memoryStore(), saveMark } });
+    const { mark } = await rekey(singleNode(), { keyStore: { ...memoryStore(), saveMark } });
     expect(saveMark).toHaveBeenLastCalledWith(mark);
   });
 
   it('does not replace a generation that the store has recorded', async () => {
-    const cluster = interceptedCluster();
+    const cluster = interceptedCluster({ nodes: 1 });
     const store = memoryStore();
     const { mark } = await rekey(cluster, { keyStore: store });
     const saveMark = vi.fn(async () => {});
@@ -139,7 +146,7 @@ describe('the key generation of the new shares', () => {
   });
 
   it('is not saved if it cannot be read', async () => {
-    const cluster = interceptedCluster();
+    const cluster = interceptedCluster({ nodes: 1 });
     const saveMark = vi.fn(async () => {});
     const onKeys = (): void => cluster.intercept(/seal-status$/, failWith(400));
     await rekey(cluster, { keyStore: { ...memoryStore(), saveMark }, onKeys });
@@ -149,7 +156,7 @@ describe('the key generation of the new shares', () => {
 
 describe('the wait of a rekey with "compromised"', () => {
   it('continues while a snapshot has a key that an older key can decrypt', async () => {
-    const cluster = interceptedCluster();
+    const cluster = interceptedCluster({ nodes: 1 });
     const { clock } = cluster.fake;
     let rotatedMs = 0;
     cluster.intercept(
@@ -170,8 +177,7 @@ describe('the wait of a rekey with "compromised"', () => {
   });
 
   it('ends after two minutes if the token cannot take a snapshot', async () => {
-    const cluster = interceptedCluster({ nodes: 1 });
-    cluster.intercept(/snapshot$/, failWith(403));
+    const cluster = singleNode();
     const startMs = cluster.fake.clock.now();
     expect((await rekey(cluster, { compromised: true })).valid).toBe('new');
     expect(cluster.fake.clock.now() - startMs).toBeGreaterThan(120_000);
@@ -184,7 +190,7 @@ describe('the wait of a rekey with "compromised"', () => {
       signal: stop.signal,
       onProgress: ({ step, remainingMs }) => void (step === 'waiting' && remainingMs && stop.abort()),
     };
-    const error = await failure(rekey(interceptedCluster(), { keyStore, compromised: true }, options));
+    const error = await failure(rekey(singleNode(), { keyStore, compromised: true }, options));
     expect([error.code, keyStore.keys]).toEqual(['ABORTED', undefined]);
   });
 });

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { rekeyCluster } from '../../../src/seal/rekey/rekey-cluster.ts';
 import { askShares, type ShareQuestion } from '../../../src/seal/stores/ask-shares.ts';
+import { singleNode } from './intercepted-cluster.ts';
 import { envelopeStore, memoryStore } from './memory-store.ts';
-import { openCluster } from './open-cluster.ts';
 
 it.each([
   ['only that holder if check codes identify it', envelopeStore, 3, 3, ['B'], 'not from memory'],
@@ -12,7 +12,7 @@ it.each([
 ])(
   'after a mistyped new share, rekeyCluster prompts %s',
   async (_, newStore, secret_shares, secret_threshold, expected, reason) => {
-    const { vault, keys } = openCluster();
+    const { vault, keys } = singleNode();
     const keyStore = newStore();
     const holders = ['A', 'B', 'C', 'D'];
     const retyped: ShareQuestion[] = [];

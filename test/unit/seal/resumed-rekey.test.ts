@@ -12,8 +12,8 @@ import { failure } from '../../support/failure.ts';
 import { responseOf } from '../../support/response-of.ts';
 import { wrongShare } from '../../support/wrong-share.ts';
 import pgp from './fixtures/pgp-keys.json' with { type: 'json' };
+import { interceptedCluster } from './intercepted-cluster.ts';
 import { envelopeStore, type MemoryStore, memoryStore } from './memory-store.ts';
-import { openCluster } from './open-cluster.ts';
 
 const scheme = { secret_shares: 5, secret_threshold: 3 };
 const sharesIn = (store: MemoryStore): readonly string[] => store.keys?.keys ?? [];
@@ -50,8 +50,10 @@ const withoutSnapshots =
       ? responseOf(403, '{"errors":["permission denied"]}')
       : await send(request);
 
-function site(wrap?: (transport: Transport) => Transport) {
-  const { vault, keys } = openCluster(wrap);
+function site(wrap = (transport: Transport): Transport => transport) {
+  const { fake, vault, keys, intercept } = interceptedCluster({ nodes: 1 });
+  const transport = wrap(fake.transport);
+  intercept(/./, (_, request) => transport(request));
   const rekey = (keyStore: KeyStore, plan: Partial<RekeyPlan>, takeOver = false) =>
     rekeyCluster(vault, { ...scheme, shares: keys, keyStore, ...plan }, { takeOver });
   return {
