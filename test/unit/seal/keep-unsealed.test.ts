@@ -1,11 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Transport } from '../../../src/http/transport.ts';
 import { keepUnsealed } from '../../../src/seal/keep-unsealed.ts';
-import { storedShares } from '../../../src/seal/stores/stored-shares.ts';
-import { failure } from '../../support/failure.ts';
 import { responseOf } from '../../support/response-of.ts';
 import { wrongShare } from '../../support/wrong-share.ts';
-import { memoryStore } from './memory-store.ts';
 import { openCluster } from './open-cluster.ts';
 
 it.each([
@@ -133,12 +130,6 @@ describe('the "held" event of keepUnsealed', () => {
       detail: expect.stringMatching(detail),
     });
   });
-});
-
-it('keepUnsealed rejects a share source that can be read only once', async () => {
-  const options = { shares: storedShares(memoryStore()), hold: () => false };
-  const error = await failure(keepUnsealed(openCluster().vault, options));
-  expect(error.message).toMatch(/^shares: can be read only once.*pass a function/);
 });
 
 it.each([

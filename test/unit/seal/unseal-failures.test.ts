@@ -76,7 +76,7 @@ it('keepUnsealed needs "hold", and shares that can be read again', async () => {
   }
   await expect(keepUnsealed([vault], { shares } as never)).rejects.toThrow('hold: must be a function');
   await expect(keepUnsealed([vault], { shares: once(), hold: () => false } as never)).rejects.toThrow(
-    'can be read only once',
+    /^shares: can be read only once.*pass a function/,
   );
   expect(sent).toEqual([]);
 });
