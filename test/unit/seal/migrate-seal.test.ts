@@ -1,0 +1,212 @@
+import { describe, expect, it } from 'vitest';
+import { VaultClient } from '../../../src/client.ts';
+import type { Transport } from '../../../src/http/transport.ts';
+import { type MigrateSealOptions, migrateSeal, type SealMigrationPlan } from '../../../src/seal/index.ts';
+import { formatShare } from '../../../src/shamir/share-text.ts';
+import { split } from '../../../src/shamir/split.ts';
+import { createFakeCluster, type FakeFlavor } from '../../../src/testing/index.ts';
+import { failure } from '../../support/failure.ts';
+import { movingClock } from '../../support/moving-clock.ts';
+import { responseOf } from '../../support/response-of.ts';
+import { wrongShare } from '../../support/wrong-share.ts';
+
+type Seal = 'shamir' | 'transit' | 'awskms';
+/** Returns fields that replace those of a response. */
+type Edit = (node: string, body: Record<string, unknown>) => object | false;
+
+/** `steps` lists the step-downs and restarts. A `+` marks a restart that keeps the previous seal. */
+function site(from: Seal = 'shamir', to: Seal = 'transit', flavor: FakeFlavor = 'vault-2.0', size = 3) {
+  const fake = createFakeCluster({ flavor, nodes: size, seed: 1, seal: { type: from } });
+  const { keys: shares, rootToken: token } = fake.initAndUnseal({ shares: 3, threshold: 2 });
+  const steps: string[] = [];
+  const edits: Record<string, Edit> = {};
+  const errors: Record<string, (node: string) => readonly [status: number, message: string] | false> = {};
+  const transportOf =
+    (id: string): Transport =>
+    async request => {
+      const path = request.path.replace('/v1/sys/', '');
+      if (path === 'step-down') steps.push(`${id} steps down`);
+      const error = errors[path]?.(id);
+      if (error) return responseOf(error[0], JSON.stringify({ errors: [error[1]] }));
+      const response = await fake.transport(request);
+      const edit = edits[path];
+      if (edit === undefined) return response;
+      const body = JSON.parse(await response.text());
+      Object.assign(body.data ?? body, edit(id, body.data ?? body));
+      return responseOf(response.status, JSON.stringify(body));
+    };
+  const nodes = fake.nodes.map(({ id, url }) => ({
+    id,
+    vault: new VaultClient({ address: url, token, transport: transportOf(id), clock: movingClock(fake) }),
+  }));
+  const restart: SealMigrationPlan['restart'] = ({ id }, { keepPreviousSeal }) => {
+    steps.push(keepPreviousSeal ? `${id}+` : id);
+    const previousSeal = keepPreviousSeal && from !== 'shamir' ? { type: from } : undefined;
+    fake.restart(id, { seal: { type: to }, previousSeal });
+  };
+  const migrate = (plan: Partial<SealMigrationPlan> = {}, options: MigrateSealOptions = {}) =>
+    migrateSeal(nodes, { from, to, shares, restart, ...plan }, options);
+  return { fake, nodes, shares, steps, edits, errors, migrate };
+}
+
+const briefly = { timeoutMs: 500 };
+
+describe('migrateSeal restarts no node', () => {
+  it('if the shares belong to another cluster', async () => {
+    const { migrate, steps } = site();
+    const shares = split(new Uint8Array(32), { shares: 3, threshold: 2 }).map(one => formatShare(one, 'hex'));
+    expect([(await failure(migrate({ shares }))).code, steps]).toEqual(['SHARES_REJECTED', []]);
+  });
+
+  it.each([
+    ['a member is not in the list', { node_id: 'node4' }, 'CLUSTER_MISMATCH'],
+    ['only two of three members are voters', { voter: false }, 'QUORUM_AT_RISK'],
+  ])('if %s', async (_, fields, code) => {
+    const { migrate, steps, edits } = site();
+    edits['storage/raft/configuration'] = (_node, { config }) => {
+      Object.assign((config as { servers: object[] }).servers[2] ?? {}, fields);
+      return false;
+    };
+    expect([(await failure(migrate())).code, steps]).toEqual([code, []]);
+  });
+
+  it.each([
+    ['two nodes claim leadership', { is_self: true }, 'waiting for an active node'],
+    ['another node has not caught up', { raft_applied_index: 1 }, 'to be unsealed and up to date'],
+  ])('while %s', async (_, fields, message) => {
+    const { migrate, steps, edits } = site();
+    edits['leader'] = node => node === 'node3' && fields;
+    await expect(migrate({}, briefly)).rejects.toThrow(message);
+    expect(steps).toEqual([]);
+  });
+
+  it.each(['plan', 'options'])('if "planOnly" is set in the %s, because it has no dry run', async where => {
+    const { migrate, steps } = site();
+    const dryRun = { planOnly: true } as never;
+    await expect(where === 'plan' ? migrate(dryRun) : migrate({}, dryRun)).rejects.toThrow('planOnly');
+    expect(steps).toEqual([]);
+  });
+});
+
+describe('migrateSeal stops', () => {
+  it('before the next restart if a node that it has restarted goes down', async () => {
+    const { fake, migrate, steps } = site();
+    const onProgress: MigrateSealOptions['onProgress'] = ({ step, node }) => {
+      if (step === 'unsealed') fake.kill(node);
+    };
+    await expect(migrate({}, { ...briefly, onProgress })).rejects.toThrow('node2 does not respond');
+    expect(steps).toEqual(['node2+']);
+  });
+
+  it('if "restart" does not configure the new seal, and sends that node no share', async () => {
+    const { fake, migrate } = site();
+    await expect(migrate({ restart: ({ id }) => fake.restart(id) })).rejects.toThrow(
+      'node2 has the seal "shamir" after its restart',
+    );
+    expect(fake.requests.match({ path: 'sys/unseal' })).toEqual([]);
+  });
+
+  it('if a node has no pending migration after two restarts', async () => {
+    const { migrate, steps, edits } = site();
+    edits['seal-status'] = (_node, { sealed }) => !sealed && { migration: false };
+    await expect(migrate()).rejects.toThrow('node2 has no pending migration after its restart');
+    expect(steps).toEqual(['node2+', 'node2+']);
+  });
+
+  it('before it removes the previous seal if one node has not migrated its keys', async () => {
+    const { migrate, steps, edits } = site('transit', 'shamir');
+    edits['seal-status'] = (node, { sealed }) =>
+      node === 'node1' && steps.includes('node1+') && !sealed && { migration: true };
+    await expect(migrate({}, { timeoutMs: 15_000 })).rejects.toThrow('every node to have the migrated keys');
+    expect(steps.at(-1)).toBe('node1+');
+  });
+
+  it('when it is aborted while "restart" hangs', async () => {
+    const stop = new AbortController();
+    const restart = () => new Promise<void>(() => stop.abort());
+    expect((await failure(site().migrate({ restart }, { signal: stop.signal }))).code).toBe('ABORTED');
+  });
+});
+
+describe('migrateSeal', () => {
+  it('restarts the leader last and after a step-down, and ends with only the new seal on each node', async () => {
+    const { migrate, steps, shares } = site('transit', 'shamir');
+    const given = [...shares.slice(0, 2), wrongShare(...shares)];
+    expect(await migrate({ shares: given })).toEqual({
+      shares: 'unseal',
+      wrongShares: ['shares[2]'],
+      nextSteps: [
+        expect.stringContaining('run rekeyCluster now'),
+        expect.stringContaining('keep its KMS key'),
+        expect.stringContaining('did not rotate the keyring'),
+      ],
+    });
+    expect(steps.join(', ')).toMatch(
+      /^node2\+, node3\+, node1 steps down, node1\+, node1, node\d, (node\d) steps down, \1$/,
+    );
+  });
+
+  it('migrates a single node with "allowDowntime", without a step-down or the permission for one', async () => {
+    const { migrate, steps, edits } = site('shamir', 'transit', 'vault-2.0', 1);
+    edits['capabilities-self'] = () => ({ 'sys/step-down': ['deny'] });
+    expect((await migrate({ allowDowntime: true })).nextSteps).toEqual([
+      expect.stringContaining('keep these shares'),
+      expect.stringContaining('Never delete the KMS key'),
+      expect.stringContaining('did not rotate the keyring'),
+    ]);
+    expect(steps).toEqual(['node1+', 'node1']);
+  });
+
+  it('unseals an OpenBao node that has a disabled seal, which does not unseal itself', async () => {
+    const { migrate, nodes } = site('transit', 'awskms', 'openbao-2.7');
+    await migrate();
+    for (const { vault } of nodes)
+      expect(await vault.sys.sealStatus()).toMatchObject({ type: 'awskms', sealed: false });
+  });
+
+  it('accepts a token that has "update" and "sudo" on sys/step-down', async () => {
+    const { migrate, edits } = site();
+    edits['capabilities-self'] = () => ({ 'sys/step-down': ['sudo', 'update'] });
+    const restart = () => Promise.reject(new Error('the first restart'));
+    await expect(migrate({ restart })).rejects.toThrow('the first restart');
+  });
+
+  it('restarts a sealed node first, without waiting for a node that is down', async () => {
+    const { fake, migrate } = site('shamir', 'transit', 'vault-2.0', 5);
+    fake.kill('node2');
+    fake.seal('node3');
+    const restart: SealMigrationPlan['restart'] = ({ id }) => Promise.reject(new Error(`restarts ${id}`));
+    await expect(migrate({ restart }, briefly)).rejects.toThrow('restarts node3');
+  });
+
+  it('retries a step-down that failed during an election', async () => {
+    const { migrate, errors } = site();
+    let calls = 0;
+    errors['step-down'] = () =>
+      ++calls === 1 && [503, 'local node not active but active cluster node not found'];
+    expect((await migrate()).shares).toBe('recovery');
+  });
+
+  it('resumes when every node has the new seal and waits for shares', async () => {
+    const { fake, migrate } = site();
+    for (const { id } of fake.nodes) fake.restart(id, { seal: { type: 'transit' } });
+    expect((await migrate()).shares).toBe('recovery');
+  });
+
+  it('unseals the other waiting nodes if some fail, and names each that failed', async () => {
+    const { fake, nodes, migrate, errors } = site();
+    for (const { id } of fake.nodes) fake.restart(id, { seal: { type: 'transit' } });
+    errors['unseal'] = node => node !== 'node3' && [403, 'permission denied'];
+    await expect(migrate()).rejects.toThrow(`also failed on ${fake.node('node2').url} (PERMISSION_DENIED)`);
+    expect((await nodes[2]?.vault.sys.sealStatus())?.sealed).toBe(false);
+  });
+
+  it('cancels the rekey that an interrupted run left pending if "takeOver" is set', async () => {
+    const { nodes, migrate } = site();
+    await nodes[0]?.vault.request('POST /sys/rekey/init', {
+      body: { secret_shares: 1, secret_threshold: 1 },
+    });
+    const restart = () => Promise.reject(new Error('the first restart'));
+    await expect(migrate({ restart }, { takeOver: true })).rejects.toThrow('the first restart');
+  });
+});
