@@ -43,6 +43,54 @@ describe('checkPgpKey', () => {
     expect(problemOf(keyWith(signed(2, signs), signed(1, encrypts)))).toContain('cannot encrypt');
   });
 
+  describe('for a key that is built from packets', () => {
+    const packet = (tag: number, ...body: number[]): number[] => [0xc0 | tag, body.length, ...body];
+    const [rsa, eddsa] = [1, 22];
+    const key = (tag: number, { version = 4, algorithm = rsa, created = 0 } = {}): number[] =>
+      packet(tag, version, created, 0, 0, 0, algorithm);
+    const flags = (value: number): number[] => [2, 27, value];
+    const signature = (type: number, subpackets: number[], version = 4): number[] =>
+      packet(2, version, type, 1, 8, ...(version === 6 ? [0, 0, 0] : [0]), subpackets.length, ...subpackets);
+    const signer = [...key(6), ...signature(0x13, flags(0x03))];
+    const binding = signature(0x18, flags(0x04));
+    const problemOfPackets = (packets: number[][]) => problemOf(toBase64(Uint8Array.from(packets.flat())));
+
+    it.each(
+      Object.entries({
+        'version 6': [key(6, { version: 6 }), signature(0x13, flags(0x04), 6)],
+        'its flags in a generic certification': [key(6), signature(0x10, flags(0x04))],
+        'its flags in a direct signature': [key(6), signature(0x1f, flags(0x04))],
+        'a later certification by someone else': [key(6), signature(0x13, flags(0x04)), signature(0x10, [])],
+        'another subpacket after its flags': [key(6), signature(0x13, [...flags(0x04), 2, 30, 1])],
+        'a subpacket with a five-byte length': [
+          key(6),
+          signature(0x13, [255, 0, 0, 0, 1, 20, ...flags(0x04)]),
+        ],
+        'a packet with a two-byte length': [signer, [0xcd, 193, 1, ...Array(449).fill(65)], key(14), binding],
+        'a signature with a long subpacket': [
+          key(6),
+          [0xc2, 192, 11, 4, 0x13, 1, 8, 0, 197, 192, 0, ...Array(192).fill(20), ...flags(0x04)],
+        ],
+      }),
+    )('accepts one with %s', (_, packets) => {
+      expect(problemOfPackets(packets)).toBeUndefined();
+    });
+
+    it.each<[string, number[][], string]>([
+      ['a secret subkey', [signer, key(7), binding], 'is a secret key'],
+      ['no primary key', [key(14), binding], 'does not begin with a public key'],
+      ['a subkey that can only sign', [signer, key(14, { algorithm: eddsa }), binding], 'cannot encrypt'],
+      ['a subkey from the future', [signer, key(14, { created: 0xf0 }), binding], 'cannot encrypt'],
+      ['a subkey of an unknown version', [signer, key(14, { version: 5 }), binding], 'cannot encrypt'],
+      ['a signature of an unknown version', [key(6), signature(0x13, flags(0x04), 3)], 'cannot encrypt'],
+      ['flags in a signature of a document', [key(6), signature(0x00, flags(0x04))], 'cannot encrypt'],
+      ['flags in a revoked certification', [key(6), signature(0x30, flags(0x04))], 'cannot encrypt'],
+      ['an empty subpacket', [key(6), signature(0x13, [0, ...flags(0x04)])], 'cannot encrypt'],
+    ])('rejects one with %s', (_, packets, problem) => {
+      expect(problemOfPackets(packets)).toContain(problem);
+    });
+  });
+
   it('accepts a five-byte packet length, and rejects partial and indeterminate lengths', () => {
     const withPacket = (...bytes: number[]): string =>
       toBase64(Uint8Array.from([...fromBase64(good), ...bytes]));

@@ -104,3 +104,61 @@ it('joinPieces stops joining lines when they are longer than any key', () => {
   joinPieces(Array(5000).fill('A'.repeat(64)), isComplete);
   expect(isComplete.mock.calls.length).toBeLessThan(200);
 });
+
+it('parseClusterKeys rejects the YAML of two clusters, instead of reading only the second', () => {
+  const text = outputs['openbao-2.7.2.plain.yaml'] + outputs['vault-2.0.1.plain.yaml'];
+  expect(() => read(text)).toThrow('has a field twice');
+});
+
+it('parseClusterKeys rejects YAML from which a share was removed in both encodings', () => {
+  const text = outputs['vault-2.0.1.plain.yaml'].replaceAll(/(?<=unseal_keys_\w+:\n)- .*\n/g, '');
+  expect(() => read(text)).toThrow('"unseal_shares" has another number');
+});
+
+it.each([
+  ['in hex', Buffer.from(other, 'base64').toString('hex')],
+  ['in base64', other],
+])('parseClusterKeys rejects a share %s without a label in a file that has no count', (_, share) => {
+  const text = `${share}\n\n${intact.slice(0, intact.indexOf(token) + token.length)}`;
+  expect(() => read(text)).toThrow(/not where "operator init" prints it.*\(line 1\)$/);
+});
+
+it('parseClusterKeys reads a share that its owner has encrypted', () => {
+  const encrypted = Buffer.alloc(60, 0xe7).toString('base64');
+  expect(read(`Unseal Key 1: ${encrypted}`).keys_base64).toEqual([encrypted]);
+});
+
+it('parseClusterKeys rejects a share that lost one character, unless the cluster has a single key', () => {
+  expect(() => read(`Unseal Key 1: ${other.slice(0, -1)}\n`)).toThrow('complete key share');
+});
+
+it.each([
+  ['partial lengths', [225, 7, 7, 224, 7, 1, 7]],
+  ['a five-byte length', [255, 0, 0, 1, 2, ...Array(258).fill(7)]],
+  ['a two-byte length', [193, 1, ...Array(449).fill(7)]],
+])('parseClusterKeys reads a PGP message with %s only if it is complete', (_, data) => {
+  const sessionKey = [0xc1, 40, 3, ...Array(8).fill(7), 18, ...Array(30).fill(0xe7)];
+  const message = Buffer.from([...sessionKey, 0xd2, ...data]);
+  const share = message.toString('base64');
+  expect(read(`Unseal Key 1: ${share}`).keys_base64).toEqual([share]);
+  const truncated = message.subarray(0, -1).toString('base64');
+  expect(() => read(`Unseal Key 1: ${truncated}`)).toThrow('complete key share');
+});
+
+it('parseClusterKeys reads a long token that does not state its length only if nothing can be missing', () => {
+  const value = `hvs.CAES${'Qx7z'.repeat(20)}`;
+  expect(read(withToken(value)).root_token).toBe(value);
+  for (const gap of ['\n', '…'])
+    expect(() => read(withToken(value.slice(0, 50) + gap + value.slice(50)))).toThrow('complete token');
+});
+
+it.each(['s.Qx7z', 'hvs.Qx7z'])(
+  'parseClusterKeys rejects the truncated token %s after an edited label',
+  part => {
+    expect(() => read(withToken(part).replace('Root Token', 'root token'))).toThrow('complete token');
+  },
+);
+
+it('parseClusterKeys reads a token that follows a note', () => {
+  expect(read(withToken(`revoke soon ${token}`)).root_token).toBe(token);
+});

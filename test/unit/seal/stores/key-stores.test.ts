@@ -1,7 +1,9 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
+import { VaultError } from '../../../../src/core/errors.ts';
 import { type ClusterKeys, type KeyStore, KeysExistError } from '../../../../src/seal/stores/key-store.ts';
 import { type KeyStoreProblem, keyStores } from '../../../../src/seal/stores/key-stores.ts';
-import { failure } from '../../../support/failure.ts';
+import { shareCheck } from '../../../../src/seal/stores/share-check.ts';
+import { failure, failureOf } from '../../../support/failure.ts';
 
 const keys = { keys: ['aa', 'bb'], keys_base64: ['qg==', 'uw=='], root_token: 'canary-root' };
 const never = (): Promise<never> => new Promise(() => {});
@@ -168,4 +170,92 @@ it('keyStores rejects a duplicate store, an empty list and an invalid atLeast', 
     expect(() => keyStores([memory('a')], { atLeast })).toThrow(
       'atLeast: must be a whole number from 1 to 1',
     );
+});
+
+it('keyStores does not load the keys of a majority that is smaller than atLeast', async () => {
+  const stores = [keys, keys, { keys: ['cc', 'dd'] }].map((content, at) => ({
+    ...memory(`s${at}`),
+    content,
+  }));
+  expect((await failure(keyStores(stores).load())).code).toBe('SHARES_INCONSISTENT');
+});
+
+it('keyStores keeps the stores that have the keys in the JSON of its error', async () => {
+  const error = await failure(keyStores([memory('a'), memory('b', { save: failsWith('full') })]).save(keys));
+  expect(error.toJSON()).toMatchObject({ code: 'KEYS_NOT_HANDED_OVER', stored: ['a'], unknown: [] });
+});
+
+it('keyStores keeps the root token after a save if one of the stores that succeeded keeps it', async () => {
+  const store = keyStores([{ ...memory('envelopes'), keepsRootToken: false }, memory('a')]);
+  await store.save(keys);
+  expect(store.keepsRootToken).toBe(true);
+});
+
+it('keyStores prompts people if one store does, even one that is passed as a promise', async () => {
+  const store = keyStores([memory('a'), Promise.resolve({ ...memory('b'), asksPeople: true })]);
+  await store.load();
+  expect(store.asksPeople).toBe(true);
+});
+
+it.each([
+  ['counts as one failed store', undefined, undefined],
+  ['counts as one failed store while the signal is not aborted', new AbortController().signal, undefined],
+  ['ends prepare() if the signal is aborted', AbortSignal.abort(), 'ABORTED'],
+])('ABORTED from a member of keyStores that does not prompt %s', async (_, signal, code) => {
+  const aborts = memory('a', { prepare: () => Promise.reject(new VaultError('ABORTED', 'aborted')) });
+  const store = keyStores([aborts, { ...memory('b'), asksPeople: true }], { atLeast: 1 });
+  const error = (await failureOf(store.prepare({ signal }))) as VaultError | undefined;
+  expect(error?.code).toBe(code);
+});
+
+it('keyStores continues without a store that prompts and fails for another reason than Ctrl-C', async () => {
+  const broken = { ...memory('b', { prepare: failsWith('no terminal') }), asksPeople: true };
+  await expect(keyStores([memory('a'), broken], { atLeast: 1 }).prepare()).resolves.toBeUndefined();
+});
+
+it('keyStores passes excludeCluster, loadChecks and hasOtherHolders on to the stores that have them', async () => {
+  const excludeCluster = vi.fn(async () => {});
+  const optional = { excludeCluster, loadChecks: async () => ['code'], hasOtherHolders: async () => true };
+  const store = keyStores([memory('a'), Promise.resolve({ ...memory('b'), ...optional })]);
+  await store.excludeCluster?.('prod');
+  expect(excludeCluster).toHaveBeenCalledWith('prod');
+  expect([await store.loadChecks?.(), await store.hasOtherHolders?.()]).toEqual([['code'], true]);
+});
+
+describe('the key generation of keyStores', () => {
+  const mark = { seal: 'shamir', shares: 2, threshold: 2 };
+  const [first, second] = ['1-0', '2-0'].map(generation => ({ ...mark, generation }));
+  const [pending, otherPending] = ['x', 'y'].map(pendingRekey => ({ ...mark, pendingRekey }));
+
+  it.each([
+    ['is the one that a store knows', [mark, first], first],
+    ['is unknown if two of three stores disagree', [mark, first, second], undefined],
+    ['names the pending rekey that one store knows', [pending, mark], pending],
+    ['is unknown if the stores belong to different pending rekeys', [pending, otherPending], undefined],
+  ])('%s', async (_, marks, expected) => {
+    const stores = marks.map((one, at) => ({ ...memory(`s${at}`), loadMark: async () => one }));
+    expect(await keyStores(stores).loadMark?.()).toEqual(expected);
+  });
+
+  it.each(['keys', 'recovery_keys'])(
+    'is saved only in stores that have the same %s and no generation yet',
+    async field => {
+      const content = { [field]: ['aa'.repeat(33)] };
+      const codeOf = (byte: number) => async () => [await shareCheck(new Uint8Array(33).fill(byte))];
+      const init = { secret_shares: 2, secret_threshold: 2 };
+      const marked: string[] = [];
+      const stores = Object.entries({
+        file: { content },
+        envelopes: { init, loadChecks: codeOf(0xaa) },
+        'other envelopes': { init, loadChecks: codeOf(0xbb) },
+        'marked file': { content, loadMark: async () => first },
+        empty: {},
+        'also empty': {},
+      }).map(([name, more]) => ({ ...memory(name), ...more, saveMark: async () => void marked.push(name) }));
+      const store = keyStores(stores, { atLeast: 1, onProblem() {} });
+      await store.load();
+      await store.saveMark?.(mark);
+      expect(marked.sort()).toEqual(['envelopes', 'file']);
+    },
+  );
 });

@@ -41,6 +41,24 @@ it('storedShares names only the store that was read of nested keyStores', async 
   expect(value).toMatchObject({ holder: 'office.json keys[0]' });
 });
 
+it('storedShares does not name a store that was outvoted', async () => {
+  const { office, safe } = site();
+  safe.keys = { keys: ['aa'] };
+  const store = keyStores([safe, office, { ...office, name: 'bank.json' }], { atLeast: 2 });
+  expect((await storedShares(store).next()).value).toMatchObject({
+    holder: 'office.json, bank.json keys[0]',
+  });
+});
+
+it('keyStores warns again when a second copy goes missing', async () => {
+  const { office, safe, warnings } = site();
+  const store = keyStores([office, safe, Object.assign(memoryStore(), { keys: office.keys })]);
+  await store.load();
+  office.keys = undefined;
+  await store.load();
+  expect(warnings()).toEqual([expect.stringContaining(missing), expect.stringContaining('office.json')]);
+});
+
 it('a rerun of bootstrapCluster has a next step for a missing copy', async () => {
   const { fake, vault, office, safe } = site();
   const nodes = fake.nodes.map(({ id, url }) => ({ id, vault: vault.withNode(url) }));

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { parseClusterKeys } from '../../../../src/seal/stores/parse-cluster-keys.ts';
+import { checkClusterKeys, parseClusterKeys } from '../../../../src/seal/stores/parse-cluster-keys.ts';
 
 const share = (fill: number): Buffer => Buffer.alloc(33, fill);
 const hex = [1, 2, 3].map(fill => share(fill).toString('hex'));
@@ -31,6 +31,21 @@ it('parseClusterKeys derives hex shares from base64, and the reverse', () => {
   expect(parseClusterKeys(JSON.stringify({ keys: hex }), 'keys.json').keys_base64).toEqual(base64);
 });
 
+it('parseClusterKeys reads JSON that was saved twice', () => {
+  expect(parseClusterKeys(`${text}\n${text}`, 'keys.json')).toEqual(keys);
+});
+
+it.each([{ keys: hex, keys_base64: base64 }, { root_token: 'canary-root' }])(
+  'checkClusterKeys adds no field that is missing (%#)',
+  part => {
+    expect(checkClusterKeys(part, 'keys.json')).toStrictEqual(part);
+  },
+);
+
+it.each([null, undefined])('checkClusterKeys rejects %s', value => {
+  expect(() => checkClusterKeys(value, 'keys.json')).toThrow('does not hold the keys of a cluster');
+});
+
 const otherBase64 = [base64[0], base64[1], share(4).toString('base64')];
 it.each([
   ['', 'is empty'],
@@ -50,6 +65,20 @@ it.each([
   [JSON.stringify({ keys: [hex[0], hex[1]?.slice(2)] }), 'keys[1] has 32 bytes and keys[0] has 33'],
   [JSON.stringify({ keys: [hex[0], hex[1], hex[0]] }), 'keys[2] repeats keys[0]'],
   [JSON.stringify({ ...keys, root_token: '' }), 'root_token is not a token'],
+  [JSON.stringify({ ...keys, root_token: ' ' }), 'root_token is not a token'],
+  [JSON.stringify({ ...keys, root_token: 7 }), 'root_token is not a token'],
+  [JSON.stringify({ keys: [7] }), 'keys is not a list of key shares'],
+  [JSON.stringify({ keys_base64: [''] }), 'keys_base64[0] is damaged'],
+  [JSON.stringify({ keys: [`${hex[0]}0`] }), 'keys[0] is damaged'],
+  [JSON.stringify({ keys: [`zz${hex[0]?.slice(2)}`] }), 'keys[0] is damaged'],
+  [JSON.stringify({ keys: [hex[0], `${hex[1]}02`] }), 'keys[1] has 34 bytes and keys[0] has 33'],
+  [JSON.stringify({ keys_base64: [base64[0], base64[0]] }), 'keys[1] repeats keys[0]'],
+  [
+    JSON.stringify({ ...keys, keys: hex.with(0, `ff${hex[0]?.slice(2)}`) }),
+    'keys[0] and keys_base64[0] are not',
+  ],
+  [JSON.stringify({ ...keys, keys: hex.map(one => one.slice(2)) }), 'keys[0] and keys_base64[0] are not'],
+  [`${text}\n${JSON.stringify({ keys: [share(4).toString('hex')] })}`, 'has keys twice'],
 ])(
   'parseClusterKeys rejects a damaged file with its name and problem, never its content (%#)',
   (content, problem) => {

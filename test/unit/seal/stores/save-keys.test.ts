@@ -1,6 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import { VaultClient } from '../../../../src/client.ts';
 import { type Clock, systemClock } from '../../../../src/core/clock.ts';
+import { VaultError } from '../../../../src/core/errors.ts';
 import { bootstrapCluster } from '../../../../src/lifecycle/bootstrap/bootstrap-cluster.ts';
 import { initCluster } from '../../../../src/lifecycle/bootstrap/init-cluster.ts';
 import { rekeyCluster } from '../../../../src/seal/rekey/rekey-cluster.ts';
@@ -10,6 +11,7 @@ import { saveKeys } from '../../../../src/seal/stores/save-keys.ts';
 import { createFakeVault } from '../../../../src/testing/index.ts';
 import { failure } from '../../../support/failure.ts';
 import { movingClock } from '../../../support/moving-clock.ts';
+import { VirtualClock } from '../../../support/virtual-clock.ts';
 
 const keys = { keys: ['aa', 'bb'], root_token: 'root' };
 const init = { secret_shares: 3, secret_threshold: 2 };
@@ -76,6 +78,9 @@ it.each([
   [{ status: 503 }, 6],
   [{ statusCode: 429 }, 6],
   [new TypeError('fetch failed', { cause: reset }), 6],
+  [{ name: 'TimeoutError' }, 6],
+  [new VaultError('NOT_CONVERGED', 'busy', { retryable: true }), 6],
+  [null, 1],
   [{ status: 403 }, 1],
   [{ code: 'ENOSPC' }, 1],
   [{ retryable: false, cause: reset }, 1],
@@ -122,4 +127,63 @@ it('saveKeys makes one last attempt when the clock is frozen', async () => {
   const store = flaky(Array(9).fill(reset));
   await expect(saveKeys(store, keys, { clock: fake.clock.forClient })).rejects.toBe(reset);
   expect(store.save).toHaveBeenCalledTimes(2);
+});
+
+it('saveKeys fails with the error of the store if its causes form a cycle', async () => {
+  const error = new Error('wrong');
+  error.cause = error;
+  await expect(saveKeys(flaky([error]), keys, { clock })).rejects.toBe(error);
+});
+
+it('saveKeys stops at a permanent error that follows a transient one', async () => {
+  const store = flaky([reset, new Error('full')]);
+  await expect(saveKeys(store, keys, { clock })).rejects.toThrow('full');
+  expect(store.save).toHaveBeenCalledTimes(2);
+});
+
+it('saveKeys does not trust keys that can be read while every save fails with a transient error', async () => {
+  const store = { ...flaky(Array(9).fill(reset)), load: async () => keys };
+  await expect(saveKeys(store, keys, { clock })).rejects.toBe(reset);
+});
+
+it('saveKeys accepts a rejected retry without the root token from a store that drops it', async () => {
+  const load = async () => ({ keys: keys.keys });
+  const store = { ...flaky([reset], { applies: true }), keepsRootToken: false, load };
+  await expect(saveKeys(store, keys, { clock })).resolves.toBeUndefined();
+});
+
+it('saveKeys starts no retry after a minute', async () => {
+  const store = flaky(Array(9).fill(reset));
+  const slow = { ...clock, monotonicMs: () => 30_000 * store.save.mock.calls.length };
+  await expect(saveKeys(store, keys, { clock: slow })).rejects.toBe(reset);
+  expect(store.save).toHaveBeenCalledTimes(3);
+});
+
+it('saveKeys ends its backoff when it is aborted, saves the keys, and leaves no timer', async () => {
+  const [store, stop, stopped] = [flaky([reset]), new AbortController(), new VirtualClock()];
+  const saved = saveKeys(store, keys, { clock: stopped, signal: stop.signal });
+  await stopped.settle();
+  stop.abort();
+  await stopped.settle();
+  expect([await store.load(), stopped.timers]).toEqual([keys, 0]);
+  await saved;
+});
+
+it('keyStores retries until enough stores have the keys, and then returns without a pause', async () => {
+  const virtual = new VirtualClock();
+  const stores = [flaky([reset, reset], { name: 'a' }), flaky(Array(9).fill(reset), { name: 'b' })];
+  let isSaved = false;
+  const saved = keyStores(stores, { atLeast: 1, clock: virtual, onProblem() {} })
+    .save(keys)
+    .then(() => {
+      isSaved = true;
+    });
+  await virtual.advance(1500);
+  expect([isSaved, ...stores.map(({ save }) => save.mock.calls.length)]).toEqual([true, 3, 3]);
+  await saved;
+});
+
+it('keyStores does not count the successful retry of one store for another that failed', async () => {
+  const stores = [flaky([reset]), flaky([new Error('full')], { name: 'full' })];
+  expect(await failure(keyStores(stores, { clock }).save(keys))).toMatchObject({ stored: ['flaky'] });
 });

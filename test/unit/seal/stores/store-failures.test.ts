@@ -1,9 +1,12 @@
 import { describe, expect, it, vi } from 'vitest';
 import { VaultClient } from '../../../../src/client.ts';
+import type { Transport, TransportResponse } from '../../../../src/http/transport.ts';
 import { keyStores } from '../../../../src/seal/stores/key-stores.ts';
 import { checkStoreScheme } from '../../../../src/seal/stores/store-scheme.ts';
 import { vaultKeyStore } from '../../../../src/seal/stores/vault-key-store.ts';
-import { failure } from '../../../support/failure.ts';
+import { createFakeVault } from '../../../../src/testing/index.ts';
+import { failure, failureOf } from '../../../support/failure.ts';
+import { movingClock } from '../../../support/moving-clock.ts';
 import { responseOf } from '../../../support/response-of.ts';
 import { memoryStore } from '../memory-store.ts';
 import { openCluster } from '../open-cluster.ts';
@@ -60,6 +63,65 @@ describe('vaultKeyStore', () => {
   });
 });
 
+describe('a write of vaultKeyStore', () => {
+  const keys = { keys: ['aa'.repeat(33)] };
+  const mark = { seal: 'shamir', shares: 1, threshold: 1 };
+
+  /** `state.onWrite` runs in place of each write of the store. `apply` sends that write. */
+  async function setUp() {
+    const fake = createFakeVault({ rootToken: 'root' });
+    const options = { address: fake.url, token: 'root', clock: movingClock(fake) };
+    const other = new VaultClient({ ...options, transport: fake.transport });
+    await other.sys.mounts.enable('safe', { type: 'kv', options: { version: '2' } });
+    const state = { writes: 0, onWrite: (apply: () => Promise<TransportResponse>) => apply() };
+    const transport: Transport = request => {
+      if (request.method === 'GET') return fake.transport(request);
+      state.writes++;
+      return state.onWrite(() => fake.transport(request));
+    };
+    const store = vaultKeyStore(new VaultClient({ ...options, transport }), 'safe', 'keys');
+    return { store, state, kv: other.kv('safe') };
+  }
+
+  it('succeeds, and is not sent again, if it was applied and its response was lost', async () => {
+    const { store, state } = await setUp();
+    state.onWrite = apply => apply().then(() => responseOf(500, '{"errors":["internal error"]}'));
+    await store.save(keys);
+    expect([state.writes, await store.load()]).toMatchObject([1, keys]);
+  });
+
+  it.each([
+    [3, 400, 'check-and-set parameter did not match the current version'],
+    [1, 403, 'permission denied'],
+  ])('fails after %i attempts that get %i "%s"', async (attempts, status, message) => {
+    const { store, state } = await setUp();
+    state.onWrite = async () => responseOf(status, JSON.stringify({ errors: [message] }));
+    await expect(store.save(keys)).rejects.toThrow(message);
+    expect(state.writes).toBe(attempts);
+  });
+
+  it('in prepare() fails if someone else stores keys at the same time', async () => {
+    const { store, state, kv } = await setUp();
+    state.onWrite = apply => kv.write('keys', keys).then(apply);
+    expect((await failure(store.prepare())).name).toBe('KeysExistError');
+  });
+
+  it('in saveMark() does not replace keys that were written since it read the path', async () => {
+    const { store, state, kv } = await setUp();
+    await store.save(keys);
+    const newer = { keys: ['bb'.repeat(33)] };
+    state.onWrite = apply => kv.write('keys', newer).then(apply);
+    await failureOf(Promise.resolve(store.saveMark?.(mark)));
+    expect(await store.load()).toMatchObject(newer);
+  });
+
+  it('in saveMark() is left out while the path has no keys', async () => {
+    const { store, state } = await setUp();
+    await store.saveMark?.(mark);
+    expect([state.writes, await store.loadMark?.()]).toEqual([0, undefined]);
+  });
+});
+
 describe('keyStores', () => {
   const mark = { seal: 'shamir', shares: 5, threshold: 3 };
 
@@ -96,4 +158,12 @@ it("checkStoreScheme rejects PGP keys in a different order than the store's hold
   const store = { ...memoryStore(), init };
   expect(() => checkStoreScheme(store, init)).not.toThrow();
   expect(() => checkStoreScheme(store, { ...init, pgp_keys: ['bob', 'alice'] })).toThrow('in their order');
+});
+
+it('checkStoreScheme takes the PGP keys of recovery shares from "recovery_pgp_keys"', () => {
+  const store = { ...memoryStore(), init: { secret_shares: 1, secret_threshold: 1, pgp_keys: ['alice'] } };
+  const request = { recovery_shares: 1, recovery_threshold: 1 };
+  const check = (more: object) => () => checkStoreScheme(store, { ...request, ...more }, 'recovery');
+  expect(check({ recovery_pgp_keys: ['alice'] })).not.toThrow();
+  expect(check({ pgp_keys: ['alice'] })).toThrow('recovery_pgp_keys: must be the keys of the holders');
 });
