@@ -1,5 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
+import { InvalidInputError } from '../../../src/core/errors.ts';
+import { TransportTimeout } from '../../../src/http/transport.ts';
 import { type KeepUnsealedOptions, keepUnsealed } from '../../../src/seal/keep-unsealed.ts';
 import { responseOf } from '../../support/response-of.ts';
 import { wrongShare } from '../../support/wrong-share.ts';
@@ -105,6 +107,7 @@ describe('keepUnsealed', () => {
       `unsealed ${times(12, '500')} sealed`,
       '13:sealed-while-running',
     ],
+    ['a restart after 10 s of gateway timeouts', `unsealed ${times(11, '504')} sealed`, '12:share 12:opened'],
     ['only errors', 'ETIMEDOUT 429 ECONNREFUSED 429', ''],
     ['a seal while the watcher is stopped', 'unsealed ctrl-c', ''],
   ])('emits the expected events when its polls find %s', async (_, script, expected) => {
@@ -113,6 +116,12 @@ describe('keepUnsealed', () => {
 
   it.each([true, undefined, null, 0])('holds a sealed node if "hold" returns %s', async value => {
     expect(await eventsOf('sealed - -', () => ({ hold: () => value as boolean }))).toBe('0:hold');
+  });
+
+  it('reports "hold" again when a node that it has unsealed restarts', async () => {
+    const decisions = [true, false, true];
+    const hold = (): boolean => decisions.shift() ?? true;
+    expect(await eventsOf('sealed - restart -', () => ({ hold }))).toBe('0:hold 1:share 1:opened 2:hold');
   });
 
   it('sends no share if it is stopped while it reads the shares', async () => {
@@ -189,4 +198,43 @@ it('keepUnsealed polls right after an unseal, so its connection is never idle lo
   });
   const [first, second, third] = pollsMs as [number, number, number];
   expect([second - first, third - second]).toEqual([100, 1000]);
+});
+
+it('keepUnsealed reports polls that the client cannot send, and does not take them for downtime', async () => {
+  const stop = new AbortController();
+  const events: string[] = [];
+  let polls = 0;
+  const { fake, vault, keys } = openCluster(send => async request => {
+    if (++polls === 2) fake.seal('node2');
+    if (polls >= 2 && polls <= 4) throw new InvalidInputError('ca', 'cannot be read');
+    return await send(request);
+  });
+  await keepUnsealed(vault.withNode(fake.node('node2').url), {
+    shares: keys,
+    hold: () => false,
+    intervalMs: 10_000,
+    signal: stop.signal,
+    onEvent({ type }) {
+      events.push(type);
+      if (type !== 'failed') stop.abort();
+    },
+  });
+  expect(events).toEqual(['failed', 'failed', 'failed', 'held']);
+});
+
+it('keepUnsealed polls again at once after a timeout, which leaves it without a connection', async () => {
+  const stop = new AbortController();
+  const pollsMs: number[] = [];
+  const { fake, vault } = openCluster(() => async () => {
+    if (pollsMs.push(vault.clock.monotonicMs()) === 2) stop.abort();
+    throw new TransportTimeout(3000);
+  });
+  fake.clock.freeze();
+  await keepUnsealed(vault.withNode(fake.node('node2').url), {
+    shares: [],
+    hold: () => false,
+    signal: stop.signal,
+  });
+  const [first, second] = pollsMs as [number, number];
+  expect(second - first).toBe(100);
 });

@@ -156,3 +156,24 @@ it.each([
   await keeper;
   expect(sent - entered).toBe(expected);
 });
+
+it.each(['ECONNREFUSED', 'ECONNRESET'])(
+  'keepUnsealed detects a shutdown if only one of its two checks fails with %s, as with fetch',
+  async code => {
+    const stop = new AbortController();
+    let requests = 0;
+    const { fake, vault, keys } = openCluster(send => async request => {
+      if (++requests === 2) fake.seal('node2');
+      if (requests === 4) throw Object.assign(new Error(code), { code });
+      if (requests === 5 && code === 'ECONNRESET') throw Object.assign(new Error(), { code: 'ECONNREFUSED' });
+      return await send({ ...request, connectionWatch: undefined });
+    });
+    await keepUnsealed(vault.withNode(fake.node('node2').url), {
+      shares: keys,
+      hold: () => false,
+      signal: stop.signal,
+      onEvent: ({ type }) => stop.abort(type),
+    });
+    expect(stop.signal.reason).toBe('opened');
+  },
+);

@@ -3,6 +3,7 @@ import { VaultClient } from '../../../src/client.ts';
 import { keepUnsealed } from '../../../src/seal/keep-unsealed.ts';
 import { checkMigrationPlan } from '../../../src/seal/migration/migration-plan.ts';
 import { withReusableShares } from '../../../src/seal/shares/reusable-shares.ts';
+import type { ShareSource } from '../../../src/seal/shares/share-source.ts';
 import { unsealNode } from '../../../src/seal/unseal-node.ts';
 import { failure } from '../../support/failure.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
@@ -30,6 +31,7 @@ describe('unsealNode', () => {
     ['must be an array or an async iterable', {}, share('01')],
     ['has 34 bytes', {}, [share('0101')]],
     ['x coordinate of 0', {}, [share('00')]],
+    ['the key of a cluster with a single share has 32', { t: 1 }, [share('0101')]],
   ])('sends no share and throws "%s"', async (message, status, given) => {
     const { vault, sent } = node(sealed(status));
     await expect(unsealNode(vault, given as string[])).rejects.toThrow(message);
@@ -44,6 +46,77 @@ describe('unsealNode', () => {
   it('does not blame the shares for another failure', async () => {
     const { vault } = node(sealed(), { status: 403, body: { errors: ['permission denied'] } });
     expect((await failure(unsealNode(vault, shares))).code).toBe('PERMISSION_DENIED');
+  });
+
+  it.each([{ planOnly: true }, { wrapTtl: 60 }, { timeoutMs: 'soon' }])(
+    'sends nothing with %j',
+    async options => {
+      const { vault, sent } = node(sealed());
+      expect((await failure(unsealNode(vault, shares, options as never))).code).toBe('INVALID_INPUT');
+      expect(sent).toEqual([]);
+    },
+  );
+
+  it.each([
+    ['unseals', sealed({ sealed: false })],
+    ['accepts the key and begins to join', sealed()],
+  ])("sends no further share once the node %s, with someone else's share", async (_, response) => {
+    const { vault, sent } = node(sealed({ progress: 1 }), response, sealed({ sealed: false }));
+    expect(await unsealNode(vault, shares)).toMatchObject({ sealed: false, wrongShares: [] });
+    expect(sent.filter(({ method }) => method === 'PUT')).toHaveLength(1);
+  });
+
+  it('sends its shares at most twice while someone else keeps entering a wrong one', async () => {
+    const rejection = { status: 400, body: { errors: ['cipher: message authentication failed'] } };
+    const { vault, sent } = node(({ method }) => (method === 'GET' ? sealed({ progress: 1 }) : rejection));
+    expect(await failure(unsealNode(vault, shares))).toMatchObject({
+      code: 'SHARES_REJECTED',
+      cause: { status: 400 },
+    });
+    expect(sent.filter(({ method }) => method === 'PUT')).toHaveLength(2);
+  });
+
+  it("does not blame the shares for a gateway's error that is worded like a rejection", async () => {
+    const { vault } = node(sealed(), { status: 502, body: { errors: ['message authentication failed'] } });
+    expect(await failure(unsealNode(vault, shares))).toMatchObject({ status: 502 });
+  });
+
+  it('sends no further share once it is aborted', async () => {
+    const { vault, sent } = node(sealed(), sealed({ progress: 1 }));
+    const stop = new AbortController();
+    const aborted = unsealNode(vault, shares, { signal: stop.signal, onProgress: () => stop.abort() });
+    expect((await failure(aborted)).code).toBe('ABORTED');
+    expect(sent.map(({ method }) => method)).toEqual(['GET', 'PUT']);
+  });
+
+  it.each([false, true])(
+    'throws ABORTED without waiting for a source that waits for input (reusable: %s)',
+    async reusable => {
+      const { vault } = node(sealed());
+      const stop = new AbortController();
+      async function* waiting(): AsyncGenerator<string> {
+        yield await new Promise<string>(() => stop.abort());
+      }
+      const unseal = (source: ShareSource = []) => unsealNode(vault, source, { signal: stop.signal });
+      const aborted = reusable ? withReusableShares(waiting(), unseal) : unseal(waiting());
+      expect((await failure(aborted)).code).toBe('ABORTED');
+    },
+  );
+
+  it.each([false, true])('returns only after the source has closed (reusable: %s)', async reusable => {
+    const { vault, clock } = node(request => sealed({ sealed: request.method === 'GET' }));
+    let isClosed = false;
+    async function* slowToClose(): AsyncGenerator<string> {
+      try {
+        yield* shares;
+      } finally {
+        await clock.settle();
+        isClosed = true;
+      }
+    }
+    const unseal = (source: ShareSource = []) => unsealNode(vault, source);
+    await (reusable ? withReusableShares(slowToClose(), unseal) : unseal(slowToClose()));
+    expect(isClosed).toBe(true);
   });
 
   it('stops waiting for a node that stays sealed', async () => {
@@ -83,10 +156,12 @@ it('keepUnsealed needs "hold", and shares that can be read again', async () => {
 
 it.each([
   ['from', 'Shamir seal'],
+  ['from', undefined],
+  ['to', 'transit seal'],
   ['to', 'shamir'],
   ['restart', undefined],
   ['shares', 'one text'],
-])('checkMigrationPlan rejects an invalid "%s"', (name, value) => {
+])('checkMigrationPlan rejects an invalid "%s": %s', (name, value) => {
   const plan = { from: 'shamir', to: 'transit', shares, restart() {}, [name]: value };
   expect(() => checkMigrationPlan(plan)).toThrow(`${name}: must`);
 });

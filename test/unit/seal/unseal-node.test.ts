@@ -2,7 +2,10 @@ import { expect, it, vi } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
 import { TransportTimeout } from '../../../src/http/transport.ts';
 import { unsealNode } from '../../../src/seal/unseal-node.ts';
+import { formatShare } from '../../../src/shamir/share-text.ts';
+import { split } from '../../../src/shamir/split.ts';
 import { createFakeVault } from '../../../src/testing/index.ts';
+import { wrongShare } from '../../support/wrong-share.ts';
 
 it('unsealNode zeroes the bytes of the shares, both on success and when it rejects them', async () => {
   const fake = createFakeVault({ state: 'sealed' });
@@ -37,7 +40,7 @@ it('unsealNode names an invalid share, and how many more shares would identify a
   await expect(unsealNode(vault, missing)).rejects.toThrow('shares[2]: must be a string');
   const mistyped = `${one.startsWith('a') ? 'b' : 'a'}${one.slice(1)}`;
   const rejected = unsealNode(vault, [mistyped, two, three]);
-  await expect(rejected).rejects.toThrow(/at least one of the 3 is mistyped, .*; pass \d or more shares/);
+  await expect(rejected).rejects.toThrow(/at least one of the 3 is mistyped, .*; pass 4 or more shares/);
 });
 
 it('unsealNode sends no share to an unsealed node, and requires none', async () => {
@@ -96,3 +99,47 @@ it('unsealNode times out on a frozen node within 30 s', async () => {
     vi.useRealTimers();
   }
 });
+
+function sealedNode() {
+  const fake = createFakeVault({ state: 'sealed' });
+  const vault = new VaultClient({ address: fake.url, transport: fake.transport });
+  return {
+    vault,
+    keys: fake.keys.unseal,
+    sharesSent: () => fake.requests.match({ path: 'sys/unseal' }).length,
+  };
+}
+
+it('unsealNode sends a consistent set first, so that a wrong share causes no rejection', async () => {
+  const { vault, keys, sharesSent } = sealedNode();
+  const { wrongShares } = await unsealNode(vault, [wrongShare(...keys.slice(0, 4)), ...keys.slice(0, 4)]);
+  expect([wrongShares, sharesSent()]).toEqual([['shares[0]'], 3]);
+});
+
+it.each([
+  [3, 'all 5 shares belong together, but not to this cluster', 1],
+  [4, 'the 5 shares belong together with a threshold of 4, and the node counts to 3', 10],
+])('unsealNode recognizes the shares of another key with a threshold of %i', async (threshold, why, sets) => {
+  const { vault, sharesSent } = sealedNode();
+  const shares = split(new Uint8Array(32), { shares: 5, threshold }).map(one => formatShare(one, 'hex'));
+  await expect(unsealNode(vault, shares)).rejects.toThrow(why);
+  expect(sharesSent()).toBe(3 * sets);
+});
+
+it('unsealNode does not resend a rejected set after it has read another share', async () => {
+  const { vault, keys, sharesSent } = sealedNode();
+  const good = keys.slice(0, 3);
+  async function* typed(): AsyncGenerator<string> {
+    yield* good.toSpliced(2, 0, wrongShare(...good));
+  }
+  expect([(await unsealNode(vault, typed())).wrongShares, sharesSent()]).toEqual([['shares[2]'], 6]);
+});
+
+it.each(['Unseal Key 12: SHARE', 'Key:SHARE', '\x1b[1;32mSHARE\x1b[0m', '"SHARE"', "'SHARE',"])(
+  'unsealNode accepts shares that are pasted as %j',
+  async pasted => {
+    const { vault, keys } = sealedNode();
+    const shares = keys.map(key => pasted.replace('SHARE', key));
+    expect(await unsealNode(vault, shares)).toMatchObject({ sealed: false, wrongShares: [] });
+  },
+);

@@ -1,0 +1,65 @@
+import { expect, it } from 'vitest';
+import { askShares, rehearseShares, type ShareQuestion } from '../../../src/seal/index.ts';
+import { withReusableShares } from '../../../src/seal/shares/reusable-shares.ts';
+import type { ShareSource } from '../../../src/seal/shares/share-source.ts';
+import { failure } from '../../support/failure.ts';
+import { openCluster } from './open-cluster.ts';
+
+const holders = ['Alice', 'Bob', 'Carol', 'Dan', 'Eve'];
+const mistyped = (share = ''): string => `${share.startsWith('a') ? 'b' : 'a'}${share.slice(1)}`;
+
+it('rehearseShares lists a holder who gave only malformed input as wrong, and not one who corrected it', async () => {
+  const { vault, keys } = openCluster();
+  async function* typed() {
+    yield { holder: 'Alice', share: 'no share' };
+    yield { holder: 'Eve', share: 'no share' };
+    for (const [at, holder] of holders.slice(0, 3).entries()) yield { holder, share: keys[at] ?? '' };
+  }
+  expect(await rehearseShares(vault, typed())).toEqual({ proven: holders.slice(0, 3), wrong: ['Eve'] });
+});
+
+it('rehearseShares prompts again if a holder retypes the share that another has just retyped', async () => {
+  const { vault, keys } = openCluster();
+  const [alice, bob, carol] = keys;
+  const inputs = [mistyped(alice), bob, carol, alice, alice, bob, carol];
+  const questions: ShareQuestion[] = [];
+  const ask = async (question: ShareQuestion) => inputs[questions.push(question) - 1];
+  const three = holders.slice(0, 3);
+  expect((await rehearseShares(vault, askShares({ threshold: 3, holders: three, ask }))).proven).toEqual(
+    three,
+  );
+  expect(questions[5]).toMatchObject({
+    holder: 'Bob',
+    answered: three,
+    problem: expect.stringContaining('is the same share as Alice'),
+  });
+});
+
+it.each([
+  ['retypes a share', 3, false],
+  ['retypes a share', 3, true],
+  ['was skipped and is prompted again', 4, false],
+  ['was skipped and is prompted again', 4, true],
+])(
+  'rehearseShares throws ABORTED at once while a holder %s (holders: %i, reusable: %s)',
+  async (_, count, reusable) => {
+    const { vault, keys } = openCluster();
+    const stop = new AbortController();
+    const inputs = [mistyped(keys[0]), keys[1], keys[2], ''].slice(0, count);
+    const ask = async () => inputs.shift() ?? (await new Promise<string>(() => stop.abort()));
+    const source = askShares({ threshold: 3, holders: holders.slice(0, count), ask });
+    const rehearse = (shares: ShareSource = []) => rehearseShares(vault, shares, { signal: stop.signal });
+    const aborted = reusable ? withReusableShares(source, rehearse) : rehearse(source);
+    expect((await failure(aborted)).code).toBe('ABORTED');
+  },
+);
+
+it('a share that a skipped holder entered late is reused without another prompt', async () => {
+  const { vault, keys } = openCluster();
+  const inputs = [mistyped(keys[0]), keys[1], keys[2], '', keys[3]];
+  const source = askShares({ threshold: 3, holders: holders.slice(0, 4), ask: async () => inputs.shift() });
+  await withReusableShares(source, async (shares = []) => {
+    await rehearseShares(vault, shares);
+    expect((await rehearseShares(vault, shares)).proven).toEqual(['Bob', 'Carol', 'Dan']);
+  });
+});
