@@ -50,7 +50,7 @@ describe('checkPgpKey', () => {
       packet(tag, version, created, 0, 0, 0, algorithm);
     const flags = (value: number): number[] => [2, 27, value];
     const signature = (type: number, subpackets: number[], version = 4): number[] =>
-      packet(2, version, type, 1, 8, ...(version === 6 ? [0, 0, 0] : [0]), subpackets.length, ...subpackets);
+      packet(2, version, type, 1, 8, ...(version === 4 ? [0] : [0, 0, 0]), subpackets.length, ...subpackets);
     const signer = [...key(6), ...signature(0x13, flags(0x03))];
     const binding = signature(0x18, flags(0x04));
     const problemOfPackets = (packets: number[][]) => problemOf(toBase64(Uint8Array.from(packets.flat())));
@@ -78,11 +78,13 @@ describe('checkPgpKey', () => {
 
     it.each<[string, number[][], string]>([
       ['a secret subkey', [signer, key(7), binding], 'is a secret key'],
+      ['a packet without the marker bit', [signer, key(14), binding, [0x4d, 0]], 'is not a PGP key'],
+      ['a truncated subkey', [signer, packet(14, 4, 0, 0), binding], 'cannot encrypt'],
       ['no primary key', [key(14), binding], 'does not begin with a public key'],
       ['a subkey that can only sign', [signer, key(14, { algorithm: eddsa }), binding], 'cannot encrypt'],
       ['a subkey from the future', [signer, key(14, { created: 0xf0 }), binding], 'cannot encrypt'],
       ['a subkey of an unknown version', [signer, key(14, { version: 5 }), binding], 'cannot encrypt'],
-      ['a signature of an unknown version', [key(6), signature(0x13, flags(0x04), 3)], 'cannot encrypt'],
+      ['a signature of an unknown version', [key(6), signature(0x13, flags(0x04), 7)], 'cannot encrypt'],
       ['flags in a signature of a document', [key(6), signature(0x00, flags(0x04))], 'cannot encrypt'],
       ['flags in a revoked certification', [key(6), signature(0x30, flags(0x04))], 'cannot encrypt'],
       ['an empty subpacket', [key(6), signature(0x13, [0, ...flags(0x04)])], 'cannot encrypt'],

@@ -39,6 +39,7 @@ async function eventsOf(
     if (word === 'stopping' && request.onCertificate) fake.restart('node2');
     if (word === 'ctrl-c' && request.onCertificate) stop.abort();
     if (/^\d+$/.test(word)) return responseOf(Number(word), '');
+    if (word === 'CONNECT_TIMEOUT') throw new TransportTimeout(3000, true);
     if (/^[A-Z]/.test(word)) throw Object.assign(new Error(word), { code: word });
     const response = await send(request);
     if (word !== 'ctrl-c') return response;
@@ -108,6 +109,11 @@ describe('keepUnsealed', () => {
       '13:sealed-while-running',
     ],
     ['a restart after 10 s of gateway timeouts', `unsealed ${times(11, '504')} sealed`, '12:share 12:opened'],
+    [
+      'a restart after 10 s of connect timeouts',
+      `unsealed ${times(11, 'CONNECT_TIMEOUT')} sealed`,
+      '12:share 12:opened',
+    ],
     ['only errors', 'ETIMEDOUT 429 ECONNREFUSED 429', ''],
     ['a seal while the watcher is stopped', 'unsealed ctrl-c', ''],
   ])('emits the expected events when its polls find %s', async (_, script, expected) => {

@@ -121,6 +121,13 @@ describe('migrateSeal stops', () => {
     expect(steps.at(-1)).toBe('node1+');
   });
 
+  it('if a node that should unseal itself stays sealed, and sends it no share', async () => {
+    const { fake, migrate, steps, edits } = site();
+    edits['seal-status'] = (_node, { type }) => type === 'transit' && { sealed: true, migration: false };
+    await expect(migrate({}, briefly)).rejects.toThrow('waiting for node2 to unseal');
+    expect([steps, fake.requests.match({ path: 'sys/unseal' })]).toEqual([['node2+'], []]);
+  });
+
   it('when it is aborted while "restart" hangs', async () => {
     const stop = new AbortController();
     const restart = () => new Promise<void>(() => stop.abort());
@@ -157,11 +164,14 @@ describe('migrateSeal', () => {
     expect(steps).toEqual(['node1+', 'node1']);
   });
 
-  it('unseals an OpenBao node that has a disabled seal, which does not unseal itself', async () => {
-    const { migrate, nodes } = site('transit', 'awskms', 'openbao-2.7');
-    await migrate();
-    for (const { vault } of nodes)
-      expect(await vault.sys.sealStatus()).toMatchObject({ type: 'awskms', sealed: false });
+  it('unseals OpenBao nodes, which wait for shares while they have a disabled seal, also when it resumes', async () => {
+    const { fake, migrate } = site('transit', 'awskms', 'openbao-2.7');
+    const stop = new AbortController();
+    const onProgress: MigrateSealOptions['onProgress'] = ({ step }) =>
+      void (step === 'migrated' && stop.abort());
+    await failure(migrate({}, { signal: stop.signal, onProgress }));
+    fake.restart('node1', { seal: { type: 'awskms' }, previousSeal: { type: 'transit' } });
+    expect((await migrate()).shares).toBe('recovery');
   });
 
   it('accepts a token that has "update" and "sudo" on sys/step-down', async () => {
@@ -182,8 +192,7 @@ describe('migrateSeal', () => {
   it('retries a step-down that failed during an election', async () => {
     const { migrate, errors } = site();
     let calls = 0;
-    errors['step-down'] = () =>
-      ++calls === 1 && [503, 'local node not active but active cluster node not found'];
+    errors['step-down'] = () => ++calls === 1 && [500, 'internal error'];
     expect((await migrate()).shares).toBe('recovery');
   });
 

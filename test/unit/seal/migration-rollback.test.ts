@@ -116,6 +116,16 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('migrateSeal on %s', flavor
     await expectSeal('shamir');
   });
 
+  it('keeps the previous seal for a node that runs with its old configuration and has not caught up', async () => {
+    const { fake, migrate } = await migratedWithoutNode1();
+    fake.partition(['node1']);
+    fake.restart('node1', { seal: { type: 'transit' } });
+    const resumed = migrate('transit', 'shamir', (id, hasTransit) => {
+      throw new Error(`restarts ${id} with transit: ${hasTransit}`);
+    });
+    await expect(resumed).rejects.toThrow(/^restarts node1 with transit: true$/);
+  });
+
   it('resumes with the previous seal if "restart" throws for the node that missed the migration', async () => {
     const { migrate, expectSeal } = await migratedWithoutNode1();
     let calls = 0;

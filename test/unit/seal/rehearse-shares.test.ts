@@ -1,8 +1,9 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { askShares, rehearseShares, type ShareQuestion } from '../../../src/seal/index.ts';
 import { withReusableShares } from '../../../src/seal/shares/reusable-shares.ts';
 import type { ShareSource } from '../../../src/seal/shares/share-source.ts';
 import { failure } from '../../support/failure.ts';
+import { responseOf } from '../../support/response-of.ts';
 import { openCluster } from './open-cluster.ts';
 
 const holders = ['Alice', 'Bob', 'Carol', 'Dan', 'Eve'];
@@ -41,16 +42,18 @@ it.each([
   ['was skipped and is prompted again', 4, false],
   ['was skipped and is prompted again', 4, true],
 ])(
-  'rehearseShares throws ABORTED at once while a holder %s (holders: %i, reusable: %s)',
+  'rehearseShares throws ABORTED and closes the source while a holder %s (holders: %i, reusable: %s)',
   async (_, count, reusable) => {
     const { vault, keys } = openCluster();
     const stop = new AbortController();
     const inputs = [mistyped(keys[0]), keys[1], keys[2], ''].slice(0, count);
     const ask = async () => inputs.shift() ?? (await new Promise<string>(() => stop.abort()));
     const source = askShares({ threshold: 3, holders: holders.slice(0, count), ask });
+    const close = vi.spyOn(source, 'return');
     const rehearse = (shares: ShareSource = []) => rehearseShares(vault, shares, { signal: stop.signal });
     const aborted = reusable ? withReusableShares(source, rehearse) : rehearse(source);
     expect((await failure(aborted)).code).toBe('ABORTED');
+    expect(close).toHaveBeenCalledOnce();
   },
 );
 
@@ -62,4 +65,38 @@ it('a share that a skipped holder entered late is reused without another prompt'
     await rehearseShares(vault, shares);
     expect((await rehearseShares(vault, shares)).proven).toEqual(['Bob', 'Carol', 'Dan']);
   });
+});
+
+it.each([
+  ['the token has expired since it began', /./, /token expired.*The current shares are still valid/],
+  ['only one path is denied', /update$/, /update: 403 permission denied/],
+])('rehearseShares says why a request was denied if %s', async (_, denied, message) => {
+  let hasBegun = false;
+  const { vault, keys } = openCluster(send => async request => {
+    const isDenied = hasBegun && /rotate|rekey/.test(request.path) && denied.test(request.path);
+    return isDenied ? responseOf(403, '{"errors":["permission denied"]}') : await send(request);
+  });
+  async function* typed() {
+    hasBegun = true;
+    yield* keys;
+  }
+  await expect(rehearseShares(vault, typed())).rejects.toThrow(message);
+});
+
+it('rehearseShares names the setting of Vault if it denies the rekey endpoints', async () => {
+  const { vault, keys } = openCluster(send => async request => {
+    if (request.path.includes('/rotate/')) return responseOf(404, '{"errors":["unsupported path"]}');
+    if (request.path.includes('/rekey/')) return responseOf(403, '{"errors":["permission denied"]}');
+    return await send(request);
+  });
+  await expect(rehearseShares(vault, keys)).rejects.toThrow(/sys\/rekey.*in the configuration of the server/);
+});
+
+it('rehearseShares does not switch to the unauthenticated endpoints after an error that is no denial', async () => {
+  const { fake, vault, keys } = openCluster(
+    send => async request =>
+      request.path.includes('/rotate/') ? responseOf(400, '{"errors":["bad request"]}') : await send(request),
+  );
+  await expect(rehearseShares(vault, keys)).rejects.toThrow('400 bad request');
+  expect(fake.requests.match({ path: 'sys/rekey/init' })).toEqual([]);
 });

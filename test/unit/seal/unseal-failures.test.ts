@@ -165,3 +165,18 @@ it.each([
   const plan = { from: 'shamir', to: 'transit', shares, restart() {}, [name]: value };
   expect(() => checkMigrationPlan(plan)).toThrow(`${name}: must`);
 });
+
+it('keepUnsealed resends shares that were accepted if the node is still sealed at the next poll', async () => {
+  const denied = { status: 403, body: { errors: ['permission denied'] } };
+  const attempt = [sealed(), sealed(), sealed({ progress: 1 })];
+  const { vault, clock } = node(...attempt, sealed(), denied, ...attempt, sealed({ sealed: false }));
+  const events: string[] = [];
+  const keeper = keepUnsealed([vault], {
+    shares,
+    hold: () => false,
+    onEvent: ({ type }) => events.push(type),
+  });
+  await clock.advance(1500);
+  await keeper.close();
+  expect(events).toEqual(['failed', 'opened']);
+});

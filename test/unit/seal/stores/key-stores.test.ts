@@ -3,6 +3,7 @@ import { VaultError } from '../../../../src/core/errors.ts';
 import { type ClusterKeys, type KeyStore, KeysExistError } from '../../../../src/seal/stores/key-store.ts';
 import { type KeyStoreProblem, keyStores } from '../../../../src/seal/stores/key-stores.ts';
 import { shareCheck } from '../../../../src/seal/stores/share-check.ts';
+import { findCopies } from '../../../../src/seal/stores/store-copies.ts';
 import { failure, failureOf } from '../../../support/failure.ts';
 
 const keys = { keys: ['aa', 'bb'], keys_base64: ['qg==', 'uw=='], root_token: 'canary-root' };
@@ -140,6 +141,7 @@ it('keyStores throws instead of reporting no keys if too few stores respond', as
   const down = (name: string): KeyStore => memory(name, { load: failsWith('is not mounted') });
   await expect(keyStores([memory('a'), down('b'), down('c')], { atLeast: 2 }).load()).rejects.toMatchObject({
     code: 'NOT_CONVERGED',
+    retryable: true,
     message: expect.stringContaining('b: is not mounted; c: is not mounted'),
   });
   expect(await keyStores([memory('a'), memory('b'), down('c')], { atLeast: 2 }).load()).toBeUndefined();
@@ -220,6 +222,23 @@ it('keyStores passes excludeCluster, loadChecks and hasOtherHolders on to the st
   await store.excludeCluster?.('prod');
   expect(excludeCluster).toHaveBeenCalledWith('prod');
   expect([await store.loadChecks?.(), await store.hasOtherHolders?.()]).toEqual([['code'], true]);
+});
+
+it.each([
+  [true, [true, false]],
+  [false, [false, false]],
+  [undefined, [false, undefined]],
+])('findCopies returns %s for keyStores whose members give %j', async (expected, verdicts) => {
+  const store = keyStores([memory('0'), memory('1')], { onProblem() {} });
+  expect(await findCopies(store, async ({ name }) => verdicts[Number(name)])).toBe(expected);
+});
+
+it('keyStores reports no problem for stores that lack the optional methods', async () => {
+  const onProblem = vi.fn();
+  const store = keyStores([memory('a'), Promise.resolve(memory('b'))], { onProblem });
+  await store.saveMark?.({ seal: 'shamir', shares: 2, threshold: 2 });
+  expect([await store.loadMark?.(), await store.loadChecks?.()]).toEqual([undefined, []]);
+  expect(onProblem).not.toHaveBeenCalled();
 });
 
 describe('the key generation of keyStores', () => {

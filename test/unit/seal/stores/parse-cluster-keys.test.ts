@@ -31,6 +31,11 @@ it('parseClusterKeys derives hex shares from base64, and the reverse', () => {
   expect(parseClusterKeys(JSON.stringify({ keys: hex }), 'keys.json').keys_base64).toEqual(base64);
 });
 
+it('parseClusterKeys ignores other fields of a JSON file, even if they look like shares', () => {
+  const previous = share(0xe7).toString('hex');
+  expect(parseClusterKeys(JSON.stringify({ previous, ...keys }, undefined, 2), 'keys.json')).toEqual(keys);
+});
+
 it('parseClusterKeys reads JSON that was saved twice', () => {
   expect(parseClusterKeys(`${text}\n${text}`, 'keys.json')).toEqual(keys);
 });

@@ -7,9 +7,10 @@ import { initCluster } from '../../../../src/lifecycle/bootstrap/init-cluster.ts
 import { rekeyCluster } from '../../../../src/seal/rekey/rekey-cluster.ts';
 import { type ClusterKeys, type KeyStore, keysExist } from '../../../../src/seal/stores/key-store.ts';
 import { keyStores } from '../../../../src/seal/stores/key-stores.ts';
+import { reservesSpace } from '../../../../src/seal/stores/reserve-space.ts';
 import { saveKeys } from '../../../../src/seal/stores/save-keys.ts';
 import { createFakeVault } from '../../../../src/testing/index.ts';
-import { failure } from '../../../support/failure.ts';
+import { failure, failureOf } from '../../../support/failure.ts';
 import { movingClock } from '../../../support/moving-clock.ts';
 import { VirtualClock } from '../../../support/virtual-clock.ts';
 
@@ -186,4 +187,14 @@ it('keyStores retries until enough stores have the keys, and then returns withou
 it('keyStores does not count the successful retry of one store for another that failed', async () => {
   const stores = [flaky([reset]), flaky([new Error('full')], { name: 'full' })];
   expect(await failure(keyStores(stores, { clock }).save(keys))).toMatchObject({ stored: ['flaky'] });
+});
+
+it.each([
+  ['generates no keys if the disk is full', new Error('no space left'), false],
+  ['leaves an existing file to the save', keysExist('flaky'), true],
+])('initCluster with an "onKeys" that reserves disk space %s', async (_, error, initialized) => {
+  const node = emptyNode();
+  const store = asFunction({ ...flaky([]), prepare: () => Promise.reject(error) });
+  await failureOf(initCluster(node, init, { onKeys: Object.assign(store, { [reservesSpace]: true }) }));
+  expect(await node.vault.sys.sealStatus()).toMatchObject({ initialized });
 });

@@ -1,0 +1,32 @@
+import { expect, it } from 'vitest';
+import { rekeyCluster } from '../../../src/seal/index.ts';
+import { responseOf } from '../../support/response-of.ts';
+import { memoryStore } from './memory-store.ts';
+import { openCluster } from './open-cluster.ts';
+
+const scheme = { secret_shares: 3, secret_threshold: 2 };
+const datePolicy = 'key-shares';
+
+it('a second rekey replaces the date of the shares, even if their key generation is unknown', async () => {
+  const { fake, vault, keys } = openCluster(
+    send => async request =>
+      request.path.endsWith('/snapshot')
+        ? responseOf(403, '{"errors":["permission denied"]}')
+        : await send(request),
+  );
+  const keyStore = memoryStore();
+  await rekeyCluster(vault, { ...scheme, shares: keys, keyStore, datePolicy });
+  const first = await vault.sys.policies.read(datePolicy);
+  fake.clock.advance(1000);
+  const shares = keyStore.keys?.keys ?? [];
+  await rekeyCluster(vault, { ...scheme, shares, keyStore: memoryStore(), datePolicy });
+  expect((await vault.sys.policies.read(datePolicy)).policy).not.toBe(first.policy);
+});
+
+it('the rerun of a completed rekey records the date of the shares if it is missing', async () => {
+  const { vault, keys } = openCluster();
+  const plan = { ...scheme, shares: keys, keyStore: memoryStore() };
+  await rekeyCluster(vault, plan);
+  await rekeyCluster(vault, { ...plan, datePolicy });
+  expect((await vault.sys.policies.read(datePolicy)).policy).toContain('were made at');
+});
