@@ -11,7 +11,7 @@ import { responseOf } from '../../support/response-of.ts';
 import { wrongShare } from '../../support/wrong-share.ts';
 
 type Seal = 'shamir' | 'transit' | 'awskms';
-/** Returns fields that replace those of a response. */
+/** Returns fields that replace those of a response. With `errors`, the response gets the status 500. */
 type Edit = (node: string, body: Record<string, unknown>) => object | false;
 
 /** `steps` lists the step-downs and restarts. A `+` marks a restart that keeps the previous seal. */
@@ -33,7 +33,7 @@ function site(from: Seal = 'shamir', to: Seal = 'transit', flavor: FakeFlavor = 
       if (edit === undefined) return response;
       const body = JSON.parse(await response.text());
       Object.assign(body.data ?? body, edit(id, body.data ?? body));
-      return responseOf(response.status, JSON.stringify(body));
+      return responseOf(body.errors ? 500 : response.status, JSON.stringify(body));
     };
   const nodes = fake.nodes.map(({ id, url }) => ({
     id,
@@ -128,6 +128,25 @@ describe('migrateSeal stops', () => {
     expect([steps, fake.requests.match({ path: 'sys/unseal' })]).toEqual([['node2+'], []]);
   });
 
+  it('if the check for a pending migration is denied, instead of guessing', async () => {
+    const { migrate, steps, errors } = site('shamir', 'transit', 'openbao-2.7');
+    let calls = 0;
+    errors['unseal'] = () => ++calls > 2 && [403, 'permission denied'];
+    expect([(await failure(migrate())).code, steps]).toEqual(['PERMISSION_DENIED', ['node2+']]);
+  });
+
+  it('with ABORTED if it is aborted during the second restart of a node that is down', async () => {
+    const { fake, migrate } = site();
+    fake.kill('node2');
+    const stop = new AbortController();
+    const restart: SealMigrationPlan['restart'] = (_node, { keepPreviousSeal }) => {
+      if (!keepPreviousSeal) throw new Error('the service failed to start');
+      stop.abort();
+    };
+    const rollback = migrate({ from: 'transit', to: 'shamir', restart }, { signal: stop.signal });
+    expect((await failure(rollback)).code).toBe('ABORTED');
+  });
+
   it('when it is aborted while "restart" hangs', async () => {
     const stop = new AbortController();
     const restart = () => new Promise<void>(() => stop.abort());
@@ -172,6 +191,14 @@ describe('migrateSeal', () => {
     await failure(migrate({}, { signal: stop.signal, onProgress }));
     fake.restart('node1', { seal: { type: 'awskms' }, previousSeal: { type: 'transit' } });
     expect((await migrate()).shares).toBe('recovery');
+  });
+
+  it('continues after an OpenBao standby responds to its last share with a seal mismatch', async () => {
+    const { migrate, steps, edits } = site('shamir', 'transit', 'openbao-2.7');
+    const mismatch = 'barrier seal type of "shamir" does not match loaded type of "transit"';
+    edits['unseal'] = (node, { sealed }) => node === 'node2' && !sealed && { errors: [mismatch] };
+    await migrate();
+    expect(steps.slice(0, 2)).toEqual(['node2+', 'node3+']);
   });
 
   it('accepts a token that has "update" and "sudo" on sys/step-down', async () => {

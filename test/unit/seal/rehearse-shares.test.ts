@@ -68,16 +68,18 @@ it('a share that a skipped holder entered late is reused without another prompt'
 });
 
 it.each([
-  ['the token has expired since it began', /./, /token expired.*The current shares are still valid/],
-  ['only one path is denied', /update$/, /update: 403 permission denied/],
-])('rehearseShares says why a request was denied if %s', async (_, denied, message) => {
-  let hasBegun = false;
+  ['the token expired before it sent a share', /init$/, /./, /token expired.*shares are still valid/],
+  ['the token expired while it sent the shares', /update$/, /./, /token expired.*shares are still valid/],
+  ['only one path is denied', /update$/, /update$/, /update: 403 permission denied/],
+])('rehearseShares says why a request was denied if %s', async (_, firstDenied, denied, message) => {
+  let [hasShares, isDenying] = [false, false];
   const { vault, keys } = openCluster(send => async request => {
-    const isDenied = hasBegun && /rotate|rekey/.test(request.path) && denied.test(request.path);
+    isDenying ||= hasShares && firstDenied.test(request.path);
+    const isDenied = isDenying && /rotate|rekey/.test(request.path) && denied.test(request.path);
     return isDenied ? responseOf(403, '{"errors":["permission denied"]}') : await send(request);
   });
   async function* typed() {
-    hasBegun = true;
+    hasShares = true;
     yield* keys;
   }
   await expect(rehearseShares(vault, typed())).rejects.toThrow(message);

@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import { VaultClient } from '../../../../src/client.ts';
 import { type Clock, systemClock } from '../../../../src/core/clock.ts';
-import { VaultError } from '../../../../src/core/errors.ts';
+import { InvalidInputError, VaultError } from '../../../../src/core/errors.ts';
 import { bootstrapCluster } from '../../../../src/lifecycle/bootstrap/bootstrap-cluster.ts';
 import { initCluster } from '../../../../src/lifecycle/bootstrap/init-cluster.ts';
 import { rekeyCluster } from '../../../../src/seal/rekey/rekey-cluster.ts';
@@ -190,7 +190,7 @@ it('keyStores does not count the successful retry of one store for another that 
 });
 
 it.each([
-  ['generates no keys if the disk is full', new Error('no space left'), false],
+  ['generates no keys if the disk is full', new InvalidInputError('flaky', 'no space left'), false],
   ['leaves an existing file to the save', keysExist('flaky'), true],
 ])('initCluster with an "onKeys" that reserves disk space %s', async (_, error, initialized) => {
   const node = emptyNode();
