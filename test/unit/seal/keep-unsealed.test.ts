@@ -1,11 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Transport } from '../../../src/http/transport.ts';
 import { keepUnsealed } from '../../../src/seal/keep-unsealed.ts';
-import { storedShares } from '../../../src/seal/stores/stored-shares.ts';
-import { failure } from '../../support/failure.ts';
 import { responseOf } from '../../support/response-of.ts';
 import { wrongShare } from '../../support/wrong-share.ts';
-import { memoryStore } from './memory-store.ts';
 import { openCluster } from './open-cluster.ts';
 
 it.each([
@@ -135,12 +132,6 @@ describe('the "held" event of keepUnsealed', () => {
   });
 });
 
-it('keepUnsealed rejects a share source that can be read only once', async () => {
-  const options = { shares: storedShares(memoryStore()), hold: () => false };
-  const error = await failure(keepUnsealed(openCluster().vault, options));
-  expect(error.message).toMatch(/^shares: can be read only once.*pass a function/);
-});
-
 it.each([
   ['after five minutes', 0, 6],
   ['only if no operator is unsealing', 1, 3],
@@ -165,3 +156,24 @@ it.each([
   await keeper;
   expect(sent - entered).toBe(expected);
 });
+
+it.each(['ECONNREFUSED', 'ECONNRESET'])(
+  'keepUnsealed detects a shutdown if only one of its two checks fails with %s, as with fetch',
+  async code => {
+    const stop = new AbortController();
+    let requests = 0;
+    const { fake, vault, keys } = openCluster(send => async request => {
+      if (++requests === 2) fake.seal('node2');
+      if (requests === 4) throw Object.assign(new Error(code), { code });
+      if (requests === 5 && code === 'ECONNRESET') throw Object.assign(new Error(), { code: 'ECONNREFUSED' });
+      return await send({ ...request, connectionWatch: undefined });
+    });
+    await keepUnsealed(vault.withNode(fake.node('node2').url), {
+      shares: keys,
+      hold: () => false,
+      signal: stop.signal,
+      onEvent: ({ type }) => stop.abort(type),
+    });
+    expect(stop.signal.reason).toBe('opened');
+  },
+);

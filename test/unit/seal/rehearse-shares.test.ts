@@ -1,0 +1,104 @@
+import { expect, it, vi } from 'vitest';
+import { askShares, rehearseShares, type ShareQuestion } from '../../../src/seal/index.ts';
+import { withReusableShares } from '../../../src/seal/shares/reusable-shares.ts';
+import type { ShareSource } from '../../../src/seal/shares/share-source.ts';
+import { failure } from '../../support/failure.ts';
+import { responseOf } from '../../support/response-of.ts';
+import { openCluster } from './open-cluster.ts';
+
+const holders = ['Alice', 'Bob', 'Carol', 'Dan', 'Eve'];
+const mistyped = (share = ''): string => `${share.startsWith('a') ? 'b' : 'a'}${share.slice(1)}`;
+
+it('rehearseShares lists a holder who gave only malformed input as wrong, and not one who corrected it', async () => {
+  const { vault, keys } = openCluster();
+  async function* typed() {
+    yield { holder: 'Alice', share: 'no share' };
+    yield { holder: 'Eve', share: 'no share' };
+    for (const [at, holder] of holders.slice(0, 3).entries()) yield { holder, share: keys[at] ?? '' };
+  }
+  expect(await rehearseShares(vault, typed())).toEqual({ proven: holders.slice(0, 3), wrong: ['Eve'] });
+});
+
+it('rehearseShares prompts again if a holder retypes the share that another has just retyped', async () => {
+  const { vault, keys } = openCluster();
+  const [alice, bob, carol] = keys;
+  const inputs = [mistyped(alice), bob, carol, alice, alice, bob, carol];
+  const questions: ShareQuestion[] = [];
+  const ask = async (question: ShareQuestion) => inputs[questions.push(question) - 1];
+  const three = holders.slice(0, 3);
+  expect((await rehearseShares(vault, askShares({ threshold: 3, holders: three, ask }))).proven).toEqual(
+    three,
+  );
+  expect(questions[5]).toMatchObject({
+    holder: 'Bob',
+    answered: three,
+    problem: expect.stringContaining('is the same share as Alice'),
+  });
+});
+
+it.each([
+  ['retypes a share', 3, false],
+  ['retypes a share', 3, true],
+  ['was skipped and is prompted again', 4, false],
+  ['was skipped and is prompted again', 4, true],
+])(
+  'rehearseShares throws ABORTED and closes the source while a holder %s (holders: %i, reusable: %s)',
+  async (_, count, reusable) => {
+    const { vault, keys } = openCluster();
+    const stop = new AbortController();
+    const inputs = [mistyped(keys[0]), keys[1], keys[2], ''].slice(0, count);
+    const ask = async () => inputs.shift() ?? (await new Promise<string>(() => stop.abort()));
+    const source = askShares({ threshold: 3, holders: holders.slice(0, count), ask });
+    const close = vi.spyOn(source, 'return');
+    const rehearse = (shares: ShareSource = []) => rehearseShares(vault, shares, { signal: stop.signal });
+    const aborted = reusable ? withReusableShares(source, rehearse) : rehearse(source);
+    expect((await failure(aborted)).code).toBe('ABORTED');
+    expect(close).toHaveBeenCalledOnce();
+  },
+);
+
+it('a share that a skipped holder entered late is reused without another prompt', async () => {
+  const { vault, keys } = openCluster();
+  const inputs = [mistyped(keys[0]), keys[1], keys[2], '', keys[3]];
+  const source = askShares({ threshold: 3, holders: holders.slice(0, 4), ask: async () => inputs.shift() });
+  await withReusableShares(source, async (shares = []) => {
+    await rehearseShares(vault, shares);
+    expect((await rehearseShares(vault, shares)).proven).toEqual(['Bob', 'Carol', 'Dan']);
+  });
+});
+
+it.each([
+  ['the token expired before it sent a share', /init$/, /./, /token expired.*shares are still valid/],
+  ['the token expired while it sent the shares', /update$/, /./, /token expired.*shares are still valid/],
+  ['only one path is denied', /update$/, /update$/, /update: 403 permission denied/],
+])('rehearseShares says why a request was denied if %s', async (_, firstDenied, denied, message) => {
+  let [hasShares, isDenying] = [false, false];
+  const { vault, keys } = openCluster(send => async request => {
+    isDenying ||= hasShares && firstDenied.test(request.path);
+    const isDenied = isDenying && /rotate|rekey/.test(request.path) && denied.test(request.path);
+    return isDenied ? responseOf(403, '{"errors":["permission denied"]}') : await send(request);
+  });
+  async function* typed() {
+    hasShares = true;
+    yield* keys;
+  }
+  await expect(rehearseShares(vault, typed())).rejects.toThrow(message);
+});
+
+it('rehearseShares names the setting of Vault if it denies the rekey endpoints', async () => {
+  const { vault, keys } = openCluster(send => async request => {
+    if (request.path.includes('/rotate/')) return responseOf(404, '{"errors":["unsupported path"]}');
+    if (request.path.includes('/rekey/')) return responseOf(403, '{"errors":["permission denied"]}');
+    return await send(request);
+  });
+  await expect(rehearseShares(vault, keys)).rejects.toThrow(/sys\/rekey.*in the configuration of the server/);
+});
+
+it('rehearseShares does not switch to the unauthenticated endpoints after an error that is no denial', async () => {
+  const { fake, vault, keys } = openCluster(
+    send => async request =>
+      request.path.includes('/rotate/') ? responseOf(400, '{"errors":["bad request"]}') : await send(request),
+  );
+  await expect(rehearseShares(vault, keys)).rejects.toThrow('400 bad request');
+  expect(fake.requests.match({ path: 'sys/rekey/init' })).toEqual([]);
+});
