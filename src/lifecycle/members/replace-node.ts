@@ -80,8 +80,8 @@ export async function replaceNode(
         `${version.refusal}. If it has joined through retry_join, it stays a member meanwhile`,
       );
     // The removal is planned before the new node is added, so that an unsafe replacement changes nothing.
-    const voter = { id: newId, voter: true, leader: false, healthy: true };
-    return { old, version, plan: await settledPlan(leader, { kind: 'remove', id: oldId }, options, [voter]) };
+    const added = { id: newId, voter: join.nonVoter !== true, leader: false, healthy: true };
+    return { old, version, plan: await settledPlan(leader, { kind: 'remove', id: oldId }, options, [added]) };
   });
   if (plan.leader && stepDown !== true)
     throw new QuorumAtRiskError({ ...plan, refusals: [leaderRefusal(oldId)] });

@@ -4,7 +4,9 @@ import { fetchTransport } from '../../../../src/http/fetch-transport.ts';
 import type { Transport } from '../../../../src/http/transport.ts';
 import { replaceNode } from '../../../../src/lifecycle/members/replace-node.ts';
 import { createFakeCluster } from '../../../../src/testing/index.ts';
+import { failure } from '../../../support/failure.ts';
 import { movingClock } from '../../../support/moving-clock.ts';
+import { clusterWithSpare } from './cluster-with-spare.ts';
 
 describe('replaceNode', () => {
   it('does not advise wiping the old server if the new node has its raft address', async () => {
@@ -34,6 +36,47 @@ describe('replaceNode', () => {
       changed: true,
       plan: { after: { voters: ['node1', 'node2', 'node4'], failuresTolerated: 1 } },
       nextSteps: [],
+    });
+  });
+
+  it.each([
+    ['without stepDown', false, /node1 is the leader; let it step down first/],
+    ['if the client knows no other node', true, /^vault: must know all nodes/],
+  ])('adds no node in place of the leader %s', async (_, stepDown, message) => {
+    const { fake, vault, node, join, writes } = clusterWithSpare();
+    const alone = vault.withNode(fake.node('node1').url);
+    const error = await failure(replaceNode(alone, { oldId: 'node1', node, join, stepDown }));
+    expect(error.message).toMatch(message);
+    expect(writes()).toEqual([]);
+  });
+
+  it('reports that the client must know all nodes if the old node becomes the leader meanwhile', async () => {
+    const { fake, vault, node, join } = clusterWithSpare();
+    await vault.raft.autopilot.configure({ server_stabilization_time: '1s' });
+    const replacing = replaceNode(
+      vault.withNode(fake.node('node1').url),
+      { oldId: 'node3', node, join, stepDown: true },
+      { onProgress: ({ step, id }) => step === 'plan' && id === 'node3' && fake.elect('node3') },
+    );
+    expect((await failure(replacing)).message).toMatch(/^vault: must know all nodes/);
+  });
+
+  it('fails a dry run if the new server is empty and has the ID of a member', async () => {
+    const { vault, node, join } = clusterWithSpare();
+    const change = { oldId: 'node3', node: { ...node, id: 'node2' }, join };
+    const error = await failure(replaceNode(vault, change, { planOnly: true }));
+    expect(error.message).toContain('node2 is a member already');
+  });
+
+  it.each([
+    [false, ['node1', 'node2', 'node4']],
+    [true, ['node1', 'node2']],
+  ])('plans the voters that remain with nonVoter: %s', async (nonVoter, voters) => {
+    const { vault, node, join } = clusterWithSpare();
+    const change = { oldId: 'node3', node, join: { ...join, nonVoter } };
+    expect(await replaceNode(vault, change, { planOnly: true })).toMatchObject({
+      changed: false,
+      plan: { after: { voters } },
     });
   });
 });
