@@ -318,8 +318,6 @@ function isRetryable(error: unknown): boolean {
     isVaultError(error, 'NETWORK') ||
     isVaultError(error, 'TIMEOUT') ||
     isVaultError(error, 'SERVER_ERROR') ||
-    // `SEALED` is retryable for nodes with auto-unseal, which unseal themselves.
-    (isVaultError(error, 'SEALED') && error.retryable) ||
     (isVaultError(error, 'INVALID_REQUEST') && /no expected answer/.test(error.message))
   );
 }
