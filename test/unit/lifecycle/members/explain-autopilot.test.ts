@@ -30,6 +30,22 @@ it('explainAutopilot reports only the failure tolerance for three healthy voters
   expect(explainAutopilot(state(healthy, 1))).toEqual(['One voter may fail without an outage.']);
 });
 
+it('explainAutopilot reports a tolerance of two for five voters, and no promotion of a permanent non-voter', () => {
+  const voters = ['node1', 'node2', 'node3', 'node4', 'node5'].map(id => server(id));
+  const permanent = server('node6', { status: 'non-voter', node_type: 'non-voter' });
+  expect(explainAutopilot(state([...voters, permanent], 2))).toEqual([
+    '2 voters may fail without an outage.',
+  ]);
+});
+
+it('explainAutopilot does not count a lagging non-voter against the voters', () => {
+  const lagging = server('node2', { status: 'non-voter', healthy: false, last_index: 40 });
+  expect(explainAutopilot(state([server('node1', { status: 'leader' }), lagging], 0))).toEqual([
+    'No voter may fail: 1 voter, 1 of them healthy.',
+    'node2 (non-voter) is not healthy: it is 52 entries behind.',
+  ]);
+});
+
 it('explainAutopilot gives the reason for each unhealthy server', () => {
   // These are the values that a real server returned 12 s after the node was killed.
   const dead = server('node3', {

@@ -306,6 +306,11 @@ describe('findMember', () => {
     expect(findMember(node('one', 'big'), [member('big'), member('big', uuid(1))])).toBeUndefined();
   });
 
+  it('matches a member to the node that has its ID, although another node is on its host', () => {
+    const named = node(uuid(0), 'localhost');
+    expect(findMemberAmong(named, [named, node('two', 'big')], [member('big')])).toEqual(member('big'));
+  });
+
   it('does not match one member to two nodes', () => {
     const nodes = [node('vault-1', 'localhost'), node('two', 'vault-1')];
     expect(nodes.map(one => findMemberAmong(one, nodes, [member('vault-1')]))).toEqual([

@@ -94,6 +94,28 @@ describe('OpenBao 2.6 under a leader of 2.7', () => {
     expect((await bootstrap(true)).conflicts).toMatchObject([{ stopsRun: true, message: cannotLead }]);
   });
 
+  it('passes the dry runs as a permanent non-voter', async () => {
+    const { vault, node, join: voter } = withNewNode('openbao-2.7', 'openbao-2.6');
+    const join = { ...voter, nonVoter: true };
+    const added = await addNode(vault, node, join, { planOnly: true });
+    const replaced = await replaceNode(vault, { oldId: 'node3', node, join }, { planOnly: true });
+    expect([...added.plan.refusals, ...replaced.plan.refusals]).toEqual([]);
+  });
+
+  it('is rejected if it is empty and has the ID of a member', async () => {
+    const setup = withNewNode('openbao-2.7', 'openbao-2.6');
+    const error = await failure(calls.joinNode({ ...setup, node: { ...setup.node, id: 'node3' } }));
+    expect(error.message).toContain('never become the active node');
+  });
+
+  it('is rejected under a leader of exactly 2.7.0', async () => {
+    const { fake, vault, node, join } = withNewNode('openbao-2.7', 'openbao-2.6');
+    const health = { ...(await vault.sys.health()), version: '2.7.0' };
+    fake.faults.on({ path: '/v1/sys/health' }).respond(200, health);
+    const { plan } = await addNode(vault, node, join, { planOnly: true });
+    expect(plan.refusals).toEqual([expect.stringContaining('the leader runs OpenBao 2.7.0')]);
+  });
+
   it('is rejected through a standby too', async () => {
     const setup = withNewNode('openbao-2.7', 'openbao-2.6');
     const error = await failure(calls.joinNode({ ...setup, vault: setup.at('node2') }));
@@ -126,6 +148,13 @@ it('a node of the old version joins through an upgraded standby while the old ve
   await setup.install('node2', 'openbao-2.7');
   setup.fake.clock.advance(10_000);
   expect(await upgradeSteps(() => calls.joinNode({ ...setup, vault: setup.at('node2') }))).toEqual([]);
+});
+
+it('a node whose listener hides its version gets no upgrade advice', async () => {
+  const { fake, vault, node, join } = withNewNode('vault-2.0', 'vault-1.21');
+  const status = { ...(await node.vault.sys.sealStatus()), version: '' };
+  fake.faults.on({ path: '/v1/sys/seal-status', node: 'node4' }).respond(200, status);
+  expect((await addNode(vault, node, join, { planOnly: true })).nextSteps).toEqual([]);
 });
 
 it('the dry run of addNode names an older Vault, and does not need the new node to run', async () => {

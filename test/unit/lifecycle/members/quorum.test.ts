@@ -65,6 +65,14 @@ describe('planMembership', () => {
     ]);
   });
 
+  it.each([
+    ['demote', 'b', [expect.stringContaining('remove the unhealthy one first')]],
+    ['promote', 'x', []],
+  ] as const)('decides on "%s %s" with one dead voter of five', (kind, id, refusals) => {
+    const members = [...three, node('d'), node('e', { healthy: false }), node('x', { voter: false })];
+    expect(planMembership(members, { kind, id }).refusals).toEqual(refusals);
+  });
+
   it('rejects removing the last voter', () => {
     expect(planMembership([node('a', { leader: true })], { kind: 'remove', id: 'a' }).refusals).toEqual([
       'a is the last voter',

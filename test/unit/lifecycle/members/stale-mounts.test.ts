@@ -60,6 +60,14 @@ describe('the mounts of a new node', () => {
     expect(await addNode(vault, node, join)).toEqual({ nextSteps: [restart] });
   });
 
+  it('cause no warning if only their order differs', async () => {
+    const [a, b] = [{ accessor: 'a_1' }, { accessor: 'b_1' }];
+    const { vault, node, join } = withNewcomer((_, isNewcomer) =>
+      Response.json({ data: isNewcomer ? { 'a/': a, 'b/': b } : { 'b/': b, 'a/': a } }),
+    );
+    expect(await addNode(vault, node, join)).toEqual({ nextSteps: [] });
+  });
+
   it('are reported by replaceNode too', async () => {
     const { vault, node, join } = withNewcomer((_, isNewcomer) => (isNewcomer ? old() : undefined));
     const { nextSteps } = await replaceNode(vault, { oldId: 'node3', node, join });

@@ -1,0 +1,69 @@
+import { describe, expect, it } from 'vitest';
+import { addNode } from '../../../../src/lifecycle/members/add-node.ts';
+import { joinNode } from '../../../../src/lifecycle/members/join-node.ts';
+import { failure } from '../../../support/failure.ts';
+import { clusterWithSpare } from './cluster-with-spare.ts';
+
+describe('addNode', () => {
+  it('changes nothing if the new voter would raise the quorum above the healthy voters', async () => {
+    const { vault, node, join, edit, writes } = clusterWithSpare();
+    edit('autopilot/state', ({ data }) => {
+      for (const server of Object.values(data.servers)) server.healthy = server.id === 'node1';
+    });
+    expect((await failure(addNode(vault, node, join))).code).toBe('QUORUM_AT_RISK');
+    expect(writes()).toEqual([]);
+  });
+
+  it('times out if autopilot does not promote the node', async () => {
+    const { vault, node, join } = clusterWithSpare();
+    await vault.raft.autopilot.configure({ server_stabilization_time: '1h' });
+    const error = await failure(addNode(vault, node, join, { timeoutMs: 2000 }));
+    expect(error.message).toBe('addNode: not reached within 2 s: node4 does not vote yet');
+  });
+
+  it('times out if the node votes but has not applied what the leader had committed', async () => {
+    const { vault, nodeOf, join, edit } = clusterWithSpare();
+    const node = nodeOf('node3');
+    edit('sys/leader', (body, { origin }) => {
+      if (origin === node.vault.nodes[0]) body.raft_applied_index = 1;
+    });
+    const error = await failure(addNode(vault, node, join, { timeoutMs: 1000 }));
+    expect(error.message).toMatch(/node3 is at index 1 of \d\d/);
+  });
+
+  it('applies timeoutMs to the join', async () => {
+    const { fake, vault, node, join } = clusterWithSpare();
+    fake.faults.on({ path: '/v1/sys/storage/raft/join' }).respond(500);
+    const error = await failure(addNode(vault, node, join, { timeoutMs: 1000 }));
+    expect(error.message).toContain('joinNode: not reached within 1 s');
+  });
+});
+
+describe('addNode with an empty server that has the ID of a non-voter', () => {
+  async function withWipedNonVoter(lastIndex: number | undefined) {
+    const cluster = clusterWithSpare();
+    const { fake, vault, node, join, edit } = cluster;
+    await joinNode(node, { ...join, member: vault });
+    fake.wipe('node4');
+    edit('autopilot/state', ({ data: { servers } }) => {
+      if (lastIndex === undefined) delete servers.node4;
+      else Object.assign(servers.node4 ?? {}, { last_index: lastIndex });
+    });
+    return cluster;
+  }
+
+  it('joins it if that member has never reported an index', async () => {
+    const { fake, vault, node, join } = await withWipedNonVoter(0);
+    await vault.raft.autopilot.configure({ server_stabilization_time: '1s' });
+    await addNode(vault, node, join);
+    expect(fake.node('node4').sealed).toBe(false);
+  });
+
+  it.each([
+    ['has reported an index', 40],
+    ['is unknown to autopilot', undefined],
+  ])('rejects it if that member %s', async (_, lastIndex) => {
+    const { vault, node, join } = await withWipedNonVoter(lastIndex);
+    expect((await failure(addNode(vault, node, join))).message).toContain('node4 is a member already');
+  });
+});

@@ -1,0 +1,93 @@
+import { describe, expect, it } from 'vitest';
+import { demoteNode, promoteNode, removeNode } from '../../../../src/lifecycle/members/change-member.ts';
+import { failure } from '../../../support/failure.ts';
+import { type ClusterWithSpare, clusterWithSpare } from './cluster-with-spare.ts';
+
+const notShown = "it was accepted, but the cluster's configuration or autopilot does not show it yet";
+const autopilotState = { path: '/v1/sys/storage/raft/autopilot/state' };
+
+/** node1 and node2 vote, and node3 does not. */
+async function withNonVoter(): Promise<ClusterWithSpare> {
+  const cluster = clusterWithSpare();
+  await demoteNode(cluster.vault, 'node3');
+  return cluster;
+}
+
+describe('the wait after a membership change', () => {
+  it.each([
+    ['remove-peer', removeNode, 'node2'],
+    ['demote', demoteNode, 'node2'],
+    ['promote', promoteNode, 'node3'],
+  ])('times out if %s is accepted and has no effect', async (route, change, id) => {
+    const { fake, vault } = await withNonVoter();
+    fake.faults.on({ path: `/v1/sys/storage/raft/${route}` }).respond(204);
+    expect((await failure(change(vault, id, { timeoutMs: 500 }))).message).toContain(notShown);
+  });
+
+  it.each([
+    ['still counts the removed voter', ['node1', 'node2', 'node3']],
+    ['counts it in place of another voter', ['node1', 'node3']],
+  ])('times out if autopilot %s', async (_, voters) => {
+    const { vault, edit } = clusterWithSpare();
+    edit('autopilot/state', ({ data }) => Object.assign(data, { voters }));
+    expect((await failure(removeNode(vault, 'node3', { timeoutMs: 500 }))).message).toContain(notShown);
+  });
+
+  it('ends with the error of a poll that is denied', async () => {
+    const { fake, vault } = clusterWithSpare();
+    const removal = removeNode(vault, 'node3', {
+      onProgress: ({ step }) => step === 'change' && fake.faults.on(autopilotState).respond(403),
+    });
+    expect((await failure(removal)).code).toBe('PERMISSION_DENIED');
+  });
+
+  it('ends with SEALED if all nodes are sealed', async () => {
+    const { fake, vault, edit, writes } = clusterWithSpare();
+    edit('raft/configuration', () => {
+      if (writes().length > 0) for (const id of ['node1', 'node2', 'node3']) fake.seal(id);
+    });
+    expect((await failure(removeNode(vault, 'node3'))).code).toBe('SEALED');
+  });
+});
+
+describe('removeNode for the leader', () => {
+  it('does not step it down if the removal would be rejected afterwards', async () => {
+    const { vault, edit, writes } = clusterWithSpare();
+    edit('autopilot/state', ({ data }) => Object.assign(data.servers.node3 ?? {}, { healthy: false }));
+    expect((await failure(removeNode(vault, 'node1', { stepDown: true }))).code).toBe('QUORUM_AT_RISK');
+    expect(writes()).toEqual([]);
+  });
+
+  it('reports in a dry run that a client of one node cannot find the next leader', async () => {
+    const { fake, vault } = clusterWithSpare();
+    const alone = vault.withNode(fake.node('node1').url);
+    const { plan } = await removeNode(alone, 'node1', { stepDown: true, planOnly: true });
+    expect(plan.refusals).toEqual([expect.stringContaining('the client must know all nodes')]);
+  });
+});
+
+it('removeNode rejects an unsafe change without waiting if the leader has heard from every voter', async () => {
+  const { fake, vault, edit } = clusterWithSpare();
+  edit('autopilot/state', ({ data }) => Object.assign(data.servers.node3 ?? {}, { healthy: false }));
+  const startedMs = fake.clock.now();
+  expect((await failure(removeNode(vault, 'node2'))).code).toBe('QUORUM_AT_RISK');
+  expect(fake.clock.now() - startedMs).toBeLessThan(1000);
+});
+
+describe('demoteNode and promoteNode', () => {
+  it('give no advice to wipe or upgrade a node, also with autopilot disabled', async () => {
+    const { fake, vault } = clusterWithSpare();
+    fake.faults.on(autopilotState).respond(404, { errors: [] });
+    expect(await demoteNode(vault, 'node3')).toMatchObject({ changed: true, nextSteps: [] });
+    expect(await promoteNode(vault, 'node3')).toMatchObject({ changed: true, nextSteps: [] });
+  });
+
+  it.each([
+    ['demote', demoteNode, 'node2'],
+    ['promote', promoteNode, 'node3'],
+  ])('fail a dry run if the token may not %s', async (route, change, id) => {
+    const { fake, vault } = await withNonVoter();
+    fake.faults.on({ path: `/v1/sys/storage/raft/${route}` }).respond(403);
+    expect((await failure(change(vault, id, { planOnly: true }))).code).toBe('PERMISSION_DENIED');
+  });
+});
