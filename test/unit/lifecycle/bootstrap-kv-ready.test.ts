@@ -18,6 +18,11 @@ it('isUpgraded does not mistake a mount named "upgrading" for the upgrade messag
   expect(await check('upgrading', { status: 403, body: { errors: ['permission denied'] } })).toBe(true);
 });
 
+it('isUpgraded throws an error that is neither a denial nor about the upgrade', async () => {
+  const rejection = { status: 400, body: { errors: ['invalid request'] } };
+  await expect(check('secret', rejection)).rejects.toMatchObject({ code: 'INVALID_REQUEST' });
+});
+
 it('a gateway that blocks the settings of the engine does not stop a bootstrap', async () => {
   expect(await check('secret', { status: 403 })).toBe(true);
 });

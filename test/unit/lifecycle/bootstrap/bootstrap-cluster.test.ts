@@ -76,34 +76,11 @@ it('bootstrapCluster retries a node whose first request hangs', async () => {
   let isHanging = true;
   const transport: Transport = request => (isHanging ? new Promise(() => {}) : fake.transport(request));
   const node = { id: 'node1', vault: new VaultClient({ address: fake.url, transport }) };
-  let reached = false;
-  const onEvent = ({ step, status }: { step: string; status: string }): void => {
-    if (step === 'reach' && status === 'done') reached = true;
-  };
-  const stop = new AbortController();
-  const running = bootstrapCluster([node], plan, { onEvent, signal: stop.signal }).catch(() => {});
+  const running = bootstrapCluster([node], plan);
   await vi.advanceTimersByTimeAsync(2000);
   isHanging = false;
   await vi.advanceTimersByTimeAsync(4000);
-  expect(reached).toBe(true);
-  stop.abort();
-  await running;
-});
-
-it('bootstrapCluster reports that recovery keys were handed over for auto-unseal servers', async () => {
-  const fake = createFakeVault({ state: 'uninitialized', storage: 'raft' });
-  const recovery = { keys: [], keys_base64: [], recovery_keys: ['a', 'b', 'c'], root_token: 'root' };
-  const transport: Transport = async request => {
-    const response = await fake.transport(request);
-    const isInit = request.method === 'PUT' && request.path.endsWith('/sys/init');
-    return isInit ? { ...response, status: 200, text: async () => JSON.stringify(recovery) } : response;
-  };
-  const node = { id: 'node1', vault: new VaultClient({ address: fake.url, transport }) };
-  const details: (string | undefined)[] = [];
-  await bootstrapCluster([node], plan, {
-    onEvent: ({ step, detail }) => void (step === 'keys' && details.push(detail)),
-  }).catch(() => {});
-  expect(details).toEqual(['3 recovery keys and the root token were handed over']);
+  expect((await running).initialized).toBe(true);
 });
 
 describe('bootstrapCluster on a running cluster', () => {

@@ -1,14 +1,16 @@
 import { inspect } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import { VaultClient } from '../../../../src/client.ts';
+import type { ClusterNode } from '../../../../src/cluster/cluster-node.ts';
 import type { Transport, TransportResponse } from '../../../../src/http/transport.ts';
 import { bootstrapCluster } from '../../../../src/lifecycle/bootstrap/bootstrap-cluster.ts';
 import { InitResultLostError, KeysNotHandedOverError } from '../../../../src/lifecycle/bootstrap/errors.ts';
 import { initCluster } from '../../../../src/lifecycle/bootstrap/init-cluster.ts';
 import type { InitResult } from '../../../../src/sys/routes.ts';
 import { createFakeVault } from '../../../../src/testing/index.ts';
-import { failureOf } from '../../../support/failure.ts';
+import { failure, failureOf } from '../../../support/failure.ts';
 import pgpKeys from '../../seal/fixtures/pgp-keys.json' with { type: 'json' };
+import { emptyServers } from './servers.ts';
 
 const scheme = { secret_shares: 3, secret_threshold: 2 };
 
@@ -48,6 +50,67 @@ describe('initCluster, when a proxy replaces the init response', () => {
     expect((error as InitResultLostError).sealed).toBe(true);
     expect((error as Error).message).toContain('Make sure that nobody else initialized it at the same time');
     expect(inits()).toBe(1);
+  });
+});
+
+describe('initCluster', () => {
+  const initRoute = { path: '/v1/sys/init' };
+
+  function emptyServer() {
+    const { nodes, ...rest } = emptyServers();
+    const init = (options: object = {}) =>
+      initCluster(nodes[0] as ClusterNode, scheme, { onKeys() {}, ...options });
+    return { ...rest, init };
+  }
+
+  it.each([
+    ['planOnly', { planOnly: true }, 'INVALID_INPUT'],
+    ['wrapTtl', { wrapTtl: '1m' }, 'INVALID_INPUT'],
+    ['a signal that is aborted already', { signal: AbortSignal.abort() }, 'ABORTED'],
+  ])('sends no request with %s', async (_, options, code) => {
+    const { init, sent } = emptyServer();
+    expect((await failure(init(options))).code).toBe(code);
+    expect(sent).toEqual([]);
+  });
+
+  it('does not report lost keys if someone else has initialized the node', async () => {
+    const { fake, init } = emptyServer();
+    fake.initAndUnseal();
+    expect((await failure(init())).code).toBe('ALREADY_INITIALIZED');
+  });
+
+  it('does not poll a node that refused the connection', async () => {
+    const { fake, init, sent } = emptyServer();
+    fake.kill('node1');
+    expect((await failure(init())).code).toBe('NETWORK');
+    expect(sent).toHaveLength(1);
+  });
+
+  it.each([
+    [500, 'internal error'],
+    [400, 'error setting up encryption for PGP message'],
+  ])('reports lost keys if the node turns out to be initialized seconds after a %i', async (status, text) => {
+    const { fake, init, edit } = emptyServer();
+    fake.faults.on(initRoute).respond(status, { errors: [text] });
+    const doneMs = fake.clock.now() + 5000;
+    edit('sys/seal-status', body => Object.assign(body, { initialized: fake.clock.now() >= doneMs }));
+    expect(await failure(init())).toBeInstanceOf(InitResultLostError);
+  });
+
+  it('throws the error of the request if the node stays uninitialized', async () => {
+    const { fake, init } = emptyServer();
+    fake.faults.on(initRoute).respond(500);
+    expect((await failure(init())).code).toBe('SERVER_ERROR');
+  });
+
+  it.each<[string, (keys: InitResult) => unknown]>([
+    ['the root token', keys => keys.root_token],
+    ['an object with the keys', keys => keys],
+  ])("omits the code of onKeys' error if that is %s", async (_, codeOf) => {
+    const onKeys = (keys: InitResult): never => {
+      throw Object.assign(new Error('failed'), { code: codeOf(keys) });
+    };
+    expect((await failure(emptyServer().init({ onKeys }))).cause).not.toHaveProperty('code');
   });
 });
 

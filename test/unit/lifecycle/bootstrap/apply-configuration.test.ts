@@ -1,0 +1,180 @@
+import { describe, expect, it } from 'vitest';
+import type {
+  AppRoleCredentials,
+  BootstrapPlan,
+} from '../../../../src/lifecycle/bootstrap/bootstrap-plan.ts';
+import { failure } from '../../../support/failure.ts';
+import { runningServers } from './servers.ts';
+
+const keepRoot = { revokeRootToken: false };
+const planOnly = { planOnly: true };
+const noLeader = { errors: ['local node not active but active cluster node not found'] };
+
+describe('the delivery of credentials', () => {
+  const register = { path: '/v1/auth/approle/role/app/custom-secret-id' };
+  const appRoles = { approle: { app: {} } };
+
+  it.each(['before', 'after-commit'] as const)(
+    'leaves one valid secret_id if the connection is reset while it is registered (%s)',
+    async phase => {
+      const { fake, run, root } = runningServers();
+      fake.faults.on(register).reset(phase).times(1);
+      const delivered: AppRoleCredentials[] = [];
+      await run({ appRoles, deliver: credentials => void delivered.push(credentials) });
+      expect(delivered).toHaveLength(1);
+      expect(await root.auth.approle().lookupSecretId('app', delivered[0]?.secret_id ?? '')).toBeDefined();
+    },
+  );
+
+  it.each([
+    [403, /permission denied/],
+    [500, /role app, which was delivered and does not work yet/],
+  ])('fails the run if the registration gets a %i', async (status, message) => {
+    const { fake, run } = runningServers();
+    fake.faults.on(register).respond(status);
+    expect((await failure(run({ appRoles, deliver() {} }, { timeoutMs: 1000 }))).message).toMatch(message);
+  });
+
+  it('skips a role that takes no secret_id', async () => {
+    const app = { bind_secret_id: false, token_bound_cidrs: ['10.0.0.0/8'] };
+    const plan = { appRoles: { approle: { app } }, deliver: () => expect.unreachable() };
+    expect((await runningServers().run(plan)).changes?.map(({ kind }) => kind)).toEqual(['auth', 'role']);
+  });
+});
+
+describe('a role with local_secret_ids that the token may not read', () => {
+  const path = '/v1/auth/approle/role/app';
+  const planOf = (local_secret_ids: boolean, token_ttl = 60): Partial<BootstrapPlan> => ({
+    appRoles: { approle: { app: { local_secret_ids, token_ttl } } },
+  });
+
+  it('is updated if it exists', async () => {
+    const { fake, run, root } = runningServers();
+    await run(planOf(true));
+    fake.faults.on({ method: 'GET', path }).respond(403).times(1);
+    await run(planOf(true, 120));
+    expect((await root.auth.approle().readRole('app')).token_ttl).toBe(120);
+  });
+
+  it('stops the run if that setting differs', async () => {
+    const { fake, run } = runningServers();
+    await run(planOf(false));
+    fake.faults.on({ method: 'GET', path }).respond(403).times(1);
+    expect((await failure(run(planOf(true)))).message).toContain('has local_secret_ids: false');
+  });
+});
+
+describe('a write of the plan that fails', () => {
+  it.each<[string, Partial<BootstrapPlan>]>([
+    ['sys/audit/log', { audit: { log: { type: 'file', options: { file_path: 'discard' } } } }],
+    ['sys/mounts/kv/tune', { mounts: { kv: { type: 'kv', description: 'shop' } } }],
+    ['auth/approle/role/app', { appRoles: { approle: { app: {} } } }],
+  ])('fails the run with the error of %s', async (path, plan) => {
+    const { fake, run, root } = runningServers();
+    await root.sys.mounts.enable('kv', { type: 'kv' });
+    fake.faults
+      .on({ path: `/v1/${path}` })
+      .respond(500)
+      .times(1);
+    expect((await failure(run(plan))).code).toBe('SERVER_ERROR');
+  });
+});
+
+describe('audit devices', () => {
+  const log = { type: 'file', options: { file_path: 'discard' } };
+  const declared = { audit: [{ ...log, path: 'log' }] };
+
+  it('stop the run if one has another type', async () => {
+    const error = await failure(runningServers(declared).run({ audit: { log: { type: 'syslog' } } }));
+    expect(error.message).toContain('audit device log/ is of type file, not syslog');
+  });
+
+  it('match a plan that spells out their defaults', async () => {
+    const options = { ...log.options, mode: '0600', format: 'json', hmac_accessor: 'true' };
+    expect((await runningServers(declared).run({ audit: { log: { ...log, options } } })).conflicts).toEqual(
+      [],
+    );
+  });
+
+  it('get a next step in a dry run that may not read whether OpenBao allows them', async () => {
+    const { fake, run } = runningServers();
+    fake.faults.on({ path: '/v1/sys/config/state/sanitized' }).respond(403);
+    expect(await run({ ...keepRoot, audit: { log } }, planOnly)).toMatchObject({
+      conflicts: [],
+      nextSteps: [expect.stringContaining("check that audit device log/ is in the servers' configuration")],
+    });
+  });
+});
+
+describe('the settings of autopilot', () => {
+  it('are all reported when they differ from the defaults', async () => {
+    const autopilot = {
+      dead_server_last_contact_threshold: '1h',
+      last_contact_threshold: '5s',
+      max_trailing_logs: 50,
+      server_stabilization_time: '1s',
+    };
+    expect((await runningServers().run({ autopilot }, planOnly)).changes?.[0]?.fields).toEqual({
+      dead_server_last_contact_threshold: { from: 86_400, to: 3600 },
+      last_contact_threshold: { from: 10, to: 5 },
+      max_trailing_logs: { from: 1000, to: 50 },
+      server_stabilization_time: { from: 10, to: 1 },
+    });
+  });
+
+  it('get a next step only for a value that is reset to 0', async () => {
+    const { run, root } = runningServers();
+    await root.raft.autopilot.configure({ cleanup_dead_servers: true, min_quorum: 3, max_trailing_logs: 50 });
+    const autopilot = { cleanup_dead_servers: false, min_quorum: 5, max_trailing_logs: 0 };
+    expect((await run({ ...keepRoot, autopilot }, planOnly)).nextSteps).toEqual([
+      expect.stringContaining('keeps its old max_trailing_logs until the next election'),
+    ]);
+  });
+
+  it('are written again if there is briefly no active node', async () => {
+    const { fake, run, root } = runningServers();
+    fake.faults
+      .on({ method: 'POST', path: /autopilot\/configuration/ })
+      .respond(500, noLeader)
+      .times(2);
+    await run({ autopilot: { min_quorum: 3 } });
+    expect((await root.raft.autopilot.configuration()).min_quorum).toBe(3);
+  });
+});
+
+it('a new KV v2 engine has finished its upgrade when configure is called', async () => {
+  const { fake, run } = runningServers();
+  const errors = ['Upgrading from non-versioned to versioned data. This backend will be unavailable'];
+  const upgrading = fake.faults.on({ path: '/v1/kv/config' }).respond(400, { errors }).times(3);
+  const struck: number[] = [];
+  await run({ mounts: { kv: { type: 'kv-v2' } }, configure: () => void struck.push(upgrading.struck) });
+  expect(struck).toEqual([3]);
+});
+
+describe('a dry run', () => {
+  it('reports a policy that cannot be parsed, also if its own login has that policy', async () => {
+    const { run, root } = runningServers();
+    await root.sys.policies.write('admin', 'path "*" { capabilities = ["read", "update", "list", "sudo"] }');
+    const { client_token: token } = await root.auth.token.create({ policies: ['admin'] });
+    expect((await run({ policies: { admin: 'path "*" {' } }, { ...planOnly, token })).nextSteps).toEqual([
+      expect.stringContaining('fix policy admin before the run'),
+    ]);
+  });
+
+  it('finds no change in other spellings of the applied plan', async () => {
+    const { run } = runningServers();
+    const policy = '# one\n# two';
+    const planOf = (
+      app: string,
+      token_policies: string[],
+      max_lease_ttl: string,
+    ): Partial<BootstrapPlan> => ({
+      policies: { app },
+      appRoles: { approle: { app: { token_policies } } },
+      mounts: { kv: { type: 'kv', config: { max_lease_ttl } } },
+    });
+    await run(planOf(policy, ['a', 'b'], '0'));
+    const respelled = planOf(btoa(`${policy.replace('\n', '\r\n')}\n`), [' B', 'a', ''], 'system');
+    expect((await run(respelled, planOnly)).changes).toEqual([]);
+  });
+});

@@ -1,0 +1,168 @@
+import { describe, expect, it } from 'vitest';
+import type { VaultClient } from '../../../../src/client.ts';
+import type { BootstrapPlan } from '../../../../src/lifecycle/bootstrap/bootstrap-plan.ts';
+import { failure } from '../../../support/failure.ts';
+import { emptyServers, runningServers, storeOf } from './servers.ts';
+
+const everything = 'path "*" { capabilities = ["create", "read", "update", "delete", "list", "sudo"] }';
+const lookupSelf = { path: '/v1/auth/token/lookup-self' };
+const capabilitiesSelf = { path: '/v1/sys/capabilities-self' };
+const vouched = { configure() {}, revokeRootToken: true };
+
+/** An administrator who logs in through an AppRole role without a secret_id, and is denied one path. */
+function administrator(denied = 'nothing'): Partial<BootstrapPlan> {
+  const admin = {
+    role_id: 'admin',
+    bind_secret_id: false,
+    token_bound_cidrs: ['0.0.0.0/0'],
+    token_policies: ['admin'],
+  };
+  return {
+    policies: { admin: `${everything}\npath "${denied}" { capabilities = ["deny"] }` },
+    appRoles: { approle: { admin } },
+    admin: async vault =>
+      vault.withToken((await vault.auth.approle().login({ role_id: 'admin' })).client_token),
+  };
+}
+
+async function expectValid(root: VaultClient): Promise<void> {
+  expect((await root.auth.token.lookupSelf()).policies).toEqual(['root']);
+}
+
+describe('the root token is kept', () => {
+  it('if the administrator lacks permissions for later runs, and the error lists each of them', async () => {
+    const { run, root } = runningServers();
+    const plan = {
+      ...administrator(),
+      policies: { admin: '# none' },
+      audit: {},
+      emergencyLogin: true,
+      deliver() {},
+    };
+    expect(await failure(run(plan))).toMatchObject({
+      missing: [
+        'update on sys/policies/acl/any',
+        'update, sudo on sys/auth/any',
+        'update on sys/mounts/any',
+        'read on sys/storage/raft/configuration',
+        'update on auth/emergency/role/emergency',
+        'read, sudo on sys/audit',
+        'update on auth/approle/role/admin',
+      ].map(lack => expect.stringContaining(`do not allow ${lack}.`)),
+    });
+    await expectValid(root);
+  });
+
+  it("if the administrator's token may not query its capabilities", async () => {
+    const { fake, run, root } = runningServers();
+    fake.faults.on(capabilitiesSelf).respond(403);
+    expect((await failure(run(administrator()))).message).toContain('the token of "admin" is rejected');
+    await expectValid(root);
+  });
+
+  it.each<[string, Partial<BootstrapPlan>]>([
+    ['revokeRootToken and roles, but no admin', { revokeRootToken: true, appRoles: { approle: {} } }],
+    ['configure, but neither admin nor revokeRootToken', { configure() {} }],
+  ])('by a plan with %s', async (_, plan) => {
+    const { run, root } = runningServers();
+    expect(await run(plan)).toMatchObject({
+      rootTokenRevoked: false,
+      nextSteps: [expect.stringContaining('Add "admin"')],
+    });
+    await expectValid(root);
+  });
+});
+
+describe('the root token is revoked without a warning', () => {
+  it('if the administrator needs no secret_id, and is denied only what the plan does not use', async () => {
+    const plan = administrator('sys/audit');
+    expect(await runningServers().run(plan)).toMatchObject({ rootTokenRevoked: true, nextSteps: [] });
+  });
+
+  it("if a standby denies the administrator's new token at first", async () => {
+    const { fake, run } = runningServers();
+    fake.faults.on(capabilitiesSelf).respond(403).times(2);
+    expect(await run(administrator())).toMatchObject({ rootTokenRevoked: true, nextSteps: [] });
+  });
+
+  it('if the administrator logs in with a password', async () => {
+    const { run, root } = runningServers();
+    await root.sys.auth.enable('userpass', { type: 'userpass' });
+    await root.write('auth/userpass/users/ann', { password: 'pw', token_policies: ['admin'] });
+    const admin = async (vault: VaultClient): Promise<VaultClient> => {
+      const login = await vault.write('auth/userpass/login/ann', { password: 'pw' });
+      return vault.withToken(login?.auth?.client_token);
+    };
+    const plan = { policies: { admin: everything }, admin, revokeRootToken: true };
+    expect(await run(plan)).toMatchObject({ rootTokenRevoked: true, nextSteps: [] });
+  });
+
+  it('although another root token exists that init did not create', async () => {
+    const { run, root } = runningServers();
+    await root.auth.token.create({ policies: ['root'], no_parent: true });
+    expect(await run(vouched)).toMatchObject({ rootTokenRevoked: true, nextSteps: [] });
+  });
+});
+
+describe('a node that still accepts the revoked root token', () => {
+  it('fails the run, and the error does not offer that token for another run', async () => {
+    const { fake, run, edit } = emptyServers();
+    edit(lookupSelf.path, body => fake.faults.on(lookupSelf).respond(200, body));
+    const keyStore = storeOf(undefined, { keepsRootToken: false });
+    const configure = async (root: VaultClient): Promise<void> => void (await root.auth.token.lookupSelf());
+    expect(await failure(run({ ...vouched, configure, keyStore }))).toMatchObject({
+      code: 'NOT_CONVERGED',
+      message: expect.stringContaining('the root token was revoked and still works on'),
+    });
+  });
+});
+
+describe('a later run as the administrator', () => {
+  it('does not claim that the root token is revoked if it knows no token', async () => {
+    const { run } = runningServers();
+    await run({ ...administrator(), revokeRootToken: false });
+    expect(await run(administrator(), { token: '' })).toMatchObject({
+      rootTokenRevoked: false,
+      nextSteps: [],
+    });
+  });
+
+  it('succeeds if the administrator may not list the auth methods to find their own limits', async () => {
+    const { run } = runningServers();
+    const { admin, ...setup } = administrator('sys/auth');
+    await run(setup);
+    expect((await run({ admin }, { token: '' })).nextSteps).toEqual([]);
+  });
+
+  it('advises another token if the administrator lacks a permission', async () => {
+    const { run } = runningServers();
+    const plan = administrator('sys/mounts/kv');
+    await run(plan);
+    const error = await failure(run({ ...plan, mounts: { kv: { type: 'kv' } } }));
+    expect(error.message).toContain('"admin" lacks permission for this');
+  });
+
+  it('does not begin if the lookup of the known token fails, since it may be valid', async () => {
+    const { fake, run } = runningServers();
+    fake.faults.on(lookupSelf).respond(500);
+    expect((await failure(run({ admin: () => expect.unreachable() }))).code).toBe('SERVER_ERROR');
+  });
+});
+
+describe('the advice for an unsealed cluster with auto-unseal and no known token', () => {
+  const mark = { seal: 'transit', shares: 3, threshold: 2 };
+
+  it.each<[string, Partial<BootstrapPlan>]>([
+    ['there is no key store', {}],
+    ['the store has a key generation', { keyStore: storeOf(undefined, { loadMark: async () => mark }) }],
+    [
+      "the store's key generation cannot be read",
+      { keyStore: storeOf(undefined, { loadMark: () => Promise.reject(new Error('denied')) }) },
+    ],
+  ])('does not suggest starting over if %s', async (_, plan) => {
+    const { run } = runningServers({ seal: { type: 'transit' } });
+    const error = await failure(run(plan, { token: '' }));
+    expect(error.code).toBe('ALREADY_INITIALIZED');
+    expect(error.message).not.toContain('data directory');
+  });
+});
