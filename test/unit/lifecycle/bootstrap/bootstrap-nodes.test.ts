@@ -71,6 +71,13 @@ describe('the unsealing of members', () => {
     expect((await failure(run({}, { shares, ...soon }))).code).toBe('SERVER_ERROR');
   });
 
+  it('waits for a node with auto-unseal that is still starting', async () => {
+    const { run, edit } = runningServers({ seal: { type: 'transit' } });
+    let polls = 0;
+    edit(sealStatus.path, status => Object.assign(status, { sealed: polls++ < 3 }));
+    expect((await run({}, soon)).nodes).toMatchObject([{ state: 'active' }]);
+  });
+
   it('requests no shares with auto-unseal, and names a node that stays sealed', async () => {
     const { fake, run } = runningServers({ seal: { type: 'transit' } });
     fake.seal('node1');
@@ -116,6 +123,15 @@ describe('the joins of a bootstrap', () => {
     const { fake, run } = runningServers();
     fake.faults.on({ path: /autopilot\/state/ }).respond(404, { errors: [] });
     expect((await run({}, soon)).nodes).toMatchObject([{ state: 'active', voter: true }]);
+  });
+
+  it("name the leader by its apiAddress, since the caller's address may be a forwarded port", async () => {
+    const { fake, nodes } = emptyServers({ nodes: 2 });
+    const [join, apiAddress] = [{ path: /raft\/join/ }, 'http://127.0.0.1:9200'];
+    fake.faults.on(join).respond(400);
+    const named = nodes.map(node => (node.id === 'node1' ? { ...node, apiAddress } : node));
+    await failure(bootstrapCluster(named, { init, onKeys() {} }));
+    expect(fake.requests.match(join)[0]?.body).toContain(apiAddress);
   });
 
   it('continue on the other nodes if one node fails', async () => {

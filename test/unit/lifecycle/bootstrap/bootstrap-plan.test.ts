@@ -29,6 +29,11 @@ it.each<[string, string, object]>([
   expect(sent).toEqual([]);
 });
 
+it('a plan with pgp_keys is accepted if it has openShares', async () => {
+  const plan = { init: { secret_shares: 1, secret_threshold: 1, pgp_keys: [key] }, openShares: () => [] };
+  expect((await emptyServers().run(plan, { planOnly: true })).changes?.[0]?.kind).toBe('cluster');
+});
+
 it('one object may serve as both the plan and the options of a dry run', async () => {
   const { nodes, token } = runningServers();
   const both = { init, onKeys() {}, policies: { app: '# new' }, token, planOnly: true } as const;

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { VaultClient } from '../../../../src/client.ts';
 import type { BootstrapPlan } from '../../../../src/lifecycle/bootstrap/bootstrap-plan.ts';
+import type { BootstrapEvent } from '../../../../src/lifecycle/bootstrap/bootstrap-run.ts';
 import { failure } from '../../../support/failure.ts';
 import { emptyServers, runningServers, storeOf } from './servers.ts';
 
@@ -57,6 +58,14 @@ describe('the root token is kept', () => {
     const { fake, run, root } = runningServers();
     fake.faults.on(capabilitiesSelf).respond(403);
     expect((await failure(run(administrator()))).message).toContain('the token of "admin" is rejected');
+    await expectValid(root);
+  });
+
+  it("if the limits of the administrator's role cannot be read", async () => {
+    const { fake, run, root } = runningServers();
+    const onEvent = ({ step }: BootstrapEvent): unknown =>
+      step === 'revoke-root' && fake.faults.on({ path: '/v1/auth/approle/role/admin' }).respond(403);
+    expect((await failure(run(administrator(), { onEvent }))).code).toBe('PERMISSION_DENIED');
     await expectValid(root);
   });
 

@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { demoteNode, promoteNode, removeNode } from '../../../../src/lifecycle/members/change-member.ts';
 import { failure } from '../../../support/failure.ts';
 import { type ClusterWithSpare, clusterWithSpare } from './cluster-with-spare.ts';
@@ -72,6 +72,17 @@ it('removeNode rejects an unsafe change without waiting if the leader has heard 
   const startedMs = fake.clock.now();
   expect((await failure(removeNode(vault, 'node2'))).code).toBe('QUORUM_AT_RISK');
   expect(fake.clock.now() - startedMs).toBeLessThan(1000);
+});
+
+it('removeNode changes nothing if the leader never reports the health of the members', async () => {
+  const { vault, edit, writes } = clusterWithSpare();
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  edit('autopilot/state', () => new Promise(() => {}));
+  const failed = failure(removeNode(vault, 'node3'));
+  await vi.advanceTimersByTimeAsync(21_000);
+  expect((await failed).code).toBe('NOT_CONVERGED');
+  expect(writes()).toEqual([]);
 });
 
 describe('demoteNode and promoteNode', () => {
