@@ -74,6 +74,17 @@ it('removeNode rejects an unsafe change without waiting if the leader has heard 
   expect(fake.clock.now() - startedMs).toBeLessThan(1000);
 });
 
+it('removeNode does not take a voter for dead before it has had time to report to the leader', async () => {
+  const { fake, vault, edit } = clusterWithSpare({ nodes: 5 });
+  const reportsMs = fake.clock.now() + 3000;
+  edit('autopilot/state', ({ data: { servers } }) => {
+    for (const server of Object.values(servers)) server.last_contact = '0s';
+    for (const id of fake.clock.now() < reportsMs ? ['node4', 'node5'] : ['node5'])
+      Object.assign(servers[id] ?? {}, { healthy: false, last_term: 0 });
+  });
+  expect((await failure(removeNode(vault, 'node4'))).message).toContain('not healthy (node5) would stay');
+});
+
 it('removeNode changes nothing if the leader never reports the health of the members', async () => {
   const { vault, edit, writes } = clusterWithSpare();
   vi.useFakeTimers();
