@@ -71,7 +71,7 @@ export async function replaceNode(
   const all = withNewNode(client, node);
   const { old, version, plan } = await resumable(`replaceNode ${oldId}`, async () => {
     const leader = await raftLeader(all, 'replaceNode', options);
-    const { old, newId } = await expectOldMember(leader, change, options);
+    const { old, newId, isVoter } = await expectOldMember(leader, change, options);
     // A node that has joined already is checked too, because it would take the place of one that can lead.
     const version = await previewVersion(node, leader, signal);
     if (version.refusal !== undefined && join.nonVoter !== true)
@@ -80,7 +80,7 @@ export async function replaceNode(
         `${version.refusal}. If it has joined through retry_join, it stays a member meanwhile`,
       );
     // The removal is planned before the new node is added, so that an unsafe replacement changes nothing.
-    const added = { id: newId, voter: join.nonVoter !== true, leader: false, healthy: true };
+    const added = { id: newId, voter: isVoter || join.nonVoter !== true, leader: false, healthy: true };
     return { old, version, plan: await settledPlan(leader, { kind: 'remove', id: oldId }, options, [added]) };
   });
   if (plan.leader && stepDown !== true)
@@ -139,12 +139,12 @@ async function removeOldMember(
   });
 }
 
-/** Returns the old member, and the ID under which the new node is or will be listed. */
+/** Returns the old member, the ID under which the new node is or will be listed, and whether it votes already. */
 async function expectOldMember(
   leader: VaultClient,
   { oldId, node }: Replacement,
   { signal }: MembershipOptions,
-): Promise<{ readonly old: RaftServer; readonly newId: string }> {
+): Promise<{ readonly old: RaftServer; readonly newId: string; readonly isVoter: boolean }> {
   const { servers } = await leader.raft.configuration({ signal });
   const ids = servers.map(server => server.node_id);
   const old = servers.find(server => server.node_id === oldId);
@@ -152,7 +152,7 @@ async function expectOldMember(
   expectTwoServers({ oldId, node }, newId);
   if (old !== undefined) {
     if (ids.includes(node.id)) await expectMember(node, { signal });
-    return { old, newId };
+    return { old, newId, isVoter: servers.some(({ node_id, voter }) => node_id === newId && voter) };
   }
   const done = ids.includes(newId)
     ? `. ${node.id} is a member: if ${oldId} was the id of the old node, it has been replaced. Call addNode first, which waits until ${node.id} is a voter, and then stop the old server if it still runs`

@@ -79,4 +79,11 @@ describe('replaceNode', () => {
       plan: { after: { voters } },
     });
   });
+
+  it('counts the vote of a new node that has already joined as a voter, despite nonVoter', async () => {
+    const { vault, nodeOf, join } = clusterWithSpare();
+    const change = { oldId: 'node3', node: nodeOf('node2'), join: { ...join, nonVoter: true } };
+    const { plan } = await replaceNode(vault, change, { planOnly: true });
+    expect(plan.after.voters).toEqual(['node1', 'node2']);
+  });
 });
