@@ -15,6 +15,7 @@ import { verifyBackup } from '../../../../src/lifecycle/backups/verify-backup.ts
 import { watchCluster } from '../../../../src/lifecycle/watch/watch-cluster.ts';
 import { failure } from '../../../support/failure.ts';
 import { VirtualClock } from '../../../support/virtual-clock.ts';
+import { fixture } from '../../raft/archive/archives.ts';
 import { MemoryStore } from '../memory-store.ts';
 import { archive, pieces, ScriptedCluster } from '../scripted-cluster.ts';
 
@@ -336,6 +337,83 @@ describe('backupSchedule', () => {
     expect(() => backupSchedule(vault, plan as BackupPlan)).toThrow(message);
   });
 
+  it.each([
+    ['a lease in the options', {}, { lease: { mount: 'kv', path: 'lease' } }, 'put it into the plan'],
+    ['planOnly in the plan', { planOnly: true }, {}, 'planOnly'],
+    ['planOnly in the options', {}, { planOnly: true }, 'planOnly'],
+  ])('rejects %s, which it would ignore', (_, more, options, message) => {
+    const vault = new ScriptedCluster('leader').client({ clock: new VirtualClock() });
+    const plan = { store: new MemoryStore(), everyMs: hourMs, ...(more as object) };
+    expect(() => backupSchedule(vault, plan, options as object)).toThrow(message);
+  });
+
+  it.each<[string, (schedule: BackupSchedule, control: AbortController) => unknown]>([
+    ['its signal aborts', (_, control) => control.abort()],
+    ['it is disposed of', schedule => schedule[Symbol.asyncDispose]()],
+  ])('takes no further backup once %s', async (_, stop) => {
+    const [clock, store, control] = [new VirtualClock(), new MemoryStore(), new AbortController()];
+    const vault = new ScriptedCluster('leader').client({ clock });
+    const schedule = backupSchedule(vault, { store, everyMs: 60_000 }, { signal: control.signal });
+    await settled(clock, () => schedule.newest !== undefined);
+    await stop(schedule, control);
+    await clock.advance(120_000);
+    expect([snapshots(store).length, clock.timers]).toEqual([1, 0]);
+  });
+
+  it('sends no request if its signal is already aborted', async () => {
+    const [clock, cluster] = [new VirtualClock(), new ScriptedCluster('leader')];
+    const plan = { store: new MemoryStore(), everyMs: hourMs };
+    backupSchedule(cluster.client({ clock }), plan, { signal: AbortSignal.abort() });
+    await clock.settle();
+    expect(cluster.seen).toEqual([]);
+  });
+
+  it.each([
+    ['15 minutes', { at: ['02:00'] }, 900_000],
+    ['everyMs', { everyMs: 30_000 }, 30_000],
+  ])('limits the backoff to %s', async (_, times, maxMs) => {
+    const [clock, store] = [new VirtualClock(), new MemoryStore()];
+    store.list = () => Promise.reject(new Error('the store is down'));
+    const { events } = run(new ScriptedCluster('leader'), clock, { store, ...times });
+    await clock.advance(3 * maxMs);
+    expect(events.at(-1)).toMatchObject({ type: 'failed', retryInMs: maxMs });
+  });
+
+  it('does not count the recent backup of another cluster under the same prefix', async () => {
+    const [clock, store, other] = [new VirtualClock(), new MemoryStore(), new ScriptedCluster('leader')];
+    other.node(0).clusterId = '22222222-2222-2222-2222-222222222222';
+    await takeBackup(other.client({ clock }), store);
+    const cluster = new ScriptedCluster('dead', 'sealed', 'leader');
+    const runner = run(cluster, clock, { store, everyMs: hourMs });
+    await settled(clock, () => runner.types().includes('planned'));
+    expect(runner.types()).toEqual(['started', 'saved', 'planned']);
+  });
+
+  it('takes a backup as soon as its sealed cluster turns out to have none in the store', async () => {
+    const [clock, store, other] = [new VirtualClock(), new MemoryStore(), new ScriptedCluster('leader')];
+    other.node(0).clusterId = '22222222-2222-2222-2222-222222222222';
+    await takeBackup(other.client({ clock }), store);
+    const cluster = new ScriptedCluster('sealed');
+    const runner = run(cluster, clock, { store, everyMs: 24 * hourMs });
+    await settled(clock, () => runner.types().includes('planned'));
+    cluster.node(0).state = 'leader';
+    await clock.advance(60_000);
+    expect(saves(runner)).toBe(1);
+  });
+
+  it('reports the files that it has pruned', async () => {
+    const [clock, store] = [new VirtualClock(), new MemoryStore()];
+    const { events } = run(new ScriptedCluster('leader'), clock, {
+      store,
+      everyMs: 60_000,
+      keep: { last: 1 },
+    });
+    await clock.advance(60_000);
+    expect(events.filter(({ type }) => type === 'removed')).toMatchObject([
+      { names: ['vault-20260101T000000Z.snap.json', 'vault-20260101T000000Z.snap'] },
+    ]);
+  });
+
   it('reports CLUSTER_MISMATCH and takes no backup if the nodes belong to two clusters', async () => {
     const clock = new VirtualClock(0);
     const cluster = new ScriptedCluster('leader', 'leader');
@@ -522,6 +600,29 @@ describe('a backup', () => {
     expect(store.files.size + store.open).toBe(0);
   });
 
+  it('is not read back with readBack: false', async () => {
+    const store = new MemoryStore();
+    store.read = () => {
+      throw new Error('the bucket is write-only');
+    };
+    await taken(store, { readBack: false });
+    expect(store.files.size).toBe(2);
+  });
+
+  it('does not reuse a name of which only the snapshot or the manifest exists', async () => {
+    const store = new MemoryStore();
+    store.files.set('vault-20260101T000000Z.snap', archive);
+    store.files.set('vault-20260101T000000.000Z.snap.json', new Uint8Array());
+    expect((await taken(store)).snapshot).toBe('vault-20260101T000000.001Z.snap');
+  });
+
+  it('fails verification if another intact snapshot has replaced its own', async () => {
+    const store = new MemoryStore();
+    const manifest = await taken(store);
+    store.files.set(manifest.snapshot, fixture('openbao-2.6').bytes);
+    expect((await verifyBackup(store, manifest)).ok).toBe(false);
+  });
+
   it('is discarded if its manifest cannot be written', async () => {
     const store = new MemoryStore();
     store.onCommit = name => {
@@ -559,27 +660,6 @@ describe('a backup', () => {
     expect((await failure(findGoodBackup(store))).message).toContain(
       'there is no verified backup in this store',
     );
-  });
-
-  it('is skipped and reported by findGoodBackup if it cannot be read', async () => {
-    const store = new MemoryStore();
-    const clock = new VirtualClock();
-    const vault = new ScriptedCluster('leader').client({ clock });
-    const older = await takeBackup(vault, store);
-    await clock.advance(60_000);
-    const newer = await takeBackup(vault, store);
-    const { read } = store;
-    store.read = async function* failing(name) {
-      yield* read.call(store, name);
-      if (name === newer.snapshot) throw new Error('EIO: i/o error, read');
-    };
-    const found = await findGoodBackup(store);
-    expect(found.manifest).toEqual(older);
-    expect(found.passedOver).toEqual([
-      { snapshot: newer.snapshot, problem: 'it cannot be read: EIO: i/o error, read' },
-    ]);
-    const signal = AbortSignal.abort();
-    expect((await failure(findGoodBackup(store, { signal }))).code).toBe('ABORTED');
   });
 });
 
@@ -731,14 +811,5 @@ describe('the backups in a store', () => {
     expect(list).toMatchObject({ broken: [expect.any(String)], unverified: [] });
     expect(await pruneBackups(store, { last: 1 }, { nowMs: clock.nowMs() })).toEqual(list.broken);
     expect(store.files.size).toBe(2);
-  });
-
-  it.each([
-    ['invalid JSON', 'x'],
-    ['null', 'null'],
-    ['a list', '[]'],
-    ['another format', '{"format":2}'],
-  ])('parseManifest returns undefined for %s', (_, text) => {
-    expect(parseManifest(new TextEncoder().encode(text))).toBeUndefined();
   });
 });

@@ -20,11 +20,8 @@ describe('a backup is due', () => {
     const times: BackupTimes = { at: ['14:30', '02:00'] };
     expect(due(times, '2026-03-01T01:59')).toBe('2026-03-01T02:00');
     expect(due(times, '2026-03-01T02:00')).toBe('2026-03-01T14:30');
+    expect(due(times, '2026-03-01T14:31')).toBe('2026-03-02T02:00');
     expect(due(times, '2026-12-31T14:30')).toBe('2027-01-01T02:00');
-  });
-
-  it('at the first scheduled time after the last backup, however many were missed', () => {
-    expect(due({ at: ['02:00'] }, '2026-03-01T02:01')).toBe('2026-03-02T02:00');
   });
 
   it('always after the last backup, and at most a day after it', () => {
@@ -51,6 +48,9 @@ it.each([
   [{ at: [] }, 'at: must name at least one time of the day'],
   [{ at: ['02:00', '24:00'] }, 'at[1]: must be a time of the day in UTC, such as "02:30"'],
   [{ at: ['2:00'] }, 'at[0]: must be a time of the day in UTC, such as "02:30"'],
+  [{ at: ['102:00'] }, 'at[0]: must be a time of the day in UTC'],
+  [{ at: ['02:00+01:00'] }, 'at[0]: must be a time of the day in UTC'],
+  [{ at: [['02:00']] }, 'at[0]: must be a time of the day in UTC'],
 ])('checkTimes rejects %j', (times, message) => {
   expect(() => checkTimes(times as BackupTimes)).toThrow(message);
 });

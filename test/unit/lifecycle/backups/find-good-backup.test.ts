@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { InvalidInputError, VaultError } from '../../../../src/core/errors.ts';
+import { formatManifest } from '../../../../src/lifecycle/backups/backup-manifest.ts';
 import { type BackupManifest, findGoodBackup, takeBackup } from '../../../../src/lifecycle/index.ts';
 import { failure } from '../../../support/failure.ts';
 import { VirtualClock } from '../../../support/virtual-clock.ts';
@@ -28,7 +29,22 @@ it.each<[string, (store: MemoryStore, name: string) => unknown]>([
   ['its manifest is damaged', ({ files }, name) => files.set(`${name}.json`, new Uint8Array())],
   ['it has no manifest', ({ files }, name) => files.delete(`${name}.json`)],
   ['only its manifest exists', ({ files }, name) => files.delete(name)],
-  ['it cannot be read', (store, name) => failReads(store, one => one === name, new Error('EIO'))],
+  ['it cannot be read: EIO', (store, name) => failReads(store, one => one === name, new Error('EIO'))],
+  [
+    'it cannot be read: EIO after the last chunk',
+    (store, name) => {
+      const { read } = store;
+      store.read = async function* failing(one) {
+        yield* read.call(store, one);
+        if (one === name) throw new Error('EIO after the last chunk');
+      };
+    },
+  ],
+  [
+    'it cannot be read: its KMS key was deleted',
+    (store, name) =>
+      failReads(store, one => one === name, new VaultError('PERMISSION_DENIED', 'its KMS key was deleted')),
+  ],
   [
     'its manifest cannot be read',
     (store, name) =>
@@ -110,4 +126,69 @@ it('findGoodBackup advises passing a prefix if one cluster ID has backups under 
   store.files.set('staging-20270101T000000Z.snap', archive);
   expect(await find('vault')).toEqual({ manifest: older, passedOver: [] });
   expect((await failure(find('Vault'))).code).toBe('INVALID_INPUT');
+});
+
+it('findGoodBackup can be aborted, even while the store does not respond', async () => {
+  const { store } = await twoBackups();
+  const signal = AbortSignal.abort();
+  expect((await failure(findGoodBackup(store, { signal }))).code).toBe('ABORTED');
+  store.list = () => new Promise(() => {});
+  expect((await failure(findGoodBackup(store, { signal }))).code).toBe('ABORTED');
+});
+
+it('findGoodBackup with a prefix reports the unusable snapshots of that prefix only', async () => {
+  const { store, older, newer } = await twoBackups('staging');
+  failReads(store, name => name === `${newer.snapshot}.json`, new Error('EIO'));
+  store.files.set('vault-20270101T000000Z.snap', archive);
+  expect(await findGoodBackup(store, { prefix: 'vault' })).toEqual({
+    manifest: older,
+    passedOver: [{ snapshot: 'vault-20270101T000000Z.snap', problem: 'it has no manifest' }],
+    nextSteps: [expect.stringContaining('is not the newest snapshot')],
+  });
+});
+
+it('findGoodBackup lists each unusable snapshot that is not older once, newest first', async () => {
+  const { store, newer } = await twoBackups();
+  const [damaged, sameSecond] = ['vault-20270101T000000Z.snap', 'vault-20260101T000000.000Z.snap'];
+  store.files.delete(newer.snapshot);
+  store.files.set(`${damaged}.json`, new Uint8Array());
+  store.files.set(sameSecond, archive);
+  const { passedOver } = await findGoodBackup(store);
+  expect(passedOver.map(({ snapshot }) => snapshot)).toEqual([damaged, newer.snapshot, sameSecond]);
+});
+
+it('findGoodBackup with a cluster ID does not report the missing snapshot of another cluster', async () => {
+  const { store, older, newer } = await twoBackups();
+  store.files.delete(newer.snapshot);
+  store.files.set(`${newer.snapshot}.json`, formatManifest({ ...newer, clusterId: 'other' }));
+  expect((await findGoodBackup(store, { clusterId: older.clusterId })).passedOver).toEqual([]);
+});
+
+it('findGoodBackup warns of the original cluster if the backup of a copy is dated in the future', async () => {
+  const { store, older, newer } = await twoBackups();
+  const ahead = { ...newer, snapshot: 'vault-21260101T000000Z.snap', takenAt: '2126-01-01T00:00:00.000Z' };
+  store.files.set(ahead.snapshot, archive);
+  store.files.set(`${ahead.snapshot}.json`, formatManifest({ ...ahead, members: ['other'] }));
+  store.files.set(`${newer.snapshot}.json`, formatManifest({ ...newer, members: ['copy'] }));
+  expect((await findGoodBackup(store)).nextSteps?.[0]).toMatch(
+    new RegExp(`would write it: ${older.snapshot}.*Give each copy its own "prefix"`),
+  );
+});
+
+it('findGoodBackup names the existing prefixes if the requested one has no backup', async () => {
+  const { store } = await twoBackups();
+  const messageFor = async (options: object) => (await failure(findGoodBackup(store, options))).message;
+  expect(await messageFor({ prefix: 'prod' })).toMatch(/with the prefix "prod"; it has "vault"$/);
+  expect(await messageFor({ clusterId: 'other' })).toMatch(/in this store$/);
+  store.files.clear();
+  expect(await messageFor({ prefix: 'prod' })).toMatch(/in this store$/);
+});
+
+it.each([
+  [10, /2011\d+T\d+Z.snap: it has no manifest$/],
+  [12, /2013\d+T\d+Z.snap: it has no manifest; and 2 more$/],
+])('findGoodBackup names the newest ten of %i unusable snapshots in its error', async (count, ending) => {
+  const store = new MemoryStore();
+  for (let at = 1; at <= count; at++) store.files.set(`vault-${2010 + at}0101T000000Z.snap`, archive);
+  expect((await failure(findGoodBackup(store))).message).toMatch(ending);
 });

@@ -1,11 +1,18 @@
 import { expect, it } from 'vitest';
 import { VaultClient } from '../../../../src/client.ts';
+import {
+  type BackupManifest,
+  backupName,
+  formatManifest,
+} from '../../../../src/lifecycle/backups/backup-manifest.ts';
 import { findGoodBackup } from '../../../../src/lifecycle/backups/find-good-backup.ts';
 import { takeBackup } from '../../../../src/lifecycle/backups/take-backup.ts';
 import { createFakeVault } from '../../../../src/testing/index.ts';
 import { failure } from '../../../support/failure.ts';
 import { VirtualClock } from '../../../support/virtual-clock.ts';
+import { fixture } from '../../raft/archive/archives.ts';
 import { MemoryStore } from '../memory-store.ts';
+import { archive, ScriptedCluster } from '../scripted-cluster.ts';
 
 it('the backup of an empty cluster that replaced a lost one is not chosen silently', async () => {
   const clock = new VirtualClock(0);
@@ -36,4 +43,61 @@ it('the backup of an empty cluster that replaced a lost one is not chosen silent
     manifest: restored,
     nextSteps: [expect.stringContaining(`also has cluster ${empty.clusterId}`)],
   });
+});
+
+const taken = await takeBackup(new ScriptedCluster('leader').client(), new MemoryStore());
+
+type Facts = Partial<BackupManifest> & { readonly day: number };
+
+/** Returns a store with an intact backup for each day of January 2026 that is given. */
+function storeOf(...all: readonly Facts[]): MemoryStore {
+  const store = new MemoryStore();
+  for (const { day, ...facts } of all) {
+    const time = new Date(Date.UTC(2026, 0, day));
+    const snapshot = backupName('vault', time.getTime(), new Set(store.files.keys()));
+    const manifest = { ...taken, snapshot, takenAt: time.toISOString(), ...facts };
+    store.files.set(snapshot, archive).set(`${snapshot}.json`, formatManifest(manifest));
+  }
+  return store;
+}
+
+const lost: Facts = { day: 1, clusterId: 'lost', index: 100, bytes: 5000 };
+const larger: Facts = { day: 9, clusterId: 'new', index: 101, bytes: 5001 };
+
+it.each<[string, readonly Facts[]]>([
+  ['has no higher raft index', [lost, { ...larger, index: 100 }]],
+  ['has no more bytes', [lost, { ...larger, bytes: 5000 }]],
+  ['began at the same time and is smaller', [lost, { ...larger, day: 1 }, { ...larger, bytes: 1 }]],
+  ['is larger than only one of two others', [lost, { ...lost, clusterId: 'big', bytes: 9000 }, larger]],
+])('findGoodBackup requires clusterId if the newest cluster %s', async (_, all) => {
+  expect((await failure(findGoodBackup(storeOf(...all)))).message).toMatch(/^clusterId: is needed/);
+});
+
+it('findGoodBackup only warns if the newest cluster has more data than an earlier one', async () => {
+  expect((await findGoodBackup(storeOf(lost, larger))).nextSteps).toEqual([
+    expect.stringContaining('also has cluster lost'),
+  ]);
+});
+
+it('findGoodBackup requires clusterId if it falls back to a cluster that may be empty', async () => {
+  const damaged = { ...lost, day: 10, sha256: '00'.repeat(32) };
+  const error = await failure(findGoodBackup(storeOf(lost, { ...larger, bytes: 1 }, damaged)));
+  expect(error.message).toMatch(/is of cluster new .*also has cluster lost/);
+});
+
+it('findGoodBackup needs no clusterId if unsealKey decrypts the newest backup', async () => {
+  const { unsealKey } = fixture('openbao-2.7');
+  const found = await findGoodBackup(storeOf(lost, { ...larger, bytes: 1 }), { unsealKey });
+  expect([found.manifest.clusterId, found.nextSteps]).toEqual(['new', undefined]);
+});
+
+it('findGoodBackup returns a newest backup that has no cluster ID', async () => {
+  const { manifest } = await findGoodBackup(storeOf(lost, { day: 2, clusterId: undefined }));
+  expect(manifest.snapshot).toBe('vault-20260102T000000Z.snap');
+});
+
+it('findGoodBackup warns of a silent source that wrote before and after the chosen one began', async () => {
+  const on = (member: string, ...days: number[]): Facts[] => days.map(day => ({ day, members: [member] }));
+  const { nextSteps } = await findGoodBackup(storeOf(...on('original', 1, 3, 4), ...on('copy', 2, 19, 20)));
+  expect(nextSteps).toEqual([expect.stringContaining('would write it: vault-20260104T000000Z.snap')]);
 });

@@ -1,5 +1,6 @@
 import { expect, it, vi } from 'vitest';
-import { pruneBackups, takeBackup } from '../../../../src/lifecycle/index.ts';
+import { formatManifest } from '../../../../src/lifecycle/backups/backup-manifest.ts';
+import { listBackups, pruneBackups, takeBackup } from '../../../../src/lifecycle/index.ts';
 import { failure } from '../../../support/failure.ts';
 import { VirtualClock } from '../../../support/virtual-clock.ts';
 import { MemoryStore } from '../memory-store.ts';
@@ -112,4 +113,24 @@ it('the backup with the newest data is kept when a fast clock has dated an older
   store.files.set(`${middle}.json`, new TextEncoder().encode(JSON.stringify(ahead)));
   await pruneBackups(store, { last: 1 }, { nowMs });
   expect([store.files.has(middle), store.files.size]).toEqual([true, 4]);
+});
+
+it.each([
+  ['of another cluster', { clusterId: 'other', snapshot: 'vault-20250101T000000Z.snap' }],
+  ['with another prefix', { snapshot: 'staging-20250101T000000Z.snap' }],
+])('the manifest of a lost backup %s is kept', async (_, changes) => {
+  const [store] = await threeBackups();
+  for (const manifest of (await listBackups(store)).backups.slice(0, 1)) {
+    const orphan = { ...manifest, takenAt: '2025-01-01T00:00:00.000Z', ...changes };
+    store.files.set(`${orphan.snapshot}.json`, formatManifest(orphan));
+  }
+  expect(await pruneBackups(store, { last: 3 }, { nowMs })).toEqual([]);
+  expect(store.files.size).toBe(7);
+});
+
+it('no snapshot is read if no backup has expired', async () => {
+  const [store] = await threeBackups();
+  const read = vi.spyOn(store, 'read');
+  await pruneBackups(store, { last: 3 }, { nowMs });
+  expect(read.mock.calls.flat().filter(name => name.endsWith('.snap'))).toEqual([]);
 });
