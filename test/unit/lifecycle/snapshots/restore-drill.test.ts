@@ -1,9 +1,18 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { VaultClient } from '../../../../src/client.ts';
 import type { Transport } from '../../../../src/http/transport.ts';
 import { restoreDrill } from '../../../../src/lifecycle/snapshots/restore-drill.ts';
+import type {
+  RestoreDrillOptions,
+  RestoreDrillPlan,
+} from '../../../../src/lifecycle/snapshots/restore-drill-plan.ts';
 import { saveSnapshot } from '../../../../src/lifecycle/snapshots/save-snapshot.ts';
-import { createFakeCluster } from '../../../../src/testing/index.ts';
+import {
+  createFakeCluster,
+  createFakeVault,
+  type FakeClusterOptions,
+} from '../../../../src/testing/index.ts';
+import { failure } from '../../../support/failure.ts';
 import { movingClock } from '../../../support/moving-clock.ts';
 import { MemoryStore } from '../memory-store.ts';
 
@@ -15,7 +24,7 @@ it('restoreDrill waits for a server that is still down when restart() returns', 
   const vault = new VaultClient({ address, transport: origin.transport, token: rootToken });
   await saveSnapshot(vault, store.put('a'));
 
-  const sandbox = createFakeCluster({ flavor: 'openbao-2.7', nodes: 1 });
+  const sandbox = createFakeCluster({ flavor: 'openbao-2.7', nodes: 1, timing: { restoreMs: 0 } });
   let backMs = 0;
   const transport: Transport = async request => {
     if (sandbox.clock.now() < backMs) throw Object.assign(new Error('refused'), { code: 'ECONNREFUSED' });
@@ -43,4 +52,98 @@ it('restoreDrill waits for a server that is still down when restart() returns', 
     expect.stringContaining('did not get 2 of the 5 shares'),
     expect.stringContaining('lastDrillAt'),
   ]);
+});
+
+const transit: FakeClusterOptions = { seal: { type: 'transit' } };
+
+/** Returns the plan of a drill for a new cluster that has one key share, except for its servers. */
+async function planFor(options: FakeClusterOptions): Promise<Omit<RestoreDrillPlan, 'start'>> {
+  const origin = createFakeCluster({ seed: 1, nodes: 1, ...options });
+  const { rootToken: token, keys } = origin.initAndUnseal({ shares: 1, threshold: 1 });
+  const vault = new VaultClient({ address: origin.node('node1').url, transport: origin.transport, token });
+  return {
+    source: new Uint8Array(await new Response(await vault.raft.snapshot()).arrayBuffer()),
+    shares: options.seal === undefined ? keys : undefined,
+    login: node => node.withToken(token),
+    canary: async () => true,
+  };
+}
+
+const [shamirPlan, transitPlan] = await Promise.all([planFor({}), planFor(transit)]);
+
+/** Returns an empty server, and a function that runs a drill on it. */
+function sandboxFor(plan: Omit<RestoreDrillPlan, 'start'>, fakeOptions: FakeClusterOptions = {}) {
+  const fake = createFakeCluster({ seed: 2, nodes: 1, timing: { restoreMs: 0 }, ...fakeOptions });
+  const clock = movingClock(fake);
+  const vault = new VaultClient({ address: fake.node('node1').url, transport: fake.transport, clock });
+  const node = { id: 'node1', vault, restart: vi.fn(async () => void fake.restart('node1')) };
+  const stop = vi.fn(async () => {});
+  const drill = (options: RestoreDrillOptions = {}) =>
+    restoreDrill({ ...plan, start: async () => ({ nodes: [node], stop }) }, { clock, ...options });
+  return { fake, node, stop, drill };
+}
+
+describe('restoreDrill', () => {
+  it('recovers with a single key share, stops the servers, and reports the time without the stop', async () => {
+    const { fake, node, stop, drill } = sandboxFor(shamirPlan);
+    const startMs = fake.clock.now();
+    let stoppedMs = 0;
+    node.restart.mockImplementation(async () => {
+      fake.clock.advance('1m');
+      fake.restart('node1');
+    });
+    stop.mockImplementation(async () => {
+      stoppedMs = fake.clock.now();
+      fake.clock.advance('1h');
+    });
+    const { recoveryMs, snapshot } = await drill();
+    expect([snapshot.sealedSums, stop.mock.calls.length]).toEqual(['opened', 1]);
+    expect(recoveryMs).toBeGreaterThanOrEqual(60_000);
+    expect(recoveryMs).toBeLessThanOrEqual(stoppedMs - startMs);
+  });
+
+  it('warns of a snapshot of the other product', async () => {
+    const { drill } = sandboxFor(shamirPlan, { flavor: 'vault-1.21' });
+    const { nextSteps } = await drill({ allowVersionMismatch: true });
+    expect(nextSteps?.[0]).toContain('written by the other product');
+  });
+
+  it('fails at "unseal" for a Shamir snapshot without key shares', async () => {
+    const error = await failure(
+      sandboxFor({ ...shamirPlan, shares: undefined }).drill({ timeoutMs: 15_000 }),
+    );
+    expect(error.message).toContain('does not unseal itself; it needs the key shares');
+    expect([error.toJSON()['step'], error.cause]).toMatchObject(['unseal', { code: 'NOT_CONVERGED' }]);
+  });
+
+  it('names the seal if a server with auto-unseal does not come back from its restart', async () => {
+    const { fake, node, drill } = sandboxFor(transitPlan, transit);
+    node.restart.mockImplementation(async () => void fake.kill('node1'));
+    const { message } = await failure(drill({ timeoutMs: 15_000 }));
+    expect(message).toContain('does not respond after its restart; it needs the seal "transit"');
+  });
+
+  it('gives up on a wrong canary after a quarter of timeoutMs', async () => {
+    const { drill } = sandboxFor({ ...shamirPlan, canary: async () => false });
+    const { message } = await failure(drill({ timeoutMs: 20_000 }));
+    expect(message).toMatch(/"canary" failed: .*within 5 s: the canary is not on/);
+  });
+
+  it('rejects a server without raft storage', async () => {
+    const { node, drill } = sandboxFor(shamirPlan);
+    const { url: address, transport } = createFakeVault({ storage: 'inmem' });
+    node.vault = new VaultClient({ address, transport });
+    expect((await failure(drill())).message).toContain('Start the servers with raft');
+  });
+
+  it.each([
+    ['the plan', { planOnly: true }, {}],
+    ['the options', {}, { planOnly: true }],
+  ])('rejects planOnly in %s before it starts a server', async (_, inPlan, options) => {
+    const start = vi.fn();
+    const error = await failure(
+      restoreDrill({ ...shamirPlan, ...(inPlan as object), start }, options as object),
+    );
+    expect([error.code, start.mock.calls]).toEqual(['INVALID_INPUT', []]);
+  });
 });

@@ -227,6 +227,13 @@ describe('restoreSnapshot uploads nothing', () => {
 });
 
 describe('a snapshot upload', () => {
+  /** Returns the methods of the requests for the marker, and the number of markers that are left. */
+  const marker = (cluster: ScriptedCluster) => ({
+    requests: cluster.requests('cubbyhole/').map(({ method }) => method),
+    left: cluster.cubbyhole.size,
+  });
+  const writtenAndDeleted = { requests: ['POST', 'DELETE'], left: 0 };
+
   it('is aborted before completion if the source returns different bytes the second time', async () => {
     const cluster = new ScriptedCluster('leader');
     let opened = 0;
@@ -237,9 +244,10 @@ describe('a snapshot upload', () => {
       yield* pieces(bytes, 1000);
     };
     const error = await failure(restoreSnapshot(cluster.client(), changing));
+    expect(error.code).toBe('INVALID_INPUT');
     expect(error.message).toContain('returned other bytes for the upload than for the verification');
     expect(cluster.uploads).toEqual([]);
-    expect(cluster.cubbyhole.size).toBe(0);
+    expect(marker(cluster)).toEqual(writtenAndDeleted);
   });
 
   it('from another cluster is rejected with a hint about "force", and the marker is deleted', async () => {
@@ -252,7 +260,7 @@ describe('a snapshot upload', () => {
     expect(error.message).toMatch(
       /taken under other unseal keys than this cluster has now; nothing was changed. "force" restores it anyway/,
     );
-    expect(cluster.cubbyhole.size).toBe(0);
+    expect(marker(cluster)).toEqual(writtenAndDeleted);
   });
 
   it('whose response was lost is reported with an unknown outcome', async () => {
@@ -321,7 +329,7 @@ describe('a snapshot upload', () => {
     };
     const error = await failure(restoreSnapshot(cluster.client(), archive, { signal: control.signal }));
     expect(error.code).toBe('ABORTED');
-    expect(cluster.cubbyhole.size).toBe(0);
+    expect(marker(cluster)).toEqual(writtenAndDeleted);
   });
 });
 

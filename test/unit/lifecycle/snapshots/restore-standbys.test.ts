@@ -190,6 +190,7 @@ describe('reloading the standbys', () => {
     const report = await restoreSnapshot(vault, snapshot, { shares });
     expect(states(report)).toEqual(['applied', 'stale', 'stale']);
     expect(report.nextSteps[0]).toContain('403');
+    expect(report.nextSteps[0]).not.toMatch(/may still seal itself|kill it/);
   });
 
   it('reports a standby that fails to rejoin as stale, and advises restarting every node', async () => {
@@ -211,6 +212,18 @@ describe('reloading the standbys', () => {
     expect(rotated).toMatchObject({ state: 'applied', nextSteps: [] });
     cluster.clock.advance('25h');
     expect((await restoreSnapshot(vault, snapshot)).nextSteps[0]).toMatch(/^restart every node/);
+  });
+
+  it('does not seal a standby that has become the leader', async () => {
+    const { cluster, connect, snapshot, shares, urls } = await backedUp();
+    const sealed: string[] = [];
+    const vault = connect(({ origin, path }) => {
+      if (path.endsWith('ha-status') && cluster.leader()?.url !== urls[1]) cluster.elect('node2');
+      if (path === '/v1/sys/seal') sealed.push(origin);
+      return undefined;
+    });
+    await restoreSnapshot(vault, snapshot, { shares });
+    expect(sealed).toEqual([urls[2]]);
   });
 
   it('stops at a node that stays sealed', async () => {

@@ -7,6 +7,7 @@ import { VirtualClock } from '../../../support/virtual-clock.ts';
 import { fixture } from '../../raft/archive/archives.ts';
 import { MemoryStore } from '../memory-store.ts';
 import { archive, broken, pieces, ScriptedCluster } from '../scripted-cluster.ts';
+import { clusterWith, skippingClock, smallSnapshot } from './small-snapshots.ts';
 
 /** The given bytes, then a broken connection. */
 function* cutAt(bytes: number, end: 'reset' | 'clean'): Generator<Uint8Array, void, undefined> {
@@ -14,6 +15,7 @@ function* cutAt(bytes: number, end: 'reset' | 'clean'): Generator<Uint8Array, vo
   if (end === 'reset') throw broken();
 }
 
+const small = await smallSnapshot();
 const name = 'raft.snap';
 const sha256 = createHash('sha256').update(archive).digest('hex');
 
@@ -196,6 +198,31 @@ describe('saveSnapshot, before the download,', () => {
     expect(cluster.requests('raft/snapshot')).toEqual([]);
   });
 
+  it('discards the other sinks if one of several cannot be opened', async () => {
+    const [cluster, store] = [new ScriptedCluster('leader'), new MemoryStore()];
+    store.files.set('taken', archive);
+    const error = await failure(saveSnapshot(cluster.client(), [store.put(name), store.put('taken')]));
+    expect(error.message).toContain('taken is there already');
+    expect([store.open, cluster.requests('raft/snapshot')]).toEqual([0, []]);
+  });
+
+  it.each([{ planOnly: true }, { wrapTtl: '5m' }])('rejects the option %j', async options => {
+    const cluster = new ScriptedCluster('leader');
+    const error = await failure(
+      saveSnapshot(cluster.client(), new MemoryStore().put(name), options as object),
+    );
+    expect([error.code, cluster.seen]).toEqual(['INVALID_INPUT', []]);
+  });
+
+  it('waits for a leader no longer than leaderTimeoutMs', async () => {
+    const clock = skippingClock(0);
+    const startMs = clock.nowMs();
+    const vault = new ScriptedCluster('standby', 'standby').client({ clock });
+    const error = await failure(saveSnapshot(vault, new MemoryStore().put(name), { leaderTimeoutMs: 1000 }));
+    expect(error.code).toBe('NO_ACTIVE_NODE');
+    expect(clock.nowMs() - startMs).toBeLessThan(3000);
+  });
+
   it('rejects an empty list of sinks', async () => {
     const error = await failure(saveSnapshot(new ScriptedCluster('leader').client(), []));
     expect(error.message).toBe('sink: must have at least one sink');
@@ -294,6 +321,38 @@ describe('saveSnapshot sinks', () => {
     expect([...store.files.keys()]).toEqual([name]);
   });
 
+  it.each([
+    [
+      'discards only the sinks that failed',
+      ['a', 'full', 'full'],
+      /1 of 3 sinks have it \(memory:a\); sink 2 failed at the end, and 1 more/,
+    ],
+    ['says that nothing was stored if every sink failed', ['full', 'full'], /nothing was stored: no space/],
+  ])('a failed commit %s', async (_, names, message) => {
+    const store = new MemoryStore();
+    store.onCommit = one => {
+      if (one === 'full') throw new Error('no space');
+    };
+    const sinks = names.map(one => store.put(one));
+    expect((await failure(saveSnapshot(clusterWith(small, 'leader').client(), sinks))).message).toMatch(
+      message,
+    );
+    expect(store.open).toBe(0);
+  });
+
+  it('the path of several sinks is the first location that one of them reports', async () => {
+    const sinks = [streamSink(new WritableStream()), new MemoryStore().put(name)];
+    expect((await saveSnapshot(clusterWith(small, 'leader').client(), sinks)).path).toBe(`memory:${name}`);
+  });
+
+  it('a function that opens a stream serves every attempt', async () => {
+    const cluster = new ScriptedCluster('leader');
+    const downloads = [small.subarray(0, 100), small];
+    cluster.node(0).snapshot = () => downloads.splice(0, 1);
+    const sink = streamSink(() => new WritableStream());
+    expect((await saveSnapshot(cluster.client({ clock: skippingClock() }), sink)).attempts).toBe(2);
+  });
+
   it('a stalled sink times out after sinkTimeoutMs, and the download is cancelled', async () => {
     const clock = new VirtualClock(0);
     const cluster = new ScriptedCluster('leader');
@@ -362,7 +421,31 @@ it('saveSnapshot fails without a commit if the sink cannot write the last chunk'
   expect(calls).toEqual(['discard']);
 });
 
+it('saveSnapshot limits the silence during the download to idleTimeoutMs', async () => {
+  const cluster = clusterWith(small, 'leader');
+  const timeouts: (number | undefined)[] = [];
+  const vault = cluster.client({
+    transport: request => {
+      if (request.path.endsWith('raft/snapshot')) timeouts.push(request.timeoutMs);
+      return cluster.transport(request);
+    },
+  });
+  await saveSnapshot(vault, new MemoryStore().put(name), { idleTimeoutMs: 1234 });
+  expect(timeouts).toEqual([1234]);
+});
+
 describe('aborting saveSnapshot', () => {
+  it('ends the backoff before the next attempt', async () => {
+    const [clock, control] = [new VirtualClock(), new AbortController()];
+    const vault = clusterWith(new Uint8Array(), 'leader').client({ clock });
+    const failing = failure(saveSnapshot(vault, new MemoryStore().put(name), { signal: control.signal }));
+    await clock.advance(249);
+    control.abort();
+    await clock.settle();
+    expect(clock.timers).toBe(0);
+    expect((await failing).code).toBe('ABORTED');
+  });
+
   it('stores nothing, at any byte offset', async () => {
     const step = Math.ceil(archive.length / 60);
     for (let at = 0; at <= archive.length; at += step) {
@@ -423,6 +506,24 @@ describe('saveSnapshot, when no attempt succeeds', () => {
     expect([error.code, error.retryable]).toEqual(['SNAPSHOT_NOT_TAKEN', true]);
     expect(error.message.includes(`"${sealType}" seal`)).toBe(isNamed);
     expect(error.message).toContain('attempt 2');
+  });
+
+  it('waits longer before each retry, and not after the last attempt', async () => {
+    const clock = new VirtualClock(0);
+    const vault = clusterWith(new Uint8Array(), 'leader').client({ clock });
+    const saving = saveSnapshot(vault, new MemoryStore().put(name), { attempts: 3 });
+    const failedAtMs = failure(saving).then(() => clock.nowMs());
+    await clock.advance(2000);
+    expect(await failedAtMs).toBe(250 + 500);
+  });
+
+  it('does not name the seal if only some downloads were cut off', async () => {
+    const cluster = new ScriptedCluster('dead', 'leader');
+    const downloads = [small.subarray(0, 100), new Uint8Array(2000)];
+    Object.assign(cluster.node(1), { sealType: 'transit', snapshot: () => downloads.splice(0, 1) });
+    const vault = cluster.client({ clock: skippingClock() });
+    const error = await failure(saveSnapshot(vault, new MemoryStore().put(name), { attempts: 2 }));
+    expect(error.message).not.toContain('seal');
   });
 
   it('does not name the seal for snapshots that are complete but damaged', async () => {

@@ -1,0 +1,162 @@
+import { describe, expect, it } from 'vitest';
+import { checkKeyChange } from '../../../../src/lifecycle/snapshots/key-change.ts';
+import { restoreSnapshot } from '../../../../src/lifecycle/snapshots/restore-snapshot.ts';
+import type { KeyMark } from '../../../../src/seal/key-generation/key-mark.ts';
+import { failure } from '../../../support/failure.ts';
+import type { ScriptedCluster } from '../scripted-cluster.ts';
+import { clusterWith, type Records, smallSnapshot, takenAtMs } from './small-snapshots.ts';
+
+const plain = await smallSnapshot();
+
+/** Returns the message with which the restore was rejected before the upload, or `uploaded`. */
+async function verdictOn(cluster: ScriptedCluster, records: Records, options = {}): Promise<string> {
+  const restoring = restoreSnapshot(cluster.client(), await smallSnapshot(records), options);
+  const verdict = await restoring.then(
+    () => 'uploaded',
+    (error: Error) => error.message,
+  );
+  expect(cluster.uploads).toHaveLength(verdict === 'uploaded' ? 1 : 0);
+  return verdict;
+}
+
+describe('restoreSnapshot compares the keyrings', () => {
+  /** A record that is encrypted with the key of this term. */
+  const encrypted = (term: number): string => `\0\0\0${String.fromCharCode(term)} ciphertext`;
+  /** The keyring has reached `term`, and `leader` was elected at `electedAt`. */
+  const keyring = (term: number, leader: string, electedAt: number): Records => ({
+    'core/root-key': encrypted(term),
+    [`core/leader/${leader}`]: encrypted(electedAt),
+  });
+  const seals = 'would seal every node';
+
+  it.each([
+    ['a second after the snapshot', 2, 1000, seals],
+    ['within the second of the snapshot', 2, 999, 'uploaded'],
+    ['before the snapshot', 2, -5000, 'uploaded'],
+    ['a second before the snapshot', 3, -1000, 'may seal every node'],
+    ['after the snapshot', 3, 5000, 'uploaded'],
+  ])(
+    'of a snapshot at term 2 by time, if a key was installed %s at term %i',
+    async (_, term, ms, verdict) => {
+      const cluster = clusterWith(new Uint8Array(), 'leader');
+      const data = { term, install_time: new Date(takenAtMs + ms).toISOString() };
+      cluster.responses.set('sys/key-status', { request_id: '1', data });
+      expect(await verdictOn(cluster, keyring(2, 'a', 1))).toContain(verdict);
+    },
+  );
+
+  it.each([
+    ['the current leader created the key, and another one the snapshot', keyring(2, 'b', 1), seals],
+    ['the current leader created both', keyring(2, 'a', 1), 'uploaded'],
+    ['the key is older than the current leader, who has rotated it', keyring(3, 'b', 2), 'uploaded'],
+    [
+      'the record of the leader is too short to have a term',
+      { ...keyring(2, 'b', 1), 'core/leader/b': '' },
+      'uploaded',
+    ],
+  ])('by their records without the key status, if %s', async (_, running, verdict) => {
+    const cluster = clusterWith(await smallSnapshot(running), 'leader');
+    expect(await verdictOn(cluster, keyring(2, 'a', 1))).toContain(verdict);
+  });
+
+  it('only if it can read the key status or the records of the cluster', async () => {
+    expect(await verdictOn(clusterWith(new Uint8Array(), 'leader'), keyring(2, 'a', 1))).toBe('uploaded');
+  });
+});
+
+describe('restoreSnapshot compares the versions', () => {
+  const writtenBy = (product: 'Vault' | 'OpenBao', ...versions: string[]): Records => ({
+    [product === 'Vault' ? 'core/master' : 'core/root-key']: '',
+    ...Object.fromEntries(versions.map(version => [`core/versions/${version}`, ''])),
+  });
+
+  it.each([
+    ['Vault 1.21.0', '1.20.0', writtenBy('Vault', '1.21.0')],
+    ['Vault 2.0.1', '2.7.2', writtenBy('Vault', '1.21.0', '2.0.1')],
+    ['OpenBao 1.99.0', '1.21.0', writtenBy('OpenBao', '1.99.0')],
+    ['OpenBao 2.10.0', '2.9.0', writtenBy('OpenBao', '2.9.0', '2.10.0')],
+  ])('and rejects a snapshot of %s on %s even with force', async (writer, version, records) => {
+    const cluster = clusterWith(plain, 'leader');
+    cluster.responses.set('sys/health', { initialized: true, sealed: false, standby: false, version });
+    cluster.responses.set('sys/version-history', { request_id: '1', data: {} });
+    expect(await verdictOn(cluster, records, { force: true })).toMatch(
+      new RegExp(`written by ${writer}, .*set "allowVersionMismatch"$`),
+    );
+  });
+
+  it('only if the snapshot records one', async () => {
+    const cluster = clusterWith(plain, 'leader');
+    cluster.responses.set('sys/health', {
+      initialized: true,
+      sealed: false,
+      standby: false,
+      version: '1.21.0',
+    });
+    expect(await verdictOn(cluster, writtenBy('OpenBao'))).toBe('uploaded');
+  });
+});
+
+describe('restoreSnapshot rejects another keyring of a namespace', () => {
+  const withKeyring = (keyring: string): Records => ({
+    'core/namespaces/4f2a': 'its name',
+    'namespaces/4f2a/core/keyring': keyring,
+  });
+
+  it.each([
+    ['at the top level', 'team/', 'sys/namespaces/team', false, /namespace team\/ .*retry the restore$/],
+    ['below others', 'eu/org/team/', 'eu/org/sys/namespaces/team', false, /retry the restore$/],
+    ['whose seal status is no boolean', 'team/', 'sys/namespaces/team', 'false', /set "force"/],
+    ['that is not listed', undefined, 'sys/namespaces/undefined', true, /with the UUID 4f2a .*set "force"/],
+  ])('%s, although another namespace is sealed', async (_, path, route, sealed, message) => {
+    const cluster = clusterWith(await smallSnapshot(withKeyring('rotated')), 'leader');
+    const key_info = {
+      other: { uuid: '1111', path: 'other/' },
+      ...(path && { own: { uuid: '4f2a', path } }),
+    };
+    cluster.responses
+      .set('sys/namespaces', { request_id: '1', data: { key_info } })
+      .set('sys/namespaces/other/seal-status', { request_id: '2', data: { sealed: true } })
+      .set(`${route}/seal-status`, { request_id: '3', data: { sealed } });
+    expect(await verdictOn(cluster, withKeyring('first'))).toMatch(message);
+    // Only a scan lists the namespaces below others.
+    expect(cluster.requests('sys/namespaces')[0]?.path).toContain('scan=true');
+  });
+
+  it('if the namespaces cannot be listed', async () => {
+    const cluster = clusterWith(await smallSnapshot(withKeyring('rotated')), 'leader');
+    expect(await verdictOn(cluster, withKeyring('first'))).toMatch(/with the UUID 4f2a .*set "force"/);
+  });
+});
+
+describe('checkKeyChange without force', () => {
+  const shamir: KeyMark = { seal: 'shamir', shares: 3, threshold: 2, generation: 'aaaa-0000' };
+  const transit: KeyMark = { ...shamir, seal: 'transit', sealKey: 'v2', generation: 'aaaa-bbbb' };
+  const unread: KeyMark = { ...shamir, generation: undefined };
+
+  it.each([
+    [
+      'other unseal shares',
+      { ...shamir, generation: 'cccc-0000' },
+      /other unseal keys.*needs the seal "shamir" and/,
+    ],
+    ['another seal', transit, /under another seal.*needs the seal "transit" \(key v2\)/],
+  ])('rejects a snapshot with %s', (_, mark, message) => {
+    expect(() => checkKeyChange(mark, shamir, false)).toThrow(message);
+  });
+
+  it.each<[string, KeyMark | undefined, KeyMark | undefined, string]>([
+    ['a Shamir cluster accepts a snapshot of unknown keys', undefined, shamir, 'same'],
+    ['a Shamir cluster of unknown generation accepts the snapshot', shamir, unread, 'same'],
+    ['the generations differ by a seal migration', { ...shamir, generation: 'aaaa-bbbb' }, shamir, 'unknown'],
+    ['the keys of the cluster cannot be read', shamir, undefined, 'unknown'],
+    ['a cluster with auto-unseal accepts a snapshot of unknown keys', undefined, transit, 'unknown'],
+  ])('reports which shares are valid if %s', (_, mark, previousMark, valid) => {
+    expect(checkKeyChange(mark, previousMark, false).valid).toBe(valid);
+  });
+});
+
+it('restoreSnapshot rejects planOnly instead of restoring', async () => {
+  const cluster = clusterWith(plain, 'leader');
+  const error = await failure(restoreSnapshot(cluster.client(), plain, { planOnly: true } as object));
+  expect([error.code, cluster.seen]).toEqual(['INVALID_INPUT', []]);
+});

@@ -1,0 +1,212 @@
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { systemClock } from '../../../../src/core/clock.ts';
+import { InvalidInputError, VaultError } from '../../../../src/core/errors.ts';
+import type { Transport, TransportRequest } from '../../../../src/http/transport.ts';
+import type { RestoreSnapshotOptions } from '../../../../src/lifecycle/snapshots/restore-options.ts';
+import type { RestoreReport } from '../../../../src/lifecycle/snapshots/restore-report.ts';
+import { restoreSnapshot } from '../../../../src/lifecycle/snapshots/restore-snapshot.ts';
+import { failure } from '../../../support/failure.ts';
+import type { ScriptedCluster, ScriptedNode } from '../scripted-cluster.ts';
+import { clusterWith, skippingClock, smallSnapshot } from './small-snapshots.ts';
+
+const snapshot = await smallSnapshot();
+
+type States = readonly ScriptedNode['state'][];
+
+interface Script {
+  /** The states of the nodes before the upload. Default: a leader and two standbys. */
+  readonly before?: States;
+  /** The states of the nodes, by the number of seconds since the upload. */
+  readonly after?: Readonly<Record<number, States>>;
+  /** When the leader has the restored data, in seconds since the upload. Default: never. */
+  readonly appliedAt?: number;
+  /** Is called before each request. The status that it returns replaces that of the response. */
+  readonly intercept?: (request: TransportRequest, cluster: ScriptedCluster) => number | undefined;
+}
+
+function restore(script: Script, options: RestoreSnapshotOptions = {}): Promise<RestoreReport> {
+  const { before = ['leader', 'standby', 'standby'], after = {}, appliedAt = Infinity, intercept } = script;
+  const cluster = clusterWith(snapshot, ...before);
+  cluster.node(0).restore = () => ({ status: 204 });
+  const clock = skippingClock();
+  const startMs = clock.nowMs();
+  const transport: Transport = async request => {
+    const seconds = cluster.uploads.length === 0 ? -1 : (clock.nowMs() - startMs) / 1000;
+    const states = Object.entries(after).findLast(([at]) => Number(at) <= seconds)?.[1] ?? [];
+    for (const [at, state] of states.entries()) cluster.node(at).state = state;
+    if (appliedAt <= seconds) cluster.cubbyhole.clear();
+    const status = intercept?.(request, cluster);
+    const response = await cluster.transport(request);
+    return status === undefined ? response : { ...response, status, text: async () => '{"errors":["no"]}' };
+  };
+  return restoreSnapshot(cluster.client({ clock, transport }), snapshot, { timeoutMs: 20_000, ...options });
+}
+
+const states = ({ nodes }: RestoreReport): string[] => nodes.map(({ state }) => state);
+const denyMarker = ({ path }: TransportRequest): number | undefined =>
+  path.includes('cubbyhole') ? 403 : undefined;
+
+describe('restoreSnapshot keeps waiting', () => {
+  const healthy: States = ['leader', 'standby', 'standby'];
+
+  it.each<[string, States, number]>([
+    ['the leader applies the snapshot and a standby is sealed', ['dead', 'sealed', 'standby'], 15],
+    ['the leader is sealed and the others can elect another', ['sealed', 'standby', 'standby'], 15],
+    ['no node responds', ['dead', 'dead', 'dead'], 15],
+    ['too few nodes are unsealed for a moment', ['sealed', 'dead', 'standby'], 5],
+    ['another leader has the old data for a moment', ['dead', 'leader', 'standby'], 5],
+  ])('while %s', async (_, meanwhile, seconds) => {
+    const report = await restore({ after: { 0: meanwhile, [seconds]: healthy }, appliedAt: seconds });
+    expect([report.state, ...states(report)]).toEqual(['applied', 'applied', 'applied', 'applied']);
+  });
+
+  it('while a follower does not respond for a moment', async () => {
+    const report = await restore({ after: { 0: ['leader', 'standby', 'dead'], 5: healthy }, appliedAt: 0 });
+    expect(states(report)).toEqual(['applied', 'applied', 'applied']);
+  });
+
+  it('only until the followers reach the index of the restore, although the leader goes on writing', async () => {
+    const report = await restore({
+      appliedAt: 0,
+      intercept({ origin, path }, { nodes }) {
+        if (origin === nodes[0]?.address && path.endsWith('/leader'))
+          for (const node of nodes) node.appliedIndex += node.state === 'leader' ? 2 : 1;
+        return undefined;
+      },
+    });
+    expect(states(report)).toEqual(['applied', 'applied', 'applied']);
+  });
+});
+
+describe('restoreSnapshot reports a sealed cluster', () => {
+  it.each<[string, Script, readonly string[]]>([
+    [
+      'the leader is sealed and a standby has died',
+      { after: { 0: ['sealed', 'dead', 'standby'] } },
+      ['sealed', 'away', 'away'],
+    ],
+    [
+      'the leader of two nodes is sealed',
+      { before: ['leader', 'standby'], after: { 0: ['sealed'] } },
+      ['sealed', 'away'],
+    ],
+    [
+      'sealed nodes respond to sys/seal-status with 500',
+      {
+        after: { 0: ['sealed', 'sealed', 'sealed'] },
+        intercept: ({ path }, { uploads }) =>
+          uploads.length > 0 && path.endsWith('seal-status') ? 500 : undefined,
+      },
+      ['sealed', 'sealed', 'sealed'],
+    ],
+    [
+      'the only unsealed node has the snapshot, but the old keyring in memory',
+      { after: { 0: ['leader', 'standby', 'dead'], 5: ['sealed', 'standby', 'sealed'] }, appliedAt: 0 },
+      ['sealed', 'away', 'sealed'],
+    ],
+  ])('if %s', async (_, script, expected) => {
+    const report = await restore(script);
+    expect([report.state, ...states(report)]).toEqual(['restart-needed', ...expected]);
+  });
+});
+
+describe('restoreSnapshot does not take it for proof of the restore', () => {
+  it.each([500, 503])('that the leader responds to the read of the marker with %i', async status => {
+    const intercept: Script['intercept'] = ({ method, path }) =>
+      method === 'GET' && path.includes('cubbyhole') ? status : undefined;
+    const error = await failure(restore({ before: ['leader'], intercept }));
+    expect(error.message).toContain('applied on no node');
+  });
+
+  it('that a standby does not respond, if there is no marker', async () => {
+    const error = await failure(restore({ before: ['leader', 'standby', 'dead'], intercept: denyMarker }));
+    expect(error.message).toContain('It is unknown whether the snapshot was applied');
+  });
+
+  it('that the probe was run, if there is no marker', async () => {
+    const probe = async (): Promise<boolean> => false;
+    const error = await failure(restore({ before: ['leader'], intercept: denyMarker }, { probe }));
+    expect(error.message).toContain('20 s: the probe did not succeed');
+  });
+});
+
+describe('restoreSnapshot without a marker', () => {
+  /** Makes the leader take this long for each request before the upload, and for `sys/leader` after it. */
+  function restoreWithLatency(beforeMs: number, afterMs: number): Promise<RestoreReport> {
+    let nowMs = 1e6;
+    const spy = vi.spyOn(systemClock, 'monotonicMs').mockImplementation(() => nowMs);
+    onTestFinished(() => spy.mockRestore());
+    return restore({
+      before: ['leader'],
+      intercept(request, { uploads }) {
+        if (uploads.length === 0) nowMs += beforeMs;
+        else if (request.path.endsWith('/leader')) nowMs += afterMs;
+        return denyMarker(request);
+      },
+    });
+  }
+
+  it('detects the restore by a response that is over a second slower than before', async () => {
+    expect((await restoreWithLatency(400, 1401)).state).toBe('applied');
+  });
+
+  it('does not mistake network latency for the restore', async () => {
+    expect((await failure(restoreWithLatency(400, 1400))).code).toBe('NOT_CONVERGED');
+  });
+
+  it('reports why the upload failed', async () => {
+    const intercept: Script['intercept'] = request =>
+      request.method === 'POST' && request.path.endsWith('snapshot') ? 400 : denyMarker(request);
+    expect((await failure(restore({ intercept }))).code).toBe('RESTORE_NOT_APPLIED');
+  });
+});
+
+it('restoreSnapshot names the sealed nodes when it times out', async () => {
+  const error = await failure(restore({ after: { 0: ['leader', 'sealed'] } }));
+  expect(error.message).toContain('; sealed: http://10.0.0.2:8200. The server accepted the snapshot');
+});
+
+it('restoreSnapshot that is aborted after the upload says what to do if the snapshot was applied', async () => {
+  const control = new AbortController();
+  const onProgress: RestoreSnapshotOptions['onProgress'] = ({ phase }) =>
+    void (phase === 'apply' && control.abort());
+  const before: States = ['leader', 'standby', 'dead'];
+  const error = await failure(restore({ before }, { signal: control.signal, onProgress }));
+  expect(error.code).toBe('ABORTED');
+  expect(error.message).toContain(
+    'If the snapshot was applied, http://10.0.0.3:8200 was sealed or unreachable',
+  );
+});
+
+it('restoreSnapshot adds no next steps to the error of a restore that was not applied', async () => {
+  const before: States = ['leader', 'standby', 'dead'];
+  const error = await failure(restore({ before, after: { 0: ['standby', 'leader'] } }));
+  expect(error.message).toMatch(/run this again$/);
+});
+
+it.each([
+  ['a bug', new TypeError('greeting is undefined')],
+  ['invalid input', new InvalidInputError('path', 'is empty')],
+  ['an abort', new VaultError('ABORTED', 'aborted')],
+])('restoreSnapshot does not retry a probe after %s', async (_, error) => {
+  const probe = (): Promise<boolean> => Promise.reject(error);
+  await expect(restore({ before: ['leader'], appliedAt: 0 }, { probe })).rejects.toBe(error);
+});
+
+describe('a failed upload', () => {
+  it.each([
+    [500, ['no space left'], 'RESTORE_NOT_APPLIED', 'the server rejected the snapshot; nothing was changed'],
+    [500, ['read tcp: i/o timeout'], 'RESTORE_NOT_APPLIED', "longer than the server's http_read_timeout"],
+    [400, undefined, 'RESTORE_NOT_APPLIED', 'the server rejected the snapshot; nothing was changed'],
+    [413, undefined, 'RESTORE_NOT_APPLIED', 'the server rejected the snapshot; nothing was changed'],
+    [500, undefined, 'NOT_CONVERGED', 'it is unknown whether the server restored the snapshot'],
+  ])('with status %i and the errors %j fails with %s', async (status, errors, code, advice) => {
+    const cluster = clusterWith(snapshot, 'leader');
+    cluster.node(0).restore = () => ({ status, body: errors && { errors } });
+    expect(await failure(restoreSnapshot(cluster.client(), snapshot))).toMatchObject({
+      code,
+      message: expect.stringContaining(advice),
+      cause: { status },
+    });
+  });
+});
