@@ -24,10 +24,21 @@ export async function upload(
 ): Promise<void> {
   const { force = false, signal } = options;
   let isComplete = false;
-  async function* counted(): AsyncGenerator<Uint8Array, void, undefined> {
+  // A transport may report the failure of the source as a broken connection, as `fetch` does.
+  let sourceError: VaultError | undefined;
+  async function* read(): AsyncGenerator<Uint8Array, void, undefined> {
     const report = (bytes: number): void => reportProgress(options, 'upload', bytes, verified.archiveBytes);
+    try {
+      yield* verifiedChunks(open(), verified, report);
+    } catch (cause) {
+      const problem = 'its source could not be read to the end; the request was aborted';
+      sourceError = isVaultError(cause) ? cause : new InvalidInputError('body', problem, { cause });
+      throw cause;
+    }
+  }
+  async function* counted(): AsyncGenerator<Uint8Array, void, undefined> {
     let bytes = 0;
-    for await (const chunk of verifiedChunks(open(), verified, report)) {
+    for await (const chunk of read()) {
       bytes += chunk.length;
       isComplete ||= bytes === verified.archiveBytes;
       yield chunk;
@@ -37,7 +48,7 @@ export async function upload(
     await leader.raft.restore(counted, { force, signal, timeoutMs: uploadIdleMs });
   } catch (error) {
     if (!isVaultError(error)) throw error;
-    if (error.code === 'INVALID_INPUT' && isVaultError(error.cause)) throw error.cause;
+    if (sourceError !== undefined && error.code !== 'ABORTED') throw sourceError;
     if (isSelfExplanatory(error)) throw error;
     // A server restores nothing before it has verified the last byte.
     const mayBeApplied = isComplete && !isRejectedByServer(error);

@@ -1,6 +1,7 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { systemClock } from '../../../../src/core/clock.ts';
 import { InvalidInputError, VaultError } from '../../../../src/core/errors.ts';
+import { fetchTransport } from '../../../../src/http/fetch-transport.ts';
 import type { Transport, TransportRequest } from '../../../../src/http/transport.ts';
 import type { RestoreSnapshotOptions } from '../../../../src/lifecycle/snapshots/restore-options.ts';
 import type { RestoreReport } from '../../../../src/lifecycle/snapshots/restore-report.ts';
@@ -208,5 +209,28 @@ describe('a failed upload', () => {
       message: expect.stringContaining(advice),
       cause: { status },
     });
+  });
+
+  it.each([
+    ['a VaultError', new VaultError('CREDENTIALS_REJECTED', 'expired'), { code: 'CREDENTIALS_REJECTED' }],
+    ['another error', new Error('EIO'), { code: 'INVALID_INPUT', cause: { message: 'EIO' } }],
+  ])('blames the source, not the connection, if it throws %s the second time', async (_, error, expected) => {
+    let opened = 0;
+    async function* source(): AsyncGenerator<Uint8Array, void, undefined> {
+      if (++opened === 2) throw error;
+      yield snapshot;
+    }
+    const cluster = clusterWith(snapshot, 'leader');
+    const uploading = fetchTransport(async (_url, init) => {
+      await new Response(init?.body).arrayBuffer().catch((cause: unknown) => {
+        throw new TypeError('fetch failed', { cause });
+      });
+      return new Response(null, { status: 204 });
+    });
+    const transport: Transport = request =>
+      typeof request.body === 'object' ? uploading(request) : cluster.transport(request);
+    const thrown = await failure(restoreSnapshot(cluster.client({ transport }), source));
+    expect(thrown.message).not.toContain('http_read_timeout');
+    expect(thrown).toMatchObject(expected);
   });
 });
