@@ -1,8 +1,9 @@
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { InvalidInputError } from '../../../../src/core/errors.ts';
 import type { Transport, TransportRequest } from '../../../../src/http/transport.ts';
 import type { BackupEvent } from '../../../../src/lifecycle/backups/backup-plan.ts';
 import { backupSchedule } from '../../../../src/lifecycle/backups/backup-schedule.ts';
+import { takeBackup } from '../../../../src/lifecycle/backups/take-backup.ts';
 import { failure } from '../../../support/failure.ts';
 import { VirtualClock } from '../../../support/virtual-clock.ts';
 import { MemoryStore } from '../memory-store.ts';
@@ -100,6 +101,15 @@ describe('acquiring the backup lease', () => {
 });
 
 describe('a runner that holds the backup lease', () => {
+  it('releases it without a backup if another runner has just taken one', async () => {
+    const runner = new Runner();
+    await takeBackup(runner.cluster.client({ clock: runner.clock }), runner.store);
+    vi.spyOn(runner.store, 'list').mockResolvedValueOnce([]);
+    await runner.start();
+    expect(runner.events).toMatchObject([{ type: 'planned' }]);
+    expect(runner.lease).toMatchObject({ state: 'free' });
+  });
+
   it.each([
     [120_000, 30_000],
     [2000, 1000],
@@ -155,9 +165,9 @@ describe('a runner that holds the backup lease', () => {
 
   it('releases it if the store cannot be listed', async () => {
     const runner = new Runner();
-    runner.onLeaseRequest = () => {
-      runner.store.list = () => Promise.reject(new Error('the store is down'));
-    };
+    vi.spyOn(runner.store, 'list')
+      .mockResolvedValueOnce([])
+      .mockRejectedValueOnce(new Error('the store is down'));
     await runner.start();
     expect(runner.events).toMatchObject([{ type: 'failed', message: 'the store is down' }]);
     expect(runner.lease).toMatchObject({ state: 'free' });

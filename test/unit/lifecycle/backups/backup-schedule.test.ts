@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { VaultError } from '../../../../src/core/errors.ts';
+import type { Transport } from '../../../../src/http/transport.ts';
 import { formatManifest, parseManifest } from '../../../../src/lifecycle/backups/backup-manifest.ts';
 import type {
   BackupEvent,
@@ -244,6 +245,36 @@ describe('backupSchedule', () => {
     store.files.set(`${ofCopy.snapshot}.json`, formatManifest(ofCopy));
     await clock.advanceUntil(() => saves(runner) === 2, hourMs / 2 + 60_000, 60_000);
   });
+
+  it.each([
+    ['its own leader', 'node1@10.0.0.1:8201', ['planned']],
+    ['a restored copy', 'copy@sandbox:8201', ['started', 'saved', 'planned']],
+  ])(
+    'decides by the raft members whether a recent backup of %s counts after a restart',
+    async (_, member, types) => {
+      const [clock, store, cluster] = [new VirtualClock(), new MemoryStore(), new ScriptedCluster('leader')];
+      const recent = { ...(await takeBackup(cluster.client({ clock }), store)), members: [member] };
+      store.files.set(`${recent.snapshot}.json`, formatManifest(recent));
+      await clock.advance(60_000);
+      const transport: Transport = async request => {
+        const response = await cluster.transport(request);
+        if (!request.path.endsWith('sys/leader')) return response;
+        const body = {
+          ...JSON.parse(await response.text()),
+          leader_cluster_address: 'https://10.0.0.1:8201',
+        };
+        return { ...response, text: async () => JSON.stringify(body) };
+      };
+      const events: BackupEvent[] = [];
+      const onEvent = (event: BackupEvent): void => void events.push(event);
+      running.push(
+        backupSchedule(cluster.client({ clock, transport }), { store, everyMs: hourMs }, { onEvent }),
+      );
+      await settled(clock, () => events.at(-1)?.type === 'planned');
+      expect(events.map(({ type }) => type).filter(type => type !== 'removed')).toEqual(types);
+      expect(running[0]?.ageMs()).toBe(types.includes('saved') ? 0 : 60_000);
+    },
+  );
 
   it('provides the age of the newest backup to watchCluster', async () => {
     const clock = new VirtualClock(Date.UTC(2026, 2, 1));
