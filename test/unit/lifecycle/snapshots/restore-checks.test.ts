@@ -4,13 +4,17 @@ import { restoreSnapshot } from '../../../../src/lifecycle/snapshots/restore-sna
 import type { KeyMark } from '../../../../src/seal/key-generation/key-mark.ts';
 import { failure } from '../../../support/failure.ts';
 import type { ScriptedCluster } from '../scripted-cluster.ts';
-import { clusterWith, type Records, smallSnapshot, takenAtMs } from './small-snapshots.ts';
+import { clusterWith, type Records, skippingClock, smallSnapshot, takenAtMs } from './small-snapshots.ts';
 
 const plain = await smallSnapshot();
 
 /** Returns the message with which the restore was rejected before the upload, or `uploaded`. */
 async function verdictOn(cluster: ScriptedCluster, records: Records, options = {}): Promise<string> {
-  const restoring = restoreSnapshot(cluster.client(), await smallSnapshot(records), options);
+  const restoring = restoreSnapshot(
+    cluster.client({ clock: skippingClock() }),
+    await smallSnapshot(records),
+    options,
+  );
   const verdict = await restoring.then(
     () => 'uploaded',
     (error: Error) => error.message,
@@ -47,6 +51,8 @@ describe('restoreSnapshot compares the keyrings', () => {
 
   it.each([
     ['the current leader created the key, and another one the snapshot', keyring(2, 'b', 1), seals],
+    ['the key was created after a restore', { ...keyring(2, 'a', 1), ...keyring(2, 'b', 1) }, seals],
+    ['the key was created before a restore', { ...keyring(2, 'a', 1), ...keyring(2, 'b', 2) }, 'uploaded'],
     ['the current leader created both', keyring(2, 'a', 1), 'uploaded'],
     ['the key is older than the current leader, who has rotated it', keyring(3, 'b', 2), 'uploaded'],
     [
@@ -153,6 +159,12 @@ describe('checkKeyChange without force', () => {
   ])('reports which shares are valid if %s', (_, mark, previousMark, valid) => {
     expect(checkKeyChange(mark, previousMark, false).valid).toBe(valid);
   });
+});
+
+it('restoreSnapshot does not warn of the caches of OpenBao on a cluster of Vault', async () => {
+  const ofVault = await smallSnapshot({ 'core/master': '' });
+  const { nextSteps } = await restoreSnapshot(clusterWith(ofVault, 'leader', 'dead').client(), ofVault);
+  expect(nextSteps).toEqual([expect.stringContaining('it keeps the encryption keys')]);
 });
 
 it('restoreSnapshot rejects planOnly instead of restoring', async () => {

@@ -162,6 +162,24 @@ describe('restoreSnapshot without a marker', () => {
   });
 });
 
+it('restoreSnapshot restores a cluster whose leader responds to sys/seal-status with 500', async () => {
+  const intercept: Script['intercept'] = ({ origin, path }, { nodes }) =>
+    origin === nodes[0]?.address && path.endsWith('seal-status') ? 500 : undefined;
+  const report = await restore({ appliedAt: 0, intercept });
+  expect([report.shares?.valid, ...states(report)]).toEqual(['unknown', 'applied', 'applied', 'applied']);
+});
+
+it('restoreSnapshot does not advise unsealing with recovery shares if the nodes seal themselves', async () => {
+  const ofTransit = await smallSnapshot({ 'core/seal-config': '{"type":"transit"}' });
+  const cluster = clusterWith(ofTransit, 'leader');
+  cluster.node(0).restore = () => {
+    cluster.node(0).state = 'sealed';
+    return { status: 204 };
+  };
+  const { nextSteps } = await restoreSnapshot(cluster.client(), ofTransit);
+  expect(nextSteps).toContainEqual(expect.stringContaining('each unseals itself if it reaches that key'));
+});
+
 it('restoreSnapshot names the sealed nodes when it times out', async () => {
   const error = await failure(restore({ after: { 0: ['leader', 'sealed'] } }));
   expect(error.message).toContain('; sealed: http://10.0.0.2:8200. The server accepted the snapshot');
@@ -195,6 +213,18 @@ it.each([
 });
 
 describe('a failed upload', () => {
+  it('is reported as aborted if the source fails because of the same signal', async () => {
+    const control = new AbortController();
+    let opened = 0;
+    async function* source(): AsyncGenerator<Uint8Array, void, undefined> {
+      if (++opened === 2) control.abort();
+      control.signal.throwIfAborted();
+      yield snapshot;
+    }
+    const vault = clusterWith(snapshot, 'leader').client();
+    expect((await failure(restoreSnapshot(vault, source, { signal: control.signal }))).code).toBe('ABORTED');
+  });
+
   it.each([
     [500, ['no space left'], 'RESTORE_NOT_APPLIED', 'the server rejected the snapshot; nothing was changed'],
     [500, ['read tcp: i/o timeout'], 'RESTORE_NOT_APPLIED', "longer than the server's http_read_timeout"],

@@ -214,13 +214,13 @@ describe('saveSnapshot, before the download,', () => {
     expect([error.code, cluster.seen]).toEqual(['INVALID_INPUT', []]);
   });
 
-  it('waits for a leader no longer than leaderTimeoutMs', async () => {
+  it('waits leaderTimeoutMs for a leader', async () => {
     const clock = skippingClock(0);
     const startMs = clock.nowMs();
     const vault = new ScriptedCluster('standby', 'standby').client({ clock });
     const error = await failure(saveSnapshot(vault, new MemoryStore().put(name), { leaderTimeoutMs: 1000 }));
     expect(error.code).toBe('NO_ACTIVE_NODE');
-    expect(clock.nowMs() - startMs).toBeLessThan(3000);
+    expect(Math.floor((clock.nowMs() - startMs) / 1000)).toBe(1);
   });
 
   it('rejects an empty list of sinks', async () => {
@@ -511,10 +511,10 @@ describe('saveSnapshot, when no attempt succeeds', () => {
   it('waits longer before each retry, and not after the last attempt', async () => {
     const clock = new VirtualClock(0);
     const vault = clusterWith(new Uint8Array(), 'leader').client({ clock });
-    const saving = saveSnapshot(vault, new MemoryStore().put(name), { attempts: 3 });
+    const saving = saveSnapshot(vault, new MemoryStore().put(name), { attempts: 4 });
     const failedAtMs = failure(saving).then(() => clock.nowMs());
     await clock.advance(2000);
-    expect(await failedAtMs).toBe(250 + 500);
+    expect(await failedAtMs).toBe(250 + 500 + 750);
   });
 
   it('does not name the seal if only some downloads were cut off', async () => {
