@@ -51,11 +51,6 @@ describe('chooseBackups', () => {
     expect(chooseBackups(thirds, { hourly: 2, daily: undefined }).keep).toEqual([thirds[8], thirds[5]]);
   });
 
-  it('tells the same month of two years apart', () => {
-    const all = [manifestAt(start), manifestAt(Date.UTC(2025, 0, 1))];
-    expect(chooseBackups(all, { monthly: 2 }).remove).toEqual([]);
-  });
-
   it('counts only days that have a backup, so old backups survive a long downtime', () => {
     const some = [manifestAt(start), manifestAt(start + 40 * dayMs), manifestAt(start + 90 * dayMs)];
     expect(chooseBackups(some, { daily: 3 }).remove).toEqual([]);

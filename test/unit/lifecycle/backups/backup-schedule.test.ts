@@ -254,7 +254,14 @@ describe('backupSchedule', () => {
     async (_, member, types) => {
       const [clock, store, cluster] = [new VirtualClock(), new MemoryStore(), new ScriptedCluster('leader')];
       const recent = { ...(await takeBackup(cluster.client({ clock }), store)), members: [member] };
-      store.files.set(`${recent.snapshot}.json`, formatManifest(recent));
+      const legacy = {
+        ...recent,
+        snapshot: 'vault-20250101T000000Z.snap',
+        takenAt: '2025-01-01T00:00:00.000Z',
+        members: undefined,
+      };
+      for (const one of [legacy, recent])
+        store.files.set(one.snapshot, archive).set(`${one.snapshot}.json`, formatManifest(one));
       await clock.advance(60_000);
       const transport: Transport = async request => {
         const response = await cluster.transport(request);

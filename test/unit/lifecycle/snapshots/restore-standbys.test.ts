@@ -69,8 +69,9 @@ describe('restoreSnapshot does not report OpenBao standbys as applied', () => {
 
   it('in the "state" field, which existing programs read', async () => {
     const { vault, snapshot } = await backedUp();
-    const { nodes } = await restoreSnapshot(vault, snapshot);
-    expect(nodes.map(({ state }) => state)).toEqual(['applied', 'away', 'away']);
+    const report = await restoreSnapshot(vault, snapshot);
+    expect(report.state).toBe('restart-needed');
+    expect(report.nodes.map(({ state }) => state)).toEqual(['applied', 'away', 'away']);
   });
 
   it('when the client has only the address of the leader', async () => {
