@@ -56,6 +56,21 @@ test("with all nodes, the active node serves reads: 'leader' and reads after a w
   expect([await count(vault), clock.delays]).toEqual([2, []]);
 });
 
+test('with all nodes, the index of a write is enough to send the next read to the active node', async () => {
+  const { client, clock } = enterprise();
+  const vault = client(active);
+  await write(vault);
+  expect([await count(vault), clock.delays]).toEqual([1, []]);
+});
+
+test('a client that has run for an hour still waits for its writes', async () => {
+  const { client, clock } = enterprise();
+  const vault = client();
+  clock.schedule(3_600_000, () => {});
+  await write(vault);
+  expect(await count(vault)).toBe(1);
+});
+
 test("with one address, reads: 'leader' requests forwarding to the active node", async () => {
   const { client } = enterprise({ allowsForwarding: true });
   await write(client());

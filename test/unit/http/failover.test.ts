@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { appRole, openSession, type VaultClient } from '../../../src/index.ts';
 import { wrappedSecretId } from '../../../src/session/methods/index.ts';
 import { type ScriptedCluster as Cluster, one, scriptedCluster, three, two } from './scripted-cluster.ts';
+import { networkError } from './scripted-transport.ts';
 
 type Options = Parameters<VaultClient['read']>[2];
 
@@ -179,6 +180,24 @@ describe('failover from a frozen node', () => {
     expect(ended).toMatchObject({ result: 'TIMEOUT', afterMs: 60_000, error: { unsent: false } });
   });
 
+  test("a write that waits for a probe ends at the caller's deadline, and is not sent", async () => {
+    const cluster = scriptedCluster();
+    cluster.states[one] = 'frozen';
+    const ended = await outcome(cluster, write(cluster.client(), deadline(cluster, 100)));
+    expect([ended.result, ended.afterMs, cluster.requested()]).toEqual(['ABORTED', 100, []]);
+  });
+
+  test('a status request skips the node when it fails over from another', async () => {
+    const cluster = scriptedCluster();
+    const vault = cluster.client();
+    cluster.states[two] = 'frozen';
+    cluster.elect(three);
+    await write(vault);
+    await cluster.clock.advance(2000);
+    cluster.states[one] = 'down';
+    expect(await outcome(cluster, vault.sys.leader())).toEqual({ result: 'ok', afterMs: 0 });
+  });
+
   test('a read with no retries left waits for its timeout', async () => {
     const cluster = scriptedCluster();
     cluster.states[two] = 'frozen';
@@ -222,6 +241,33 @@ describe('a Vault standby, which cannot take over while it forwards to a frozen 
     await cluster.clock.advance(3000);
     expect(cluster.abandoned).toEqual([two]);
     await reading;
+  });
+
+  test('the client abandons its read there if only the other standby responds to probes', async () => {
+    const cluster = frozenLeader();
+    cluster.states[two] = 'frozen';
+    const reading = outcome(cluster, read(cluster.client({ address: two })));
+    await cluster.clock.advance(3000);
+    expect(cluster.abandoned).toEqual([two]);
+    await reading;
+  });
+
+  test('a write with no retries left throws NO_ACTIVE_NODE, and is safe to send again', async () => {
+    const cluster = frozenLeader();
+    const { error } = await outcome(cluster, write(cluster.client({ address: two, retry: { attempts: 1 } })));
+    expect(error).toMatchObject({ code: 'NO_ACTIVE_NODE', unsent: true, retryable: true });
+  });
+
+  test('the client sends it a write if the leader denies the probe that it forwards', async () => {
+    const cluster = scriptedCluster();
+    cluster.states[one] = 'frozen';
+    cluster.override = ({ origin, path }) => {
+      if (path.endsWith('/ui/mounts')) return { status: 403, body: { errors: ['permission denied'] } };
+      return origin === two && path === '/v1/kv/a'
+        ? { body: { request_id: 'id', data: { node: two } } }
+        : undefined;
+    };
+    expect((await outcome(cluster, write(cluster.client({ address: two })))).result).toBe(two);
   });
 
   test('the client sends it no write', async () => {
@@ -282,6 +328,15 @@ test.each([
       ? { status: 503, body: { errors: ['Vault is sealed'] } }
       : undefined;
   expect((await call(cluster.client())).data.node).toBe(two);
+});
+
+test('a write fails over from a node that refuses its connection but reports itself as active', async () => {
+  const cluster = scriptedCluster();
+  cluster.override = ({ origin, path }) => {
+    if (origin === one && path === '/v1/kv/a') throw networkError('ECONNREFUSED', 'connect');
+    return undefined;
+  };
+  expect(await outcome(cluster, write(cluster.client()))).toEqual({ result: two, afterMs: 0 });
 });
 
 test('a failed probe does not move a node-specific request to another node', async () => {
@@ -348,6 +403,16 @@ describe('a sealed leader', () => {
         : undefined;
     cluster.clock.schedule(1000, () => cluster.elect(two));
     expect((await outcome(cluster, read(cluster.client()))).error).toBeUndefined();
+  });
+
+  test('gets one attempt, like each other node, if the whole cluster is sealed', async () => {
+    const cluster = scriptedCluster();
+    const vault = cluster.client();
+    await read(vault);
+    Object.assign(cluster.states, { [one]: 'sealed', [two]: 'sealed', [three]: 'sealed' });
+    cluster.requested();
+    expect((await outcome(cluster, read(vault))).result).toBe('SEALED');
+    expect(cluster.requested()).toEqual([one, two, three]);
   });
 
   test('fails no read that it cancels with status 400', async () => {
@@ -428,6 +493,15 @@ describe('a redirect to an unknown address', () => {
     }
   });
 
+  test('makes the client look up the active node again, instead of relying on forwarding', async () => {
+    const cluster = scriptedCluster();
+    cluster.advertised = podIp;
+    const vault = cluster.client();
+    await write(vault);
+    cluster.elect(three);
+    expect(await outcome(cluster, write(vault))).toEqual({ result: three, afterMs: 0 });
+  });
+
   test('fails a snapshot at once', async () => {
     const cluster = scriptedCluster();
     cluster.advertised = podIp;
@@ -466,6 +540,28 @@ describe('a request that is not idempotent', () => {
     await write(vault);
     await write(vault);
     expect(cluster.requested()).toEqual([two, two]);
+  });
+
+  test('causes one probe of a standby of OpenBao while that keeps responding', async () => {
+    const cluster = scriptedCluster('openbao');
+    const vault = cluster.client({ address: two });
+    for (let count = 0; count < 3; count++) await write(vault);
+    expect(cluster.sent.filter(({ path }) => path === '/v1/sys/leader')).toHaveLength(1);
+  });
+
+  test('goes to the active node again within 5 s after one of the nodes has become the leader', async () => {
+    const cluster = scriptedCluster();
+    const vault = cluster.client({ address: two, nodes: [three] });
+    await write(vault);
+    cluster.elect(three);
+    await cluster.clock.advance(5000);
+    expect((await write(vault)).data.node).toBe(three);
+  });
+
+  test('does not leave the nodes of withNodes for the active node', async () => {
+    const cluster = scriptedCluster();
+    await write(cluster.client().withNodes([two, three]));
+    expect(cluster.requested()).toEqual([two]);
   });
 
   test('causes no probe of the other nodes if the first is active', async () => {

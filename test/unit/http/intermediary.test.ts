@@ -91,6 +91,13 @@ describe('a single address that may be a load balancer', () => {
     expect(sent.map(({ origin }) => origin)).toEqual([one, one, one, one, one]);
   });
 
+  test('a read is still retried after a sealed node if the previous request was denied', async () => {
+    const { get } = open([secret, { status: 403, body: { errors: ['permission denied'] } }, sealed, secret]);
+    await get();
+    await expect(get()).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
+    await expect(get()).resolves.toBeDefined();
+  });
+
   test('a KV write is retried after two sealed nodes, but not if a sealing node applied it', async () => {
     const mount = { body: { data: { options: { version: '2' } } } };
     const twice = open([mount, sealed, sealed, { body: { data: { version: 1 } } }]);

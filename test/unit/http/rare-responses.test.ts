@@ -83,6 +83,15 @@ it('EnterpriseIndex keeps the highest valid index for a minute', async () => {
   expect(index.headers([address])).toBeUndefined();
 });
 
+it('EnterpriseIndex prefers a higher replicated index, and sends it to no other cluster', () => {
+  const index = new EnterpriseIndex(manualClock());
+  const replicated = btoa('v1:cluster:10:6:');
+  for (const header of [btoa('v1:cluster:10:5:'), replicated, btoa('v1:cluster:10:4:')])
+    index.recordWrite(address, header);
+  expect(index.headers([address])).toEqual({ 'X-Vault-Index': replicated });
+  expect(index.headers(['http://other:8200'])).toBeUndefined();
+});
+
 it('paginate throws if consecutive pages do not overlap', async () => {
   const list = paginate(async query => {
     if (query.limit === -1 || query.limit === 3) throw new VaultError('PERMISSION_DENIED', 'denied');
@@ -106,8 +115,11 @@ it('a response with both data and wrap_info is returned, not treated as APPROVAL
   expect(body).toMatchObject({ data: { a: 1 } });
 });
 
-it('an X-Vault-Index without a cluster ID is not sent back', async () => {
-  const headers = { 'x-vault-index': btoa('{"value":"7"}') };
+it.each([
+  ['a cluster ID', '{"value":"7"}'],
+  ['a value', '{"cluster":"a"}'],
+])('an X-Vault-Index without %s is not sent back', async (_, index) => {
+  const headers = { 'x-vault-index': btoa(index) };
   const transport = scriptedTransport({ body: { data: {}, version: '2.7.2' }, headers });
   const kv = new VaultClient({ address, transport, clock: manualClock() }).kv1('kv');
   await kv.write('a', {});

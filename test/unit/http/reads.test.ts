@@ -8,7 +8,7 @@ const [one, two, three] = ['http://node1:8200', 'http://node2:8200', 'http://nod
 const lost = networkError('ECONNRESET');
 const unreachable = networkError('ECONNREFUSED', 'connect');
 
-type Responder = (request: TransportRequest) => ScriptedResponse | Error;
+type Responder = (request: TransportRequest) => ScriptedResponse | Error | Promise<ScriptedResponse>;
 
 function open(respond: Responder, options: Partial<VaultClientOptions> = {}) {
   const transport = scriptedTransport(respond);
@@ -99,6 +99,31 @@ describe('read-your-writes with a server that returns X-Vault-Index', () => {
     ]);
   });
 
+  test("a late response with reads: 'leader' does not lower the index of a newer write", async () => {
+    let respond = (_: ScriptedResponse): void => {};
+    const late = new Promise<ScriptedResponse>(resolve => (respond = resolve));
+    let value = 7;
+    const { vault, sent } = open(({ path }) => (path === '/v1/kv/slow' ? late : indexed(value)));
+    await vault.kv1('kv').write('a', {});
+    const reading = vault.withReads('leader').kv1('kv').read('slow');
+    value = 10;
+    await vault.kv1('kv').write('a', {});
+    respond(indexed(7));
+    await reading;
+    await vault.kv1('kv').read('a');
+    expect(sent().at(-1)).toEqual([one, 'GET /kv/a', 'a 10']);
+  });
+
+  test('a standby of OpenBao 2.7.0 is trusted to obey the index', async () => {
+    const leader = older({ active: two });
+    const { vault, sent } = open(request =>
+      request.path === '/v1/sys/leader' ? leader(request) : indexed(7, 'a', { version: '2.7.0' }),
+    );
+    await vault.kv1('kv').write('a', {});
+    await vault.kv1('kv').read('a');
+    expect(sent().at(-1)).toEqual([one, 'GET /kv/a', 'a 7']);
+  });
+
   test('a replacement cluster gets the old index at most once', async () => {
     let cluster = 'old';
     const { vault, sent } = open(() => indexed(5, cluster));
@@ -185,13 +210,16 @@ describe('a server whose index is not a number', () => {
   const ownRequests = (sent: () => unknown[][]) =>
     sent().filter(([, what]) => !String(what).includes('/sys/'));
 
-  test('on PostgreSQL is told to forward every request that follows a write', async () => {
-    const { vault, sent } = open(() => indexed('0/1532D68'), { nodes: [] });
-    await vault.kv1('kv').write('a', {});
-    await vault.kv1('kv').read('a');
-    await vault.kv1('kv').read('a');
-    expect(ownRequests(sent).map(([, , index]) => index)).toEqual([undefined, forwarded, forwarded]);
-  });
+  test.each(['0/1532D68', '1A/B8'])(
+    'on PostgreSQL at %s is told to forward every request that follows a write',
+    async position => {
+      const { vault, sent } = open(() => indexed(position), { nodes: [] });
+      await vault.kv1('kv').write('a', {});
+      await vault.kv1('kv').read('a');
+      await vault.kv1('kv').read('a');
+      expect(ownRequests(sent).map(([, , index]) => index)).toEqual([undefined, forwarded, forwarded]);
+    },
+  );
 
   test("on PostgreSQL is told to forward a first read only with reads: 'leader'", async () => {
     const status = { cluster_id: 'a', storage_type: 'postgresql' };
@@ -298,6 +326,13 @@ describe('read-your-writes with a server that returns no index', () => {
     const reads = sent().filter(([, what]) => what === 'GET /kv/a');
     expect(reads).toEqual([[three, 'GET /kv/a', 'stays']]);
     expect(clock.monotonicMs()).toBeGreaterThan(3000);
+  });
+
+  test('a read does not go to a standby that names an unlisted leader while one node is down', async () => {
+    const respond = older({ active: 'http://10.0.0.2:8200' });
+    const { vault } = open(request => (request.origin === two ? unreachable : respond(request)));
+    await vault.kv1('kv').write('a', {});
+    await expect(vault.kv1('kv').read('a')).rejects.toMatchObject({ code: 'NO_ACTIVE_NODE' });
   });
 
   test('no leader lookup is sent to a single address, which may be a load balancer', async () => {
@@ -426,6 +461,47 @@ describe('withReads', () => {
     const reads = sent().filter(([, what]) => !/health|seal-status/.test(String(what)));
     const read = [two, 'GET /kv/a', 'stays'];
     expect(reads).toEqual([...leaderProbes, read, [two, 'GET /sys/leader'], read]);
+  });
+
+  const health = { version: '2.7.2', cluster_id: 'a' };
+
+  test.each([
+    ['a gateway hides the storage backend', { status: 403 }],
+    ['the index of the storage backend is unknown', { body: { storage_type: 'other-backend' } }],
+  ])("('leader') reads from the active node itself if %s", async (_, sealStatus) => {
+    const respond = older({ active: two });
+    const { vault, sent } = open(request => {
+      if (request.path === '/v1/sys/seal-status') return sealStatus;
+      return request.path === '/v1/sys/health' ? { body: health } : respond(request);
+    });
+    await vault.withReads('leader').kv1('kv').read('a');
+    expect(sent().at(-1)?.slice(0, 2)).toEqual([two, 'GET /kv/a']);
+  });
+
+  test.each([
+    ['health', 'comes from a sealed node', { status: 503, body: { version: '2.7.2', sealed: true } }],
+    ['seal-status', 'fails', lost],
+  ])("('leader') queries sys/%s again if the first response %s", async (endpoint, _, first) => {
+    const once = [first];
+    const { vault, sent } = open(
+      ({ path }) =>
+        (path === `/v1/sys/${endpoint}` && once.pop()) || {
+          body: { ...health, storage_type: 'postgresql', data: {} },
+        },
+      { nodes: [], reads: 'leader' },
+    );
+    await vault.kv1('kv').read('a');
+    await vault.kv1('kv').read('a');
+    expect(sent().at(-1)).toEqual([one, 'GET /kv/a', 'a FFFFFFFF/FFFFFFFF']);
+  });
+
+  test("('leader') needs no leader lookup on Vault's community edition, whose standbys forward", async () => {
+    const body = { version: '1.21.0', performance_standby: false, data: {} };
+    const { vault, sent } = open(() => ({ body }), { reads: 'leader' });
+    await vault.kv1('kv').read('a');
+    sent();
+    await vault.kv1('kv').read('a');
+    expect(sent()).toEqual([[one, 'GET /kv/a']]);
   });
 
   test('rejects an unknown mode', () => {
