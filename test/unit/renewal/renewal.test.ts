@@ -65,6 +65,10 @@ function granted(sentMs: number, grant: Partial<Grant> = {}): Grant {
 }
 
 const hour = 3_600_000;
+const sealed = { kind: 'transient', code: 'SEALED' } as const;
+const notRenewable = { kind: 'refused', code: 'INVALID_REQUEST' } as const;
+const denial = { type: 'refused', serial: 1 } as const;
+const jump = { type: 'jumped', byMs: 600_000 } as const;
 
 function kinds(effects: readonly RenewalEffect[]): string[] {
   return effects.map(({ type }) => type);
@@ -142,10 +146,10 @@ describe('the renewal state machine', () => {
     expect(run.state.condition).toBe('fresh');
   });
 
-  it('logs in while a fifth of the uses is left, and never spends the last one', () => {
+  it('never spends the last use of a token, and logs in while one more is left', () => {
     const run = new Run();
-    run.open({ uses: 10 });
-    for (let uses = 9; uses > 2; uses--) {
+    run.open({ uses: 5 });
+    for (let uses = 4; uses > 2; uses--) {
       expect(run.at(1, { type: 'spent', serial: 1, uses })).toEqual([]);
     }
     expect(run.at(1, { type: 'spent', serial: 1, uses: 2 })).toMatchObject([
@@ -359,7 +363,6 @@ describe('the renewal state machine', () => {
     const renewal = run.state.wakeMs;
     expect(renewal).toBe(hour * renewalFraction(0.5));
     expect(kinds(run.at(renewal, { type: 'tick' }))).toEqual(['renew']);
-    const sealed = { kind: 'transient', code: 'SEALED' } as const;
     run.at(renewal, { type: 'renewFailed', work: 3, failure: sealed });
     expect(run.state.lastFailure).toBe(failure);
     // Past the time at which a login would be tried instead.
@@ -554,6 +557,169 @@ describe('the renewal state machine', () => {
     run.at(at, { type: 'tick' });
     run.at(at, { type: 'renewDone', work: 2, grant: granted(at, { ttlMs: hour }) });
     expect(run.state.token?.capped).toBe(false);
+  });
+
+  it('lets a request spend a token that has only one use', () => {
+    const run = new Run();
+    expect(kinds(run.open({ uses: 1 }))).toEqual(['adopt']);
+    expect(usable(run.state.token, 0)).toBe(true);
+  });
+
+  it('does not revoke a token whose uses are spent', () => {
+    const run = new Run();
+    run.open({ uses: 1 });
+    run.at(1, { type: 'spent', serial: 1, uses: 0 });
+    expect(run.at(2, { type: 'close' })).toEqual([{ type: 'retire', serial: 1, alive: false }]);
+  });
+
+  it('does not skip the backoff of a failed login because another use was spent', () => {
+    const run = new Run();
+    run.open({ uses: 50 });
+    run.at(1, { type: 'spent', serial: 1, uses: 10 });
+    run.at(2, { type: 'loginFailed', work: 2, failure: sealed });
+    expect(run.at(3, { type: 'spent', serial: 1, uses: 9 })).toEqual([]);
+  });
+
+  it.each<[Event['type'], Event, Partial<Grant>]>([
+    ['lost', { type: 'lost', serial: 1 }, {}],
+    ['refused', { type: 'refused', serial: 1 }, {}],
+    ['spent', { type: 'spent', serial: 1, uses: 0 }, { uses: 50 }],
+  ])('ignores "%s" for a token that has been replaced', (_, event, grant) => {
+    const run = new Run();
+    run.open(grant);
+    run.at(1, { type: 'ask' });
+    run.at(1, { type: 'loginDone', work: 2, grant: granted(1, grant) });
+    const before = run.state;
+    expect([run.at(2, event), run.state]).toEqual([[], before]);
+  });
+
+  it.each<[Event['type'], Event]>([
+    ['renewDone', { type: 'renewDone', work: 2, grant: granted(0, { ttlMs: 0 }) }],
+    ['renewFailed', { type: 'renewFailed', work: 2, failure: notRenewable }],
+  ])('ignores a late "%s" of a renewal that has timed out', (_, event) => {
+    const run = new Run();
+    run.open({});
+    for (let ticks = 0; ticks < 3; ticks++) run.at(run.state.wakeMs, { type: 'tick' });
+    const before = run.state;
+    expect(before.work).toMatchObject({ kind: 'renew', id: 3 });
+    expect([run.at(before.wakeMs - 1, event), run.state]).toEqual([[], before]);
+  });
+
+  it('looks up an externally issued token whose renewal is rejected, and keeps it until it expires', () => {
+    const run = new Run();
+    run.open({ replaceable: false });
+    const at = run.state.wakeMs;
+    run.at(at, { type: 'tick' });
+    expect(kinds(run.at(at, { type: 'renewFailed', work: 2, failure: notRenewable }))).toEqual(['probe']);
+    run.at(at, { type: 'probeDone', serial: 1, alive: true, grant: undefined });
+    expect(run.state.wakeMs).toBe(hour);
+  });
+
+  it('still retries the login with a new token when the renewal of the old one is rejected', () => {
+    const run = new Run();
+    run.open({ replaceable: false });
+    run.at(0.7 * hour, { type: 'changed' });
+    run.at(0.7 * hour, { type: 'loginFailed', work: 2, failure: sealed });
+    const at = run.state.wakeMs;
+    expect(kinds(run.at(at, { type: 'tick' }))).toEqual(['renew']);
+    expect(kinds(run.at(at, { type: 'renewFailed', work: 3, failure: notRenewable }))).toEqual([
+      'probe',
+      'login',
+    ]);
+  });
+
+  it('renews the next token after a renewal was rejected', () => {
+    const run = new Run();
+    run.open({});
+    const at = run.state.wakeMs;
+    run.at(at, { type: 'tick' });
+    run.at(at, { type: 'renewFailed', work: 2, failure: notRenewable });
+    run.at(at, { type: 'loginDone', work: 3, grant: granted(at) });
+    expect(kinds(run.at(run.state.wakeMs, { type: 'tick' }))).toEqual(['renew']);
+  });
+
+  it.each([
+    ['waits for the backoff if a lockout is possible', {}, []],
+    ['logs in at once if the auth method has no lockout', { noLockout: true }, ['login']],
+  ])('with new credentials after a denied login, %s', (_, lockout, effects) => {
+    const run = new Run();
+    run.at(0, { type: 'open' });
+    run.at(0, {
+      type: 'loginFailed',
+      work: 1,
+      failure: { kind: 'denied', code: 'LOGIN_FAILED', ...lockout },
+    });
+    expect(kinds(run.at(1, { type: 'changed' }))).toEqual(effects);
+  });
+
+  it('counts a suspend during a login against the lifetime of its token', () => {
+    const run = new Run();
+    run.at(0, { type: 'open' });
+    run.at(1, { type: 'jumped', byMs: 200_000 });
+    run.at(2, { type: 'jumped', byMs: 400_000 });
+    run.at(3, { type: 'loginDone', work: 1, grant: granted(0) });
+    expect(run.state.token?.expiresMs).toBe(hour - 600_000);
+  });
+
+  it('logs in instead of renewing when a suspend has used up nearly all of the lifetime', () => {
+    const run = new Run();
+    run.open({});
+    expect(kinds(run.at(1, { type: 'jumped', byMs: 0.9 * hour }))).toEqual(['probe', 'login']);
+  });
+
+  it.each([
+    ['has limited uses', { uses: 50 }],
+    ['never expires', { ttlMs: 0 }],
+  ])('does not look up a token that %s after a clock jump', (_, grant) => {
+    const run = new Run();
+    run.open(grant);
+    expect(run.at(1, { type: 'jumped', byMs: 600_000 })).toEqual([]);
+  });
+
+  it('adds up the suspends since the server last confirmed an externally issued token', () => {
+    const run = new Run();
+    run.open({ replaceable: false });
+    for (const atMs of [1, 2]) run.at(atMs, { type: 'jumped', byMs: 600_000 });
+    expect(run.state.token?.unconfirmedSuspendMs).toBe(1_200_000);
+  });
+
+  it.each<[string, readonly Event[], number | undefined, number]>([
+    ['ignores the TTL of a lookup after a 403', [denial], hour / 2, hour],
+    ['ignores the TTL of a lookup after two 403s', [denial, denial], hour / 2, hour],
+    ['takes the TTL of a lookup after a 403 and a clock jump', [denial, jump], hour / 2, hour / 2],
+    ['keeps its estimate if the lookup after a clock jump has no TTL', [jump], undefined, hour - 600_000],
+  ])('%s', (_, events, ttlMs, expiresMs) => {
+    const run = new Run();
+    run.open({});
+    for (const event of events) run.at(0, event);
+    const grant = ttlMs === undefined ? undefined : { sentMs: 0, ttlMs };
+    run.at(1, { type: 'probeDone', serial: 1, alive: true, grant });
+    expect(run.state.token?.expiresMs).toBe(expiresMs);
+  });
+
+  it('reschedules the renewal when the lookup after a clock jump finds a shorter TTL', () => {
+    const run = new Run();
+    run.open({});
+    run.at(0, jump);
+    run.at(1, { type: 'probeDone', serial: 1, alive: true, grant: { sentMs: 0, ttlMs: 60_000 } });
+    expect(run.state.wakeMs).toBeCloseTo(40_000);
+  });
+
+  it('reports a token as invalid to the requests that await its lookup when it expires', () => {
+    const run = new Run();
+    run.open({ ttlMs: 5000, renewable: false, replaceable: false });
+    run.at(1, denial);
+    expect(run.at(5000, { type: 'tick' })).toContainEqual({ type: 'verdict', serial: 1, alive: false });
+  });
+
+  it('applies loginMs to a login, and operationMs to a renewal', () => {
+    const run = new Run({ loginMs: 120_000 });
+    run.at(0, { type: 'open' });
+    expect(run.state.wakeMs).toBe(120_000);
+    run.at(0, { type: 'loginDone', work: 1, grant: granted(0) });
+    const at = run.state.wakeMs;
+    run.at(at, { type: 'tick' });
+    expect(run.state.wakeMs).toBe(at + 10_000);
   });
 
   it('backoffMs doubles its upper bound, up to the maximum', () => {
