@@ -2,11 +2,17 @@ import { describe, expect, it, vi } from 'vitest';
 import { CredentialsError } from '../../../src/auth/credentials-error.ts';
 import { VaultClient } from '../../../src/client.ts';
 import { reveal } from '../../../src/core/secret.ts';
-import { github } from '../../../src/session/methods/bearer-methods.ts';
+import { classifyLogin } from '../../../src/renewal/classify-failure.ts';
+import { appRole } from '../../../src/session/methods/approle-method.ts';
+import type { AuthMethod } from '../../../src/session/methods/auth-method.ts';
+import { github, jwt } from '../../../src/session/methods/bearer-methods.ts';
+import { cert } from '../../../src/session/methods/cert-method.ts';
+import type { Credential, CredentialContext } from '../../../src/session/methods/credential-source.ts';
 import { firstOf } from '../../../src/session/methods/first-of.ts';
 import { okta } from '../../../src/session/methods/okta-method.ts';
-import { radius, userpass } from '../../../src/session/methods/password-methods.ts';
+import { ldap, radius, userpass } from '../../../src/session/methods/password-methods.ts';
 import { ProviderUnavailable } from '../../../src/session/methods/provider-unavailable.ts';
+import { tokenMethod } from '../../../src/session/methods/token-method.ts';
 import { wrappedSecretId } from '../../../src/session/methods/wrapped-secret-id.ts';
 import { openSession } from '../../../src/session/open-session.ts';
 import { loginClient } from '../../../src/session/token-requests.ts';
@@ -15,6 +21,8 @@ import { VirtualClock } from '../../support/virtual-clock.ts';
 import { networkError, type Step, scriptedTransport } from '../http/scripted-transport.ts';
 
 const granted = { body: { auth: { client_token: 'token', lease_duration: 0, renewable: false } } };
+
+const rejection = (status: number, error: string) => ({ status, body: { errors: [error] } });
 
 function scripted(...steps: Step[]) {
   const clock = new VirtualClock();
@@ -54,6 +62,15 @@ describe('okta', () => {
     expect(context.sent[2]?.path).toBe(`/v1/auth/okta/verify/${nonce}`);
   });
 
+  it('sends a new TOTP code with each login', async () => {
+    const context = scripted(granted);
+    const codes = ['111111', '222222'];
+    const method = okta({ ...user, totp: () => codes.shift() ?? '' });
+    await method.login(context);
+    await method.login(context);
+    expect(context.sent.map(({ body }) => JSON.parse(String(body)).totp)).toEqual(['111111', '222222']);
+  });
+
   it('stops polling when the login completes without a challenge', async () => {
     const context = scripted(granted);
     await okta({ ...user, onChallenge() {} }).login(context);
@@ -68,6 +85,98 @@ it('userpass does not resend a rejected password, even if it is a word of the er
   expect((await failure(method.login(context))).code).toBe('CREDENTIALS_REJECTED');
   await failure(method.login(context));
   expect(context.sent).toHaveLength(1);
+});
+
+it('userpass sends a password again if its rejection arrived after an abort', async () => {
+  const controller = new AbortController();
+  const context = scripted(rejection(400, 'invalid username or password'), granted);
+  const send: typeof context.vault.send = call => context.vault.send(call).finally(() => controller.abort());
+  const method = userpass({ username: 'alice', password: 'canary' });
+  await failure(method.login({ ...context, vault: { ...context.vault, send }, signal: controller.signal }));
+  expect((await method.login(context)).client_token).toBe('token');
+});
+
+describe.each<[string, (credential: Credential) => AuthMethod, string]>([
+  ['appRole', secretId => appRole({ roleId: 'app', secretId }), 'invalid role or secret ID'],
+  ['userpass', password => userpass({ username: 'alice', password }), 'invalid username or password'],
+  ['jwt', token => jwt({ jwt: token }), 'token is expired'],
+  ['tokenMethod', tokenMethod, 'permission denied'],
+])('%s', (name, create, message) => {
+  const rejected = rejection(name === 'tokenMethod' ? 403 : 400, message);
+  const accepted = { body: { ...granted.body, data: { ttl: 0 } } };
+
+  it('tells its source after a rejection that the credential was refused, and not after an outage', async () => {
+    const context = scripted(rejection(503, 'Vault is sealed'), rejected, accepted);
+    const seen: boolean[] = [];
+    const method = create({ read: ({ refused }: CredentialContext) => `canary-${seen.push(refused)}` });
+    for (let count = 0; count < 4; count++) await method.login(context).catch(() => {});
+    expect(seen).toEqual([false, false, true, false]);
+  });
+
+  it('sends a rejected credential again on an explicit login()', async () => {
+    const context = scripted(rejected, accepted);
+    const method = create('canary');
+    await failure(method.login(context));
+    await expect(method.login({ ...context, reason: 'asked' })).resolves.toHaveProperty('client_token');
+  });
+
+  it('reports a change of its source until it is told to stop, also through firstOf', () => {
+    const listeners = new Set<() => void>();
+    const watch = (listener: () => void) => {
+      listeners.add(listener);
+      return () => void listeners.delete(listener);
+    };
+    const changed = vi.fn();
+    const stop = firstOf(cert(), create({ read: () => 'canary', watch })).watch?.(changed);
+    for (const listener of listeners) listener();
+    stop?.();
+    expect([changed.mock.calls.length, listeners.size]).toEqual([1, 0]);
+  });
+});
+
+describe('the classification of a failed login', () => {
+  const user = { username: 'alice', password: 'canary' };
+  const token = jwt({ jwt: 'canary' });
+
+  it.each([
+    ['userpass', userpass(user), undefined],
+    ['ldap', ldap(user), undefined],
+    ['jwt', token, true],
+    ['firstOf(jwt)', firstOf(token), true],
+    ['firstOf(userpass, jwt)', firstOf(userpass(user), token), undefined],
+  ])('says whether a denial of %s may be a lockout', async (_, method, noLockout) => {
+    const context = scripted(({ method }) => rejection(method === 'POST' ? 403 : 405, 'permission denied'));
+    const found = classifyLogin(await failure(method.login(context)));
+    expect([found.kind, found.noLockout]).toEqual(['denied', noLockout]);
+  });
+
+  it.each([
+    ['github', 'transient', github({ token: 'canary' }), 'internal error'],
+    ['github', 'denied', github({ token: 'canary' }), 'user is not part of required org'],
+    ['jwt', 'transient', token, 'internal error'],
+  ])('treats a 500 for %s as %s, according to its message', async (_, kind, method, message) => {
+    const error = await failure(method.login(scripted(rejection(500, message))));
+    expect([classifyLogin(error).kind, error.message]).toEqual([kind, expect.stringContaining(message)]);
+  });
+
+  it('treats an empty credential as a source that has to change', async () => {
+    expect(classifyLogin(await failure(jwt({ jwt: () => '' }).login(scripted()))).kind).toBe('unchanged');
+  });
+});
+
+it('a login response without a token throws PROTOCOL', async () => {
+  await expect(cert().login(scripted({ body: { data: {} } }))).rejects.toMatchObject({ code: 'PROTOCOL' });
+});
+
+it('cert sends its role to a nested mount', async () => {
+  const context = scripted(granted);
+  await cert({ mount: 'team/cert', role: 'web' }).login(context);
+  expect(context.sent).toMatchObject([{ path: '/v1/auth/team/cert/login', body: '{"name":"web"}' }]);
+});
+
+it.each([true, false])('tokenMethod passes on renewable: %s from the lookup', async renewable => {
+  const context = scripted({ body: { data: { ttl: 60, renewable } } });
+  expect(await tokenMethod('canary').login(context)).toMatchObject({ renewable });
 });
 
 it('loginClient lets a custom login method send typed requests', async () => {
@@ -87,6 +196,25 @@ describe('firstOf', () => {
     await failure(method.login({ ...scripted(), reason: 'asked' }));
     expect(person.login).toHaveBeenCalledTimes(2);
   });
+
+  it('tries a method without a prompt again after it has failed', async () => {
+    const silent = failing(new CredentialsError('no credentials', { remedy: 'none' }));
+    const method = firstOf(silent);
+    await failure(method.login(scripted()));
+    await failure(method.login(scripted()));
+    expect(silent.login).toHaveBeenCalledTimes(2);
+  });
+
+  it.each(['none', 'ask-again'] as const)(
+    'has the remedy %s if that is the best of its methods',
+    async remedy => {
+      const method = firstOf(
+        failing(new CredentialsError('first', { remedy })),
+        failing(new CredentialsError('second', { remedy: 'none' })),
+      );
+      await expect(method.login(scripted())).rejects.toMatchObject({ remedy });
+    },
+  );
 
   it('tries no further method after an abort', async () => {
     const next = failing(new Error('second'));
@@ -113,6 +241,38 @@ describe('wrappedSecretId', () => {
     await expect(source.read(context)).rejects.toMatchObject({ code: 'WRAP_TAMPERED' });
     await expect(source.read(context)).rejects.toMatchObject({ code: 'WRAPPING_TOKEN_INVALID' });
     expect(context.sent).toHaveLength(steps.length);
+  });
+
+  it.each([
+    ['another role', 'auth/approle/role/admin/secret-id'],
+    ['another mount', 'auth/foreign/role/app/secret-id'],
+    ['another endpoint of the role', 'auth/approle/role/app/role-id'],
+  ])('does not unwrap a wrapping token of %s', async (_, creation_path) => {
+    const context = scripted({ body: { data: { creation_path } } });
+    await expect(wrappedSecretId(options).read(context)).rejects.toMatchObject({ code: 'WRAP_TAMPERED' });
+    expect(context.sent).toHaveLength(1);
+  });
+
+  it('leaves the wrapping token unused if the login is aborted just after the lookup', async () => {
+    const controller = new AbortController();
+    const context = scripted(lookup);
+    const send: typeof context.vault.send = call =>
+      context.vault.send(call).finally(() => controller.abort());
+    const aborting = { ...context, vault: { ...context.vault, send }, signal: controller.signal };
+    await expect(wrappedSecretId(options).read(aborting)).rejects.toMatchObject({ code: 'ABORTED' });
+    await context.clock.settle();
+    expect(context.sent).toHaveLength(1);
+  });
+
+  it('stops waiting for an unwrap that hangs when the login is aborted', async () => {
+    const controller = new AbortController();
+    const context = { ...scripted(lookup, () => new Promise<never>(() => {})), signal: controller.signal };
+    const source = wrappedSecretId(options);
+    const first = failure(Promise.resolve(source.read(context)));
+    await context.clock.settle();
+    const second = failure(Promise.resolve(source.read(context)));
+    controller.abort();
+    expect([(await first).code, (await second).code]).toEqual(['ABORTED', 'ABORTED']);
   });
 
   it('retries an unwrap that never reached the server', async () => {
@@ -158,7 +318,11 @@ describe('wrappedSecretId', () => {
   it('warns of theft when the wrapping token was already used', async () => {
     const errors = ['wrapping token is not valid or does not exist'];
     const context = scripted({ status: 400, body: { errors } });
-    await expect(wrappedSecretId(options).read(context)).rejects.toThrow('somebody else has the secret_id');
+    await expect(wrappedSecretId(options).read(context)).rejects.toMatchObject({
+      code: 'WRAPPING_TOKEN_INVALID',
+      remedy: 'none',
+      message: expect.stringContaining('somebody else has the secret_id'),
+    });
   });
 
   it('keeps a rejected secret_id until there is a new wrapping token', async () => {

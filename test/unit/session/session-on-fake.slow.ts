@@ -117,7 +117,7 @@ describe.each(['openbao-2.7', 'openbao-2.6', 'vault-1.21'] as const)(
       return (await session.vault.auth.token.lookupSelf()).accessor;
     }
 
-    it('reads for three months over 700 maximum lifetimes without a failure, and has one token at a time', async () => {
+    it('reads for three months over 540 maximum lifetimes without a failure, and has one token at a time', async () => {
       role({ token_max_ttl: '4h' });
       const session = await open();
       for (let hours = 0; hours < 90 * 24; hours++) {

@@ -9,10 +9,12 @@ import type { Transport } from '../../../src/http/transport.ts';
 import { appRole } from '../../../src/session/methods/approle-method.ts';
 import type { AuthMethod, GrantedToken } from '../../../src/session/methods/auth-method.ts';
 import { firstOf } from '../../../src/session/methods/index.ts';
+import { tokenMethod } from '../../../src/session/methods/token-method.ts';
 import { openSession } from '../../../src/session/open-session.ts';
 import type { Session } from '../../../src/session/session.ts';
 import type { SessionEvent } from '../../../src/session/session-event.ts';
 import type { SessionOptions } from '../../../src/session/session-options.ts';
+import { createFakeVault } from '../../../src/testing/index.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { ScriptedServer } from './scripted-server.ts';
 
@@ -199,13 +201,13 @@ describe('a session', () => {
   });
 
   it('survives a server whose clock is hours off', async () => {
-    // TTLs are durations, so the client never reads a date from the server.
-    const off = new VirtualClock(Date.UTC(2031, 5, 1));
-    const other = new ScriptedServer(off);
-    const session = await openSession(
-      other.client({ clock }),
-      appRole({ roleId: other.roleId, secretId: 'canary-secret-id-1' }),
-    );
+    const fake = createFakeVault({ now: () => clock.nowMs() - 7 * hour, seed: 7 });
+    const vault = server.client({ transport: fake.transport });
+    const { client_token } = await vault.withToken(fake.keys.root).auth.token.create({ ttl: '1h' });
+    const session = await openSession(vault, tokenMethod(client_token));
+    // The lookup reports the expiry both as a TTL and as a date, which is in the past for the client.
+    const { expire_time } = await session.vault.auth.token.lookupSelf();
+    expect(Date.parse(String(expire_time))).toBe(clock.nowMs() - 6 * hour);
     expect(session.expiresAt).toEqual(new Date(clock.nowMs() + hour));
     await session.close();
   });
@@ -285,6 +287,42 @@ describe('a 403', () => {
     const failed = outcome(read(session, 'denied'), 11_000);
     expect(await failed).toMatchObject({ code: 'PERMISSION_DENIED' });
     expect(server.count('POST auth/approle/login')).toBe(1);
+    await session.close();
+  });
+
+  it.each(['service', 'batch'] as const)('for a denied path is not retried with a %s token', async type => {
+    server.role.type = type;
+    const session = await open();
+    await expect(read(session, 'denied')).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
+    expect(server.count('GET secret/data/denied')).toBe(1);
+    await session.close();
+  });
+
+  it('is not followed by a second lookup when the one that it joined is inconclusive', async () => {
+    const session = await open();
+    server.fault = what => (what.includes('lookup-self') ? 'hang' : undefined);
+    void outcome(read(session, 'denied'));
+    await clock.settle();
+    expect(await outcome(read(session, 'denied'), 10_000)).toMatchObject({ code: 'PERMISSION_DENIED' });
+    expect(server.count('GET auth/token/lookup-self')).toBe(1);
+    await session.close();
+  });
+
+  it("stops waiting for the token lookup when the request's signal aborts", async () => {
+    const session = await open();
+    server.fault = what => (what.includes('lookup-self') ? 'hang' : undefined);
+    const controller = new AbortController();
+    clock.schedule(100, () => controller.abort());
+    const reading = session.vault.send({ route: 'GET /secret/data/denied', signal: controller.signal });
+    expect(await outcome(reading, 100)).toMatchObject({ code: 'ABORTED' });
+    await session.close();
+  });
+
+  it('for a denied path does not mention token_bound_cidrs after a revoked token was replaced', async () => {
+    const session = await open();
+    server.killTokens();
+    const error = await outcome(read(session, 'denied'));
+    expect(error).toMatchObject({ code: 'PERMISSION_DENIED', message: expect.not.stringContaining('cidrs') });
     await session.close();
   });
 
@@ -524,6 +562,19 @@ describe('a session after a clock jump', () => {
     expect(server.count('GET auth/token/lookup-self')).toBe(1);
     // The server's clock did not sleep, so the lookup corrects the estimate.
     expect(session.expiresAt?.getTime()).toBe(clock.nowMs() + hour);
+    await session.close();
+  });
+
+  it('does not return an expired token from currentToken() after a process freeze', async () => {
+    let frozenMs = 0;
+    const thawed = {
+      monotonicMs: () => clock.monotonicMs() + frozenMs,
+      nowMs: () => clock.nowMs() + frozenMs,
+      schedule: clock.schedule.bind(clock),
+    };
+    const session = await openSession(server.client({ clock: thawed }), role());
+    frozenMs = 2 * hour;
+    expect((await session.currentToken()).reveal()).toBe('s.canary-token-2');
     await session.close();
   });
 
@@ -783,6 +834,7 @@ describe('the result of a login method', () => {
       { client_token: 's.x\n', lease_duration: 60, renewable: true },
       'header',
     ],
+    ['a lifetime of NaN', { client_token: 's.x', lease_duration: Number.NaN }, 'lease_duration'],
     ['a negative lifetime', { client_token: 's.x', lease_duration: -1, renewable: true }, 'lease_duration'],
     [
       'a non-numeric lifetime',
@@ -833,6 +885,12 @@ describe('the result of a login method', () => {
     await read(session);
     expect(server.count('POST auth/token/renew-self')).toBe(1);
     expect(server.count('POST auth/approle/login')).toBe(1);
+    await session.close();
+  });
+
+  it('may have its lifetime as a bigint', async () => {
+    const session = await open({}, methodReturning({ client_token: 's.x', lease_duration: 60n }));
+    expect(session.expiresAt).toEqual(new Date(clock.nowMs() + 60_000));
     await session.close();
   });
 
@@ -979,6 +1037,27 @@ describe('closing a session', () => {
     await clock.settle();
     const closing = session.close({ timeoutMs: 3000 });
     expect(await outcome(closing, 3000)).toBe('done');
+  });
+
+  it('gives running requests two thirds of timeoutMs before it revokes the token', async () => {
+    const session = await open();
+    server.fault = what => (what.includes('secret') ? 'hang' : undefined);
+    void outcome(read(session));
+    await clock.settle();
+    const closing = session.close({ timeoutMs: 3000 });
+    expect([await outcome(closing, 1999), server.revoked]).toEqual(['pending', []]);
+    expect([await outcome(closing, 1), server.revoked]).toEqual(['done', ['accessor-1']]);
+  });
+
+  it('a second time waits for the first, and does not revoke a token that the first keeps', async () => {
+    const session = await open();
+    server.fault = what => (what.includes('secret') ? 'hang' : undefined);
+    void outcome(read(session));
+    await clock.settle();
+    void session.close({ revoke: false });
+    expect(await outcome(session.close({ timeoutMs: 300 }), 1000)).toBe('pending');
+    await clock.advance(5000);
+    expect(server.revoked).toEqual([]);
   });
 
   it('aborts a running login and rejects the requests that wait for it', async () => {
@@ -1257,4 +1336,16 @@ it('openSession retries the first login when a login method throws a custom erro
   await clock.advance(10_000);
   await (await opening).close();
   expect(attempts).toBe(2);
+});
+
+it('currentToken() throws ABORTED for an aborted signal, even if there is a token', async () => {
+  await using session = await openSession(server.client(), role());
+  await expect(session.currentToken({ signal: AbortSignal.abort() })).rejects.toMatchObject({
+    code: 'ABORTED',
+  });
+});
+
+it('openSession rejects a login method whose loginMs is NaN, and sends nothing', async () => {
+  await expect(open({}, { ...role(), loginMs: Number.NaN })).rejects.toThrow('method.loginMs: ');
+  expect(server.log).toEqual([]);
 });

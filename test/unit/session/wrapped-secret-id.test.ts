@@ -1,4 +1,4 @@
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
 import type { Transport } from '../../../src/http/transport.ts';
 import { type AuthMethod, appRole, openSession, type SessionEvent, tokenMethod } from '../../../src/index.ts';
@@ -32,7 +32,7 @@ async function deployment({ notifies = true, uses = 0 } = {}) {
 
   const listeners = new Set<() => void>();
   const file = { read: (): string | Promise<string> => '' };
-  const write = (text: string): void => {
+  const write = (text: string | Promise<string>): void => {
     file.read = () => text;
     for (const listener of listeners) listener();
   };
@@ -140,6 +140,26 @@ describe('a new wrapping token', () => {
     expect(skipped().at(-1)).toMatch(lastEvent);
   });
 
+  it('that is unusable is not polled until the source reports a change', async () => {
+    const { clock, open, file, write } = await deployment();
+    await open();
+    write('s.unknown');
+    await clock.settle();
+    const read = vi.spyOn(file, 'read');
+    await clock.advance(minute);
+    expect(read).not.toHaveBeenCalled();
+  });
+
+  it('is unwrapped after a read of its source has timed out', async () => {
+    const { clock, open, file, wrap, write, count } = await deployment();
+    await open();
+    const token = await wrap();
+    write(new Promise<string>(() => {}));
+    file.read = () => token;
+    await clock.advance(minute);
+    expect(count('unwrap 200')).toBe(2);
+  });
+
   it('is unwrapped after a half-written one, and after a source that failed', async () => {
     const { clock, open, file, write, wrap, count } = await deployment();
     await open();
@@ -226,4 +246,12 @@ it('a wrapping token that a source returns after the login has stopped waiting i
   await clock.advance(10 * minute);
   await Promise.all([session.login(), clock.advance(5000)]);
   expect([count('unwrap 200'), count('login 200'), count('login')]).toEqual([2, 3, 3]);
+});
+
+it('an unusable wrapping token that a source returns after the login is reported', async () => {
+  const { clock, open, file, skipped } = await deployment({ notifies: false });
+  const session = await open();
+  file.read = () => new Promise<string>(resolve => clock.schedule(4000, () => resolve('s.unknown')));
+  await Promise.all([session.login(), clock.advance(5000)]);
+  expect(skipped()).toEqual([expect.stringContaining('used already')]);
 });
