@@ -258,6 +258,14 @@ describe('a Vault standby, which cannot take over while it forwards to a frozen 
     expect(error).toMatchObject({ code: 'NO_ACTIVE_NODE', unsent: true, retryable: true });
   });
 
+  test('only the first search for the active node waits for the frozen leader', async () => {
+    const cluster = frozenLeader();
+    const vault = cluster.client({ address: two, retry: { attempts: 1 } });
+    await outcome(cluster, write(vault));
+    // The remaining delay is that of the quick probe that the standby fails to forward.
+    expect(await outcome(cluster, write(vault))).toMatchObject({ result: 'NO_ACTIVE_NODE', afterMs: 500 });
+  });
+
   test('the client sends it a write if the leader denies the probe that it forwards', async () => {
     const cluster = scriptedCluster();
     cluster.states[one] = 'frozen';
@@ -296,6 +304,19 @@ describe('a slow request is not abandoned', () => {
     cluster.servesAfterMs = 20_000;
     const ended = await outcome(cluster, read(cluster.client({ address })));
     expect([ended, cluster.requested()]).toEqual([{ result: address, afterMs: 20_000 }, [address]]);
+  });
+
+  test('at a standby that responds to probes more slowly than the leader', async () => {
+    const cluster = scriptedCluster();
+    cluster.servesAfterMs = 3000;
+    cluster.override = ({ origin, path }) =>
+      origin === two && path === '/v1/sys/leader'
+        ? new Promise(resolve => cluster.clock.schedule(100, () => resolve({ body: { is_self: false } })))
+        : undefined;
+    expect(await outcome(cluster, read(cluster.client({ address: two })))).toEqual({
+      result: two,
+      afterMs: 3000,
+    });
   });
 
   test('at a leader that is too busy for probes, while no other node is active', async () => {
@@ -493,15 +514,6 @@ describe('a redirect to an unknown address', () => {
     }
   });
 
-  test('makes the client look up the active node again, instead of relying on forwarding', async () => {
-    const cluster = scriptedCluster();
-    cluster.advertised = podIp;
-    const vault = cluster.client();
-    await write(vault);
-    cluster.elect(three);
-    expect(await outcome(cluster, write(vault))).toEqual({ result: three, afterMs: 0 });
-  });
-
   test('fails a snapshot at once', async () => {
     const cluster = scriptedCluster();
     cluster.advertised = podIp;
@@ -556,6 +568,16 @@ describe('a request that is not idempotent', () => {
     cluster.elect(three);
     await cluster.clock.advance(5000);
     expect((await write(vault)).data.node).toBe(three);
+  });
+
+  test('is redirected only once after a step-down', async () => {
+    const cluster = scriptedCluster();
+    const vault = cluster.client();
+    await write(vault);
+    cluster.elect(three);
+    await write(vault);
+    await write(vault);
+    expect(cluster.requested()).toEqual([one, one, three, three]);
   });
 
   test('does not leave the nodes of withNodes for the active node', async () => {

@@ -53,14 +53,14 @@ describe('a write to a namespace', () => {
     await expect(write(vault)).rejects.toMatchObject(rejected);
   });
 
-  test('is sent if one node blocks sys/health and the other is down', async () => {
+  test('is sent if one node blocks sys/health and the probe of the other fails', async () => {
     const { vault, sent } = open(
       [({ origin, path }) => (path !== '/v1/sys/health' ? ok : origin === one ? reset : blocked)],
       one,
       [two],
     );
     await write(vault);
-    expect(sent.at(-1)?.method).toBe('POST');
+    expect(sent.at(-1)).toMatchObject({ method: 'POST', origin: one });
   });
 
   test('is sent if the server rejects sys/health as an invalid request', async () => {

@@ -26,7 +26,7 @@ export interface ScriptedCluster {
   /** Whether a standby holds a request that it forwards to a frozen leader, instead of redirecting it. */
   holdsForwarded: boolean;
   /** Replaces the response of a node. */
-  override(request: TransportRequest): ScriptedResponse | undefined;
+  override(request: TransportRequest): ScriptedResponse | Promise<ScriptedResponse> | undefined;
   /** The nodes at which the client has abandoned a request. */
   readonly abandoned: string[];
   readonly sent: TransportRequest[];
@@ -96,7 +96,7 @@ export function scriptedCluster(product: 'vault' | 'openbao' = 'vault'): Scripte
     const state = cluster.states[origin];
     const leader_address = cluster.advertised(cluster.leader);
     const replaced = cluster.override(request);
-    if (replaced !== undefined) return replaced;
+    if (replaced !== undefined) return await replaced;
     if (state === undefined || state === 'down') return networkError('ECONNREFUSED', 'connect');
     if (state === 'frozen') await wait(request, Number.POSITIVE_INFINITY);
     if (state === 'sealed') return sealed;
