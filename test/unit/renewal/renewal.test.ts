@@ -712,6 +712,17 @@ describe('the renewal state machine', () => {
     expect(run.at(5000, { type: 'tick' })).toContainEqual({ type: 'verdict', serial: 1, alive: false });
   });
 
+  it('renews during the backoff after a lockout, also after a suspend, and keeps the reason', () => {
+    const run = new Run({ deniedMinMs: hour, deniedMaxMs: hour });
+    run.open({ replaceable: false });
+    run.at(0, { type: 'changed' });
+    const failure = { kind: 'denied', code: 'LOGIN_FAILED' } as const;
+    run.at(0, { type: 'loginFailed', work: 2, failure }, { jitter: 0.99 });
+    expect(kinds(run.at(1, { type: 'jumped', byMs: 0.7 * hour }))).toEqual(['probe', 'renew']);
+    run.at(2, { type: 'renewFailed', work: 3, failure: sealed });
+    expect(run.state.lastFailure).toBe(failure);
+  });
+
   it('applies loginMs to a login, and operationMs to a renewal', () => {
     const run = new Run({ loginMs: 120_000 });
     run.at(0, { type: 'open' });

@@ -1,5 +1,5 @@
 import { inspect } from 'node:util';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { VaultClient } from '../../../src/client.ts';
 import { isVaultError } from '../../../src/core/errors.ts';
 import { reveal } from '../../../src/core/secret.ts';
@@ -16,6 +16,7 @@ import type { SessionEvent } from '../../../src/session/session-event.ts';
 import type { SessionOptions } from '../../../src/session/session-options.ts';
 import { createFakeVault } from '../../../src/testing/index.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
+import { networkError, scriptedTransport } from '../http/scripted-transport.ts';
 import { ScriptedServer } from './scripted-server.ts';
 
 const hour = 3_600_000;
@@ -197,6 +198,37 @@ describe('a session', () => {
     expect(session.expiresAt).toBeUndefined();
     expect(events).toMatchObject([{ type: 'login', warning: 'this token never expires' }]);
     expect(server.count('POST auth/approle/login')).toBe(1);
+    await session.close();
+  });
+
+  it('warns about a root token in its login event, and not about another', async () => {
+    const policies = [['root'], ['app']];
+    const login = async () => ({
+      client_token: `s.${policies.length}`,
+      lease_duration: 60,
+      renewable: true,
+      policies: policies.shift() ?? [],
+    });
+    const session = await open({}, { name: 'custom', login });
+    await session.login();
+    expect(events).toMatchObject([
+      { type: 'login', renewable: true, warning: expect.stringContaining('root token') },
+      { type: 'login', warning: undefined },
+    ]);
+    await session.close();
+  });
+
+  it('is ready while a renewal is in flight, and degraded after operationMs', async () => {
+    const session = await open({ operationMs: 2000 });
+    server.fault = () => 'hang';
+    await clock.advance((2 / 3) * hour + 1);
+    expect(session.health()).toMatchObject({ state: 'renewing', ready: true });
+    await clock.advance(2000);
+    expect(session.health()).toMatchObject({
+      state: 'degraded',
+      reason: { code: 'TIMEOUT', message: 'session: the renewal did not finish within 2000 ms' },
+    });
+    server.fault = () => undefined;
     await session.close();
   });
 
@@ -391,6 +423,19 @@ describe('a 403', () => {
     },
   );
 
+  it('for two new tokens in a row does not hide a later outage', async () => {
+    const session = await open();
+    server.fault = what =>
+      what.includes('login') ? undefined : { status: 403, errors: ['permission denied'] };
+    for (let count = 0; count < 2; count++) await outcome(read(session));
+    server.fault = () => ({ status: 503, errors: ['Vault is sealed'] });
+    await clock.advance(1000);
+    expect(session.health()).toMatchObject({
+      reason: { message: expect.stringContaining('Vault is sealed') },
+    });
+    await session.close();
+  });
+
   it('causes logins with backoff when every new token is rejected', async () => {
     const session = await open();
     const transportFault = (what: string) =>
@@ -435,6 +480,15 @@ describe('a session during an outage', () => {
       await session.close();
     },
   );
+
+  it('is not ready once a renewal has shown that its token is revoked', async () => {
+    const session = await open();
+    server.killTokens();
+    server.fault = what => (what.includes('login') ? { code: 'ECONNREFUSED' } : undefined);
+    await clock.advance((2 / 3) * hour + 1);
+    expect(session.health()).toMatchObject({ state: 'revoked', ready: false });
+    await session.close();
+  });
 
   it('obeys Retry-After', async () => {
     const session = await open();
@@ -575,6 +629,34 @@ describe('a session after a clock jump', () => {
     const session = await openSession(server.client({ clock: thawed }), role());
     frozenMs = 2 * hour;
     expect((await session.currentToken()).reveal()).toBe('s.canary-token-2');
+    await session.close();
+  });
+
+  it.each([{}, { ttl: null }, { ttl: -1 }])('keeps its estimate if the lookup returns %j', async data => {
+    const lookup = scriptedTransport({ body: { data } });
+    const transport: Transport = request =>
+      (request.path.endsWith('lookup-self') ? lookup : server.transport)(request);
+    const session = await openSession(server.client({ transport }), role());
+    clock.sleepMachine(600_000);
+    await read(session);
+    await clock.settle();
+    expect([lookup.sent.length, session.expiresAt?.getTime()]).toEqual([1, clock.nowMs() + hour - 600_000]);
+    expect(server.count('POST auth/approle/login')).toBe(1);
+    await session.close();
+  });
+
+  it('ignores the TTL of a lookup during which the machine slept again', async () => {
+    const session = await open();
+    server.fault = () => {
+      server.fault = () => undefined;
+      clock.sleepMachine(600_000);
+      queueMicrotask(() => session.health());
+      return undefined;
+    };
+    clock.sleepMachine(600_000);
+    session.health();
+    await clock.settle();
+    expect(session.expiresAt?.getTime()).toBe(clock.nowMs() + hour - 1_200_000);
     await session.close();
   });
 
@@ -799,6 +881,16 @@ describe('a rejected login', () => {
     await (await opening).close();
   });
 
+  it.each([
+    ['throws at once for an untrusted certificate', 'DEPTH_ZERO_SELF_SIGNED_CERT', { code: 'NETWORK' }],
+    ['keeps retrying after a refused connection', 'ECONNREFUSED', 'pending'],
+  ])('openSession %s', async (_, code, expected) => {
+    const transport = scriptedTransport(networkError(code, 'connect'));
+    const opening = openSession(server.client({ transport }), role(), { openWithinMs: 500 });
+    expect({ result: await outcome(opening, 100) }).toMatchObject({ result: expected });
+    await clock.advance(500);
+  });
+
   it('openSession throws LOGIN_FAILED with the cause after openWithinMs', async () => {
     server.fault = () => ({ status: 503, errors: ['Vault is sealed'] });
     const opening = open({ openWithinMs: 4000 });
@@ -834,6 +926,7 @@ describe('the result of a login method', () => {
       { client_token: 's.x\n', lease_duration: 60, renewable: true },
       'header',
     ],
+    ['a token with a leading space', { client_token: ' s.x', lease_duration: 60 }, 'header'],
     ['a lifetime of NaN', { client_token: 's.x', lease_duration: Number.NaN }, 'lease_duration'],
     ['a negative lifetime', { client_token: 's.x', lease_duration: -1, renewable: true }, 'lease_duration'],
     [
@@ -946,6 +1039,18 @@ describe('login()', () => {
     await clock.settle();
     expect(server.count('POST auth/approle/login')).toBe(2);
     expect(server.revoked).toEqual(['accessor-1']);
+    await session.close();
+  });
+
+  it("keeps the token if a custom method's login is denied like an invalid token", async () => {
+    const good = role();
+    const login: AuthMethod['login'] = async context => {
+      if (context.reason === 'asked') await context.vault.send({ route: 'POST /auth/custom/login' });
+      return await good.login(context);
+    };
+    const session = await open({}, { name: 'custom', login });
+    await expect(session.login()).rejects.toMatchObject({ code: 'LOGIN_FAILED' });
+    expect([session.health().ready, types()]).toEqual([true, ['login', 'login-failed']]);
     await session.close();
   });
 
@@ -1142,6 +1247,17 @@ describe('closing a session', () => {
     expect(clock.timers).toBe(0);
   });
 
+  it.each(['login', 'revoke-self'])('aborts a %s request that still hangs after timeoutMs', async route => {
+    const transport = vi.fn(server.transport);
+    const session = await openSession(server.client({ transport }), role());
+    server.fault = what => (what.endsWith(route) ? 'hang' : undefined);
+    void outcome(session.login());
+    await clock.settle();
+    await outcome(session.close({ timeoutMs: 3000 }), 3000);
+    const [request] = transport.mock.calls.findLast(([{ path }]) => path.endsWith(route)) ?? [];
+    expect(request?.signal?.aborted).toBe(true);
+  });
+
   it('reports token-revoked for a token that was already revoked', async () => {
     const session = await open();
     server.killTokens();
@@ -1206,6 +1322,18 @@ describe('a token that is replaced', () => {
     release();
     await clock.settle();
     expect(server.revoked).toEqual(['accessor-1']);
+    await session.close();
+  });
+
+  it('stays valid for a second hold when the first is released twice', async () => {
+    const session = await open();
+    const release = session.hold();
+    session.hold();
+    await session.login();
+    release();
+    release();
+    await clock.settle();
+    expect(server.revoked).toEqual([]);
     await session.close();
   });
 
