@@ -1,5 +1,5 @@
 import { inspect } from 'node:util';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { VaultClient } from '../../../src/client.ts';
 import { isVaultError } from '../../../src/core/errors.ts';
 import { reveal } from '../../../src/core/secret.ts';
@@ -9,11 +9,14 @@ import type { Transport } from '../../../src/http/transport.ts';
 import { appRole } from '../../../src/session/methods/approle-method.ts';
 import type { AuthMethod, GrantedToken } from '../../../src/session/methods/auth-method.ts';
 import { firstOf } from '../../../src/session/methods/index.ts';
+import { tokenMethod } from '../../../src/session/methods/token-method.ts';
 import { openSession } from '../../../src/session/open-session.ts';
 import type { Session } from '../../../src/session/session.ts';
 import type { SessionEvent } from '../../../src/session/session-event.ts';
 import type { SessionOptions } from '../../../src/session/session-options.ts';
+import { createFakeVault } from '../../../src/testing/index.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
+import { networkError, scriptedTransport } from '../http/scripted-transport.ts';
 import { ScriptedServer } from './scripted-server.ts';
 
 const hour = 3_600_000;
@@ -198,14 +201,45 @@ describe('a session', () => {
     await session.close();
   });
 
+  it('warns about a root token in its login event, and not about another', async () => {
+    const policies = [['root'], ['app']];
+    const login = async () => ({
+      client_token: `s.${policies.length}`,
+      lease_duration: 60,
+      renewable: true,
+      policies: policies.shift() ?? [],
+    });
+    const session = await open({}, { name: 'custom', login });
+    await session.login();
+    expect(events).toMatchObject([
+      { type: 'login', renewable: true, warning: expect.stringContaining('root token') },
+      { type: 'login', warning: undefined },
+    ]);
+    await session.close();
+  });
+
+  it('is ready while a renewal is in flight, and degraded after operationMs', async () => {
+    const session = await open({ operationMs: 2000 });
+    server.fault = () => 'hang';
+    await clock.advance((2 / 3) * hour + 1);
+    expect(session.health()).toMatchObject({ state: 'renewing', ready: true });
+    await clock.advance(2000);
+    expect(session.health()).toMatchObject({
+      state: 'degraded',
+      reason: { code: 'TIMEOUT', message: 'session: the renewal did not finish within 2000 ms' },
+    });
+    server.fault = () => undefined;
+    await session.close();
+  });
+
   it('survives a server whose clock is hours off', async () => {
-    // TTLs are durations, so the client never reads a date from the server.
-    const off = new VirtualClock(Date.UTC(2031, 5, 1));
-    const other = new ScriptedServer(off);
-    const session = await openSession(
-      other.client({ clock }),
-      appRole({ roleId: other.roleId, secretId: 'canary-secret-id-1' }),
-    );
+    const fake = createFakeVault({ now: () => clock.nowMs() - 7 * hour, seed: 7 });
+    const vault = server.client({ transport: fake.transport });
+    const { client_token } = await vault.withToken(fake.keys.root).auth.token.create({ ttl: '1h' });
+    const session = await openSession(vault, tokenMethod(client_token));
+    // The lookup reports the expiry both as a TTL and as a date, which is in the past for the client.
+    const { expire_time } = await session.vault.auth.token.lookupSelf();
+    expect(Date.parse(String(expire_time))).toBe(clock.nowMs() - 6 * hour);
     expect(session.expiresAt).toEqual(new Date(clock.nowMs() + hour));
     await session.close();
   });
@@ -288,6 +322,42 @@ describe('a 403', () => {
     await session.close();
   });
 
+  it.each(['service', 'batch'] as const)('for a denied path is not retried with a %s token', async type => {
+    server.role.type = type;
+    const session = await open();
+    await expect(read(session, 'denied')).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
+    expect(server.count('GET secret/data/denied')).toBe(1);
+    await session.close();
+  });
+
+  it('is not followed by a second lookup when the one that it joined is inconclusive', async () => {
+    const session = await open();
+    server.fault = what => (what.includes('lookup-self') ? 'hang' : undefined);
+    void outcome(read(session, 'denied'));
+    await clock.settle();
+    expect(await outcome(read(session, 'denied'), 10_000)).toMatchObject({ code: 'PERMISSION_DENIED' });
+    expect(server.count('GET auth/token/lookup-self')).toBe(1);
+    await session.close();
+  });
+
+  it("stops waiting for the token lookup when the request's signal aborts", async () => {
+    const session = await open();
+    server.fault = what => (what.includes('lookup-self') ? 'hang' : undefined);
+    const controller = new AbortController();
+    clock.schedule(100, () => controller.abort());
+    const reading = session.vault.send({ route: 'GET /secret/data/denied', signal: controller.signal });
+    expect(await outcome(reading, 100)).toMatchObject({ code: 'ABORTED' });
+    await session.close();
+  });
+
+  it('for a denied path does not mention token_bound_cidrs after a revoked token was replaced', async () => {
+    const session = await open();
+    server.killTokens();
+    const error = await outcome(read(session, 'denied'));
+    expect(error).toMatchObject({ code: 'PERMISSION_DENIED', message: expect.not.stringContaining('cidrs') });
+    await session.close();
+  });
+
   it('is retried when its token is replaced before the lookup responds', async () => {
     const session = await open();
     server.fault = what => (what.endsWith('lookup-self') ? 'hang' : undefined);
@@ -353,6 +423,19 @@ describe('a 403', () => {
     },
   );
 
+  it('for two new tokens in a row does not hide a later outage', async () => {
+    const session = await open();
+    server.fault = what =>
+      what.includes('login') ? undefined : { status: 403, errors: ['permission denied'] };
+    for (let count = 0; count < 2; count++) await outcome(read(session));
+    server.fault = () => ({ status: 503, errors: ['Vault is sealed'] });
+    await clock.advance(1000);
+    expect(session.health()).toMatchObject({
+      reason: { message: expect.stringContaining('Vault is sealed') },
+    });
+    await session.close();
+  });
+
   it('causes logins with backoff when every new token is rejected', async () => {
     const session = await open();
     const transportFault = (what: string) =>
@@ -397,6 +480,15 @@ describe('a session during an outage', () => {
       await session.close();
     },
   );
+
+  it('is not ready once a renewal has shown that its token is revoked', async () => {
+    const session = await open();
+    server.killTokens();
+    server.fault = what => (what.includes('login') ? { code: 'ECONNREFUSED' } : undefined);
+    await clock.advance((2 / 3) * hour + 1);
+    expect(session.health()).toMatchObject({ state: 'revoked', ready: false });
+    await session.close();
+  });
 
   it('obeys Retry-After', async () => {
     const session = await open();
@@ -524,6 +616,47 @@ describe('a session after a clock jump', () => {
     expect(server.count('GET auth/token/lookup-self')).toBe(1);
     // The server's clock did not sleep, so the lookup corrects the estimate.
     expect(session.expiresAt?.getTime()).toBe(clock.nowMs() + hour);
+    await session.close();
+  });
+
+  it('does not return an expired token from currentToken() after a process freeze', async () => {
+    let frozenMs = 0;
+    const thawed = {
+      monotonicMs: () => clock.monotonicMs() + frozenMs,
+      nowMs: () => clock.nowMs() + frozenMs,
+      schedule: clock.schedule.bind(clock),
+    };
+    const session = await openSession(server.client({ clock: thawed }), role());
+    frozenMs = 2 * hour;
+    expect((await session.currentToken()).reveal()).toBe('s.canary-token-2');
+    await session.close();
+  });
+
+  it.each([{}, { ttl: null }, { ttl: -1 }])('keeps its estimate if the lookup returns %j', async data => {
+    const lookup = scriptedTransport({ body: { data } });
+    const transport: Transport = request =>
+      (request.path.endsWith('lookup-self') ? lookup : server.transport)(request);
+    const session = await openSession(server.client({ transport }), role());
+    clock.sleepMachine(600_000);
+    await read(session);
+    await clock.settle();
+    expect([lookup.sent.length, session.expiresAt?.getTime()]).toEqual([1, clock.nowMs() + hour - 600_000]);
+    expect(server.count('POST auth/approle/login')).toBe(1);
+    await session.close();
+  });
+
+  it('ignores the TTL of a lookup during which the machine slept again', async () => {
+    const session = await open();
+    server.fault = () => {
+      server.fault = () => undefined;
+      clock.sleepMachine(600_000);
+      queueMicrotask(() => session.health());
+      return undefined;
+    };
+    clock.sleepMachine(600_000);
+    session.health();
+    await clock.settle();
+    expect(session.expiresAt?.getTime()).toBe(clock.nowMs() + hour - 1_200_000);
     await session.close();
   });
 
@@ -748,6 +881,16 @@ describe('a rejected login', () => {
     await (await opening).close();
   });
 
+  it.each([
+    ['throws at once for an untrusted certificate', 'DEPTH_ZERO_SELF_SIGNED_CERT', { code: 'NETWORK' }],
+    ['keeps retrying after a refused connection', 'ECONNREFUSED', 'pending'],
+  ])('openSession %s', async (_, code, expected) => {
+    const transport = scriptedTransport(networkError(code, 'connect'));
+    const opening = openSession(server.client({ transport }), role(), { openWithinMs: 500 });
+    expect({ result: await outcome(opening, 100) }).toMatchObject({ result: expected });
+    await clock.advance(500);
+  });
+
   it('openSession throws LOGIN_FAILED with the cause after openWithinMs', async () => {
     server.fault = () => ({ status: 503, errors: ['Vault is sealed'] });
     const opening = open({ openWithinMs: 4000 });
@@ -783,6 +926,8 @@ describe('the result of a login method', () => {
       { client_token: 's.x\n', lease_duration: 60, renewable: true },
       'header',
     ],
+    ['a token with a leading space', { client_token: ' s.x', lease_duration: 60 }, 'header'],
+    ['a lifetime of NaN', { client_token: 's.x', lease_duration: Number.NaN }, 'lease_duration'],
     ['a negative lifetime', { client_token: 's.x', lease_duration: -1, renewable: true }, 'lease_duration'],
     [
       'a non-numeric lifetime',
@@ -833,6 +978,12 @@ describe('the result of a login method', () => {
     await read(session);
     expect(server.count('POST auth/token/renew-self')).toBe(1);
     expect(server.count('POST auth/approle/login')).toBe(1);
+    await session.close();
+  });
+
+  it('may have its lifetime as a bigint', async () => {
+    const session = await open({}, methodReturning({ client_token: 's.x', lease_duration: 60n }));
+    expect(session.expiresAt).toEqual(new Date(clock.nowMs() + 60_000));
     await session.close();
   });
 
@@ -888,6 +1039,18 @@ describe('login()', () => {
     await clock.settle();
     expect(server.count('POST auth/approle/login')).toBe(2);
     expect(server.revoked).toEqual(['accessor-1']);
+    await session.close();
+  });
+
+  it("keeps the token if a custom method's login is denied like an invalid token", async () => {
+    const good = role();
+    const login: AuthMethod['login'] = async context => {
+      if (context.reason === 'asked') await context.vault.send({ route: 'POST /auth/custom/login' });
+      return await good.login(context);
+    };
+    const session = await open({}, { name: 'custom', login });
+    await expect(session.login()).rejects.toMatchObject({ code: 'LOGIN_FAILED' });
+    expect([session.health().ready, types()]).toEqual([true, ['login', 'login-failed']]);
     await session.close();
   });
 
@@ -981,6 +1144,27 @@ describe('closing a session', () => {
     expect(await outcome(closing, 3000)).toBe('done');
   });
 
+  it('gives running requests two thirds of timeoutMs before it revokes the token', async () => {
+    const session = await open();
+    server.fault = what => (what.includes('secret') ? 'hang' : undefined);
+    void outcome(read(session));
+    await clock.settle();
+    const closing = session.close({ timeoutMs: 3000 });
+    expect([await outcome(closing, 1999), server.revoked]).toEqual(['pending', []]);
+    expect([await outcome(closing, 1), server.revoked]).toEqual(['done', ['accessor-1']]);
+  });
+
+  it('a second time waits for the first, and does not revoke a token that the first keeps', async () => {
+    const session = await open();
+    server.fault = what => (what.includes('secret') ? 'hang' : undefined);
+    void outcome(read(session));
+    await clock.settle();
+    void session.close({ revoke: false });
+    expect(await outcome(session.close({ timeoutMs: 300 }), 1000)).toBe('pending');
+    await clock.advance(5000);
+    expect(server.revoked).toEqual([]);
+  });
+
   it('aborts a running login and rejects the requests that wait for it', async () => {
     const session = await open();
     server.killTokens();
@@ -1063,6 +1247,17 @@ describe('closing a session', () => {
     expect(clock.timers).toBe(0);
   });
 
+  it.each(['login', 'revoke-self'])('aborts a %s request that still hangs after timeoutMs', async route => {
+    const transport = vi.fn(server.transport);
+    const session = await openSession(server.client({ transport }), role());
+    server.fault = what => (what.endsWith(route) ? 'hang' : undefined);
+    void outcome(session.login());
+    await clock.settle();
+    await outcome(session.close({ timeoutMs: 3000 }), 3000);
+    const [request] = transport.mock.calls.findLast(([{ path }]) => path.endsWith(route)) ?? [];
+    expect(request?.signal?.aborted).toBe(true);
+  });
+
   it('reports token-revoked for a token that was already revoked', async () => {
     const session = await open();
     server.killTokens();
@@ -1127,6 +1322,18 @@ describe('a token that is replaced', () => {
     release();
     await clock.settle();
     expect(server.revoked).toEqual(['accessor-1']);
+    await session.close();
+  });
+
+  it('stays valid for a second hold when the first is released twice', async () => {
+    const session = await open();
+    const release = session.hold();
+    session.hold();
+    await session.login();
+    release();
+    release();
+    await clock.settle();
+    expect(server.revoked).toEqual([]);
     await session.close();
   });
 
@@ -1257,4 +1464,16 @@ it('openSession retries the first login when a login method throws a custom erro
   await clock.advance(10_000);
   await (await opening).close();
   expect(attempts).toBe(2);
+});
+
+it('currentToken() throws ABORTED for an aborted signal, even if there is a token', async () => {
+  await using session = await openSession(server.client(), role());
+  await expect(session.currentToken({ signal: AbortSignal.abort() })).rejects.toMatchObject({
+    code: 'ABORTED',
+  });
+});
+
+it('openSession rejects a login method whose loginMs is NaN, and sends nothing', async () => {
+  await expect(open({}, { ...role(), loginMs: Number.NaN })).rejects.toThrow('method.loginMs: ');
+  expect(server.log).toEqual([]);
 });
