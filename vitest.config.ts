@@ -100,8 +100,7 @@ const skipAfterFailure = 'test/servers/vitest/skip-after-failure.ts';
 /** The settings of every project that uses real servers. */
 const onServers = {
   globalSetup: ['test/servers/vitest/install-selected.ts'],
-  // Elections on real servers can time out on a busy machine, so a test is retried once. The report names it.
-  retry: 1,
+  setupFiles: [skipAfterFailure],
   testTimeout: 120_000,
   hookTimeout: 180_000,
   // These tests spend four fifths of their time waiting for elections, leases and outages, so workers outnumber

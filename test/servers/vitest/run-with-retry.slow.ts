@@ -2,16 +2,18 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import type { TestProjectInlineConfiguration } from 'vitest/config';
+import config from '../../../vitest.config.ts';
 
 /** Runs these test files in a project of their own. `isFirstRun()` is true for its first caller only. */
-function run(files: Record<string, string>) {
+function run(files: Record<string, string>, ...options: string[]) {
   const cwd = mkdtempSync(join(tmpdir(), 'retry-'));
   onTestFinished(() => rmSync(cwd, { recursive: true }));
   symlinkSync(join(import.meta.dirname, '../../../node_modules'), join(cwd, 'node_modules'));
   const setupFiles = [join(import.meta.dirname, 'skip-after-failure.ts')];
-  const config = { test: { globals: true, isolate: false, setupFiles } };
-  writeFileSync(join(cwd, 'vitest.config.mjs'), `export default ${JSON.stringify(config)};`);
+  const own = { test: { projects: [{ test: { globals: true, isolate: false, setupFiles } }] } };
+  writeFileSync(join(cwd, 'vitest.config.mjs'), `export default ${JSON.stringify(own)};`);
   for (const [name, code] of Object.entries(files)) {
     const prelude = `import { existsSync, mkdirSync } from 'node:fs';
       const isFirstRun = () => !existsSync('${name}.ran') && !mkdirSync('${name}.ran');`;
@@ -19,7 +21,7 @@ function run(files: Record<string, string>) {
   }
   const program = join(import.meta.dirname, 'run-with-retry.ts');
   const env = { ...process.env, VAULT_LIFECYCLE_TOTALS: join(cwd, 'totals') };
-  const { status } = spawnSync(process.execPath, ['--import', 'tsx', program], { cwd, env });
+  const { status } = spawnSync(process.execPath, ['--import', 'tsx', program, ...options], { cwd, env });
   return { status, ...JSON.parse(readFileSync(env.VAULT_LIFECYCLE_TOTALS, 'utf8')) };
 }
 
@@ -52,4 +54,35 @@ test('a failure skips only the tests that share its beforeAll, and is final with
     expect.stringContaining('broken.test.mjs > shared > seals: sealed'),
     expect.stringContaining('strict.test.mjs > once: lost a write'),
   ]);
+});
+
+test("vitest's own --retry does not turn a failed test into a skipped one", () => {
+  const broken = `beforeAll(() => {}); test('seals', () => { throw new Error('sealed'); });`;
+  expect(run({ broken }, '--retry', '1')).toMatchObject({ status: 1, failed: 1, skipped: 0 });
+});
+
+test('a failed assertion in a hook is final, but a server that did not start is retried', () => {
+  const leaks = `afterAll(() => expect(isFirstRun(), 'a leak').toBe(false)); test('reads', () => {});`;
+  const starts = `beforeAll(() => { if (isFirstRun()) throw new Error('no leader'); }); test('reads', () => {});`;
+  expect(run({ leaks, starts })).toMatchObject({
+    status: 1,
+    failures: [expect.stringContaining('a leak')],
+    passedLater: [expect.stringContaining('no leader')],
+  });
+});
+
+test('--exclude leaves a file out, and --bail allows no retry, since other files may not have run', () => {
+  const flaky = `test('elects', () => { if (isFirstRun()) throw new Error('no leader'); });`;
+  const result = run({ flaky, left: `throw new Error('excluded');` }, '--exclude', 'left.*', '--bail', '2');
+  expect(result).toMatchObject({ status: 1, failures: [expect.stringContaining('no leader')] });
+});
+
+test.each(['live', 'long', 'neighbours'])('each project of the mode %s skips after a failure', mode => {
+  vi.stubEnv('VAULT_LIFECYCLE_SERVERS', 'all');
+  const projects = config({ mode, command: 'serve' }).test?.projects ?? [];
+  expect(projects.length).toBeGreaterThan(0);
+  for (const { test: project } of projects as TestProjectInlineConfiguration[]) {
+    expect(project?.setupFiles).toContain('test/servers/vitest/skip-after-failure.ts');
+    expect(project?.retry).toBeUndefined();
+  }
 });

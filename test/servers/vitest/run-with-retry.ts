@@ -1,7 +1,6 @@
 /**
  * `vitest run` for tests on real servers; it takes the same arguments. Each file that fails runs once more, in a new
  * process and so on new servers. Vitest's own retry would skip `beforeAll`, and reuse whatever the failure left behind.
- * A failed test with `retry: 0` is final.
  */
 import { createVitest, parseCLI, type TestModule } from 'vitest/node';
 import { appendTotals, totals } from '../../support/summary-reporter.ts';
@@ -11,10 +10,18 @@ const totalsFile = process.env['VAULT_LIFECYCLE_TOTALS'];
 delete process.env['VAULT_LIFECYCLE_TOTALS'];
 
 const { filter, options } = parseCLI(['vitest', 'run', ...process.argv.slice(2)]);
-const vitest = await createVitest('test', { ...options, watch: false });
+if ('help' in options) process.exit();
+const { exclude = [], ...others } = options;
+const vitest = await createVitest('test', {
+  ...others,
+  cliExclude: [exclude].flat(),
+  includeTaskLocation: filter.some(path => path.includes(':')),
+  watch: false,
+});
 try {
   const first = await vitest.start(filter);
-  const retried = first.testModules.filter(mayRetry);
+  // After --bail some files have not run, so a retry could not make the run a success.
+  const retried = options.bail ? [] : first.testModules.filter(mayRetry);
   const earlierFailures = new Map(retried.map(module => [module.id, totals([module], 0).failures]));
   if (retried.length > 0)
     console.log(`retrying ${retried.map(module => module.relativeModuleId).join(', ')}`);
@@ -38,6 +45,10 @@ try {
   await vitest.exit();
 }
 
+/** A test with `retry: 0` is final. So is an assertion in a hook of the file, such as the check for leaked secrets. */
 function mayRetry(module: TestModule): boolean {
-  return !module.ok() && [...module.children.allTests('failed')].every(test => test.options.retry !== 0);
+  const isFinal =
+    [...module.children.allTests('failed')].some(test => test.options.retry === 0) ||
+    module.errors().some(error => error.name === 'AssertionError');
+  return !module.ok() && !isFinal;
 }

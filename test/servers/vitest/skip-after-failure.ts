@@ -9,7 +9,9 @@ const broken = new WeakSet<RunnerTestSuite>();
 
 beforeEach(({ task, skip, onTestFailed }) => {
   const shared = suitesAround(task).filter(suite => TestRunner.getSuiteHooks(suite).beforeAll.length > 0);
-  if (shared.some(suite => broken.has(suite))) skip(`${notRunNote}the servers of a test that failed`);
+  // Skipping a retry of the failed test itself would hide its failure.
+  if (!task.result?.retryCount && shared.some(suite => broken.has(suite)))
+    skip(`${notRunNote}the servers of a test that failed`);
   onTestFailed(() => {
     for (const suite of shared) broken.add(suite);
   });
