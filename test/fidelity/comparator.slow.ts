@@ -13,7 +13,7 @@ const recordings = allFlavors.map(flavor => {
   return { flavor, scenarios: [...recording.scenarios.values()] };
 });
 
-describe('the comparator', () => {
+describe('the comparison of fake and recorded responses', () => {
   it('finds no difference between a recording and itself', () => {
     for (const { flavor, scenarios: recorded } of recordings) {
       for (const { exchanges } of recorded) {
@@ -45,7 +45,7 @@ describe('the comparator', () => {
     expect(rate).toBeGreaterThanOrEqual(0.99);
   });
 
-  it('replaces at most 15% of all values, and of those in bodies, with placeholders', () => {
+  it('ignores at most 15% of all values, and of those in bodies, by replacing them with placeholders', () => {
     const counts = recordings.flatMap(({ scenarios: recorded }) => recorded.map(({ count }) => count));
     const sum = (of: keyof LeafCount): number => counts.reduce((total, each) => total + each[of], 0);
     const share = sum('renamed') / sum('leaves');
@@ -58,7 +58,7 @@ describe('the comparator', () => {
   });
 });
 
-describe('the renamer', () => {
+describe('the masking of random values in a recording', () => {
   it('keeps values whose keys the scenario lists as exact, and does not count them as renamed', () => {
     const hmac = 'vault:v1:dGhpcyBpcyBhbiBITUFDLCBub3QgcmVhbGx5';
     const renamed = (exact?: readonly string[]) => {

@@ -61,7 +61,7 @@ describe.each(allFlavors)('the fake as %s', flavor => {
   });
 });
 
-describe('the fidelity score', () => {
+describe("the fake's fidelity score", () => {
   it('is not below the committed score in any figure', () => {
     const counts = [...recordings.values()].flatMap(recording =>
       [...(recording?.scenarios.values() ?? [])].map(({ count }) => count),
@@ -70,7 +70,7 @@ describe('the fidelity score', () => {
     expect(regressions(readScore(), now)).toEqual([]);
   });
 
-  it('uses every entry of the register of known divergences', () => {
+  it('needs every entry in the register of known divergences, so that none is obsolete', () => {
     const used = new Set(
       [...verdicts.values()].flat().flatMap(({ differences }) => differences.map(({ known }) => known)),
     );
@@ -87,7 +87,7 @@ describe('the measurements in figures.json', () => {
   });
 });
 
-describe('the recordings', () => {
+describe('the recorded responses', () => {
   it.each(allFlavors)('of %s contain no token or UUID', flavor => {
     const secrets = /\b(?:s|b|r|hvs|hvb|hvr)\.[\w-]{20,}|\b[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-/;
     const found = [...(recordings.get(flavor)?.scenarios.values() ?? [])].flatMap(recorded =>

@@ -76,7 +76,7 @@ describe('the packed package, installed into an empty project', () => {
       expect(manifest.scripts?.[hook]).toBeUndefined();
   });
 
-  it('has exactly types and default for each subpath, and a Node entry for ./raft/archive', () => {
+  it('exports only the conditions types and default, plus node for ./raft/archive', () => {
     for (const subpath of subpaths)
       expect(Object.keys(manifest.exports[subpath] as object)).toEqual(
         subpath === './raft/archive' ? ['types', 'node', 'default'] : ['types', 'default'],
@@ -99,7 +99,7 @@ describe('the packed package, installed into an empty project', () => {
     );
   });
 
-  it("has a ./raft/archive with Node's checksums on Node, and one copy of its error class", async () => {
+  it('hashes with node:crypto in ./raft/archive, and shares SnapshotInvalidError with the portable entry', async () => {
     const program = `
       import crypto from 'node:crypto';
       import { mock } from 'node:test';
@@ -120,7 +120,7 @@ describe('the packed package, installed into an empty project', () => {
     expect(stdout.trim().split('\n')).toEqual(names.map(() => 'true'));
   });
 
-  it('has a fake that the client reads from', async () => {
+  it('lets VaultClient write and read a secret on the bundled fake', async () => {
     const program = `
       import { VaultClient } from '@org/vault-lifecycle';
       import { createFakeVault } from '@org/vault-lifecycle/testing';

@@ -29,7 +29,7 @@ function moduleOf(
   return module as unknown as TestModule;
 }
 
-test('totals counts the tests of a run and names those that failed', () => {
+test('the CI summary counts the tests of a run and names those that failed', () => {
   const modules = [
     moduleOf('passed', ['passed', 'passed', 'skipped']),
     moduleOf('failed', ['passed', 'failed', 'failed']),
@@ -43,7 +43,7 @@ test('totals counts the tests of a run and names those that failed', () => {
   });
 });
 
-test('totals counts a load error, a hook error and an unhandled error as failures', () => {
+test('the CI summary counts a load error, a hook error and an unhandled error as failures', () => {
   const errors = [new Error('cannot be found')];
   expect(totals([moduleOf('failed', [], { errors })], 0)).toMatchObject({
     passed: 0,
@@ -62,7 +62,7 @@ test('totals counts a load error, a hook error and an unhandled error as failure
   });
 });
 
-test("the error of a file's or a suite's hook is listed beside a failed test of that file", () => {
+test('the CI summary lists the errors of file and suite hooks as well as a failed test of that file', () => {
   const hooks = { errors: [new Error('cannot stop')], suiteErrors: [new Error('cannot start')] };
   expect(totals([moduleOf('failed', ['failed'], hooks)], 0)).toMatchObject({
     failed: 3,
@@ -74,7 +74,7 @@ test("the error of a file's or a suite's hook is listed beside a failed test of 
   });
 });
 
-test("the reporter for node:test counts the site's checks, and names those that failed", () => {
+test('the CI reporter for node:test counts passed and failed tests, and names those that failed', () => {
   const folder = mkdtempSync(join(tmpdir(), 'totals-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const [checks, file] = [join(folder, 'checks.mjs'), join(folder, 'totals')];
@@ -99,7 +99,7 @@ test("the reporter for node:test counts the site's checks, and names those that 
   });
 });
 
-test('totals counts a test that never finished as a failure', () => {
+test('the CI summary counts a test that never finished as a failure', () => {
   expect(totals([moduleOf('passed', ['passed', 'pending'])], 0)).toMatchObject({
     passed: 1,
     failed: 1,

@@ -36,7 +36,7 @@ const situations = [
 /** Sixty histories may miss these situations. The histories on real servers cover them. */
 const rare = ['restore rejects a newer version', 'restore seals the nodes'];
 
-it(`${numRuns} histories of 30 steps keep the six invariants, and cover every situation`, {
+it(`${numRuns} random cluster histories keep the six invariants, and cover every step and situation`, {
   timeout: numRuns * 60_000,
 }, async () => {
   const { 'complete history': completed, ...met } = await playHistories({ site: fakeSite, numRuns });
@@ -49,7 +49,7 @@ it(`${numRuns} histories of 30 steps keep the six invariants, and cover every si
 it.each([
   ['openbao-2.6', 'openbao-2.7', ['restore a namespace with its own seal', 'older node rejected']],
   ['vault-1.21', 'vault-2.0', ['older node upgraded']],
-] as const)('the nightly histories on %s and %s cover every slow step', async (previous, newest, own) => {
+] as const)('the nightly seeds for %s and %s cover upgrades and restores', async (previous, newest, own) => {
   const met: string[] = [];
   for (const [flavor, seeds] of [
     [previous, nightlySeeds.previous],
@@ -80,7 +80,7 @@ it.each([
   ['rotateKeyring', ['stop a node', 'rotate', 'months pass'], /invariant 4: a node cannot read the data/],
   ['bootstrapCluster', ['months pass'], /invariant 3: the administrator cannot log in/],
   ['bootstrapCluster', ['rekey', 'bootstrap again'], /invariant 4: a bootstrap passes/],
-] as const)('a %s without nextSteps breaks an invariant in histories of %j', async (name, only, broken) => {
+] as const)('the cluster model catches a %s that omits nextSteps, in %j', async (name, only, broken) => {
   const silent = async (...given: unknown[]) => {
     const forced = name === 'restoreSnapshot' ? [...given.slice(0, 2), { force: true }] : given;
     return { ...(await Reflect.apply(today[name], undefined, forced)), nextSteps: [] };
@@ -91,7 +91,7 @@ it.each([
   ).rejects.toThrow(broken);
 });
 
-it('a restore that does not report its stale standbys breaks the fifth invariant', async () => {
+it('the cluster model catches a restoreSnapshot that does not report stale standbys', async () => {
   const product: Product = {
     ...today,
     restoreSnapshot: async (...given) => ({ ...(await today.restoreSnapshot(...given)), nodes: [] }),
@@ -123,7 +123,7 @@ it.each<[string, string, RegExp, Partial<Product>]>([
         today.recoverSecrets(vault, backup, { ...plan, planOnly: true }),
     },
   ],
-])('%s breaks an invariant', async (_, name, broken, fault) => {
+])('the cluster model catches %s', async (_, name, broken, fault) => {
   const product = { ...today, ...fault };
   await expect(
     playHistories({ site: fakeSite, product, only: [name], length: 2, seed: 1, endOnFailure: true }),

@@ -3,14 +3,16 @@ import { fakeSite } from './fake-site.ts';
 import { ciHistory, playHistory } from './history.ts';
 import { allSteps, playHistories } from './play.ts';
 
-it('14 histories of 30 steps keep the six invariants', { timeout: 600_000 }, async () => {
+it("14 random histories of 30 operator steps on a fake cluster keep the model's six invariants", {
+  timeout: 600_000,
+}, async () => {
   const met = await playHistories({ site: fakeSite, numRuns: 14, seed: 1 });
   expect(met['complete history']).toBe(14);
   expect(allSteps.filter(({ name }) => !met[name])).toEqual([]);
 });
 
 it.each(['openbao-2.6', 'vault-1.21'] as const)(
-  'the history that CI plays on real servers has every kind of step on %s',
+  'the cluster history that CI runs includes an upgrade, rollbacks, a rotation and restores on %s',
   async flavor => {
     const outcomes = await playHistory(
       { ...(await fakeSite(ciHistory.seed, flavor)), aside: undefined },

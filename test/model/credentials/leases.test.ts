@@ -35,7 +35,7 @@ it('ten services under random failures never hold an expired or revoked credenti
   }
 });
 
-it('a failed onChange listener keeps its database user, and the lease is unusable once that expires', async () => {
+it('if an onChange listener fails, the old database user is kept, and the lease is unusable once it expires', async () => {
   const lease = await issue();
   const first = lease.data;
   let failure: Error | undefined = new Error('too many connections');
@@ -61,7 +61,7 @@ it('a hanging onChange listener makes the lease unusable when its database user 
   expect([exists(first), exists(lease.data), lease.usable]).toEqual([false, true, false]);
 });
 
-it('onChange ignores undefined, and a listener called after a freeze finds the lease usable', async () => {
+it('lease.onChange ignores undefined, and a listener called after a process freeze sees a usable lease', async () => {
   const lease = await issue();
   const seen: boolean[] = [];
   lease.onChange(undefined as never);
@@ -84,7 +84,7 @@ it('the warning about a failed listener does not quote its error', async () => {
   expect(String(warn.mock.calls)).not.toContain('hunter2');
 });
 
-it('a replaced database user is revoked revokeAfterMs after its last hold is released', async () => {
+it('a replaced database user is revoked revokeAfterMs after its last lease.hold() is released', async () => {
   const lease = await issue(new LeaseSet(session, { revokeAfterMs: 5000 }));
   const first = lease.data;
   const [one, other] = [lease.hold(), lease.hold()];
@@ -99,7 +99,7 @@ it('a replaced database user is revoked revokeAfterMs after its last hold is rel
   expect(exists(first)).toBe(false);
 });
 
-it('aborting the signal of a LeaseSet revokes its users, including replaced ones that are held', async () => {
+it('aborting the signal of a LeaseSet revokes its database users, even those kept by lease.hold()', async () => {
   const ending = new AbortController();
   const lease = await issue(new LeaseSet(session, { signal: ending.signal }));
   const first = lease.data;
@@ -112,7 +112,7 @@ it('aborting the signal of a LeaseSet revokes its users, including replaced ones
 });
 
 it.each(['freeze', 'suspend'] as const)(
-  'after a %s, ready() creates one user, with or without a session',
+  'after a process %s of an hour, lease.ready() creates one new database user, with or without a session',
   async pause => {
     const leases = [await issue(), await issue(new LeaseSet(world.vault.withToken('root')))];
     world.clock[pause](3_600_000);
@@ -125,7 +125,7 @@ it.each(['freeze', 'suspend'] as const)(
   },
 );
 
-it('ready() rejects on its timeout or its signal while the server is unreachable', async () => {
+it('lease.ready() rejects on its timeout or its signal while the server is unreachable', async () => {
   const lease = await issue();
   world.unreachable = true;
   world.clock.freeze(50_000);
@@ -135,7 +135,7 @@ it('ready() rejects on its timeout or its signal while the server is unreachable
   expect(await codes).toEqual(['TIMEOUT', 'ABORTED', 'INVALID_INPUT']);
 });
 
-it('a lease follows the session behind a derived client, or behind its engine', async () => {
+it("a lease made through a session's derived client or engine stays valid when the token is replaced", async () => {
   const leases = [
     await issue(new LeaseSet(session.vault.withReads('leader'))),
     await new LeaseSet(world.vault.withToken('root')).issue(database(session).leased('app')),
@@ -144,7 +144,7 @@ it('a lease follows the session behind a derived client, or behind its engine', 
   expect(leases.map(({ data }) => exists(data))).toEqual([true, true]);
 });
 
-it('a response with the ID of the current lease is a PROTOCOL problem, and revokes nothing', async () => {
+it('LeaseSet reports PROTOCOL, and revokes nothing, if new credentials have the current lease ID', async () => {
   const response = await database(session).credentials('app');
   const lease = await new LeaseSet(session).issue({ name: 'app', issue: async () => response });
   await replaceToken();
@@ -152,7 +152,7 @@ it('a response with the ID of the current lease is a PROTOCOL problem, and revok
   expect(lease.problem).toMatchObject({ code: 'PROTOCOL' });
 });
 
-it('a mock may return the same lease ID with different credentials', async () => {
+it('LeaseSet accepts a repeated lease ID if the credentials differ, as a mock may return them', async () => {
   const response = await database(session).credentials('app');
   let count = 0;
   const lease = await new LeaseSet(session).issue({
@@ -163,7 +163,7 @@ it('a mock may return the same lease ID with different credentials', async () =>
   expect(lease.data).toBe(2);
 });
 
-it('two workers behind one cache have their own tokens and users', async () => {
+it('closing a session does not revoke the database user of another session behind the same caching proxy', async () => {
   world.caches = true;
   const [one, other] = [await world.openSession(), await world.openSession()];
   const lease = await issue(new LeaseSet(other));

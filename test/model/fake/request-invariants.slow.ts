@@ -10,7 +10,7 @@ import { trials } from './trials.ts';
 const kept = anyStep.filter(step => step.as !== undefined || !step.do.endsWith('auth/token/revoke-self'));
 const steps = fc.array(kept, { minLength: 5, maxLength: 40, size: 'max' });
 
-describe.each(flavors)('random requests to %s', flavor => {
+describe.each(flavors)('random requests to a fake %s', flavor => {
   it('are audited with their responses, and sys/audit-hash confirms the hashes', async () => {
     await fc.assert(
       fc.asyncProperty(steps, async drawn => {
@@ -52,7 +52,7 @@ describe.each(flavors)('random requests to %s', flavor => {
     );
   });
 
-  it('create a state that a snapshot restores, whatever happened later', async () => {
+  it('leave storage that a snapshot restores exactly, whatever requests follow the snapshot', async () => {
     await fc.assert(
       fc.asyncProperty(steps, steps, async (before, after) => {
         const server = new ServerUnderTest(flavor, { raft: true });

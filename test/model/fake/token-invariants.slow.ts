@@ -14,7 +14,7 @@ const block = fc
 const policy = fc.array(block, { minLength: 1, maxLength: 4 }).map(blocks => blocks.join('\n'));
 const paths = ['k/a', 'k/b', 'k/a/b', 'k/a/a', 'k/b/a'];
 
-describe.each(flavors)('tokens of %s', flavor => {
+describe.each(flavors)('tokens of a fake %s', flavor => {
   it('are denied exactly the operations that capabilities-self does not list', async () => {
     await fc.assert(
       fc.asyncProperty(policy, policy, async (one, other) => {

@@ -32,7 +32,7 @@ const withClient = called.filter(
   ({ parameters: [first] }) => first && (isClient(first.type) || isSession(first.type)),
 );
 
-it('the type checker finds the exports and methods that these tests cover', () => {
+it("the convention tests discover the package's exports, long-running handles and client methods", () => {
   expect(namesOf(withClient)).toEqual(
     expect.arrayContaining(['transit', 'listFolder', 'LeaseSet', 'addNode', 'certificate']),
   );
@@ -44,7 +44,7 @@ it('the type checker finds the exports and methods that these tests cover', () =
   );
 });
 
-describe('the first argument', () => {
+describe('the client argument', () => {
   it.each(named(withClient))('of %s may be a session', async (_, one) => {
     expect(one.parameters[0] && has(one.parameters[0].type, 'vault'), 'in its type').toBe(true);
     const byClient = await tryCall(one, {
@@ -200,7 +200,7 @@ describe('a safety option is honoured or rejected, never ignored', () => {
   });
 
   it.each(named(allMethods))(
-    'planOnly and cas never let %s write, unless it declares them',
+    '%s sends no write if it is given a planOnly or cas option that it does not declare',
     async (_, method) => {
       for (const [option, value] of Object.entries({ planOnly: true, cas: 1 })) {
         if (has(method.parameters[Number(placeOfOptions(method))]?.type as ts.Type, option)) continue;

@@ -25,7 +25,7 @@ function runWith(command: string) {
   return { home, finished };
 }
 
-test('the program writes a secret, stops its server, and stores no token', async () => {
+test('the dev server example of docs/testing.md runs, stops its server, and leaves no .vault-token', async () => {
   const vaultFake = join(root, 'src/testing/launcher/vault-fake.ts');
   const { home, finished } = runWith(`exec "${process.execPath}" --import tsx "${vaultFake}" "$@"`);
   await finished;
@@ -34,6 +34,6 @@ test('the program writes a secret, stops its server, and stores no token', async
   expect(existsSync(join(home, '.vault-token'))).toBe(false);
 });
 
-test('the program fails if the server exits', async () => {
+test('the dev server example of docs/testing.md fails if the server exits at startup', async () => {
   await expect(runWith('exit 1').finished).rejects.toThrow('the server did not start');
 });

@@ -61,7 +61,7 @@ function start(command: string, variables: Record<string, string> = {}) {
   };
 }
 
-test('the service logs in with the role that the setup creates, and serves the secret', async () => {
+test('the getting-started service logs in with the role that setup.mts creates, and serves the secret', async () => {
   const vaultFake = `node --import tsx "${join(root, 'src/testing/launcher/vault-fake.ts')}"`;
   const command = commandWith('npx').replace('npx @org/vault-lifecycle', vaultFake);
   const server = start(`${command} -dev-listen-address=127.0.0.1:${await freePort()}`);
@@ -72,7 +72,7 @@ test('the service logs in with the role that the setup creates, and serves the s
   expect(await (await fetch(url)).text()).toBe('Hello');
 });
 
-test('the test of the page passes without a server', async () => {
+test('the example test of the getting-started page passes without a server', async () => {
   const output = await start(commandWith('app.test.mts')).succeeded();
   expect(output).toMatch(/ pass 1$/m);
 });

@@ -20,7 +20,7 @@ afterAll(async () => {
 });
 
 test.each(migrationPages)(
-  'the new program of %s prints what the page says, and leaves no token',
+  'the "After" program of the migration guide %s prints the documented output, and leaves no token',
   async page => {
     const tokens = fake.inspect.tokens().length;
     expect(await outputOf(blockOf(page, '## After'), place)).toBe(blockOf(page, 'Both print').code);
@@ -28,7 +28,7 @@ test.each(migrationPages)(
   },
 );
 
-test('the guide for dotenv stores what dotenv reads, and nothing of a file that it cannot decode', async () => {
+test('the import script of from-dotenv.md stores a UTF-16 .env file in KV, and nothing of a Latin-1 one', async () => {
   await using own = createFakeVault({ rootToken: 'root' });
   const address = (await own.listen()).url;
   const kv = new VaultClient({ address, token: 'root' }).kv('secret');
@@ -46,7 +46,7 @@ test('the guide for dotenv stores what dotenv reads, and nothing of a file that 
   expect((await kv.get('orders/env')).data).toEqual({ JSON: '{\\"id\\":1}', EMPTY: '', WORD: 'Grüße' });
 });
 
-test('the calls in the tables compile', () => {
+test('the calls in the comparison tables of the migration guides compile', () => {
   const given = `
     import { appRole, isVaultError, openSession, tokenMethod, VaultClient } from '@org/vault-lifecycle';
     import { fromEnv, tokenFile } from '@org/vault-lifecycle/node';

@@ -40,7 +40,9 @@ test('04-backup restores its backup on a throwaway server', {
   expect(stdout).toMatch(/^restored on a throw-away server: .* \(opened\) .* the value is there;/m);
 });
 
-test('the demo runs every step on the fake, and prints no secret', { timeout: 240_000 }, async () => {
+test('demo.ts runs a backup and a failover on the fake, and prints no token', {
+  timeout: 240_000,
+}, async () => {
   const { stdout } = await program('demo.ts');
   expect(stdout).toMatch(/A snapshot of \d+ bytes is taken and verified/);
   expect(stdout).toMatch(/still reads version 1, and node-?[23] takes over/);

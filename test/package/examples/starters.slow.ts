@@ -6,7 +6,7 @@ import { examples, starters } from './starter-folders.ts';
 
 const textOf = (...path: string[]): string => readFileSync(join(examples, ...path), 'utf8');
 
-test('the index links to every example', () => {
+test('the index of examples/ links to every example', () => {
   const all = [...starters, ...readdirSync(examples).filter(name => /^\d/.test(name))];
   expect(all.filter(name => !textOf('README.md').includes(`](${name}`))).toEqual([]);
 });

@@ -36,7 +36,7 @@ describe('the manual', () => {
     expect(textOf('.github/workflows/servers.yml').match(/(?<=- )(?:openbao|vault)-.*/g)).toEqual(further);
   });
 
-  it('lists the cases of the matrix and the versions of their tools', () => {
+  it('lists every case of the install tests, with the version of its runtime or tool', () => {
     const rows = rowsOf('Tested runtimes');
     const cases = rows.flatMap(row => row[2]?.match(/[\w-]+/g) ?? []);
     expect(cases.sort()).toEqual(Object.keys(matrix).sort());
@@ -76,7 +76,7 @@ describe('the command name vault-fake, which is not our package on npm,', () => 
   });
 });
 
-describe('a release', () => {
+describe('the release check', () => {
   const ready: Release = {
     tag: 'v1.2.3',
     repository: 'acme/vault',
@@ -85,7 +85,7 @@ describe('a release', () => {
     promised: ['1.2.2', '1.2.3'],
   };
 
-  it('is accepted if tag, manifest, changelog and compatibility files agree', () => {
+  it('accepts a release whose tag, manifest, changelog and compatibility files agree', () => {
     expect(problemsOf(ready)).toEqual([]);
   });
 
@@ -95,12 +95,12 @@ describe('a release', () => {
     ['with unreleased changes', { changelog: '## Unreleased\n\n## 1.2.3\n' }, 'first section is not 1.2.3'],
     ['without its compatibility files', { promised: ['1.2.2'] }, 'test/compat/1.2.3: is missing'],
     ['as a prerelease', { manifest: { ...ready.manifest, version: '1.2.3-rc.1' } }, 'is not three numbers'],
-  ])('is rejected %s', (_, change, words) => {
+  ])('rejects a release %s', (_, change, words) => {
     expect(problemsOf({ ...ready, ...change })[0]).toContain(words);
   });
 });
 
-it('the branch dist keeps its history, has no scripts, and grows only when the package changes', async context => {
+it('dist-branch.sh commits a build only if it changed, keeps the history, and drops npm scripts', async context => {
   needsProgram(context, 'git', 'bash', 'tar');
   const folder = mkdtempSync(join(tmpdir(), 'dist-branch-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));

@@ -42,7 +42,7 @@ function send(
 
 const token = { 'X-Vault-Token': 'root' };
 
-describe("the fake's agent", () => {
+describe("the fake's HTTP agent", () => {
   test('is an http.Agent', () => {
     expect(createFakeVault().agent()).toBeInstanceOf(Agent);
   });
@@ -63,7 +63,7 @@ describe("the fake's agent", () => {
     expect(JSON.parse(scanned.body).data.keys).toEqual(['a/b']);
   });
 
-  test('shares the state with fetch', async () => {
+  test("reaches the same server state as the fake's fetch", async () => {
     const vault = createFakeVault({ rootToken: 'root' });
     await send(
       `${vault.url}/v1/secret/data/k`,

@@ -37,7 +37,7 @@ describe("the fake's fetch", () => {
     expect(query.data).toEqual(listed.data);
   });
 
-  it("returns a server's headers and bodies", async () => {
+  it('returns Content-Length, Cache-Control and HSTS headers, and no body for HEAD or a 204', async () => {
     const vault = createFakeVault();
     const response = await vault.fetch('/v1/sys/seal-status');
     const text = await response.text();
@@ -54,7 +54,7 @@ describe("the fake's fetch", () => {
     expect([none.status, none.body]).toEqual([204, null]);
   });
 
-  it('redirects dot segments to the clean path first', async () => {
+  it('redirects a path with ".." or "//" to the normalized path with 307, even while sealed', async () => {
     const vault = createFakeVault({ state: 'sealed' });
     const { transport, url } = vault;
     const response = await transport({
@@ -95,7 +95,7 @@ describe("the fake's fetch", () => {
     });
   });
 
-  it('does not treat an object that is not a request as a path', async () => {
+  it('throws a TypeError for a plain object that imitates a Request, and sends nothing', async () => {
     const vault = createFakeVault();
     // The platform's fetch sees the Request of another package as such a plain object.
     const foreign = { url: `${vault.url}/v1/sys/health`, method: 'GET' } as Request;

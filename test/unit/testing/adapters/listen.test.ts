@@ -44,7 +44,7 @@ function sendHttp(
 
 const connectionRefused = { code: 'ECONNREFUSED' };
 
-describe('listen', () => {
+describe("the fake's listen()", () => {
   test('serves on a free port of 127.0.0.1, with the same state as fetch', async () => {
     const vault = createFakeVault({ rootToken: 'root' });
     const { url, urls, caPem } = kept(await vault.listen());
@@ -163,8 +163,8 @@ describe('listen', () => {
   });
 });
 
-describe('faults on a socket', () => {
-  test('reset, respond, delay and hang as they do in process', async () => {
+describe('injected faults on a listening fake', () => {
+  test('reset the connection, replace or delay the response, or hang the request over a real socket', async () => {
     const vault = createFakeVault();
     const { url } = kept(await vault.listen());
     const health = `${url}/v1/sys/health`;
@@ -209,7 +209,7 @@ describe('faults on a socket', () => {
   });
 });
 
-describe('slow clients', () => {
+describe('slow clients of a listening fake', () => {
   // OpenBao 2.7.2 and Vault 1.21.0: 400 after 10 s in the head, 500 after 30 s in the body
   async function responseAfter(bytes: string, seconds: number): Promise<string> {
     const { url } = kept(await createFakeVault({ flavor: 'vault-1.21' }).listen());

@@ -92,7 +92,7 @@ describe('a single fake that was disposed', () => {
     expect(await pending).toBe(disposedMessage('request'));
   });
 
-  it("breaks an agent's connections, whether busy, idle or new", async () => {
+  it('closes the busy and idle connections of its HTTP agent, and rejects new ones', async () => {
     const vault = createFakeVault();
     const agent = vault.agent({ keepAlive: true });
     const get = (path: string): Promise<number> =>

@@ -178,7 +178,7 @@ describe.each(flavors)('a fake cluster of %s', flavor => {
     expect(rig.leader).toBe('node1');
   });
 
-  it('reports its followers as unhealthy after an election, until each has reported', async () => {
+  it('shows followers as unhealthy in autopilot after an election, until each reports to the leader', async () => {
     const rig = new Rig(flavor);
     rig.cluster.kill('node1');
     rig.cluster.clock.advanceUntil(() => rig.leader !== undefined, '11s');
@@ -198,7 +198,7 @@ describe.each(flavors)('a fake cluster of %s', flavor => {
     expect(await servers()).toMatchObject({ [follower]: { healthy: true }, node1: unreported });
   });
 
-  it('reports a wiped node as killed and restarted', () => {
+  it('records wipe() in its trace as a kill and a restart of the node', () => {
     const rig = new Rig(flavor);
     const before = rig.cluster.trace().length;
     rig.cluster.wipe('node3');
@@ -373,7 +373,7 @@ describe('product differences in a fake cluster', () => {
   });
 });
 
-describe('buggify', () => {
+describe('the buggify option (random fault injection)', () => {
   const transcript = async (seed: number): Promise<string> => {
     const cluster = createFakeCluster({ seed, buggify: true, now: () => 0 });
     cluster.clock.freeze();
@@ -388,7 +388,7 @@ describe('buggify', () => {
     return text;
   };
 
-  it('breaks connections in some fakes only, and in the same places for the same seed', async () => {
+  it('breaks connections for some seeds only, and at the same requests for the same seed', async () => {
     const [first, again] = [await transcript(3), await transcript(3)];
     expect(again).toBe(first);
     const broken = await Promise.all([1, 2, 3, 4, 5, 6, 7, 8].map(seed => transcript(seed)));

@@ -206,7 +206,7 @@ describe('a route that the fake does not support', () => {
     expect((await send(vault, 'GET', 'sys/pprof/heap')).status).toBe(501);
   });
 
-  it('differs from a path that the real server lacks too, which returns 404', async () => {
+  it('is not confused with a path that real servers lack too, which returns 404', async () => {
     const vault = createFakeVault();
     expect(await send(vault, 'GET', 'sys/no-such-thing')).toEqual({
       status: 404,
@@ -218,7 +218,7 @@ describe('a route that the fake does not support', () => {
     ['openbao-2.7', 'cert', 'ldap'],
     ['openbao-2.6', 'ldap', 'github'],
     ['vault-1.21', 'github', 'nonsense'],
-  ] as const)('can be mounted, unlike an auth type that %s lacks too', async (flavor, real, none) => {
+  ] as const)('allows enabling its auth type, unless %s lacks it', async (flavor, real, none) => {
     const vault = createFakeVault({ flavor });
     expect(await send(vault, 'POST', `sys/auth/${real}`, { type: real })).toMatchObject({ status: 204 });
     expect(await send(vault, 'POST', `sys/auth/${none}`, { type: none })).toMatchObject({
@@ -228,7 +228,7 @@ describe('a route that the fake does not support', () => {
   });
 });
 
-describe('seed', () => {
+describe('fake.seed()', () => {
   it('creates state without entries in the request log or the audit log', async () => {
     const vault = createFakeVault({
       audit: [{ type: 'file', path: 'file', options: { file_path: 'a.log' } }],
@@ -274,8 +274,8 @@ describe('seed', () => {
   });
 });
 
-describe('seeded state', () => {
-  it('is created despite faults and rate limits, and does not use them up', async () => {
+describe('fake.seed() on a running fake', () => {
+  it('succeeds despite injected faults and rate limits, and does not use them up', async () => {
     const vault = createFakeVault({ rootToken: 'root', storage: 'raft' });
     vault.clock.freeze();
     vault.faults.rateLimit(1);
@@ -287,7 +287,7 @@ describe('seeded state', () => {
     expect((await send(vault, 'GET', 'secret/data/b')).status).toBe(429);
   });
 
-  it('is created on the current leader', async () => {
+  it('writes to the current leader of a cluster', async () => {
     const cluster = createFakeCluster({ seed: 1 });
     const { rootToken } = cluster.initAndUnseal();
     cluster.kill('node1');
@@ -300,7 +300,7 @@ describe('seeded state', () => {
     expect(await response?.json()).toMatchObject({ data: { policy } });
   });
 
-  it('is rejected with a reason for a misspelt field and for an unknown engine', () => {
+  it('throws an error that names a misspelt field or an unknown engine', () => {
     const vault = createFakeVault();
     const misspelt = { approle: { app: { tokenTtl: '10m' } } };
     expect(() => vault.seed(misspelt)).toThrow('seed: auth/approle/role/app: unknown field "tokenTtl"');

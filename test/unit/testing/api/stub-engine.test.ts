@@ -54,7 +54,7 @@ function withDatabase(flavor: Flavor = 'openbao-2.7'): Database {
 const lookup = (vault: FakeVault, lease_id: unknown) => send(vault, 'POST sys/leases/lookup', { lease_id });
 
 describe.each<Flavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('a stub engine on %s', flavor => {
-  it('is listed like any mount, and gets the path below it', async () => {
+  it('appears in sys/mounts, and its handler gets the path relative to the mount', async () => {
     const { vault, requests } = withDatabase(flavor);
     const mounts = await send(vault, 'GET sys/mounts');
     expect(mounts.body.data?.['database/']).toMatchObject({ type: 'database', description: 'made up' });
@@ -175,7 +175,7 @@ describe('a stub engine', () => {
     expect(requests[0]?.headers['x-vault-token']).toBeUndefined();
   });
 
-  it('is wrapped and audited like any engine', async () => {
+  it('supports response wrapping, and has its secrets hashed in the audit log', async () => {
     const device = { type: 'file', path: 'file/', options: { file_path: '/audit.log' } };
     const vault = createFakeVault({ rootToken: 'root', audit: [device] });
     vault.stubEngine('totp', () => ({ data: { code: '123456' }, lease: { ttl: 60 } }));

@@ -12,7 +12,7 @@ function setUp() {
 }
 
 describe('a stub for a path inside a mount', () => {
-  it('serves a route that the fake lacks, as the error advises, and does not affect other routes', async () => {
+  it('serves a route that the fake lacks, and does not affect the other routes of the mount', async () => {
     const fake = setUp();
     await expect(send(fake, 'GET identity/oidc/token/app')).rejects.toThrow('or its route with stubEngine');
     expect(() => fake.stubEngine('identity', () => undefined)).toThrow('such as "identity/ROUTE"');

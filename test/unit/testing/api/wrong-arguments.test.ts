@@ -128,7 +128,7 @@ describe('argument validation of faults', () => {
     ['fault.probability: must be a number from 0 to 1, not NaN', 'probability', Number.NaN],
     [`fault.until: ${steps}-5`, 'until', -5],
     [`fault.until: ${steps}Infinity`, 'until', Number.POSITIVE_INFINITY],
-  ] as const)("keeps the fault's earlier setting: %s", async (message, name, value) => {
+  ] as const)('throws "%s", and keeps the earlier setting', async (message, name, value) => {
     const vault = createFakeVault();
     const fault = vault.faults.on({}).respond(503).times(1);
     expect(await errorOf(() => fault[name](value))).toBe(message);
@@ -354,7 +354,7 @@ describe('argument validation of a fake cluster', () => {
     ],
   ];
 
-  it.each(rows)('leaves the cluster unchanged: %s', async (message, change) => {
+  it.each(rows)('throws "%s", and leaves the cluster unchanged', async (message, change) => {
     const cluster = createFakeCluster();
     cluster.clock.freeze();
     const { keys } = cluster.initAndUnseal();

@@ -22,7 +22,7 @@ describe.each(['openbao-2.7', 'vault-1.21'] as const)('auto-unseal in a fake of 
     expect(() => createFakeCluster({ flavor }).restart('node1', transit as never)).toThrow('type');
   });
 
-  it('keeps a stale Shamir key after a migration, so that a join rejects valid shares until a rekey', async () => {
+  it('rejects valid shares in a join after a migration to transit and back to Shamir, until a rekey', async () => {
     const cluster = createFakeCluster({ flavor, nodes: 1 });
     const { keys, rootToken: token } = cluster.initAndUnseal();
     const connect = (address: string) =>

@@ -36,7 +36,7 @@ it('an upgraded node keeps its seal, and keeps its new version until a reset', a
   });
 });
 
-it('OpenBao 2.7 does not start with a cloud seal of 2.6, until the seal is configured again', () => {
+it('a node upgraded from OpenBao 2.6 to 2.7 with an awskms seal starts only once it is reconfigured', () => {
   const seal = { type: 'awskms' };
   const { cluster } = start({ flavor: 'openbao-2.6', seal });
   cluster.restart('node2', { flavor: 'openbao-2.7' });
@@ -45,7 +45,7 @@ it('OpenBao 2.7 does not start with a cloud seal of 2.6, until the seal is confi
   expect(cluster.node('node2')).toMatchObject({ alive: true, sealed: false });
 });
 
-it('a snapshot of OpenBao 2.7 leaves 2.6 without an active node, until 2.7 runs again', async () => {
+it('a fake OpenBao 2.6 that restores a 2.7 snapshot has no active node until it is upgraded to 2.7', async () => {
   const { cluster, site } = start({ flavor: 'openbao-2.6', nodes: 1, seal: { type: 'transit' } });
   const node = cluster.node('node1');
   const [path, headers] = ['/v1/sys/storage/raft/snapshot', { 'X-Vault-Token': site.token }];

@@ -51,7 +51,7 @@ describe('the raft TLS key of a fake cluster', () => {
     expect(await tlsRecord()).not.toBe(first);
   });
 
-  it("has the snapshot's record after a restore", async () => {
+  it('is replaced by the key stored in the snapshot after a restore', async () => {
     const { cluster, at, take, restore, tlsRecord } = bringUp();
     await at('node1', 'POST', 'sys/rotate');
     cluster.clock.advance('25h');
@@ -73,7 +73,7 @@ describe('the raft TLS key of a fake cluster', () => {
   it.each([
     ['23h', true],
     ['25h', false],
-  ])('lets a member that missed the restore of a backup of %s ago catch up: %s', async (age, catchesUp) => {
+  ])('after a restore of a %s old backup, lets an absent member rejoin: %s', async (age, catchesUp) => {
     const { cluster, take, restore, restart, follows } = bringUp();
     const snapshot = await take();
     cluster.clock.advance(age);

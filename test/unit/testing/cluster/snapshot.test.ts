@@ -114,7 +114,7 @@ describe.each(flavors)('a snapshot of %s', flavor => {
     expect(await rig.read('kv/b')).toBeUndefined();
   });
 
-  it('makes the leader wait for reports from its followers again, as after an election', async () => {
+  it('makes autopilot show followers as unhealthy after a restore, until they report to the leader', async () => {
     const rig = bringUp(flavor);
     const autopilot = () => rig.read('sys/storage/raft/autopilot/state');
     rig.cluster.clock.advance('1m');

@@ -38,7 +38,7 @@ function cluster(options: FakeClusterOptions = {}) {
   return { fake, send, readAt, write };
 }
 
-describe('the newest write', () => {
+describe('the latest write to a fake cluster', () => {
   it('stays visible on the leader that applied it after a step-down', async () => {
     const { fake, readAt, write } = cluster();
     await write(1);
@@ -59,7 +59,7 @@ describe('the newest write', () => {
     }
   });
 
-  it('reaches a standby with the next write while the clock is frozen', async () => {
+  it('reaches a standby only when the next write is made, if the clock is frozen', async () => {
     const { readAt, write } = cluster();
     for (const n of [1, 2, 3]) {
       await write(n);
@@ -98,7 +98,7 @@ describe('the newest write', () => {
   });
 });
 
-describe('a lagging standby', () => {
+describe('a lagging standby of a fake OpenBao', () => {
   it('rejects check-and-set with the version that was just written', async () => {
     const { fake, send } = cluster();
     const first = await send('node1', 'POST kv2/data/a', { data: { n: 1 } });
@@ -112,7 +112,7 @@ describe('a lagging standby', () => {
     expect((await send('node2', 'POST kv2/data/a', second)).status).toBe(200);
   });
 
-  it('does not see a new role or mount, and skips the delete of a new secret', async () => {
+  it('does not see a new role or mount, and returns 204 for deleting a new secret without deleting it', async () => {
     const { send } = cluster();
     await send('node1', 'POST sys/auth/approle', { type: 'approle' });
     await send('node1', 'POST auth/approle/role/app', { token_policies: 'default' });
@@ -140,7 +140,7 @@ describe('a lagging standby', () => {
     expect((await send('node1', 'GET auth/token/lookup-self', undefined, token)).status).toBe(403);
   });
 
-  it('counts failed logins locally, and keeps the count after a successful login', async () => {
+  it('counts failed logins towards a lockout on that node only, even across successful logins', async () => {
     const { fake, send } = cluster();
     await send('node1', 'POST sys/auth/approle', { type: 'approle' });
     await send('node1', 'POST auth/approle/role/app', { token_policies: 'default' });

@@ -32,7 +32,7 @@ function sender(vault: FakeVault): (method: string, path: string, body?: unknown
   };
 }
 
-describe.each(flavors)('a disk in a cluster (%s)', flavor => {
+describe.each(flavors)('the disk of a node in a fake cluster (%s)', flavor => {
   function setUp() {
     const cluster = createFakeCluster({ flavor, nodes: 3, seed: 3 });
     cluster.clock.freeze();

@@ -7,8 +7,8 @@ function health(vault: FakeVault): Promise<Response> {
   return vault.fetch('/v1/sys/health');
 }
 
-describe('a fault', () => {
-  it('responds in place of the server, according to skip and times', async () => {
+describe('an injected fault', () => {
+  it('replaces the response, after ignoring skip(n) requests and for times(n) requests', async () => {
     const vault = createFakeVault();
     const fault = vault.faults
       .on({ path: 'sys/health' })
@@ -70,7 +70,7 @@ describe('a fault', () => {
     expect(responded).toBe(true);
   });
 
-  it('applies a delayed request at once, so that it has no effect after a reset', async () => {
+  it('that delays a write delays only the response, so that fake.reset() in between undoes the write', async () => {
     const vault = createFakeVault({ rootToken: 'root' });
     const headers = { 'X-Vault-Token': 'root' };
     const mark = vault.mark();
@@ -92,7 +92,7 @@ describe('a fault', () => {
     await expect(pending).rejects.toThrow('enough');
   });
 
-  it('expires after the duration of until, and stops when it is removed', async () => {
+  it('expires after the duration given to until(), and stops when it is removed', async () => {
     const vault = createFakeVault();
     const short = vault.faults.on({ path: 'sys/health' }).respond(500).until('1m');
     expect((await health(vault)).status).toBe(500);
@@ -117,7 +117,7 @@ describe('a fault', () => {
     expect(await run(7)).toMatch(/x.*\..*x/);
   });
 
-  it('on all audit devices fails a request before or after it is applied, depending on the phase', async () => {
+  it('in the audit log gives 500, and the write is applied only if the fault is in the response phase', async () => {
     const vault = createFakeVault({
       audit: [{ type: 'file', path: 'file', options: { file_path: 'a.log' } }],
     });
@@ -207,7 +207,7 @@ describe.each(flavors)('a storage fault (%s)', flavor => {
     expect(vault.trace().map(event => event.kind)).toContain('killed');
   });
 
-  it('is reported with the error message of each endpoint that writes', async () => {
+  it('fails each kind of write with the status and message specific to that endpoint', async () => {
     const { vault, send } = setUp();
     await send('POST', 'sys/mounts/kv', { type: 'kv' });
     await send('POST', 'sys/mounts/transit', { type: 'transit' });
@@ -297,7 +297,7 @@ describe.each(flavors)('a storage fault (%s)', flavor => {
     ]);
   });
 
-  it('throws where the response of a real server is not known', async () => {
+  it('makes the fake throw for an identity write, whose real response on a full disk is unknown', async () => {
     const { vault, send } = setUp();
     vault.faults.storage('full');
     await expect(send('POST', 'identity/entity', { name: 'e' })).rejects.toThrow(
@@ -305,7 +305,7 @@ describe.each(flavors)('a storage fault (%s)', flavor => {
     );
   });
 
-  it('obeys skip, times and until, and is removed by faults.clear', async () => {
+  it('is limited by skip(), times() and until(), and is removed by faults.clear()', async () => {
     const { vault, send } = setUp();
     const fault = vault.faults.storage('full').skip(1).times(1);
     const write = async (): Promise<number> => (await send('POST', 'secret/data/a', { data: {} })).status;
@@ -322,7 +322,7 @@ describe.each(flavors)('a storage fault (%s)', flavor => {
   });
 });
 
-describe('a full or read-only disk', () => {
+describe('injecting a full or read-only disk', () => {
   it('is rejected for a server with in-memory storage', () => {
     const { faults } = createFakeVault();
     expect(() => faults.storage('full')).toThrow('mode: "full" needs raft storage');
@@ -353,7 +353,7 @@ describe('a slow disk', () => {
   });
 });
 
-describe('a rate limit', () => {
+describe('faults.rateLimit', () => {
   it('rejects requests over the limit as a quota does, and exempts the same paths', async () => {
     const vault = createFakeVault();
     vault.clock.freeze();
@@ -395,7 +395,7 @@ describe('a rate limit', () => {
     expect(await limitedResponse(async vault => vault.faults.rateLimit(1))).toEqual(quota);
   });
 
-  it('obeys skip and times, and must be greater than 0', async () => {
+  it('is limited by skip() and times(), and rejects a rate that is not greater than 0', async () => {
     const vault = createFakeVault();
     vault.clock.freeze();
     const send = sender(vault);

@@ -59,7 +59,7 @@ describe('faults.respond', () => {
   });
 
   it.each([502, 503, 504])(
-    'with %i counts as an outage, which the client retries beyond its limit for errors',
+    'with %i six times in a row is retried by the client as an outage, until the read succeeds',
     async status => {
       const { fake } = setUp();
       const { url: address, transport } = fake;
@@ -104,7 +104,7 @@ describe('a fault on a KV v2 path without "data/"', () => {
     ['secret/+/db', 'GET secret/data/app/db', false],
     ['secret/data/app', 'GET secret/metadata/data/app', false],
     ['old/app', 'GET old/data/app', false],
-  ])('%s, for %s, triggers: %s', async (path, request, triggers) => {
+  ])('such as %s is triggered by %s: %s', async (path, request, triggers) => {
     const { fake } = setUp();
     const fault = fake.faults.on({ path }).respond(500);
     await send(fake, request);

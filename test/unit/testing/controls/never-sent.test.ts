@@ -104,7 +104,7 @@ describe('assertNeverSent', () => {
     expect(execFileSync(process.execPath, flags, { encoding: 'utf8' })).toContain('true');
   });
 
-  it('throws if it could not find anything: for a non-string secret, and after keepNothing', async () => {
+  it('throws instead of passing for a secret that is not a string, and after keepNothing()', async () => {
     const requests = await logOf('', { method: 'POST', body: secret });
     expect(() => requests.assertNeverSent({ secret } as never)).toThrow('must be a string, not this object');
     requests.keepNothing();

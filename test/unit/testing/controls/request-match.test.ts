@@ -39,14 +39,14 @@ describe('a fault rule and a filter of the request log', () => {
     [{ method: 'LIST', path: 'secret/metadata/*' }, 'GET secret/metadata?list=true', true],
     [{ method: 'LIST', path: 'secret/metadata/app' }, 'LIST secret/metadata/app/', true],
     [{ path: 'secret/metadata/*' }, 'GET secret/metadata?list=true', false],
-  ])('%o, given %s, matches: %s', async (match, request, matches) => {
+  ])('with the pattern %o match the request %s: %s', async (match, request, matches) => {
     const fake = createFakeVault({ rootToken: 'root' });
     fake.faults.on(match).respond(418);
     const { status } = await send(fake, request);
     expect([status === 418, fake.requests.match(match).length === 1]).toEqual([matches, matches]);
   });
 
-  it("match this package's lists by the method LIST", async () => {
+  it("with the method LIST match the request that the client's kv.list() sends", async () => {
     const fake = createFakeVault({ rootToken: 'root' });
     const client = new VaultClient({ address: fake.url, transport: fake.transport, token: 'root' });
     fake.faults.on({ method: 'LIST', path: 'secret/metadata/app/' }).respond(403, { errors: ['no'] });

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { createFakeCluster, createFakeVault } from '../../../../src/testing/index.ts';
 import { send } from '../send.ts';
 
-describe('reset to a mark', () => {
+describe('resetting a fake to a checkpoint from mark()', () => {
   it('works from an earlier mark, even one from before the initialization', async () => {
     const cluster = createFakeCluster({ seed: 1 });
     const empty = cluster.mark();

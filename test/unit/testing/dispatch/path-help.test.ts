@@ -55,7 +55,7 @@ describe.each(flavors)('path help on %s', flavor => {
     expect((await send(fake, 'GET sys?help=1')).status).toBe(200);
   });
 
-  it('does not describe paths whose fields are unknown', async () => {
+  it('is unsupported for pprof and the root of a stub engine, and omits pprof from the help of sys', async () => {
     const fake = createFakeVault({ flavor, rootToken: 'root' });
     fake.stubEngine('pki', () => undefined);
     for (const path of ['sys/pprof/heap', 'pki/']) {

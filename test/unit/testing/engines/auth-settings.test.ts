@@ -231,7 +231,7 @@ describe('the settings of an auth method', () => {
     expect(await write({ kubernetes_host: 'https://k8s.example', pem_keys })).toContain(response);
   });
 
-  it('may lose the name of the Okta organization in an update', async () => {
+  it('need an Okta org_name at creation, but accept an empty one in an update', async () => {
     const { write, read } = await mounted('vault-2.0 okta/config');
     expect(await write({ org_name: '' })).toBe('org_name is missing');
     expect(await write({ org_name: 'acme' })).toBe('accepted');

@@ -11,7 +11,7 @@ function routesOf(module: string): string[] {
 describe("the fake's engines", () => {
   const served = new Set(engineCatalog.loaded.flatMap(engine => Object.keys(engine.routes)));
 
-  it.each(['auth', 'secrets'])('serve every route of the %s module under its own name', module => {
+  it.each(['auth', 'secrets'])("serve every route in the package's typed %s operations", module => {
     const routes = routesOf(module);
     expect(routes.length).toBeGreaterThan(15);
     expect(routes.filter(route => !served.has(route))).toEqual([]);

@@ -56,7 +56,7 @@ it('static database passwords rotate in a namespace too', async () => {
   expect(changes).toMatchObject([{ type: 'rotate', password }]);
 });
 
-it('a request to a standby changes the database once', async () => {
+it('a database request sent to a standby creates or rotates the user only once', async () => {
   const { fake, changes, token } = await setUp();
   fake.heal();
   const { url, fetch } = fake.node('node2');

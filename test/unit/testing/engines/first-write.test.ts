@@ -13,7 +13,7 @@ it.each([
   ['ldap', 'config', 'update', { url: 'ldap://127.0.0.1' }],
   ['gcp', 'config', 'update', { iam_alias: 'role_id' }],
   ['okta', 'users/a', 'update', { policies: 'a' }],
-])('the first write of auth/%s/%s needs "%s"', async (type, path, needed, body) => {
+])('the first write to auth/%s/%s needs the capability "%s"', async (type, path, needed, body) => {
   await using fake = createFakeVault({ flavor: 'vault-2.0', rootToken: 'root' });
   const root = new VaultClient({ address: fake.url, transport: fake.transport, token: 'root' });
   await root.sys.auth.enable(type, { type });

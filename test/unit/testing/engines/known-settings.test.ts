@@ -94,7 +94,7 @@ describe.each(flavors)('the fake as %s', flavor => {
   });
 });
 
-describe.each(bao)('the audit devices of %s', flavor => {
+describe.each(bao)('enabling an audit device on a fake %s', flavor => {
   it.each([
     ['file', { file_path: 'discard', prefix: '' }, 'prefixing is not allowed'],
     ['file', { file_path: 'discard', mode: '77777777776' }, 'value out of range'],
@@ -106,7 +106,7 @@ describe.each(bao)('the audit devices of %s', flavor => {
     ['http', { uri: '{mock}' }, 'UNSUPPORTED_BY_FAKE'],
     ['http', { uri: 'http://{mock}/', headers: '{"a":"b"}' }, 'UNSUPPORTED_BY_FAKE'],
     ['http', { uri: 'http://{mock}/', headers: '{"a":["b"]}' }, ok],
-  ])('of type %s with %j: %s', async (type, options, outcome) => {
+  ])('of type %s with %j gives "%s"', async (type, options, outcome) => {
     expect(await start(flavor).send('POST sys/audit/a', { type, options })).toContain(outcome);
   });
 });

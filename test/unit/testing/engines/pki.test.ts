@@ -16,7 +16,7 @@ async function setUp() {
   return { fake, data, root };
 }
 
-it("tidy follows the fake's clock, and keeps expired certificates for three days by default", async () => {
+it("PKI tidy follows the fake's clock, and keeps expired certificates for three days by default", async () => {
   const { fake, data } = await setUp();
   const { serial_number } = await data('POST pki/issue/web', { common_name: 'a.example' });
   await data('POST pki/revoke', { serial_number });
@@ -33,7 +33,7 @@ it("tidy follows the fake's clock, and keeps expired certificates for three days
   expect(await listedAfter('2h')).toEqual({ isStored: false, isOnCrl: false });
 });
 
-it('the issuers in a snapshot of 0.4.0 have a default and a CRL', async () => {
+it('PKI issuers stored by release 0.4.0 of the fake get a default issuer and a CRL', async () => {
   const { root } = await setUp();
   const keyless: Issuer = { id: 'a', name: '', pem: root['certificate']!, keyId: '' };
   const oldest: Issuer = { ...keyless, id: 'b', keyId: 'k' };

@@ -73,7 +73,7 @@ describe.each<Flavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('a fake %s, 
     expect(logIn(secretId)).toBe(200);
   });
 
-  it('never renews a token past its maximum', () => {
+  it('never renews a token past its maximum TTL', () => {
     const { server, call } = open(flavor);
     const { auth } = call('POST', 'auth/token/create', {
       body: { policies: ['default'], ttl: '10m', explicit_max_ttl: '30m' },

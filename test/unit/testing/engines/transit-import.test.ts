@@ -57,7 +57,7 @@ describe.each(flavors)('an import into transit as %s', flavor => {
     },
   );
 
-  it('creates keys that work like the original', () => {
+  it('creates an ECDSA key whose signatures the original public key verifies', () => {
     const pair = generateKeyPairSync('ec', { namedCurve: 'P-256' });
     const ciphertext = wrap(wrappingKey, pkcs8(pair.privateKey));
     expect(send('POST transit/keys/ec/import', { type: 'ecdsa-p256', ciphertext })).toEqual([204, '']);
@@ -128,7 +128,7 @@ describe.each(flavors)('an import into transit as %s', flavor => {
     ]);
   });
 
-  it('no longer counts as an imported key after a rotation', () => {
+  it('reports imported_key: false after a rotation, and then rejects import_version', () => {
     const ciphertext = wrap(wrappingKey, randomBytes(16));
     send('POST transit/keys/w/import', { type: 'aes128-gcm96', ciphertext, allow_rotation: true });
     expect(data('POST transit/keys/w/rotate')).toMatchObject({ latest_version: 2, imported_key: false });

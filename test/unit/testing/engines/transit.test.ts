@@ -90,7 +90,7 @@ describe('a transit key', () => {
     expect(one['signature']).not.toBe(two['signature']);
   });
 
-  it('loses its first version on OpenBao 2.6 if a failed request created it', async () => {
+  it('that a failed encrypt request created loses its first version on OpenBao 2.6 only', async () => {
     const versions = async (flavor: Flavor) => {
       const vault = withTransit(flavor);
       expect((await send(vault, 'POST transit/encrypt/k', { plaintext: '!' })).status).toBe(400);
@@ -121,7 +121,7 @@ describe('a transit key', () => {
   });
 });
 
-describe('a derived key', () => {
+describe('a derived transit key', () => {
   it('encrypts equal plaintexts equally for the same context only, if it is convergent', async () => {
     const vault = withTransit();
     await data(vault, 'POST transit/keys/k', { derived: true, convergent_encryption: true });

@@ -192,7 +192,7 @@ describe('the HTTP server accepts an unusual request', () => {
   });
 });
 
-describe('a malformed request body', () => {
+describe('a malformed or oversized request body', () => {
   const cases = [
     ['bad chunk size', 'zz\r\n{}\r\n0\r\n\r\n', 'invalid byte in chunk length'],
     ['negative chunk size', '-2\r\n{}\r\n0\r\n\r\n', 'invalid byte in chunk length'],
@@ -208,7 +208,7 @@ describe('a malformed request body', () => {
     ],
   ] as const;
 
-  test.each(cases)('%s: 500 without the usual headers on OpenBao', async (_name, body, problem) => {
+  test.each(cases)('(%s) gets a 500 without Cache-Control from OpenBao', async (_name, body, problem) => {
     const { text, end } = await sendRaw(urlOf(), put(chunked, body));
     const json = `{"errors":["${problem}"]}\n`;
     expect(withoutDate(text)).toBe(
@@ -217,7 +217,7 @@ describe('a malformed request body', () => {
     expect(end).toBe('closed');
   });
 
-  test('is reported with the usual headers on Vault', async () => {
+  test('gets a 500 with Cache-Control and Strict-Transport-Security from a fake Vault', async () => {
     const { text } = await sendRaw(urlOf('vault-1.21'), put(chunked, 'zz\r\n{}\r\n0\r\n\r\n'));
     expect(withoutDate(text)).toBe(
       'HTTP/1.1 500 Internal Server Error\r\nCache-Control: no-store\r\nContent-Type: application/json\r\nStrict-Transport-Security: max-age=31536000; includeSubDomains\r\nContent-Length: 44\r\nConnection: close\r\n\r\n{"errors":["invalid byte in chunk length"]}\n',
@@ -227,13 +227,13 @@ describe('a malformed request body', () => {
   test.each([
     ['Content-Length: 5\r\n', '{}'],
     [chunked, '2\r\n{'],
-  ])('that ends too early after %j: unexpected EOF', async (extra, body) => {
+  ])('that is truncated after %j gets a 500 with "unexpected EOF"', async (extra, body) => {
     const { text, end } = await sendRaw(urlOf(), put(extra, body), { halfClose: true });
     expect(text).toMatch(/^HTTP\/1\.1 500 [\s\S]*\{"errors":\["unexpected EOF"\]\}\n$/);
     expect(end).toBe('closed');
   });
 
-  test('longer than 32 MiB: 413 and the end of the connection, before all of it has arrived', async () => {
+  test('of over 32 MiB gets a 413 and a closed connection before the upload is complete', async () => {
     const start = `PUT /v1/sys/policies/acl/p HTTP/1.1\r\nHost: x\r\nX-Vault-Token: root\r\nContent-Length: 40000000\r\n\r\n`;
     const { text, end } = await sendRaw(urlOf(), start + 'a'.repeat(33_554_433));
     expect(withoutDate(text)).toBe(
@@ -243,7 +243,7 @@ describe('a malformed request body', () => {
   });
 });
 
-describe('one connection', () => {
+describe("a connection to the fake's HTTP server", () => {
   test('responds to pipelined requests in order', async () => {
     const bytes =
       get('', '/v1/sys/leader') + get('', '/v1/sys/health') + get('Connection: close\r\n', '/v1/sys/leader');

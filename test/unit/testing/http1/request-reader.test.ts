@@ -165,7 +165,7 @@ describe('RequestReader', () => {
     expect(summarize(steps)).toEqual([['PUT', '/v1/x', 'b'.repeat(9000)]]);
   });
 
-  test('returns a body that reaches the limit, and reads nothing after it', () => {
+  test('returns a request as incomplete once its body exceeds the size limit, and reads no further', () => {
     const steps = stepsOf([
       Buffer.from(`PUT /v1/x HTTP/1.1\r\nHost: x\r\nContent-Length: 30000\r\n\r\n${'b'.repeat(30_000)}`),
     ]);
@@ -181,7 +181,7 @@ describe('RequestReader', () => {
     ]);
   });
 
-  test('rejects chunks that consist mostly of framing', () => {
+  test('rejects a chunked body that consists mostly of chunk extensions instead of data', () => {
     const chunk = `1;${'x'.repeat(2000)}\r\na\r\n`;
     const head = 'PUT /v1/x HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n';
     expect(summarize(stepsOf([Buffer.from(head + chunk.repeat(20))]))).toEqual([

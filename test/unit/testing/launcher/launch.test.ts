@@ -94,7 +94,7 @@ describe('server -dev', () => {
   test.each([
     ['BAO_DEV_ROOT_TOKEN_ID', 'BAO_DEV_LISTEN_ADDRESS'],
     ['VAULT_DEV_ROOT_TOKEN_ID', 'VAULT_DEV_LISTEN_ADDRESS'],
-  ])('accepts %s and %s', async (token, address) => {
+  ])('reads the environment variables %s and %s', async (token, address) => {
     const launched = await serve('bao', ['-dev', '-dev-no-store-token'], {
       [token]: 'mine',
       [address]: '127.0.0.1:0',
@@ -322,12 +322,12 @@ describe('server -config', () => {
       'storage "inmem" {}\ndefault_lease_ttl = "abc"',
       'error loading configuration from FILE: time: invalid duration "abc"\n',
     ],
-  ])('%s rejects %j', async (name, text, printed) => {
+  ])('%s exits with 1 for the configuration %j', async (name, text, printed) => {
     const config = file('rejected.hcl', text);
     expect(await run(name, ['server', `-config=${config}`])).toEqual([1, printed.replace('FILE', config)]);
   });
 
-  test('Vault requires a setting for mlock on raft', async () => {
+  test('Vault exits with 1 if raft storage is configured without disable_mlock', async () => {
     const config = file('mlock.hcl', `storage "raft" {}\ncluster_addr = "http://127.0.0.1:1"\n${listener}`);
     const [code, printed] = await run('vault', ['server', `-config=${config}`]);
     expect(code).toBe(1);
@@ -399,7 +399,7 @@ describe('server -config', () => {
     );
   });
 
-  test('flags are parsed as Go parses them', async () => {
+  test("unknown, incomplete, invalid and missing flags exit with 1 and the real server's messages", async () => {
     expect(await run('bao', ['server', '-bogus'])).toEqual([1, 'flag provided but not defined: -bogus\n']);
     expect(await run('bao', ['server', '-dev-root-token-id'])).toEqual([
       1,
@@ -428,7 +428,7 @@ describe('server -config', () => {
   });
 });
 
-test('status exits with 1 if the server is unreachable', async () => {
+test('vault-fake status exits with 1 if the server is unreachable', async () => {
   const [code, printed] = await run('vault', ['status'], { VAULT_ADDR: 'http://127.0.0.1:9' });
   expect(code).toBe(1);
   expect(printed).toMatch(

@@ -13,7 +13,7 @@ const standIn = join(folder, 'launcher.cjs');
 writeFileSync(standIn, 'console.log([process.env.VAULT_FAKE_FLAVOR, ...process.argv.slice(2)].join())');
 const link = (...args: string[]) => run(`..${standIn}`, ['link', ...args]);
 
-test('link is idempotent, and writes commands that forward their product and arguments', async () => {
+test('vault-fake link is idempotent, and writes commands that forward their product and arguments', async () => {
   const bin = join(folder, 'test/bin');
   await link(bin);
   expect(await link(bin)).toEqual([0, `${bin}/vault: vault-1.21\n${bin}/bao: openbao-2.7\n`]);
@@ -25,7 +25,7 @@ test('link is idempotent, and writes commands that forward their product and arg
 test.each([
   ['file', (path: string) => writeFileSync(path, 'the real one')],
   ['link', (path: string) => symlinkSync(standIn, path)],
-])('link writes nothing if another %s already has the name of a command', async (_, make) => {
+])('vault-fake link writes nothing if a %s named bao already exists', async (_, make) => {
   const bao = join(mkdtempSync(join(folder, 'bin-')), 'bao');
   make(bao);
   const before = readFileSync(bao);
@@ -37,14 +37,14 @@ test.each([
   expect(existsSync(join(bao, '../vault'))).toBe(false);
 });
 
-test('link needs one folder', async () => {
+test('vault-fake link exits with 1 unless its only argument is a folder', async () => {
   for (const args of [[], ['--help'], ['a', 'b']]) {
     expect(await link(...args)).toEqual([1, expect.stringContaining('link takes one folder')]);
   }
   expect(await link(standIn)).toEqual([1, `vault-fake: write ${standIn}: ENOTDIR\n`]);
 });
 
-test('behind a shim, the launcher prints which product it runs as, unless VAULT_FAKE_FLAVOR is set', async () => {
+test('run by its file name, vault-fake prints which product it emulates, unless VAULT_FAKE_FLAVOR is set', async () => {
   const file = 'node_modules/dist/vault-fake.js';
   expect((await run(file, ['version']))[1]).toContain('running as openbao-2.7, because');
   expect((await run(file, ['version'], { VAULT_FAKE_FLAVOR: 'vault-1.21' }))[1]).toMatch(/^Vault v.*\n$/);

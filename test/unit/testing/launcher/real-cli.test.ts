@@ -34,7 +34,7 @@ const env = (...names: string[]) => ({
 const run = (name: string, args: string[], variables: object) =>
   spawnSync(name, args, { env: { ...variables }, input: 'typed\n', encoding: 'utf8' });
 
-test('a linked command passes a command that the fake lacks to the real CLI, with streams and exit code', () => {
+test('a linked vault-fake passes unsupported commands to the real CLI, with streams and exit code', () => {
   const variables = { ...env('real'), VAULT_FAKE_FLAVOR: 'openbao-2.6' };
   expect(run('vault', ['kv', 'put', 'a b', ''], variables)).toMatchObject({
     stdout: 'kv|put|a b||typed|address|',
@@ -44,7 +44,7 @@ test('a linked command passes a command that the fake lacks to the real CLI, wit
   expect(run('vault', ['version'], variables).stdout).toMatch(/^OpenBao v2\.6/);
 });
 
-test('a linked command does not loop with a shim that calls it back', () => {
+test('a linked vault-fake does not loop with a shim that calls it back', () => {
   mkdirSync(at('shim'));
   const shim = `#!/bin/sh
     [ -n "$CALLED" ] && exit 99
@@ -53,18 +53,18 @@ test('a linked command does not loop with a shim that calls it back', () => {
   expect(run('vault', ['kv'], env('shim', 'real'))).toMatchObject({ stdout: 'kv|typed|address|', status: 2 });
 });
 
-test('the real CLI can start a linked command itself, as an agent does', () => {
+test('the real CLI can itself start a linked vault-fake, as Vault Agent does', () => {
   expect(run('vault', ['exec'], env('real'))).toMatchObject({ stdout: 'kv|typed|address|', status: 2 });
 });
 
-test('a linked command reports that no real CLI of its name is on the PATH', () => {
+test('a linked vault-fake reports that no real CLI of its name is on the PATH', () => {
   expect(run('bao', ['kv', 'put'], env('real'))).toMatchObject({
     stderr: expect.stringContaining('no other "bao" is on the PATH'),
     status: 1,
   });
 });
 
-test('a linked command forwards a signal, and reports one that kills the real CLI', async () => {
+test('a linked vault-fake forwards a signal, and reports one that kills the real CLI', async () => {
   const child = spawn('vault', ['agent'], { env: env('real') });
   await once(child.stdout, 'data');
   child.kill('SIGTERM');

@@ -25,7 +25,7 @@ for (const [name, pem] of Object.entries({
 const caCert = `-ca-cert=${at('nested/good/ca.pem')}`;
 const caPath = `-ca-path=${at('nested/good')}`;
 
-describe.each(flavors)('the TLS flags as %s', flavor => {
+describe.each(flavors)('the TLS flags of vault-fake as %s', flavor => {
   const openbao = flavor.startsWith('openbao');
 
   test.each([

@@ -65,7 +65,9 @@ describe('gpg', () => {
     },
   );
 
-  it('lists the same packets as for a real server, encrypted to the newest subkey', { timeout }, async () => {
+  it("finds a real server's packet layout in the fake's message, for the newest subkey", {
+    timeout,
+  }, async () => {
     const { publicKey, subkeyIds } = keyOf('several');
     const by = { random: seededRandom(1), nowMs: Date.parse('2025-01-01T00:00:00Z') };
     const [message] = encryptToPgpKeys(['ab'.repeat(32)], [publicKey], by);
@@ -151,7 +153,7 @@ describe.each(flavors)('the holder of a PGP key, on %s', flavor => {
     expect((await unseal(vault, renewed)).body).toMatchObject({ sealed: false, t: 2, n: 2 });
   });
 
-  it('reads with the root token that was generated for the key', { timeout }, async () => {
+  it('decrypts a working root token from generate-root with pgp_key', { timeout }, async () => {
     const { vault, shares, root } = await initialized();
     await unseal(vault, shares.slice(0, 2));
     const at = isVault ? 'sys/generate-root' : 'sys/generate-root-token';

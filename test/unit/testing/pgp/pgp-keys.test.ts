@@ -42,7 +42,7 @@ describe('a PGP key', () => {
   );
 
   it.each(all.filter(([, { unsupported }]) => unsupported))(
-    'throws UnsupportedByFake: %s',
+    'that the fake cannot handle throws UnsupportedByFake: %s',
     (_name, { key }) => {
       expect(() => outcome(key)).toThrow(UnsupportedByFake);
     },

@@ -86,7 +86,7 @@ describe('buildAcl', () => {
   });
 
   // Seen on OpenBao 2.7.2 (400 `Forbidden` for every request), 2.6.2 (403) and Vault 1.21.0 (acts as wildcard).
-  it('treats a wildcard in a template value as each flavor does', () => {
+  it('rejects * in a template value on OpenBao 2.7, denies access on 2.6, and allows it on Vault', () => {
     const text = 'path "kv/{{identity.entity.name}}" { capabilities = ["read"] }';
     expect(() => acl(text).decide(read('kv/alice'))).toThrow(
       expect.objectContaining({ status: 400, text: 'Forbidden' }),

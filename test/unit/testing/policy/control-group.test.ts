@@ -22,7 +22,7 @@ async function holder(vault: FakeVault): Promise<string> {
 }
 
 describe('a policy with a control group', () => {
-  it('throws on openbao-2.7 for an operation that needs an approval', async () => {
+  it('makes a fake openbao-2.7 throw for an operation that needs an approval', async () => {
     const vault = createFakeVault({ flavor: 'openbao-2.7' });
     const token = await holder(vault);
     await expect(request(vault.fetch, token, 'GET', 'secret/data/a')).rejects.toMatchObject({
@@ -36,7 +36,7 @@ describe('a policy with a control group', () => {
     expect(response.data['capabilities']).toEqual(['list', 'read']);
   });
 
-  it('is ignored by vault-1.21, whose Enterprise edition has control groups', async () => {
+  it('allows a read without approval on vault-1.21, where control groups need Enterprise', async () => {
     const vault = createFakeVault({ flavor: 'vault-1.21' });
     const token = await holder(vault);
     expect((await request(vault.fetch, token, 'GET', 'secret/data/a')).data['data']).toEqual({ a: 1 });

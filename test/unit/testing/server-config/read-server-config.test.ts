@@ -266,7 +266,7 @@ const texts = fc.oneof(
     ),
 );
 
-test('parsing never throws anything but a ServerConfigError', { timeout: 3_600_000 }, () => {
+test('readServerConfig throws only ServerConfigError, for any text', { timeout: 3_600_000 }, () => {
   fc.assert(
     fc.property(texts, fc.boolean(), (text, isBao) => {
       try {

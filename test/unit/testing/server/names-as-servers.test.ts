@@ -5,7 +5,7 @@ import { send } from '../send.ts';
 const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
 
 describe.each(flavors)('names on %s', flavor => {
-  it('of roles, users and keys are rejected where the servers reject them', async () => {
+  it('of roles, users and keys get 404 for spaces, special characters, or a "-" at either end', async () => {
     const vault = createFakeVault({ flavor, rootToken: 'root' });
     await send(vault, 'POST sys/auth/approle', { type: 'approle' });
     await send(vault, 'POST sys/auth/userpass', { type: 'userpass' });
@@ -21,7 +21,7 @@ describe.each(flavors)('names on %s', flavor => {
     }
   });
 
-  it('of headers may be anything for auditing, but not for the UI', async () => {
+  it('of audited headers may contain a slash, but those of UI headers may not contain a space', async () => {
     const vault = createFakeVault({ flavor, rootToken: 'root' });
     const status = async (path: string): Promise<number> => {
       return (await send(vault, `POST sys/config/${path}`, { values: ['x'] })).status;
@@ -49,8 +49,8 @@ describe.each(flavors)('names on %s', flavor => {
   });
 });
 
-describe.each(flavors)('a KV engine of %s that is upgraded', flavor => {
-  it('has the secrets of version 1 as their first versions', async () => {
+describe.each(flavors)('a KV v1 mount of a fake %s that is upgraded to v2', flavor => {
+  it('keeps each existing secret as version 1', async () => {
     const vault = createFakeVault({ flavor, rootToken: 'root' });
     await send(vault, 'POST sys/mounts/old', { type: 'kv' });
     await send(vault, 'POST old/a', { n: 1 });

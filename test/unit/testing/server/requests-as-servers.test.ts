@@ -212,7 +212,7 @@ describe.each(flavors)('the fake as %s', flavor => {
     expect([root.status, root.text]).toEqual([404, '404 page not found\n']);
   });
 
-  it('omits the mount type and some warnings if the engine writes the response itself', async () => {
+  it('returns no mount_type and no unknown-parameter warning in the 404 for a deleted KV secret', async () => {
     const vault = await createFake(flavor);
     await send(vault, 'POST', 'secret/data/a', { data: {} });
     await send(vault, 'DELETE', 'secret/data/a');
@@ -234,7 +234,7 @@ describe.each(flavors)('a path of KV 2 without a name, or with a trailing slash,
     ['data', 'Non-listing operations on the root of a K/V v2 mount are not supported.'],
     ['destroy', 'Non-listing operations on the root of a K/V v2 mount are not supported.'],
     ['subkeys', 'Invalid path for a versioned K/V secrets engine.'],
-  ])('is not found, with a reason: %s', async (path, warning) => {
+  ])('gets 404 and a warning for secret/%s', async (path, warning) => {
     const vault = await createFake(flavor);
     for (const method of ['GET', 'POST', 'DELETE']) {
       const body = method === 'POST' ? { data: { n: 1 } } : undefined;
@@ -247,7 +247,7 @@ describe.each(flavors)('a path of KV 2 without a name, or with a trailing slash,
     }
   });
 
-  it('still reads and deletes the metadata of the secret', async () => {
+  it("reads and deletes the secret's metadata at metadata/app/, but cannot read data/app/", async () => {
     const vault = await createFake(flavor);
     vault.seed({ kv: { 'secret/app': { n: 1 }, 'secret/app/db': { n: 1 } } });
     expect((await send(vault, 'GET', 'secret/metadata/app/')).status).toBe(200);
@@ -257,7 +257,7 @@ describe.each(flavors)('a path of KV 2 without a name, or with a trailing slash,
     expect((await send(vault, 'GET', 'secret/data/app/db')).status).toBe(200);
   });
 
-  it('deletes the newest version on OpenBao, and nothing on Vault', async () => {
+  it('deletes the newest version with DELETE data/app/ on OpenBao, and nothing on Vault', async () => {
     const vault = await createFake(flavor);
     vault.seed({ kv: { 'secret/app': { n: 1 } } });
     expect((await send(vault, 'DELETE', 'secret/data/app/')).status).toBe(isVault ? 404 : 204);

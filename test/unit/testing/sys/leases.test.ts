@@ -18,7 +18,7 @@ describe('leases', () => {
     expect((await request(vault.fetch, token, 'GET', 'auth/token/lookup-self')).status).toBe(403);
   });
 
-  it('are never irrevocable on the fake, and their list validates its limit', async () => {
+  it('listed with type=irrevocable are always empty on the fake, and an invalid limit is rejected', async () => {
     const { fetch, keys } = createFakeVault();
     const list = (limit: string) =>
       request(fetch, keys.root, 'GET', `sys/leases?type=irrevocable&limit=${limit}`);

@@ -95,7 +95,7 @@ describe('a password policy', () => {
     ['length = 12\nLength "a" {}', 'At -: root.Length[0]: map must have string keys'],
     ['rule = [{}]\nrule "charset" {}', 'root.rule[0]: cannot decode into interface: *ast.ObjectItem'],
     ['rule = [[97]]\nrule "charset" "x" {}', 'root.rule[0]: cannot decode into interface: *ast.ObjectItem'],
-  ])('with mixed forms under one name is rejected: %j', async (policy, text) => {
+  ])('that mixes HCL attribute and block syntax for a key gets 400: %j', async (policy, text) => {
     for (const flavor of ['openbao-2.7', 'openbao-2.6', 'vault-1.21'] as const) {
       const vault = createFakeVault({ flavor, rootToken: 'root' });
       expect(await send(vault, `POST ${path}`, { policy })).toMatchObject({

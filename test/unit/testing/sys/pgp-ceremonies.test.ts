@@ -37,7 +37,7 @@ describe.each(flavors)('a PGP key that only signs, on %s', flavor => {
     expect((await init({ pgp_keys: [good] })).status).toBe(200);
   });
 
-  it('fails an in-memory init without side effects, but loses all shares as root_token_pgp_key', async () => {
+  it('fails an in-memory init harmlessly in pgp_keys, but as root_token_pgp_key loses all shares', async () => {
     const vault = createFakeVault({ flavor, storage: 'inmem', state: 'uninitialized' });
     const init = (body: object): Promise<Reply> =>
       request(vault.fetch, '', 'PUT', 'sys/init', { ...one, ...body });
@@ -82,7 +82,7 @@ describe.each(flavors)('a PGP key that only signs, on %s', flavor => {
   });
 });
 
-describe.each(flavors)('a backup of shares, on %s', flavor => {
+describe.each(flavors)('the backup of PGP-encrypted shares from a rekey, on %s', flavor => {
   const isVault = flavor === 'vault-1.21';
   const rekey = isVault ? 'sys/rekey' : 'sys/rotate/root';
   const backup = `${rekey}/backup`;

@@ -105,7 +105,7 @@ describe.each(flavors)('the rekey of %s', flavor => {
     });
   });
 
-  it('can be reset to a mark in its middle, and completed again', async () => {
+  it('can be completed again with other shares after the fake is reset to a mark taken halfway', async () => {
     const vault = fakeOf(flavor);
     const rekey = ceremony(vault, flavor);
     const nonce = await rekey.start({ secret_shares: 1, secret_threshold: 1 });
@@ -172,7 +172,7 @@ describe.each(flavors)('the rekey of %s', flavor => {
   });
 });
 
-describe('Vault', () => {
+describe('a fake Vault', () => {
   it('requires the nonce to cancel a rekey that is less than ten minutes old', async () => {
     const vault = fakeOf('vault-1.21');
     const rekey = ceremony(vault, 'vault-1.21');
@@ -203,7 +203,7 @@ describe('Vault', () => {
   });
 });
 
-describe.each(openbao)('%s', flavor => {
+describe.each(openbao)('a fake %s', flavor => {
   it('disables the unauthenticated rekey and generate-root endpoints', async () => {
     const vault = fakeOf(flavor);
     for (const path of ['sys/rekey/init', 'sys/generate-root/attempt']) {
@@ -212,7 +212,7 @@ describe.each(openbao)('%s', flavor => {
     }
   });
 
-  it('keeps a rotation on one node; only the last share reaches the active node', async () => {
+  it('keeps a root key rotation local to the standby that began it, so that its last share fails', async () => {
     const cluster = createFakeCluster({ flavor });
     const { keys, rootToken } = cluster.initAndUnseal({ shares: 3, threshold: 2 });
     const standby = cluster.nodes.find(node => !node.active) as (typeof cluster.nodes)[number];
@@ -228,7 +228,7 @@ describe.each(openbao)('%s', flavor => {
     expect((await part(keys[1])).errors).toEqual(['no rotation in progress']);
   });
 
-  it('keeps a rotation after a step-down', async () => {
+  it('still has a pending root key rotation on a node that stepped down and was re-elected', async () => {
     const cluster = createFakeCluster({ flavor });
     const { rootToken } = cluster.initAndUnseal({ shares: 3, threshold: 2 });
     const first = cluster.leader() as (typeof cluster.nodes)[number];

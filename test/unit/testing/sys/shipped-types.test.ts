@@ -14,14 +14,14 @@ async function setUp() {
   return { fake, anyone, root };
 }
 
-it('a mount type without routes in the fake throws UNSUPPORTED_BY_FAKE, also for a login', async () => {
+it('a request or login to a mount type that the fake does not implement throws UNSUPPORTED_BY_FAKE', async () => {
   const { anyone, root } = await setUp();
   await expect(root.send({ route: 'GET /aws/creds/app' })).rejects.toMatchObject(unsupported);
   await expect(root.send({ route: 'LIST /aws/roles' })).rejects.toMatchObject(unsupported);
   await expect(anyone.send({ route: 'POST /auth/oci/login' })).rejects.toMatchObject(unsupported);
 });
 
-it('a mount type without routes in the fake can be moved, tuned, listed and disabled', async () => {
+it('a mount type that the fake does not implement can be moved, tuned, listed and disabled', async () => {
   const { root } = await setUp();
   await root.send({ route: 'POST /sys/remount', body: { from: 'aws', to: 'cloud' } });
   await root.sys.mounts.tune('cloud', { max_lease_ttl: '1h' });

@@ -15,7 +15,7 @@ const errorsOf = async (vault: FakeVault, what: string, body?: unknown, token = 
   return [status, parsed.errors];
 };
 
-describe.each(flavors)('the diagnostics of %s', flavor => {
+describe.each(flavors)('the diagnostic sys/ endpoints of a fake %s', flavor => {
   const isOpenbao = flavor !== 'vault-1.21';
 
   it('describe the host to callers with permission', async () => {
@@ -48,7 +48,7 @@ describe.each(flavors)('the diagnostics of %s', flavor => {
     expect(await errorsOf(vault, 'POST sys/metrics', {})).toEqual([405, []]);
   });
 
-  it('count only leases that expire', async () => {
+  it('count a token in vault_expire_num_leases only if it has a TTL, and until it expires', async () => {
     const vault = createFake(flavor);
     const leases = async () =>
       /vault_expire_num_leases (\d+)/.exec(
@@ -264,7 +264,7 @@ describe.each(flavors)('the diagnostics of %s', flavor => {
     expect(await errorsOf(vault, 'GET sys/monitor?log_level=zz')).toEqual([400, ['unknown log level']]);
   });
 
-  it('respond on Enterprise paths as the product does', async () => {
+  it('return 404 for Enterprise paths, but serve replication/status and experiments on Vault', async () => {
     const vault = createFake(flavor);
     const expected = isOpenbao
       ? [404, ['1 error occurred:\n\t* unsupported path\n\n']]
@@ -276,14 +276,14 @@ describe.each(flavors)('the diagnostics of %s', flavor => {
   });
 });
 
-describe('diagnostics', () => {
-  it('are enabled and disabled by option, in any mode', async () => {
+describe("the fake's diagnostic sys/ endpoints", () => {
+  it('deny anonymous and Prometheus metrics if the diagnostics option disables them', async () => {
     const closed = createFake('openbao-2.7', { diagnostics: { openMetrics: false, prometheus: false } });
     expect((await send(closed, 'GET sys/metrics', undefined, { token: '' })).status).toBe(403);
     expect((await send(closed, 'GET sys/metrics?format=prometheus')).text).toBe('prometheus is not enabled');
   });
 
-  it('are the same for the same seed', async () => {
+  it('return the same responses for the same seed', async () => {
     const all = async () => {
       const vault = createFake('vault-1.21', { now: () => Date.UTC(2026, 0) });
       const texts: string[] = [];
@@ -294,7 +294,7 @@ describe('diagnostics', () => {
     expect(await all()).toEqual(await all());
   });
 
-  it('show the router, sorted', async () => {
+  it('list the mounts in a fixed order at sys/internal/inspect/router/root', async () => {
     const { data } = (await send(createFake(), 'GET sys/internal/inspect/router/root')).body;
     const rows = data?.['root'] as readonly {
       readonly mount_path: string;

@@ -45,7 +45,7 @@ const complete = async (vault: FakeVault, login: { readonly auth?: unknown }, co
 };
 
 describe.each(flavors)('a login of %s that needs a second factor', flavor => {
-  it('has no token until the code is right, and accepts each code once', async () => {
+  it('issues no token until a valid TOTP code is sent, and accepts each code once', async () => {
     const { vault, login, method_id, code } = await withPhone(flavor);
     const waiting = await login();
     expect(waiting.auth).toMatchObject({

@@ -30,7 +30,7 @@ describe('setJwks', () => {
     { jwks_url: url },
     { oidc_discovery_url: url },
     { jwks_pairs: [{ jwks_url: 'https://other.example' }, { jwks_url: url }] },
-  ])('is suggested by the error of a login without keys, for %j', async config => {
+  ])('is named in the error of a JWT login whose keys the fake lacks, for %j', async config => {
     const { fake, root } = begin('vault-2.0');
     const logIn = await setUp(root, config);
     fake.setJwks('https://other.example', next.jwks);
@@ -42,12 +42,12 @@ describe('setJwks', () => {
     expect(await logIn()).toMatchObject(loggedIn);
   });
 
-  it('is suggested without the password and the query of the URL', async () => {
+  it('is named in the login error with the password and query of the JWKS URL redacted', async () => {
     const logIn = await setUp(begin().root, { jwks_url: 'https://ada:hunter2@id.example/keys?key=hunter2' });
     expect((await failure(logIn())).message).toContain('setJwks("https://...@id.example/keys?..."');
   });
 
-  it('serves a mount that is enabled later in a namespace, and no other fake', async () => {
+  it('supplies keys to a JWT mount that is enabled later in a namespace, but not to another fake', async () => {
     const { fake, root } = begin();
     fake.setJwks(url, issuer.jwks);
     await root.write('sys/namespaces/team', {});
@@ -122,7 +122,7 @@ describe('setJwks', () => {
   });
 });
 
-it('a JWT configuration from a snapshot of 0.4.0 reads back as valid, with defaults for the newer fields', () => {
+it('a JWT configuration stored by release 0.4.0 of the fake is valid, with defaults for newer settings', () => {
   const stored = {
     bound_issuer: 'ci',
     default_role: '',
