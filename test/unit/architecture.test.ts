@@ -104,11 +104,11 @@ function moduleOf(place: string): string {
 }
 
 describe('imports', () => {
-  test('are restricted by a rule for every module', () => {
+  test('have a list of allowed targets for every module in src/', () => {
     expect([...new Set(files.map(moduleOf))].sort()).toEqual(Object.keys(allowedImports).sort());
   });
 
-  test('at run time go only to lower modules', () => {
+  test('at run time go only to the lower-level modules that the importer is allowed to use', () => {
     const wrong = imports.filter(({ from, to, typeOnly }) => {
       const [module, target] = [moduleOf(from), moduleOf(to)];
       return !typeOnly && module !== target && !allowedImports[module]?.includes(target);
@@ -116,7 +116,7 @@ describe('imports', () => {
     expect(wrong.map(describeImport)).toEqual([]);
   });
 
-  test('of types go only to lower modules, the route table or the client', () => {
+  test('of types go only to the allowed lower-level modules, the route table or the client', () => {
     const wrong = imports.filter(({ from, to, typeOnly }) => {
       const [module, target] = [moduleOf(from), moduleOf(to)];
       const allowed = [...(allowedImports[module] ?? []), ...(allowedTypeImports[module] ?? [])];
@@ -240,7 +240,7 @@ describe('files', () => {
   });
 });
 
-test('the lock file and its settings name no registry', () => {
+test('package-lock.json, package.json and .npmrc contain no registry URL', () => {
   for (const file of ['package-lock.json', 'package.json', '.npmrc']) {
     expect(readFileSync(join(root, file), 'utf8')).not.toMatch(/https?:\/\/[^"\s]*(?:registry|\.tgz)/);
   }

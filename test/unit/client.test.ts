@@ -38,7 +38,7 @@ describe('VaultClient', () => {
     expect(vault.nodes).toEqual([one, two]);
   });
 
-  test('gets the token for each request from its authority', async () => {
+  test('gets a token for each request from the provider passed to withAuthority', async () => {
     const { vault, sent } = open();
     let count = 0;
     const derived = vault.withAuthority({ current: async () => `token-${++count}` });
@@ -54,7 +54,7 @@ describe('VaultClient', () => {
     );
   });
 
-  test('keeps the token and the onEvent observer in withNodes', async () => {
+  test('withNodes replaces the node list, and keeps the token and the onEvent observer', async () => {
     const events: string[] = [];
     const { vault, sent } = open({ token: 'own', onEvent: event => events.push(event.type) });
     const moved = vault.withNodes(['http://node3:8200/', 'http://node4:8200', 'http://node3:8200']);
@@ -153,7 +153,7 @@ test.each([
   [{ address: one, fetch, tls: {} }, 'fetch: cannot be combined with "tls"'],
   [{ address: one, fetch, transport: scriptedTransport({}) }, 'fetch: cannot be combined with "transport"'],
   [{ address: one, tls: { ca: 'CANARY' } }, 'tls.ca: must be a PEM string, not a path'],
-])('the constructor rejects the options %o', (options, message) => {
+])('the VaultClient constructor rejects the options %o', (options, message) => {
   const create = () => new VaultClient(options as VaultClientOptions);
   expect(create).toThrow(message);
   expect(create).not.toThrow(/CANARY/);

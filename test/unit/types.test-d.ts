@@ -60,7 +60,7 @@ test('the type error for an unknown route suggests vault.send', () => {
   void vault.send({ route: 'GET /sys/seal-state' });
 });
 
-test('a misspelt field does not compile', () => {
+test('a misspelt request field or option does not compile', () => {
   // @ts-expect-error: secret_share
   void vault.request('PUT /sys/init', { body: { secret_share: 5, secret_threshold: 3 } });
   // @ts-expect-error: a number, not a text
@@ -178,7 +178,7 @@ test('isVaultError narrows the error type by its code', () => {
   }
 });
 
-test('lease times of a mount are read as numbers', () => {
+test('sys.mounts.readTune types default_lease_ttl as a number', () => {
   expectTypeOf(vault.sys.mounts.readTune('secret'))
     .resolves.toHaveProperty('default_lease_ttl')
     .toEqualTypeOf<number>();

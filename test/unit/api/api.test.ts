@@ -22,7 +22,7 @@ test('api() routes to the default mount of an engine, or to the mount option', a
   expect(sent[2]?.params).toEqual({ approle: 'apps', role_name: 'a' });
 });
 
-test('fields that are not path parameters go into the body of a write and the query of a read', async () => {
+test('api() sends fields that are not path parameters in the body of a write and the query of a read', async () => {
   const { vault, sent } = recordingClient();
   const fields = { name: 'orders', plaintext: 'eA==' };
   await api(vault, 'transit').write('encrypt/{name}', fields);
@@ -43,7 +43,7 @@ test('api() passes call options through, and returns a stream unchanged', async 
   expect(sent[0]).toMatchObject(options);
 });
 
-test('a response without an envelope is wrapped in one', async () => {
+test('vault.read and vault.write return { data, auth } even if the response body has no such envelope', async () => {
   const { vault } = recordingClient({ sealed: false });
   expect(await vault.read('sys/seal-status')).toMatchObject({ data: { sealed: false }, auth: null });
   const envelope = { request_id: '1', data: { a: 1 } };

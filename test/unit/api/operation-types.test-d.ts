@@ -20,7 +20,7 @@ test('an operation has typed request fields and typed response data', async () =
   void api(vault, 'transits');
 });
 
-test('only optional fields may be undefined, and a plugin accepts extra fields', async () => {
+test('api() accepts undefined only for optional request fields, and extra fields for a plugin', async () => {
   const aws = api(vault, 'aws');
   const { data } = await aws.write('sts/{name}', { name: 'app', role_arn: undefined });
   expectTypeOf(data.access_key).toEqualTypeOf<string>();
@@ -31,7 +31,7 @@ test('only optional fields may be undefined, and a plugin accepts extra fields',
   void api(vault, 'database').write('config/{name}', { connection_url: 'x' });
 });
 
-test('logins, lists and streams have types of their own', async () => {
+test('api() has separate types for login, list and streaming operations', async () => {
   const login = api(vault, 'auth/userpass').write('login/{username}', { username: 'ada', password: 'x' });
   expectTypeOf(login).resolves.toEqualTypeOf<AuthEnvelope>();
   expectTypeOf((await api(vault, 'transit').list('keys')).data.keys).toEqualTypeOf<readonly string[]>();

@@ -61,12 +61,12 @@ const cases: Record<string, readonly (string | AuditLogEntry[])[]> = {
   ],
 };
 
-it("the manual's table has each type of alert, and each of its rules has a case", () => {
+it("the manual's table of alerts lists every alert type, and each of its rules has a test case", () => {
   expect([...new Set(rules.map(({ type }) => type))]).toEqual(Object.keys(alertTypeInfo));
   expect(rules.map(({ name }) => name)).toEqual(Object.keys(cases));
 });
 
-it.each(rules)('$name', async ({ name, type, severity }) => {
+it.each(rules)('auditAlerts raises the documented alert for $name', async ({ name, type, severity }) => {
   expect(cases[name]?.length).toBeGreaterThan(0);
   for (const one of cases[name] ?? []) {
     const entries = typeof one === 'string' ? [entryOf(1, one)] : one;

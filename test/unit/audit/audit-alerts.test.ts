@@ -28,12 +28,12 @@ it.each([
   ['update identity/lookup/entity', ''],
   ['update secret/sys/policy/a', ''],
   ['help auth/approle/survey', ''],
-])('"%s" raises the alert types "%s"', async (call, type) => {
+])('auditAlerts maps the request "%s" to the alert types "%s"', async (call, type) => {
   expect((await all(auditAlerts([entryOf(1, call)]))).flatMap(({ types }) => types).join()).toBe(type);
 });
 
 it.each(['kv', 'generic'])(
-  'a CLI-style sensitive path covers the data, lists and metadata of a %s mount',
+  'sensitivePaths without "data/" match the data, lists and metadata of a %s mount',
   async type => {
     const entries = [
       'read shop/data/pay/a',
@@ -47,7 +47,7 @@ it.each(['kv', 'generic'])(
   },
 );
 
-it('a tune of audit_non_hmac keys raises an alert even with an empty value, as log_raw writes it', async () => {
+it('auditAlerts reports a mount tune that sets audit_non_hmac keys, even to an empty string', async () => {
   const entries = [
     { audit_non_hmac_request_keys: '', audit_non_hmac_response_keys: 'data' },
     { audit_non_hmac_request_keys: '' },
@@ -56,28 +56,28 @@ it('a tune of audit_non_hmac keys raises an alert even with an empty value, as l
   expect(await keysOf(entries)).toEqual([0, 1]);
 });
 
-it('counts a failed login with a CEL role towards a burst', async () => {
+it('auditAlerts counts a failed JWT login with a CEL role towards a denial-burst alert', async () => {
   const entry = entryOf(1, 'update auth/jwt/cel/login', { type: 'response', error: 'invalid audience' });
   expect(await all(auditAlerts([entry], { denials: { count: 1 } }))).toMatchObject([
     { type: 'denial-burst' },
   ]);
 });
 
-it('raises one alert per request, whether the log has its request line, its response line or both', async () => {
+it('auditAlerts raises one alert per request, whether the log has its request line, its response line or both', async () => {
   const line = (n: number, type: AuditLogEntry['type']) => entryOf(n, 'update sys/policy/a', { type });
   expect(
     await keysOf([line(1, 'request'), line(2, 'response'), line(3, 'request'), line(1, 'response')]),
   ).toEqual([1, 2, 3]);
 });
 
-it('reports a root token that is unwrapped', async () => {
+it('auditAlerts reports an unwrap response that contains a root token', async () => {
   const response = { auth: { policies: ['root'] } };
   expect(await keysOf([entryOf(1, 'update sys/wrapping/unwrap', { type: 'response', response })])).toEqual([
     1,
   ]);
 });
 
-it('reports each denial burst once, and ignores slow denials and denials from different addresses', async () => {
+it('auditAlerts reports a burst of denials once, but not denials spread over time or over addresses', async () => {
   const options = { denials: { count: 3, withinMs: 10_000 } };
   expect(
     await keysOf(

@@ -18,7 +18,7 @@ it.each<[string, More]>([
   ['an error and a policy result', { error: 'the request needs approval' }],
   ['a caller and an error', { auth: { policies: ['root'] }, error: 'wrapping token is not valid' }],
   ['neither a caller nor a policy result', { auth: {} }],
-])('a request line with %s is not a read and raises no alert', async (_, more) => {
+])('whoRead and auditAlerts ignore a request line with %s', async (_, more) => {
   expect((await readsOf([entryOf(1, 'read shop/a', more)])).filter(Boolean)).toEqual([]);
   expect(await typesOf([entryOf(1, 'read shop/a', more), entryOf(2, 'delete sys/audit/a', more)])).toEqual(
     [],
@@ -33,12 +33,12 @@ it('the alert message distinguishes a sensitive write from a read', async () => 
   ]);
 });
 
-it('a read in a KV 1 folder named "destroy" is not attributed to the sibling secret', async () => {
+it('whoRead does not count a read of the KV v1 secret shop/destroy/db as a read of shop/db', async () => {
   const request = { mount_type: 'kv', mount_point: 'shop/' };
   expect(await readsOf([entryOf(1, 'read shop/destroy/db', { request })], 'shop/db')).toEqual([]);
 });
 
-it('a rate-limited login, which has only a request line, counts towards a burst', async () => {
+it('auditAlerts counts a rate-limited login, which has only a request line, towards a denial-burst alert', async () => {
   const throttled = entryOf(1, 'update auth/userpass/login/bob', {
     auth: {},
     error: 'rate limit quota exceeded',
@@ -46,7 +46,7 @@ it('a rate-limited login, which has only a request line, counts towards a burst'
   expect(await typesOf([throttled])).toEqual(['denial-burst']);
 });
 
-it('a failed login below a sensitive path is not a write, and counts towards a burst', async () => {
+it('auditAlerts reports a failed login below a sensitive path as a denial-burst, not as a write', async () => {
   const request = { namespace: { id: 'a', path: 'shop/' }, mount_point: 'shop/auth/userpass/' };
   const call = 'update auth/userpass/login/bob';
   const failed = entryOf(1, call, { request, type: 'response', error: 'invalid credentials' });
@@ -74,11 +74,11 @@ describe('a log without mounts and policy results, as older versions of Vault wr
     ['update auth/team/oidc/oidc/auth_url', []],
     ['update auth/k8s/prod/config', ['auth-change']],
     ['update auth/team/people/users/login', ['auth-change']],
-  ])('raises for "%s" the alert types %j', async (call, types) => {
+  ])('makes auditAlerts map the request "%s" to the alert types %j', async (call, types) => {
     expect(await typesOf(old(call))).toEqual(types);
   });
 
-  it('counts failed logins at a nested mount towards a burst', async () => {
+  it('lets auditAlerts count failed logins at a nested mount towards a denial-burst alert', async () => {
     const failed = entryOf(1, 'update auth/k8s/prod/login', {
       type: 'response',
       auth: {},
@@ -134,18 +134,18 @@ describe('a request that a standby forwards', () => {
     },
   );
 
-  it("is still found in the standby's log alone", async () => {
+  it("is reported by tokenEntries and auditAlerts from the standby's log alone", async () => {
     expect(await idsOf(linesOf(1, 'update shop/a', readOnly))).toBe('11');
     expect(await typesOf(linesOf(1, 'update shop/a', readOnly))).toHaveLength(1);
   });
 
-  it('is still found before the damage in a log', async () => {
+  it('is yielded by tokenEntries before it throws for a later invalid entry', async () => {
     const found = tokenEntries(vault, [linesOf(1, 'read shop/a')[0], 'bytes' as never], { token });
     expect((await found.next()).value).toMatchObject({ request: { id: '1' } });
     await expect(found.next()).rejects.toThrow('pass readAuditLog');
   });
 
-  it('is still found, and still raises its alert, when the source fails', async () => {
+  it('is reported by tokenEntries and auditAlerts before they rethrow a read error of the log', async () => {
     function* failing(): Generator<AuditLogEntry> {
       yield* linesOf(1, 'delete sys/audit/a');
       yield linesOf(2, 'delete sys/audit/a')[0];
@@ -161,7 +161,7 @@ describe('a request that a standby forwards', () => {
     expect([ids.join(''), keys.join('')]).toEqual(['112', '12']);
   });
 
-  it('is not paired with a much later request or a different request', async () => {
+  it('is not deduplicated against a much later request or a different request', async () => {
     const attempt = linesOf(1, 'update shop/a', readOnly);
     for (const other of [
       linesOf(60, 'update shop/a'),

@@ -51,7 +51,7 @@ async function follow(steps?: Step[], options?: FollowAuditLogOptions): Promise<
   return (await all(reader(steps, options))).map(({ request }) => Number(request.id));
 }
 
-it('waits for the rest of a line, and keeps counting lines after a restart', async () => {
+it('followAuditLog waits for the rest of a partial line, and keeps counting lines after a restart', async () => {
   writeFileSync(path, linesOf(1) + linesOf(2).slice(0, 50));
   expect(await follow()).toEqual([1]);
   expect(await follow([() => appendFileSync(path, `${linesOf(2).slice(50)}other\n`)])).toEqual([2]);
@@ -66,7 +66,7 @@ it.for([
   ['extension .log'],
   ['olddir old'],
   ['copytruncate'],
-])('resumes after three missed rotations with %s (%#)', async (directives, context) => {
+])('followAuditLog catches up on three rotations with %s (%#)', async (directives, context) => {
   needsProgram(context, 'logrotate');
   mkdirSync(join(folder, 'old'));
   writeFileSync(join(folder, 'audit-2.log'), linesOf(99));
@@ -83,7 +83,7 @@ it.for([
   expect(events).toEqual(['rotated', 'rotated', 'rotated']);
 });
 
-it('reads what the server writes to the renamed file before it reopens', async context => {
+it('followAuditLog reads entries that the server appends to the rotated file before it reopens the log', async context => {
   needsProgram(context, 'logrotate');
   write(1);
   const held = openSync(path, 'a');
@@ -94,7 +94,7 @@ it('reads what the server writes to the renamed file before it reopens', async c
   expect(events).toEqual(['rotated']);
 });
 
-it('detects copytruncate in a file that has grown again, and reads the rest from the copy', async context => {
+it('followAuditLog detects copytruncate after the file has regrown, and reads the rest from the rotated file', async context => {
   needsProgram(context, 'logrotate');
   write(1);
   const rotate = async (): Promise<void> => {
@@ -107,7 +107,7 @@ it('detects copytruncate in a file that has grown again, and reads the rest from
 });
 
 it.each([[[1, 4]], [[1, 10, 11, 12]]])(
-  'rereads %j from the start if the content before the saved position has changed',
+  'followAuditLog restarts from the top of a file that was rewritten with the entries %j',
   async left => {
     write(1, 2, 3);
     await follow();
@@ -117,7 +117,7 @@ it.each([[[1, 4]], [[1, 10, 11, 12]]])(
   },
 );
 
-it('loses no entry if the first run saw only an empty file', async () => {
+it('followAuditLog loses no entry across a rotation if its first run saw only an empty file', async () => {
   writeFileSync(`${path}.2`, linesOf(0));
   write();
   expect(await follow()).toEqual([]);
@@ -127,7 +127,7 @@ it('loses no entry if the first run saw only an empty file', async () => {
   expect(await follow()).toEqual([1, 2]);
 });
 
-it('warns of a gap if the file at the saved position was deleted', async () => {
+it('followAuditLog warns of a gap if the file at the saved position was deleted', async () => {
   const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
   write(1);
   await follow();
@@ -137,20 +137,20 @@ it('warns of a gap if the file at the saved position was deleted', async () => {
   expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('may be missing (gap)'));
 });
 
-it('redelivers the entry that the consumer did not finish', async () => {
+it('followAuditLog redelivers the entry that the consumer did not finish', async () => {
   write(1, 2, 3);
   for await (const { request } of reader()) if (request.id === '2') break;
   expect(await follow()).toEqual([2, 3]);
 });
 
-it('saves the position while following', async () => {
+it('followAuditLog writes its offset to the position file while it is still running', async () => {
   write(1, 2);
   let saved = '';
   await follow([() => (saved = readFileSync(positionFile, 'utf8'))], { intervalMs: 1000 });
   expect(JSON.parse(saved)).toMatchObject({ format: 1, offset: linesOf(1, 2).length, line: 2 });
 });
 
-it('raises one alert for a request whose two lines span a restart', async () => {
+it('auditAlerts raises one alert if followAuditLog restarts between a request line and its response line', async () => {
   const found = [];
   for (const type of ['request', 'response'] as const) {
     appendFileSync(path, `${JSON.stringify(entryOf(1, 'update sys/policy/a', { type }))}\n`);
@@ -159,7 +159,7 @@ it('raises one alert for a request whose two lines span a restart', async () => 
   expect(found).toHaveLength(1);
 });
 
-it('close() stops an iteration that is waiting for entries', async () => {
+it('close() of followAuditLog stops an iteration that is waiting for entries', async () => {
   write(1);
   const log = followAuditLog(path, { intervalMs: 3_600_000 });
   await log.next();
@@ -168,7 +168,7 @@ it('close() stops an iteration that is waiting for entries', async () => {
   expect(await rest).toEqual([]);
 });
 
-it('rejects a path that is not an audit log, and never overwrites a file that is not a position file', async () => {
+it('followAuditLog rejects a path that is not an audit log, and never overwrites a non-position file', async () => {
   await expect(follow()).rejects.toThrow('audit.log: there is no such file');
   await expect(all(followAuditLog(folder))).rejects.toThrow('not a regular file');
   writeFileSync(path, 'other\n');
@@ -184,7 +184,7 @@ it('rejects a path that is not an audit log, and never overwrites a file that is
   expect(readFileSync(positionFile, 'utf8')).toBe('{"keys":[]}');
 });
 
-it('does not buffer the alert for a duplicate request, so that a restart cannot lose it', async () => {
+it('auditAlerts on followAuditLog alerts at once for a possible duplicate, so a restart cannot lose the alert', async () => {
   const lineOf = (n: number, type: 'request' | 'response'): string =>
     `${JSON.stringify(entryOf(n, 'read sys/storage/raft/snapshot', { type, request: { remote_port: 1 } }))}\n`;
   appendFileSync(path, lineOf(1, 'request') + lineOf(1, 'response') + lineOf(2, 'request'));

@@ -15,7 +15,7 @@ it.each(
     'an array, with CRLF': JSON.stringify(lines, null, '\t').replaceAll('\n', '\r\n'),
     'a record on each line': `{"results": [\n${lines.map(_raw => JSON.stringify({ _raw })).join(',\n')}]}`,
   }),
-)('reports an export that is truncated at any line boundary: %s', async (_, text) => {
+)('readAuditLog reports an export that is truncated after any line: %s', async (_, text) => {
   expect(await losses(`${text}\n${text}`)).toEqual({ ids: [1, 2, 3, 1, 2, 3], losses: [] });
   const all = text.split('\n');
   for (let count = all.findIndex(line => line.includes('time')) + 1; count < all.length; count++) {
@@ -25,12 +25,12 @@ it.each(
   }
 });
 
-it('reports an indented export that has lost its beginning', async () => {
+it('readAuditLog reports data loss for an indented JSON export whose first lines are missing', async () => {
   const text = JSON.stringify({ events: lines.map(message => ({ message })) }, null, 2);
   expect((await losses(text.split('\n').slice(5).join('\n'))).losses).not.toEqual([]);
 });
 
-it('deduplicates an entry that appears twice in an indented record', async () => {
+it('readAuditLog yields an entry once if a record of an indented JSON export contains it twice', async () => {
   const both = [...lines, JSON.stringify(entryOf(3, 'read a', { type: 'response' }))];
   const hits = both.map(message => ({ _source: { message, event: { original: message } } }));
   expect(await losses(JSON.stringify({ hits }, null, 2))).toEqual({ ids: [1, 2, 3, 3], losses: [] });
@@ -47,11 +47,11 @@ it.each([
     `${JSON.stringify({ message: '{"time":"202' })}\n${linesOf(2)}`,
   ],
   ['the first bytes of a record', `{"@timestamp":"2026","log":{"off\n${linesOf(2)}`],
-])('reports %s as damaged', async (_, text) => {
+])('readAuditLog reports %s as damaged', async (_, text) => {
   expect(await read(linesOf(1) + text)).toEqual({ ids: [1, 2], skipped: ['2 damaged'] });
 });
 
-it('reports a prefix or suffix of an entry, of any length, as a loss', async () => {
+it('readAuditLog reports data loss for a line that has only the start or the end of an entry', async () => {
   const line = JSON.stringify(
     entryOf(9, 'read a', { request: { remote_port: 4711, data: { keys: [], options: {} } } }),
   );
@@ -64,7 +64,7 @@ it('reports a prefix or suffix of an entry, of any length, as a loss', async () 
   expect((await read(`* permission denied\\n\\n"}\n${linesOf(1)}`)).skipped).toEqual(['1 damaged']);
 });
 
-it('accepts the NUL bytes that copytruncate leaves before the first line', async () => {
+it('readAuditLog accepts the NUL bytes that copytruncate leaves before the first line', async () => {
   for (const first of [linesOf(1), `${JSON.stringify({ log: linesOf(1) })}\n`])
     expect(await read(hole + first + linesOf(2))).toEqual({ ids: [1, 2], skipped: [] });
   expect(await read(`${hole}\n${linesOf(2)}`)).toEqual({ ids: [2], skipped: ['1 damaged'] });
@@ -79,12 +79,12 @@ it.each([
   '  | }',
   'vault[7]: {"@level":"error","@message":"invalid character }"}',
   '{"@level":"info","@message":"cu',
-])('does not report the server log line %s as damaged', async line => {
+])('readAuditLog skips the server log line %s as not-an-entry, not as damaged', async line => {
   expect(await read(`${line}\n${linesOf(1)}`)).toEqual({ ids: [1], skipped: ['1 not-an-entry'] });
 });
 
 it.each(['{', '[', '"}', '{"vault":', '{"type":"audit","entry":'])(
-  'does not report the prefix %s as damaged',
+  'readAuditLog reads entries after the line prefix %s, and reports no damage',
   async prefix => {
     expect(await read(prefix + linesOf(1) + prefix + linesOf(2))).toEqual({ ids: [1, 2], skipped: [] });
   },

@@ -27,7 +27,7 @@ async function afterBusyDay() {
   return { fake, vault, folder, text };
 }
 
-it('the programs of the manual run', async () => {
+it('every example in docs/audit-log.md runs and prints the expected output', async () => {
   const { vault, folder } = await afterBusyDay();
   fs.copyFileSync(join(folder, 'audit.log'), join(folder, 'node1.log'));
   fs.writeFileSync(join(folder, 'node2.log'), '');

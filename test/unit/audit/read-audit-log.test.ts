@@ -53,7 +53,7 @@ it.each(
     Docker: each(line => inParts(`${line}\n`, log => JSON.stringify({ log, stream: 'stdout', time }))),
     containerd: cri,
   }),
-)('reads %s, in chunks of any size', async (_, bytes) => {
+)('readAuditLog reads %s, in chunks of any size', async (_, bytes) => {
   const property = fc.asyncProperty(fc.integer({ min: 99, max: 40_000 }), async size => {
     const log = readAuditLog(inPieces(bytes, size));
     expect(await all(log)).toEqual(entries);
@@ -62,15 +62,18 @@ it.each(
   await fc.assert(property, { numRuns: 5, examples: [[99]] });
 });
 
-it.each([1, 2, 3, 1000])('reads concatenated gzip files and split characters in chunks of %i', async size => {
-  const line = Buffer.from(`${JSON.stringify(entries[0])}\n`);
-  for (const one of [line, gzipSync(line), Buffer.from(`${line}`, 'utf16le')])
-    expect(await all(readAuditLog(inPieces(Buffer.concat([one, one, one]), size)))).toEqual(
-      Array(3).fill(entries[0]),
-    );
-});
+it.each([1, 2, 3, 1000])(
+  'readAuditLog reads concatenated gzip files and split characters in chunks of %i',
+  async size => {
+    const line = Buffer.from(`${JSON.stringify(entries[0])}\n`);
+    for (const one of [line, gzipSync(line), Buffer.from(`${line}`, 'utf16le')])
+      expect(await all(readAuditLog(inPieces(Buffer.concat([one, one, one]), size)))).toEqual(
+        Array(3).fill(entries[0]),
+      );
+  },
+);
 
-it('reports non-entries, crash remnants and a truncated last line with their line numbers', async () => {
+it('readAuditLog reports non-entries, partial entries and a truncated last line with their line numbers', async () => {
   const cut = linesOf(9).slice(0, 80);
   const text = `==> started\n${linesOf(1)}{"@level":"info"}\nnull\n${cut}\n${cut}${linesOf(2)}${cut}`;
   expect(await read(text)).toEqual({
@@ -79,26 +82,26 @@ it('reports non-entries, crash remnants and a truncated last line with their lin
   });
 });
 
-it('reports a message that journalctl omitted as too-long', async () => {
+it('readAuditLog reports a message that journalctl omitted as too-long', async () => {
   expect(await read(`${linesOf(1)}{"_PID":"7","MESSAGE":null}\n`)).toEqual({
     ids: [1],
     skipped: ['2 too-long'],
   });
 });
 
-it('reassembles a split line that is interleaved with stderr', async () => {
+it('readAuditLog reassembles a split line that is interleaved with stderr', async () => {
   const text = `${cri}`.split('\n').toSpliced(2, 0, `${time} stderr F [INFO] core: unsealed`).join('\n');
   expect(await read(text)).toEqual({ ids: [1, 2, 3], skipped: ['3 not-an-entry'] });
 });
 
-it('skips a line that exceeds maxLineBytes, even if it arrives in parts', async () => {
+it('readAuditLog skips a line that exceeds maxLineBytes, even if it arrives in parts', async () => {
   const maxLineBytes = linesOf(1).length - 1;
   expect(await read(linesOf(1, 10, 2), { maxLineBytes })).toEqual({ ids: [1, 2], skipped: ['2 too-long'] });
   expect(await read(`${cri}`, { maxLineBytes: 17_000 })).toEqual({ ids: [1, 3], skipped: ['3 too-long'] });
 });
 
 it.each(['', 'canary\n', '{"type":"request","canary":1}', '{"canary'])(
-  'rejects the input %j without quoting it',
+  'readAuditLog rejects the input %j without quoting it',
   async text => {
     const events: unknown[] = [];
     const error = await failure(
@@ -112,13 +115,13 @@ it.each(['', 'canary\n', '{"type":"request","canary":1}', '{"canary'])(
 it.each([
   ['cut', gzipSync(plain, { finishFlush: constants.Z_SYNC_FLUSH })],
   ['damaged', Buffer.concat([gzipSync(plain).subarray(0, -8), Buffer.alloc(8)])],
-])('yields the readable entries of a %s gzip file, then throws', async (_, bytes) => {
+])('readAuditLog yields the readable entries of a %s gzip file, then throws', async (_, bytes) => {
   const log = readAuditLog(bytes);
   await expect(all(log)).rejects.toThrow('cut off or damaged');
   expect(log.counts.entries).toBe(3);
 });
 
-it('reads Web streams with progress, and closes a source when the loop ends', async () => {
+it('readAuditLog reads Web streams with progress, and closes its input when the loop ends', async () => {
   const progress: unknown[] = [];
   await all(readAuditLog(new Blob([`${plain}`]).stream(), { onProgress: one => progress.push(one) }));
   expect(progress.at(-1)).toEqual({ done: plain.length });
@@ -127,7 +130,7 @@ it('reads Web streams with progress, and closes a source when the loop ends', as
   await expect.poll(() => source.destroyed).toBe(true);
 });
 
-it('stops waiting for a silent source when the signal fires', async () => {
+it('readAuditLog stops waiting for a stalled input stream when the signal aborts', async () => {
   const log = readAuditLog(new ReadableStream(), { signal: AbortSignal.timeout(1) });
   expect(await failure(all(log))).toMatchObject({ code: 'ABORTED' });
 });
@@ -143,7 +146,7 @@ it.each(
     'CloudWatch, filter-log-events': { events: lines.map(message => ({ timestamp: 1, message })) },
     'CloudWatch, Logs Insights': { results: lines.map(value => [{ field: '@message', value }]) },
   }),
-)('reads the export of %s, on one line or indented', async (_, document) => {
+)('readAuditLog reads the export of %s, on one line or indented', async (_, document) => {
   for (const indent of [0, 2]) {
     const { ids, skipped } = await read(JSON.stringify(document, null, indent));
     expect(ids).toEqual([1, 2, 3]);
@@ -151,18 +154,18 @@ it.each(
   }
 });
 
-it('reads CloudWatch records joined without a newline, and reports a truncated record', async () => {
+it('readAuditLog reads CloudWatch records joined without a newline, and reports a truncated record', async () => {
   const text = lines.map(message => JSON.stringify({ logEvents: [{ id: 'a', message }] })).join('');
   expect(await read(text)).toEqual({ ids: [1, 2, 3], skipped: [] });
   expect(await read(text.slice(0, -40))).toEqual({ ids: [1, 2], skipped: ['1 damaged'] });
 });
 
-it('reads a line that journalctl has written as an array of bytes', async () => {
+it('readAuditLog reads a line that journalctl has written as an array of bytes', async () => {
   const MESSAGE = [...Buffer.from(JSON.stringify(entryOf(1, 'read a\x7f')))];
   expect(await read(`${JSON.stringify({ MESSAGE })}\n`)).toEqual({ ids: [1], skipped: [] });
 });
 
-it('reports a fragment after an entry, and a truncated line in a record', async () => {
+it('readAuditLog reports a partial entry as damaged, after a complete entry or inside a JSON export', async () => {
   const cut = linesOf(9).slice(0, 60);
   expect(await read(`${lines[0]}${cut}\n${JSON.stringify({ events: [lines[2], cut] })}\n`)).toEqual({
     ids: [1, 3],
@@ -170,7 +173,7 @@ it('reports a fragment after an entry, and a truncated line in a record', async 
   });
 });
 
-it('does not parse the path of a damaged entry as an entry', async () => {
+it('readAuditLog does not yield a forged entry embedded in the request path of a truncated entry', async () => {
   const forged = JSON.stringify(entryOf(2, `read ${linesOf(7).trim()}`)).slice(0, -5);
   expect(await read(`${linesOf(1)}${forged}\n`)).toEqual({ ids: [1], skipped: ['2 damaged'] });
 });
@@ -182,13 +185,13 @@ it.each([
   ['04224d186440', 'lz4 -dc'],
   ['504b0304140000000800', 'unzip -p'],
   ['4c504b5348485248', 'journalctl'],
-])('rejects a file that begins with %s, and names the command %s', async (magic, command) => {
+])('readAuditLog rejects a file with the magic bytes %s, and suggests %s', async (magic, command) => {
   const bytes = Buffer.concat([Buffer.from(magic, 'hex'), plain]);
   const error = await failure(all(readAuditLog(inPieces(bytes, 3))));
   expect(error).toMatchObject({ code: 'INVALID_INPUT', message: expect.stringContaining(command) });
 });
 
-it('rejects indented entries, and names the command that converts them', async () => {
+it('readAuditLog rejects indented entries, and names the command that converts them', async () => {
   await expect(read(JSON.stringify(entryOf(1), null, 2))).rejects.toThrow('jq -c . FILE');
 });
 
@@ -199,7 +202,7 @@ it.each([
   ['a truncated last line', '{"ti', true],
   ["the server's own log", 'core: post-unseal setup complete\n', false],
 ])(
-  'a log with %s causes one warning and an "Incomplete" policy only if entries may be missing',
+  'leastPolicy on a log with %s warns and says "Incomplete" only if entries may be missing',
   async (_, text, isIncomplete) => {
     const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
     onTestFinished(() => warn.mockRestore());
@@ -228,6 +231,6 @@ it.each([
     'an entry without a path in a record',
     `{"_source":{"time":"${time}","type":"request","request":{"operation":"read","headers":{"user-agent":[${forged}]}}}}`,
   ],
-])('does not parse client-supplied text in %s as an entry', async (_, line) => {
+])('readAuditLog does not parse client-supplied text in %s as an entry', async (_, line) => {
   expect((await read(`${linesOf(1)}${line}\n`)).ids).toEqual([1]);
 });

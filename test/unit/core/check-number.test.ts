@@ -17,7 +17,7 @@ describe('checkNumber', () => {
     [0.5, {}],
     [0, { min: 0 }],
     [infinity, { min: 0, max: infinity }],
-  ])('returns %d for %o', (value, range) => {
+  ])('accepts %d for the range %o', (value, range) => {
     expect(checkNumber('limit', value, range)).toBe(value);
   });
 
@@ -27,7 +27,7 @@ describe('checkNumber', () => {
     ['5', {}, 'limit: must be a number above 0'],
     [infinity, {}, 'limit: must be a number above 0'],
     [999, { min: 1000, unit: 'milliseconds' }, 'limit: must be a number of milliseconds, 1000 or more'],
-  ])('rejects %o for %o', (value, range, message) => {
+  ])('rejects %o for the range %o', (value, range, message) => {
     expect(() => checkNumber('limit', value, range)).toThrow(invalidInput(message));
   });
 });
@@ -49,7 +49,7 @@ describe('checkInteger', () => {
     [2 ** 53, { min: 1 }, 'shares: must be a whole number, 1 or more'],
     ['3', { min: 1 }, 'shares: must be a whole number, 1 or more'],
     [256, { min: 1, max: 255 }, 'shares: must be a whole number from 1 to 255'],
-  ])('rejects %o for %o', (value, range, message) => {
+  ])('rejects %o for the range %o', (value, range, message) => {
     expect(() => checkInteger('shares', value, range)).toThrow(invalidInput(message));
   });
 });

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { onAbort } from '../../../src/core/on-abort.ts';
 import { waitFor } from '../../../src/core/wait.ts';
 
-it('concurrent waits share one abort listener, which is removed after the last', async () => {
+it('concurrent waitFor calls share one abort listener, which is removed after the last', async () => {
   const { signal } = new AbortController();
   const work = new Promise(resolve => setImmediate(resolve));
   const waiting = Array.from({ length: 20 }, () => waitFor(work, { signal, where: 'test' }));

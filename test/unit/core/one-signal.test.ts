@@ -3,7 +3,7 @@ import { systemClock } from '../../../src/core/clock.ts';
 import { pollUntil } from '../../../src/core/poll.ts';
 import { sleep } from '../../../src/core/wait.ts';
 
-it('thirty waits on one signal cause no MaxListenersExceededWarning', async () => {
+it('thirty sleep and pollUntil calls on one signal cause no MaxListenersExceededWarning', async () => {
   const warnings: string[] = [];
   const onWarning = ({ name }: Error): void => void warnings.push(name);
   process.on('warning', onWarning);

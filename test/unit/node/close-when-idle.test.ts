@@ -14,7 +14,7 @@ const tls = { cert, key };
 beforeEach(() => void vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval', 'performance'] }));
 afterEach(() => void vi.useRealTimers());
 
-describe.each(transports)('over %s', (_variant, variant) => {
+describe.each(transports)('nodeTransport over %s', (_variant, variant) => {
   const nodeTransport = (options?: NodeTransportOptions) => createTransport({ ...variant, ...options });
 
   test.each(['http', 'https'])(

@@ -9,7 +9,7 @@ import { transports } from './transports.ts';
 const { caPem: ca, issue } = createCertificateAuthority();
 const { certificatePem: cert, keyPem: key } = issue();
 
-describe.each(transports)('over %s', (_variant, variant) => {
+describe.each(transports)('nodeTransport over %s', (_variant, variant) => {
   /** `send` requests a response with this status and body, and returns the client's port. Status 0 waits for `held`. */
   async function connect(options?: NodeTransportOptions) {
     const held: (() => void)[] = [];
@@ -61,7 +61,7 @@ describe.each(transports)('over %s', (_variant, variant) => {
     [307, '', 0],
     [500, 'internal error', 3],
     [403, 'permission denied', 3],
-  ])('after %d "%s", %d of 3 connections are reused', async (status, body, kept) => {
+  ])('after a response %d "%s", %d of 3 pooled connections are reused', async (status, body, kept) => {
     const { send, three } = await connect();
     const before = await three();
     await send(status, body);

@@ -120,7 +120,7 @@ describe('a credential file', () => {
     ['a byte order mark', Buffer.from('\uFEFFhvs.one\r\n')],
     ['UTF-16', Buffer.from('\uFEFFhvs.one\r\n', 'utf16le')],
     ['white space around it', Buffer.from('\n  hvs.one \n')],
-  ])('is read with %s', async (_what, bytes) => {
+  ])('is decoded correctly if it has %s', async (_what, bytes) => {
     await putSettled(path, bytes);
     expect(await read(secretIdFile(path))).toBe('hvs.one');
     expect(await read(tokenFile(path))).toBe('hvs.one');

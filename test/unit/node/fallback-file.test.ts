@@ -90,7 +90,7 @@ describe('a fallback file', () => {
   it.each([
     ['a byte order mark', Buffer.from('\uFEFF{ "password": "Grüße" }')],
     ['UTF-16', Buffer.from('\uFEFF{ "password": "Grüße" }', 'utf16le')],
-  ])('is read with %s', async (_what, bytes) => {
+  ])('is decoded correctly if it has %s', async (_what, bytes) => {
     await putSettled(path, bytes);
     expect(await fallbackFile(path)()).toEqual({ password: 'Grüße' });
   });

@@ -174,7 +174,7 @@ test.each([
   [{ VAULT_CLIENT_TIMEOUT: '-5s' }, 'VAULT_CLIENT_TIMEOUT: must not be negative'],
   [{ BAO_MAX_RETRIES: '-1' }, 'BAO_MAX_RETRIES: must be a whole number'],
   [{ BAO_MAX_RETRIES: '1.5' }, 'BAO_MAX_RETRIES: must be a whole number'],
-])("%j is rejected with the variable's name but not its value", async (change, message) => {
+])("fromEnv rejects %j with the variable's name but not its value", async (change, message) => {
   const error = await failure((async () => fromEnv({ ...address, ...change }))());
   expect(error.message).toContain(message);
   expect(inspect(error)).not.toContain('CANARY');
@@ -198,11 +198,11 @@ test.each([
   ['with a byte order mark', Buffer.from(`\uFEFF${caPem}`)],
   ['in UTF-16', Buffer.from(`\uFEFF${caPem}`, 'utf16le')],
   ['in DER', Buffer.from(caPem.replaceAll(/-----.*-----|\s/g, ''), 'base64')],
-])('a CA file %s is read', (_how, bytes) => {
+])('fromEnv reads a VAULT_CACERT file %s', (_how, bytes) => {
   expect(fromEnv({ ...address, VAULT_CACERT: file('saved.pem', bytes) }).tls).toEqual({ ca: caPem });
 });
 
-test('an oversized CA file is rejected without being read', () => {
+test('fromEnv rejects an oversized CA file without reading it', () => {
   const path = file('large.pem', '');
   truncateSync(path, 3 * 2 ** 30);
   const read = vi.spyOn(fs, 'readSync');

@@ -47,7 +47,7 @@ describe('a keep-alive connection that is reset as it is reused', () => {
   });
 });
 
-test('a write is sent once, over a new connection, when the old one was closed while the process was busy', async () => {
+test('nodeTransport sends a write once, on a new connection, if the idle one closed while the event loop was blocked', async () => {
   const program = fileURLToPath(new URL('closing-server.mjs', import.meta.url));
   const server = fork(program, [rawResponse]);
   onTestFinished(() => void server.kill());
@@ -95,7 +95,7 @@ describe('concurrent requests', () => {
     expect((await connected()).methods).toHaveLength(161);
   });
 
-  test('are not sent if their signal aborts first', async () => {
+  test('do not include one whose signal aborts before it is sent', async () => {
     const { origin, methods } = await connected();
     const transport = nodeTransport({ tls: { ca: authority.caPem } });
     const read = { origin, method: 'GET', path: '/v1/x', headers: {}, streams: false };

@@ -24,7 +24,7 @@ function respondOk(_request: IncomingMessage, response: ServerResponse): void {
   response.end('{"a":1}');
 }
 
-describe.each(transports)('over %s', (_variant, variant) => {
+describe.each(transports)('nodeTransport over %s', (_variant, variant) => {
   const nodeTransport = (options?: NodeTransportOptions) => createTransport({ ...variant, ...options });
 
   async function send(origin: string, request: Partial<TransportRequest> = {}): Promise<string> {

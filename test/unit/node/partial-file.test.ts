@@ -26,7 +26,7 @@ async function writeElsewhere(file: string): Promise<ReturnType<typeof fork>> {
   return child;
 }
 
-test('opening a sink removes the partial file of a killed process, but not of a running one', async () => {
+test('opening a fileSink removes the partial file of a killed process, but not of a running one', async () => {
   const [killed, living, other] = await Promise.all([
     writeElsewhere(path),
     writeElsewhere(path),
@@ -58,7 +58,7 @@ test.each([
   ['from another machine is kept after 10 idle minutes', 'aaaaaaaa-1-5-bbbbbbbb', 10, true],
   ['from an earlier release is removed after 20 idle minutes', 'h5t-mxusg5uu-0', 20, false],
   ['from an earlier process with the same pid is removed', 'started', 0, false],
-])('a partial file %s', async (_whose, run, silentMinutes, stays) => {
+])('when a fileSink is opened, a partial file %s', async (_whose, run, silentMinutes, stays) => {
   const own = basename(partialPath(path));
   const [before, after] = own.split(/-\d+-(?=[0-9a-f]{8}\.partial)/) as [string, string];
   const name = run === 'started' ? `${before}-1-${after}` : `.daily.snap.${run}.partial`;
@@ -70,7 +70,7 @@ test.each([
   await writing.discard(undefined);
 });
 
-test('files that do not match the partial file pattern are kept', async () => {
+test('fileSink does not clean up files whose names only resemble its partial files', async () => {
   const names = [
     '.daily.snap.partial',
     'daily.snap.aaaaaaaa-1-5-bbbbbbbb.partial',

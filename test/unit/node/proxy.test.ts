@@ -47,7 +47,7 @@ async function proxyTo(origin: string): Promise<{ readonly address: string; read
   return { address: `127.0.0.1:${(server.address() as AddressInfo).port}`, requests };
 }
 
-describe.each(transports)('over %s', (_variant, variant) => {
+describe.each(transports)('nodeTransport with a proxy, over %s', (_variant, variant) => {
   const nodeTransport = (options?: NodeTransportOptions) => createTransport({ ...variant, ...options });
 
   test("https uses a reusable CONNECT tunnel, and verifies the node's certificate", async () => {

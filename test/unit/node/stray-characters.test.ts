@@ -51,7 +51,7 @@ describe.each<[string, Spoil]>([
   ['quotes', value => `'${value}'`],
   ['color codes', withColors],
   ['an invisible character', value => `\u200b${value}`],
-])('an error names %s (%#)', (cause, spoil) => {
+])('an error points out %s (%#)', (cause, spoil) => {
   test.each(
     Object.entries({
       VAULT_ADDR,
@@ -101,7 +101,7 @@ describe.each<[string, Spoil]>([
       SECRET_ID_FILE: file('CANARY'),
       APPROLE_MOUNT: 'approle',
     }),
-  )('in VAULT_%s, unless the login works', async (name, value) => {
+  )('in VAULT_%s, unless the value is trimmed and the AppRole login succeeds', async (name, value) => {
     const env = {
       VAULT_ROLE_ID: 'app',
       VAULT_SECRET_ID: 'CANARY',
@@ -118,7 +118,7 @@ describe.each<[string, Spoil]>([
 describe.each<[string, Spoil]>([
   ['quotes', inQuotes],
   ['color codes', withColors],
-])('a rejected login names the %s', (cause, spoil) => {
+])('the error of a rejected login points out the %s', (cause, spoil) => {
   test.each<[string, (path: string) => AuthMethod]>([
     ['roleIdFile', path => appRole({ roleId: roleIdFile(path), secretId: 'CANARY' })],
     ['secretIdFile', path => appRole({ roleId: 'app', secretId: secretIdFile(path) })],
@@ -148,7 +148,7 @@ describe.each<[string, Spoil]>([
 });
 
 test.each(['"CANARY"', ' CANARY '])(
-  'a password with odd characters is sent unchanged (%#)',
+  'a password with surrounding quotes or spaces is sent unchanged (%#)',
   async password => {
     const method = () => userpass({ username: 'ada', password: passwordFile(file(`${password}\r\n`)) });
     expect(await logIn(method, password)).toBe('logged in');
@@ -159,14 +159,14 @@ test.each([
   ['VAULT_HEADERS', `'{ "X-Team": "a" }'`],
   ['VAULT_PROXY_ADDR', '"http://proxy.example:3128"'],
   ['HTTPS_PROXY', '"proxy.example:3128"'],
-])('an error names the quotes around %s', (variable, value) => {
+])('fromEnv rejects a value of %s that is wrapped in quotes', (variable, value) => {
   expect(() => fromEnv({ VAULT_ADDR, [variable]: value })).toThrow(`${variable}: is in quotes`);
 });
 
 test.each([
   [{ VAULT_TOKEN_PATH: `${file('CANARY')}\r` }, /^VAULT_TOKEN_PATH contains a carriage return.*has no token/],
   [{ HTTPS_PROXY: 'proxy.example:3128', NO_PROXY: '"a.example, b.example"' }, /^NO_PROXY is in quotes/],
-])('a setting that stray characters make ineffective gets a warning (%#)', (env, warning) => {
+])('fromEnv warns if a carriage return or quotes make a variable ineffective (%#)', (env, warning) => {
   const warnings = silenceWarnings();
   expect(fromEnv({ VAULT_ADDR, ...env }).token).toBeUndefined();
   expect(warnings.mock.calls).toEqual([[expect.stringMatching(warning)]]);

@@ -20,7 +20,7 @@ const { caPem } = ca;
 const server = ca.issue();
 const tls = { cert: server.certificatePem, key: server.keyPem };
 
-describe.each(transports)('over %s', (_variant, variant) => {
+describe.each(transports)('nodeTransport over %s', (_variant, variant) => {
   const nodeTransport = (options?: NodeTransportOptions) => createTransport({ ...variant, ...options });
 
   async function read(origin: string, options?: TlsOptions): Promise<string> {
@@ -213,7 +213,7 @@ describe.each(transports)('over %s', (_variant, variant) => {
       expect(sockets).toHaveLength(1);
     });
 
-    test('on the client is left for the server to validate', async () => {
+    test('is still accepted as a client certificate, because only the server validates it', async () => {
       const own = ca.issue({ notBefore: new Date(0), notAfter: yesterday });
       const { origin } = await loopback((_request, response) => response.end('in'), { tls });
       expect(await read(origin, { ca: caPem, cert: own.certificatePem, key: own.keyPem })).toBe('in');

@@ -18,7 +18,7 @@ it('leastPolicy generates the policy shown in the manual', async () => {
   expect(leastPolicy(fake.requests.needs())).toBe(/```hcl\n(.*?)```/s.exec(manual)?.[1]);
 });
 
-it('needs() omits seeding, unauthenticated paths and denied requests', async () => {
+it('requests.needs() of the fake omits seeding, unauthenticated paths and denied requests', async () => {
   const { fake, root } = setUp();
   const client = await clientWith(root, policyOf('secret/data/a read'));
   fake.requests.clear();
@@ -29,7 +29,7 @@ it('needs() omits seeding, unauthenticated paths and denied requests', async () 
   await root.sys.policies.write('nothing', leastPolicy([]));
 });
 
-it("needs() lists paths relative to the token's namespace, and sudo only where it was used", async () => {
+it("requests.needs() of the fake lists paths relative to the token's namespace, and sudo only where used", async () => {
   const { fake, root } = setUp();
   await root.send({ route: 'POST /sys/namespaces/team' });
   fake.requests.clear();

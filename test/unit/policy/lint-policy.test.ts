@@ -6,7 +6,7 @@ import { policyOf } from './policy-helpers.ts';
 
 const mounts = { secret: 'kv-v2', '/team/kv/': 'kv-v2' };
 
-it('reports the line and the corrected path, even with a BOM and CRLF', () => {
+it('lintPolicy reports the line and the corrected path, even with a BOM and CRLF', () => {
   expect(lintPolicy(`\uFEFF# shop\r\n\r\n${policyOf('team/kv/app/* read')}\r\n`, { mounts })).toEqual([
     {
       rule: 'kv-prefix',
@@ -19,7 +19,7 @@ it('reports the line and the corrected path, even with a BOM and CRLF', () => {
   ]);
 });
 
-it('reads JSON and the old "policy" key', () => {
+it('lintPolicy reads a JSON policy that uses the deprecated "policy" key instead of "capabilities"', () => {
   const json = JSON.stringify({ path: { 'sys/audit': { policy: 'read' }, 'sys/seal': { policy: 'sudo' } } });
   expect(lintPolicy(json)).toMatchObject([{ rule: 'missing-sudo', path: 'sys/audit', line: 0 }]);
 });
@@ -36,7 +36,7 @@ it.each([
   'auth/+/role/+/secret-id* update; auth/team/ci/role/shop/role-id update; auth/approle/login* update',
   'auth/token/create/* update; auth/userpass/users/{{identity.entity.name}}/password update',
   'auth/+/role/* read list',
-])('reports no finding for %s', blocks => {
+])('lintPolicy reports no finding for %s', blocks => {
   expect(lintPolicy(policyOf(blocks), { mounts })).toEqual([]);
 });
 
@@ -53,7 +53,7 @@ it.each([
   'identity/entity/id/{{identity.entity.id}} update',
   'sys/policies/acl/default patch',
   'identity/entity/merge update',
-])('reports %s as privilege escalation', blocks => {
+])('lintPolicy reports %s as privilege escalation', blocks => {
   expect(lintPolicy(policyOf(blocks))).toMatchObject([{ rule: 'escalation' }]);
 });
 
@@ -70,12 +70,12 @@ it.each([
   ['path = "a"', 'write path'],
   ['path "a" {', 'policy: At '],
   [undefined as never, 'must be a string'],
-])('rejects the invalid policy %j', (text, message) => {
+])('lintPolicy rejects the invalid policy %j', (text, message) => {
   expect(() => lintPolicy(text)).toThrow(message);
 });
 
 it.each([[Promise.resolve({})], [['secret']], [{ secret: 2 }], [null]])(
-  'rejects the invalid mounts %o',
+  'lintPolicy rejects the invalid mounts %o',
   wrong => {
     expect(() => lintPolicy('', { mounts: wrong as never })).toThrow('mounts: must be');
   },
@@ -88,11 +88,11 @@ it.each([
   ['a scan; b subscribe', undefined, ['error', 'error']],
   ['a/* list; * deny', undefined, ['warning']],
   ['a/* list; * deny', 'vault', ['error']],
-] as const)('sets the severities for "%s" on the product %s', (blocks, product, severities) => {
+] as const)('lintPolicy rates the findings in "%s" for the product %s', (blocks, product, severities) => {
   expect(lintPolicy(policyOf(blocks), { product }).map(({ severity }) => severity)).toEqual(severities);
 });
 
-it('reports which servers reject a policy, the line, and the fix', () => {
+it('lintPolicy reports which servers reject a policy, the line, and the fix', () => {
   const text = '\npath "a" {\n policy = "read"\n policy = "read"\n denied_parameters = ["b"]\n}';
   expect(lintPolicy(text).map(({ line, message }) => `${line} ${message}`)).toEqual([
     '2 refused by every server: "denied_parameters" must be an object of lists, such as { name = [] }',
@@ -101,7 +101,7 @@ it('reports which servers reject a policy, the line, and the fix', () => {
   expect(() => lintPolicy(text, { product: 'bao' as never })).toThrow('product: must be');
 });
 
-it('throws only InvalidInputError for a corrupted policy', () => {
+it('lintPolicy throws only InvalidInputError for a corrupted policy', () => {
   const text = policyOf('secret/+/a* deny; secret/data/* read list');
   fc.assert(
     fc.property(fc.nat(text.length), fc.nat(9), fc.string({ maxLength: 4 }), (at, cut, added) => {

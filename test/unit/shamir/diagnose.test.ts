@@ -34,7 +34,7 @@ describe('diagnose and recover', () => {
   const byte = (share: Uint8Array, at: number, by = 1): Uint8Array =>
     share.map((value, index) => (index === at ? value ^ by : value));
 
-  it('report consistent shares, with a bound equal to the number of surplus shares', () => {
+  it('report consistent shares as certain for as many wrong shares as there are beyond the threshold', () => {
     expect(recover(shares, { threshold: 3 })).toEqual({
       status: 'consistent',
       secret,
@@ -61,7 +61,7 @@ describe('diagnose and recover', () => {
     });
   });
 
-  it('round the bound down for an odd surplus', () => {
+  it('are certain of only one wrong share among six with threshold 3, as half the surplus rounds down', () => {
     const given = replace({ 4: older[4]! }).slice(0, 6);
     expect(diagnose(given, { threshold: 3 })).toMatchObject({
       status: 'unique',
@@ -85,7 +85,7 @@ describe('diagnose and recover', () => {
     expect(found.summary).not.toMatch(/wrong|bad|guilty|culprit|fault/i);
   });
 
-  it('report fits-another-x when only the last byte of a share is wrong', () => {
+  it('give the reason fits-another-x when only the x coordinate (the last byte) of a share is wrong', () => {
     const unused = Array.from({ length: 255 }, (_, at) => at + 1).find(x =>
       shares.every(share => share[32] !== x),
     )!;
@@ -96,7 +96,7 @@ describe('diagnose and recover', () => {
     });
   });
 
-  it('report few-bytes-differ for at most an eighth of the bytes', () => {
+  it("give the reason few-bytes-differ only if at most an eighth of a share's bytes are wrong", () => {
     const differing = (count: number): Uint8Array =>
       shares[2]!.map((value, at) => (at < count ? value ^ 1 : value));
     expect(diagnose(replace({ 2: differing(4) }), { threshold: 3 }).bad).toEqual([
@@ -107,7 +107,7 @@ describe('diagnose and recover', () => {
     ]);
   });
 
-  it('do not report fits-another-x when only the first bytes match', () => {
+  it('give the reason does-not-fit, not fits-another-x, if a share starts with the bytes of another share', () => {
     const half = shares[3]!.map((value, at) => (at < 8 ? shares[0]![at]! : value));
     expect(diagnose(replace({ 3: half }), { threshold: 3 }).bad).toEqual([
       { index: 3, x: shares[3]![32], reason: 'does-not-fit' },

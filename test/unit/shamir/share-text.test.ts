@@ -5,7 +5,7 @@ import { formatShare, parseShare } from '../../../src/shamir/index.ts';
 const bytes = fc.uint8Array({ minLength: 2, maxLength: 300 });
 
 describe('parseShare', () => {
-  it('reads back what formatShare wrote in hex, at every length but the ambiguous one', () => {
+  it('reads back what formatShare wrote in hex, except 22 bytes, whose hex looks like a base64 share', () => {
     fc.assert(
       fc.property(bytes, share => {
         fc.pre(share.length !== 22);
@@ -14,7 +14,7 @@ describe('parseShare', () => {
     );
   });
 
-  it('reads back what formatShare wrote in base64, unless that is hex as well', () => {
+  it('reads back what formatShare wrote in base64, unless the text looks like hex', () => {
     fc.assert(
       fc.property(bytes, share => {
         const text = formatShare(share, 'base64');
@@ -24,7 +24,7 @@ describe('parseShare', () => {
     );
   });
 
-  it('has a counterpart, formatShare, that matches the hex and base64 of Buffer', () => {
+  it('has an inverse, formatShare, whose hex and base64 output matches Buffer', () => {
     fc.assert(
       fc.property(bytes, share => {
         expect(formatShare(share, 'hex')).toBe(Buffer.from(share).toString('hex'));

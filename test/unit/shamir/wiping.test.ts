@@ -39,7 +39,7 @@ describe('internal buffers are zeroed', () => {
     made = [...kernel];
   });
 
-  it("(control) the observer tracks the kernel's buffers", () => {
+  it("(control) the test's instrumentation sees the two scratch buffers of the GF(256) arithmetic", () => {
     expect(kernel.map(({ where, array }) => [where, array.length])).toEqual([
       ['/words', 16_384],
       ['/bytes', 65_536],
@@ -91,7 +91,7 @@ describe('internal buffers are zeroed', () => {
     expect(leftOver([])).toEqual([]);
   });
 
-  it('after combine, with and without surplus, and when the surplus does not fit', () => {
+  it('after combine, with and without surplus shares, and when it rejects a mistyped share', () => {
     const results = [shamir.combine(shares), shamir.combine(shares, { threshold: 4 })];
     expect(results).toEqual([secret, secret]);
     expect(() => shamir.combine(mistyped, { threshold: 4 })).toThrow();
@@ -99,7 +99,7 @@ describe('internal buffers are zeroed', () => {
     expect(leftOver(results)).toEqual([]);
   });
 
-  it('after reissue, also when the shares do not fit', () => {
+  it('after reissue, also when it rejects a mistyped share', () => {
     const result = shamir.reissue(shares, { threshold: 4, x: 77 });
     expect(() => shamir.reissue(mistyped, { threshold: 4, x: 77 })).toThrow();
     expect(leftOver([result])).toEqual([]);

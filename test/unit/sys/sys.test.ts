@@ -77,13 +77,13 @@ describe('sys.health', () => {
 describe('sys.init', () => {
   const scheme = { secret_shares: 1, secret_threshold: 1 };
 
-  test('returns the response as it is, even if fields are missing', async () => {
+  test('returns a partial response that has only key shares or only a root token, instead of throwing', async () => {
     for (const body of [{ keys: ['a'] }, { root_token: 't' }, { recovery_keys: ['a'], keys: [] }]) {
       expect(await connect({ body }).vault.sys.init(scheme)).toEqual(body);
     }
   });
 
-  test('throws PROTOCOL if the response has no keys', async () => {
+  test('throws PROTOCOL if the response has neither key shares nor a root token', async () => {
     for (const response of [{ status: 204 }, { body: {} }, { body: { ok: true } }]) {
       await expect(connect(response).vault.sys.init(scheme)).rejects.toMatchObject({ code: 'PROTOCOL' });
     }

@@ -76,7 +76,7 @@ describe('the bucket capability probe', () => {
     ['conditions of uploads', 'ignores If-None-Match'],
     ['locks', 'ignores Object Lock'],
     ['encryption', 'ignores "encryption"'],
-  ] as const)('detects a server that ignores %s, on every write', async (ignores, words) => {
+  ] as const)('rejects every write if the server ignores %s', async (ignores, words) => {
     const options = new S3StandIn({ ignores }).createBucket({ objectLock: true });
     const store = backupBucket({ ...options, lock, encryption: { type: 'AES256' } });
     for (const name of ['a', 'b'])
@@ -87,7 +87,7 @@ describe('the bucket capability probe', () => {
     expect([await store.list(), await keysOf(options, 'uploads')]).toEqual([[], []]);
   });
 
-  it('reuses one probe object, even after its lock has expired', async () => {
+  it('leaves one version of its _probe object across stores, even after its Object Lock has expired', async () => {
     const { options, pass } = newBucket(true);
     for (const name of ['a', 'b', 'c']) {
       await put(backupBucket({ ...options, lock }), name);
@@ -158,7 +158,7 @@ it.each([
   ['in the region eu-west-1', { status: 301, headers: { 'x-amz-bucket-region': 'eu-west-1' } }],
   ['have s3:ListBucket', errorResponse(403, 'AccessDenied')],
   ['try again later', { status: 502 }],
-])('a failed list() throws "%s" instead of returning an empty list', async (words, response) => {
+])('backupBucket list() throws "%s" instead of returning an empty list', async (words, response) => {
   await expect(storeBehind(newBucket().options, async () => responseOf(response)).list()).rejects.toThrow(
     words,
   );
@@ -194,7 +194,7 @@ it.each([
   ['these keys have s3:GetObject', 403, 'AccessDenied', 'because no identity-based policy allows it'],
   ['denied the request with AllAccessDisabled', 403, 'AllAccessDisabled', ''],
   ['rejected these keys', 401, 'Unauthorized', ''],
-])('the error says "%s" for %i %s, without quoting the server', async (words, status, code, message) => {
+])('a bucket error says "%s" for %i %s, without quoting the server', async (words, status, code, message) => {
   const store = storeBehind(newBucket().options, async (request, send) =>
     request.path.endsWith('/a')
       ? responseOf(errorResponse(status, code, element('Message', `${message} hunter2`)))
@@ -205,7 +205,7 @@ it.each([
   expect(inspect(error)).not.toContain('hunter2');
 });
 
-it('multipart uploads from another machine are aborted 15 minutes after their last part', async () => {
+it('a backupBucket write aborts multipart uploads of other machines that have been idle for 15 minutes', async () => {
   const { options, pass } = newBucket();
   const names = Array.from({ length: standInPageSize + 1 }, (_, n) => `vault-2020010${n + 1}T000000Z.snap`);
   const [active = ''] = names;
@@ -225,7 +225,7 @@ it('multipart uploads from another machine are aborted 15 minutes after their la
 });
 
 describe('aborting a bucket operation', () => {
-  it("the store's signal still cleans up the multipart upload", async () => {
+  it("with the store's signal leaves no object and no unfinished multipart upload", async () => {
     const { options } = newBucket();
     const stop = new AbortController();
     const store = storeBehind({ ...options, signal: stop.signal }, async (request, send) => {
@@ -239,7 +239,7 @@ describe('aborting a bucket operation', () => {
   it.each([
     ['ABORTED', []],
     ['SNAPSHOT_NOT_TAKEN', ['a']],
-  ] as const)('discard() with %s after a commit leaves %j', async (code, left) => {
+  ] as const)('by discard() with %s after a commit leaves the objects %j', async (code, left) => {
     const store = backupBucket(newBucket().options);
     const writing = await begin(store, 'a', small);
     await writing.commit(facts);
@@ -261,7 +261,7 @@ describe('aborting a bucket operation', () => {
   });
 });
 
-it('a private CA is trusted only with "tls", and the proxy for Vault is not used', async () => {
+it('backupBucket trusts a private CA only if "tls" has it, and ignores VAULT_PROXY_ADDR', async () => {
   const authority = createCertificateAuthority();
   const { certificatePem: cert, keyPem: key } = authority.issue();
   const server = createServer({ cert, key }, (_, response) => response.end(element('ListBucketResult', '')));

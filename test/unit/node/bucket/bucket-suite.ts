@@ -54,7 +54,7 @@ function onUnreliableNetwork(newBucket: NewBucket): void {
   const publishes = ({ path, headers }: TransportRequest): boolean =>
     /\/a\b/.test(path) && 'if-none-match' in headers;
 
-  it('retries only the part that was corrupted, reset or throttled', async () => {
+  it('retries only the upload part that was corrupted, reset or throttled', async () => {
     const attempts = { first: 0, second: 0 };
     const store = storeBehind(await newBucket(), async (request, send) => {
       if (isPart(request, 1)) attempts.first++;
@@ -77,7 +77,7 @@ function onUnreliableNetwork(newBucket: NewBucket): void {
     expect([await store.list(), await keysOf(options, 'uploads')]).toEqual([[], []]);
   });
 
-  it.each(sizes)('recognizes its own %s object when the final response was lost', async (_, bytes) => {
+  it.each(sizes)('completes a %s upload whose final response was lost, by retrying', async (_, bytes) => {
     const options = await newBucket();
     let attempts = 0;
     const store = storeBehind(options, async (request, send) => {
@@ -94,7 +94,7 @@ function onUnreliableNetwork(newBucket: NewBucket): void {
     ]);
   });
 
-  it('deletes its object when every final response was lost', async () => {
+  it('fails an upload and deletes the object if the response to every attempt to complete it is lost', async () => {
     const store = storeBehind(await newBucket(), async (request, send) => {
       const response = await send(request);
       if (!publishes(request)) return response;
@@ -161,7 +161,7 @@ function withLock(newBucket: NewBucket): void {
     expect(await holds(store, 'a', bytes)).toBe(true);
   });
 
-  it('finds a backup that was deleted and then overwritten, even without "lock"', async () => {
+  it('lets findGoodBackup find a locked backup that was deleted and overwritten, without the "lock" option', async () => {
     const options = await newBucket(true);
     const manifest = await takeBackup(runningVault().vault, backupBucket({ ...options, lock }));
     const names = await keysOf(options, 'objects');
@@ -248,7 +248,7 @@ function withSettings(newBucket: NewBucket, { pageSize, checksRegion, hasKms }: 
     }
   });
 
-  it('neither lists nor sweeps objects and uploads that it does not own', async () => {
+  it('neither lists objects outside its folder nor aborts multipart uploads of other programs', async () => {
     const options = await newBucket();
     const others = [
       'a/below/vault-20200101T000000Z.snap',

@@ -118,7 +118,7 @@ export function describeStore(title: string, emptyPlace: () => Promise<string | 
       expect([await store.list(), await unfinished()]).toEqual([[], []]);
     });
 
-    it('never prunes a foreign file or the newest good backup of any source', { timeout: 600_000 }, () =>
+    it("never prunes an unrelated file or a cluster's last good backup", { timeout: 600_000 }, () =>
       checkPruning(emptyPlace),
     );
 

@@ -69,7 +69,7 @@ it('certificate() waits for the first certificate until openWithinMs elapses or 
   ]);
 });
 
-it('renewal recovers when a deleted role is recreated', async () => {
+it('certificate renewal recovers when a deleted PKI role is recreated', async () => {
   const { open, clock, root } = await onFake();
   const tls = await open();
   const role = await pki(root).readRole('web');
@@ -81,7 +81,7 @@ it('renewal recovers when a deleted role is recreated', async () => {
   expect(tls.health().state).toBe('fresh');
 });
 
-it('a renewal that gets no response times out and is retried', async () => {
+it('a certificate renewal that gets no response times out and is retried', async () => {
   const { open, clock, fake } = await onFake();
   const events: CertificateEvent[] = [];
   await open({ onEvent: event => events.push(event) });
@@ -178,7 +178,7 @@ it('a failing onChange listener is retried, and health is not ready once its cer
   expect([tls.health().state, listener.mock.lastCall]).toEqual(['fresh', [tls.current]]);
 });
 
-it('a leased certificate is not ready from the revocation of its token until it is replaced', async () => {
+it('a certificate with a lease reports not ready from the revocation of its token until it is reissued', async () => {
   const { open, clock, fake, root, session } = await onFake();
   await pki(root).writeRole('web', { key_type: 'ec', ttl: '1h', generate_lease: true });
   const tls = await open();
@@ -227,7 +227,7 @@ it.each(['transport', 'fetch', 'port'])(
   },
 );
 
-describe('certificate.ready() after a freeze', () => {
+describe('certificate.ready() after the process was suspended', () => {
   async function thawedWith(leftMs: number, latencyMs: number) {
     const { fake, clock, server, session, timed } = await leasedUser();
     fake.seed({ policies: { app: 'path "*" { capabilities = ["create", "read", "update"] }' } });
@@ -249,7 +249,7 @@ describe('certificate.ready() after a freeze', () => {
     expect(await ready()).toEqual(expected);
   });
 
-  it('returns the old certificate at timeoutMs or after 5 s, and later calls do not wait', async () => {
+  it('returns the still valid certificate at timeoutMs or after 5 s of a slow renewal, then stops waiting', async () => {
     const ready = await thawedWith(30_000, 20_000);
     expect([await ready(300), await ready(), await ready()]).toEqual([
       ['old', 300],

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { putLoad, startServiceOnFake } from './tls-service.ts';
 
-it('06-tls-service changes its certificate under load, and leaves no token behind', {
+it('the example 06-tls-service rotates its certificate under load, and leaves no token behind', {
   timeout: 240_000,
 }, async () => {
   const { fake, service } = await startServiceOnFake();
@@ -12,7 +12,7 @@ it('06-tls-service changes its certificate under load, and leaves no token behin
   expect(fake.inspect.tokens().filter(({ policies }) => policies.includes('app'))).toEqual([]);
 });
 
-it('06-tls-service has fewer than 60 lines', () => {
+it('the example 06-tls-service has fewer than 60 lines', () => {
   const source = readFileSync(new URL('../../../../examples/06-tls-service.ts', import.meta.url), 'utf8');
   expect(source.split('\n').length).toBeLessThan(60);
 });

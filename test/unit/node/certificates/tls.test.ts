@@ -35,7 +35,7 @@ it.each([true, false])(
   },
 );
 
-it('a running request survives a renewal, and its connection is not used again', async () => {
+it('an in-flight httpsAgent request survives a certificate renewal, and its connection is not reused', async () => {
   const tls = await (await onFake()).open();
   const server = httpsServer(tls);
   let connections = 0;
@@ -63,7 +63,7 @@ it('serveCertificate updates an existing server until it is stopped', async () =
   expect((await visit({ port: await listen(server), ca })).serial).toBe(serialNumber);
 });
 
-it('httpsServer rejects an unawaited certificate, and serveCertificate a server whose ca it would drop', async () => {
+it('httpsServer rejects a promise of a certificate, and serveCertificate rejects a server with its own "ca"', async () => {
   const opening = (await onFake()).open();
   expect(() => httpsServer(opening as never)).toThrow('await certificate');
   const tls = await opening;

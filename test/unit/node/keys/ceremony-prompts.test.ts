@@ -47,14 +47,14 @@ function ceremony(attendance: Partial<Attendance> = {}, keyStore: MemoryStore = 
   };
 }
 
-describe('absent holders', () => {
-  it('are skipped once each when a rehearsal has the threshold', async () => {
+describe('absent share holders', () => {
+  it('are prompted only once by rehearseShares if the others meet the threshold', async () => {
     const { vault, prompt, prompted } = ceremony({ present: three });
     expect(await rehearseShares(vault, prompt())).toEqual({ proven: three, wrong: [] });
     expect(prompted).toEqual(current(...holderNames));
   });
 
-  it('are skipped with one empty line if they have no names', async () => {
+  it('are all skipped with one empty line if the prompt has no holder names', async () => {
     const { vault, anonymous, prompted } = ceremony({ present: three });
     expect((await rehearseShares(vault, anonymous())).proven).toHaveLength(3);
     expect(prompted).toHaveLength(4);
@@ -69,14 +69,14 @@ describe('absent holders', () => {
     expect(prompts).toBe(5);
   });
 
-  it('are not skipped for the new shares of a rekey, and Ctrl-C reports which set is valid', async () => {
+  it('are prompted again for the new shares of a rekey, and Ctrl-C reports that the old shares are valid', async () => {
     const { rekey, prompted } = ceremony({ present: three });
     expect((await failure(rekey())).message).toMatch(/Ctrl-C; the old shares are still valid$/);
     expect(prompted.slice(-3)).toEqual(['Dan new', 'Eve new', 'Dan new']);
   });
 });
 
-describe('a holder who was skipped', () => {
+describe('a share holder who was skipped at the prompt', () => {
   /** Dan is skipped once. */
   function lateDan(shareOf: (holder: string) => string, holders = holderNames) {
     let isLate = true;
@@ -98,7 +98,7 @@ describe('a holder who was skipped', () => {
     expect((await rekeyCluster(vault, plan)).valid).toBe('new');
   });
 
-  it('is followed by the next holder if another generator wraps promptShares', async () => {
+  it('does not end the prompts for the next holders if another generator wraps promptShares', async () => {
     const { vault, keys } = openCluster();
     const { input, output } = keyboard(
       ...[...keys.slice(0, 3), '', keys[3]].map(line => `${line}\r`),
@@ -130,23 +130,23 @@ describe('a holder who was skipped', () => {
   });
 });
 
-describe('a holder retypes a well-formed but wrong share', () => {
+describe('after a well-formed but mistyped share', () => {
   const typos = current('Bob');
 
-  it('alone, when the other shares of a rehearsal identify it', async () => {
+  it('rehearseShares prompts only that holder again if the other shares identify the wrong one', async () => {
     const { vault, prompt, prompted } = ceremony({ typos });
     expect(await rehearseShares(vault, prompt())).toEqual({ proven: holderNames, wrong: [] });
     expect(prompted).toEqual(current(...holderNames, 'Bob'));
   });
 
-  it('with all other holders if only a threshold is present, and the terminal is then released', async () => {
+  it('generateRootToken prompts all holders again if it has no surplus share, then releases the terminal', async () => {
     const { vault, anonymous, prompted, input } = ceremony({ typos, present: three });
     await generateRootToken(vault, anonymous());
     expect(prompted).toEqual(current(...three, 'Dan', ...three));
     expect([input.isRaw, input.listenerCount('data')]).toEqual([false, 0]);
   });
 
-  it('once for all nodes of a seal migration', async () => {
+  it('migrateSeal prompts the holders again once, not once per node', async () => {
     const { vault, fake, prompt, prompted } = ceremony({ typos, present: three });
     const nodes = fake.nodes.map(({ id, url }) => ({ id, vault: vault.withNode(url) }));
     const restart = ({ id }: { readonly id: string }) => fake.restart(id, { seal: { type: 'transit' } });
@@ -158,13 +158,13 @@ describe('a holder retypes a well-formed but wrong share', () => {
   it.each([
     ['check codes', envelopeStore],
     ['the other shares', memoryStore],
-  ])('of the new set, which %s identify', async (_, store) => {
+  ])('rekeyCluster asks only that holder to retype a new share if %s identify it', async (_, store) => {
     const { rekey, prompted } = ceremony({ typos: ['Bob new'] }, store());
     expect((await rekey()).valid).toBe('new');
     expect(prompted.slice(3)).toEqual([...holderNames, 'Bob'].map(name => `${name} new`));
   });
 
-  it('of the new set, which only the server can reject', async () => {
+  it('rekeyCluster prompts again and succeeds if only the server can tell that a new share is wrong', async () => {
     const { vault, keys } = openCluster();
     const keyStore = memoryStore();
     const ask = async ({ holder, problem }: ShareQuestion) => {
@@ -176,7 +176,7 @@ describe('a holder retypes a well-formed but wrong share', () => {
     expect((await rekeyCluster(vault, plan)).valid).toBe('new');
   });
 
-  it.each(['the same share', 'nothing'])('and is reported after entering %s', async again => {
+  it.each(['the same share', 'nothing'])('a holder who then enters %s is reported', async again => {
     const { vault, keys } = openCluster();
     const ask = async ({ holder, problem }: ShareQuestion) => {
       const share = keys[holderNames.indexOf(holder)] ?? '';
@@ -187,7 +187,7 @@ describe('a holder retypes a well-formed but wrong share', () => {
     expect(wrong).toEqual(['Bob']);
   });
 
-  it('unless the callback of askShares has stopped', async () => {
+  it('askShares does not prompt again once its callback has returned undefined', async () => {
     const { vault, keys } = openCluster();
     const inputs = [mistyped(keys[0] ?? ''), ...keys.slice(1, 3)];
     let prompts = 0;
@@ -196,7 +196,7 @@ describe('a holder retypes a well-formed but wrong share', () => {
     expect(prompts).toBe(4);
   });
 
-  it('unless an earlier node has accepted the same shares', async () => {
+  it('unsealNode does not prompt again if an earlier node has accepted the same shares', async () => {
     const { vault, fake, prompt, prompted } = ceremony({ present: three });
     const other = openCluster();
     const plan = { secret_shares: 5, secret_threshold: 3, shares: other.keys, keyStore: memoryStore() };
@@ -210,7 +210,7 @@ describe('a holder retypes a well-formed but wrong share', () => {
     expect(prompted).toEqual(current(...holderNames));
   });
 
-  it('until the signal aborts, which releases the terminal', async () => {
+  it('an abort during the second prompt throws ABORTED and releases the terminal', async () => {
     const { vault, keys } = openCluster();
     const stop = new AbortController();
     const { input, output } = keyboard(

@@ -19,7 +19,7 @@ it.each<[string, (path: string) => KeyStore | Promise<KeyStore>]>([
   ['keyFile', keyFile],
   ['holderFiles', envelopes],
   ['keyStores', path => keyStores([keyFile(`${path}.json`), envelopes(path)])],
-])('a dry run with %s leaves no file', async (_, open) => {
+])('bootstrapCluster with planOnly and %s leaves no file', async (_, open) => {
   const folder = mkdtempSync(join(tmpdir(), 'dry-run-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const { url: address, transport } = createFakeVault({ state: 'uninitialized' });

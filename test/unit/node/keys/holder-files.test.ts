@@ -222,7 +222,7 @@ it('holderFiles save() is idempotent across runs, and rejects different keys', a
   await expect(holderFiles(folder, holders, options).save(others)).rejects.toThrow('cannot be created');
 });
 
-it('saveMark updates the list and remaining letters; distributed letters are linked by their set ID', async () => {
+it('holderFiles saveMark adds the key generation to its list and letters; earlier letters have the set ID', async () => {
   const store = holderFiles(folder, holders, options);
   await store.save(keys);
   const early = { clusterId: 'c1', seal: 'shamir', shares: 3, threshold: 2 };

@@ -27,7 +27,7 @@ async function saved(name: string, byte = '5a') {
   return store;
 }
 
-it('keyFile keeps the keys if the process is killed at any point in saveMark', async () => {
+it('keyFile keeps the keys if the process is killed at any point while saveMark writes key metadata', async () => {
   const store = await saved('keys');
   for (let limit = 0; (await store.loadMark?.()) === undefined; limit++) {
     await killedAfter(limit, async () => await store.saveMark?.(mark));
@@ -37,7 +37,7 @@ it('keyFile keeps the keys if the process is killed at any point in saveMark', a
   expect(statSync(store.name).mode & 0o777).toBe(0o600);
 });
 
-it('saveMark writes through a symlink without replacing it', async () => {
+it('keyFile saveMark writes through a symlink without replacing it', async () => {
   const store = await saved('keys');
   const link = join(folder, 'link');
   symlinkSync(store.name, link);
@@ -45,7 +45,7 @@ it('saveMark writes through a symlink without replacing it', async () => {
   expect([lstatSync(link).isSymbolicLink(), await store.loadMark?.()]).toEqual([true, mark]);
 });
 
-it('keyStores saveMark skips a store whose keys differ from the other stores', async () => {
+it('keyStores saveMark writes no key metadata to a store whose keys differ from the other stores', async () => {
   const outdated = await saved('c', '11');
   const all = keyStores([await saved('a'), await saved('b'), outdated], { atLeast: 2 });
   await all.saveMark?.(mark);

@@ -13,7 +13,7 @@ import { AgeKey } from './age/age-tool.ts';
 import { scanPrograms, scanSheet } from './scan-sheet.ts';
 import { keyboard, openWithPassphrase } from './terminal.ts';
 
-it('a holder who has only a printed sheet and a passphrase unseals', async context => {
+it('a holder can unseal with only a printout of their encrypted share and its passphrase', async context => {
   needsProgram(context, 'age', 'python3', ...scanPrograms);
   const [folder, key] = [mkdtempSync(join(tmpdir(), 'paper-')), new AgeKey()];
   context.onTestFinished(() => {

@@ -10,7 +10,7 @@ const shares = [1, 2, 3, 4].map(x => Buffer.from(Array.from({ length: 33 }, (_, 
 const hex = shares.map(share => share.toString('hex'));
 const [a, b, c, d] = shares.map(share => share.toString('base64'));
 
-it.each(['utf8', 'utf16le'] as const)('reads piped shares with labels and quotes in %s', async encoding => {
+it.each(['utf8', 'utf16le'] as const)('promptShares reads labelled, quoted shares in %s', async encoding => {
   const text = `\uFEFFUnseal Key 1: ${a}\r\nRecovery Key 2: ${b}\r\nKey 3: ${c}\r\n  "${d}",\r\n`;
   const input = Readable.from([Buffer.from(text, encoding)]);
   const taken: string[] = [];

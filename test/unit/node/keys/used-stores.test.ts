@@ -48,7 +48,7 @@ it('rekeyCluster does not report the old shares as valid when a later rekey repl
   expect((await rekey(await file('a'), { ...plan, shares: last.created })).valid).toBe('old');
 });
 
-it('rekeyCluster does not mistake the envelopes of a cancelled rekey for the valid ones', async () => {
+it('rekeyCluster does not mistake the holder files of a cancelled rekey for those of the valid shares', async () => {
   const { envelopes, rekey } = site();
   await failure(rekey(envelopes('cancelled'), { onKeys: () => Promise.reject(new Error('no printer')) }));
   const { created: newShares } = await rekey(envelopes('valid'));
@@ -59,7 +59,7 @@ it('rekeyCluster does not mistake the envelopes of a cancelled rekey for the val
   expect((await rekey(envelopes('valid'), { newShares })).valid).toBe('new');
 });
 
-it('rekeyCluster compares the key generation when envelopes have no check codes', async () => {
+it('rekeyCluster detects outdated holder files by their key generation if they have no share checksums', async () => {
   const { envelopes, rekey } = site();
   const { created } = await rekey(envelopes('a'));
   const { created: newShares } = await rekey(envelopes('b'), { shares: created });
@@ -69,7 +69,7 @@ it('rekeyCluster compares the key generation when envelopes have no check codes'
   expect((await rekey(finished, { newShares })).valid).toBe('new');
 });
 
-it('rekeyCluster records no key generation for envelopes that it cannot verify', async () => {
+it('rekeyCluster records no key generation in holder files that it cannot match to the valid shares', async () => {
   const { envelopes, rekey } = site();
   await failure(rekey(envelopes('cancelled'), { newShares: [] }));
   const { created: newShares } = await rekey(envelopes('valid'));
@@ -78,7 +78,7 @@ it('rekeyCluster records no key generation for envelopes that it cannot verify',
   expect((await envelopes('cancelled').loadMark?.())?.generation).toBeUndefined();
 });
 
-it('rekeyCluster keeps the key generation of old envelopes listed beside the current key file', async () => {
+it('rekeyCluster does not relabel outdated holder files that are passed with the current key file', async () => {
   const { file, envelopes, rekey } = site();
   const { created: shares, mark } = await rekey(envelopes('old'));
   await failure(rekey(envelopes('cancelled'), { shares, newShares: [] }));
@@ -97,7 +97,7 @@ it('rekeyCluster rejects "compromised" with a store that holds the current, expo
   );
 });
 
-it('nextSteps recommends rehearseShares when no holder has decrypted an envelope', async () => {
+it('the nextSteps of rekeyCluster recommend rehearseShares if no holder has decrypted their new share', async () => {
   const { envelopes, rekey } = site();
   expect((await rekey(envelopes('a'))).nextSteps?.[0]).toContain('rehearseShares');
 });

@@ -60,7 +60,7 @@ async function verified(jwt: string, name: 'RSASSA-PKCS1-v1_5' | 'RSA-PSS') {
   return [header, claims].map(part => JSON.parse(Buffer.from(part, 'base64url').toString()));
 }
 
-describe('aws', () => {
+describe('the AWS login', () => {
   // From the Signature Version 4 test suite of AWS, with its example key.
   it.each([
     [
@@ -77,7 +77,7 @@ describe('aws', () => {
       'content-type;host;x-amz-date',
       'ff11897932ad3f4e8b18135d722051e5ac45fc38421b1da7b9d196a0fe09473a',
     ],
-  ])('signs the published vector %s', (_name, more, body, names, signature) => {
+  ])('matches the published Signature V4 test vector %s', (_name, more, body, names, signature) => {
     const headers = { host: 'example.amazonaws.com', ...more };
     const { authorization } = signAwsRequest(
       { region: 'us-east-1', service: 'service', headers, body, nowMs: Date.parse('2015-08-30T12:36:00Z') },
@@ -136,7 +136,7 @@ describe('aws', () => {
     [{ AWS_REGION: 'eu-west-1', AWS_STS_REGIONAL_ENDPOINTS: 'legacy' }, undefined],
     [{ AWS_REGION: 'aws-global' }, undefined],
     [{}, undefined],
-  ])('finds the STS of a pod with %o', (environment, address) => {
+  ])('selects the STS endpoint of a pod from the environment %o', (environment, address) => {
     expect(stsAddressOfPod(environment)).toBe(address);
   });
 
@@ -200,7 +200,7 @@ describe('aws', () => {
   });
 });
 
-describe('gcp', () => {
+describe('the GCP login', () => {
   it('signs a JWT for its role with a key file', async () => {
     const key = { private_key: privatePem, private_key_id: 'key-1', client_email: 'app@example.com' };
     const environment = {
@@ -249,7 +249,7 @@ describe('gcp', () => {
   });
 });
 
-describe('azure', () => {
+describe('the Azure login', () => {
   const token = { access_token: 'a.b.c' };
   const tokenPath = '/tenant/oauth2/v2.0/token';
   const application = { clientId: 'client', tenantId: 'tenant' };

@@ -52,12 +52,15 @@ const transientFailures = [
   ['sts', 400, '<Code>Throttling</Code>'],
 ] as const;
 
-test.each(transientFailures)('%s: %s %s counts as an outage', async (name, status, body) => {
-  const { vault, methods } = await failingOnce(status, body);
-  expect(classifyLogin(await failure(methods[name].login(loginContext(vault)))).kind).toBe('transient');
-});
+test.each(transientFailures)(
+  'a login treats %s failing with %s %s as transient',
+  async (name, status, body) => {
+    const { vault, methods } = await failingOnce(status, body);
+    expect(classifyLogin(await failure(methods[name].login(loginContext(vault)))).kind).toBe('transient');
+  },
+);
 
-test.each(transientFailures)('%s: after %s %s, firstOf uses its next method', async (name, status, body) => {
+test.each(transientFailures)('firstOf falls back if %s gives %s %s', async (name, status, body) => {
   const { vault, methods } = await failingOnce(status, body);
   const token = { client_token: 'next', lease_duration: 0, renewable: false };
   const next: AuthMethod = { name: 'next', login: async () => token };
@@ -68,13 +71,13 @@ test.each([
   ['gcp', 404, ''],
   ['azure', 400, '{"error":"invalid_request"}'],
   ['sts', 403, '<Code>AccessDenied</Code>'],
-] as const)('%s: %s %s fails openSession without a retry', async (name, status, body) => {
+] as const)('openSession does not retry when %s rejects the login with %s %s', async (name, status, body) => {
   const { vault, methods, requestCount } = await failingOnce(status, body);
   expect(await failure(openSession(vault, methods[name]))).toMatchObject({ code: 'CREDENTIALS_REJECTED' });
   expect(requestCount()).toBe(1);
 });
 
-test('openSession retries a late metadata service, also in a firstOf with no other credentials', async () => {
+test('openSession retries after the GCP metadata service resets the connection, also within firstOf', async () => {
   const [alone, first] = [await failingOnce('reset'), await failingOnce('reset')];
   const sessions = await Promise.all([
     openSession(alone.vault, alone.methods.gcp),

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { jwsSignature } from '../../../../src/node/logins/sign-jwt.ts';
 
 // PS256 is salted at random, so no vector can be reproduced: cloud-logins.test.ts verifies it with Web Crypto.
-it('signs the RS256 example of RFC 7515 to the byte', () => {
+it('jwsSignature reproduces the RS256 example of RFC 7515 byte for byte', () => {
   const { key, signed, signature } = JSON.parse(
     readFileSync(new URL('rfc-7515.json', import.meta.url), 'utf8'),
   );

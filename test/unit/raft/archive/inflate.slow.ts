@@ -103,7 +103,7 @@ describe('inflateRaw', () => {
     ['too many codes in a block header', [0xfd, 0xff, 0xff]],
     ['a match reaches back before the beginning', [0x03, 0x02, 0x00]],
     ['invalid code lengths', [0x05, 0x00, 0x00, 0x00]],
-  ])('throws "%s"', (message, bytes) => {
+  ])('throws InflateError "%s" for a malformed stream', (message, bytes) => {
     const inflate = inflateRaw(() => {});
     const push = (): number => inflate.push(Uint8Array.from([...bytes, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0]));
     expect(push).toThrow(new InflateError(message));

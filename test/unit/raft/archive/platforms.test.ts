@@ -39,12 +39,12 @@ it("writeSnapshot uses Node's SHA-256", async () => {
   expect(createHash).toHaveBeenCalled();
 });
 
-it('both entries have the same exports, and share their error class', () => {
+it('the Node and portable entry points have the same exports, and share SnapshotInvalidError', () => {
   expect(Object.keys(archive).sort()).toEqual(Object.keys(portable).sort());
   expect(archive.SnapshotInvalidError).toBe(portable.SnapshotInvalidError);
 });
 
-it('the Node entry obeys inherited options', async () => {
+it('verifySnapshot for Node honours options that are inherited from a prototype', async () => {
   const { problems } = await archive.verifySnapshot(
     bytes,
     Object.create({ expectedSha256: '00'.repeat(32) }),
@@ -52,17 +52,17 @@ it('the Node entry obeys inherited options', async () => {
   expect(problems.map(({ code }) => code)).toEqual(['archive-sum']);
 });
 
-it('the Node entry can be passed to map, which adds an index', async () => {
+it('verifySnapshot for Node works as a callback of Array.map, which passes an index as the options', async () => {
   expect(await Promise.all([bytes].map(archive.verifySnapshot as never))).toMatchObject([{ ok: true }]);
 });
 
-it("the caller's checksums replace those of Node", async () => {
+it("the hasher and crc32 options of verifySnapshot replace Node's implementations", async () => {
   const hasher = () => ({ update() {}, digest: () => new Uint8Array(32) });
   const { problems } = await archive.verifySnapshot(bytes, { hasher, crc32: () => 0 });
   expect(new Set(problems.map(({ code }) => code))).toEqual(new Set(['gzip-crc', 'sum-mismatch']));
 });
 
-it('the subpath imports nothing that a browser cannot resolve without a bundler', async () => {
+it('the portable archive entry point imports nothing that a browser needs a bundler to resolve', async () => {
   const { metafile } = await build({
     entryPoints: [portableEntry],
     bundle: true,
@@ -78,7 +78,7 @@ it('the subpath imports nothing that a browser cannot resolve without a bundler'
 it.each([
   ['a browser', 'browser', {}],
   ['a runtime that poses as Node and has no getBuiltinModule', 'node', { process: {}, Buffer }],
-] as const)('a bundle returns the same results with only the globals of %s', async (_, platform, more) => {
+] as const)('bundled inspectSnapshot works with only the globals of %s', async (_, platform, more) => {
   const { outputFiles } = await build({
     entryPoints: [platform === 'node' ? nodeEntry : portableEntry],
     bundle: true,

@@ -17,11 +17,11 @@ it.each([
     'abcdbcdecdefdefgefghfghighijhijkijkljklmklmnlmnomnopnopq',
     '248d6a61d20638b8e5c026930c3e6039a33ce45964ff2167f6ecedd419db06c1',
   ],
-])('hashes %j to the published digest', (text, digest) => {
+])('sha256 hashes %j to the published digest', (text, digest) => {
   expect(digestOf([new TextEncoder().encode(text)])).toBe(digest);
 });
 
-it('agrees with node:crypto at every length around the block boundaries', () => {
+it('sha256 agrees with node:crypto at every length around the block boundaries', () => {
   const bytes = Uint8Array.from({ length: 300 }, (_, at) => (at * 131) & 0xff);
   for (let length = 0; length <= 300; length++) {
     const some = bytes.subarray(0, length);
@@ -29,7 +29,7 @@ it('agrees with node:crypto at every length around the block boundaries', () => 
   }
 });
 
-it('agrees with node:crypto however the input is chunked', () => {
+it('sha256 agrees with node:crypto however the input is chunked', () => {
   fc.assert(
     fc.property(fc.array(fc.uint8Array({ maxLength: 300 }), { maxLength: 20 }), pieces => {
       expect(digestOf(pieces)).toBe(createHash('sha256').update(Buffer.concat(pieces)).digest('hex'));

@@ -71,11 +71,11 @@ it.each<[string, string, Reply | undefined]>([
   ['a persistent 429', 'RATE_LIMITED', errorReply(429)],
   ['a persistent 500', 'SERVER_ERROR', errorReply(500)],
   ['a broken connection', 'NETWORK', undefined],
-])('load() does not treat %s as "no keys"', async (_, code, reply) => {
+])('kubernetesKeyStore load() does not treat %s as "no keys"', async (_, code, reply) => {
   expect((await failure((await standIn(() => reply)).store.load())).code).toBe(code);
 });
 
-it('save() retries after a 503 and a lost response', async () => {
+it('kubernetesKeyStore save() retries after a 503 and a lost response', async () => {
   let creates = 0;
   const { store } = await standIn((verb, serve) => {
     if (verb !== 'create' || ++creates > 2) return serve();
@@ -85,7 +85,7 @@ it('save() retries after a 503 and a lost response', async () => {
   expect([creates, await store.load()]).toEqual([3, keysOf(1)]);
 });
 
-it('retries each write after a conflict on a quota', async () => {
+it('kubernetesKeyStore retries each write after a 409 Conflict on a resource quota', async () => {
   let writes = 0;
   const conflict = errorReply(409, { reason: 'Conflict', details: { kind: 'resourcequotas' } });
   const { allowing } = await standIn((verb, serve) => (verb !== 'get' && ++writes % 2 ? conflict : serve()));
@@ -96,12 +96,12 @@ it('retries each write after a conflict on a quota', async () => {
   expect([writes, await store.load()]).toEqual([6, keysOf(1)]);
 });
 
-it('save() fails if the keys cannot be read back', async () => {
+it('kubernetesKeyStore save() fails if the keys cannot be read back', async () => {
   const { store } = await standIn((verb, serve, body) => (verb === 'create' ? [201, body] : serve()));
   expect((await failure(store.save(keysOf(1)))).code).toBe('KEYS_NOT_HANDED_OVER');
 });
 
-it('an admission error is quoted by prepare() but not by save(), where it could contain keys', async () => {
+it('kubernetesKeyStore quotes an admission error in prepare(), but not in save(), where it could contain keys', async () => {
   const { store } = await standIn((verb, serve, message) =>
     verb === 'create' ? errorReply(422, { message }) : serve(),
   );
@@ -109,7 +109,7 @@ it('an admission error is quoted by prepare() but not by save(), where it could 
   expect(inspect(await failure(store.save(keysOf(1))))).not.toContain('keys.json');
 });
 
-it('prepare() aborts with its signal', async () => {
+it('kubernetesKeyStore prepare() aborts with its signal', async () => {
   const stop = new AbortController();
   const { store } = await standIn(() => void stop.abort());
   expect((await failure(store.prepare({ signal: stop.signal }))).code).toBe('ABORTED');

@@ -27,7 +27,7 @@ export function keyStoreSuite(newNamespace: () => Promise<Namespace>): void {
   const storeIn = async (namespace: Namespace, ...verbs: string[]) =>
     kubernetesKeyStore('keys', await namespace.allowing(...verbs));
 
-  it('prepare() stores nothing; save() and saveMark() persist, and different keys are rejected', async () => {
+  it('kubernetesKeyStore stores nothing in prepare(), persists save() and saveMark(), and rejects different keys', async () => {
     const store = await storeIn(await newNamespace(), 'get', 'create', 'patch');
     await store.prepare();
     await store.saveMark?.(mark);
@@ -40,7 +40,7 @@ export function keyStoreSuite(newNamespace: () => Promise<Namespace>): void {
     expect([await store.load(), await store.loadMark?.()]).toEqual([keysOf(1), mark]);
   });
 
-  it('exactly one of several concurrent save() calls succeeds', async () => {
+  it('exactly one of several concurrent save() calls of kubernetesKeyStore succeeds', async () => {
     const options = await (await newNamespace()).allowing('get', 'create');
     const stores = Array.from({ length: 4 }, () => kubernetesKeyStore('keys', options));
     await Promise.all(stores.map(store => store.prepare()));
@@ -56,7 +56,7 @@ export function keyStoreSuite(newNamespace: () => Promise<Namespace>): void {
     expect(await stores[0]?.load()).toEqual(keysOf(outcomes.indexOf('saved')));
   });
 
-  it.each(['there', 'missing'])('a 403 is not treated as "no keys" (the keys are %s)', async state => {
+  it.each(['there', 'missing'])('kubernetesKeyStore throws on a 403 (the keys are %s)', async state => {
     const namespace = await newNamespace();
     if (state === 'there') await (await storeIn(namespace, 'get', 'create')).save(keysOf(1));
     const store = await storeIn(namespace, 'create');
@@ -64,7 +64,7 @@ export function keyStoreSuite(newNamespace: () => Promise<Namespace>): void {
       await expect(store[method]?.()).rejects.toMatchObject({ code: 'PERMISSION_DENIED', status: 403 });
   });
 
-  it('prepare() detects a missing "create" permission', async () => {
+  it('kubernetesKeyStore prepare() detects a missing "create" permission', async () => {
     await expect((await storeIn(await newNamespace(), 'get')).prepare()).rejects.toThrow(
       'must allow "create"',
     );
@@ -86,7 +86,7 @@ export function keyStoreSuite(newNamespace: () => Promise<Namespace>): void {
   it.each([
     ['has no entry "keys.json"', { password: btoa('canary') }],
     ['is cut off', { 'keys.json': btoa('{"root_token":"canary') }],
-  ])('rejects a secret that %s', async (problem, data) => {
+  ])('kubernetesKeyStore rejects a Secret that %s', async (problem, data) => {
     const namespace = await newNamespace();
     await namespace.create(data);
     const store = await storeIn(namespace, 'get', 'create');
@@ -97,7 +97,7 @@ export function keyStoreSuite(newNamespace: () => Promise<Namespace>): void {
     }
   });
 
-  it('reads a secret created from the output of "operator init" on Windows', async () => {
+  it('kubernetesKeyStore reads a Secret created from the output of "operator init" on Windows', async () => {
     const namespace = await newNamespace();
     const { keys_base64: unseal_keys_b64, root_token } = keysOf(1);
     const file = Buffer.from(`\ufeff${JSON.stringify({ unseal_keys_b64, root_token })}\r\n`, 'utf16le');
