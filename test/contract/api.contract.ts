@@ -17,7 +17,7 @@ beforeAll(async () => {
   await root.kv(mount).write('first', { a: 1 });
 });
 
-describe('a raw path', () => {
+describe('a raw API path such as secret/app', () => {
   it('can be written, read, patched, listed and deleted, as with the CLI', async () => {
     const written = await root.write<{ version: number }>(`${mount}/data/app/db`, {
       data: { user: 'ada' },
@@ -38,7 +38,7 @@ describe('a raw path', () => {
     await responseError('UNSUPPORTED_BY_SERVER', root.list('no-such-engine/x'));
   });
 
-  it('returns a response without an envelope in data, and a new token in auth', async () => {
+  it('returns the unenveloped body of sys/seal-status as `data`, and a new token as `auth`', async () => {
     const { data } = await root.read<{ sealed: boolean }>('sys/seal-status');
     expect(data.sealed).toBe(false);
     const { auth } = await root.write('auth/token/create', { ttl: '1h', policies: ['default'] });
@@ -68,7 +68,7 @@ describe('the typed operations of api()', () => {
     await api(root, 'sys').delete('mounts/{+path}', { path: place });
   });
 
-  it('accept the version of a secret as a field', async () => {
+  it('read an older version of a KV v2 secret with the version parameter', async () => {
     const kv = api(root, 'kv2', { mount });
     const path = unique('folder/secret');
     for (const value of ['x', 'y']) await kv.write('data/{+path}', { path, data: { value } });
@@ -114,7 +114,7 @@ describe('vault.server()', () => {
   });
 });
 
-it('a misplaced cas is rejected with INVALID_INPUT and overwrites nothing', async () => {
+it('a KV v2 write with cas at the wrong nesting level throws INVALID_INPUT instead of overwriting', async () => {
   await root.kv(mount).write('guarded', { n: 1 });
   const fields = { data: { n: 2 }, cas: 0 };
   const invalidInput = { code: 'INVALID_INPUT' };
@@ -135,14 +135,14 @@ it('api() accepts the mount as a string, and rejects wrapTtl among its options',
 });
 
 it.each(['wrapTTL', 'wrap_ttl'])(
-  'the misspelt option %s is rejected, so that no response arrives unwrapped',
+  'read rejects %s as a misspelling of wrapTtl, so that no response arrives unwrapped',
   async name => {
     await expect(root.read(`${mount}/config`, {}, { [name]: '1m' })).rejects.toThrow('is called "wrapTtl"');
     await expect(root.read(`${mount}/config`, { [name]: '1m' })).rejects.toThrow(`query.${name}`);
   },
 );
 
-it('the cubbyhole stores fields that are named like options', async () => {
+it('a write to the cubbyhole stores keys named wrapTtl and planOnly as ordinary data', async () => {
   const [path, data] = [`cubbyhole/${unique('fields')}`, { planOnly: true, wrapTtl: '1m' }];
   await root.write(path, data);
   expect((await root.read(path)).data).toEqual(data);
@@ -217,7 +217,7 @@ describe('with pagination_limit in the policy', () => {
   });
 });
 
-it('token creation honours the role option, and rejects role or policies in the wrong argument', async () => {
+it('token creation takes role as an option, and rejects role in the body or policies as an option', async () => {
   const { token } = root.auth;
   const role = unique('narrow');
   await token.roles.write(role, { allowed_policies: ['narrow'] });

@@ -48,13 +48,13 @@ const standbys = (): number[] => [0, 1, 2].filter(n => n !== activeIndex);
 const inTime = (): AuditLogEntry[] =>
   played.flatMap(({ added }) => [...standbys(), activeIndex].flatMap(n => added[n] ?? []));
 
-it(`each request has the status that the test expects (seed "${seed}")`, () => {
+it(`each request that fills the audit logs gets its expected HTTP status (seed "${seed}")`, () => {
   expect(played.map(({ request, status }) => `${request.route} ${status}`)).toEqual(
     requests().map(({ route, status }) => `${route} ${status}`),
   );
 });
 
-it('a standby of OpenBao logs its own attempt, and a standby of Vault logs nothing', () => {
+it('a request to a standby is in the audit log of that standby on OpenBao, but not on Vault', () => {
   const errors =
     /permission denied|please forward|readonly storage|invalid (request|credentials)|rate limit|error converting/;
   const summaryOf = ({ auth, error }: AuditLogEntry): string => {
@@ -81,7 +81,7 @@ describe.each<[string, () => AuditLogEntry[]]>([
   ['newest first', () => inTime().reverse()],
   ["with the active node's first", () => [activeIndex, ...standbys()].flatMap(logOf)],
   ["with the active node's last", () => [...standbys(), activeIndex].flatMap(logOf)],
-])('from the logs of all nodes, %s,', (_, merged) => {
+])('from the audit logs of all nodes, %s,', (_, merged) => {
   it('whoRead counts each read and each rejected read once', async () => {
     const rows = await whoRead(merged(), '*');
     const found = rows.flatMap(({ path, reads, denied }) => [

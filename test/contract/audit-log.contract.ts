@@ -93,7 +93,7 @@ it('tokenEntries distinguishes two batch tokens, which have no accessor', async 
   expect(await all(tokenEntries(day.admin, entries, { token }))).toEqual(entries.slice(0, 2));
 });
 
-it('leastPolicy returns a policy that a service runs under, and every capability in it is needed', async () => {
+it('leastPolicy derives a sufficient policy from the audit log of a service, with no spare capability', async () => {
   async function service(): Promise<void> {
     await day.admin.delete('shop/metadata/cart');
     const vault = subject.vault.withToken(await day.login());

@@ -138,7 +138,7 @@ describe('a server with default audit settings', () => {
     expect(error.errors).toEqual(['cannot disable configuration-managed audit device']);
   });
 
-  it.runIf(creates === 'allowed')('creates an audit device through the API', async () => {
+  it.runIf(creates === 'allowed')('creates an audit device by API where allowed', async () => {
     await subject.root.sys.audit.enable('file', { type: 'file', options: { file_path: 'audit.log' } });
     expect(Object.keys(await subject.root.sys.audit.list())).toEqual(['file/']);
   });

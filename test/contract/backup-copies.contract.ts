@@ -14,7 +14,7 @@ import { MemoryStore } from '../unit/lifecycle/memory-store.ts';
 import { startReady } from './shared.ts';
 import { type SubjectNode, start, target } from './target.ts';
 
-it('a restored copy that runs the same schedule does not count or delete the backups of the original', async ({
+it('backupSchedule on a restored clone does not count or delete the backups of the original cluster', async ({
   onTestFinished,
 }) => {
   const original = await startReady({ shares: 3, threshold: 2 });

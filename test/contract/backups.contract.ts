@@ -254,7 +254,7 @@ describe('backups', () => {
   });
   afterAll(async () => await subject.stop());
 
-  it('are taken by one of two runners, with a manifest, after the lease of a dead runner expires', async () => {
+  it('are taken by only one of two backupSchedule instances, once the lock of a dead one expires', async () => {
     const store = new MemoryStore();
     const lease = { mount: 'ops', path: 'backup-lease', ttlMs: 1500 };
     const events: BackupEvent[] = [];

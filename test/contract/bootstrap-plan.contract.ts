@@ -85,7 +85,7 @@ it('bootstrapCluster applies exactly the changes of its dry run, and the next dr
   expect([...met].sort()).toEqual(['create', 'update']);
 });
 
-it('a dry run shows old and new values, hides secrets and ignores equivalent spellings', async () => {
+it('a bootstrap dry run shows old and new values, hides secrets and ignores equivalent spellings', async () => {
   const web = { role_id: 'old-hush', token_ttl: '1h', token_max_ttl: '2h' };
   await run({ appRoles: { approle: { web } } });
   const appRoles = { approle: { web: { role_id: 'new-hush', token_ttl: 3600, token_max_ttl: '3h' } } };
@@ -104,7 +104,7 @@ it('a dry run shows old and new values, hides secrets and ignores equivalent spe
   expect(await root.auth.approle().readRoleId('web')).toBe('new-hush');
 });
 
-it('a dry run lists resources that are not in the plan, and a run keeps them', async () => {
+it('a bootstrap dry run lists resources that are not in the plan, and a real run keeps them', async () => {
   const plan = { emergencyLogin: true, deliver() {}, appRoles: { approle: {} } };
   await run({
     ...plan,
@@ -124,7 +124,7 @@ it('a dry run lists resources that are not in the plan, and a run keeps them', a
   ]);
 });
 
-it('a dry run lists the conflicts that a run cannot resolve, and whether they stop it', async () => {
+it('a bootstrap dry run lists the conflicts that a real run cannot resolve, and which are fatal', async () => {
   const audit = (log_raw: string) => ({ log: { type: 'file', options: { file_path: 'discard', log_raw } } });
   await run({ audit: audit('true'), mounts: { kv: { type: 'kv' } } });
   const mild = {
@@ -150,13 +150,13 @@ it('a dry run lists the conflicts that a run cannot resolve, and whether they st
   await expect(run(grave)).rejects.toMatchObject({ code: 'NOT_CONVERGED', missing: nextSteps });
 });
 
-it('a dry run reports a policy that the server will reject', async () => {
+it('a bootstrap dry run reports a policy that the server will reject', async () => {
   const plan = { policies: { app: policyOf(isVault ? 'a scan' : 'a subscribe') } };
   expect((await dryRun(plan)).nextSteps).toEqual([expect.stringContaining('fix policy app')]);
   await expect(run(plan)).rejects.toMatchObject({ code: 'INVALID_REQUEST' });
 });
 
-it("a dry run warns if the plan removes the caller's permission to write policies", async () => {
+it("a bootstrap dry run warns if the plan removes the caller's permission to write policies", async () => {
   const [all, little] = [policyOf('* create read update list sudo'), policyOf('secret/* read')];
   const roleWith = (name: string) => ({ appRoles: { people: { admin: { token_policies: [name] } } } });
   let credentials = { role_id: '', secret_id: '' };
@@ -178,7 +178,7 @@ it("a dry run warns if the plan removes the caller's permission to write policie
     expect(await stepsOf(plan)).toEqual([]);
 });
 
-it('a run changes only the planned settings of a manually tuned engine', async () => {
+it('bootstrapCluster changes only the planned settings of a manually tuned engine', async () => {
   const plan = { mounts: { kv: { type: 'kv', config: { max_lease_ttl: '2h' } } } };
   await run(plan);
   await root.sys.mounts.tune('kv', { description: 'shop', default_lease_ttl: '1h', max_lease_ttl: '9h' });
@@ -191,7 +191,7 @@ it('a run changes only the planned settings of a manually tuned engine', async (
   });
 });
 
-it('a token with write but no read permission can apply a plan, but cannot do a dry run', async () => {
+it('a token with write but no read permission can apply a bootstrap plan, but cannot do a dry run', async () => {
   const writer = policyOf(
     'sys/policies/acl/* create update; sys/storage/* read; sys/mounts read; sys/auth read; auth/approle/role/* create update',
   );

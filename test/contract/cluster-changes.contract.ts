@@ -181,7 +181,7 @@ describe('replaceNode', () => {
     return { oldId, node: { id, vault: root.withNode(address) }, join: { shares: subject.unsealKeys } };
   };
 
-  it('replaces the leader if stepDown is passed together with oldId', async () => {
+  it('replaces the leader if oldId names it and stepDown is true', async () => {
     const change = { ...replacement((await subject.active()).id, 4), stepDown: true };
     const { plan } = await replaceNode(root, change);
     expect(plan.after.voters).toContain('node4');

@@ -110,7 +110,7 @@ const policies: readonly Mistake[] = [
     },
   },
   {
-    mistake: 'the policy of loadConfig has the path of "from"',
+    mistake: 'the policy for loadConfig copies the "from" path, without data/',
     cause: /\/data\/orders/,
     async setUp(subject) {
       const mount = await kvWith(2, { orders: secret });
@@ -147,7 +147,7 @@ const paths: readonly Mistake[] = [
     setUp: async ({ root }) => rawRead(root, `${await kv()}/app/db`),
   },
   {
-    mistake: 'a raw read of KV v2 lacks data/, and the policy is right',
+    mistake: 'a raw read of KV v2 lacks data/, although the policy has it',
     cause: /if the engine is KV v2, first add "data\/" after the mount/,
     async setUp(subject) {
       const mount = await kv();

@@ -81,7 +81,7 @@ describe('the database engine', () => {
     expect(await users.canLogIn(data)).toBe(false);
   });
 
-  it('replaces a user when a check finds it revoked, and only then', async () => {
+  it('replaces a leased user in ready({ verify: true }) only if its lease was revoked', async () => {
     await using leases = new LeaseSet(subject.root);
     const lease = await leases.issue(db.leased('app'));
     const first = lease.data;
@@ -134,7 +134,7 @@ describe('the database engine', () => {
     expect(await users.canLogIn(data)).toBe(false);
   });
 
-  it('rotates a static password at once, on request and after its period', async () => {
+  it('rotates the password of a static role at creation, on request and after rotation_period', async () => {
     await db.writeStaticRole('legacy', { db_name: 'pg', username: 'legacy', rotation_period: '1h' });
     expect(await users.canLogIn({ ...users.connection, username: 'legacy' })).toBe(false);
     const first = await db.staticCredentials('legacy');
@@ -160,7 +160,7 @@ describe('the database engine', () => {
     await responseError('NOT_FOUND', db.readStaticRole('app-none'));
   });
 
-  it('keeps working after its own password was rotated', async () => {
+  it('still creates users after rotateRoot has changed the password of its connection', async () => {
     await db.rotateRoot('pg');
     expect(await users.canLogIn(users.connection)).toBe(false);
     await db.writeConnection('pg', { allowed_roles: ['*'] });

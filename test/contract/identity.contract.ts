@@ -16,7 +16,7 @@ async function setUp() {
 }
 
 it.each(['entities', 'groups'] as const)(
-  '%s are written, changed, renamed and deleted by name or id',
+  'identity %s are written, changed, renamed and deleted by name or id',
   async kind => {
     const records = identity((await sharedNode()).root)[kind];
     const name = unique('Team/Zoë & co');
@@ -80,7 +80,7 @@ it.each([
   ['entities', 'entity'],
   ['groups', 'group'],
 ] as const)(
-  'a name with a leading or trailing slash is rejected, so that it cannot address other %s',
+  'identity rejects a name with a leading or trailing slash, which would address other %s',
   async (kind, path) => {
     const { root } = await sharedNode();
     const records = identity(root)[kind];

@@ -78,7 +78,7 @@ describe('a node that was never initialized', () => {
       { secret_shares: 2, secret_threshold: 2, pgp_keys: ['AAAA'] },
     ],
   ];
-  it.each(impossible)('is not sent an init with an invalid %s (%s): %j', async (where, problem, request) => {
+  it.each(impossible)('makes sys.init reject an invalid %s (%s): %j', async (where, problem, request) => {
     const error = await failure(subject.vault.sys.init(request));
     expect(error).toMatchObject({ name: 'InvalidInputError', code: 'INVALID_INPUT', where });
     expect(error.message).toBe(`${where}: ${problem}`);
@@ -240,7 +240,7 @@ describe('sealing a node', () => {
   });
   afterAll(async () => await subject.stop());
 
-  it('starts from a single share of 32 bytes with secret_shares 1', () => {
+  it('is set up by an init with secret_shares 1, which returns a single share of 32 bytes', () => {
     expect(initResult.keys).toEqual([expect.stringMatching(/^[0-9a-f]{64}$/)]);
   });
 
@@ -467,7 +467,7 @@ describe('keepUnsealed', () => {
     expect(events.splice(0)).toEqual(['opened']);
   });
 
-  it('does not unseal a deliberately sealed node, even after a restart, until someone else has', async () => {
+  it('does not unseal a deliberately sealed node, even after a restart, until an operator unseals it', async () => {
     const node = await subject.active();
     await polled(node, 'response');
     await vault.withNode(node.address).sys.seal();
@@ -486,7 +486,7 @@ describe('keepUnsealed', () => {
     expect(events.splice(0)).toEqual(['opened']);
   });
 
-  it('does not unseal a restarted node while hold returns true', async () => {
+  it('does not unseal a restarted node while the hold callback returns true', async () => {
     const node = (await subject.standbys())[0] as SubjectNode;
     await polled(node, 'response');
     held = true;

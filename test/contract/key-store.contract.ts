@@ -10,7 +10,7 @@ const keysOf = (...fills: number[]) => ({
   root_token: `canary-root-${fills[0]}`,
 });
 
-describe('another Vault as a key store', () => {
+describe('vaultKeyStore', () => {
   let subject: ReadySubject;
   let mount: string;
   beforeAll(async () => {
@@ -26,7 +26,7 @@ describe('another Vault as a key store', () => {
     );
   });
 
-  it('is prepared, saves the keys and loads them', async () => {
+  it('is empty after prepare(), and then loads the key shares that it has saved', async () => {
     const store = vaultKeyStore(subject.root, mount, 'ops/cluster');
     expect(store.name).toBe(`${subject.root.nodes[0]} ${mount}/ops/cluster`);
     expect(await store.load()).toBeUndefined();
@@ -65,7 +65,7 @@ describe('another Vault as a key store', () => {
     expect(await one?.load()).toEqual(winner);
   });
 
-  it('throws for deleted keys, and for a path with delete_version_after', async () => {
+  it('throws in load() for deleted keys, and in prepare() for a path with delete_version_after', async () => {
     const store = vaultKeyStore(subject.root, mount, 'deleted');
     await store.save(keysOf(1, 2));
     await subject.root.kv(mount).delete('deleted');

@@ -72,7 +72,7 @@ describe.each([1, 2])('a folder in KV version %i', version => {
     expect(progress.at(-1)).toEqual({ done: 3, total: 3 });
   });
 
-  it.each([1, 2])('is copied and moved to version %i', async other => {
+  it.each([1, 2])('is copied and moved to an engine of KV version %i', async other => {
     const [mount, target] = [await kvWith(version, { ...tree('a'), ...siblings }), await kvWith(other)];
     const report = { done: Object.keys(tree('a')), skipped: [] };
     expect(await copyFolder(root, aToB(mount, target))).toEqual(report);
@@ -81,7 +81,7 @@ describe.each([1, 2])('a folder in KV version %i', version => {
     expect([await contentOf(mount), await contentOf(target)]).toEqual([siblings, tree('b')]);
   });
 
-  it('replaces other data only with overwrite', async () => {
+  it('is moved over a different secret at the target only with overwrite', async () => {
     const clash = { 'a/x': { n: 1 }, 'b/x': { n: 2 } };
     const mount = await kvWith(version, { ...clash, 'a/y': { n: 3 } });
     expect(await leftBy(moveFolder(root, aToB(mount)))).toEqual({ 'a/x': 'conflict' });
@@ -118,7 +118,7 @@ describe.each([1, 2])('a folder in KV version %i', version => {
   });
 });
 
-describe('a move in KV version 2', () => {
+describe('moveFolder in KV version 2', () => {
   it('copies the metadata settings, and leaves a version history that undelete restores', async () => {
     const mount = await kvWith(2, { 'a/x': { n: 1 }, 'a/gone': { n: 0 } });
     const kv = root.kv(mount);
@@ -197,7 +197,7 @@ describe('moveFolder', () => {
     },
   );
 
-  it('adds no expiry to a version that had none, and reports each copy whose expiry differs', async () => {
+  it('adds no deletion_time to a secret without one, and reports each secret whose expiry changes', async () => {
     const mount = await kvWith(2, { 'a/lasting': { n: 1 } });
     const kv = root.withReads('leader').kv(mount);
     await kv.writeMetadata('a/guest', { delete_version_after: '1h' });
@@ -220,7 +220,7 @@ describe('moveFolder', () => {
     expect((await kv.readMetadata('b/lasting')).delete_version_after).toBe('720h0m0s');
   });
 
-  it('does not purge custom_metadata that the target lacks', async () => {
+  it('with purge keeps a source secret whose custom_metadata the target lacks', async () => {
     const mount = await kvWith(2, { 'a/db': { n: 1 }, 'b/db': { n: 1 } });
     const labels = { custom_metadata: { owner: 'payments' } };
     const purge = () => moveFolder(root, { ...aToB(mount), purge: true });

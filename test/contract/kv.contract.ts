@@ -523,7 +523,7 @@ describe('a KV version mismatch', () => {
     await subject.root.kv(two).deleteMetadata('s');
   });
 
-  it('that the token cannot look up leaves the PERMISSION_DENIED error unchanged', async () => {
+  it('is not reported if the token cannot look up the mount: the write throws PERMISSION_DENIED', async () => {
     const { client_token } = await subject.root.auth.token.create({ policies: ['default'], ttl: '10m' });
     await responseError(
       'PERMISSION_DENIED',

@@ -5,7 +5,7 @@ import { fact } from './facts.ts';
 import { sharedNode } from './shared.ts';
 import { target } from './target.ts';
 
-it('a userpass login fails for a user name that matches no route', async () => {
+it('a userpass login fails for a user name that the server cannot route, such as an email address', async () => {
   const { root, connect } = await sharedNode();
   const mount = await mountLogin(root, 'userpass', {});
   const vault = connect({ retry: { attempts: 1 } });

@@ -25,7 +25,7 @@ describe.each([0, -3_600_000, 3_600_000])(
       return { subject, kv, rival: subject.root.kv(mount) };
     }
 
-    it("is recognized under another client's later patch, and creates only one version", async () => {
+    it('is recognized as applied although another client has patched since, and is not repeated', async () => {
       const { kv, rival } = await open('after', () => rival.patch('app', { size: 2 }));
       await rival.write('app', { colour: 'blue' });
       expect(await kv.patch('app', { users: [{ name: 'a', mail: null }] })).toMatchObject({ version: 2 });

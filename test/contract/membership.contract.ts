@@ -59,7 +59,7 @@ describe('raft.join', () => {
     }
   });
 
-  it('has a leader to join once the first node is initialized and unsealed', async () => {
+  it('is set up by initializing and unsealing the first node, which becomes leader and only voter', async () => {
     initResult = await at(node1).sys.init({ secret_shares: 3, secret_threshold: 2 });
     await unseal(node1);
     root = subject.vault.withToken(initResult.root_token).withNode(node1.address);
@@ -182,7 +182,7 @@ describe('autopilot', () => {
     }
   });
 
-  it('preserves 64-bit counts', async () => {
+  it('stores 64-bit values of max_trailing_logs and min_quorum without rounding', async () => {
     const { autopilot } = root.raft;
     await autopilot.configure({ max_trailing_logs: 2n ** 62n + 1n, min_quorum: 2n ** 33n });
     expect(await autopilot.configuration()).toMatchObject({
@@ -194,7 +194,7 @@ describe('autopilot', () => {
     await autopilot.configure({ max_trailing_logs: 1000, min_quorum: 3 });
   });
 
-  it('leaves a setting unchanged if it is zero', async () => {
+  it('keeps the current value of a setting that configure sets to zero', async () => {
     const { autopilot } = root.raft;
     await autopilot.configure({ min_quorum: 0, server_stabilization_time: '0s' });
     expect(await autopilot.configuration()).toMatchObject({

@@ -37,7 +37,7 @@ async function engine(version: number): Promise<string> {
   return mount;
 }
 
-describe('an opened snapshot', () => {
+describe('a snapshot decrypted by openSnapshot', () => {
   it.each(seeds)(
     'returns the same data as the server for the random trees of seed %i, across a key rotation',
     async seed => {

@@ -51,7 +51,7 @@ async function mountEmpty() {
 
 const issuerName = (pem = '') => new X509Certificate(pem).issuer;
 
-it('pki issues with the issuer of the path, else of the role, else with the default', async () => {
+it('pki prefers the issuer in the request path, then that of the role, then the default issuer', async () => {
   const { root, mount, engine, write, list, generateRoot } = await mountEmpty();
   const ids = [(await generateRoot('one'))['issuer_id'], (await generateRoot('two'))['issuer_id']];
   expect(await list('issuers')).toEqual([...ids].sort());

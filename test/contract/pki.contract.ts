@@ -122,7 +122,7 @@ it('pki replaces, lists and deletes roles', async () => {
   await responseError('NOT_FOUND', engine.readRole('web'));
 });
 
-it('certificate renews with a new key, and throws at once if the server rejects the request', async () => {
+it('certificate() renews with a new key, and throws at once if the server rejects the request', async () => {
   const { mount, engine } = await setUp();
   const session = await logIn(mount);
   const tls = await certificate(session, { mount, role: 'web', request });
@@ -138,7 +138,7 @@ it('certificate renews with a new key, and throws at once if the server rejects 
   expect((await engine.readCertificate(tls.current.serialNumber)).revocation_time).toBe(0);
 });
 
-it('certificate with a lease is replaced at a new login, and revoked only with the session', async () => {
+it('certificate() replaces a leased certificate at a new login, and revokes it only on session close', async () => {
   const { mount, engine, eventually } = await setUp({ generate_lease: true });
   const session = await logIn(mount);
   const tls = await certificate(session, { mount, role: 'web', request });
@@ -215,7 +215,7 @@ it('pki lists all certificates with a pagination_limit of 1', async () => {
   expect(await pki(root.withToken(auth?.client_token), mount).listCertificates()).toEqual(all);
 });
 
-it('certificate expires with its root CA, even under an intermediate with a longer TTL', async () => {
+it('certificate() expires a certificate with its root CA, even under a longer-lived intermediate', async () => {
   const { root } = await sharedNode();
   const [top, mount] = [unique('pki'), unique('pki')];
   for (const path of [top, mount]) await root.sys.mounts.enable(path, { type: 'pki' });
@@ -254,7 +254,7 @@ it('certificate expires with its root CA, even under an intermediate with a long
   }
 });
 
-it("certificate is renewed by the server's time if the client's clock is a day behind", async () => {
+it("certificate() renews by the server's time if the client's clock is a day behind", async () => {
   const { connect, rootToken, mount, root } = await setUp();
   const clock = { ...root.clock, nowMs: () => root.clock.nowMs() - 86_400_000 };
   await using tls = await certificate(

@@ -172,7 +172,7 @@ describe('bootstrapCluster', () => {
     expect((await nodes[0]?.vault.sys.sealStatus())?.sealed).toBe(true);
   });
 
-  it('lists what is missing when it is run again without shares or a token', async () => {
+  it('names the missing key shares or token in its error when it is run again without them', async () => {
     const error = await failureOf(bootstrapCluster(nodes, { ...basicPlan, onKeys: () => {} }));
     expect(error).toBeInstanceOf(NotConvergedError);
     expect((error as NotConvergedError).missing).toEqual([
@@ -317,7 +317,7 @@ describe('bootstrapCluster', () => {
     expect(credentials.get('app')).toBe(before);
   });
 
-  it('reports that an earlier run revoked the root token as its last step', async () => {
+  it('explains, when given a revoked root token, that an earlier run revoked it as its last step', async () => {
     const options = { shares: keys?.keys ?? [], token: keys?.root_token ?? '' };
     const error = await failureOf(bootstrapCluster(nodes, { ...basicPlan, onKeys: () => {} }, options));
     expect((error as NotConvergedError).missing).toEqual([

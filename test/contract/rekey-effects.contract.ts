@@ -75,7 +75,7 @@ describe('the effects of a rekey', () => {
     expect(nextSteps?.[0]).toContain('Check that every member');
   });
 
-  it('a second run of the same plan creates no new shares and keeps the recorded date', async () => {
+  it('a second rekeyCluster with the same plan creates no new shares and keeps the rekey date', async () => {
     const { plan } = await rekey({ datePolicy: 'date' });
     const date = await root.sys.policies.read('date');
     await subject.passTime(20);
@@ -93,7 +93,7 @@ describe('the effects of a rekey', () => {
     expect((await root.sys.policies.read('date')).policy).toContain(undated.mark?.generation);
   });
 
-  it('datePolicy never replaces a policy that has rules', async () => {
+  it('recording the rekey date in datePolicy never overwrites a policy that has rules', async () => {
     const rules = 'path "a" { capabilities = ["read"] }';
     await root.sys.policies.write('in-use', rules);
     expect((await rekey({ datePolicy: 'in-use' })).nextSteps?.at(-1)).toContain('has other content');
@@ -121,7 +121,7 @@ describe('the effects of a rekey', () => {
     expect([await store.loadMark?.(), (await store.load())?.keys]).toEqual([mark, shares]);
   });
 
-  it('saveMark keeps the other fields of the secret', async () => {
+  it('vaultKeyStore.saveMark adds the key generation to its secret and keeps the existing data', async () => {
     const path = unique('keys');
     const data = { unseal_keys_hex: shares, note: 'copied from the safe' };
     const leader = root.withReads('leader');
@@ -230,7 +230,7 @@ it.each([3, 4])(
   },
 );
 
-it('a rekey works without raft', async () => {
+it('rekeyCluster replaces the shares of a server without raft storage', async () => {
   const subject = await startReady({ storage: 'inmem', shares: 5, threshold: 3 });
   onTestFinished(() => subject.stop());
   const root = subject.connect({ clock: subject.clock, token: subject.rootToken });

@@ -16,7 +16,7 @@ import { target } from './target.ts';
  * `valid: 'old'` tells the holders to discard the new shares, so it must never be reported if those unseal the
  * cluster.
  */
-describe('a rekey with failures', () => {
+describe('rekeyCluster under failures', () => {
   let subject: ReadySubject;
   let root: VaultClient;
   /** The shares that are valid now. */
@@ -33,7 +33,7 @@ describe('a rekey with failures', () => {
   const through = (transport: Transport): VaultClient =>
     subject.connect({ clock: subject.clock, token: subject.rootToken, transport });
 
-  it('does not report the valid shares as invalid if the plan changed after it completed', async () => {
+  it('reports that the key store has the current shares if it is rerun with another share count', async () => {
     const store = memoryStore();
     const old = shares;
     const plan = { shares: old, secret_shares: 7, secret_threshold: 4, keyStore: store };

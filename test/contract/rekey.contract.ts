@@ -77,7 +77,7 @@ describe('rekeyCluster', () => {
     expect((await unsealNode(at, shares)).sealed).toBe(false);
   });
 
-  it('reports valid: "new" when it is run again, and records the date in datePolicy', async () => {
+  it('records the rekey date in datePolicy, and reports the new shares as valid when it is run again', async () => {
     const store = memoryStore();
     const plan = { ...scheme, shares, keyStore: store, datePolicy: 'key-shares' };
     expect((await readKeyAges(root, plan)).shares.madeAt).toBeUndefined();

@@ -36,7 +36,7 @@ describe('the client rejects before sending', () => {
     ['a/b\r\nX-Evil: 1', 'has a control character at position 2 (a carriage return)'],
     ['canary-\ud800', 'is not well-formed Unicode'],
   ];
-  it.each(paths)('a secret at %j: it %s', async (path, problem) => {
+  it.each(paths)('the secret path %j, which %s', async (path, problem) => {
     const { vault, sent } = counting();
     const error = await failure(vault.kv1(mount).read(path));
     expect(error).toMatchObject({ name: 'InvalidInputError', code: 'INVALID_INPUT', retryable: false });
@@ -44,7 +44,7 @@ describe('the client rejects before sending', () => {
     expect(sent()).toBe(0);
   });
 
-  it.each(paths)('a mount at %j: it %s', async (path, problem) => {
+  it.each(paths)('the mount path %j, which %s', async (path, problem) => {
     const { vault, sent } = counting();
     const error = await failure(vault.kv(path).read('s'));
     expect(error.message).toBe(`kv2: ${problem}`);
@@ -58,7 +58,7 @@ describe('the client rejects before sending', () => {
     expect(sent()).toBe(0);
   });
 
-  it.each([undefined, null, 7, {}, ['a']])('a path that is %j', async path => {
+  it.each([undefined, null, 7, {}, ['a']])('the non-string path %j', async path => {
     const { vault, sent } = counting();
     const error = await failure(vault.kv1(mount).read(path as never));
     expect(error.message).toBe('path: must be a string');
@@ -83,7 +83,7 @@ describe('the client rejects before sending', () => {
     expect(error.message).toContain('namespace: contains a carriage return');
   });
 
-  it.each(['../other', 'a//b', 'a/./b'])('the namespace %j', async namespace => {
+  it.each(['../other', 'a//b', 'a/./b'])('the malformed namespace %j', async namespace => {
     const error = await failure(() => root.withNamespace(namespace));
     expect(error.message).toBe(
       'namespace: must be a path such as "team" or "org/team", without dot segments',
@@ -103,7 +103,7 @@ describe('the client rejects before sending', () => {
     ['unix://relative.sock', 'must have the form unix:///absolute/path'],
     ['', 'must be a URL such as https://vault.example:8200'],
   ];
-  it.each(addresses)('the address %j', async (address, problem) => {
+  it.each(addresses)('the invalid address %j', async (address, problem) => {
     const error = await failure(() => subject.connect({ address }));
     expect(error.message).toBe(`address: ${problem}`);
   });

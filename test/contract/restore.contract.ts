@@ -77,7 +77,7 @@ async function makeMistakes(
   return { snapshot, served };
 }
 
-it('a restore reports the nodes with stale policies and mounts, and leaves none if it has the shares', async () => {
+it('restoreSnapshot reports nodes with stale policies and mounts, and reloads them if given the shares', async () => {
   const vault = await startThree({ timing: 'restore' });
   const { snapshot, served } = await makeMistakes(vault);
   const standby = fact('standbyAfterRestore');
@@ -98,7 +98,7 @@ it('a restore reports the nodes with stale policies and mounts, and leaves none 
   expect(await served()).toEqual([restored, restored, restored]);
 });
 
-it('a restore reports a node that was down, which on OpenBao has stale mounts until a restart', async () => {
+it('restoreSnapshot reports a node that was down, which on OpenBao has stale mounts until a restart', async () => {
   const vault = await startThree({ timing: 'restore' });
   const { snapshot, served } = await makeMistakes(vault);
   const [down] = (await subject.standbys()) as [SubjectNode];

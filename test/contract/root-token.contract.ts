@@ -142,7 +142,7 @@ describe('root tokens from key shares', () => {
     expect(await findRootTokens(root)).toEqual([]);
   });
 
-  it("do not cancel someone else's attempt without takeOver", async () => {
+  it("are not generated during someone else's attempt, unless takeOver cancels it", async () => {
     const sys = sysKeys(root.withNode((await subject.active()).address));
     const api = target().line === 'vault-1.21' ? sys.generateRoot : sys.generateRootToken;
     await api.start();
@@ -153,7 +153,7 @@ describe('root tokens from key shares', () => {
     expect((await api.status()).started).toBe(false);
   });
 
-  it('are revoked by revokeRootToken only if the successor can administer', async () => {
+  it('are revoked by revokeRootToken only if the successor token has administrator permissions', async () => {
     const old = root.withToken(await generateRootToken(operator, subject.unsealKeys));
     const as = async (policy: string, orphan: boolean): Promise<VaultClient> => {
       const name = unique('successor');

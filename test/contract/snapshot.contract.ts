@@ -63,7 +63,7 @@ describe('a snapshot', () => {
   });
 });
 
-describe('a restore', () => {
+describe('raft.restore', () => {
   it('is rejected for data that is not a snapshot', async () => {
     const text = new TextEncoder().encode('this is no snapshot but a canary-text in some bytes');
     const error = await responseError('SERVER_ERROR', leader.raft.restore(text));

@@ -100,7 +100,7 @@ describe('watchSecret and loadConfig behind a load balancer', () => {
     expect(await poll()).toEqual([[3], 3]);
   });
 
-  it('follow a secret that was removed and written again, and ignore its predecessor', async () => {
+  it('follow a secret that was deleted and recreated, and ignore a stale read of the deleted one', async () => {
     const { root, mount, write, copy, poll } = await behindBalancer(2);
     await write(2, 3);
     expect(await poll()).toEqual([[2, 3], 3]);

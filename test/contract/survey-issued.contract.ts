@@ -33,7 +33,7 @@ async function replace(vault: VaultClient, { fix = '' }: { fix: string | undefin
     await vault.write('auth/token/revoke-accessor', { accessor });
 }
 
-describe('after a setting was corrected', () => {
+describe('auditCluster after a role or mount was tightened', () => {
   let subject: ReadySubject;
   let root: VaultClient;
   let surveyor: VaultClient;
@@ -66,7 +66,7 @@ describe('after a setting was corrected', () => {
     expect((await audit(surveyor))(id)).toMatchObject({ result: 'pass' });
   }
 
-  it('APR-1 and APR-2 fail for each older secret ID that the new setting does not cover', async () => {
+  it('reports each earlier secret ID that escapes the new TTL, use or CIDR limit (APR-1, APR-2)', async () => {
     const approle = root.auth.approle('team/apps');
     const elsewhere = ['192.0.2.0/24'];
     for (const [role, id, secretId, correction] of [
@@ -87,7 +87,7 @@ describe('after a setting was corrected', () => {
     }
   });
 
-  it("APR-2 passes if the role's networks also bind an older secret ID", async () => {
+  it("accepts an earlier secret ID that the role's new CIDRs also restrict (APR-2)", async () => {
     const approle = root.auth.approle('team/apps');
     for (const field of ['secret_id_bound_cidrs', 'token_bound_cidrs']) {
       await approle.writeRole(field, { role_id: field });
@@ -102,7 +102,7 @@ describe('after a setting was corrected', () => {
     expect((await audit(surveyor))('APR-2').result).toBe('pass');
   });
 
-  it('without lookUpTokens, APR-4 passes only while the auth method has no tokens', async () => {
+  it('without lookUpTokens, passes the AppRole token check (APR-4) only while no token exists', async () => {
     const surveyBy = async (policy: string) => {
       await root.sys.policies.write('brief', policy);
       const { client_token } = await root.auth.token.create({ policies: ['brief'], ttl: '10m' });
@@ -121,7 +121,7 @@ describe('after a setting was corrected', () => {
     expect(await surveyBy(policy)).toEqual(['unknown', false]);
   });
 
-  it('a secret ID that is destroyed during the survey is not a gap', async () => {
+  it('omits a secret ID that is destroyed during the survey, instead of failing', async () => {
     const approle = root.auth.approle('team/apps');
     await approle.writeRole('web', { secret_id_ttl: '1h' });
     const { secret_id_accessor } = await approle.createSecretId('web');
@@ -140,7 +140,7 @@ describe('after a setting was corrected', () => {
     ['APR-4', 'auth/team/apps', appRoleMethod],
     ['AUT-3', 'auth/ci', jwtMethod],
   ])(
-    '%s and POL-3 fail for each older token that the new setting does not cover',
+    'reports each earlier login token that keeps a longer TTL or wider policies (%s, POL-3)',
     async (id, mount, method) => {
       if (method.config) {
         await root.write(`sys/${mount}`, { type: method.type });
@@ -187,7 +187,7 @@ describe('after a setting was corrected', () => {
     },
   );
 
-  it('TOK-3 finds a token whose role became periodic after the login', async () => {
+  it('reports a token as renewable forever if its role became periodic after the login (TOK-3)', async () => {
     const role = { role_id: 'web', bind_secret_id: false, secret_id_bound_cidrs: '0.0.0.0/0' };
     await root.write('auth/team/apps/role/web', role);
     await subject.vault.write('auth/team/apps/login', { role_id: 'web' });
@@ -200,7 +200,7 @@ describe('after a setting was corrected', () => {
     expect(await later()).toBe('fail');
   });
 
-  it('TOK-4 and AUT-2 fail for each older token that the new setting does not cover', async () => {
+  it('reports each earlier token-store token that keeps a longer TTL or wider policies (TOK-4, AUT-2)', async () => {
     await root.write('auth/token/roles/ci', { allowed_policies: 'ops', token_type: 'service' });
     await root.write('auth/token/create/ci', { policies: ['ops'] });
     await root.write('auth/token/roles/ci', { allowed_policies: 'other' });
@@ -217,7 +217,7 @@ describe('after a setting was corrected', () => {
   });
 
   if (target().line.startsWith('openbao'))
-    it('older secret IDs and tokens are found in a namespace', async () => {
+    it('finds earlier secret IDs and tokens in a namespace', async () => {
       await root.write('sys/namespaces/shop');
       const shop = root.withNamespace('shop');
       await shop.sys.auth.enable('approle', { type: 'approle' });
@@ -230,7 +230,7 @@ describe('after a setting was corrected', () => {
     });
 });
 
-it('BKP-1 does not pass after a rekey until there is a new backup', { timeout: 120_000 }, async () => {
+it('the backup check (BKP-1) passes after a rekey only with a new backup', { timeout: 120_000 }, async () => {
   const subject = await startReady();
   try {
     const root = subject.connect({ token: subject.rootToken, clock: subject.clock });

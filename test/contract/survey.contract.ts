@@ -30,7 +30,7 @@ beforeEach(async () => {
   });
 });
 
-describe('a survey', () => {
+describe('the result of surveyCluster', () => {
   it('names the leader, and every node by its id', async () => {
     const { address: leader } = await subject.active();
     expect(survey).toMatchObject({ leader, storage: 'raft', product: (await subject.root.server()).product });

@@ -33,7 +33,7 @@ const material = async (name: string, type: 'encryption-key' | 'hmac-key') =>
   Buffer.from((await engine.keys.export(name, type))[1]?.reveal() ?? '', 'base64');
 
 describe('transit', () => {
-  it('returns strings and bytes exactly as they were', async () => {
+  it('round-trips strings and bytes through encrypt and decrypt unchanged', async () => {
     const key = await newKey();
     for (const text of ['', 'aGk=', '\ufeffGrüße 🔑\0\r\n'])
       expect(await engine.decryptText(key, await engine.encrypt(key, new Secret(text)))).toBe(text);
@@ -180,7 +180,7 @@ describe('transit batches', () => {
   }, 60_000);
 
   it.each(['decryptMany', 'rewrapMany'] as const)(
-    '%s names a bad item, or reports it and continues',
+    '%s throws with the index of a bad item, or passes it to onError and continues',
     async method => {
       const key = await newKey({ derived: true });
       const good = { ciphertext: await engine.encrypt(key, 'a', { context: 'a' }), context: 'a' };

@@ -69,7 +69,7 @@ describe('watchSecret', () => {
     expect([await changes(), await latest.changes()]).toEqual([[2, 4, 5], [5]]);
   });
 
-  it('notices an undelete, and a new secret with the old version number', async () => {
+  it('notices an undelete, and a recreated secret that reaches the same version number', async () => {
     const mount = await kvWith(2, { a: { n: 1 } });
     const { changes, write } = await watching(root, mount);
     await write(2, 3);
@@ -82,7 +82,7 @@ describe('watchSecret', () => {
     expect(await changes()).toEqual([7, 8, 9]);
   });
 
-  it('works with a token that may only read the data, and fails at the start without that', async () => {
+  it('needs only read on the data/ path, and throws PERMISSION_DENIED at the start without it', async () => {
     const mount = await kvWith(2, { a: { n: 1 } });
     const { changes, write } = await watching(
       await clientWithCapabilities({ [`${mount}/data/a`]: ['read'] }),

@@ -43,7 +43,7 @@ it('a session unwraps a new wrapping token when it arrives, and never sends the 
   expect([count(/login 200/), count(/login 4/)]).toEqual([2, 0]);
 });
 
-it('a session keeps its secret_id while the file has only a part of a wrapping token', async () => {
+it('a session keeps its secret_id while its secret ID file contains a truncated wrapping token', async () => {
   const { file, wrap, session, count } = await service();
   const token = await wrap();
   for (const length of [3, 20, token.length - 8]) {

@@ -10,7 +10,7 @@ import { listen, visit } from '../../unit/node/certificates/tools.ts';
 
 type Issued = Record<'certificate' | 'csr' | 'key_id' | 'issuer_id', string>;
 
-describeOnServers('a certificate', flavor => {
+describeOnServers('a certificate that certificate() renews', flavor => {
   let root: VaultClient;
   let mounts = 0;
   beforeAll(async () => {

@@ -80,7 +80,7 @@ describeOnServers('a bootstrap script', flavor => {
     expect(await vault.sys.initialized()).toBe(false);
   });
 
-  it('initializes only once if run twice concurrently with other node orders and addresses', {
+  it('initializes only once if two concurrent runs list the nodes by different addresses', {
     timeout: 120_000,
   }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, nodes: 3 });

@@ -43,7 +43,7 @@ describeOnServers('a connection', flavor => {
     expect((await insecure.sys.sealStatus()).sealed).toBe(false);
   });
 
-  it('with the wrong scheme fails with an error that names the right one', async () => {
+  it('with http:// to a TLS server, or the reverse, fails with an error that names the scheme to use', async () => {
     await using secure = await startCluster({ flavor: flavor.id, storage: 'inmem', tls: true });
     await using plain = await startCluster({ flavor: flavor.id, storage: 'inmem' });
     const retry = { attempts: 1 };

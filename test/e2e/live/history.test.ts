@@ -3,7 +3,7 @@ import { compareHistory, previousVersion } from '../../model/cluster/compare-his
 import { ciHistory } from '../../model/cluster/history.ts';
 import { describeOnServer, describeOnServers } from '../../servers/vitest/index.ts';
 
-describeOnServers('a cluster history', ({ id }) => {
+describeOnServers('a random sequence of cluster procedures', ({ id }) => {
   describeOnServer(previousVersion[id] ?? id, 'that begins', first => {
     it('keeps the invariants, and has the same outcomes as on the fake', { timeout: 900_000 }, async () => {
       expect(await compareHistory(first, ciHistory)).toHaveLength(ciHistory.length);

@@ -49,7 +49,7 @@ describeOnServers('a new node of a cluster with a private CA', flavor => {
 });
 
 describeOnServers('a node that returns empty at its old address', flavor => {
-  it('replaces its old member, and nextSteps does not advise wiping it', async () => {
+  it('takes over from its former ID in replaceNode, whose nextSteps do not advise wiping it', async () => {
     await using cluster = await startCluster({ flavor: flavor.id, nodes: 3 });
     showLogsIfThisTestFails(cluster);
     const { keys: shares, rootToken: token } = await initAndUnseal(cluster);

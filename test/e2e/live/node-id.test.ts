@@ -32,7 +32,7 @@ async function restartAs(node: ServerNode, id: string, { wipe = true } = {}): Pr
 }
 
 describeOnServers('a node with the wrong node_id', flavor => {
-  it("is reported, on Vault before it displaces a member, and the error's advice repairs the cluster", async () => {
+  it("fails addNode, on Vault before it evicts a member, and the error's advice repairs the cluster", async () => {
     await using cluster = await startCluster({ flavor: flavor.id, nodes: 4 });
     showLogsIfThisTestFails(cluster);
     const [first, second, third, copy] = cluster.nodes as Four;
@@ -70,7 +70,7 @@ describeOnServers('a node with the wrong node_id', flavor => {
     await addNode(vault, { ...named(copy), id: 'mistyped' }, { shares });
   }, 180_000);
 
-  it('is reported with the member whose raft address it took over, under auto-unseal', async () => {
+  it('fails joinNode under auto-unseal, and the error names the member whose raft address changed', async () => {
     const transit = await startTransitSeal(flavor);
     onTestFinished(() => transit.stop());
     const { type, ...settings } = transit.seal;

@@ -28,8 +28,8 @@ function onlyLeft(
   }));
 }
 
-describeOnServers('recovery', flavor => {
-  it('of the only survivor of three with peers.json keeps the data, and a new node can join', {
+describeOnServers('quorum recovery with planRecovery', flavor => {
+  it('from the only survivor of three with peers.json keeps the data, and a new node can join', {
     timeout: 120_000,
   }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, nodes: 3 });

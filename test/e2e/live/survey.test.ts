@@ -16,7 +16,7 @@ import { binaryOf, startSurveyed } from '../../unit/lifecycle/survey/surveyed-se
 
 const patient = { timeoutMs: 60_000 };
 
-describeOnServers('a survey', flavor => {
+describeOnServers('a survey by surveyCluster', flavor => {
   const token = randomUUID();
   let address: string;
   let stop: (() => void) | undefined;

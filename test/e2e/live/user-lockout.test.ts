@@ -4,7 +4,7 @@ import { initAndUnseal, startCluster } from '../../servers/index.ts';
 import { describeOnServers } from '../../servers/vitest/index.ts';
 
 describeOnServers('an auth method', flavor => {
-  it('accepts user_lockout_config, and returns it under other field names', { timeout: 60_000 }, async () => {
+  it('accepts user_lockout_config, and reads it back as user_lockout_*', { timeout: 60_000 }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, storage: 'inmem' });
     const { rootToken } = await initAndUnseal(cluster);
     const { auth } = new VaultClient({ address: cluster.first.address, token: rootToken }).sys;

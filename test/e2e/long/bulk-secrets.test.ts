@@ -9,7 +9,7 @@ import { describeOnServers } from '../../servers/vitest/index.ts';
 const timeout = 600_000;
 
 describeOnServers('bulk operations', flavor => {
-  it('encrypts and decrypts 100,000 values with at most 2,000 in memory', { timeout }, async () => {
+  it('transit encrypts and decrypts 100,000 values with at most 2,000 in memory', { timeout }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, storage: 'inmem' });
     const vault = new VaultClient({
       address: cluster.first.address,

@@ -21,7 +21,7 @@ import {
 } from '../../unit/lifecycle/survey/surveyed-servers.ts';
 
 // The dates are the server's and the limits are the defaults. The client's clock is a day before a limit, then a day after.
-describeOnServers('age-based findings', flavor => {
+describeOnServers('age-based auditCluster findings', flavor => {
   let servers: SurveyedServers;
   beforeAll(async () => {
     servers = await startSurveyed(flavor, { storage: 'raft' });
@@ -55,7 +55,7 @@ describeOnServers('age-based findings', flavor => {
     expect(await changesAt(2, { backups: await listBackups(store) })).toEqual(['BKP-1']);
   });
 
-  it('only VER-2 becomes unknown when the list of known defects is 180 days old', async () => {
+  it('only the check VER-2 becomes unknown when the list of known defects is 180 days old', async () => {
     const days = (Date.parse(tableDate) - Date.now()) / 86_400_000 + 180;
     const [before, after] = [await auditIn(days - 1), await auditIn(days + 1)];
     // LEA-1 is unknown whenever the server's metrics have just begun a new interval.
@@ -63,7 +63,7 @@ describeOnServers('age-based findings', flavor => {
     expect(changed).toMatchObject([{ id: 'VER-2', result: 'unknown' }]);
   });
 
-  it('OUT-1 to OUT-4 stay manual, because they cannot be checked through the API', async () => {
+  it('the four checks that the API cannot answer (OUT-1 to OUT-4) have the result "manual"', async () => {
     const outside = (await servers.audit()).filter(({ id }) => id.startsWith('OUT-'));
     expect(outside.map(({ result }) => result)).toEqual(Array(4).fill('manual'));
   });

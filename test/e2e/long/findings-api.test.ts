@@ -107,7 +107,7 @@ const faults: readonly Fault[] = [
   ['MNT-1', 'a PKI role for any name', 'pki/roles/a', { allow_any_name: true }],
 ];
 
-describeOnServers('findings for API settings', flavor => {
+describeOnServers('auditCluster findings for API settings', flavor => {
   let servers: SurveyedServers;
   let root: VaultClient;
   beforeAll(async () => {
@@ -153,7 +153,7 @@ describeOnServers('findings for API settings', flavor => {
   const isVault = flavor.product === 'vault';
   const rekey = isVault ? 'sys/rekey' : 'sys/rotate/root';
 
-  it('the fixes of KEY-4 and QTA-1 preserve stricter settings', async () => {
+  it('the fixes for key rotation (KEY-4) and rate limits (QTA-1) preserve stricter settings', async () => {
     expect((await root.read('sys/rotate/config')).data).toMatchObject({ interval: '48h0m0s' });
     expect((await root.read('sys/quotas/rate-limit/global')).data).toMatchObject({ rate: 500, path: 'kv/' });
   });
@@ -206,7 +206,7 @@ describeOnServers('findings for API settings', flavor => {
     expect(worsened(before, await servers.audit())).toEqual(['TOK-1', 'TOK-2']);
   });
 
-  it('surveyPolicy permits a complete survey, which differs from a survey as root only in TOK-5', async () => {
+  it('surveyPolicy permits a complete survey, and only the run-as-root check (TOK-5) differs from root', async () => {
     const [mounts, authMethods] = [await root.sys.mounts.list(), await root.sys.auth.list()];
     await root.write('sys/policies/acl/survey', {
       policy: surveyPolicy({ lookUpTokens: true, mounts, authMethods, namespaces: { shop: {} } }),

@@ -20,7 +20,7 @@ import { inDays, type SurveyedServers, startSurveyed } from '../../unit/lifecycl
 const patience = { timeout: 90_000, interval: 1000 };
 
 // The tests take one cluster apart, step by step.
-describeOnServers('findings in a three-node cluster', flavor => {
+describeOnServers('auditCluster findings in a three-node cluster', flavor => {
   let servers: SurveyedServers;
   let earlier: ClusterSurvey;
   let sound: readonly Finding[];

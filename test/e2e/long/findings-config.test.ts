@@ -70,7 +70,7 @@ const faultsOfOpenBao: readonly Fault[] = [
   ],
 ];
 
-describeOnServers('findings for the server configuration', flavor => {
+describeOnServers('auditCluster findings for the server configuration', flavor => {
   let sound: readonly Finding[];
   beforeAll(async () => {
     await using servers = await startSurveyed(flavor);
@@ -84,7 +84,7 @@ describeOnServers('findings for the server configuration', flavor => {
     });
   }
 
-  it('only SEAL-1 differs between in-memory and raft storage', async () => {
+  it('only the durability check (SEAL-1) differs between in-memory and raft storage', async () => {
     await using servers = await startSurveyed(flavor, { storage: 'raft' });
     expect(worsened(await servers.audit(), sound)).toEqual(['SEAL-1']);
   });

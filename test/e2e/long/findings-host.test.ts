@@ -9,7 +9,7 @@ import { type Fillable, smallDisk } from './faulty-files.ts';
 
 // The servers read their host from the folder in HOST_PROC. This one gets its own list of disks, because it would leave
 // a tmpfs out, and its own meminfo, because Linux can only turn on swap for the whole machine.
-describeOnServers('findings for the host', flavor => {
+describeOnServers('auditCluster findings for the host', flavor => {
   let proc: string;
   let disk: Fillable;
   let servers: SurveyedServers;
@@ -49,7 +49,7 @@ describeOnServers('findings for the host', flavor => {
     expect(finding(await servers.audit(), 'HST-1')).toMatchObject({ result: 'fail', severity: 'high' });
   });
 
-  it('only HST-2 reports swap', async () => {
+  it('only HST-2 reports that the host has swap', async () => {
     const before = await servers.audit();
     expect(finding(before, 'HST-2')).toMatchObject({ result: 'pass' });
     setSwap(2_000_000);

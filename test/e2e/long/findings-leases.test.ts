@@ -23,7 +23,7 @@ async function untilLeases({ root }: SurveyedServers, result: string): Promise<r
   return findings;
 }
 
-describeOnServers('findings for leases', flavor => {
+describeOnServers('auditCluster findings for leases', flavor => {
   // The server gives up after six attempts, which take about ten minutes. No setting shortens them.
   it('only LEA-1 reports a lease that cannot be revoked because its database is down', slow, async () => {
     const plugin = await postgresPlugin(flavor.id);

@@ -7,8 +7,8 @@ import { startSurveyed } from '../../unit/lifecycle/survey/surveyed-servers.ts';
 /** A server with LDAP built in, and one without: that build of Vault is a minimal one. */
 const without = { 'openbao-2.6.2': 'openbao-2.7.2', 'vault-1.21.4': 'vault-1.21.0' } as const;
 
-describeOnServers('findings for mounts', flavor => {
-  it('MNT-2 passes for the common secrets engines and auth methods', async () => {
+describeOnServers('auditCluster findings for mounts', flavor => {
+  it('the check that every mount responds (MNT-2) passes for the common secrets engines and auth methods', async () => {
     await using servers = await startSurveyed(flavor);
     for (const type of ['kv', 'kv-v2', 'pki', 'ssh', 'transit', 'database'])
       await servers.root.write(`sys/mounts/${type}`, { type });

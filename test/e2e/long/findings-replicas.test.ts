@@ -33,7 +33,7 @@ function until(vault: VaultClient, results: Record<string, string>): Promise<rea
   }, patience);
 }
 
-describeOnServers('findings for a standby that differs from its leader', flavor => {
+describeOnServers('auditCluster findings for a standby that differs from its leader', flavor => {
   const healthy = { 'NODE-1': 'pass', 'RFT-3': 'pass' };
 
   it('only RFT-6 reports that a partitioned node falls over 1000 entries behind', slow, async () => {

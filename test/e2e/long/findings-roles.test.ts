@@ -18,7 +18,7 @@ import {
 
 const mounts = Number(process.env['VAULT_LIFECYCLE_TRIALS'] ?? 8);
 
-describeOnServers('findings for random roles', flavor => {
+describeOnServers('auditCluster findings for random roles', flavor => {
   const authority = lastingAuthority();
   let servers: SurveyedServers;
   let root: VaultClient;
@@ -34,11 +34,11 @@ describeOnServers('findings for random roles', flavor => {
   });
   afterAll(() => servers?.cluster.stop());
 
-  it('TOK-4 agrees with what token roles grant', () => compareTokenRoles(root, 10 * mounts));
+  it('the token role check (TOK-4) agrees with issued tokens', () => compareTokenRoles(root, 10 * mounts));
 
-  it('APR-4 agrees with what AppRoles grant', () => compareLoginRoles(root, appRoleMethod, mounts));
+  it('the check APR-4 agrees with AppRole tokens', () => compareLoginRoles(root, appRoleMethod, mounts));
 
-  it('AUT-3 agrees with what JWT roles grant', () => {
+  it('the login token check (AUT-3) agrees with what JWT roles grant', () => {
     // The fix must keep these.
     const more = {
       user_claim: '/sub',
@@ -57,7 +57,7 @@ describeOnServers('findings for random roles', flavor => {
     );
   });
 
-  it('AUT-3 agrees with what certificate roles grant', () => {
+  it('the login token check (AUT-3) agrees with what certificate roles grant', () => {
     const role = () => ({
       certificate: authority.caPem,
       allowed_common_names: 'localhost',
@@ -70,7 +70,7 @@ describeOnServers('findings for random roles', flavor => {
   // That build has no Kubernetes login.
   if (flavor.id === 'vault-1.21.0') return;
 
-  it('AUT-3 agrees with what Kubernetes roles grant', async () => {
+  it('the login token check (AUT-3) agrees with what Kubernetes roles grant', async () => {
     await using kubernetes = await startKubernetes();
     const role = () => ({
       bound_service_account_names: 'app',

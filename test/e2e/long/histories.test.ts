@@ -4,7 +4,7 @@ import { nightlySeeds } from '../../model/cluster/history.ts';
 import { describeOnServer, describeOnServers } from '../../servers/vitest/index.ts';
 
 /** A history that begins on the previous version of a product is upgraded, and rolled back. */
-describeOnServers('histories of 15 steps', ({ id }) => {
+describeOnServers('random sequences of 15 cluster procedures', ({ id }) => {
   const beginnings = [
     [previousVersion[id], nightlySeeds.previous],
     [id, nightlySeeds.newest],

@@ -12,14 +12,14 @@ const root = fileURLToPath(new URL('../../..', import.meta.url));
 it.each([
   ['need --holders', []],
   ['Pass --folder', ['--holders', 'holders.json']],
-])('05-key-ceremony fails with "%s" before it sends any request', async (message, flags) => {
+])('the example 05-key-ceremony fails with "%s" before it sends any request', async (message, flags) => {
   const { origin, sockets } = await loopback((_, response) => response.end());
   const args = ['--import', 'tsx', 'examples/05-key-ceremony.ts', ...flags, `node1=${origin}`];
   await expect(promisify(execFile)(process.execPath, args, { cwd: root })).rejects.toThrow(message);
   expect(sockets).toEqual([]);
 });
 
-it('05-key-ceremony keeps the root token of a failed run for the next run', {
+it('example 05-key-ceremony keeps the root token of a failed run for the next run', {
   timeout: 120_000,
 }, async () => {
   await using server = await startCluster();

@@ -40,7 +40,7 @@ describeOnServers('migrating from another client', ({ id: flavor }) => {
     }
   });
 
-  it('the programs of node-vault’s README work with the changes that the page counts', async () => {
+  it('the programs of node-vault’s README work with the edits that the migration guide counts', async () => {
     await using empty = await startCluster({ flavor, storage: 'inmem' });
     await runEdited(0, { folder: empty.folder, env: { VAULT_ADDR: empty.first.address } });
 

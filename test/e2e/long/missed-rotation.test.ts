@@ -5,7 +5,7 @@ import { describeOnServers } from '../../servers/vitest/index.ts';
 import { missRotation } from '../../unit/seal/missed-rotation.ts';
 
 describeOnServers('a member that missed a rotation of the keyring', flavor => {
-  it('is reported, and needs a second restart', { timeout: 600_000 }, async () => {
+  it('is named by rotateKeyring, and needs two restarts', { timeout: 600_000 }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, nodes: 3 });
     const { keys: shares, rootToken: token } = await initAndUnseal(cluster);
     const [address = '', ...nodes] = cluster.nodes.map(node => node.address);

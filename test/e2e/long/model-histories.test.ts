@@ -4,7 +4,7 @@ import { serverSite } from '../../model/cluster/server-site.ts';
 import { describeOnServers } from '../../servers/vitest/index.ts';
 import { startTransitSeal, type TransitSeal } from '../live/transit-seal.ts';
 
-describeOnServers('short model-based histories', flavor => {
+describeOnServers('short random sequences of cluster procedures', flavor => {
   let kms: TransitSeal;
   beforeAll(async () => {
     kms = await startTransitSeal(flavor);
@@ -12,7 +12,7 @@ describeOnServers('short model-based histories', flavor => {
   afterAll(() => kms?.stop());
 
   it.concurrent.for([1, 2, 3, 4, 5, 6, 7, 8, 9, 10])(
-    'history %i keeps the six invariants',
+    'seed %i keeps the invariants of the cluster model',
     { timeout: 1_800_000, retry: 0 },
     async (seed, { expect }) => {
       const met = await playHistories({

@@ -8,7 +8,7 @@ import { operate } from '../../unit/lifecycle/survey/operator-example.ts';
 import { startHardenedCluster } from '../live/hardened-cluster.ts';
 import { bootstrapHardened } from './bootstrap-hardened.ts';
 
-describeOnServers('07-operator', flavor => {
+describeOnServers('the example 07-operator', flavor => {
   it('runs every command, and prints no secret', { timeout: 300_000 }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, nodes: 3, timing: 'product' });
     const { rootToken: token, keys } = await initAndUnseal(cluster, { shares: 3, threshold: 2 });

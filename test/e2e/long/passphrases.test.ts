@@ -16,7 +16,7 @@ import { keyboard, openWithPassphrase, runOnTerminal } from '../../unit/node/key
 
 const tsx = fileURLToPath(new URL('../../../node_modules/.bin/tsx', import.meta.url));
 
-describeOnServers('a holder with a passphrase', flavor => {
+describeOnServers('a key holder whose share is encrypted with a passphrase', flavor => {
   it('takes part in a bootstrap on a terminal, a rehearsal and a rekey, and unseals from paper', {
     timeout: 600_000,
   }, async context => {

@@ -33,7 +33,7 @@ describeOnServers('three nodes whose tokens or shares are lost', flavor => {
     expect(await withRootToken(vault, keys, findRootTokens)).toEqual([]);
   });
 
-  it('store the new unseal key under an encryption key that no older snapshot has', {
+  it('get a new encryption key in a rekey with compromised: true, so old snapshots lack it', {
     timeout: 600_000,
   }, async () => {
     await using cluster = await startHardenedCluster(flavor);

@@ -155,7 +155,7 @@ describeOnServers('a restore that replaces the raft TLS key', flavor => {
     expect((await restoreSnapshot(cluster.vault, snapshot)).nextSteps[0]).toMatch(/^restart every node/);
   });
 
-  it.for([0, 2])('advises replacing a node that was down, with rotation counter %i', async counter => {
+  it.for([0, 2])('advises replacing a node that was down, with TLS key counter %i', async counter => {
     const cluster = await start(flavor, 3);
     await cluster.nodes[2]?.kill();
     await cluster.follow(
@@ -182,7 +182,7 @@ describeIf(reloadsStandbys, 'a restore with the key shares', flavor => {
     await cluster.expectEveryNodeRestarts();
   });
 
-  it.for(['first', 'second'])('reports a standby that the reload of the %s run locks out', async run => {
+  it.for(['first', 'second'])('reports a standby locked out by the reload in the %s restore', async run => {
     const cluster = await start(flavor, 3);
     const { vault, shares } = cluster;
     const snapshot = await saveWithOtherKey(flavor, cluster, 0);

@@ -49,7 +49,7 @@ async function expectNoFailure(name: string, service: Service): Promise<void> {
   expect(users.size).toBeGreaterThan(1);
 }
 
-describeOnServers('06-tls-service', ({ id, product }) => {
+describeOnServers('the example 06-tls-service', ({ id, product }) => {
   // This file runs once for each server, and the fake needs only one run.
   if (id === 'openbao-2.7.2') {
     it(`on the fake: ${claim}`, once, async () => {

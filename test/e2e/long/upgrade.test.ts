@@ -161,7 +161,7 @@ for (const [from, to] of upgrades) {
         }
       });
 
-      it('of a single node removes only the known plugins, and its backup restores on both versions', {
+      it('of a single node drops only the expected plugins, and its backup restores on both versions', {
         timeout,
       }, async () => {
         const { root, keys, login, plan } = await startOldCluster(from, to, { nodes: 1 });

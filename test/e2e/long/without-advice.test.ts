@@ -8,7 +8,7 @@ import { startTransitSeal } from '../live/transit-seal.ts';
 
 // The cases need the newest version of a product.
 for (const id of selectedFlavors().filter(one => one in previousVersion)) {
-  describeOnServer(id, 'ignoring nextSteps', flavor => {
+  describeOnServer(id, 'if an operator ignores the nextSteps of a report', flavor => {
     const ofProduct = cases.filter(({ product }) => product === flavor.product);
     it.concurrent.for(ofProduct.map(one => [one.title, one] as const))(
       '%s',

@@ -9,7 +9,7 @@ import { run } from '../../servers/run-command.ts';
 import { blockOf } from './shop.ts';
 
 it.each(['openbao-2.7.2', 'vault-2.0.1'] as const)(
-  'a CLI command uses the stored token, and fails fast with the right error code, on %s',
+  'a command-line program uses ~/.vault-token, and fails fast if the server is sealed or down, on %s',
   { retry: 0 },
   async flavor => {
     const HOME = mkdtempSync(join(tmpdir(), 'home-'));

@@ -12,7 +12,7 @@ const migration = `
   INSERT INTO orders (state) VALUES ('open')`;
 
 it.each(['openbao-2.7.2', 'vault-2.0.1'] as const)(
-  "with the manual's role, what a migration creates outlives its user, on %s",
+  "with the manual's database role, the tables of a SQL migration outlive its dynamic user, on %s",
   { retry: 0 },
   async flavor => {
     const { root, postgres, users, stop } = await startShop(flavor);

@@ -45,7 +45,7 @@ async function keysFor({ bucket, endpoint, region, credentials }, sids: RegExp) 
   };
 }
 
-it.each([false, true])('the IAM policy in the manual is enough (Object Lock: %s)', async objectLock => {
+it.each([false, true])('the documented S3 policy permits backups (lock: %s)', async objectLock => {
   const options = { ...(await server.createBucket({ objectLock })), folder: 'prod' };
   const storeFor = async (tasks: string, more = {}) => {
     const sids = new RegExp(`^(?:${tasks})${objectLock ? '' : '$'}`);
@@ -67,7 +67,7 @@ it.each([false, true])('the IAM policy in the manual is enough (Object Lock: %s)
   await expect(put(reader, 'a')).rejects.toThrow('check that these keys have s3:PutObject');
 });
 
-it('the error for a KMS key that does not exist names encryption.keyId', async () => {
+it('backupBucket names encryption.keyId in its error for a KMS key that does not exist', async () => {
   const store = backupBucket({
     ...(await server.createBucket()),
     encryption: { type: 'aws:kms', keyId: 'other' },
@@ -76,7 +76,7 @@ it('the error for a KMS key that does not exist names encryption.keyId', async (
 });
 
 describeOnServer('openbao-2.7.2', 'the programs of the manual', ({ id: flavor }) => {
-  it('back up in parts, and restore a locked backup that was deleted', async () => {
+  it('back up to MinIO by multipart upload, and restore a deleted backup under Object Lock', async () => {
     await using cluster = await startCluster({ flavor, nodes: 1 });
     const { address } = cluster.first;
     const { rootToken: token, keys: shares } = await initAndUnseal(cluster);

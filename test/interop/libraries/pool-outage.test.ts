@@ -56,7 +56,7 @@ async function inTransaction(pool: pg.Pool): Promise<pg.QueryResult> {
 
 for (const flavor of ['openbao-2.7.2', 'vault-2.0.1'] as const) {
   describeOnServer(flavor, 'a seal that outlasts the token and the lease', () => {
-    it('fails no query, just like a pool with fixed credentials', async ({ annotate }) => {
+    it('fails no query of pgPool, as with fixed credentials', async ({ annotate }) => {
       await using postgres = await startPostgres();
       await using server = await startSessionServer({ flavor, storage: 'inmem' });
       await postgres.sql(

@@ -126,7 +126,7 @@ it('pgPool stops using a revoked user while the server denies a new one', async 
   await pool.end();
 });
 
-it('pgPool with a static role waits for a slow server once its last password is rejected', async () => {
+it('pgPool with a static role waits for a slow Vault once its last password is rejected', async () => {
   const login = { username: 'slow', password: 'old' };
   await createUser(postgres, login);
   let read = async () => login;
@@ -154,7 +154,7 @@ it('pgPool rotates the user even if the database has no spare connection', async
   await pool.end();
 });
 
-it('pgPool calls `stream` only for connections that it opens', async () => {
+it('pgPool creates no unused socket with the `stream` option of pg during a rotation', async () => {
   await using lease = await fakeLease(postgres, 6);
   const { user, session } = lease;
   const old = user.data.username;

@@ -89,7 +89,7 @@ describe.each(['first', 'later'] as const)('a library that is started %s', mode 
   });
 });
 
-test.each(mocks)('%s serves the service from hand-written handlers until it is stopped', async library => {
+test.each(mocks)('%s mocks all Vault requests of a service, including those at shutdown', async library => {
   const { requests, arrived } = await run(library, 'mocked');
   expect(arrived.map(({ url }) => url)).toEqual([]);
   expect(requests.filter(path => path.endsWith('/revoke-self'))).toHaveLength(2);

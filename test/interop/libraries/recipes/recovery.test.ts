@@ -41,7 +41,7 @@ const service = (port: string): string[] => [
 
 for (const flavor of ['openbao-2.7.2', 'vault-2.0.1'] as const) {
   describeOnServer(flavor, 'a service under load', () => {
-    it('uses working credentials within a minute after each event', { timeout: 600_000 }, async ({
+    it('has working credentials a minute after each disruption', { timeout: 600_000 }, async ({
       annotate,
     }) => {
       await using postgres = await startPostgres();
