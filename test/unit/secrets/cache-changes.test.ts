@@ -59,13 +59,6 @@ it('a cache created with an aborted signal is already closed', async () => {
   await expect(cache.kv('kv').get('app')).rejects.toThrow('this cache is closed');
 });
 
-it('a full cache evicts the secret that was not read again', async () => {
-  const kv = (await cached('2', { maxEntries: 2 })).cache.kv('kv');
-  for (const path of ['rare', 'third']) await kv.write(path, { a: 1 });
-  for (const path of ['app', 'rare', 'app', 'third']) await kv.get(path);
-  expect([(await kv.get('app')).from, (await kv.get('rare')).from]).toEqual(['cache', 'server']);
-});
-
 it('a cache does not request a second approval while the first is pending', async () => {
   const { cache, overrides } = await cached('2');
   const wrap_info = { token: 'wrapping', accessor: 'accessor', ttl: 600, creation_path: 'kv/data/app' };

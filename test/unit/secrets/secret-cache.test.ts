@@ -1,8 +1,9 @@
 import { getEventListeners } from 'node:events';
 import { inspect } from 'node:util';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { VaultClient } from '../../../src/client.ts';
+import { VaultClient, type VaultClientOptions } from '../../../src/client.ts';
 import { reveal } from '../../../src/core/secret.ts';
+import { abortable } from '../../../src/core/wait.ts';
 import { ApprovalPendingError } from '../../../src/http/errors/approval-pending.ts';
 import type { Transport } from '../../../src/http/transport.ts';
 import {
@@ -27,12 +28,11 @@ beforeEach(() => {
   events = [];
 });
 
-async function client() {
-  const vault = server.client();
+async function client(options?: Partial<VaultClientOptions>) {
   const login = { role_id: server.roleId, secret_id: 'canary-secret-id-1' };
   Object.assign(server.role, { ttl: 0, maxTtl: 0 });
-  const { client_token } = await vault.auth.approle().login(login);
-  return vault.withToken(client_token);
+  const { client_token } = await server.client().auth.approle().login(login);
+  return server.client(options).withToken(client_token);
 }
 
 async function cache(options: SecretCacheOptions = {}): Promise<SecretCache> {
@@ -79,15 +79,20 @@ describe('a secret cache', () => {
   });
 
   it('aborts one reader without sending the shared request again', async () => {
-    const kv = (await cache()).kv('secret');
-    server.fault = () => 'hang';
+    const transport: Transport = async request => {
+      const response = await server.transport(request);
+      await abortable<void>({ signal: request.signal }, resolve => clock.schedule(100, resolve));
+      return response;
+    };
+    const kv = secretCache(await client({ transport })).kv('secret');
     const controller = new AbortController();
     const leaving = kv.read('app', { signal: controller.signal });
-    const staying = kv.read('app');
-    leaving.catch(() => {});
-    staying.catch(() => {});
+    const staying = Promise.all([kv.read('app'), kv.read('app')]);
+    await clock.advance(50);
     controller.abort();
     await expect(leaving).rejects.toMatchObject({ code: 'ABORTED' });
+    await clock.advance(50);
+    expect((await staying).map(({ data }) => data)).toEqual([{ password: 'first' }, { password: 'first' }]);
     expect(reads()).toBe(1);
   });
 
