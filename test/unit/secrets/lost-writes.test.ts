@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { type Transport, TransportTimeout } from '../../../src/http/transport.ts';
 import { type Kv2, VaultClient, type VaultClientOptions } from '../../../src/index.ts';
 import { createFakeCluster, createFakeVault } from '../../../src/testing/index.ts';
@@ -138,6 +138,14 @@ describe('the age of a version in the lookup of a lost write', () => {
     },
   );
 
+  it("is unknown if only the client's clock is available, and the version is older by it", async () => {
+    const { fake, kv, client } = interrupted('before');
+    await kv.write('app', {});
+    fake.clock.advance('5s');
+    const writing = client({}, gateway(fake, undefined, true)).write('app', {});
+    await expect(writing).rejects.toMatchObject({ code: 'NETWORK' });
+  });
+
   it("comes from the server's clock if a gateway removes the Date header", async () => {
     const { fake, kv, client } = interrupted('before', async () => fake.clock.advance('6s'));
     await kv.write('app', {});
@@ -171,6 +179,15 @@ describe('the age of a version in the lookup of a lost write', () => {
 });
 
 describe('a KV write whose response is lost', () => {
+  it("is recognized by the Date header if the request for the server's time fails", async () => {
+    const { fake, client } = interrupted('after-commit');
+    const kv = client({}, async request => {
+      if (request.path.includes('health')) throw networkError('ECONNRESET');
+      return await fake.transport(request);
+    });
+    expect(await kv.write('app', {})).toMatchObject({ version: 1 });
+  });
+
   it('is recognized if it was applied, and creates one version', async () => {
     const { kv, loseResponse } = setUp();
     loseResponse('POST');
@@ -227,6 +244,54 @@ describe('a KV write whose response is lost', () => {
     }
   });
 
+  it.each([
+    ['a longer list', { hosts: ['a'] }, { hosts: ['a', 'b'] }],
+    ['a list with one other item', { hosts: ['a', 'b'] }, { hosts: ['a', 'c'] }],
+    ['a string in place of a list', { hosts: ['a'] }, { hosts: 'a' }],
+    ['an additional field', { a: 1 }, { a: 1, b: 2 }],
+  ])("is not confused with another client's write of %s", async (_, ours, theirs) => {
+    const { kv, client } = interrupted('before', () => kv.write('app', theirs));
+    expect(await client().write('app', ours)).toMatchObject({ version: 2 });
+    expect((await kv.get('app')).data).toEqual(ours);
+  });
+
+  it('is not confused with equal data in a version that its cas cannot have created', async () => {
+    const { kv, client } = interrupted('before', async () => {
+      for (const colour of ['green', 'red']) await kv.write('app', { colour });
+    });
+    const writing = client().write('app', { colour: 'red' }, { cas: 0 });
+    await expect(writing).rejects.toMatchObject({ code: 'CHECK_AND_SET_FAILED' });
+  });
+
+  it('is not confused with equal data in the version that it passed as cas', async () => {
+    const { kv, client } = interrupted('before');
+    await kv.write('app', { colour: 'red' });
+    expect(await client().write('app', { colour: 'red' }, { cas: 1 })).toMatchObject({ version: 2 });
+  });
+
+  it.each([0, -60_000])('is retried without a search of old versions (clock %i ms ahead)', async aheadMs => {
+    const { fake, kv, client } = interrupted('before');
+    for (const colour of ['green', 'grey']) await kv.write('app', { colour });
+    fake.clock.advance('5s');
+    const clock = { ...movingClock(fake), nowMs: () => fake.clock.now() + aheadMs };
+    const next = vi.fn(fake.transport);
+    expect(await client({ clock }, next).write('app', {})).toMatchObject({ version: 3 });
+    expect(next.mock.calls.filter(([{ path }]) => path.includes('version='))).toEqual([]);
+  });
+
+  it("is recognized as a patch below another client's patch of other fields", async () => {
+    const { kv, fake, client } = interrupted('after-commit', () => kv.patch('app', { size: 2 }));
+    await kv.write('app', { colour: 'blue', shape: 'round' });
+    fake.clock.advance('5s');
+    expect(await client().patch('app', { colour: 'red', box: { a: 1 } })).toMatchObject({ version: 2 });
+  });
+
+  it('is recognized below a later write of the same client', async () => {
+    const { client } = interrupted('after-commit', () => kv.write('app', { colour: 'green' }));
+    const kv: Kv2 = client();
+    expect(await kv.write('app', { colour: 'red' })).toMatchObject({ version: 1 });
+  });
+
   it("is not confused with another client's patch that kept the same fields", async () => {
     const { kv, fake, client } = interrupted('before', () => kv.patch('app', { size: 2 }));
     await kv.write('app', { colour: 'red' });
@@ -247,6 +312,32 @@ describe('a KV write whose response is lost', () => {
     await kv.write('app', { colour: 'red' });
     loseResponse('POST', 'before');
     expect(await kv.write('app', { colour: 'blue' })).toMatchObject({ version: 3 });
+  });
+
+  it("is recognized although it has the same timestamp as the client's previous write", async () => {
+    const { fake } = setUp();
+    fake.clock.freeze();
+    let writes = 0;
+    const kv = new VaultClient({
+      address: fake.url,
+      token: fake.keys.root,
+      clock: movingClock(fake),
+      transport: async request => {
+        const response = await fake.transport(request);
+        if (request.method === 'POST' && ++writes === 2) throw networkError('ECONNRESET');
+        return response;
+      },
+    }).kv('secret');
+    await kv.write('app', { colour: 'blue' });
+    expect(await kv.write('app', { colour: 'red' })).toMatchObject({ version: 2 });
+  });
+
+  it('is not confused with an earlier version of the same client after a write to another secret', async () => {
+    const { fake, kv, loseResponse } = setUp();
+    fake.clock.freeze();
+    for (const path of ['app', 'other']) await kv.write(path, { colour: 'blue' });
+    loseResponse('POST', 'before');
+    expect(await kv.write('app', { colour: 'blue' })).toMatchObject({ version: 2 });
   });
 
   it('is not confused with the version of a concurrent call of the same client', async () => {
@@ -303,6 +394,7 @@ describe('a KV write whose response is lost', () => {
 describe.each([
   ['the client', new TransportTimeout(1000)],
   ['a proxy', { status: 504 }],
+  ['a proxy that responds with 408', { status: 408 }],
 ])('a KV write that is still in flight when %s times out', (_, timeout) => {
   /** The first write reaches the server after this many later requests. */
   function overtakenBy(requests: number) {

@@ -1,7 +1,9 @@
-import { expect, it, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { z } from 'zod';
-import type { VaultClient } from '../../../src/client.ts';
-import { appRole, openSession } from '../../../src/index.ts';
+import { VaultClient } from '../../../src/client.ts';
+import { abortable } from '../../../src/core/wait.ts';
+import { appRole, openSession, VaultError } from '../../../src/index.ts';
+import type { CallOptions } from '../../../src/routes.ts';
 import { validateLayers } from '../../../src/secrets/config/validate-layers.ts';
 import {
   Kv2,
@@ -10,11 +12,13 @@ import {
   moveFolder,
   patchMetadata,
   readFolder,
+  readSubkeys,
   watchSecret,
 } from '../../../src/secrets/index.ts';
 import { walkFolders } from '../../../src/secrets/kv/walk-folders.ts';
 import { failure } from '../../support/failure.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
+import { scriptedTransport } from '../http/scripted-transport.ts';
 import { ScriptedServer } from '../session/scripted-server.ts';
 import { kvOnFake } from './kv-on-fake.ts';
 
@@ -32,6 +36,66 @@ it.each<[string, (vault: VaultClient) => Promise<unknown>]>([
 ])('invalid input is rejected with "%s"', async (message, call) => {
   const { vault } = await kvOnFake('1');
   await expect(call(vault)).rejects.toThrow(message);
+});
+
+it.each([null, 'text'])('KV writes reject %j as their data', async data => {
+  const { vault } = await kvOnFake('2');
+  await expect(vault.kv('kv').write('app', data as never)).rejects.toThrow('data: must be an object');
+  await expect(vault.kv1('kv').write('app', data as never)).rejects.toThrow('data: must be an object');
+  await expect(patchMetadata(vault, 'kv', 'app', data as never)).rejects.toThrow('patch: must be an object');
+});
+
+describe('a KV call sends nothing', () => {
+  type KvCall = (vault: VaultClient, options: never) => Promise<unknown>;
+  const reads: [string, KvCall][] = [
+    ['kv1.read', (vault, options) => vault.kv1('kv').read('app', options)],
+    ['kv1.list', (vault, options) => vault.kv1('kv').list('', options)],
+    ['kv.read', (vault, options) => vault.kv('kv').read('app', options)],
+    ['kv.list', (vault, options) => vault.kv('kv').list('', options)],
+    ['kv.readMetadata', (vault, options) => vault.kv('kv').readMetadata('app', options)],
+    ['kv.readConfig', (vault, options) => vault.kv('kv').readConfig(options)],
+    ['secrets.get', (vault, options) => vault.secrets('kv').get('app', options)],
+  ];
+  const write: KvCall = (vault, options) => vault.kv('kv').write('app', {}, options);
+  const writeV1: KvCall = (vault, options) => vault.kv1('kv').write('app', {}, options);
+  const changes: [string, KvCall][] = [
+    ['kv1.write', writeV1],
+    ['kv1.delete', (vault, options) => vault.kv1('kv').delete('app', options)],
+    ['kv.write', write],
+    ['kv.delete', (vault, options) => vault.kv('kv').delete('app', options)],
+    ['kv.deleteMetadata', (vault, options) => vault.kv('kv').deleteMetadata('app', options)],
+  ];
+
+  async function outcomeOf(call: KvCall, options: unknown): Promise<unknown> {
+    const transport = scriptedTransport({ status: 204 });
+    const vault = new VaultClient({ address: 'http://127.0.0.1:8200', transport });
+    return [(await failure(call(vault, options as never))).code, transport.sent];
+  }
+
+  it.each([...reads, ...changes])('if %s gets a version number in place of its options', async (_, call) => {
+    expect(await outcomeOf(call, 2)).toEqual(['INVALID_INPUT', []]);
+  });
+
+  it.each<[string, KvCall]>([...reads, ['kv.write', write]])('if %s gets wrapTtl', async (_, call) => {
+    expect(await outcomeOf(call, { wrapTtl: '5m' })).toEqual(['INVALID_INPUT', []]);
+  });
+
+  it.each<[string, KvCall, object]>([
+    ['kv1.write gets cas', writeV1, { cas: 0 }],
+    ['kv.write gets cas in upper case', write, { CAS: 0 }],
+  ])('if %s, which would have no effect', async (_, call, options) => {
+    expect(await outcomeOf(call, options)).toEqual(['INVALID_INPUT', []]);
+  });
+});
+
+it.each<[string, (vault: VaultClient) => Promise<unknown>]>([
+  ['kv1.read', vault => vault.kv1('kv').read('app')],
+  ['readSubkeys', vault => readSubkeys(vault, 'kv', 'app')],
+])('%s throws PROTOCOL for a response without data', async (_, call) => {
+  const { vault, overrides } = await kvOnFake('2');
+  for (const path of ['app', 'subkeys/app?version=0&depth=0'])
+    overrides.set(`GET kv/${path}`, [200, { warnings: null }]);
+  expect((await failure(call(vault))).code).toBe('PROTOCOL');
 });
 
 it('moveFolder detects a mistyped folder without permission to read a secret of that name', async () => {
@@ -90,6 +154,33 @@ it('walkFolders reports a folder without a name, and walks a duplicate folder on
   for await (const path of walkFolders('', { onError }, list)) paths.push(path);
   expect(paths).toEqual(['a/b']);
   expect(onError.mock.calls).toEqual([[expect.objectContaining({ code: 'INVALID_INPUT' }), '/']]);
+});
+
+it.each([
+  ['an outage below the top folder', 'top/a/', new VaultError('SEALED', 'sealed')],
+  ['a server error below the top folder', 'top/a/', new VaultError('SERVER_ERROR', '', { retryable: false })],
+  ['a temporary denial', 'top/a/', new VaultError('PERMISSION_DENIED', 'denied', { retryable: true })],
+  ['a denial of the top folder', 'top/', new VaultError('PERMISSION_DENIED', 'denied')],
+])('walkFolders throws %s in spite of onError', async (_, failing, error) => {
+  const list = (folder: string) => (folder === failing ? Promise.reject(error) : Promise.resolve(['a/']));
+  await expect(walkFolders('top/', { onError() {} }, list).next()).rejects.toBe(error);
+});
+
+it('walkFolders passes timeoutMs and the abort on to its requests, and obeys concurrency', async () => {
+  const controller = new AbortController();
+  const pending: CallOptions[] = [];
+  const options = { concurrency: 2, timeoutMs: 500, signal: controller.signal };
+  const walk = walkFolders('', options, async (folder, call) => {
+    if (folder === '') return ['a/', 'b/', 'c/'];
+    pending.push(call);
+    return await abortable<string[]>({ signal: call.signal }, () => () => {});
+  });
+  const walking = failure(walk.next());
+  await new VirtualClock().settle();
+  controller.abort();
+  expect((await walking).code).toBe('ABORTED');
+  const calls = pending.map(({ signal, timeoutMs }) => ({ aborted: signal?.aborted, timeoutMs }));
+  expect(calls).toEqual(Array(2).fill({ aborted: true, timeoutMs: 500 }));
 });
 
 it('moveFolder rethrows an unexpected error, and keeps the source', async () => {
