@@ -1,0 +1,63 @@
+import { afterEach, describe, expect, it, vi } from 'vitest';
+import { leasedUser } from '../../support/leased-user.ts';
+
+afterEach(() => vi.restoreAllMocks());
+
+describe('a lease whose listener fails', () => {
+  const error = new Error('cannot connect with canary-password');
+  const fail = () => Promise.reject(error);
+
+  it("reports the error, and is usable only until the listener's credentials expire", async () => {
+    const { clock, user, rotate } = await leasedUser({ ttl: '100s' });
+    const onError = vi.fn();
+    const listener = vi.fn<() => Promise<void>>(fail);
+    user.onChange(listener, { onError });
+    await rotate();
+    expect([user.usable, user.problem, onError.mock.calls]).toEqual([true, error, [[error]]]);
+    await clock.advance(101_000);
+    expect(user.usable).toBe(false);
+    listener.mockResolvedValue();
+    await clock.advance(30_000);
+    expect([user.usable, user.problem]).toEqual([true, undefined]);
+  });
+
+  it('warns without quoting the error, which may contain the credentials', async () => {
+    const { user, rotate } = await leasedUser();
+    const warn = vi.spyOn(console, 'warn').mockReturnValue();
+    user.onChange(fail);
+    await rotate();
+    expect(warn.mock.calls).toEqual([[expect.not.stringContaining('canary')]]);
+  });
+
+  it('recovers and revokes the old credentials when the listener is unsubscribed', async () => {
+    const { clock, user, users, rotate } = await leasedUser();
+    const unsubscribe = user.onChange(fail, { onError() {} });
+    await rotate();
+    unsubscribe();
+    await clock.advance(0);
+    expect([user.problem, [...users]]).toEqual([undefined, ['user-2']]);
+  });
+});
+
+it('a lease whose listener hangs becomes unusable after a second if the old credentials are invalid', async () => {
+  const { clock, user } = await leasedUser();
+  user.onChange(() => new Promise(() => {}));
+  await clock.advance(30_000);
+  user.reissue();
+  await clock.advance(1000);
+  expect(user.usable).toBe(true);
+  await clock.advance(1);
+  expect([user.usable, user.problem]).toEqual([false, undefined]);
+});
+
+it('a lease calls a listener that was subscribed again once, in spite of a stale unsubscribe', async () => {
+  const { user, rotate } = await leasedUser();
+  const listener = vi.fn();
+  const unsubscribe = user.onChange(listener);
+  unsubscribe();
+  user.onChange(listener);
+  unsubscribe();
+  user.onChange(listener);
+  await rotate();
+  expect(listener).toHaveBeenCalledOnce();
+});
