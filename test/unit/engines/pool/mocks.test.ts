@@ -45,6 +45,10 @@ it('pgPool preserves the `query` spy of a mocked Pool', async () => {
   expect(pool.query).toHaveBeenCalledWith('SELECT 1');
 });
 
+it('pgPool rejects the pg module in place of its Pool class', () => {
+  expect(() => pgPool({ Pool: Bare } as never, lease)).toThrow('Pool: must be the class Pool');
+});
+
 it('addCleanup tolerates a mocked session that returns a function for every key', () => {
   const member = vi.fn();
   const remove = addCleanup(new Proxy({}, { get: () => member }), async () => {});

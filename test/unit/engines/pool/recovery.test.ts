@@ -1,4 +1,5 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
+import { VaultError } from '../../../../src/index.ts';
 import { poolWorld } from './pool-world.ts';
 
 async function afterOneMinute(...args: Parameters<typeof poolWorld>) {
@@ -104,6 +105,17 @@ it('pgPool replaces a new user at once if the server confirms that its lease was
   database.restart();
   const [name, tookMs] = await timed(userOf(pool));
   expect([name, tookMs < 1000]).toEqual(['user-2', true]);
+});
+
+it('pgPool stops using its connections if the login for a new user is denied', async () => {
+  const { database, user, query } = await poolWorld();
+  const error = new VaultError('LOGIN_FAILED', 'login failed', {
+    cause: new VaultError('CREDENTIALS_REJECTED', 'invalid secret id'),
+  });
+  await query();
+  vi.spyOn(user, 'usable', 'get').mockReturnValue(false);
+  vi.spyOn(user, 'ready').mockRejectedValue(error);
+  expect([await query(), database.connected]).toEqual(['LOGIN_FAILED', []]);
 });
 
 describe('pgPool requests no new user', () => {

@@ -2,6 +2,7 @@ import pg from 'pg';
 import { describe, expect, it } from 'vitest';
 import { createPgPool } from '../../../../src/engines/database/pg-pool.ts';
 import { VaultError } from '../../../../src/index.ts';
+import { failure } from '../../../support/failure.ts';
 import { poolWorld } from './pool-world.ts';
 
 describe('pgPool during credential rotation', () => {
@@ -17,6 +18,46 @@ describe('pgPool during credential rotation', () => {
     busy.release();
     await clock.advance(0);
     expect([database.connected, [...users]]).toEqual([['user-2'], ['user-2']]);
+  });
+
+  it('revokes the old user only when the last of its connections has closed', async () => {
+    const { pool, users, clock, rotate, query } = await poolWorld();
+    const [first, last] = [await pool.connect(), await pool.connect()];
+    await rotate();
+    await query();
+    first.release();
+    await clock.advance(61_000);
+    expect([...users]).toEqual(['user-1', 'user-2']);
+    last.release();
+    await clock.advance(0);
+    expect([...users]).toEqual(['user-2']);
+  });
+
+  it('does not log in as an old user that has no connection left, and was revoked', async () => {
+    const { pool, database, rotate, query } = await poolWorld();
+    (await pool.connect()).release(true);
+    await rotate();
+    database.rejects = () => (database.logins.length < 4 ? '28P01' : undefined);
+    expect(await query()).toBe('user-2');
+    expect(database.logins.filter(({ user }) => user === 'user-1')).toHaveLength(1);
+  });
+
+  it('tests the new user on one connection, however many queries start at once', async () => {
+    const { pool, database, rotate, timed, userOf } = await poolWorld();
+    for (const client of [await pool.connect(), await pool.connect()]) client.release();
+    database.rejects = user => (user === 'user-1' ? undefined : '28P01');
+    await rotate();
+    await timed(Promise.all([userOf(pool), userOf(pool)]));
+    expect(database.logins.filter(({ user }) => user === 'user-2')).toHaveLength(1);
+  });
+
+  it('closes only the idle connections that are past their lifetime', async () => {
+    const { pool, database, clock } = await poolWorld({ maxLifetimeSeconds: 10 });
+    const older = await pool.connect();
+    await clock.advance(5000);
+    for (const client of [older, await pool.connect()]) client.release();
+    await clock.advance(5000);
+    expect(database.open.size).toBe(1);
   });
 
   it('does not hand out an idle connection of the old user', async () => {
@@ -99,6 +140,18 @@ describe('pgPool with a rejected login', () => {
     expect(database.logins.length).toBeLessThan(12);
   });
 
+  it('fails after 30 s if it has logged in before, with a retryable TIMEOUT while no new user arrives', async () => {
+    const { pool, clock, server, database, users, query, timed, userOf } = await poolWorld();
+    await query();
+    await clock.advance(60_000);
+    server.isDown = true;
+    users.clear();
+    database.restart();
+    const [error, tookMs] = await timed(failure(userOf(pool)));
+    expect(String(error)).toContain('the database rejects the credentials');
+    expect([error, tookMs]).toMatchObject([{ code: 'TIMEOUT', retryable: true }, 30_000]);
+  });
+
   it('fails after connectionTimeoutMillis if that is shorter', async () => {
     const { pool, database, timed, userOf } = await poolWorld({ connectionTimeoutMillis: 2000 });
     database.rejects = () => '28000';
@@ -154,6 +207,69 @@ describe('pgPool during a Vault outage', () => {
       1,
     ]);
     expect(database.queries.slice(-2)).toEqual(['SELECT current_user', 'SELECT 1']);
+  });
+
+  it.each([
+    ['a fatal error', { severity: 'FATAL', code: '25P03' }, 0],
+    ['a connection exception', { severity: 'ERROR', code: '08006' }, 0],
+    ['a shutdown', { severity: 'ERROR', code: '57P01' }, 0],
+    ['a timeout in the driver', {}, 0],
+    ['a statement error whose code contains 08', { severity: 'ERROR', code: '22008' }, 1],
+  ])('keeps the connection of a failed query only if it is intact: %s', async (_, fields, open) => {
+    const { database, query } = await outage();
+    const fail = (_text: string, _values: unknown, done: (error: Error) => void): void =>
+      queueMicrotask(() => done(Object.assign(new Error('failed'), fields)));
+    for (const client of database.open) {
+      const run = Object(client).query.bind(client);
+      Object.assign(client, {
+        query: (...args: Parameters<typeof fail>) => (args[0] === 'BREAK' ? fail(...args) : run(...args)),
+      });
+    }
+    await query('BREAK');
+    expect(database.open.size).toBe(open);
+  });
+
+  it('fails a waiting query at once when the pool is ended', async () => {
+    const { pool, clock, timed, userOf } = await outage();
+    const busy = pool.connect();
+    await timed(busy);
+    const waiting = userOf(pool).catch(error => error.message);
+    await clock.advance(3100);
+    const ended = pool.end();
+    const [message, tookMs] = await timed(waiting);
+    expect([message, tookMs <= 100]).toEqual([expect.stringContaining('after calling end'), true]);
+    (await busy).release();
+    await ended;
+  });
+
+  it('closes its idle connection without a query if the lease is then closed', async () => {
+    const { database, leases, clock } = await outage();
+    await leases.close({ revoke: false });
+    await clock.advance(2000);
+    expect(database.connected).toEqual([]);
+  });
+
+  it('closes a connection that its caller releases with an error', async () => {
+    const { pool, database, timed, userOf } = await outage();
+    await timed(
+      pool.connect().then(client => userOf(client, 'FAIL 22012').catch(error => client.release(error))),
+    );
+    expect(database.connected).toEqual([]);
+  });
+
+  it('serves queries again when the server stops denying a new user, also during a later outage', async () => {
+    const { database, server, users, clock, query } = await outage();
+    Object.assign(server, { isDown: false, denies: true });
+    await clock.advance(5000);
+    expect(await query()).toBe('PERMISSION_DENIED');
+    server.denies = false;
+    await clock.advance(5000);
+    const user = await query();
+    server.isDown = true;
+    await clock.advance(70_000);
+    expect(users.has(user)).toBe(false);
+    users.add(user);
+    expect([await query(), database.connected]).toEqual(['user-2', ['user-2']]);
   });
 
   it('suspends idleTimeoutMillis, and switches to the new user afterwards', async () => {
