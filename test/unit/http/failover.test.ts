@@ -187,6 +187,30 @@ describe('failover from a frozen node', () => {
     expect([ended.result, ended.afterMs, cluster.requested()]).toEqual(['ABORTED', 100, []]);
   });
 
+  test('a status request avoids the leader after a write has found no active node', async () => {
+    const cluster = scriptedCluster();
+    const vault = cluster.client({ retry: { attempts: 1 } });
+    cluster.states[one] = 'frozen';
+    expect((await outcome(cluster, write(vault))).result).toBe('NO_ACTIVE_NODE');
+    expect(await outcome(cluster, vault.sys.leader())).toEqual({ result: 'ok', afterMs: 0 });
+  });
+
+  test('a write avoids a leader at which a read has stalled since the last search', async () => {
+    const cluster = scriptedCluster();
+    const vault = cluster.client();
+    cluster.servesAfterMs = 20_000;
+    // The first read causes a search at 500 ms. The second shares it, and starts none before 1750 ms.
+    read(vault, deadline(cluster, 550)).catch(() => {});
+    await cluster.clock.advance(250);
+    read(vault, deadline(cluster, 1400)).catch(() => {});
+    await cluster.clock.advance(350);
+    cluster.states[one] = 'frozen';
+    cluster.servesAfterMs = 0;
+    cluster.elect(three);
+    await cluster.clock.advance(700);
+    expect(await outcome(cluster, write(vault))).toEqual({ result: three, afterMs: 0 });
+  });
+
   test('a status request skips the node when it fails over from another', async () => {
     const cluster = scriptedCluster();
     const vault = cluster.client();
@@ -260,10 +284,27 @@ describe('a Vault standby, which cannot take over while it forwards to a frozen 
 
   test('only the first search for the active node waits for the frozen leader', async () => {
     const cluster = frozenLeader();
+    cluster.states[three] = 'down';
     const vault = cluster.client({ address: two, retry: { attempts: 1 } });
     await outcome(cluster, write(vault));
     // The remaining delay is that of the quick probe that the standby fails to forward.
     expect(await outcome(cluster, write(vault))).toMatchObject({ result: 'NO_ACTIVE_NODE', afterMs: 500 });
+  });
+
+  test('a later search waits for the leader to recover if all standbys are down', async () => {
+    const cluster = frozenLeader();
+    const vault = cluster.client({ address: two, retry: { attempts: 1 } });
+    await outcome(cluster, write(vault));
+    Object.assign(cluster.states, { [one]: 'active', [two]: 'down', [three]: 'down' });
+    cluster.override = ({ origin, path }) =>
+      origin === one && path === '/v1/sys/leader'
+        ? new Promise(resolve =>
+            cluster.clock.schedule(100, () =>
+              resolve({ body: { is_self: true, performance_standby: false } }),
+            ),
+          )
+        : undefined;
+    expect(await outcome(cluster, write(vault))).toEqual({ result: one, afterMs: 100 });
   });
 
   test('the client sends it a write if the leader denies the probe that it forwards', async () => {
@@ -360,6 +401,43 @@ test('a write fails over from a node that refuses its connection but reports its
   expect(await outcome(cluster, write(cluster.client()))).toEqual({ result: two, afterMs: 0 });
 });
 
+test.each(['sealed', 'frozen'] as const)(
+  'a read fails over from a %s standby to the leader, not to the next standby',
+  async state => {
+    const cluster = scriptedCluster();
+    cluster.states[two] = state;
+    await outcome(cluster, read(cluster.client({ address: two, nodes: [three, one] })));
+    expect(cluster.requested()).toEqual([two, one]);
+  },
+);
+
+test('a read does not return from a sealed standby to a leader whose gateway has failed it', async () => {
+  const cluster = scriptedCluster();
+  cluster.states[two] = 'sealed';
+  cluster.override = ({ origin, path }) =>
+    origin === one && path === '/v1/kv/a' ? { status: 502 } : undefined;
+  await outcome(cluster, read(cluster.client()));
+  expect(cluster.requested()).toEqual([one, two, three]);
+});
+
+test('a read does not go to a former leader that may lack a write that a standby forwarded', async () => {
+  const cluster = scriptedCluster('openbao');
+  const vault = cluster.client({ address: two });
+  // The missed deadline makes the write search for the active node.
+  cluster.states[two] = 'frozen';
+  await outcome(cluster, read(vault, deadline(cluster, 100)));
+  cluster.states[two] = 'standby';
+  cluster.requested();
+  cluster.override = ({ method }) => {
+    if (method !== 'POST') return undefined;
+    cluster.elect(three);
+    return { status: 204 }; // Before 2.7, OpenBao returns no index.
+  };
+  await write(vault);
+  await read(vault);
+  expect(cluster.requested()).toEqual([two, three]);
+});
+
 test('a failed probe does not move a node-specific request to another node', async () => {
   const cluster = scriptedCluster();
   const vault = cluster.client({ address: two });
@@ -370,6 +448,23 @@ test('a failed probe does not move a node-specific request to another node', asy
   await outcome(cluster, vault.send({ route: 'PUT /sys/unseal', body: {} }));
   expect(cluster.sent[0]?.origin).toBe(two);
 });
+
+test.each([
+  ['a known', (origin: string) => origin],
+  ['an unknown', podIp],
+])(
+  'a redirect to %s address does not move a node-specific request to another node',
+  async (_, advertised) => {
+    const cluster = scriptedCluster();
+    cluster.advertised = advertised;
+    const vault = cluster.client();
+    await write(vault);
+    cluster.elect(three);
+    expect((await outcome(cluster, write(vault))).result).toBe(three);
+    await vault.sys.leader();
+    expect(cluster.sent.at(-1)?.origin).toBe(one);
+  },
+);
 
 test('requests that miss their deadline at a node that still responds cause no probe', async () => {
   const cluster = scriptedCluster();
@@ -584,6 +679,13 @@ describe('a request that is not idempotent', () => {
     const cluster = scriptedCluster();
     await write(cluster.client().withNodes([two, three]));
     expect(cluster.requested()).toEqual([two]);
+  });
+
+  test('fails over only among the origins of its call', async () => {
+    const cluster = scriptedCluster();
+    cluster.states[two] = 'sealed';
+    await cluster.client().send({ route: 'POST /kv/a', body: {}, origins: [two, three] });
+    expect(cluster.requested()).toEqual([two, three]);
   });
 
   test('causes no probe of the other nodes if the first is active', async () => {
