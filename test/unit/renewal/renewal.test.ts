@@ -723,6 +723,18 @@ describe('the renewal state machine', () => {
     expect(run.state.lastFailure).toBe(failure);
   });
 
+  it('delays the login for new credentials until Retry-After, even if a renewal has succeeded since', () => {
+    const run = new Run();
+    run.open({ replaceable: false });
+    const at = run.state.wakeMs;
+    run.at(at, { type: 'tick' });
+    run.at(at, { type: 'renewFailed', work: 2, failure: { ...sealed, retryAfterMs: 120_000 } });
+    run.at(at, jump);
+    run.at(at, { type: 'renewDone', work: 3, grant: granted(at) });
+    expect(run.at(at, { type: 'changed' })).toEqual([]);
+    expect(kinds(run.at(at + 120_000, { type: 'tick' }))).toContain('login');
+  });
+
   it('applies loginMs to a login, and operationMs to a renewal', () => {
     const run = new Run({ loginMs: 120_000 });
     run.at(0, { type: 'open' });

@@ -332,6 +332,25 @@ describe('wrappedSecretId', () => {
     expect(await source.read({ ...context, refused: true })).toBe(first);
     expect(context.sent).toHaveLength(2);
   });
+
+  it('throws the error of a failing source instead of returning a rejected secret_id', async () => {
+    const context = scripted(lookup, { body: { data: { secret_id: 'canary' } } });
+    const tokens = ['wrapping'];
+    const wrappingToken = () => tokens.pop() ?? Promise.reject(new Error('no delivery'));
+    const source = wrappedSecretId({ ...options, wrappingToken });
+    await source.read(context);
+    await expect(source.read({ ...context, refused: true })).rejects.toThrow('no delivery');
+  });
+});
+
+it('appRole stops waiting to retry a new secret_id when the login is aborted', async () => {
+  const controller = new AbortController();
+  const context = { ...scripted(rejection(400, 'invalid role or secret ID')), signal: controller.signal };
+  const login = failure(appRole({ roleId: 'role', secretId: () => 'canary' }).login(context));
+  await context.clock.settle();
+  controller.abort();
+  expect(context.clock.timers).toBe(0);
+  expect((await login).code).toBe('ABORTED');
 });
 
 it('login methods and openSession name an invalid argument', async () => {

@@ -6,6 +6,7 @@ import { reveal } from '../../../src/core/secret.ts';
 import { sleep } from '../../../src/core/wait.ts';
 import { ApprovalPendingError } from '../../../src/http/errors/approval-pending.ts';
 import type { Transport } from '../../../src/http/transport.ts';
+import { LeaseSet } from '../../../src/secrets/index.ts';
 import { appRole } from '../../../src/session/methods/approle-method.ts';
 import type { AuthMethod, GrantedToken } from '../../../src/session/methods/auth-method.ts';
 import { firstOf } from '../../../src/session/methods/index.ts';
@@ -397,6 +398,20 @@ describe('a 403', () => {
     await other.close();
   });
 
+  it('is not explained by the late response to a lookup that has timed out', async () => {
+    const delaysMs = [15_000, 5000];
+    const transport: Transport = async request => {
+      const response = await server.transport(request);
+      if (request.path.endsWith('lookup-self')) await sleep(clock, delaysMs.shift() ?? 0);
+      return response;
+    };
+    const session = await openSession(server.client({ transport }), role());
+    await outcome(read(session, 'denied'), 12_000);
+    server.killTokens();
+    expect(await outcome(read(session), 5000)).toBe('done');
+    await session.close();
+  });
+
   it.each(['service', 'batch'] as const)(
     'for one new %s token after another is explained by token_bound_cidrs',
     async type => {
@@ -487,6 +502,26 @@ describe('a session during an outage', () => {
     server.fault = what => (what.includes('login') ? { code: 'ECONNREFUSED' } : undefined);
     await clock.advance((2 / 3) * hour + 1);
     expect(session.health()).toMatchObject({ state: 'revoked', ready: false });
+    await session.close();
+  });
+
+  it("reports a failed renewal or login at once, without the client's own backoff", async () => {
+    const vault = server.client({ retry: { attempts: 3 } });
+    const session = await openSession(vault, role(), { onEvent: event => events.push(event) });
+    server.fault = () => ({ status: 429, errors: ['rate limit quota exceeded'] });
+    await clock.advance((2 / 3) * hour + 1);
+    expect(types()).toEqual(['login', 'renewal-failed']);
+    expect(await outcome(session.login())).toMatchObject({ cause: { status: 429 } });
+    await session.close({ revoke: false });
+  });
+
+  it('keeps a request waiting when a later login gets a malformed response', async () => {
+    const session = await open();
+    server.killTokens();
+    const faults = [{ status: 200, errors: [] }];
+    server.fault = what => (what.endsWith('login') ? faults.pop() : undefined);
+    expect(await outcome(read(session), 2000)).toBe('done');
+    expect(events).toContainEqual(expect.objectContaining({ type: 'login-failed', code: 'PROTOCOL' }));
     await session.close();
   });
 
@@ -891,6 +926,11 @@ describe('a rejected login', () => {
     await clock.advance(500);
   });
 
+  it("openSession throws at once for a gateway's redirect to its login page", async () => {
+    server.fault = () => ({ status: 302, errors: [], headers: { location: 'http://login.example/' } });
+    expect(await outcome(open())).toMatchObject({ code: 'REDIRECT_REFUSED' });
+  });
+
   it('openSession throws LOGIN_FAILED with the cause after openWithinMs', async () => {
     server.fault = () => ({ status: 503, errors: ['Vault is sealed'] });
     const opening = open({ openWithinMs: 4000 });
@@ -1283,6 +1323,37 @@ describe('closing a session', () => {
       what.includes('revoke') ? { status: 503, errors: ['Vault is sealed'] } : undefined;
     await session.close();
     expect(types()).toEqual(['login', 'revoke-failed', 'closed']);
+  });
+});
+
+describe('closing a session with a lease', () => {
+  async function openWithLease(options: SessionOptions = {}): Promise<Session<VaultClient>> {
+    let issued = 0;
+    const creds = scriptedTransport(() => ({
+      body: { lease_id: `database/creds/app/${++issued}`, lease_duration: 600, renewable: true, data: {} },
+    }));
+    const transport: Transport = request =>
+      (request.path.includes('/creds/') ? creds : server.transport)(request);
+    const session = await openSession(server.client({ transport }), role(), options);
+    await new LeaseSet(session, { revokeAfterMs: 60_000 }).issue('database/creds/app');
+    return session;
+  }
+
+  it('revokes the leases one by one if a replaced token stays valid', async () => {
+    const session = await openWithLease({ revokeReplaced: false });
+    await session.login();
+    await clock.settle();
+    await session.close();
+    expect(server.count('POST sys/leases/revoke')).toBe(2);
+  });
+
+  it('resolves if a held token was revoked and no login has replaced it', async () => {
+    const session = await openWithLease();
+    session.hold();
+    server.killTokens();
+    server.secretIds.clear();
+    await outcome(read(session));
+    expect(await outcome(session.close())).toBe('done');
   });
 });
 

@@ -2,6 +2,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
 import type { Transport } from '../../../src/http/transport.ts';
 import { type AuthMethod, appRole, openSession, type SessionEvent, tokenMethod } from '../../../src/index.ts';
+import type { CredentialContext } from '../../../src/session/methods/credential-source.ts';
 import { firstOf, wrappedSecretId } from '../../../src/session/methods/index.ts';
 import { createFakeVault } from '../../../src/testing/index.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
@@ -31,10 +32,13 @@ async function deployment({ notifies = true, uses = 0 } = {}) {
   };
 
   const listeners = new Set<() => void>();
-  const file = { read: (): string | Promise<string> => '' };
+  const file = { read: (_context: CredentialContext): string | Promise<string> => '' };
+  const notify = (): void => {
+    for (const listener of listeners) listener();
+  };
   const write = (text: string | Promise<string>): void => {
     file.read = () => text;
-    for (const listener of listeners) listener();
+    notify();
   };
   const watch = (listener: () => void) => {
     listeners.add(listener);
@@ -49,7 +53,7 @@ async function deployment({ notifies = true, uses = 0 } = {}) {
     return token;
   };
   await rotate();
-  const read = () => file.read();
+  const read = (context: CredentialContext) => file.read(context);
   const secretId = wrappedSecretId({ wrappingToken: notifies ? { read, watch } : read, role: 'app' });
   const method = appRole({ roleId: await roles.readRoleId('app'), secretId });
 
@@ -62,7 +66,7 @@ async function deployment({ notifies = true, uses = 0 } = {}) {
   };
   const count = (entry: string): number => sent.filter(each => each.startsWith(entry)).length;
   const skipped = () => events.flatMap(event => (event.type === 'method-skipped' ? event.message : []));
-  return { clock, root, network, file, write, wrap, rotate, method, open, count, events, skipped };
+  return { clock, root, network, file, notify, write, wrap, rotate, method, open, count, events, skipped };
 }
 
 const failWith = (code: string): Promise<never> => Promise.reject(Object.assign(new Error(code), { code }));
@@ -232,6 +236,17 @@ it.each([
   file.read = read;
   await Promise.all([session.login(), clock.advance(5000)]);
   expect(count('login 200')).toBe(2);
+});
+
+it('a source that can block, such as a pipe, is told not to wait once there is a secret_id', async () => {
+  const { clock, open, file, wrap, notify } = await deployment();
+  const session = await open();
+  const token = await wrap();
+  const read = vi.spyOn(file, 'read').mockReturnValue(token);
+  notify();
+  await clock.settle();
+  await session.login();
+  expect(read.mock.calls).toMatchObject([[{ isOptional: true }], [{ isOptional: true }]]);
 });
 
 it('a wrapping token that a source returns after the login has stopped waiting is not lost', async () => {
