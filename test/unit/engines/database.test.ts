@@ -17,7 +17,7 @@ it.each([
   expect((await failure(scripted({ body }).engine.credentials('app'))).code).toBe('PROTOCOL');
 });
 
-it('database.resetConnection sends the reset of that connection', async () => {
+it('database.resetConnection sends a POST to database/reset/NAME', async () => {
   const { engine, sent } = scripted({ status: 204 });
   await engine.resetConnection('shop');
   expect(sent).toMatchObject([{ method: 'POST', path: '/v1/database/reset/shop' }]);

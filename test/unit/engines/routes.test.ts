@@ -38,7 +38,7 @@ test('every route of the engines is an operation that the servers declare', () =
   expect(routes.filter(route => !isOperation(route))).toEqual([]);
 });
 
-test('the route check detects a misspelt path and a wrong method', () => {
+test('the test helper isOperation rejects a misspelt path and a wrong method', () => {
   expect(['POST /{+transit}/encrpyt/{name}', 'GET /{+transit}/encrypt/{name}'].filter(isOperation)).toEqual(
     [],
   );

@@ -144,7 +144,7 @@ describe('a cached read with a fallback from a slow server', () => {
     expect([limited.from, other.from]).toEqual(['fallback', 'server']);
   });
 
-  it('does not wait twice to learn that the server is sealed', async () => {
+  it('gets the fallback at once if an earlier read found the server sealed', async () => {
     const { clock, seal, vault } = slowFake(2000);
     seal();
     const kv = secretCache(vault).kv('secret');

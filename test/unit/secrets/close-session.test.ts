@@ -48,7 +48,7 @@ async function setUp(kind: string, { policy = `${read}\n${revoke}`, options = {}
   return { clock, events, fake, leases, paths, session, users };
 }
 
-describe.each(['batch', 'given'])('closing a session with a %s token', kind => {
+describe.each(['batch', 'given'])('closing a session that does not revoke its %s token', kind => {
   it('revokes the database user, and a replaced user that waits for revokeAfterMs', async () => {
     const { clock, events, session, users } = await setUp(kind);
     await session.login();

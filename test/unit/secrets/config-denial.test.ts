@@ -4,7 +4,7 @@ import { VaultClient } from '../../../src/index.ts';
 import { loadConfig } from '../../../src/secrets/index.ts';
 import { createFakeVault } from '../../../src/testing/index.ts';
 
-it('loadConfig names policy paths only if a policy denies the read, and not without a token', async () => {
+it('an error of loadConfig names the policy path if a policy denied the read, but not if no token was sent', async () => {
   const fake = createFakeVault();
   const vault = new VaultClient({ address: fake.url, transport: fake.transport });
   const { client_token } = await vault.withToken(fake.keys.root).auth.token.create({ policies: ['default'] });

@@ -72,7 +72,7 @@ it('the fallback of loadConfig does not hide a missing or invalid secret, or a d
 it.each([
   ['n must be a number (fallback)', () => ({ n: 'hunter2' })],
   ['fallback: ', () => JSON.parse('hunter2')],
-])('a bad fallback is reported without its values: %s', async (message, fallback) => {
+])('loadConfig reports a bad fallback without its values: %s', async (message, fallback) => {
   const { vault, options, seal } = setUp();
   seal();
   expect((await failure(loadConfig(vault, { ...options, fallback }))).code).toBe('SEALED');
@@ -92,7 +92,7 @@ it('loadConfig reports the error of a fallback that reads from another server', 
   expect(options.onError.mock.calls[0]?.[0].message).toContain('the other server denies it');
 });
 
-it('a denied poll after a start in an outage does not cache a wrong mount path', async () => {
+it('a config that started on its fallback still finds a nested mount after config.check() was denied', async () => {
   const { clock, fake, vault, options, seal } = setUp();
   fake.seed({ mounts: { 'teams/shop': { type: 'kv' } }, kv: { 'teams/shop/a': { n: 1 } } });
   seal();

@@ -111,7 +111,7 @@ describe.each(Object.entries(readers))('%s with a deadline', (_, read) => {
 });
 
 describe('a cache whose reader has passed its deadline', () => {
-  it('stops waiting for other secrets once that request has been silent for 5 s', async () => {
+  it('returns the fallback of another secret at once after the first request has hung for 5 s', async () => {
     const { clock, vault } = slowFake(silentMs);
     const events: unknown[] = [];
     const onEvent = ({ type, code }: CacheEvent): unknown => events.push([type, code]);
@@ -144,7 +144,7 @@ describe('a cache whose reader has passed its deadline', () => {
 });
 
 describe('loadConfig past its deadline', () => {
-  it('reports the fallback before its signal closes it, and leaves no timer', async () => {
+  it('emits check-failed and then closed when it returns the fallback, and leaves no timer', async () => {
     const { clock, vault } = slowFake(4000);
     const events: unknown[] = [];
     const [config] = await Promise.all([

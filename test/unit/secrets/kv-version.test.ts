@@ -75,7 +75,7 @@ describe('the KV version lookup', () => {
   });
 
   it.each(['config', 'data/app', '/metadata/app'])(
-    'stops a KV v1 delete of %s, which KV v2 would apply',
+    'makes kv1.delete of %s throw on a KV v2 mount, before the delete is sent',
     async path => {
       const { vault, paths } = scripted([v2], [done]);
       const { code } = await failure(vault.kv1('kv').delete(path));
@@ -123,7 +123,7 @@ describe.each<[string, (vault: VaultClient, fields: object) => Promise<void>]>([
   ['writeMetadata', (vault, fields) => vault.kv('kv').writeMetadata('app', fields)],
   ['patchMetadata', (vault, fields) => patchMetadata(vault, 'kv', 'app', fields)],
 ])('%s after a lost response', (_, change) => {
-  it('is retried without metadata_cas', async () => {
+  it('is retried if the call has no metadata_cas', async () => {
     const { vault, paths } = scripted([v2], [networkError('ECONNRESET'), done], 2);
     await change(vault, { max_versions: 3 });
     expect(paths()).toHaveLength(2);

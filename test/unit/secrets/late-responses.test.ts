@@ -78,7 +78,7 @@ it('issue() throws the denial if its lease expired in transit and a replacement 
 });
 
 it.each([true, false])(
-  'a lease revoked while queued is neither renewed nor reissued (renewable: %s)',
+  'a lease revoked while it waits for a concurrency slot is not renewed or reissued (renewable: %s)',
   async renewable => {
     const clock = new VirtualClock();
     let isSlow = false;

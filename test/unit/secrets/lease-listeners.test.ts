@@ -50,7 +50,7 @@ it('a lease whose listener hangs becomes unusable after a second if the old cred
   expect([user.usable, user.problem]).toEqual([false, undefined]);
 });
 
-it('a lease calls a listener that was subscribed again once, in spite of a stale unsubscribe', async () => {
+it('lease.onChange calls a listener once per rotation, even after repeated subscribes and unsubscribes', async () => {
   const { user, rotate } = await leasedUser();
   const listener = vi.fn();
   const unsubscribe = user.onChange(listener);

@@ -20,7 +20,7 @@ describe('credentials that lease.ready() returns', () => {
     expect([...users]).toEqual(['user-2']);
   });
 
-  it('are revoked within that minute when the session is closed', async () => {
+  it('are revoked without the one-minute delay when the session is closed', async () => {
     const { user, users, session, rotate } = await leasedUser();
     await user.ready();
     await rotate();
@@ -32,9 +32,9 @@ describe('credentials that lease.ready() returns', () => {
     ['the lease', { ttl: '1h' }],
     ['a lease that cannot be renewed', { ttl: '1h', maxTtl: '1h' }],
     ['the token', { ttl: '24h', tokenTtl: '1h' }],
-  ])('after a freeze for most of the TTL of %s', (_, ttls) => {
+  ])('after the process was frozen for most of the TTL of %s', (_, ttls) => {
     it.each([0.7, 0.86, 0.99, 0.9999, 1, 1.5])(
-      'credentials from ready() work for 59 s more, at %d of the TTL',
+      'stay valid for another 59 s if the freeze lasted %d times the TTL',
       async fraction => {
         const { clock, server, user, users, timed } = await leasedUser(ttls);
         server.latencyMs = 50;
@@ -45,7 +45,7 @@ describe('credentials that lease.ready() returns', () => {
       },
     );
 
-    it('credentials from ready() work for 59 s more if the freeze interrupted their replacement', async () => {
+    it('stay valid for another 59 s if the freeze interrupted their replacement', async () => {
       const { clock, server, user, users, timed } = await leasedUser(ttls);
       server.latencyMs = 50;
       await clock.advance(2_400_010);
@@ -57,7 +57,7 @@ describe('credentials that lease.ready() returns', () => {
   });
 });
 
-it('lease.ready() waits for new credentials after a second freeze, once the maximum TTL is reached', async () => {
+it('lease.ready() returns credentials that stay valid if the process is frozen twice near the maximum TTL', async () => {
   const { clock, server, user, users, timed } = await leasedUser({ ttl: '4m', maxTtl: '4m', tokenTtl: '4m' });
   server.latencyMs = 50;
   const ready = async () => (await timed(user.ready().then(({ username }) => username)))[0];

@@ -69,7 +69,7 @@ describe('a lease renewal', () => {
   it.each([
     ['10m', { increment: 600 }],
     [undefined, {}],
-  ] as const)('with the increment %s requests %j', async (increment, fields) => {
+  ] as const)('with the option increment: %s sends the lease ID and %j', async (increment, fields) => {
     const { clock, leases, renewals } = scripted({}, { increment });
     const { leaseId } = await leases.issue(path);
     await clock.advance(75_000);
@@ -94,7 +94,7 @@ describe('a lease renewal', () => {
     expect(renewals).toHaveLength(1);
   });
 
-  it('clears the problem of an earlier renewal when it succeeds', async () => {
+  it('that succeeds clears the lease.problem of an earlier failed renewal', async () => {
     const { clock, leases, renewals } = scripted({ renew: [sealed, issued(1)] });
     const lease = await leases.issue(path);
     await clock.advance(60_000);
@@ -143,7 +143,7 @@ it.each([
   [400, 'invalid lease', 2],
   [400, 'unknown field', 1],
   [500, 'storage: lease not found', 1],
-])('ready({ verify }) after the lookup response %i "%s" returns user %i', async (status, text, serial) => {
+])('ready({ verify }) on lookup error %i "%s" returns user %i (2 is new)', async (status, text, serial) => {
   const { leases } = scripted({ lookup: [{ status, body: { errors: [text] } }] });
   const lease = await leases.issue(path);
   expect(await lease.ready({ verify: true })).toEqual({ serial });
@@ -180,7 +180,7 @@ describe('lease.ready()', () => {
     ]);
   });
 
-  it('shortens the backoff only while it waits', async () => {
+  it('makes the lease retry a failed request more often, but only while the call is pending', async () => {
     const { clock, issues, reissued } = scripted({ issue: [issued(1), sealed] });
     const lease = await reissued();
     await clock.advance(120_000);
@@ -206,7 +206,7 @@ describe('lease.ready()', () => {
   });
 });
 
-describe('new credentials', () => {
+describe('new credentials for a lease', () => {
   it('are accepted with equal data under a new lease ID', async () => {
     const { reissued } = scripted({ issue: [issued(1, {}), issued(2, {})] });
     expect((await reissued()).leaseId).toBe(`${path}/2`);
@@ -285,7 +285,7 @@ describe('new credentials', () => {
     expect((await failure(leases.issue(path))).code).toBe('PROTOCOL');
   });
 
-  it('are rejected, and not revoked, if a cache returns a replaced lease that is still held', async () => {
+  it('are rejected, and not revoked, if a caching proxy returns an old lease that hold() keeps in use', async () => {
     const { clock, leases, revocations } = scripted({ issue: [issued(1), issued(2), issued(1)] });
     const lease = await leases.issue(path);
     lease.hold();
@@ -301,11 +301,14 @@ describe('new credentials', () => {
     ]);
   });
 
-  it.each([{ planOnly: true }, { wrapTtl: '5m' }])('are not requested with %j', async options => {
-    const { leases, issues } = scripted();
-    const { code } = await failure(leases.issue(path, options as never));
-    expect([code, issues]).toEqual(['INVALID_INPUT', []]);
-  });
+  it.each([{ planOnly: true }, { wrapTtl: '5m' }])(
+    'are not requested with the invalid option %j',
+    async options => {
+      const { leases, issues } = scripted();
+      const { code } = await failure(leases.issue(path, options as never));
+      expect([code, issues]).toEqual(['INVALID_INPUT', []]);
+    },
+  );
 
   it('are not requested by a set whose signal had already aborted', async () => {
     const { leases, issues } = scripted({}, { signal: AbortSignal.abort() });

@@ -173,7 +173,7 @@ describe('LeaseSet', () => {
     await set.close();
   });
 
-  it('retries a rejected issue at least once a minute, because there can be no lockout', async () => {
+  it('retries a rejected request for new credentials at least once a minute', async () => {
     const set = open();
     const lease = await set.issue('database/creds/app');
     leases.clear();
@@ -251,7 +251,7 @@ describe('LeaseSet', () => {
     expect(leases.size).toBe(0);
   });
 
-  it('throws the error of the first request, and keeps nothing', async () => {
+  it('throws from issue() if the first request is denied, and keeps no lease or timer', async () => {
     const set = open();
     fault = () => ({ status: 403, errors: ['1 error occurred:\n\t* permission denied\n\n'] });
     await expect(set.issue('database/creds/app')).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
@@ -307,7 +307,7 @@ describe('LeaseSet', () => {
     await set.close();
   });
 
-  it('stops renewing later leases too once a renewal needs approval', async () => {
+  it('replaces credentials instead of renewing them from the first renewal that needs approval', async () => {
     const set = open();
     const lease = await set.issue('database/creds/app');
     let requests = 0;
@@ -547,7 +547,7 @@ describe('leases of a session', () => {
     await set.close();
   });
 
-  it('are requested until they are replaced, because the old leases expire with the old token', async () => {
+  it('are issued again after a token change even if the first attempts fail', async () => {
     const { source, emit, token, holds } = holder();
     const set = new LeaseSet(source);
     const lease = await set.issue('database/creds/app');

@@ -2,7 +2,7 @@ import { expect, it, vi } from 'vitest';
 import { LeaseSet, watchSecret } from '../../../src/secrets/index.ts';
 import { kvOnFake } from './kv-on-fake.ts';
 
-it('a watch calls a listener until it unsubscribes', async () => {
+it('a secret watch calls a listener until it unsubscribes', async () => {
   const { vault } = await kvOnFake('2');
   const watch = await watchSecret(vault, 'kv', 'app', () => {});
   const types: string[] = [];

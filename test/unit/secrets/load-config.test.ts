@@ -53,7 +53,7 @@ it.each<[string, StandardSchema]>([
       urls: v.array(v.pipe(v.string(), v.url())),
     }),
   ],
-])('one ConfigError names every invalid field and its secret, with %s', async (_, schema) => {
+])('one ConfigError names every invalid field and its secret, with a %s schema', async (_, schema) => {
   const error = await failure(
     loaded(
       schema,
@@ -106,7 +106,7 @@ it('a ConfigError names a missing field whose name also occurs in a value', asyn
   expect(error).toMatchObject({ fields: [{ field: 'port' }, { field: 'env' }] });
 });
 
-it('loadConfig reads all secrets concurrently, and only their data without watch', async () => {
+it('loadConfig without watch reads its secrets concurrently, and merges them in the listed order', async () => {
   const held: (() => void)[] = [];
   const { vault, fake } = hookedFake(async ({ path }, send) => {
     if (path.startsWith('/v1/secret/')) await new Promise<void>(resolve => held.push(resolve));

@@ -92,7 +92,7 @@ describe.each([0, 30, 400, 5000, 3_600_000, -150, -400, -950, -5000, -3_600_000]
   },
 );
 
-describe('the age of a version in the lookup of a lost write', () => {
+describe('the check by version age whether a KV write with a lost response was applied', () => {
   /** A gateway that sets its own `Date` header, or none, and may block the health of the node. */
   const gateway =
     (fake: Fake, aheadMs: number | undefined, blocksHealth: boolean): Transport =>
@@ -111,7 +111,7 @@ describe('the age of a version in the lookup of a lost write', () => {
     };
 
   it.each([60_000, -60_000, undefined])(
-    'does not depend on a Date header that is %s ms ahead',
+    'recognizes the write although the Date header of a gateway is %s ms ahead',
     async aheadMs => {
       const { fake, client } = interrupted('after-commit');
       expect(await client({}, gateway(fake, aheadMs, false)).write('app', {})).toMatchObject({ version: 1 });
@@ -122,7 +122,7 @@ describe('the age of a version in the lookup of a lost write', () => {
     [0, 2],
     [undefined, 'NETWORK'],
   ])(
-    'comes from the Date header if health is blocked, and is unknown without it (%s)',
+    'uses the Date header if sys/health is blocked, and throws NETWORK without one (skew: %s)',
     async (aheadMs, result) => {
       const { fake, kv, client } = interrupted('before');
       await kv.write('app', {});
@@ -138,7 +138,7 @@ describe('the age of a version in the lookup of a lost write', () => {
     },
   );
 
-  it("is unknown if only the client's clock is available, and the version is older by it", async () => {
+  it("throws NETWORK if only the client's clock says that the version predates the call", async () => {
     const { fake, kv, client } = interrupted('before');
     await kv.write('app', {});
     fake.clock.advance('5s');
@@ -146,7 +146,7 @@ describe('the age of a version in the lookup of a lost write', () => {
     await expect(writing).rejects.toMatchObject({ code: 'NETWORK' });
   });
 
-  it("comes from the server's clock if a gateway removes the Date header", async () => {
+  it("uses the server's clock if a gateway removes the Date header", async () => {
     const { fake, kv, client } = interrupted('before', async () => fake.clock.advance('6s'));
     await kv.write('app', {});
     fake.clock.advance('5s');
@@ -157,7 +157,7 @@ describe('the age of a version in the lookup of a lost write', () => {
     });
   });
 
-  it("is not taken from a gateway's Date alone when a newer version hides the write", async () => {
+  it("does not trust a gateway's Date header alone when a newer version hides the write", async () => {
     for (const options of [{}, { cas: 0 }]) {
       const { fake, kv, client } = interrupted('after-commit', () => kv.write('app', { colour: 'green' }));
       const writing = client({}, gateway(fake, 5000, false)).write('app', { colour: 'red' }, options);
@@ -165,13 +165,13 @@ describe('the age of a version in the lookup of a lost write', () => {
     }
   });
 
-  it('needs no wait on a clock that a test has frozen', async () => {
+  it('does not hang on a clock that a test has frozen', async () => {
     const { fake, client } = interrupted('after-commit');
     const writing = client({ clock: fake.clock.forClient, random: () => 0 }).write('app', {});
     expect(await writing).toMatchObject({ version: 1 });
   });
 
-  it('is right after the machine slept during the call', async () => {
+  it('recognizes the write although the machine slept during the call', async () => {
     const { fake, client } = interrupted('after-commit', async () => fake.clock.advance('1h'));
     const clock = { ...movingClock(fake), monotonicMs: () => 0, nowMs: () => fake.clock.now() + 5000 };
     expect(await client({ clock }).write('app', {})).toMatchObject({ version: 1 });
@@ -414,7 +414,7 @@ describe.each([
     return { kv: vault.kv('secret'), arrive, versions: async () => (await kv.get('app')).metadata.version };
   }
 
-  it('is recognized although the lookup overtook it', async () => {
+  it('is stored once, even if it lands only after the client has checked for it', async () => {
     const { kv, versions } = overtakenBy(1);
     expect([(await kv.write('app', {})).version, await versions()]).toEqual([1, 1]);
   });
@@ -554,7 +554,7 @@ describe('a KV write that a standby redirects to a live leader', () => {
   });
 });
 
-it('a conflict is not reported if the lookup of the lost write comes from a stale standby', async () => {
+it('a KV write with a lost response reports no conflict if a stale standby serves the check for it', async () => {
   const { fake, loseResponse } = setUp();
   const stale = scriptedTransport({ status: 404, body: { errors: [] } });
   const transport: Transport = request =>
@@ -566,7 +566,7 @@ it('a conflict is not reported if the lookup of the lost write comes from a stal
 });
 
 it.each(['no-store', 'no-cache, no-store'])(
-  "a client's first write is found through a standby that lags, with Cache-Control: %s",
+  'a first KV write with a lost response is recognized via a lagging standby (Cache-Control: %s)',
   async cacheControl => {
     const cluster = createFakeCluster({ seed: 7 });
     const { rootToken: token } = cluster.initAndUnseal();

@@ -67,12 +67,12 @@ describe.each(Object.entries(readers))('the fallback of %s', (_, read) => {
       expect((await failure(read(source))).message).toContain('not trusted');
   });
 
-  it.each(['ECONNREFUSED', 'CERT_HAS_EXPIRED'])('is used after %s', async code => {
+  it.each(['ECONNREFUSED', 'CERT_HAS_EXPIRED'])('is used after the connection error %s', async code => {
     await using session = await open(failingWith(code), appRole(role));
     expect(await read(session)).toEqual(fallback);
   });
 
-  it('is used while the role is locked', async () => {
+  it('is used if the AppRole login gets a 403, as during a user lockout', async () => {
     const { fake, vault } = slowFake(0);
     fake.faults
       .on({ method: 'POST', path: 'auth/approle/login' })

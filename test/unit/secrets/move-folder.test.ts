@@ -17,7 +17,7 @@ it.each([
   ['2', false],
   ['2', true],
 ])(
-  'a move in KV v%s (purge: %s) interrupted at any request loses nothing, and a rerun completes it',
+  'moveFolder in KV v%s (purge: %s) interrupted at any request loses nothing, and a rerun completes it',
   async (version, purge) => {
     for (const applied of [false, true]) {
       let cut = 0;
@@ -54,7 +54,7 @@ it.each([
   },
 );
 
-it('a move keeps the original if the target acknowledges a write that it did not store', async () => {
+it('moveFolder keeps the original if the target acknowledges a write that it did not store', async () => {
   const { fake, root } = hookedFake();
   await fill(root, '1');
   fake.faults.on({ method: 'POST', path: 'kv/b/x' }).respond(204);
@@ -62,7 +62,7 @@ it('a move keeps the original if the target acknowledges a write that it did not
   expect(await root.kv1('kv').read('a/x')).toEqual({ name: 'x' });
 });
 
-it('an aborted move reports how many secrets remain', async () => {
+it('an aborted moveFolder reports how many secrets remain', async () => {
   const { root } = hookedFake();
   await fill(root, '2', ['x', 'y', 'z']);
   const stop = new AbortController();
@@ -78,7 +78,7 @@ it('an aborted move reports how many secrets remain', async () => {
   });
 });
 
-it('a move to another cluster reaches its concurrency limit, and does not exceed it', async () => {
+it('moveFolder to another cluster reaches its concurrency limit, and does not exceed it', async () => {
   let [running, most] = [0, 0];
   const { root, vault } = hookedFake(async (_, send) => {
     most = Math.max(most, ++running);

@@ -155,7 +155,7 @@ describe('a secret cache', () => {
     await expect(kv.read('app', { stale: true })).rejects.toMatchObject({ code: 'SEALED' });
   });
 
-  it('counts the time that the machine slept', async () => {
+  it('counts the time that the machine slept towards maxAgeMs', async () => {
     const kv = (await cache({ ttlMs: 1000, maxAgeMs: 60_000 })).kv('secret');
     await kv.read('app');
     clock.sleepMachine(3_600_000);
@@ -163,7 +163,7 @@ describe('a secret cache', () => {
     await expect(kv.read('app', { stale: true })).rejects.toMatchObject({ code: 'SEALED' });
   });
 
-  it('counts the age from before the request was sent', async () => {
+  it('counts the age of a secret from before its request was sent', async () => {
     const slow = server.client({
       transport: async request => {
         const response = await server.transport(request);
@@ -313,7 +313,7 @@ describe('a secret cache', () => {
     });
   });
 
-  it('sees its own writes', async () => {
+  it('reads a secret from the server again after writing or deleting it', async () => {
     const kv = (await cache()).kv('secret');
     await kv.read('app');
     await kv.read('app', { version: 1 });
@@ -324,7 +324,7 @@ describe('a secret cache', () => {
     await expect(kv.read('app')).rejects.toMatchObject({ code: 'NOT_FOUND' });
   });
 
-  it('does not cache a response that is older than a write', async () => {
+  it('does not cache the response to a read that began before a write to that secret', async () => {
     let release: () => void = () => {};
     let slow = true;
     const vault = server.client({
@@ -418,7 +418,7 @@ describe('a secret cache', () => {
   });
 
   it.each(['objects', 'bytes'] as const)(
-    'caches a new secret even if every entry was used recently (%s)',
+    'caches a new secret even if every entry was used recently (keep: %s)',
     async keep => {
       const kept = await cache({ maxEntries: 2, keep });
       const kv = kept.kv('secret');
@@ -466,7 +466,7 @@ describe('a secret cache', () => {
     expect(() => Object.assign(data as object, { password: 'x' })).toThrow(TypeError);
   });
 
-  it('keeps namespaces, versions and engines apart', async () => {
+  it('caches a path separately for each namespace, secret version and KV engine version', async () => {
     const kept = await cache();
     await kept.kv('secret').read('app');
     expect(await kept.kv('secret', { namespace: 'team' }).read('app')).toMatchObject({ from: 'server' });
@@ -528,7 +528,7 @@ describe('a secret cache', () => {
     ['is sealed', sealed],
     ['denies logins', { status: 403, errors: ['permission denied'] }],
   ] as const)(
-    'of a session still works when the token has expired and the server %s',
+    'of a session returns stale secrets when the token has expired and the server %s',
     async (_how, fault) => {
       const session = await openSession(
         server.client(),

@@ -9,7 +9,7 @@ import { createFakeCluster, createFakeVault } from '../../../src/testing/index.t
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { hookedFake } from '../engines/hooked-fake.ts';
 
-it('a watch survives an outage and a listener that throws, and closes with its session', async () => {
+it('watchSecret survives an outage and a listener that throws, and closes with its session', async () => {
   const clock = new VirtualClock();
   const { fake, root, vault } = hookedFake(undefined, { clock, retry: { attempts: 1 } });
   const session = await openSession(vault, tokenMethod(fake.keys.root));
@@ -29,7 +29,7 @@ it('a watch survives an outage and a listener that throws, and closes with its s
   expect(clock.timers).toBe(0);
 });
 
-it('a watch reports a version that expires by itself, and nothing after it is closed', async () => {
+it('watchSecret reports a deletion by delete_version_after, and no change after close()', async () => {
   const { fake, root } = hookedFake();
   const kv = root.kv('secret');
   await kv.writeMetadata('a', { delete_version_after: '1h' });
@@ -46,7 +46,7 @@ it('a watch reports a version that expires by itself, and nothing after it is cl
   expect(seen).toEqual([undefined, { n: 2 }]);
 });
 
-it('a watch has events and health, and is closed by `await using`', async () => {
+it('watchSecret reports a failed check in its events and health(), and is closed by `await using`', async () => {
   const { fake, root, vault } = hookedFake(undefined, { retry: { attempts: 1 } });
   const types: string[] = [];
   {
@@ -68,7 +68,7 @@ it('a watch has events and health, and is closed by `await using`', async () => 
   expect(types).toEqual(['check-failed', 'changed', 'onChange', 'closed']);
 });
 
-it('a watch of session.vault without onError warns once of an outage, and closes with the session', async () => {
+it('watchSecret on session.vault without onError warns once of an outage, and closes with the session', async () => {
   const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
   const clock = new VirtualClock();
   const { fake, vault } = hookedFake(undefined, { clock, retry: { attempts: 1 } });
@@ -82,7 +82,7 @@ it('a watch of session.vault without onError warns once of an outage, and closes
 });
 
 it.each([{ intervalMs: Number.NaN }, { intervalMs: '5s' }, { timeoutMs: Number.NaN }, { wrapTtl: 60 }])(
-  'a watch rejects %o in either argument, and sends nothing',
+  'watchSecret rejects %o in its second or third argument, and sends nothing',
   async options => {
     const { fake, root } = hookedFake();
     const secret = { mount: 'secret', path: 'a', onChange() {} };
@@ -93,7 +93,7 @@ it.each([{ intervalMs: Number.NaN }, { intervalMs: '5s' }, { timeoutMs: Number.N
   },
 );
 
-it('a watch behind a load balancer ignores an older version from an OpenBao 2.6 standby unless it persists', async () => {
+it('watchSecret behind a load balancer ignores an older version from an OpenBao 2.6 standby unless it persists', async () => {
   const clock = new VirtualClock();
   const cluster = createFakeCluster({ flavor: 'openbao-2.6' });
   const { rootToken: token } = cluster.initAndUnseal();
@@ -128,7 +128,7 @@ it.each<[string, () => never | Response]>([
   ['responds with 500', () => Response.json({ errors: ['not mocked'] }, { status: 500 })],
   ['fails an assertion', () => assert.fail('not mocked')],
   ['throws a TypeError', () => Object(undefined).handler()],
-])('a watch reports a deletion at once if a mock %s for the status endpoints', async (_, unmocked) => {
+])('watchSecret reports a deletion at once if a mock %s for the status endpoints', async (_, unmocked) => {
   const fake = createFakeVault({ rootToken: 'root' });
   const transport = fetchTransport(async (url, init) =>
     /sys\/(leader|health)/.test(String(url)) ? unmocked() : await fake.fetch(url, init),

@@ -33,7 +33,7 @@ it.each<[string, (vault: VaultClient) => Promise<unknown>]>([
     'signal: must be an AbortSignal',
     vault => watchSecret(vault, 'kv', 'app', () => {}, { signal: new AbortController() as never }),
   ],
-])('invalid input is rejected with "%s"', async (message, call) => {
+])('a KV or lease function rejects an invalid argument with "%s"', async (message, call) => {
   const { vault } = await kvOnFake('1');
   await expect(call(vault)).rejects.toThrow(message);
 });
@@ -161,7 +161,7 @@ it.each([
   ['a server error below the top folder', 'top/a/', new VaultError('SERVER_ERROR', '', { retryable: false })],
   ['a temporary denial', 'top/a/', new VaultError('PERMISSION_DENIED', 'denied', { retryable: true })],
   ['a denial of the top folder', 'top/', new VaultError('PERMISSION_DENIED', 'denied')],
-])('walkFolders throws %s in spite of onError', async (_, failing, error) => {
+])('walkFolders throws on %s, even if onError is set', async (_, failing, error) => {
   const list = (folder: string) => (folder === failing ? Promise.reject(error) : Promise.resolve(['a/']));
   await expect(walkFolders('top/', { onError() {} }, list).next()).rejects.toBe(error);
 });

@@ -29,7 +29,7 @@ describe('pgPool with a user that the database has lost while its lease is valid
     expect(await query()).toBe('user-2');
   });
 
-  it('waits until the user is 30 s old', async () => {
+  it('requests a new user only once the lost one is 30 s old', async () => {
     const { pool, clock, database, users, query, timed, userOf } = await poolWorld();
     await query();
     await clock.advance(10_000);
@@ -62,7 +62,7 @@ describe('pgPool with a user that the database has lost while its lease is valid
     }
   });
 
-  it('does not wait longer because of users that were replaced while the database was unreachable', async () => {
+  it('gets a new user without extra backoff after rotations during a database outage', async () => {
     const { clock, database, users, rotate, query } = await afterOneMinute();
     database.rejects = () => 'ECONNREFUSED';
     database.restart();
@@ -76,7 +76,7 @@ describe('pgPool with a user that the database has lost while its lease is valid
     expect(await query()).toBe('user-6');
   });
 
-  it('does not wait longer because of a rejected user that was replaced for another reason', async () => {
+  it('gets a new user without extra backoff if a routine rotation replaced a rejected one', async () => {
     const { pool, clock, users, rotate, timed, userOf } = await poolWorld();
     users.clear();
     await timed(userOf(pool));
@@ -136,7 +136,7 @@ describe('pgPool requests no new user', () => {
 });
 
 describe('pgPool with a database that rejects one new user after another', () => {
-  it('waits longer for each, up to eight minutes', async () => {
+  it('doubles the delay before it requests the next user, up to eight minutes', async () => {
     const { clock, database, events, query } = await poolWorld({ connectionTimeoutMillis: 100 });
     database.rejects = () => '28P01';
     while (clock.monotonicMs() < 1_560_000) {
@@ -150,7 +150,7 @@ describe('pgPool with a database that rejects one new user after another', () =>
     expect(halfMinutes).toEqual([1, 2, 4, 8, 16, 16]);
   });
 
-  it('catches up with a replica that lags by 45 s', async () => {
+  it('eventually logs in to a replica that learns of each new user 45 s late', async () => {
     const { clock, database, query } = await poolWorld();
     const knownMs = new Map<string, number>();
     database.rejects = user => {
@@ -180,7 +180,7 @@ describe('pgPool with a database restart during a transaction', () => {
     expect(() => database.restart()).not.toThrow();
   });
 
-  it('does not also report an error that the client or the idle pool has a listener for', async () => {
+  it('emits no extra pool error for an idle client, or for one with its own error listener', async () => {
     const { pool, database, errors } = await poolWorld();
     const [busy, idle] = [await pool.connect(), await pool.connect()];
     busy.on('error', () => {});

@@ -75,7 +75,7 @@ describe('pgPool during credential rotation', () => {
     expect([database.connected, [...users]]).toEqual([[], ['user-2']]);
   });
 
-  it('keeps the old user while the database rejects the new one, and requests no third', async () => {
+  it('keeps the old user while the database rejects the new one, and requests no third user', async () => {
     const { database, users, clock, rotate, query } = await poolWorld();
     await query();
     database.rejects = user => (user === 'user-1' ? undefined : '28P01');
@@ -168,7 +168,7 @@ describe('pgPool with a rejected login', () => {
     expect(await query()).toBe(result);
   });
 
-  it('does not retry any other error', async () => {
+  it('does not retry an error that is not about the user, such as an unknown database', async () => {
     const { pool, database, timed, userOf } = await poolWorld();
     database.rejects = () => '3D000';
     expect([await timed(userOf(pool)), database.logins.length]).toEqual([['3D000', 0], 1]);
@@ -189,7 +189,7 @@ describe('pgPool during a Vault outage', () => {
     return world;
   }
 
-  it('keeps its connection past its lifetime and after a failed statement, and shares it', async () => {
+  it('reuses one connection for all queries, past its lifetime and after a failed statement', async () => {
     const { pool, database, query, timed, userOf } = await outage();
     expect(await query('FAIL 22012')).toBe('22012');
     const [names] = await timed(Promise.all([userOf(pool), userOf(pool), userOf(pool)]));
@@ -242,7 +242,7 @@ describe('pgPool during a Vault outage', () => {
     await ended;
   });
 
-  it('closes its idle connection without a query if the lease is then closed', async () => {
+  it('closes its idle connection once the lease set is closed, without waiting for a query', async () => {
     const { database, leases, clock } = await outage();
     await leases.close({ revoke: false });
     await clock.advance(2000);
@@ -257,7 +257,7 @@ describe('pgPool during a Vault outage', () => {
     expect(database.connected).toEqual([]);
   });
 
-  it('serves queries again when the server stops denying a new user, also during a later outage', async () => {
+  it('recovers once Vault stops denying a new user, and forgets that denial in the next outage', async () => {
     const { database, server, users, clock, query } = await outage();
     Object.assign(server, { isDown: false, denies: true });
     await clock.advance(5000);
