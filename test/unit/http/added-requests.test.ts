@@ -39,7 +39,7 @@ test.each([
   expect([data, clock.delays]).toEqual([{ colour: 'blue' }, []]);
 });
 
-test('vault.secrets reports a missing secret under a strict mock', async () => {
+test('vault.secrets throws NOT_FOUND for a missing secret even if a mock throws on internal lookups', async () => {
   const { vault, clock } = mocked(() => new Error('no handler'));
   await expect(vault.secrets('secret').get('none')).rejects.toMatchObject({ code: 'NOT_FOUND' });
   expect(clock.delays).toEqual([]);
@@ -56,7 +56,7 @@ test('an internal lookup that has timed out does not block later calls', async (
   expect(new Set(limits)).toEqual(new Set([500, 1000, 2000]));
 });
 
-test('derived clients share the version of a mount within one namespace', async () => {
+test('derived clients share one KV version lookup per mount and namespace', async () => {
   const { vault, sent } = mocked(
     () => ({ body: { data: { type: 'kv', options: { version: '2' } } } }),
     'team',
@@ -108,7 +108,7 @@ describe('when the version lookup for a KV v1 mount fails in an outage', () => {
   });
 });
 
-test('a KV write does not change the seeded IDs of the released fake', async () => {
+test('the version lookup of a KV write does not change the token accessors that a seeded fake issues', async () => {
   const { url, transport, keys } = createFakeVault({ seed: 7 });
   const vault = new VaultClient({ address: url, transport, token: keys.root });
   await vault.auth.token.create({});
@@ -120,8 +120,8 @@ describe.each([
   ['nock 13 and 14', networkError('ERR_NOCK_NO_MATCH')],
   ['nock 15', { status: 501 }],
   ['MSW', new Error('[MSW] Cannot bypass a request')],
-])('without a handler in %s', (_, unhandled) => {
-  test('vault.secrets writes to version 2, also in a namespace', async () => {
+])('when %s has no handler for internal lookups', (_, unhandled) => {
+  test('vault.secrets assumes KV v2 for a write, also in a namespace', async () => {
     const { vault, sent } = mocked(() => unhandled, 'team');
     await vault.secrets('secret').write('app', {});
     expect(sent.at(-1)).toMatchObject({ method: 'POST', path: '/v1/secret/data/app' });
@@ -170,13 +170,13 @@ test('an empty list or a denial from a mock that expects the limit is still repo
   await expect(list({ status: 403, body: { errors: ['permission denied'] } })).rejects.toThrow('403');
 });
 
-test('a request without a mock fails over, and is not retried beyond that', async () => {
+test('a request that no nock mock matches is sent once to each node, and then throws', async () => {
   const { vault, sent } = mocked(() => networkError('ERR_NOCK_NO_MATCH'));
   await expect(vault.read('kv/a')).rejects.toThrow('no mock matches this request');
   expect(sent.map(({ origin }) => origin)).toEqual([address, other]);
 });
 
-test('a list under a page limit is complete after a transport has thrown plain errors', async () => {
+test('vault.list returns all pages even if the transport threw a plain Error for its first request', async () => {
   const page = (...keys: string[]) => ({ body: { request_id: 'id', data: { keys } } });
   const transport = scriptedTransport(
     new Error('socket closed'),

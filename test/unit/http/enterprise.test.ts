@@ -63,7 +63,7 @@ test('with all nodes, the index of a write is enough to send the next read to th
   expect([await count(vault), clock.delays]).toEqual([1, []]);
 });
 
-test('a client that has run for an hour still waits for its writes', async () => {
+test('a client that has run for an hour still reads its own writes', async () => {
   const { client, clock } = enterprise();
   const vault = client();
   clock.schedule(3_600_000, () => {});

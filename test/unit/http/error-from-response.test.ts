@@ -94,7 +94,7 @@ test.each([
   });
 });
 
-test('an error is unsent only if the server rejected the request before processing it', () => {
+test('errorFromResponse sets unsent only if the server rejected the request before processing it', () => {
   const unsent = (status: number, ...message: string[]) => errorOf(status, ...message).unsent;
   expect(unsent(429)).toBe(true);
   expect(unsent(412)).toBe(true);
@@ -105,7 +105,7 @@ test('an error is unsent only if the server rejected the request before processi
   expect(unsent(500, 'boom')).toBe(false);
 });
 
-test("an error message has the route, the server's errors and a hint", () => {
+test("the message of errorFromResponse has the route, the server's errors and a hint", () => {
   expect(errorOf(503, 'Vault is sealed').message).toBe(
     'GET /sys/leader: 503 Vault is sealed (unseal this node, or use another)',
   );
@@ -113,7 +113,7 @@ test("an error message has the route, the server's errors and a hint", () => {
   expect(errorOf(400, 'a', 'b').message).toBe('GET /sys/leader: 400 a; b');
 });
 
-test('a multi-line server error is joined into one line', () => {
+test('errorFromResponse joins a multi-line server error into one line', () => {
   expect(errorOf(403, '2 errors occurred:\n\t* permission denied\n\t* bad token\n\n').message).toBe(
     'GET /sys/leader: 403 permission denied; bad token (the token needs "read" on this path, or it has expired)',
   );

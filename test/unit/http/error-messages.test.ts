@@ -125,7 +125,7 @@ describe.each<[string, Step]>([
   });
 });
 
-it('a path that reads like the message of a server does not change the code', async () => {
+it('a request path that contains the text of a server error does not change the error code', async () => {
   const limited = {
     status: 429,
     body: { errors: ['request path "kv/Vault is sealed": rate limit quota exceeded'] },
@@ -174,7 +174,7 @@ describe('errors and events redact a credential in a path', () => {
       'in an operation',
       vault => api(vault, 'sys').write('leases/renew/{+url_lease_id}', { url_lease_id: 'a/CANARY' }),
     ],
-  ] as [string, (vault: VaultClient) => Promise<unknown>][])('case %#', async (name, call) => {
+  ] as [string, (vault: VaultClient) => Promise<unknown>][])('in request %#', async (name, call) => {
     for (const step of [echo, refused]) expect((await fail(call, step)).logged, name).not.toContain('CANARY');
   });
 

@@ -85,7 +85,7 @@ describe('failover from a frozen node', () => {
     ['that has written', { reads: 'own-writes' }],
     ["with reads: 'leader'", { reads: 'leader' }],
     ['with a namespace', { namespace: 'team', reads: 'any' }],
-  ] as const)('a client %s loses only one call, even if its own probe hangs', async (_, options) => {
+  ] as const)('a client %s fails only one read, even if its probe hangs too', async (_, options) => {
     const cluster = scriptedCluster('openbao');
     const vault = cluster.client({ address: two, ...options });
     if (options.reads === 'own-writes') await write(vault);
@@ -411,7 +411,7 @@ test.each(['sealed', 'frozen'] as const)(
   },
 );
 
-test('a read does not return from a sealed standby to a leader whose gateway has failed it', async () => {
+test('a read that got a 502 at the leader and then hit a sealed standby goes on to the third node', async () => {
   const cluster = scriptedCluster();
   cluster.states[two] = 'sealed';
   cluster.override = ({ origin, path }) =>
@@ -466,7 +466,7 @@ test.each([
   },
 );
 
-test('requests that miss their deadline at a node that still responds cause no probe', async () => {
+test('a missed deadline causes no health probe of a node that responds to other requests', async () => {
   const cluster = scriptedCluster();
   const vault = cluster.client();
   cluster.servesAfterMs = 300;
@@ -489,7 +489,7 @@ test('writes that wait for an election share their probes', async () => {
   expect(cluster.sent.filter(({ path }) => path === '/v1/sys/leader').length).toBeLessThan(80);
 });
 
-describe('a sealed leader', () => {
+describe('a leader that gets sealed', () => {
   test.each([
     ['all nodes', [one, two, three]],
     ['two nodes', [one, two]],
@@ -539,7 +539,7 @@ describe('a sealed leader', () => {
   });
 });
 
-describe('a redirect to an unknown address', () => {
+describe('a redirect to an address that is not among the configured nodes', () => {
   function election() {
     const cluster = scriptedCluster();
     cluster.advertised = podIp;
@@ -550,7 +550,7 @@ describe('a redirect to an unknown address', () => {
   test.each([
     ['all nodes', [one, two, three]],
     ['one standby', [two]],
-  ])('is retried at the addresses of a new client that has %s', async (_, nodes) => {
+  ])('is retried only at the configured addresses if a new client lists %s', async (_, nodes) => {
     for (const call of [read, write, (vault: VaultClient) => openSession(vault, login)]) {
       const cluster = election();
       cluster.clock.schedule(12_000, () => cluster.elect(three));
@@ -675,13 +675,13 @@ describe('a request that is not idempotent', () => {
     expect(cluster.requested()).toEqual([one, one, three, three]);
   });
 
-  test('does not leave the nodes of withNodes for the active node', async () => {
+  test('stays at the standbys selected with withNodes instead of going to the active node', async () => {
     const cluster = scriptedCluster();
     await write(cluster.client().withNodes([two, three]));
     expect(cluster.requested()).toEqual([two]);
   });
 
-  test('fails over only among the origins of its call', async () => {
+  test('fails over only among the nodes in the origins option of send()', async () => {
     const cluster = scriptedCluster();
     cluster.states[two] = 'sealed';
     await cluster.client().send({ route: 'POST /kv/a', body: {}, origins: [two, three] });
@@ -697,7 +697,7 @@ describe('a request that is not idempotent', () => {
   test.each([
     [{ repeat: 'never' }, {}],
     [{}, { retry: { attempts: 1 } }],
-  ] as const)('with %j %j does not go to a leader that has just died', async (options, clientOptions) => {
+  ] as const)('with options %j %j avoids a leader that just died', async (options, clientOptions) => {
     const cluster = scriptedCluster();
     const vault = cluster.client({ address: two, ...clientOptions });
     await write(vault);
@@ -741,7 +741,7 @@ describe('a request that is not idempotent', () => {
   });
 });
 
-test('following a redirect does not fetch the token from the authority again', async () => {
+test('following a redirect does not request the token from the TokenAuthority again', async () => {
   const cluster = scriptedCluster();
   const calls: string[] = [];
   const authority = {

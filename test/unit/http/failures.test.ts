@@ -125,7 +125,7 @@ test('failureFromTransport returns a VaultError unchanged', () => {
   expect(failureFromTransport(error, where)).toBe(error);
 });
 
-test('the cause keeps its message and code, and drops paths and extra properties', () => {
+test('failureFromTransport keeps the message and code of the cause, and drops paths and extra properties', () => {
   const thrown = Object.assign(networkError('HPE_INVALID_CONSTANT'), {
     rawPacket: Buffer.from('CANARY'),
     socket: { CANARY: 1 },

@@ -40,7 +40,7 @@ describe.each([401, 403, 404, 405])("a gateway's %i", status => {
 });
 
 test.each(['no-store', 'no-store, max-age=0'])(
-  'an empty 404 with Cache-Control: %s is from Vault only after a PATCH',
+  'an empty 404 with Cache-Control: %s is NOT_FOUND for a PATCH, and PROTOCOL for a read',
   async value => {
     const { vault } = open([
       { status: 404, headers: { 'content-type': 'application/json', 'cache-control': value } },
@@ -119,7 +119,7 @@ describe('a single address that may be a load balancer', () => {
 test.each([
   ['<html>', "nothing was restored; raise the proxy's limit"],
   [{ errors: ['http: request body too large'] }, 'nothing was restored; raise max_request_size'],
-])('a 413 with %j for a restore names the limit', async (body, advice) => {
+])('a 413 with the body %j for a restore says which size limit to raise', async (body, advice) => {
   const { vault } = open([{ status: 413, body }]);
   await expect(
     vault.send({ route: 'POST /sys/storage/raft/snapshot', rawBody: new Uint8Array(1) }),
@@ -157,7 +157,7 @@ describe('the headers option of a client', () => {
     { a: undefined },
     new Map(),
     'a: b',
-  ])('cannot be %o', headers => {
+  ])('rejects the value %o', headers => {
     expect(() => open([], { headers: headers as never })).toThrow(/^headers/);
   });
 });
@@ -174,7 +174,7 @@ test.each([302, 307])(
   },
 );
 
-test('a write that may have been applied is not unsent just because its last attempt was', async () => {
+test('a write that got a 502 fails with unsent: false even if its retry could not connect', async () => {
   const { vault } = open([{ status: 502 }, networkError('ECONNREFUSED', 'connect')]);
   await expect(vault.kv1('kv').write('a', {})).rejects.toMatchObject({ status: 502, unsent: false });
 });

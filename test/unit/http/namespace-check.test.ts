@@ -91,7 +91,7 @@ test('the namespace check runs again after a gateway returned 404 for every rout
   await expect(kv.write('a', {})).rejects.toMatchObject({ code: 'UNSUPPORTED_BY_SERVER' });
 });
 
-test('a write to a sealed node fails as it does without a namespace', async () => {
+test('a namespaced write to a sealed node throws SEALED after one attempt', async () => {
   const { kv } = inNamespace(
     { status: 503, body: { version: '2.7.2', sealed: true } },
     { status: 503, body: { errors: ['Vault is sealed'] } },

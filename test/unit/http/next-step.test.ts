@@ -233,7 +233,7 @@ it.each<[string, boolean, string, Partial<RetryPolicy>]>([
   ['a once-only request', false, '', { repeat: 'never' }],
   ['the last attempt of a read', false, 'refused', { retry: { ...retry, attempts: 2 } }],
   ['a read that was abandoned at every node', false, 'abandoned abandoned', {}],
-])('%s may be abandoned: %s', (_, expected, names, policy) => {
+])('mayAbandonAttempt for %s is %s', (_, expected, names, policy) => {
   const history = (names ? named(names) : []).map(one => ({ ...one, step: 'fail-over', atMs: 0 }) as const);
   expect(mayAbandonAttempt(history, { ...write, repeat: 'safe', nodes: 2, ...policy })).toBe(expected);
 });
@@ -251,7 +251,7 @@ describe('findLostResponse with a lookup that fails', () => {
     ['reset redirect conflict', 'throw', aborted, 'redirect'],
     ['gateway reset refused conflict', 'throw', attempts.internal.error, 'reset'],
     ['reset denied', 'throw', attempts.internal.error, 'denied'],
-  ])('%#: after %s and before the step %s', async (names, step, error, expected) => {
+  ])('retries or throws after %s, at the step %s (%#)', async (names, step, error, expected) => {
     const call: Pick<Call, 'findLost'> = { findLost: () => Promise.reject(error) };
     const history = named(names).map(attempt => ({ ...attempt, step, atMs: 0 }));
     expect(await findLostResponse(call as Call, history).then(found => found ?? 'retry', nameOf)).toBe(
@@ -264,32 +264,32 @@ describe('reportedError', () => {
   const { error } = attempts.refused;
   const request = (writes: boolean) => ({ writes, call: { route: 'POST /a' } });
 
-  it('keeps "unsent" if no attempt can have been applied', () => {
+  it('keeps unsent: true if no attempt can have been applied', () => {
     expect(reportedError(error, named('election refused'), request(true))).toBe(error);
   });
 
-  it('is the error of the last interrupted attempt of a write', () => {
+  it('returns the error of the last interrupted attempt of a write', () => {
     expect(nameOf(reportedError(error, named('gateway reset refused'), request(true)))).toBe('reset');
   });
 
-  it.each(['redirect', 'unknownAddress', 'lostLeader', 'reset'])('is not a conflict after %s', name => {
+  it.each(['redirect', 'unknownAddress', 'lostLeader', 'reset'])('prefers %s to a later conflict', name => {
     const reported = reportedError(attempts.conflict.error, named(`${name} conflict`), request(true));
     expect([nameOf(reported), reported.unsent]).toEqual([name, false]);
   });
 
-  it('is a conflict if no earlier attempt can have been applied', () => {
+  it('returns a cas conflict if no earlier attempt can have been applied', () => {
     const history = named('ownRedirect notActive election conflict');
     expect(nameOf(reportedError(attempts.conflict.error, history, request(true)))).toBe('conflict');
   });
 
-  it('is the denial if one follows an interrupted attempt', () => {
+  it('returns the 403 that follows an interrupted attempt', () => {
     expect(nameOf(reportedError(attempts.denied.error, named('reset denied'), request(true)))).toBe('denied');
   });
 
   it.each([
     ['deadLeader refused', true, 'this attempt was not sent; the request may have been applied before that'],
     ['reset refused', false, 'this attempt was not sent'],
-  ])('clears "unsent" after %s', (names, writes, message) => {
+  ])('sets unsent: false after %s', (names, writes, message) => {
     expect(reportedError(error, named(names), request(writes))).toMatchObject({ unsent: false, message });
   });
 });

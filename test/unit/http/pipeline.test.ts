@@ -110,7 +110,7 @@ describe('a request', () => {
     [{ namespace: 'team/../other' }, 'namespace: must be a path'],
     [{ authority: fixed('a\r\nX: b') }, 'token: contains a carriage return'],
     [{ authority: fixed('') }, 'token: must be a non-empty string'],
-  ] as [object, string][])('%j is rejected before anything is sent (%#)', async (call, message) => {
+  ] as [object, string][])('with %j is rejected and not sent (%#)', async (call, message) => {
     const { send, sent } = open([ok]);
     await expect(send(call as Partial<Call>)).rejects.toMatchObject({
       code: 'INVALID_INPUT',
@@ -220,7 +220,7 @@ describe('a response', () => {
     ['auth.client_token', 'INVALID_INPUT', 0],
     ['database', 'PROTOCOL', 1],
     ['wrap_info.token', 'PROTOCOL', 1],
-  ])('that must have %s and be wrapped fails with %s after %i requests', async (field, code, requests) => {
+  ])('that needs %s despite wrapTtl fails with %s after %i requests', async (field, code, requests) => {
     const { send, sent } = open([{ body: {} }]);
     await expect(send({ needs: [field], wrapTtl: '5m' })).rejects.toMatchObject({ code });
     expect(sent).toHaveLength(requests);
@@ -507,7 +507,7 @@ describe('failover', () => {
   });
 });
 
-describe('an abort', () => {
+describe('aborting a request', () => {
   test('before the request reports it as unsent', async () => {
     const { send, sent } = open([ok]);
     const reason = new Error('shutdown');
@@ -559,7 +559,7 @@ describe('an abort', () => {
   });
 });
 
-describe('the token authority', () => {
+describe('the TokenAuthority of a client', () => {
   const denied = { status: 403, body: { errors: ['permission denied'] } };
 
   function renewing(hasNewToken: boolean) {
@@ -611,7 +611,7 @@ describe('the token authority', () => {
     expect(settled).toEqual(['old', 'new', 'new']);
   });
 
-  test('may have no token at all', async () => {
+  test('that has no token lets the request go without X-Vault-Token', async () => {
     const { send, sent } = open([denied]);
     await expect(send({ authority: { current: () => undefined } })).rejects.toThrow('403 permission denied');
     expect(sent[0]?.headers).not.toHaveProperty('X-Vault-Token');

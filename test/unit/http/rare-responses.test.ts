@@ -55,7 +55,7 @@ describe('a list under a pagination limit', () => {
   });
 });
 
-it('NodeProbes does not wait for a probe that a gateway drops, until a probe succeeds again', async () => {
+it('NodeProbes stops waiting for leader probes after one times out, until a probe succeeds again', async () => {
   const view = { is_self: true };
   const queryNode = vi
     .fn<QueryNode>()
@@ -131,7 +131,7 @@ it.each([
 it.each([
   ['ERR_SSL_TLSV1_ALERT_UNKNOWN_CA', { message: expect.stringContaining('rejected the client certificate') }],
   ['ERR_SSL_WRONG_VERSION_NUMBER', { unsent: false }],
-])('the TLS error %s after the handshake is reported accurately', async (code, expected) => {
+])('after the handshake, %s gets a TLS hint or unsent: false', async (code, expected) => {
   const transport = scriptedTransport(Object.assign(networkError(code), { unsent: false }));
   const vault = new VaultClient({ address, transport, clock: manualClock() });
   expect(await failure(vault.send({ route: 'POST /sys/seal' }))).toMatchObject(expected);
@@ -182,7 +182,7 @@ it('paginate throws if names were deleted between two pages', async () => {
   await expect(list).rejects.toThrow('a pagination_limit may hide names');
 });
 
-it('Consistency keeps the indexes of a bounded number of clusters', () => {
+it('Consistency remembers the X-Vault-Index of only a bounded number of clusters', () => {
   const consistency = new Consistency(manualClock());
   const originOf = (n: number): string => `http://node${n}:8200`;
   const indexOf = (n: number) =>

@@ -372,7 +372,7 @@ describe('in a cluster of mixed versions', () => {
     ).toEqual([two, two]);
   });
 
-  test('a write without an index is still covered after a later read has returned one', async () => {
+  test('reads send the maximum index after a write that returned none, even once a read has returned one', async () => {
     const { vault, sent } = open(({ method }) => (method === 'POST' ? { status: 204 } : indexed(7)), {
       nodes: [],
     });

@@ -24,7 +24,7 @@ describe('the target of a redirect', () => {
     ["a Location with the proxy's path", `${one}/vault`, '/vault/v1/kv/b', `${one}/vault/v1/kv/b`],
     ["a Location without the proxy's path", `${one}/vault`, '/v1/kv/b', `${one}/vault/v1/kv/b`],
     ['another node below the same path', `${one}/vault`, `${two}/vault/v1/kv/b`, `${two}/vault/v1/kv/b`],
-  ])('is right for %s', async (_, address, location, url) => {
+  ])('is resolved against the node address for %s', async (_, address, location, url) => {
     const { vault, sent } = open([to(location), ok], address, [two]);
     await vault.kv1('kv').read('a');
     expect(sent.map(({ origin, path }) => origin + path).slice(1)).toEqual([url]);
@@ -86,14 +86,14 @@ describe('NodeProbes', () => {
   test.each([
     ['a broken connection', new VaultError('NETWORK', 'reset'), {}],
     ['the timeout of a quick probe', timeout, { timeoutMs: quickProbeMs }],
-  ])('still waits for the leader status after %s', async (_, error, options) => {
+  ])('keeps waiting for sys/leader probes after %s', async (_, error, options) => {
     const probes = failingOnce(error);
     await probes.leader(one, options);
     probes.requestSucceeded();
     expect(await probes.leader(one)).toBe(view);
   });
 
-  test('still waits for the leader status if one node timed out while another responded', async () => {
+  test('keeps waiting for sys/leader probes if one node timed out while another responded', async () => {
     const probes = new NodeProbes(async (_, origin) => {
       if (origin === two) return view;
       await new Promise(setImmediate);

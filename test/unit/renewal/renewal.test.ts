@@ -96,7 +96,7 @@ describe('the renewal state machine', () => {
     expect(run.state.token?.expiresMs).toBe(10_000);
   });
 
-  it('logs in before the token expires when a renewal granted less, and keeps the old token until then', () => {
+  it('logs in before the token expires when a renewal granted a shorter TTL, and uses the old token until then', () => {
     const run = new Run();
     run.open({});
     const renewAt = run.state.wakeMs;
@@ -146,7 +146,7 @@ describe('the renewal state machine', () => {
     expect(run.state.condition).toBe('fresh');
   });
 
-  it('never spends the last use of a token, and logs in while one more is left', () => {
+  it('never spends the last use of a limited-use token, and logs in when two uses are left', () => {
     const run = new Run();
     run.open({ uses: 5 });
     for (let uses = 4; uses > 2; uses--) {
@@ -261,7 +261,7 @@ describe('the renewal state machine', () => {
     expect(run.at(2, { type: 'ask' })).toEqual([{ type: 'login', work: 2, reason: 'asked' }]);
   });
 
-  it('logs in with a fifth of the uses left, so that no request has to wait', () => {
+  it('logs in when a fifth of the uses of a token are left, so that no request has to wait', () => {
     const run = new Run();
     run.open({ uses: 50 });
     expect(run.at(1, { type: 'spent', serial: 1, uses: 11 })).toEqual([]);
@@ -584,7 +584,7 @@ describe('the renewal state machine', () => {
     ['lost', { type: 'lost', serial: 1 }, {}],
     ['refused', { type: 'refused', serial: 1 }, {}],
     ['spent', { type: 'spent', serial: 1, uses: 0 }, { uses: 50 }],
-  ])('ignores "%s" for a token that has been replaced', (_, event, grant) => {
+  ])('ignores the event "%s" for a token that has been replaced', (_, event, grant) => {
     const run = new Run();
     run.open(grant);
     run.at(1, { type: 'ask' });
@@ -705,14 +705,14 @@ describe('the renewal state machine', () => {
     expect(run.state.wakeMs).toBeCloseTo(40_000);
   });
 
-  it('reports a token as invalid to the requests that await its lookup when it expires', () => {
+  it('tells the requests that await a token lookup that the token is invalid once it expires', () => {
     const run = new Run();
     run.open({ ttlMs: 5000, renewable: false, replaceable: false });
     run.at(1, denial);
     expect(run.at(5000, { type: 'tick' })).toContainEqual({ type: 'verdict', serial: 1, alive: false });
   });
 
-  it('renews during the backoff after a lockout, also after a suspend, and keeps the reason', () => {
+  it('renews during the backoff after a denied login, also after a suspend, and keeps the login error', () => {
     const run = new Run({ deniedMinMs: hour, deniedMaxMs: hour });
     run.open({ replaceable: false });
     run.at(0, { type: 'changed' });

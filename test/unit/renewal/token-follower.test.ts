@@ -18,7 +18,7 @@ async function followed(openWithinMs?: number) {
   return { clock, server, session, binding: new TokenFollower(session, clock, () => {}).bind() };
 }
 
-it('a binding to a replaced token works until the expiry of its last renewal', async () => {
+it('a TokenBinding still works after a new login, until the last renewal of its old token expires', async () => {
   const { clock, session, binding } = await followed();
   binding.requestFinished();
   await clock.advance(45 * minute);
@@ -28,13 +28,13 @@ it('a binding to a replaced token works until the expiry of its last renewal', a
   expect([binding.works(), session.health().ready]).toEqual([false, true]);
 });
 
-it('a binding stops working when its session closes', async () => {
+it('a TokenBinding stops working when its session closes', async () => {
   const { session, binding } = await followed();
   await session.close();
   expect([binding.works(), binding.leftMs()]).toEqual([false, 0]);
 });
 
-it('a binding from before the first login belongs to the first token', async () => {
+it('a TokenBinding from before the first login belongs to the first token', async () => {
   const { clock, server, session, binding } = await followed(0);
   await clock.settle();
   expect(binding.works()).toBe(false);
@@ -56,6 +56,6 @@ it.each([
   ],
   ['no renewal is scheduled', { state: 'fresh', expiresAt }, Infinity],
   ['a token that never expires is being replaced', { state: 'renewing' }, Infinity],
-])('renewingTokenLeftMs counts only a renewal that is under way: %s', (_, health, leftMs) => {
+])('renewingTokenLeftMs is finite only while an expiring token is being renewed: %s', (_, health, leftMs) => {
   expect(renewingTokenLeftMs({ health: () => health }, 1000)).toBe(leftMs);
 });

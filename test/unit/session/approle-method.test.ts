@@ -222,7 +222,7 @@ describe('tokenMethod', () => {
     });
   });
 
-  it('has a different identity for each token that may not look itself up', async () => {
+  it('changes session.identity with the token, even if lookup-self is denied', async () => {
     const { clock, server } = start();
     let value = await token(server);
     let changed = (): void => {};

@@ -40,7 +40,7 @@ function scripted(...steps: Step[]) {
   } as const;
 }
 
-describe('okta', () => {
+describe('the okta login method', () => {
   const user = { username: 'alice', password: 'canary' };
 
   it('polls for the challenge number until there is one', async () => {
@@ -105,7 +105,7 @@ describe.each<[string, (credential: Credential) => AuthMethod, string]>([
   const rejected = rejection(name === 'tokenMethod' ? 403 : 400, message);
   const accepted = { body: { ...granted.body, data: { ttl: 0 } } };
 
-  it('tells its source after a rejection that the credential was refused, and not after an outage', async () => {
+  it('passes refused: true to its credential source after a rejection, and not after an outage', async () => {
     const context = scripted(rejection(503, 'Vault is sealed'), rejected, accepted);
     const seen: boolean[] = [];
     const method = create({ read: ({ refused }: CredentialContext) => `canary-${seen.push(refused)}` });
@@ -120,7 +120,7 @@ describe.each<[string, (credential: Credential) => AuthMethod, string]>([
     await expect(method.login({ ...context, reason: 'asked' })).resolves.toHaveProperty('client_token');
   });
 
-  it('reports a change of its source until it is told to stop, also through firstOf', () => {
+  it('notifies watch() of a changed credential until it is unsubscribed, also through firstOf', () => {
     const listeners = new Set<() => void>();
     const watch = (listener: () => void) => {
       listeners.add(listener);
@@ -159,7 +159,7 @@ describe('the classification of a failed login', () => {
     expect([classifyLogin(error).kind, error.message]).toEqual([kind, expect.stringContaining(message)]);
   });
 
-  it('treats an empty credential as a source that has to change', async () => {
+  it('classifies an empty JWT as "unchanged", which waits for a new credential', async () => {
     expect(classifyLogin(await failure(jwt({ jwt: () => '' }).login(scripted()))).kind).toBe('unchanged');
   });
 });
@@ -168,7 +168,7 @@ it('a login response without a token throws PROTOCOL', async () => {
   await expect(cert().login(scripted({ body: { data: {} } }))).rejects.toMatchObject({ code: 'PROTOCOL' });
 });
 
-it('cert sends its role to a nested mount', async () => {
+it('the cert method sends its role to a nested mount', async () => {
   const context = scripted(granted);
   await cert({ mount: 'team/cert', role: 'web' }).login(context);
   expect(context.sent).toMatchObject([{ path: '/v1/auth/team/cert/login', body: '{"name":"web"}' }]);
@@ -206,7 +206,7 @@ describe('firstOf', () => {
   });
 
   it.each(['none', 'ask-again'] as const)(
-    'has the remedy %s if that is the best of its methods',
+    'throws with the remedy %s if that is the most recoverable among its failed methods',
     async remedy => {
       const method = firstOf(
         failing(new CredentialsError('first', { remedy })),

@@ -43,7 +43,7 @@ it.each<[string, () => unknown]>([
 it.each([
   ['ldap operation failed: failed to connect', 2],
   ['ldap operation failed: failed to bind as user', 1],
-])('after "%s", two logins send a password %d times', async (message, times) => {
+])('after the error "%s", two LDAP logins send the password %d times', async (message, times) => {
   const { vault, requests } = await serverResponding([400, { errors: [message] }]);
   const method = ldap({ username: 'ada', password: 'user' });
   await failure(method.login(loginContext(vault)));

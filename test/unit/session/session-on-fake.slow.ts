@@ -247,7 +247,7 @@ describe.each(['openbao-2.7', 'openbao-2.6', 'vault-1.21'] as const)(
       await session.close();
     });
 
-    it('does not lock a user with the example at AuthMethod, and continues with the new password', async () => {
+    it('does not lock out a user with the documented custom AuthMethod, and picks up the new password', async () => {
       const user = async (password: string): Promise<void> => {
         const body = { password, token_ttl: '1m', token_max_ttl: '2m' };
         await root.send({ route: 'POST /auth/userpass/users/{name}', params: { name: 'app' }, body });

@@ -246,7 +246,7 @@ describe('a session', () => {
   });
 });
 
-describe('a 403', () => {
+describe('a 403 to a request of a session', () => {
   it('for a revoked token causes one lookup and one login for 1000 requests, and none fails', async () => {
     const session = await open();
     server.killTokens();
@@ -331,7 +331,7 @@ describe('a 403', () => {
     await session.close();
   });
 
-  it('is not followed by a second lookup when the one that it joined is inconclusive', async () => {
+  it('shares the token lookup of an earlier 403, and starts no second one when that times out', async () => {
     const session = await open();
     server.fault = what => (what.includes('lookup-self') ? 'hang' : undefined);
     void outcome(read(session, 'denied'));
@@ -371,7 +371,7 @@ describe('a 403', () => {
     await session.close();
   });
 
-  it('that arrives during an older lookup leads to another lookup', async () => {
+  it('that arrives during an earlier token lookup starts a new lookup', async () => {
     const session = await open();
     let release: () => void = () => {};
     const transport = server.transport;
@@ -398,7 +398,7 @@ describe('a 403', () => {
     await other.close();
   });
 
-  it('is not explained by the late response to a lookup that has timed out', async () => {
+  it('for a revoked token is retried even if a timed-out lookup reports the token as valid late', async () => {
     const delaysMs = [15_000, 5000];
     const transport: Transport = async request => {
       const response = await server.transport(request);
@@ -438,7 +438,7 @@ describe('a 403', () => {
     },
   );
 
-  it('for two new tokens in a row does not hide a later outage', async () => {
+  it('for two new tokens in a row does not keep health() from reporting a later seal', async () => {
     const session = await open();
     server.fault = what =>
       what.includes('login') ? undefined : { status: 403, errors: ['permission denied'] };
@@ -706,7 +706,7 @@ describe('a session after a clock jump', () => {
   });
 });
 
-describe('a rejected login', () => {
+describe('a failed login', () => {
   it('fails openSession at once and is not retried', async () => {
     const opening = open({}, role('canary-wrong'));
     await expect(opening).rejects.toMatchObject({ code: 'CREDENTIALS_REJECTED' });
@@ -1072,7 +1072,7 @@ describe('the result of a login method', () => {
   );
 });
 
-describe('login()', () => {
+describe('session.login()', () => {
   it('replaces a token that is still valid', async () => {
     const session = await open();
     await session.login();
@@ -1114,7 +1114,7 @@ describe('login()', () => {
   it.each([
     ['denied', { status: 403, errors: ['permission denied'] }],
     ['sent to a sealed server', { status: 503, errors: ['Vault is sealed'] }],
-  ])('mentions no missing token and no next attempt when it is %s', async (_how, fault) => {
+  ])('does not say "no token yet" or promise a retry when it is %s', async (_how, fault) => {
     Object.assign(server.role, { ttl: 0, maxTtl: 0 });
     const session = await open();
     server.fault = what => (what.endsWith('login') ? fault : undefined);
@@ -1347,7 +1347,7 @@ describe('closing a session with a lease', () => {
     expect(server.count('POST sys/leases/revoke')).toBe(2);
   });
 
-  it('resolves if a held token was revoked and no login has replaced it', async () => {
+  it('resolves if the token of session.hold() was revoked and no login has replaced it', async () => {
     const session = await openWithLease();
     session.hold();
     server.killTokens();

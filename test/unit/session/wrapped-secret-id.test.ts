@@ -238,7 +238,7 @@ it.each([
   expect(count('login 200')).toBe(2);
 });
 
-it('a source that can block, such as a pipe, is told not to wait once there is a secret_id', async () => {
+it('a wrapping token source is read with isOptional once there is a secret_id, so that a pipe need not block', async () => {
   const { clock, open, file, wrap, notify } = await deployment();
   const session = await open();
   const token = await wrap();
