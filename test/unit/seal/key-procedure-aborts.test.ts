@@ -1,12 +1,14 @@
 import { setImmediate } from 'node:timers/promises';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { VaultClient } from '../../../src/client.ts';
 import { readKeyAges } from '../../../src/seal/read-key-ages.ts';
 import { rekeyCluster } from '../../../src/seal/rekey/rekey-cluster.ts';
 import { generateRootToken } from '../../../src/seal/root-token/generate-root-token.ts';
 import { revokeRootToken } from '../../../src/seal/root-token/revoke-root-token.ts';
 import { rotateKeyring } from '../../../src/seal/rotate-keyring.ts';
-import { failureOf } from '../../support/failure.ts';
+import { sysKeys } from '../../../src/sys/sys-keys.ts';
+import { failure, failureOf } from '../../support/failure.ts';
+import { AbortProbe, unabortedRekeyRequests } from './abort-probe.ts';
 import { type InterceptedCluster, interceptedCluster } from './intercepted-cluster.ts';
 import { memoryStore } from './memory-store.ts';
 
@@ -73,4 +75,49 @@ it.each<[string, Procedure, RegExp]>([
     expect(stop.signal.aborted).toBe(true);
   }
   expect(ignored).toEqual([]);
+});
+
+/** Returns a single node, whose client sends its requests through the probe. */
+function probed(at?: RegExp): InterceptedCluster & { readonly probe: AbortProbe } {
+  const cluster = interceptedCluster({ nodes: 1 });
+  const probe = new AbortProbe(at);
+  const transport = probe.wrap(cluster.fake.transport);
+  cluster.intercept(/./, (_, request) => transport(request));
+  return { ...cluster, probe };
+}
+
+describe('the signal is passed to every abortable request', () => {
+  const scheme = { secret_shares: 3, secret_threshold: 2 };
+
+  it('of a resumed rekey, until it starts to test the stored shares', async () => {
+    const { vault, direct, keys, probe } = probed(/update$/);
+    const plan = { ...scheme, shares: keys, keyStore: memoryStore() };
+    await failure(rekeyCluster(direct, { ...plan, newShares: [] }));
+    await failureOf(rekeyCluster(vault, plan, { signal: probe.signal }));
+    expect(probe.withoutSignal[0]).toBe('POST init');
+  });
+
+  it.each([
+    ['rotates the keyring', /rotate$|keyring$/],
+    ['waits for the standbys', /(rotate|keyring)( \S+)* leader$/],
+    ['waits for the old key to be deleted', /configuration( \S+)* snapshot$/],
+  ])('of a rekey of compromised shares, while it %s', async (_, at) => {
+    const { vault, keys, probe } = probed(at);
+    const plan = { ...scheme, shares: keys, keyStore: memoryStore(), compromised: true };
+    await failure(rekeyCluster(vault, plan, { signal: probe.signal }));
+    expect([probe.hasAbortedRequest, probe.withoutSignal]).toEqual([true, unabortedRekeyRequests]);
+  });
+
+  it('of generateRootToken that takes over a generation', async () => {
+    const { vault, direct, keys, probe } = probed();
+    await sysKeys(direct).generateRootToken.start();
+    await generateRootToken(vault, keys, { signal: probe.signal, takeOver: true });
+    expect(probe.withoutSignal).toEqual(['POST attempt', 'POST update']);
+  });
+});
+
+it('readKeyAges passes its signal to the read of the date policy', async () => {
+  const { vault, probe } = probed(/key-shares$/);
+  await failure(readKeyAges(vault, { datePolicy: 'key-shares', signal: probe.signal }));
+  expect(probe.hasAbortedRequest).toBe(true);
 });

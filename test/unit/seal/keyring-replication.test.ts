@@ -1,7 +1,8 @@
-import { describe, expect, it } from 'vitest';
+import { setImmediate } from 'node:timers/promises';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { VaultError } from '../../../src/core/errors.ts';
 import { rotateKeyring } from '../../../src/seal/rotate-keyring.ts';
-import { interceptedCluster, withFields } from './intercepted-cluster.ts';
+import { type Handler, interceptedCluster, nth, withFields } from './intercepted-cluster.ts';
 
 const onlyMissedBy = (name: string): unknown[] => [
   expect.stringMatching(new RegExp(`^${name} may have missed the new encryption key`)),
@@ -70,5 +71,21 @@ it('rotateKeyring has no next steps on shared storage, even if a node is down', 
   const { fake, vault, intercept } = interceptedCluster();
   fake.kill('node3');
   intercept(/seal-status$/, withFields({ storage_type: 'consul' }));
+  expect((await rotateKeyring(vault)).nextSteps).toEqual([]);
+});
+
+it('rotateKeyring does not name a node that takes 5 s to respond', async () => {
+  const { fake, vault, intercept } = interceptedCluster();
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const slowly: Handler = async send => {
+    await setImmediate();
+    vi.advanceTimersByTime(5000);
+    return await send();
+  };
+  intercept(/^POST .*sys\/rotate/, send => {
+    intercept(new RegExp(`${fake.node('node3').url}/v1/sys/leader$`), slowly, nth(1));
+    return send();
+  });
   expect((await rotateKeyring(vault)).nextSteps).toEqual([]);
 });

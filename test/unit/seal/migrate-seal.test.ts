@@ -9,18 +9,26 @@ import { failure } from '../../support/failure.ts';
 import { movingClock } from '../../support/moving-clock.ts';
 import { responseOf } from '../../support/response-of.ts';
 import { wrongShare } from '../../support/wrong-share.ts';
+import { AbortProbe, unabortedRekeyRequests } from './abort-probe.ts';
 
 type Seal = 'shamir' | 'transit' | 'awskms';
 /** Returns fields that replace those of a response. With `errors`, the response gets the status 500. */
 type Edit = (node: string, body: Record<string, unknown>) => object | false;
 
 /** `steps` lists the step-downs and restarts. A `+` marks a restart that keeps the previous seal. */
-function site(from: Seal = 'shamir', to: Seal = 'transit', flavor: FakeFlavor = 'vault-2.0', size = 3) {
+function site(
+  from: Seal = 'shamir',
+  to: Seal = 'transit',
+  flavor: FakeFlavor = 'vault-2.0',
+  size = 3,
+  probe = new AbortProbe(),
+) {
   const fake = createFakeCluster({ flavor, nodes: size, seed: 1, seal: { type: from } });
   const { keys: shares, rootToken: token } = fake.initAndUnseal({ shares: 3, threshold: 2 });
   const steps: string[] = [];
   const edits: Record<string, Edit> = {};
   const errors: Record<string, (node: string) => readonly [status: number, message: string] | false> = {};
+  const transport = probe.wrap(fake.transport);
   const transportOf =
     (id: string): Transport =>
     async request => {
@@ -28,7 +36,7 @@ function site(from: Seal = 'shamir', to: Seal = 'transit', flavor: FakeFlavor = 
       if (path === 'step-down') steps.push(`${id} steps down`);
       const error = errors[path]?.(id);
       if (error) return responseOf(error[0], JSON.stringify({ errors: [error[1]] }));
-      const response = await fake.transport(request);
+      const response = await transport(request);
       const edit = edits[path];
       if (edit === undefined) return response;
       const body = JSON.parse(await response.text());
@@ -244,5 +252,25 @@ describe('migrateSeal', () => {
     });
     const restart = () => Promise.reject(new Error('the first restart'));
     await expect(migrate({ restart }, { takeOver: true })).rejects.toThrow('the first restart');
+  });
+});
+
+describe('an abort of migrateSeal', () => {
+  it.each<[string, RegExp, readonly string[]]>([
+    ['reads the state of the nodes', /^seal-status$/, []],
+    ['asks the leader to step down', /step-down$/, unabortedRekeyRequests],
+  ])('reaches every request until it %s', async (_, at, unaborted) => {
+    const probe = new AbortProbe(at);
+    const { migrate } = site('shamir', 'transit', 'vault-2.0', 3, probe);
+    expect((await failure(migrate({}, { signal: probe.signal }))).code).toBe('ABORTED');
+    expect([probe.hasAbortedRequest, probe.withoutSignal]).toEqual([true, unaborted]);
+  });
+
+  it('is not hidden by the failure to unseal an earlier node', async () => {
+    const probe = new AbortProbe(/unseal$/);
+    const { fake, migrate, errors } = site('shamir', 'transit', 'vault-2.0', 3, probe);
+    for (const id of ['node2', 'node3']) fake.restart(id, { seal: { type: 'transit' } });
+    errors['unseal'] = node => node === 'node2' && [403, 'permission denied'];
+    expect((await failure(migrate({}, { signal: probe.signal }))).code).toBe('ABORTED');
   });
 });

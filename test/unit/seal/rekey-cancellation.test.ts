@@ -9,6 +9,7 @@ import {
   applyAndFailWith,
   failWith,
   type Handler,
+  interceptedCluster,
   loseResponse,
   nth,
   singleNode,
@@ -191,4 +192,35 @@ describe('the verification of new shares', () => {
     });
     await expect(rekey()).rejects.toThrow(/the token expired.*The old shares are still valid/);
   });
+});
+
+it('an aborted rekey waits at most 10 s for an active node to cancel it on', async () => {
+  const { fake, intercept, rekey, steps } = site(interceptedCluster({ nodes: 2 }));
+  const stop = new AbortController();
+  intercept(update, send => {
+    intercept(/sys\/leader$/, withFields({ is_self: false, leader_address: '' }));
+    stop.abort();
+    return send();
+  });
+  const startMs = fake.clock.now();
+  expect((await failure(rekey({}, { signal: stop.signal }))).code).toBe('ABORTED');
+  expect(fake.clock.now() - startMs).toBeLessThan(12_000);
+  expect(steps).not.toContain('not-cancelled');
+});
+
+it('a rekey does not start if its key store is inside the cluster', async () => {
+  const { direct, rekey, sent } = site();
+  const excludeCluster = (id: string): Promise<void> => Promise.reject(new Error(`inside ${id}`));
+  const { cluster_id } = await direct.sys.sealStatus();
+  await expect(rekey({ keyStore: { ...memoryStore(), excludeCluster } })).rejects.toThrow(
+    `inside ${cluster_id}`,
+  );
+  expect(sent(start)).toEqual([]);
+});
+
+it('a rekey whose verification is denied is cancelled, and does not send the new shares again', async () => {
+  const { api, intercept, rekey, sent } = site();
+  intercept(verify, failWith(403, 'permission denied'));
+  expect((await failure(rekey())).code).toBe('PERMISSION_DENIED');
+  expect([sent(verify).length, (await api.status()).started]).toEqual([1, false]);
 });

@@ -68,6 +68,7 @@ describe('a rekey', () => {
     let sent = 0;
     const cluster = clusterWith(/verify$/, () => ([3, 4].includes(++sent) ? 400 : undefined));
     expect((await rekey(cluster)).valid).toBe('new');
+    expect(sent).toBe(8);
   });
 
   it('reports the old shares as valid if the server has lost the verification', async () => {

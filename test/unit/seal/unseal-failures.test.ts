@@ -8,6 +8,7 @@ import { unsealNode } from '../../../src/seal/unseal-node.ts';
 import { failure } from '../../support/failure.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { type Step, scriptedTransport } from '../http/scripted-transport.ts';
+import { AbortProbe } from './abort-probe.ts';
 
 const share = (x: string): string => `${'5a'.repeat(32)}${x}`;
 const shares = [share('01'), share('02')];
@@ -179,4 +180,15 @@ it('keepUnsealed resends shares that were accepted if the node is still sealed a
   await clock.advance(1500);
   await keeper.close();
   expect(events).toEqual(['failed', 'opened']);
+});
+
+it.each([
+  ['has rejected the shares', { status: 400, body: { errors: ['cipher: message authentication failed'] } }],
+  ['has accepted the shares and is still sealed', sealed()],
+])('an abort of unsealNode reaches the status check of a node that %s', async (_, response) => {
+  const probe = new AbortProbe(/unseal seal-status$/);
+  const transport = probe.wrap(scriptedTransport(sealed(), sealed({ progress: 1 }), response, sealed()));
+  const vault = new VaultClient({ address: 'http://127.0.0.1:8200', transport, clock: new VirtualClock() });
+  await failure(unsealNode(vault, shares, { signal: probe.signal }));
+  expect([probe.hasAbortedRequest, probe.withoutSignal]).toEqual([true, []]);
 });
