@@ -17,6 +17,7 @@ import { watchCluster } from '../../../../src/lifecycle/watch/watch-cluster.ts';
 import { failure } from '../../../support/failure.ts';
 import { VirtualClock } from '../../../support/virtual-clock.ts';
 import { fixture } from '../../raft/archive/archives.ts';
+import { AbortProbe } from '../../seal/abort-probe.ts';
 import { MemoryStore } from '../memory-store.ts';
 import { archive, pieces, ScriptedCluster } from '../scripted-cluster.ts';
 
@@ -850,4 +851,38 @@ describe('the backups in a store', () => {
     expect(await pruneBackups(store, { last: 1 }, { nowMs: clock.nowMs() })).toEqual(list.broken);
     expect(store.files.size).toBe(2);
   });
+});
+
+it.each([
+  ['checks the nodes', /^seal-status$/],
+  ['searches for the leader that holds its lease', /leader$/],
+  ['reads its lease', /lease$/],
+])('closing a schedule aborts the request with which it %s', async (_, at) => {
+  const cluster = new ScriptedCluster('leader', 'standby');
+  const clock = new VirtualClock();
+  const probe = new AbortProbe(at);
+  const vault = cluster.client({ clock, transport: probe.wrap(cluster.transport) });
+  const plan = { store: new MemoryStore(), everyMs: hourMs, lease: { mount: 'kv', path: 'lease' } };
+  const schedule = backupSchedule(vault, plan);
+  probe.signal.addEventListener('abort', () => void schedule.close());
+  await settled(clock, () => probe.signal.aborted);
+  await schedule.close();
+  expect(probe.hasAbortedRequest).toBe(true);
+});
+
+it('a schedule prunes nothing while the store does not list the backup that it has just taken', async () => {
+  const cluster = new ScriptedCluster('leader');
+  const clock = new VirtualClock();
+  const store = new MemoryStore();
+  for (const _ of [1, 2]) {
+    await takeBackup(cluster.client({ clock }), store);
+    await clock.advance(hourMs);
+  }
+  const listed = await store.list();
+  store.list = async () => listed;
+  const runner = run(cluster, clock, { store, everyMs: hourMs, keep: { last: 1 } });
+  await settled(clock, () => saves(runner) > 0);
+  await runner.schedule.stop();
+  expect(snapshots(store)).toHaveLength(3);
+  expect(runner.events[2]).toMatchObject({ type: 'removed', names: [] });
 });

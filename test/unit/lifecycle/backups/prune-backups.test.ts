@@ -134,3 +134,16 @@ it('no snapshot is read if no backup has expired', async () => {
   await pruneBackups(store, { last: 3 }, { nowMs });
   expect(read.mock.calls.flat().filter(name => name.endsWith('.snap'))).toEqual([]);
 });
+
+it('a manifest without its snapshot is kept if it is dated in the future', async () => {
+  const [store] = await threeBackups();
+  const future: string[] = [];
+  for (const days of [1, 2]) {
+    const clock = new VirtualClock(nowMs + days * 86_400_000);
+    const { snapshot } = await takeBackup(new ScriptedCluster('leader').client({ clock }), store);
+    store.files.delete(snapshot);
+    future.push(`${snapshot}.json`);
+  }
+  await pruneBackups(store, { last: 1 }, { nowMs });
+  expect(future.filter(name => store.files.has(name))).toEqual(future);
+});

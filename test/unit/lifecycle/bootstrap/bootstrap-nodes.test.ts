@@ -215,3 +215,13 @@ it('bootstrapCluster reports that recovery keys were handed over for auto-unseal
   );
   expect(details).toEqual(['3 recovery keys and the root token were handed over']);
 });
+
+it('bootstrapCluster fails if a standby does not apply the latest writes', async () => {
+  const { fake, run, edit } = runningServers({ nodes: 2 });
+  edit(
+    'sys/leader',
+    (body, id) => id === 'node2' && Object.assign(body, { raft_applied_index: 1, raft_committed_index: 1 }),
+  );
+  const { message } = await failure(run({ policies: { app: '# none' } }, soon));
+  expect(message).toContain(`${fake.node('node2').url} does not have the latest writes`);
+});

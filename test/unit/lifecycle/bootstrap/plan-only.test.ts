@@ -1,8 +1,9 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { VaultClient } from '../../../../src/client.ts';
 import { bootstrapCluster } from '../../../../src/lifecycle/index.ts';
 import { startFakes } from '../../../contract/fake-target.ts';
 import { planEachStep } from './planned-life.ts';
+import { runningServers } from './servers.ts';
 
 it.each(['openbao-2.7', 'vault-1.21'] as const)(
   'a dry run predicts the changes of each bootstrap step on %s',
@@ -28,3 +29,37 @@ it.each([
     await expect(bootstrapCluster([{ id: 'a', vault }], plan, options as never)).rejects.toThrow(message);
   },
 );
+
+describe('the lockout warning of a dry run', () => {
+  const grant = (...capabilities: string[]): string =>
+    `path "*" { capabilities = ${JSON.stringify(capabilities)} }`;
+  const [writer, reader] = [grant('read', 'list', 'update', 'sudo'), grant('read', 'list', 'sudo')];
+  const defaultPolicy = { path: '/v1/sys/policies/acl/default' };
+
+  /** The dry run's login has the policy `own`. The plan takes its writes away, and grants them to another policy. */
+  async function withLogin(own: string) {
+    const { fake, run, root } = runningServers();
+    await root.sys.policies.write('app', reader);
+    await root.sys.policies.write('own', own);
+    const { client_token: token } = await root.auth.token.create({ policies: ['own'] });
+    const policies = { app: writer, own: grant('read') };
+    return {
+      fake,
+      dryRun: async () => (await run({ policies }, { token, planOnly: true })).nextSteps.join(),
+    };
+  }
+
+  it('is given although another policy gains the permission', async () => {
+    expect(await (await withLogin(writer)).dryRun()).toContain('may no longer write policies');
+  });
+
+  it('is not given to a login that cannot write policies now', async () => {
+    expect(await (await withLogin(reader)).dryRun()).not.toContain('may no longer write policies');
+  });
+
+  it('is not silently omitted if the read of a policy fails without a denial', async () => {
+    const { fake, dryRun } = await withLogin(writer);
+    fake.faults.on(defaultPolicy).respond(400, { errors: ['failed'] });
+    await expect(dryRun()).rejects.toThrow('failed');
+  });
+});

@@ -61,6 +61,15 @@ describe('the root token is kept', () => {
     await expectValid(root);
   });
 
+  it("if the administrator's token is its child, and would be revoked with it", async () => {
+    const { run, root } = runningServers();
+    const admin = async (vault: VaultClient): Promise<VaultClient> =>
+      vault.withToken((await vault.auth.token.create({ policies: ['admin'] })).client_token);
+    const error = await failure(run({ policies: { admin: everything }, admin, revokeRootToken: true }));
+    expect(error.message).toContain('The root token was kept');
+    await expectValid(root);
+  });
+
   it("if the limits of the administrator's role cannot be read", async () => {
     const { fake, run, root } = runningServers();
     const onEvent = ({ step }: BootstrapEvent): unknown =>

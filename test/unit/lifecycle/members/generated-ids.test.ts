@@ -12,6 +12,7 @@ import { createFakeCluster, type FakeFlavor } from '../../../../src/testing/inde
 import { failure } from '../../../support/failure.ts';
 import { movingClock } from '../../../support/moving-clock.ts';
 import { responseOf } from '../../../support/response-of.ts';
+import { AbortProbe } from '../../seal/abort-probe.ts';
 
 const uuid = (index: number): string => `0b7c2f1e-93aa-4d05-71c6-00000000000${index}`;
 const plan = { init: { secret_shares: 1, secret_threshold: 1 }, onKeys: () => {} };
@@ -318,4 +319,13 @@ describe('findMember', () => {
       undefined,
     ]);
   });
+});
+
+it('joinNode accepts the member on the host of a pod if autopilot may not be read', async () => {
+  const probe = new AbortProbe();
+  const { fake, pod, initialize } = pods(2, next => probe.wrap(next));
+  const { vault, shares } = initialize();
+  fake.faults.on({ path: '/v1/sys/storage/raft/autopilot/state' }).respond(403);
+  const { node_id } = await joinNode(pod(1), { member: vault, shares }, { signal: probe.signal });
+  expect([node_id, probe.withoutSignal]).toEqual([uuid(1), []]);
 });

@@ -177,3 +177,27 @@ describe('joinNode, while a node that has its shares is still sealed,', () => {
     expect(error.code).toBe('PERMISSION_DENIED');
   });
 });
+
+describe('joinNode succeeds although the raft address changes', () => {
+  it('of the joining node, which was a member before', async () => {
+    const original = clusterWithSpare();
+    const cluster = { ...original, node: original.nodeOf('node3') };
+    cluster.fake.wipe('node3');
+    cluster.edit('raft/configuration', ({ data: { config } }) => {
+      if (!cluster.writes().includes('unseal'))
+        Object.assign(config.servers[2] ?? {}, { address: 'old:8201' });
+    });
+    await joinSpare(cluster);
+    expect(cluster.fake.node('node3').sealed).toBe(false);
+  });
+
+  it('of another member, while the joining node is listed and still sealed', async () => {
+    const cluster = clusterWithSpare({ nodes: 1, timing: { joinUnsealMs: 3500 } });
+    cluster.edit('raft/configuration', ({ data: { config } }) => {
+      const [first, joined] = config.servers;
+      if (first && joined) first.address = 'new:8201';
+    });
+    await joinSpare(cluster);
+    expect(cluster.fake.node('node2').sealed).toBe(false);
+  });
+});

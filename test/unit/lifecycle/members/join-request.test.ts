@@ -6,6 +6,7 @@ import { type JoinPlan, joinNode } from '../../../../src/lifecycle/members/join-
 import { createFakeCluster, type FakeFlavor } from '../../../../src/testing/index.ts';
 import { failure } from '../../../support/failure.ts';
 import { movingClock } from '../../../support/moving-clock.ts';
+import { AbortProbe } from '../../seal/abort-probe.ts';
 
 /** The fake has no TLS, so for `failingMs` the transport responds as a node that does not trust the leader. */
 function withFailingJoin(failingMs: number, flavor: FakeFlavor = 'openbao-2.7', copiedId?: string) {
@@ -33,13 +34,16 @@ function withFailingJoin(failingMs: number, flavor: FakeFlavor = 'openbao-2.7', 
       return fetchTransport(async () => Response.json({ errors }, { status: 500 }))(request);
     return fake.transport({ ...request, body: JSON.stringify({ leader_api_addr: leader }) });
   };
-  const options = { transport, clock: movingClock(fake) };
+  const probe = new AbortProbe();
+  const options = { transport: probe.wrap(transport), clock: movingClock(fake) };
   const member = new VaultClient({ ...options, address: leader, token });
   const node = { id, vault: new VaultClient({ ...options, address }) };
   return {
     fake,
     elapsedMs,
-    join: (plan: Partial<JoinPlan> = {}) => joinNode(node, { member, shares, ...plan }),
+    probe,
+    join: (plan: Partial<JoinPlan> = {}) =>
+      joinNode(node, { member, shares, ...plan }, { signal: probe.signal }),
     retryJoin: () =>
       new VaultClient({ address, transport: fake.transport }).raft.join({ leader_api_addr: leader }),
   };
@@ -57,6 +61,13 @@ describe('joinNode, when its join request fails,', () => {
       expect(await join()).toMatchObject({ node_id: 'node2' });
     },
   );
+
+  it('passes a signal to every request', async () => {
+    const { join, retryJoin, probe } = withFailingJoin(Number.POSITIVE_INFINITY);
+    await retryJoin();
+    await join();
+    expect(probe.withoutSignal).toEqual([]);
+  });
 
   it('rejects a Vault node whose retry_join uses the node_id of a member', async () => {
     const { join, retryJoin } = withFailingJoin(Number.POSITIVE_INFINITY, 'vault-2.0', 'node1');

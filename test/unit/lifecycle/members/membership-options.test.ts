@@ -66,3 +66,33 @@ describe('the signal of a membership change', () => {
     expect((await failure(removeNode(vault, 'node1', { signal: controller.signal }))).code).toBe('ABORTED');
   });
 });
+
+const joinSpare: Call = ({ vault, node, join }, options) =>
+  joinNode(node, { ...join, member: vault }, options);
+const removeLeader: Call = ({ vault }, options) => removeNode(vault, 'node1', { ...options, stepDown: true });
+
+it.each<[string, Call, 'sys/leader' | 'sys/seal-status', string]>([
+  ["joinNode's first search for the leader", joinSpare, 'sys/leader', ''],
+  ["joinNode's later search for the leader", joinSpare, 'sys/leader', 'seal-status'],
+  ["removeNode's check of the storage", removeLeader, 'sys/seal-status', ''],
+  ["removeNode's search for the leader after a step-down", removeLeader, 'sys/leader', 'step-down'],
+])('an abort reaches the request in flight of %s', async (_, call, path, after) => {
+  const cluster = clusterWithSpare();
+  const controller = new AbortController();
+  let isAborted: boolean | undefined;
+  cluster.edit(path, (_body, { signal }) => {
+    if (!cluster.sent.some(request => request.path.endsWith(after))) return;
+    controller.abort();
+    isAborted ??= signal?.aborted === true;
+  });
+  await failure(call(cluster, { signal: controller.signal }));
+  expect(isAborted).toBe(true);
+});
+
+it('joinNode searches for the leader no longer than timeoutMs', async () => {
+  const cluster = clusterWithSpare({ nodes: 2 });
+  cluster.edit('sys/leader', body => Object.assign(body, { is_self: false, leader_address: '' }));
+  const startMs = cluster.fake.clock.now();
+  await failure(joinSpare(cluster, { timeoutMs: 1000 }));
+  expect(cluster.fake.clock.now() - startMs).toBeLessThan(3000);
+});

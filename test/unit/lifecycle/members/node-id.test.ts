@@ -8,6 +8,7 @@ import { joinNode } from '../../../../src/lifecycle/members/join-node.ts';
 import { createFakeCluster, type FakeFlavor } from '../../../../src/testing/index.ts';
 import { failure } from '../../../support/failure.ts';
 import { movingClock } from '../../../support/moving-clock.ts';
+import { AbortProbe } from '../../seal/abort-probe.ts';
 
 /** Three members and an empty fourth server. `intercept` stands between every client and the fake. */
 function withNewcomer(flavor: FakeFlavor, intercept = (next: Transport): Transport => next) {
@@ -86,4 +87,14 @@ it("bootstrapCluster fails if the first node's ID differs from the ID that was p
   const plan = { init: { secret_shares: 1, secret_threshold: 1 }, onKeys: () => {} };
   const error = await failure(bootstrapCluster([first, second], plan));
   expect(error.message).toMatch(/the member first: the cluster of .* lists node1/);
+});
+
+it.each([
+  ['the check of a running member', 'node2', /ha-status seal-status$/],
+  ['the check of the challenges', 'node4', /answer$/],
+])('an abort of joinNode reaches every request of %s', async (_, id, at) => {
+  const probe = new AbortProbe(at);
+  const { vault, newcomer, shares } = withNewcomer('vault-2.0', next => probe.wrap(next));
+  await failure(joinNode({ id, vault: newcomer }, { member: vault, shares }, { signal: probe.signal }));
+  expect([probe.hasAbortedRequest, probe.withoutSignal]).toEqual([true, []]);
 });

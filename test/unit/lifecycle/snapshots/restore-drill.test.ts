@@ -14,6 +14,7 @@ import {
 } from '../../../../src/testing/index.ts';
 import { failure } from '../../../support/failure.ts';
 import { movingClock } from '../../../support/moving-clock.ts';
+import { AbortProbe } from '../../seal/abort-probe.ts';
 import { MemoryStore } from '../memory-store.ts';
 
 it('restoreDrill waits for a server that is still down when restart() returns', async () => {
@@ -146,4 +147,22 @@ describe('restoreDrill', () => {
     );
     expect([error.code, start.mock.calls]).toEqual(['INVALID_INPUT', []]);
   });
+});
+
+it.each([
+  ['unseals the restored server', shamirPlan, {}, /snapshot-force( \S+)* unseal$/],
+  [
+    'rehearses the recovery shares',
+    { ...transitPlan, shares: ['5a'.repeat(32)] },
+    transit,
+    /snapshot-force( \S+)* init$/,
+  ],
+])('an abort of restoreDrill reaches every request until it %s', async (_, plan, fakeOptions, at) => {
+  const { fake, node, drill } = sandboxFor(plan, fakeOptions);
+  const probe = new AbortProbe(at);
+  const { url: address } = fake.node('node1');
+  node.vault = new VaultClient({ address, transport: probe.wrap(fake.transport), clock: movingClock(fake) });
+  await failure(drill({ signal: probe.signal }));
+  // The initialization is never aborted, because its response has the only copy of the keys.
+  expect([probe.hasAbortedRequest, probe.withoutSignal]).toEqual([true, ['PUT init']]);
 });

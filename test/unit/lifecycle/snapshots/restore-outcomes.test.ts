@@ -264,3 +264,8 @@ describe('a failed upload', () => {
     expect(thrown).toMatchObject(expected);
   });
 });
+
+it('restoreSnapshot does not report a sealed cluster while another node leads with the old data', async () => {
+  const error = await failure(restore({ after: { 0: ['sealed', 'leader', 'dead'] } }));
+  expect(error.message).toContain('leads now, with the data from before');
+});

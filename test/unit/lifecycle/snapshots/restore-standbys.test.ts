@@ -7,6 +7,8 @@ import type { RestoreReport } from '../../../../src/lifecycle/snapshots/restore-
 import { createFakeCluster, type FakeClusterOptions } from '../../../../src/testing/index.ts';
 import { failure } from '../../../support/failure.ts';
 import { movingClock } from '../../../support/moving-clock.ts';
+import { responseOf } from '../../../support/response-of.ts';
+import { AbortProbe, unabortedRekeyRequests } from '../../seal/abort-probe.ts';
 
 /** A cluster of OpenBao that node1 leads, and a snapshot of it. `intercept` may respond in place of a node. */
 async function backedUp(options: FakeClusterOptions = {}) {
@@ -142,6 +144,25 @@ describe('restoreSnapshot with key shares seals no standby', () => {
     );
   });
 
+  it.each<[string, (seen: object) => TransportResponse, string]>([
+    [
+      'claims to be the leader too',
+      seen => responseOf(200, JSON.stringify({ ...seen, is_self: true })),
+      'is active',
+    ],
+    ['stops responding', () => response(502), 'is a standby at raft index unknown'],
+  ])('while another voter %s', async (_, respond, state) => {
+    const { cluster, connect, snapshot, shares, urls, count } = await backedUp();
+    const vault = connect(async request => {
+      const isProbed = count('sys/wrapping/wrap') > 0;
+      if (!isProbed || request.origin !== urls[2] || !request.path.endsWith('/leader')) return undefined;
+      return respond(JSON.parse(await (await cluster.transport(request)).text()));
+    });
+    const { nextSteps } = await restoreSnapshot(vault, snapshot, { shares });
+    expect(count('sys/seal')).toBe(0);
+    expect(nextSteps[0]).toContain(`${urls[2]} ${state}`);
+  });
+
   it('if another node was down, which the report names without waiting for it', async () => {
     const { cluster, vault, snapshot, shares, urls, count } = await backedUp();
     cluster.kill('node3');
@@ -185,6 +206,39 @@ describe('restoreSnapshot with key shares seals no standby', () => {
 });
 
 describe('reloading the standbys', () => {
+  it('is not needed for standbys that forward reads, and redirect only on request', async () => {
+    const { connect, snapshot, urls } = await backedUp();
+    const vault = connect(({ path, headers }) =>
+      path.endsWith('ui/mounts') && new Headers(headers).has('X-Vault-No-Request-Forwarding')
+        ? response(307, `${urls[0]}${path}`)
+        : undefined,
+    );
+    expect(states(await restoreSnapshot(vault, snapshot))).toEqual(['applied', 'applied', 'applied']);
+  });
+
+  it('includes a standby that was unreachable before the upload, and has applied the snapshot', async () => {
+    const { connect, snapshot, shares, urls, count } = await backedUp();
+    const vault = connect(({ origin }) =>
+      origin === urls[2] && count('sys/storage/raft/snapshot') === 0 ? response(502) : undefined,
+    );
+    expect(states(await restoreSnapshot(vault, snapshot, { shares }))).toEqual([
+      'applied',
+      'applied',
+      'applied',
+    ]);
+  });
+
+  it.each([
+    ['the search for the leader', /mounts leader$/],
+    ['the checks before the seal', /ha-status seal-status seal-status$/],
+  ])('passes the signal to every request up to %s', async (_, at) => {
+    const { cluster, connect, snapshot, shares } = await backedUp();
+    const probe = new AbortProbe(at);
+    const vault = connect(probe.wrap(cluster.transport));
+    await failure(restoreSnapshot(vault, snapshot, { shares, signal: probe.signal }));
+    expect([probe.hasAbortedRequest, probe.withoutSignal]).toEqual([true, unabortedRekeyRequests]);
+  });
+
   it('reports them as stale if the token may not seal', async () => {
     const { connect, snapshot, shares } = await backedUp();
     const vault = connect(({ path }) => (path === '/v1/sys/seal' ? response(403) : undefined));

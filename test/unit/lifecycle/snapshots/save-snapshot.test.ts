@@ -5,6 +5,7 @@ import { type SnapshotSink, streamSink } from '../../../../src/lifecycle/snapsho
 import { failure } from '../../../support/failure.ts';
 import { VirtualClock } from '../../../support/virtual-clock.ts';
 import { fixture } from '../../raft/archive/archives.ts';
+import { AbortProbe } from '../../seal/abort-probe.ts';
 import { MemoryStore } from '../memory-store.ts';
 import { archive, broken, pieces, ScriptedCluster } from '../scripted-cluster.ts';
 import { clusterWith, skippingClock, smallSnapshot } from './small-snapshots.ts';
@@ -532,4 +533,15 @@ describe('saveSnapshot, when no attempt succeeds', () => {
     const error = await failure(saveSnapshot(cluster.client(), new MemoryStore().put(name), { attempts: 1 }));
     expect(error.message).not.toContain('seal');
   });
+});
+
+it.each([
+  ['the check of the nodes', /^seal-status$/],
+  ['the check that the node still leads', /snapshot leader$/],
+])('an abort of saveSnapshot reaches every request up to %s', async (_, at) => {
+  const cluster = new ScriptedCluster('leader');
+  const probe = new AbortProbe(at);
+  const vault = cluster.client({ transport: probe.wrap(cluster.transport) });
+  await failure(saveSnapshot(vault, new MemoryStore().put('a'), { signal: probe.signal }));
+  expect([probe.hasAbortedRequest, probe.withoutSignal]).toEqual([true, []]);
 });
