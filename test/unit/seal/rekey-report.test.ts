@@ -50,8 +50,8 @@ describe('the next steps of a rekey', () => {
   });
 
   it.each([
-    ['ask for a rehearsal if no holder has decrypted a new share', false],
-    ['ask for no rehearsal if the holders have entered their new shares', true],
+    ['advise a rehearsal if no holder has decrypted a new share', false],
+    ['advise no rehearsal if the holders have entered their new shares', true],
   ])('%s', async (_, wereEntered) => {
     const store = memoryStore();
     async function* entered(): AsyncGenerator<string> {
@@ -62,7 +62,7 @@ describe('the next steps of a rekey', () => {
     expect(nextSteps.some(step => step.includes('run rehearseShares'))).toBe(!wereEntered);
   });
 
-  it('ask for a check of all members if the raft configuration cannot be read', async () => {
+  it('advise a check of all members if the raft configuration cannot be read', async () => {
     const cluster = interceptedCluster({ nodes: 1 });
     cluster.intercept(/raft\/configuration$/, failWith(403));
     expect((await rekey(cluster)).nextSteps?.[0]).toContain('Check that every member was running');

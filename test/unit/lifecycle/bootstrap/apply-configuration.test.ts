@@ -138,7 +138,7 @@ describe('the settings of autopilot', () => {
       .respond(500, noLeader)
       .times(2);
     await run({ autopilot: { min_quorum: 3 } });
-    expect((await root.raft.autopilot.configuration()).min_quorum).toBe(3);
+    expect((await root.raft.autopilot.configuration())?.min_quorum).toBe(3);
   });
 });
 

@@ -12,13 +12,14 @@ import {
   createFakeCluster,
   type FakeCluster,
   type FakeClusterOptions,
+  type FakeFlavor,
 } from '../../../../src/testing/index.ts';
 import { movingClock } from '../../../support/moving-clock.ts';
 
 export const init = { secret_shares: 3, secret_threshold: 2 } as const;
 
 export interface Servers {
-  readonly fake: FakeCluster;
+  readonly fake: FakeCluster<FakeFlavor>;
   readonly nodes: readonly ClusterNode[];
   readonly sent: TransportRequest[];
   run(plan?: Partial<BootstrapPlan>, options?: BootstrapOptions): Promise<BootstrapReport>;
@@ -34,7 +35,7 @@ export interface RunningServers extends Servers {
 }
 
 /** Creates uninitialized servers, by default one. Their clients do not retry. */
-export function emptyServers(options: FakeClusterOptions = {}): Servers {
+export function emptyServers(options: FakeClusterOptions<FakeFlavor> = {}): Servers {
   // Short intervals save polls.
   const timing = {
     autopilotMs: 500,
@@ -72,7 +73,7 @@ export function emptyServers(options: FakeClusterOptions = {}): Servers {
 }
 
 /** Creates an unsealed cluster that node1 leads. `run` passes the initial root token. */
-export function runningServers(options: FakeClusterOptions = {}): RunningServers {
+export function runningServers(options: FakeClusterOptions<FakeFlavor> = {}): RunningServers {
   const servers = emptyServers(options);
   const { rootToken: token, keys: shares } = servers.fake.initAndUnseal({ shares: 3, threshold: 2 });
   const root = (servers.nodes[0] as ClusterNode).vault.withToken(token);

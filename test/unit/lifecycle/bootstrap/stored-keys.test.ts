@@ -99,7 +99,7 @@ it.each([
     { recovery_shares: 5, recovery_threshold: 2 },
     'rekeyCluster',
   ],
-])('nextSteps names the procedure if the plan asks for %s', async (_, byKms, scheme, procedure) => {
+])('nextSteps names the procedure if the plan specifies %s', async (_, byKms, scheme, procedure) => {
   const { run } = runningServers(byKms ? { seal: { type: 'transit' } } : {});
   expect((await run({ ...keepRoot, init: scheme })).nextSteps).toEqual([
     expect.stringContaining(`or run ${procedure}`),

@@ -7,6 +7,7 @@ import {
   createFakeCluster,
   type FakeCluster,
   type FakeClusterOptions,
+  type FakeFlavor,
 } from '../../../../src/testing/index.ts';
 import { movingClock } from '../../../support/moving-clock.ts';
 
@@ -23,7 +24,7 @@ interface Bodies {
 type Writable<T> = { -readonly [Key in keyof T]: Writable<T[Key]> };
 
 export interface ClusterWithSpare {
-  readonly fake: FakeCluster;
+  readonly fake: FakeCluster<FakeFlavor>;
   /** A client of all members, with the root token. */
   readonly vault: VaultClient;
   /** The empty server. */
@@ -41,7 +42,7 @@ export interface ClusterWithSpare {
 }
 
 /** Creates a cluster that node1 leads, by default of three members, and an empty server. Clients do not retry. */
-export function clusterWithSpare(options: FakeClusterOptions = {}): ClusterWithSpare {
+export function clusterWithSpare(options: FakeClusterOptions<FakeFlavor> = {}): ClusterWithSpare {
   // Short intervals save polls.
   const timing = { autopilotMs: 500, joinUnsealMs: 200, firstReportMs: 200, ...options.timing };
   const fake = createFakeCluster({ flavor: 'openbao-2.7', nodes: 3, ...options, timing });
