@@ -84,7 +84,7 @@ describe.each([false, true])('keepUnsealed with tls: %s', tls => {
     },
   );
 
-  it('holds a sealed node, even if other requests caused the pool to replace its connections', async () => {
+  it('leaves a manually sealed node sealed, even if other requests made the pool replace connections', async () => {
     const { fake, vault, pollAfter, nextEvent } = await watchedNode({ tls });
     await pollAfter(20_000);
     fake.seal('node1');
@@ -120,7 +120,7 @@ it.each([
   [15_000, /^opened/],
   [25_000, /^held: the cause is unknown/],
 ])(
-  'after surviving 20 s idle, a poll after %i ms that is dropped 8 s later makes keepUnsealed report %s',
+  'if a connection once survived 20 s idle, and drops in a poll after %i ms idle, keepUnsealed emits %s',
   async (idleMs, expected) => {
     const { fake, pollAfter, skip, nextEvent } = await watchedNode();
     await pollAfter(20_000);
@@ -135,7 +135,7 @@ it.each([
   },
 );
 
-it('keepUnsealed holds a sealed node whose connection was cut, if the next one resumes the TLS session', async () => {
+it('keepUnsealed leaves a node sealed if its connection was cut and the next resumes the TLS session', async () => {
   const { fake, proxy, pollAfter, nextEvent } = await watchedNode({ tls: true });
   await pollAfter(20_000);
   fake.seal('node1');
@@ -147,7 +147,7 @@ it.each([
   [0, replaced],
   [3_600_000, /^opened/],
 ])(
-  '%i ms after a proxy cut the connection to a running node, keepUnsealed reports another cut as %s',
+  'if a proxy cuts the connection twice, %i ms apart, and the node is then sealed, keepUnsealed emits %s',
   async (ms, expected) => {
     const { fake, proxy, pollAfter, untilPolled, nextEvent } = await watchedNode();
     await pollAfter(20_000);

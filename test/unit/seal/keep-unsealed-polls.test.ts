@@ -116,15 +116,18 @@ describe('keepUnsealed', () => {
     ],
     ['only errors', 'ETIMEDOUT 429 ECONNREFUSED 429', ''],
     ['a seal while the watcher is stopped', 'unsealed ctrl-c', ''],
-  ])('emits the expected events when its polls find %s', async (_, script, expected) => {
+  ])('decides whether to unseal the node after %s', async (_, script, expected) => {
     expect(await eventsOf(script)).toBe(expected);
   });
 
-  it.each([true, undefined, null, 0])('holds a sealed node if "hold" returns %s', async value => {
-    expect(await eventsOf('sealed - -', () => ({ hold: () => value as boolean }))).toBe('0:hold');
-  });
+  it.each([true, undefined, null, 0])(
+    'leaves a node sealed if the "hold" callback returns %s',
+    async value => {
+      expect(await eventsOf('sealed - -', () => ({ hold: () => value as boolean }))).toBe('0:hold');
+    },
+  );
 
-  it('reports "hold" again when a node that it has unsealed restarts', async () => {
+  it('obeys and reports the "hold" callback again when a node that it has unsealed restarts', async () => {
     const decisions = [true, false, true];
     const hold = (): boolean => decisions.shift() ?? true;
     expect(await eventsOf('sealed - restart -', () => ({ hold }))).toBe('0:hold 1:share 1:opened 2:hold');
@@ -165,7 +168,7 @@ describe('keepUnsealed', () => {
   });
 });
 
-it('keepUnsealed holds a node that is sealed within one interval after a short proxy outage', async () => {
+it('keepUnsealed does not unseal a node that is manually sealed just after a short proxy outage', async () => {
   let elapsedMs = (): number => 0;
   const stop = new AbortController();
   const events: string[] = [];

@@ -43,7 +43,7 @@ it.each([
   },
 );
 
-describe('a node that reports "sealed" and then restarts', () => {
+describe('under keepUnsealed, a node that reports "sealed" and then restarts', () => {
   /** Returns the events until the second poll after the restart. New connections fail with `code` for three polls. */
   async function eventsWith(code: string | undefined, hold = false): Promise<string[]> {
     const stop = new AbortController();
@@ -81,12 +81,12 @@ describe('a node that reports "sealed" and then restarts', () => {
     expect(await eventsWith('ECONNRESET')).toEqual(['share at 5 s', 'opened']);
   });
 
-  it('still obeys "hold"', async () => {
+  it('stays sealed if the "hold" callback returns true', async () => {
     expect(await eventsWith('ECONNREFUSED', true)).toEqual(['hold']);
   });
 
   it.each([undefined, 'ETIMEDOUT', 'ENOTFOUND', 'ERR_NOCK_NO_MATCH'])(
-    'is held if the error of a new connection was %s',
+    'stays sealed if the error of a new connection was %s, which does not prove a shutdown',
     async code => {
       expect(await eventsWith(code)).toEqual(['sealed-while-running']);
     },
@@ -115,7 +115,7 @@ describe('the "held" event of keepUnsealed', () => {
     ['the connection stayed open', /^the connection to the node stayed open/, send => send],
     ['a poll failed', /^the cause is unknown: polls failed/, (send, polls) => (polls === 2 ? reset : send)],
     [
-      'the transport gives no evidence',
+      'the transport does not report on its connections',
       /^the cause is unknown: .*this transport/,
       send => request => send({ ...request, connectionWatch: undefined }),
     ],
@@ -124,7 +124,7 @@ describe('the "held" event of keepUnsealed', () => {
       /^the connection to the node stayed open/,
       send => request => (request.onCertificate ? reset : send)(request),
     ],
-  ])('explains the cause if %s', async (_, detail, wrap) => {
+  ])('explains why the node is left sealed if %s', async (_, detail, wrap) => {
     expect(await heldEvent(wrap)).toMatchObject({
       reason: 'sealed-while-running',
       detail: expect.stringMatching(detail),
@@ -158,7 +158,7 @@ it.each([
 });
 
 it.each(['ECONNREFUSED', 'ECONNRESET'])(
-  'keepUnsealed detects a shutdown if only one of its two checks fails with %s, as with fetch',
+  'keepUnsealed detects a shutdown if only one of two connection checks of a sealed node fails with %s',
   async code => {
     const stop = new AbortController();
     let requests = 0;

@@ -20,7 +20,7 @@ it.each([
   ['no generation', { generation: undefined }, 'unknown'],
   ['another threshold', { generation: undefined, threshold: 2 }, 'different'],
   ['another cluster', { generation: undefined, clusterId: 'b' }, 'different'],
-])('compareKeyGenerations compares shares across %s', (_, change, expected) => {
+])('compareKeyGenerations tells whether the shares changed, given %s', (_, change, expected) => {
   const other = { ...mark, ...change };
   expect([compareKeyGenerations(mark, other), compareKeyGenerations(other, mark)]).toEqual([
     expected,
@@ -28,7 +28,7 @@ it.each([
   ]);
 });
 
-it('a damaged or missing key generation is treated as unknown', () => {
+it('compareKeyGenerations returns "unknown" for a damaged or missing key generation record', () => {
   for (const value of [null, 'x', { ...mark, shares: '5' }])
     expect(compareKeyGenerations(parseMark(value), mark)).toBe('unknown');
   expect(keyGenerationOfRecords(new Map())).toBeUndefined();
@@ -50,7 +50,7 @@ it('compareKeyGenerations does not take a re-encrypted recovery key under a Sham
   expect(compareKeyGenerations(shamir, { ...shamir, generation: '1-2' })).toBe('unknown');
 });
 
-it('compareKeyGenerations returns "unknown" if the second mark is missing', () => {
+it('compareKeyGenerations returns "unknown" if the second key generation is missing', () => {
   expect(compareKeyGenerations(mark, undefined)).toBe('unknown');
 });
 
@@ -67,7 +67,7 @@ it.each([7, '', 'one\ntwo'])('parseMark drops optional fields with the value %j'
   );
 });
 
-it('parseMark rejects a mark without a threshold', () => {
+it('parseMark rejects a key generation record without a threshold', () => {
   expect(parseMark({ ...mark, threshold: undefined })).toBeUndefined();
 });
 

@@ -86,7 +86,7 @@ function probed(at?: RegExp): InterceptedCluster & { readonly probe: AbortProbe 
   return { ...cluster, probe };
 }
 
-describe('the signal is passed to every abortable request', () => {
+describe("the caller's AbortSignal is passed to every abortable request", () => {
   const scheme = { secret_shares: 3, secret_threshold: 2 };
 
   it('of a resumed rekey, until it starts to test the stored shares', async () => {
@@ -108,7 +108,7 @@ describe('the signal is passed to every abortable request', () => {
     expect([probe.hasAbortedRequest, probe.withoutSignal]).toEqual([true, unabortedRekeyRequests]);
   });
 
-  it('of generateRootToken that takes over a generation', async () => {
+  it('of generateRootToken that takes over a pending root generation', async () => {
     const { vault, direct, keys, probe } = probed();
     await sysKeys(direct).generateRootToken.start();
     await generateRootToken(vault, keys, { signal: probe.signal, takeOver: true });

@@ -24,7 +24,7 @@ describe('rotateKeyring with a standby that lags', () => {
     expect(clock.now() - startMs).toBeLessThan(2000);
   });
 
-  it('names it, and no other node, if it does not catch up', async () => {
+  it('names only that standby in nextSteps if it does not catch up', async () => {
     const { vault, url } = withLag();
     expect((await rotateKeyring(vault)).nextSteps).toEqual(onlyMissedBy(url));
   });

@@ -59,7 +59,7 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('migrateSeal on %s', flavor
       await expectSeal(from);
     });
 
-    it('that stopped after the election, and first restarts the former leader, which could not lead', async () => {
+    it('that stopped after the election, and restarts the former leader first', async () => {
       const { fake, migrate, stopAfter } = site(flavor, from);
       const former = fake.leader()?.id;
       await stopAfter(2, from, to);

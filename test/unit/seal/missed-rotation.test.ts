@@ -9,7 +9,7 @@ import { memoryStore } from './memory-store.ts';
 import { missRotation } from './missed-rotation.ts';
 
 it.each(['openbao-2.7', 'vault-2.0'] as const)(
-  'a member of %s that missed a rotation is named, and needs a second restart',
+  'rotateKeyring on %s names a member that was down, which then needs a second restart',
   async flavor => {
     const fake = createFakeCluster({ flavor, nodes: 3, seed: 1 });
     const { keys: shares, rootToken: token } = fake.initAndUnseal();

@@ -27,7 +27,7 @@ it('unsealNode reports that storedShares() is exhausted if it gets the same sour
   await expect(unsealNode(vault, shares)).rejects.toThrow('yields its shares only once');
 });
 
-it('bootstrapCluster names an empty key store, for a running cluster and for a sealed one', async () => {
+it('bootstrapCluster reports by name a key store that is empty, for an unsealed and a sealed cluster', async () => {
   const { vault, keyStore } = setUp(false);
   const run = () =>
     bootstrapCluster(

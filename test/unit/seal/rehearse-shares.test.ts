@@ -57,7 +57,7 @@ it.each([
   },
 );
 
-it('a share that a skipped holder entered late is reused without another prompt', async () => {
+it('withReusableShares replays the late share of a skipped holder in a second rehearsal, with no prompt', async () => {
   const { vault, keys } = openCluster();
   const inputs = [mistyped(keys[0]), keys[1], keys[2], '', keys[3]];
   const source = askShares({ threshold: 3, holders: holders.slice(0, 4), ask: async () => inputs.shift() });
@@ -85,7 +85,7 @@ it.each([
   await expect(rehearseShares(vault, typed())).rejects.toThrow(message);
 });
 
-it('rehearseShares names the setting of Vault if it denies the rekey endpoints', async () => {
+it('rehearseShares points to the server configuration if Vault responds to sys/rekey with a 403', async () => {
   const { vault, keys } = openCluster(send => async request => {
     if (request.path.includes('/rotate/')) return responseOf(404, '{"errors":["unsupported path"]}');
     if (request.path.includes('/rekey/')) return responseOf(403, '{"errors":["permission denied"]}');

@@ -83,7 +83,7 @@ describe("another operator's rekey with the same scheme", () => {
     expect((await api.status()).started).toBe(true);
   });
 
-  it('is neither cancelled nor mistaken for a rejection if it replaces that of the run', async () => {
+  it('is reported as in progress, and not cancelled, if it replaces the one that rekeyCluster started', async () => {
     const { intercept, rekey, api, startOther } = site();
     intercept(update, send => startOther().then(send), nth(3));
     await expect(rekey()).rejects.toThrow('another rekey is in progress');
@@ -99,7 +99,7 @@ describe('a rekey that fails after it has created new shares', () => {
     ['has no effect', ignore],
   ];
 
-  it.each(obstacles)('is cancelled even if each cancellation of the first round %s', async (_, handler) => {
+  it.each(obstacles)('is cancelled even if each of the first two attempts %s', async (_, handler) => {
     const { intercept, rekey, api, steps } = site();
     intercept(cancel, handler, count => count <= 2);
     await failure(rekey(noneReadBack));
@@ -171,7 +171,7 @@ it.each([
   expect(sent(start)).toHaveLength(1);
 });
 
-describe('the verification of new shares', () => {
+describe('the verification of new shares in rekeyCluster', () => {
   it('is retried if a share before the last one gets a 400', async () => {
     const { intercept, rekey } = site();
     intercept(verify, failWith(400), nth(1));

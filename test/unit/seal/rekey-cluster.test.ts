@@ -122,13 +122,13 @@ describe('a key store that requires one share scheme', () => {
     expect(() => keyStores([store, other])).toThrow('stores[1].init.secret_threshold: is 3');
   });
 
-  it('is compared with the recovery keys of a KMS seal', () => {
+  it('is checked against recovery_shares and recovery_threshold under auto-unseal', () => {
     checkStoreScheme(store, { recovery_shares: 5, recovery_threshold: 2 }, 'recovery');
     expect(() => checkStoreScheme(store, store.init, 'recovery')).toThrow('recovery_shares: is missing');
   });
 });
 
-describe('compromised shares', () => {
+describe('in rekeyCluster, compromised shares', () => {
   it.each([false, true])(
     'are replaced two minutes after the rotation or a later election (election: %s)',
     async elects => {
@@ -153,7 +153,7 @@ describe('compromised shares', () => {
     },
   );
 
-  it('are proven before the keyring is rotated', async () => {
+  it('are verified first, so that a wrong share prevents the keyring rotation', async () => {
     const { vault, keys } = openCluster();
     const shares = [...keys.slice(0, 2), wrongShare(...keys.slice(0, 2))];
     const plan = { ...scheme, shares, keyStore: memoryStore(), compromised: true };

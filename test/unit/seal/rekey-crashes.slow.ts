@@ -37,7 +37,7 @@ describe.each(['openbao-2.7', 'vault-1.21'] as const)(
     const outcomes = new Map<string, number>();
     afterAll(async () => await cluster[Symbol.asyncDispose]());
 
-    it(`leaves a complete set of working shares at every moment, and names it (${trials} runs)`, {
+    it(`always leaves a complete set of valid shares, and reports which one (${trials} runs)`, {
       timeout: 60_000 + trials * 1000,
     }, async () => {
       for (let seed = firstSeed; seed < firstSeed + trials; seed++) {

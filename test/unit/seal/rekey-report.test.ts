@@ -69,7 +69,7 @@ describe('the next steps of a rekey', () => {
   });
 });
 
-describe('a member that is down during a rekey', () => {
+describe('in the report of a rekey, a member that was down', () => {
   function withMemberDown(cluster = interceptedCluster()) {
     cluster.fake.kill('node3');
     cluster.intercept(/snapshot$/, failWith(403));
@@ -129,7 +129,7 @@ describe('a member that is down during a rekey', () => {
   });
 });
 
-describe('the key generation of the new shares', () => {
+describe('after a rekey, the key generation of the new shares', () => {
   it('is saved in a store that cannot read it back', async () => {
     const saveMark = vi.fn(async () => {});
     const { mark } = await rekey(singleNode(), { keyStore: { ...memoryStore(), saveMark } });
@@ -154,8 +154,8 @@ describe('the key generation of the new shares', () => {
   });
 });
 
-describe('the wait of a rekey with "compromised"', () => {
-  it('continues while a snapshot has a key that an older key can decrypt', async () => {
+describe('the wait after the keyring rotation of a rekey with "compromised"', () => {
+  it('is extended while a snapshot shows that an old encryption key can still decrypt a newer one', async () => {
     const cluster = interceptedCluster({ nodes: 1 });
     const { clock } = cluster.fake;
     let rotatedMs = 0;

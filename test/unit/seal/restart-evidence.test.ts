@@ -11,7 +11,7 @@ it.each([
   ['no restart', 1, 'new', false],
   ['no restart', 2, 'resumed', false],
 ] as const)(
-  'a close that may be an idle timeout shows %s after %i undelivered polls, if the next connection is %s',
+  'RestartEvidence infers %s from a possible idle timeout, %i undelivered polls and a %s connection',
   (_, failures, connection, isRestart) => {
     const evidence = new RestartEvidence();
     evidence.responded('same');
@@ -23,7 +23,7 @@ it.each([
   },
 );
 
-it('a response that was sent before the connection closed leaves the close to the next response', () => {
+it('RestartEvidence still infers a restart from a closed connection after a late "unsealed" response', () => {
   const evidence = new RestartEvidence();
   evidence.responded('same');
   evidence.closed('unexpected');
@@ -32,7 +32,7 @@ it('a response that was sent before the connection closed leaves the close to th
   expect(evidence.record(sealed, 0, 0)).toBe(true);
 });
 
-it('a close shows a restart even if the node was unsealed manually after an earlier outage', () => {
+it('RestartEvidence infers a restart from a closed connection after an earlier outage and a manual unseal', () => {
   const evidence = new RestartEvidence();
   evidence.closed('unexpected');
   evidence.record({ outcome: 'down' } as Poll, 0, 0);
@@ -43,7 +43,7 @@ it('a close shows a restart even if the node was unsealed manually after an earl
   expect(evidence.record(sealed, 0, 0)).toBe(true);
 });
 
-it('undelivered polls need a quick confirmation only at the start of an outage', () => {
+it('RestartEvidence requests a quick follow-up poll only for the first 99 undelivered polls of an outage', () => {
   const evidence = new RestartEvidence();
   const needs = Array.from({ length: 101 }, () => {
     evidence.record(undelivered, 0, 0);

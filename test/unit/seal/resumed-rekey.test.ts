@@ -72,10 +72,10 @@ function site(wrap = (transport: Transport): Transport => transport) {
 }
 
 describe.each([
-  ['without check codes', pgpStore],
-  ['with check codes', ageStore],
+  ['without share check codes', pgpStore],
+  ['with share check codes', ageStore],
 ])('a resumed rekey whose store only holders can read, %s,', (_, newStore) => {
-  it('does not report "new" if the old and new shares are swapped', async () => {
+  it('advises keeping both share sets if the old and new shares are swapped', async () => {
     const { keys, rekey, cancel } = site();
     const store = newStore();
     await cancel(store);
@@ -91,7 +91,7 @@ describe.each([
     expect(outcome).toMatch(/^old$|are not the shares in/);
   });
 
-  it('does not report "old" when the shares of the finished rekey are entered as the current ones', async () => {
+  it('throws that the store has the current shares if those of the finished rekey are passed as "shares"', async () => {
     const { rekey } = site();
     const store = newStore();
     await rekey(store, {});
@@ -119,8 +119,12 @@ describe.each([
 });
 
 it.each([
-  ['only for the current shares without check codes', pgpStore, ['current']],
-  ['for a threshold of each set, by name, with check codes', ageStore, ['new', 'current']],
+  ['only for the current shares if the store has no share check codes', pgpStore, ['current']],
+  [
+    'for the new and then the current shares if the store has share check codes',
+    ageStore,
+    ['new', 'current'],
+  ],
 ])('the rerun of a cancelled rekey prompts %s', async (_, newStore, sets) => {
   const { keys, rekey, cancel } = site();
   const store = newStore();
@@ -143,8 +147,8 @@ it('a rekey whose verification got no response does not mistake the old shares f
   expect((await rekey(pgpStore(), { newShares: keys })).valid).toBe('old');
 });
 
-describe('a resumed rekey without check codes', () => {
-  it('does not report "old" if holders retype the shares of a finished rekey with no recorded generation', async () => {
+describe('a resumed rekey whose store has no share check codes', () => {
+  it('throws NOT_CONVERGED if holders retype the shares of a finished rekey with no recorded generation', async () => {
     const { keys, rekey } = site();
     const store = withMark(memoryStore(), mark => mark.generation === undefined && mark);
     await rekey(store, {});
@@ -158,7 +162,7 @@ describe('a resumed rekey without check codes', () => {
     });
   });
 
-  it('reports "old" if the cluster still has the generation that the lost rekey was to replace', async () => {
+  it('reports the old shares as valid if the rekey was lost and the key generation is unchanged', async () => {
     const { vault, keys, rekey, abandon } = site();
     const store = pgpStore();
     await abandon(store);
@@ -166,7 +170,7 @@ describe('a resumed rekey without check codes', () => {
     expect((await rekey(store, {})).valid).toBe('old');
   });
 
-  it('does not report "old" if the rekey is finished elsewhere while it prompts', async () => {
+  it('throws NOT_CONVERGED if another run finishes the rekey while this one prompts for shares', async () => {
     const { rekey, abandon } = site();
     const store = withMark(memoryStore(), mark => mark.generation === undefined && mark);
     await abandon(store);
@@ -177,14 +181,14 @@ describe('a resumed rekey without check codes', () => {
     expect((await failure(rekey(store, { shares: shares() }))).code).toBe('NOT_CONVERGED');
   });
 
-  it('reports "old" after a cancelled run, even if the key generation is unknown', async () => {
+  it('reports the old shares as valid after a cancelled run, even if the key generation is unknown', async () => {
     const { rekey, cancel } = site(withoutSnapshots);
     const store = pgpStore();
     await cancel(store);
     expect((await rekey(store, { newShares: sharesIn(store) })).valid).toBe('old');
   });
 
-  it('reports "old" after "takeOver" has cancelled it, even if the key generation is unknown', async () => {
+  it('reports the old shares as valid after "takeOver" cancels the rekey, with no known key generation', async () => {
     const { rekey, abandon } = site(withoutSnapshots);
     const store = pgpStore();
     await abandon(store);
@@ -204,7 +208,7 @@ describe('a resumed rekey without check codes', () => {
     ['names the rekey', pgpStore, 'its shares are in memory'],
     ['does not name the rekey', legacyStore, 'Nothing shows'],
   ])(
-    'reports "new" if the last verification response is lost, and the key generation record %s',
+    'reports the new shares as valid if the last response is lost, and the key generation record %s',
     async (_, newStore, text) => {
       let sent = 0;
       const { rekey, abandon } = site(send => async request => {
@@ -221,7 +225,7 @@ describe('a resumed rekey without check codes', () => {
     },
   );
 
-  it('does not report "new" for the old shares if the rekey is lost before its verification', async () => {
+  it('throws NOT_CONVERGED if the rekey is lost and the old shares are entered as "newShares"', async () => {
     const { vault, keys, rekey, abandon } = site();
     const store = pgpStore();
     await abandon(store);
@@ -237,7 +241,7 @@ describe('a resumed rekey without check codes', () => {
     ['a key generation record of 0.4.0', legacyStore],
     ['no key generation record', bareStore],
   ])(
-    'finishes a pending rekey for a store with %s, and claims nothing about the store',
+    'finishes a pending rekey for a store with %s, and warns that the store may lack the new shares',
     async (_, newStore) => {
       const { vault, rekey, abandon } = site();
       const store = newStore();
@@ -252,9 +256,9 @@ describe('a resumed rekey without check codes', () => {
 });
 
 it.each([
-  ['check codes', ageStore],
+  ['share check codes', ageStore],
   ['key generation records', pgpStore],
-])('a resumed rekey names and updates only the stores whose %s match', async (_, newStore) => {
+])('a resumed rekey reports and updates only the key stores whose %s match', async (_, newStore) => {
   for (const isPending of [true, false]) {
     const { rekey, abandon } = site();
     const named = (name: string): MemoryStore => Object.assign(newStore(), { name });
@@ -273,7 +277,7 @@ it('rekeyId keeps the stored format of "pendingRekey"', () => {
   expect(rekeyId('abc')).toBe('ba7816bf8f01cfea');
 });
 
-describe('a resumed rekey that has the key generation record of another rekey in a second store', () => {
+describe('a resumed rekey whose second key store is left over from a cancelled rekey', () => {
   async function withStaleCopy(newFull: () => MemoryStore, newStale: () => MemoryStore) {
     const cluster = site();
     const full = Object.assign(newFull(), { name: 'usbA' });
@@ -283,16 +287,16 @@ describe('a resumed rekey that has the key generation record of another rekey in
   }
 
   it.each([
-    ['pending', 'no check codes', pgpStore],
-    ['finished', 'no check codes', pgpStore],
-    ['pending', 'other check codes', ageStore],
-  ])('does not name that store if the rekey is %s, and the store has %s', async (state, _, newStale) => {
+    ['pending', 'no share check codes', pgpStore],
+    ['finished', 'no share check codes', pgpStore],
+    ['pending', 'other share check codes', ageStore],
+  ])('omits that store from its report if it is %s, and the store has %s', async (state, _, newStale) => {
     const { rekey, abandon, full, both } = await withStaleCopy(ageStore, newStale);
     await (state === 'pending' ? abandon(full) : rekey(full, {}));
     expect((await rekey(both, { newShares: sharesIn(full) })).detail).toMatch(/its shares are in usbA$/);
   });
 
-  it('does not claim that this store has the current shares', async () => {
+  it('names only the first store as having the current shares', async () => {
     const { rekey, full, both } = await withStaleCopy(pgpStore, pgpStore);
     await rekey(full, {});
     await expect(rekey(both, { shares: sharesIn(full) })).rejects.toThrow('keyStore: usbA has the current');
@@ -326,7 +330,7 @@ describe('the rerun of a finished rekey with "compromised"', () => {
 });
 
 describe.each([{ secret_shares: 4 }, { secret_threshold: 2 }])(
-  'a rerun whose plan has changed to %j',
+  'a rerun of rekeyCluster whose plan has changed to %j',
   change => {
     it('does not report a finished rekey as its own', async () => {
       const { rekey } = site();
@@ -345,13 +349,13 @@ describe.each([{ secret_shares: 4 }, { secret_threshold: 2 }])(
   },
 );
 
-describe('a rerun does not report the valid shares of its store as invalid', () => {
+describe('a rerun of rekeyCluster throws, instead of reporting valid stored shares as invalid,', () => {
   it.each<
     [string, () => MemoryStore, (old: readonly string[], stored: readonly string[]) => readonly string[]]
   >([
     ['too few of them are entered', ageStore, (_, stored) => stored.slice(0, 2)],
-    ['other shares are entered, and it has check codes', ageStore, old => old],
-    ['other shares are entered, and it has no check codes', pgpStore, old => old],
+    ['other shares are entered, and the store has share check codes', ageStore, old => old],
+    ['other shares are entered, and the store has no share check codes', pgpStore, old => old],
   ])('if %s', async (_, newStore, enter) => {
     const { keys, rekey } = site();
     const store = newStore();
@@ -367,7 +371,7 @@ describe('a rerun does not report the valid shares of its store as invalid', () 
     await expect(rekey(store, { shares: [] })).rejects.toThrow('Keep both');
   });
 
-  it('if they are entered as the current shares, and it has only check codes', async () => {
+  it('if they are entered as the current shares, and the store can return only their check codes', async () => {
     const { keys, rekey } = site();
     const store = Object.assign(envelopeStore(), { keys: { keys } });
     await expect(rekey(store, {})).rejects.toThrow('has the current shares');
@@ -382,7 +386,7 @@ describe('a rerun does not report the valid shares of its store as invalid', () 
   });
 });
 
-describe('a verification that a proxy delivers just before the cancellation', () => {
+describe('a rekey whose last verification share a proxy delivers just before the cancel request', () => {
   /** Responds to the last share of each round with a 502, and holds it back until a rekey is cancelled. */
   function delayingLastShare(send: Transport): Transport {
     let sent = 0;
@@ -405,7 +409,7 @@ describe('a verification that a proxy delivers just before the cancellation', ()
     expect(saved.filter(mark => mark.cancelled)).toEqual([]);
   });
 
-  it('is not reported as "old" by a resumed run', async () => {
+  it('makes a resumed run advise keeping both share sets', async () => {
     const { rekey, abandon } = site(delayingLastShare);
     const store = pgpStore();
     await abandon(store);
@@ -414,7 +418,7 @@ describe('a verification that a proxy delivers just before the cancellation', ()
   });
 });
 
-describe('a rerun while a rekey into another store is pending', () => {
+describe('a rerun of rekeyCluster while a rekey into another store is pending', () => {
   async function withOtherPending(store: MemoryStore) {
     const { rekey, cancel, abandon } = site();
     await cancel(store);
@@ -424,7 +428,7 @@ describe('a rerun while a rekey into another store is pending', () => {
 
   it.each([
     ['can be read', memoryStore, 'another rekey is in progress (its new shares'],
-    ['names its own rekey', pgpStore, 'did not create the shares in memory'],
+    ['records the ID of a different rekey', pgpStore, 'did not create the shares in memory'],
   ])('needs "takeOver" if its store %s', async (_, newStore, message) => {
     const rerun = await withOtherPending(newStore());
     await expect(rerun(false)).rejects.toThrow(message);
@@ -435,7 +439,7 @@ describe('a rerun while a rekey into another store is pending', () => {
   });
 });
 
-it('a resumed rekey recognizes its store by check codes alone', async () => {
+it('a resumed rekey recognizes from share check codes alone that its store has the new shares', async () => {
   const { rekey, abandon } = site();
   const store = envelopeStore();
   await abandon(store);
@@ -492,7 +496,7 @@ it.each(['first', 'resumed'])('a %s rekey closes the source of the new shares', 
   expect(isClosed).toBe(true);
 });
 
-it('the rerun of a cancelled rekey to a lower threshold reports "old" from a threshold of its shares', async () => {
+it('the rerun of a cancelled rekey to a threshold of 2 needs only 2 new shares to report the old as valid', async () => {
   const { rekey } = site();
   const store = ageStore();
   await failure(rekey(store, { secret_threshold: 2, newShares: [] }));

@@ -50,7 +50,7 @@ describe('generateRootToken', () => {
     await expect(generateRootToken(vault, keys.slice(0, 2))).rejects.toThrow('2 given and 3 needed');
   });
 
-  it('returns the token even if the nodes do not confirm it', async () => {
+  it('returns the token even if its lookup-self on the nodes is denied', async () => {
     const { vault, keys } = openCluster(failing('/lookup-self', 403, 'permission denied'));
     const root = vault.withToken(await generateRootToken(vault, keys));
     expect(await root.auth.token.accessors()).toHaveLength(2);
@@ -145,7 +145,7 @@ describe('revokeRootToken', () => {
   });
 });
 
-it('generateRootToken finds the right shares even if more shares of another key are consistent', async () => {
+it('generateRootToken finds the three valid shares among six consistent shares of another key', async () => {
   const { vault, keys } = openCluster();
   const right = keys.slice(0, 3);
   const places = ['01', '02', '03', '04', '05', '06', '07', '08', '09'];

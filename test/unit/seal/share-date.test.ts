@@ -7,7 +7,7 @@ import { openCluster } from './open-cluster.ts';
 const scheme = { secret_shares: 3, secret_threshold: 2 };
 const datePolicy = 'key-shares';
 
-it('a second rekey replaces the date of the shares, even if their key generation is unknown', async () => {
+it('a second rekey updates the share creation date in "datePolicy", even with an unknown key generation', async () => {
   const { fake, vault, keys } = openCluster(
     send => async request =>
       request.path.endsWith('/snapshot')
@@ -23,7 +23,7 @@ it('a second rekey replaces the date of the shares, even if their key generation
   expect((await vault.sys.policies.read(datePolicy)).policy).not.toBe(first.policy);
 });
 
-it('the rerun of a completed rekey records the date of the shares if it is missing', async () => {
+it('the rerun of a completed rekey records a missing share creation date in "datePolicy"', async () => {
   const { vault, keys } = openCluster();
   const plan = { ...scheme, shares: keys, keyStore: memoryStore() };
   await rekeyCluster(vault, plan);

@@ -54,7 +54,7 @@ describe('a rekey', () => {
     );
   });
 
-  it('does not blame the old shares for a rejection that it cannot confirm', async () => {
+  it('retries and succeeds if the last old share and the status check after it both get a 400', async () => {
     let sent = 0;
     const cluster = clusterWith(/update$|^GET .*init$/, ({ method }) => {
       if (method === 'GET' && sent !== 3) return undefined;
@@ -64,7 +64,7 @@ describe('a rekey', () => {
     expect(sent).toBe(7);
   });
 
-  it('does not blame the new shares for a rejection that it cannot confirm', async () => {
+  it('retries and succeeds if two consecutive verification requests get a 400', async () => {
     let sent = 0;
     const cluster = clusterWith(/verify$/, () => ([3, 4].includes(++sent) ? 400 : undefined));
     expect((await rekey(cluster)).valid).toBe('new');
@@ -100,7 +100,7 @@ it('readKeyGeneration throws if its snapshot is aborted, instead of reporting an
 });
 
 it.each([{ initialized: false }, { removed_from_cluster: true }])(
-  'keepUnsealed ignores a node with %j',
+  'keepUnsealed emits no event for a sealed node whose status has %j',
   async fields => {
     const stop = new AbortController();
     let polls = 0;
@@ -245,7 +245,7 @@ it('keepUnsealed leaves a node sealed when "hold" throws', async () => {
   expect(await node.sys.sealStatus()).toMatchObject({ sealed: true, progress: 0 });
 });
 
-it('a rekey of recovery shares says what the old ones are still worth', async () => {
+it('a rekey of recovery shares notes that the old ones cannot decrypt a backup without the KMS key', async () => {
   const fake = createFakeCluster({ flavor: 'openbao-2.7', seed: 1, seal: { type: 'transit' } });
   const { keys: shares, rootToken: token } = fake.initAndUnseal();
   const [address = '', ...nodes] = fake.nodes.map(node => node.url);

@@ -44,13 +44,13 @@ describe('unsealNode', () => {
     await expect(unsealNode(vault, shares)).rejects.toThrow('counts 1 of 2 shares');
   });
 
-  it('does not blame the shares for another failure', async () => {
+  it('throws PERMISSION_DENIED for a 403, and does not blame the shares', async () => {
     const { vault } = node(sealed(), { status: 403, body: { errors: ['permission denied'] } });
     expect((await failure(unsealNode(vault, shares))).code).toBe('PERMISSION_DENIED');
   });
 
   it.each([{ planOnly: true }, { wrapTtl: 60 }, { timeoutMs: 'soon' }])(
-    'sends nothing with %j',
+    'rejects the options %j before any request',
     async options => {
       const { vault, sent } = node(sealed());
       expect((await failure(unsealNode(vault, shares, options as never))).code).toBe('INVALID_INPUT');
@@ -61,7 +61,7 @@ describe('unsealNode', () => {
   it.each([
     ['unseals', sealed({ sealed: false })],
     ['accepts the key and begins to join', sealed()],
-  ])("sends no further share once the node %s, with someone else's share", async (_, response) => {
+  ])('sends no further share once the node %s, because someone else had entered one', async (_, response) => {
     const { vault, sent } = node(sealed({ progress: 1 }), response, sealed({ sealed: false }));
     expect(await unsealNode(vault, shares)).toMatchObject({ sealed: false, wrongShares: [] });
     expect(sent.filter(({ method }) => method === 'PUT')).toHaveLength(1);

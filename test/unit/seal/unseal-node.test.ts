@@ -119,7 +119,7 @@ it('unsealNode sends a consistent set first, so that a wrong share causes no rej
 it.each([
   [3, 'all 5 shares belong together, but not to this cluster', 1],
   [4, 'the 5 shares belong together with a threshold of 4, and the node counts to 3', 10],
-])('unsealNode recognizes the shares of another key with a threshold of %i', async (threshold, why, sets) => {
+])('unsealNode reports shares of another key whose threshold is %i', async (threshold, why, sets) => {
   const { vault, sharesSent } = sealedNode();
   const shares = split(new Uint8Array(32), { shares: 5, threshold }).map(one => formatShare(one, 'hex'));
   await expect(unsealNode(vault, shares)).rejects.toThrow(why);

@@ -27,7 +27,7 @@ it('askShares prompts each holder, again after a mistake, and returns to an abse
   expect(JSON.stringify(questions)).not.toMatch(/5a5a|no share/);
 });
 
-it('askShares uses check codes to detect the share of another holder or cluster', async () => {
+it('askShares uses share check codes to detect the share of another holder or cluster', async () => {
   const other = `${'77'.repeat(32)}01`;
   const checks = {
     a: await shareCheck(parseShare(share(1))),
@@ -77,7 +77,7 @@ it('storedShares loads the store only when a share is needed, and throws if it i
   );
 });
 
-it('askShares prompts again if a holder with a check code enters text that is not a share', async () => {
+it('askShares prompts again if a holder with a share check code enters text that is not a share', async () => {
   const checks = { a: await shareCheck(parseShare(share(1))) };
   const ask = async ({ problem }: ShareQuestion) => (problem === undefined ? '???' : share(1));
   expect((await askShares({ threshold: 2, holders: ['a'], checks, ask }).next()).value).toMatchObject({

@@ -131,7 +131,7 @@ const rejected: Record<string, Record<string, Edit>> = {
   },
 };
 
-describe.each(Object.entries(outputs))('the init output %s', (name, output) => {
+describe.each(Object.entries(outputs))('parseClusterKeys: the init output %s', (name, output) => {
   const format = name.split('.').at(-1) as string;
   const listed = /_b64"?: ?\[?\n((?:(?: +"|- ).*\n)+)/.exec(output)?.[1]?.match(/[\w+/=]{44,}/g);
   const shares = [...(listed ?? output.match(/(?<=Key \d: )\S+/g) ?? [])];
@@ -161,7 +161,7 @@ describe.each(Object.entries(outputs))('the init output %s', (name, output) => {
     for (const secret of [...shares, token, other]) expect(shown).not.toContain(secret.slice(4, 12));
   });
 
-  it('names the line of a damaged share', () => {
+  it('is rejected with the line number of a damaged share', () => {
     const share = shares[1] as string;
     const line = output.split('\n').findIndex(one => one.includes(share)) + 1;
     expect(() => read(output.replace(share, `${share.slice(0, 9)}!${share.slice(10)}`))).toThrow(
@@ -189,8 +189,11 @@ describe.each(Object.entries(outputs))('the init output %s', (name, output) => {
       expect(warnings).toEqual([expect.stringMatching(/^keys: has only \d of \d key shares \(line \d+\)/)]);
     });
 
-    it.each(['', '(revoked)', '<removed>', 'revoked on Monday'])('has no token if "%s" replaced it', note => {
-      expect(read(output.replace(token, note))).toEqual({ shares, token: undefined });
-    });
+    it.each(['', '(revoked)', '<removed>', 'revoked on Monday'])(
+      'yields no root token if it reads "%s"',
+      note => {
+        expect(read(output.replace(token, note))).toEqual({ shares, token: undefined });
+      },
+    );
   }
 });

@@ -70,7 +70,7 @@ it.each(notes)('parseClusterKeys ignores a note with %s, even if a key line was 
 });
 
 it.each(['old key before rekey', 'Unseal Key 1 (old)'])(
-  'parseClusterKeys ignores "%s" if no share is missing',
+  'parseClusterKeys ignores an extra key labelled "%s" if no share is missing',
   label => {
     const withoutCount = intact.slice(0, intact.indexOf(token) + token.length);
     for (const text of [intact, withoutCount])
@@ -145,7 +145,7 @@ it.each([
   expect(() => read(`Unseal Key 1: ${truncated}`)).toThrow('complete key share');
 });
 
-it('parseClusterKeys reads a long token that does not state its length only if nothing can be missing', () => {
+it('parseClusterKeys rejects a long token with no encoded length if it has a line break or an ellipsis', () => {
   const value = `hvs.CAES${'Qx7z'.repeat(20)}`;
   expect(read(withToken(value)).root_token).toBe(value);
   for (const gap of ['\n', '…'])

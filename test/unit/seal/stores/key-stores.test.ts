@@ -187,13 +187,13 @@ it('keyStores keeps the stores that have the keys in the JSON of its error', asy
   expect(error.toJSON()).toMatchObject({ code: 'KEYS_NOT_HANDED_OVER', stored: ['a'], unknown: [] });
 });
 
-it('keyStores keeps the root token after a save if one of the stores that succeeded keeps it', async () => {
+it('keyStores sets keepsRootToken after a save if one of the stores that succeeded keeps the token', async () => {
   const store = keyStores([{ ...memory('envelopes'), keepsRootToken: false }, memory('a')]);
   await store.save(keys);
   expect(store.keepsRootToken).toBe(true);
 });
 
-it('keyStores prompts people if one store does, even one that is passed as a promise', async () => {
+it('keyStores sets asksPeople if one of its stores does, even one that is passed as a promise', async () => {
   const store = keyStores([memory('a'), Promise.resolve({ ...memory('b'), asksPeople: true })]);
   await store.load();
   expect(store.asksPeople).toBe(true);
@@ -203,7 +203,7 @@ it.each([
   ['counts as one failed store', undefined, undefined],
   ['counts as one failed store while the signal is not aborted', new AbortController().signal, undefined],
   ['ends prepare() if the signal is aborted', AbortSignal.abort(), 'ABORTED'],
-])('ABORTED from a member of keyStores that does not prompt %s', async (_, signal, code) => {
+])('in keyStores, ABORTED from a non-interactive store %s', async (_, signal, code) => {
   const aborts = memory('a', { prepare: () => Promise.reject(new VaultError('ABORTED', 'aborted')) });
   const store = keyStores([aborts, { ...memory('b'), asksPeople: true }], { atLeast: 1 });
   const error = (await failureOf(store.prepare({ signal }))) as VaultError | undefined;
@@ -228,7 +228,7 @@ it.each([
   [true, [true, false]],
   [false, [false, false]],
   [undefined, [false, undefined]],
-])('findCopies returns %s for keyStores whose members give %j', async (expected, verdicts) => {
+])('findCopies returns %s if its predicate gives %j for two stores', async (expected, verdicts) => {
   const store = keyStores([memory('0'), memory('1')], { onProblem() {} });
   expect(await findCopies(store, async ({ name }) => verdicts[Number(name)])).toBe(expected);
 });
@@ -241,7 +241,7 @@ it('keyStores reports no problem for stores that lack the optional methods', asy
   expect(onProblem).not.toHaveBeenCalled();
 });
 
-describe('the key generation of keyStores', () => {
+describe('the key generation that keyStores loads or saves', () => {
   const mark = { seal: 'shamir', shares: 2, threshold: 2 };
   const [first, second] = ['1-0', '2-0'].map(generation => ({ ...mark, generation }));
   const [pending, otherPending] = ['x', 'y'].map(pendingRekey => ({ ...mark, pendingRekey }));

@@ -20,7 +20,7 @@ function site() {
   return { ...cluster, office, safe, warnings: () => warn.mock.calls.map(([message]) => message) };
 }
 
-it('a rehearsal names only the store that was read, and the missing copy causes one warning', async () => {
+it('rehearseShares names only the store that has the keys, and keyStores warns once of the empty one', async () => {
   const { vault, office, safe, warnings } = site();
   const store = keyStores([office, safe]);
   for (let run = 0; run < 2; run++)
@@ -28,20 +28,20 @@ it('a rehearsal names only the store that was read, and the missing copy causes 
   expect(warnings()).toEqual([`keyStores: a copy of the keys is missing: ${missing}`]);
 });
 
-it('keyStores does not warn of a missing copy if onProblem is set, or if the store is for envelopes', async () => {
+it('keyStores does not warn of an empty store if onProblem is set, or if it hands shares to holders', async () => {
   const { office, safe, warnings } = site();
   await keyStores([office, safe], { onProblem() {} }).load();
   await keyStores([office, { ...safe, init: scheme }]).load();
   expect(warnings()).toEqual([]);
 });
 
-it('storedShares names only the store that was read of nested keyStores', async () => {
+it('storedShares labels a share from nested keyStores with only the store that has it', async () => {
   const { office, safe } = site();
   const { value } = await storedShares(keyStores([keyStores([office, safe])])).next();
   expect(value).toMatchObject({ holder: 'office.json keys[0]' });
 });
 
-it('storedShares does not name a store that was outvoted', async () => {
+it('storedShares omits from the label of a share a store whose keys differ from the majority', async () => {
   const { office, safe } = site();
   safe.keys = { keys: ['aa'] };
   const store = keyStores([safe, office, { ...office, name: 'bank.json' }], { atLeast: 2 });
@@ -50,7 +50,7 @@ it('storedShares does not name a store that was outvoted', async () => {
   });
 });
 
-it('keyStores warns again when a second copy goes missing', async () => {
+it('keyStores warns again when a second store loses its keys', async () => {
   const { office, safe, warnings } = site();
   const store = keyStores([office, safe, Object.assign(memoryStore(), { keys: office.keys })]);
   await store.load();
@@ -59,14 +59,14 @@ it('keyStores warns again when a second copy goes missing', async () => {
   expect(warnings()).toEqual([expect.stringContaining(missing), expect.stringContaining('office.json')]);
 });
 
-it('a rerun of bootstrapCluster has a next step for a missing copy', async () => {
+it('a rerun of bootstrapCluster lists a key store that lacks the keys in nextSteps', async () => {
   const { fake, vault, office, safe } = site();
   const nodes = fake.nodes.map(({ id, url }) => ({ id, vault: vault.withNode(url) }));
   const plan = { init: scheme, keyStore: keyStores([office, safe]), revokeRootToken: false };
   expect((await bootstrapCluster(nodes, plan)).nextSteps).toEqual([expect.stringContaining(missing)]);
 });
 
-it('a rerun of rekeyCluster names only the store that was read, and has a next step for the other', async () => {
+it('a rerun of rekeyCluster names the store that has the shares, and lists the empty one in nextSteps', async () => {
   const { vault, keys: shares, office, safe } = site();
   office.keys = undefined;
   const rekey = () => rekeyCluster(vault, { ...scheme, shares, keyStore: keyStores([office, safe]) });
@@ -90,7 +90,7 @@ it("a store's error, which may quote its keys, reaches no warning or next step",
   expect(problems).toEqual(['bad record [not shown]']);
 });
 
-it('a write-only store that has just saved the keys is not reported as a missing copy', async () => {
+it('rekeyCluster does not report the keys as missing from a write-only store that has just saved them', async () => {
   const { vault, keys: shares, office, safe, warnings } = site();
   office.keys = undefined;
   safe.sealed = true;
@@ -98,7 +98,7 @@ it('a write-only store that has just saved the keys is not reported as a missing
   expect([...warnings(), ...(nextSteps ?? [])].join()).not.toContain('is missing');
 });
 
-it('a write-only store that failed to save stays a missing copy', async () => {
+it('rekeyCluster reports the keys as missing from a write-only store that failed to save them', async () => {
   const { vault, keys: shares, office, safe } = site();
   office.keys = undefined;
   Object.assign(safe, { sealed: true, init: scheme, fails: 'before' });
@@ -107,7 +107,7 @@ it('a write-only store that failed to save stays a missing copy', async () => {
   expect(nextSteps).toContainEqual(expect.stringContaining('is missing: safe.json'));
 });
 
-it('a store that returned the keys it saved, and then loses them, is a missing copy', async () => {
+it('keyStores warns of a store that loses its keys after a successful save and load', async () => {
   const { keys, office, safe, warnings } = site();
   const store = keyStores([office, safe]);
   await store.save({ keys });

@@ -41,7 +41,7 @@ it('parseClusterKeys reads JSON that was saved twice', () => {
 });
 
 it.each([{ keys: hex, keys_base64: base64 }, { root_token: 'canary-root' }])(
-  'checkClusterKeys adds no field that is missing (%#)',
+  'checkClusterKeys returns only shares, or only a root token, without adding the other fields (%#)',
   part => {
     expect(checkClusterKeys(part, 'keys.json')).toStrictEqual(part);
   },

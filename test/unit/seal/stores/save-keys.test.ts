@@ -49,7 +49,7 @@ function emptyNode() {
   return { id: 'node1', vault };
 }
 
-describe.each([false, true])('after a transient error (applied: %s)', applies => {
+describe.each([false, true])('after a transient key store error (write applied: %s)', applies => {
   it.each(['keyStore', 'onKeys'])('a bootstrap and a rekey store the keys in "%s"', async field => {
     const node = emptyNode();
     const [first, second] = [flaky([reset], { applies }), flaky([reset], { applies })];
@@ -93,7 +93,7 @@ it.each([
 });
 
 it.each([undefined, { ...keys, keys: ['aa'] }, { keys: keys.keys }])(
-  'saveKeys does not treat a rejected retry as success if the store returns %j',
+  'saveKeys throws KeysExistError if a retry finds that the store has %j',
   async stored => {
     const store = { ...flaky([reset], { applies: true }), load: async () => stored };
     expect((await failure(saveKeys(store, keys, { clock }))).name).toBe('KeysExistError');
@@ -142,12 +142,12 @@ it('saveKeys stops at a permanent error that follows a transient one', async () 
   expect(store.save).toHaveBeenCalledTimes(2);
 });
 
-it('saveKeys does not trust keys that can be read while every save fails with a transient error', async () => {
+it('saveKeys fails if every save gets a transient error, even though load() returns the keys', async () => {
   const store = { ...flaky(Array(9).fill(reset)), load: async () => keys };
   await expect(saveKeys(store, keys, { clock })).rejects.toBe(reset);
 });
 
-it('saveKeys accepts a rejected retry without the root token from a store that drops it', async () => {
+it('saveKeys succeeds if a retry finds the shares already saved in a store that drops the root token', async () => {
   const load = async () => ({ keys: keys.keys });
   const store = { ...flaky([reset], { applies: true }), keepsRootToken: false, load };
   await expect(saveKeys(store, keys, { clock })).resolves.toBeUndefined();
@@ -191,7 +191,7 @@ it('keyStores does not count the successful retry of one store for another that 
 
 it.each([
   ['generates no keys if the disk is full', new InvalidInputError('flaky', 'no space left'), false],
-  ['leaves an existing file to the save', keysExist('flaky'), true],
+  ['still initializes the cluster if the key file already exists', keysExist('flaky'), true],
 ])('initCluster with an "onKeys" that reserves disk space %s', async (_, error, initialized) => {
   const node = emptyNode();
   const store = asFunction({ ...flaky([]), prepare: () => Promise.reject(error) });

@@ -115,7 +115,7 @@ describe('a write of vaultKeyStore', () => {
     expect(await store.load()).toMatchObject(newer);
   });
 
-  it('in saveMark() is left out while the path has no keys', async () => {
+  it('in saveMark() is skipped while the path has no keys', async () => {
     const { store, state } = await setUp();
     await store.saveMark?.(mark);
     expect([state.writes, await store.loadMark?.()]).toEqual([0, undefined]);
