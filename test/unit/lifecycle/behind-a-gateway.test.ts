@@ -70,7 +70,7 @@ it('bootstrapCluster writes a policy that a gateway blocks it from reading, but 
   expect((await root.sys.policies.read('app')).policy).toBe(policy);
 });
 
-it('moveFolder reports an empty source if a gateway blocks its diagnostic requests', async () => {
+it('moveFolder reports that an empty folder had nothing to move, even if a gateway blocks its diagnostic reads', async () => {
   const { vault, blocked } = await behindGateway(({ path }) => /\/data\/old$|\/metadata\/new/.test(path));
   const report = await moveFolder(vault, {
     from: { mount: 'secret', path: 'old' },

@@ -59,7 +59,7 @@ it.each<[string, object]>([
 it.each<[string, Partial<BackupManifest>]>([
   ['the higher raft index', { index: 101, snapshot: 'vault-20260101T000000.000Z.snap' }],
   ['the later name', { snapshot: 'vault-20260101T000001Z.snap' }],
-])('of two backups with the same time, the one with %s counts as newer', (_, changes) => {
+])('of two backups with the same time, chooseBackups keeps the one with %s', (_, changes) => {
   const newer = { ...manifest, ...changes };
   expect(chooseBackups([manifest, newer], { last: 1 }).keep).toEqual([newer]);
   expect(chooseBackups([newer, manifest], { last: 1 }).keep).toEqual([newer]);

@@ -56,7 +56,7 @@ describe('chooseBackups', () => {
     expect(chooseBackups(some, { daily: 3 }).remove).toEqual([]);
   });
 
-  it('orders two backups of the same second by their lease fence', () => {
+  it('treats the backup with the higher fencing token as the newer of two from the same second', () => {
     const [early, late] = [
       { ...manifestAt(start), fence: 3 },
       { ...manifestAt(start, 'one', 1), fence: 4 },

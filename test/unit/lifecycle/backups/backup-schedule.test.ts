@@ -232,7 +232,7 @@ describe('backupSchedule', () => {
     expect(runner.types()).toEqual(['started', 'saved', 'planned']);
   });
 
-  it('does not postpone its next backup because a restored copy took one', async () => {
+  it('does not postpone its next backup because a clone of the cluster wrote one to the same store', async () => {
     const clock = new VirtualClock(Date.UTC(2026, 2, 1));
     const store = new MemoryStore();
     const cluster = new ScriptedCluster('leader');
@@ -249,9 +249,9 @@ describe('backupSchedule', () => {
 
   it.each([
     ['its own leader', 'node1@10.0.0.1:8201', ['planned']],
-    ['a restored copy', 'copy@sandbox:8201', ['started', 'saved', 'planned']],
+    ['a restored clone', 'copy@sandbox:8201', ['started', 'saved', 'planned']],
   ])(
-    'decides by the raft members whether a recent backup of %s counts after a restart',
+    'skips the backup at startup only if a recent one lists its leader as a raft member: backup of %s',
     async (_, member, types) => {
       const [clock, store, cluster] = [new VirtualClock(), new MemoryStore(), new ScriptedCluster('leader')];
       const recent = { ...(await takeBackup(cluster.client({ clock }), store)), members: [member] };
@@ -765,7 +765,7 @@ describe('an unreadable manifest', () => {
   });
 });
 
-describe('the backups in a store', () => {
+describe('listing and pruning a backup store', () => {
   it('listBackups omits a backup that is deleted during the listing, but throws other read errors', async () => {
     const store = new MemoryStore();
     const clock = new VirtualClock();

@@ -42,7 +42,7 @@ it.each<[string, Facts, Facts]>([
   ['no members and another leader', {}, { ...legacy, leader: 'http://x:8200' }],
   ['a lower term, in the same minute', { minute: 0 }, { minute: 0.1, term: 4 }],
   ['a lower index, one minute later', { minute: 0 }, { minute: 1, index: 99 }],
-])('a later backup with %s does not displace an earlier one', (_, earlier, later) => {
+])('chooseBackups with last: 1 also keeps the earlier backup if the later has %s', (_, earlier, later) => {
   expect(chooseBackups(backups(earlier, later), { last: 1 }).remove).toEqual([]);
 });
 
@@ -53,12 +53,12 @@ it.each<[string, Facts, Facts]>([
   ['by an earlier release, after a failover', legacy, { ...legacy, leader: 'http://b:8200' }],
   ['after an upgrade of this package', legacy, {}],
   ['after a downgrade of this package', {}, legacy],
-])('a backup %s displaces the one before it', (_, earlier, later) => {
+])('chooseBackups with last: 1 removes the earlier backup for a backup %s', (_, earlier, later) => {
   const all = backups(earlier, later);
   expect(chooseBackups(all, { last: 1 }).remove).toEqual([all[0]]);
 });
 
-it('a cluster and a copy with the same node names each keep their newest backup', () => {
+it('chooseBackups keeps the newest backup of both a cluster and its clone with the same node names', () => {
   const all = backups({}, { term: 3, index: 110 }, { index: 120 }, { term: 3, index: 130 }, { index: 140 });
   expect(chooseBackups(all, { last: 1 }).keep).toEqual([all[4], all[3]]);
 });
@@ -66,7 +66,7 @@ it('a cluster and a copy with the same node names each keep their newest backup'
 it.each<[string, Facts, Facts]>([
   ['term', { term: 3, index: 110 }, {}],
   ['index', { members: ['a'] }, { members: ['b'], index: 110 }],
-])('a backup that may continue two sources displaces the one with the higher %s', (_, copy, original) => {
+])('chooseBackups assigns a backup that fits two clones by the higher raft %s', (_, copy, original) => {
   for (const earlier of [
     [copy, original],
     [original, copy],
@@ -80,11 +80,11 @@ it.each<[string, Facts, boolean]>([
   ['the node is listed', { members: ['a@10.0.0.1:8201', 'b@10.0.0.2:8201'] }, false],
   ['no members are listed', legacy, false],
   ['a longer address is listed', { members: ['a@110.0.0.1:8201'] }, true],
-])('lacksMember is true only for a manifest that lists other members: %s', (_, facts, expected) => {
+])('lacksMember is true only if a manifest has a member list without the node: %s', (_, facts, expected) => {
   expect(backups(facts).map(one => lacksMember(one, 'https://10.0.0.1:8201'))).toEqual([expected]);
 });
 
-it('old backups still expire when one node is replaced every day', () => {
+it('chooseBackups still expires backups by the monthly rule when one node is replaced every day', () => {
   const days = Array.from({ length: 100 }, (_, day) => ({ members: [day, day + 1, day + 2].map(String) }));
   let kept: readonly BackupManifest[] = [];
   for (const manifest of backups(...days)) kept = chooseBackups([...kept, manifest], { monthly: 2 }).keep;
@@ -98,41 +98,41 @@ it.each<[string, Facts, Facts]>([
   ['a total recovery', {}, { members: ['x'], term: 2 }],
   ['a rollback on the same machines', {}, { term: 2, index: 50 }],
   ['a failover at the upgrade of this package', legacy, { leader: 'http://b:8200' }],
-])('after %s, the earlier backups expire once they are more than eight days older', (_, earlier, later) => {
+])('after %s, chooseBackups expires earlier backups only after 8 days', (_, earlier, later) => {
   const removedAt = (minute: number): number =>
     chooseBackups(backups(earlier, { ...later, minute }), { last: 1 }).remove.length;
   expect([removedAt(eightDays), removedAt(eightDays + 1)]).toEqual([0, 1]);
 });
 
 it.each<Facts>([{ clusterId: 'two' }, { prefix: 'staging' }])(
-  'a backup with %j has no predecessor',
+  'chooseBackups does not expire a backup because of a much later one with a different %j',
   later => {
     expect(chooseBackups(backups({}, { ...later, minute: 10 * eightDays }), { last: 1 }).remove).toEqual([]);
   },
 );
 
-it('the backups of a predecessor fill the retention slots that its successor leaves free', () => {
+it('chooseBackups keeps backups of replaced machines until the new machines fill the retention limit', () => {
   const all = backups({}, {}, {}, { members: ['x'], minute: 2 * eightDays });
   expect(chooseBackups(all, { daily: 3 }).remove).toEqual([all[0]]);
 });
 
-it('a copy that has stopped does not displace the backups of a source that is still writing', () => {
+it('chooseBackups does not count the backups of a stopped clone against the retention limit of the live cluster', () => {
   const all = backups({}, { members: ['copy'] }, { minute: 2 * eightDays });
   expect(chooseBackups(all, { last: 2 }).keep).toContain(all[0]);
 });
 
-it('a running copy does not displace the backups from before the original was replaced', () => {
+it('chooseBackups does not expire the backups of replaced machines because a running clone has newer ones', () => {
   const onDay = (day: number, member: string): Facts => ({ members: [member], minute: day * 1440 });
   const all = backups(onDay(0, 'old'), onDay(19, 'copy'), onDay(20, 'copy'), onDay(21, 'new'));
   expect(chooseBackups(all, { last: 2 }).remove).toEqual([]);
 });
 
-it('chooseBackups does not make a source the predecessor of a backup that is dated in the future', () => {
+it("chooseBackups does not expire a cluster's backup because its clone has one dated in the future", () => {
   const all = backups({}, { members: ['copy'], minute: 500 * 365 * 1440 });
   expect(chooseBackups(all, { last: 1 }).remove).toEqual([]);
 });
 
-it('a backup without a cluster id is no predecessor, because it may be of another cluster', () => {
+it('chooseBackups keeps a much older backup with other raft members if neither backup has a cluster ID', () => {
   const unknown = { clusterId: undefined };
   const all = backups(unknown, { ...unknown, members: ['x'], minute: 2 * eightDays });
   expect(chooseBackups(all, { last: 1 }).remove).toEqual([]);
@@ -141,9 +141,12 @@ it('a backup without a cluster id is no predecessor, because it may be of anothe
 it.each([
   [0, '2025-01-01T00:00:00.000Z'],
   [1, '2026-02-02T00:00:00.000Z'],
-])('a time that contradicts the name of backup %i makes no source a predecessor', (damaged, takenAt) => {
-  const all = backups({}, { members: ['copy'] }).map((one, at) =>
-    at === damaged ? { ...one, takenAt } : one,
-  );
-  expect(chooseBackups(all, { last: 1 }).remove).toEqual([]);
-});
+])(
+  "chooseBackups removes neither of two clones' backups if takenAt contradicts file name %i",
+  (damaged, takenAt) => {
+    const all = backups({}, { members: ['copy'] }).map((one, at) =>
+      at === damaged ? { ...one, takenAt } : one,
+    );
+    expect(chooseBackups(all, { last: 1 }).remove).toEqual([]);
+  },
+);

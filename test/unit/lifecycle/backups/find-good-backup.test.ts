@@ -51,7 +51,7 @@ it.each<[string, (store: MemoryStore, name: string) => unknown]>([
       failReads(store, one => one === `${name}.json` && store.files.delete(one), new Error('ENOENT')),
   ],
 ])(
-  'findGoodBackup reports a newer backup in nextSteps, but not an older one, if %s',
+  'findGoodBackup reports an unusable backup only if it is newer than the chosen one: %s',
   async (problem, damage) => {
     const { store, older, newer } = await twoBackups();
     damage(store, newer.snapshot);
@@ -115,7 +115,7 @@ it('findGoodBackup rethrows the read error if no snapshot can be read', async ()
   await expect(findGoodBackup(store)).rejects.toBe(error);
 });
 
-it('findGoodBackup advises passing a prefix if one cluster ID has backups under two', async () => {
+it('findGoodBackup advises passing a prefix if one cluster ID has backups under two prefixes', async () => {
   const { store, older, newer } = await twoBackups('staging');
   const find = (prefix?: string): Promise<{ manifest: BackupManifest }> =>
     findGoodBackup(store, { clusterId: older.clusterId, prefix });
@@ -147,7 +147,7 @@ it('findGoodBackup with a prefix reports the unusable snapshots of that prefix o
   });
 });
 
-it('findGoodBackup lists each unusable snapshot that is not older once, newest first', async () => {
+it('findGoodBackup lists each unusable snapshot since the chosen backup once in passedOver, newest first', async () => {
   const { store, newer } = await twoBackups();
   const [damaged, sameSecond] = ['vault-20270101T000000Z.snap', 'vault-20260101T000000.000Z.snap'];
   store.files.delete(newer.snapshot);
@@ -164,7 +164,7 @@ it('findGoodBackup with a cluster ID does not report the missing snapshot of ano
   expect((await findGoodBackup(store, { clusterId: older.clusterId })).passedOver).toEqual([]);
 });
 
-it('findGoodBackup warns of the original cluster if the backup of a copy is dated in the future', async () => {
+it('findGoodBackup still warns that clones share a prefix when another backup is dated in the future', async () => {
   const { store, older, newer } = await twoBackups();
   const ahead = { ...newer, snapshot: 'vault-21260101T000000Z.snap', takenAt: '2126-01-01T00:00:00.000Z' };
   store.files.set(ahead.snapshot, archive);

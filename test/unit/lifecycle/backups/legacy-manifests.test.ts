@@ -74,21 +74,24 @@ it.each<[string, Backup[]]>([
   ['at the upgrade of this package', [old, old, failedOver, failedOver]],
   ['while an old and a new release take turns', [old, failedOver, old, old, failedOver]],
   ['after a downgrade of this package', [failedOver, old]],
-])('a failover %s does not split a cluster in two', async (_, backups) => {
+])("backups from before and after a failover %s are pruned as one cluster's", async (_, backups) => {
   const [store, ...names] = await storeOf(...backups);
   expect((await findGoodBackup(store)).nextSteps).toBeUndefined();
   await pruneBackups(store, { last: 1 }, { nowMs });
   expect([...store.files.keys()]).toEqual([names.at(-1), `${names.at(-1)}.json`]);
 });
 
-it.each([copy.leader, old.leader])('a restored copy at %s does not displace old backups', async leader => {
-  const [store, , original, , ofCopy] = await storeOf(old, old, { ...copy, leader }, { ...copy, leader });
-  await pruneBackups(store, { last: 1 }, { nowMs });
-  expect(snapshotsIn(store)).toEqual([original, ofCopy]);
-  expect((await findGoodBackup(store)).nextSteps?.join()).toContain(original);
-});
+it.each([copy.leader, old.leader])(
+  "pruneBackups keeps a cluster's last legacy backup beside a clone at %s",
+  async leader => {
+    const [store, , original, , ofCopy] = await storeOf(old, old, { ...copy, leader }, { ...copy, leader });
+    await pruneBackups(store, { last: 1 }, { nowMs });
+    expect(snapshotsIn(store)).toEqual([original, ofCopy]);
+    expect((await findGoodBackup(store)).nextSteps?.join()).toContain(original);
+  },
+);
 
-it('an old backup expires although the backup that linked it to the newest is deleted', async () => {
+it('pruneBackups expires a legacy backup of replaced nodes even after the backups in between were pruned', async () => {
   const before = { ...old, hosts: ['10.0.0.7'] };
   const between = { ...old, hosts: ['10.0.0.7', '10.0.0.1'] };
   const [store, ...names] = await storeOf(before, before, between, ...Array<Backup>(8).fill(failedOver));
@@ -98,7 +101,7 @@ it('an old backup expires although the backup that linked it to the newest is de
   expect(snapshotsIn(store)).toEqual([names.at(-1)]);
 });
 
-it('a damaged old snapshot inherits the members of another backup from the same leader', async () => {
+it('pruneBackups expires a damaged backup without a member list if an intact one has the same leader address', async () => {
   const [store, , last = '', newest] = await storeOf(old, old, failedOver);
   store.files.set(last, new Uint8Array(2000));
   expect((await findGoodBackup(store)).nextSteps).toBeUndefined();
@@ -113,25 +116,25 @@ it('findGoodBackup names a mistyped prefix, and lists the prefixes in the store'
   );
 });
 
-it('an old manifest orphaned by an interrupted prune is deleted by the next prune', async () => {
+it('pruneBackups deletes a legacy manifest whose snapshot an interrupted prune has already deleted', async () => {
   const [store, deleted = ''] = await storeOf(old, failedOver);
   store.files.delete(deleted);
   expect(await pruneBackups(store, { last: 1 }, { nowMs })).toEqual([`${deleted}.json`]);
 });
 
-it('an old backup with a higher term than its successor counts as another source, and is kept', async () => {
+it('pruneBackups keeps a legacy backup with a higher raft term than later backups, since it may be of a clone', async () => {
   const [store, ofCopy, , newest] = await storeOf({ ...old, term: 9 }, old, failedOver);
   await pruneBackups(store, { last: 1 }, { nowMs });
   expect(snapshotsIn(store)).toEqual([ofCopy, newest]);
 });
 
-it('a manifest orphaned by an interrupted prune is deleted although the store has a second source', async () => {
+it("pruneBackups deletes an expired manifest without a snapshot even if the store also has a clone's backups", async () => {
   const [store, deleted = ''] = await storeOf(failedOver, failedOver, copy);
   store.files.delete(deleted);
   expect(await pruneBackups(store, { last: 1 }, { nowMs })).toEqual([`${deleted}.json`]);
 });
 
-it('an old snapshot is read only up to its member list, even in one-byte chunks', async () => {
+it('pruneBackups reads only the start of a legacy snapshot to find its raft members, even in one-byte chunks', async () => {
   const [store, last = ''] = await storeOf(old, failedOver);
   const bytes = store.files.get(last) as Uint8Array;
   const read = store.read.bind(store);
@@ -144,7 +147,7 @@ it('an old snapshot is read only up to its member list, even in one-byte chunks'
   expect(served).toBeLessThan(bytes.length);
 });
 
-it('an old manifest is returned as stored', async () => {
+it('findGoodBackup returns a legacy manifest as stored, without adding the raft members from its snapshot', async () => {
   const [store, , , last = '', newest = ''] = await storeOf(old, old, old, failedOver);
   const stored: unknown = JSON.parse(new TextDecoder().decode(store.files.get(`${last}.json`)));
   store.files.set(newest, new Uint8Array(1));
@@ -160,20 +163,20 @@ it.each<[string, (store: MemoryStore, name: string, other: string) => unknown]>(
     'has the content of another backup',
     (store, name, other) => store.files.set(name, store.files.get(other) as Uint8Array),
   ],
-])('an old snapshot that %s is not used to identify its source, and is kept', async (_, damage) => {
+])('pruneBackups keeps a backup that lists no raft members if its snapshot %s', async (_, damage) => {
   const [store, last = '', newest = ''] = await storeOf(old, failedOver);
   damage(store, last, newest);
   expect(await pruneBackups(store, { last: 1 }, { nowMs })).toEqual([]);
 });
 
-it('an old snapshot whose term differs from its manifest is not used to identify its source, and is kept', async () => {
+it('pruneBackups keeps a backup that lists no raft members if its snapshot and manifest differ in raft term', async () => {
   const [store, last = ''] = await storeOf(old, failedOver);
   const [other] = await storeOf({ ...old, term: 4 });
   store.files.set(last, other.files.get(last) as Uint8Array);
   expect(await pruneBackups(store, { last: 1 }, { nowMs })).toEqual([]);
 });
 
-it('pruneBackups and findGoodBackup throw if the store is unreachable while an old snapshot is read', async () => {
+it('pruneBackups and findGoodBackup throw if the store is unreachable while they read a legacy snapshot', async () => {
   const [store, last] = await storeOf(old, { ...copy, leader: old.leader });
   const outage = new VaultError('NETWORK', 'the store is unreachable');
   failReading(store, last, outage);
@@ -186,32 +189,35 @@ it.each<[string, Backup[], number]>([
   ['behind the same address', [old, old, { ...copy, leader: old.leader, legacy: true }], 1],
   ['after a rollback of this package', [failedOver, failedOver, old, { ...copy, legacy: true }], 2],
   ['beside a newer one of the copy', [{ ...old, term: 9 }, copy, { ...copy, legacy: true }], 0],
-])('the old manifest of a copy does not displace the original %s', async (_, backups, newest) => {
-  const [store, ...names] = await storeOf(...backups);
-  await pruneBackups(store, { last: 1 }, { nowMs });
-  expect(snapshotsIn(store)).toEqual([names[newest], names.at(-1)]);
-});
+])(
+  "pruneBackups keeps a cluster's last backup despite a clone's later legacy backup %s",
+  async (_, backups, newest) => {
+    const [store, ...names] = await storeOf(...backups);
+    await pruneBackups(store, { last: 1 }, { nowMs });
+    expect(snapshotsIn(store)).toEqual([names[newest], names.at(-1)]);
+  },
+);
 
-it('findGoodBackup names the original beside a copy at its address, in manifests without members', async () => {
+it('findGoodBackup warns that a cluster and its clone share the store, even with one address and no member lists', async () => {
   const [store, original] = await storeOf(old, { ...copy, leader: old.leader, legacy: true });
   expect((await findGoodBackup(store)).nextSteps?.join()).toContain(original);
 });
 
-it('an old snapshot is not read for its members once it is more than eight days older', async () => {
+it('pruneBackups does not read the raft members from a legacy snapshot over eight days older than the newest', async () => {
   const [store, ...names] = await storeOf(old, old, ...Array<Backup>(8).fill(failedOver));
   const read = vi.spyOn(store, 'read');
   await pruneBackups(store, { last: 1 }, { nowMs });
   expect(read.mock.calls.flat().filter(name => name.endsWith('.snap'))).toEqual([names[1], names.at(-1)]);
 });
 
-it('a copy does not displace the monthly backup of the original when neither is read any more', async () => {
+it('pruneBackups keeps the monthly legacy backups of both a cluster and its clone after more than eight days', async () => {
   const upgraded = Array.from({ length: 10 }, (_, day) => (day % 2 ? copy : { ...old, legacy: false }));
   const [store, ...names] = await storeOf(old, { ...copy, legacy: true }, ...upgraded);
   await pruneBackups(store, { monthly: 2 }, { nowMs });
   expect(snapshotsIn(store)).toEqual([...names.slice(0, 2), ...names.slice(-2)]);
 });
 
-it('an old snapshot that cannot be read does not get the members of a copy at its address', async () => {
+it('pruneBackups keeps an unreadable legacy backup although a clone with the same address has a newer one', async () => {
   const [store, original] = await storeOf(old, { ...copy, leader: old.leader });
   failReading(store, original, new Error('archived'));
   expect(await pruneBackups(store, { last: 1 }, { nowMs })).toEqual([]);

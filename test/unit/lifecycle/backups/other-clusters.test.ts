@@ -14,7 +14,7 @@ import { fixture } from '../../raft/archive/archives.ts';
 import { MemoryStore } from '../memory-store.ts';
 import { archive, ScriptedCluster } from '../scripted-cluster.ts';
 
-it('the backup of an empty cluster that replaced a lost one is not chosen silently', async () => {
+it('findGoodBackup requires clusterId if the newest backup is of an empty cluster that replaced a lost one', async () => {
   const clock = new VirtualClock(0);
   const connect = (seed: number): VaultClient => {
     const fake = createFakeVault({ seed, storage: 'raft' });
@@ -73,7 +73,7 @@ it.each<[string, readonly Facts[]]>([
   expect((await failure(findGoodBackup(storeOf(...all)))).message).toMatch(/^clusterId: is needed/);
 });
 
-it('findGoodBackup only warns if the newest cluster has more data than an earlier one', async () => {
+it('findGoodBackup warns, and needs no clusterId, if the newest of two clusters in the store has more data', async () => {
   expect((await findGoodBackup(storeOf(lost, larger))).nextSteps).toEqual([
     expect.stringContaining('also has cluster lost'),
   ]);
@@ -96,7 +96,7 @@ it('findGoodBackup returns a newest backup that has no cluster ID', async () => 
   expect(manifest.snapshot).toBe('vault-20260102T000000Z.snap');
 });
 
-it('findGoodBackup warns of a silent source that wrote before and after the chosen one began', async () => {
+it("findGoodBackup names the last backup of a stopped cluster whose backups overlap in time with its clone's", async () => {
   const on = (member: string, ...days: number[]): Facts[] => days.map(day => ({ day, members: [member] }));
   const { nextSteps } = await findGoodBackup(storeOf(...on('original', 1, 3, 4), ...on('copy', 2, 19, 20)));
   expect(nextSteps).toEqual([expect.stringContaining('would write it: vault-20260104T000000Z.snap')]);

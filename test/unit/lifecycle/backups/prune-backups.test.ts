@@ -19,13 +19,13 @@ async function threeBackups(): Promise<[MemoryStore, string, string, string]> {
   return [store, await take(), await take(), await take()];
 }
 
-it('the newest good backup is kept when a newer one is damaged', async () => {
+it('pruneBackups keeps the newest intact backup when a newer one is damaged', async () => {
   const [store, oldest, , newest] = await threeBackups();
   store.files.set(newest, archive.subarray(0, 500));
   expect(await pruneBackups(store, { last: 1 }, { nowMs })).toEqual([`${oldest}.json`, oldest]);
 });
 
-it('nothing is deleted when the newest snapshot cannot be read', async () => {
+it('pruneBackups throws and deletes nothing when the newest snapshot cannot be read', async () => {
   const [store, , , newest] = await threeBackups();
   const { read } = store;
   store.read = name => read.call(store, name === newest ? 'it' : name);
@@ -33,7 +33,7 @@ it('nothing is deleted when the newest snapshot cannot be read', async () => {
   expect(store.files.size).toBe(6);
 });
 
-it('a manifest without its snapshot is deleted only where the rules would delete its backup', async () => {
+it('pruneBackups deletes a manifest without a snapshot only if the retention rules expire that backup', async () => {
   const [store, oldest, , newest] = await threeBackups();
   for (const name of [oldest, newest]) store.files.delete(name);
   expect(await pruneBackups(store, undefined, { nowMs })).toEqual([]);
@@ -41,7 +41,7 @@ it('a manifest without its snapshot is deleted only where the rules would delete
   expect(await pruneBackups(store, { last: 1 }, { nowMs })).toEqual([`${oldest}.json`]);
 });
 
-it('a dry run returns what a run deletes, and both report unknown files', async () => {
+it('a dry run of pruneBackups returns the files that a real run deletes, and both report unknown files', async () => {
   const [store] = await threeBackups();
   const unknown = ['notes.txt', 'vault-20200101T000000Z.snap'];
   for (const name of unknown) store.files.set(name, archive);
@@ -65,7 +65,7 @@ it.each([{ dryRun: true }, { planOnly: 'false' }, { prefix: 'Vault' }])(
 );
 
 it.each([{ last: 1, planOnly: true }, { last: 0 }])(
-  'the rules %j are rejected before the store is used',
+  'pruneBackups rejects the retention rules %j before it lists the store',
   async bad => {
     const store = new MemoryStore();
     const list = vi.spyOn(store, 'list');
@@ -76,28 +76,28 @@ it.each([{ last: 1, planOnly: true }, { last: 0 }])(
 );
 
 it.each([{ prefix: 'other' }, { clusterId: 'other' }])(
-  'nothing outside of %j is deleted',
+  'pruneBackups deletes no backup that does not match %j',
   async selection => {
     const [store] = await threeBackups();
     expect(await pruneBackups(store, { last: 1 }, { nowMs, ...selection })).toEqual([]);
   },
 );
 
-it.each(['', '.json'])('both files of a backup are kept while its .snap%s is locked', async suffix => {
+it.each(['', '.json'])('pruneBackups keeps snapshot and manifest if the .snap%s is locked', async suffix => {
   const [store, oldest, middle] = await threeBackups();
   Object.assign(store, { isRetained: async (name: string) => name === oldest + suffix });
   expect(await pruneBackups(store, { last: 1 }, { nowMs })).toEqual([`${middle}.json`, middle]);
   expect(store.files.size).toBe(4);
 });
 
-it('the oldest backup is deleted first, so that a failure leaves the newer ones', async () => {
+it('pruneBackups deletes the oldest backup first, so that a failure leaves the newer ones', async () => {
   const [store, oldest, middle] = await threeBackups();
   const deleted = vi.spyOn(store, 'delete');
   await pruneBackups(store, { last: 1 }, { nowMs });
   expect(deleted.mock.calls.flat()).toEqual([oldest, `${oldest}.json`, middle, `${middle}.json`]);
 });
 
-it('unfinished writes are swept only after a day, and nothing is reported without unknown files', async () => {
+it('pruneBackups deletes partial files only after a day, and skips onLeftAlone if no file is unknown', async () => {
   const [store] = await threeBackups();
   const [sweep, onLeftAlone] = [vi.fn(async () => ['killed.partial']), vi.fn()];
   Object.assign(store, { sweep });
@@ -105,7 +105,7 @@ it('unfinished writes are swept only after a day, and nothing is reported withou
   expect([sweep.mock.calls, onLeftAlone.mock.calls]).toEqual([[[86_400_000]], []]);
 });
 
-it('the backup with the newest data is kept when a fast clock has dated an older one after it', async () => {
+it('pruneBackups keeps the backup with the highest raft index even if clock skew dates another one later', async () => {
   const [store, , middle, last] = await threeBackups();
   const manifestOf = (name: string) => JSON.parse(new TextDecoder().decode(store.files.get(`${name}.json`)));
   const { takenAt, index } = manifestOf(last);
@@ -118,7 +118,7 @@ it('the backup with the newest data is kept when a fast clock has dated an older
 it.each([
   ['of another cluster', { clusterId: 'other', snapshot: 'vault-20250101T000000Z.snap' }],
   ['with another prefix', { snapshot: 'staging-20250101T000000Z.snap' }],
-])('the manifest of a lost backup %s is kept', async (_, changes) => {
+])('pruneBackups keeps the manifest of a missing snapshot %s', async (_, changes) => {
   const [store] = await threeBackups();
   for (const manifest of (await listBackups(store)).backups.slice(0, 1)) {
     const orphan = { ...manifest, takenAt: '2025-01-01T00:00:00.000Z', ...changes };
@@ -128,14 +128,14 @@ it.each([
   expect(store.files.size).toBe(7);
 });
 
-it('no snapshot is read if no backup has expired', async () => {
+it('pruneBackups reads no snapshot if no backup has expired', async () => {
   const [store] = await threeBackups();
   const read = vi.spyOn(store, 'read');
   await pruneBackups(store, { last: 3 }, { nowMs });
   expect(read.mock.calls.flat().filter(name => name.endsWith('.snap'))).toEqual([]);
 });
 
-it('a manifest without its snapshot is kept if it is dated in the future', async () => {
+it('pruneBackups keeps a manifest without a snapshot if it is dated in the future', async () => {
   const [store] = await threeBackups();
   const future: string[] = [];
   for (const days of [1, 2]) {

@@ -142,7 +142,7 @@ it('pruning keeps the newest good backup of each running cluster, and the store 
   await fc.assert(property, { numRuns: Number(process.env['VAULT_LIFECYCLE_TRIALS'] ?? 30) });
 }, 120_000);
 
-it('the backups of predecessors are kept while a source has no recent intact backup', async () => {
+it('pruneBackups keeps the backups of stopped clones while the live cluster has no recent intact backup', async () => {
   const store = new MemoryStore();
   const successor: Cluster = { members: ['new'], term: 5, index: 100 };
   const intact = backUp(store, successor, startMs);
@@ -154,14 +154,14 @@ it('the backups of predecessors are kept while a source has no recent intact bac
   expect(snapshotsIn(store)).toEqual([intact, ...ofOthers, damaged].map(({ snapshot }) => snapshot));
 });
 
-it('the backups of a predecessor are kept while its successor has no intact backup', async () => {
+it('pruneBackups keeps the backups of replaced machines while the new machines have no intact backup', async () => {
   const store = new MemoryStore();
   backUp(store, { members: ['old'], term: 5, index: 100 }, startMs);
   backUp(store, { members: ['new'], term: 5, index: 200 }, startMs + 20 * dayMs, false);
   expect(await pruneBackups(store, { last: 1 }, { nowMs: Date.now() })).toEqual([]);
 });
 
-it('a backup that is dated in the future does not make other sources its predecessors', async () => {
+it("pruneBackups does not expire a cluster's backup because its clone has one dated in the future", async () => {
   const store = new MemoryStore();
   for (const [day, member] of ['original', 'copy'].entries())
     backUp(store, { members: [member], term: 5, index: 100 }, startMs + day * dayMs);
@@ -169,7 +169,7 @@ it('a backup that is dated in the future does not make other sources its predece
   expect(await pruneBackups(store, { last: 1 }, { nowMs: startMs + dayMs })).toEqual([]);
 });
 
-it('a schedule deletes the backups of its predecessor, and only reports those of a running copy', async () => {
+it('scheduled pruning deletes the backups of replaced machines, but keeps and reports those of a running clone', async () => {
   const store = new MemoryStore();
   const on = (member: string, day: number): BackupManifest =>
     backUp(store, { members: [member], term: 5, index: day }, startMs + day * dayMs);
@@ -193,7 +193,7 @@ it('pruning reads each manifest once, and only the snapshot that it keeps', asyn
   expect([list.mock.calls.length, remove.mock.calls.length]).toEqual([1, 298]);
 });
 
-it('a copy does not displace the manifest that shows that the original lost its newest backup', async () => {
+it("pruneBackups keeps the manifest of a cluster's missing newest snapshot although a clone has a later backup", async () => {
   const store = new MemoryStore();
   const original: Cluster = { members: ['original'], term: 5, index: 100 };
   backUp(store, original, startMs);
@@ -204,12 +204,16 @@ it('a copy does not displace the manifest that shows that the original lost its 
 
 it.each([
   [
-    'names an original that stopped writing while its copy continues',
+    'warns if a cluster has stopped taking backups while its clone continues',
     ['original', 'copy', 'original', 'copy'],
     true,
   ],
-  ['does not name a copy that has stopped', ['original', 'copy', 'copy', 'original'], false],
-  ['does not name machines that were replaced', ['old', 'old', 'new', 'new'], false],
+  [
+    'does not warn of a clone that has stopped taking backups',
+    ['original', 'copy', 'copy', 'original'],
+    false,
+  ],
+  ['does not warn of the backups of machines that were replaced', ['old', 'old', 'new', 'new'], false],
 ])('findGoodBackup %s', async (_, writers, isNamed) => {
   const store = new MemoryStore();
   for (const [at, member] of writers.entries())

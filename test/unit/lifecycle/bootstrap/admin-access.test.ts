@@ -67,11 +67,11 @@ it('with auto-unseal, the bootstrap error explains how to start over only if no 
   }
 });
 
-describe('a root token that no store keeps', () => {
+describe("a bootstrap's root token that no key store saves", () => {
   it.each([
     ['an administrator who lacks permissions', 'path "secret/*" { capabilities = ["read"] }'],
     ['a mistyped policy', 'path "*" {'],
-  ])('is in the error of a run with %s, and lets the fixed plan finish', async (_, policy) => {
+  ])('is in the error of a run with %s, and lets a corrected plan finish', async (_, policy) => {
     const { run } = server();
     const plan = administrator();
     const error = await failure(run(plan(policy)));
@@ -94,7 +94,7 @@ describe('a root token that no store keeps', () => {
     expect(await run(plan(everything), { token })).toMatchObject({ rootTokenRevoked: true });
   });
 
-  it('does not fail a successful run with an onKeys', async () => {
+  it('is reported as possibly lost after a run with onKeys only if the plan has no administrator', async () => {
     const onKeys = (): void => {};
     expect(await server().run({ ...administrator()(everything), onKeys })).toMatchObject({ nextSteps: [] });
     expect((await server().run({ onKeys })).nextSteps).toEqual([

@@ -10,7 +10,7 @@ const keepRoot = { revokeRootToken: false };
 const planOnly = { planOnly: true };
 const noLeader = { errors: ['local node not active but active cluster node not found'] };
 
-describe('the delivery of credentials', () => {
+describe('the delivery of AppRole credentials by bootstrapCluster', () => {
   const register = { path: '/v1/auth/approle/role/app/custom-secret-id' };
   const appRoles = { approle: { app: {} } };
 
@@ -42,7 +42,7 @@ describe('the delivery of credentials', () => {
   });
 });
 
-describe('a role with local_secret_ids that the token may not read', () => {
+describe("a bootstrap plan's role with local_secret_ids that the token may not read", () => {
   const path = '/v1/auth/approle/role/app';
   const planOf = (local_secret_ids: boolean, token_ttl = 60): Partial<BootstrapPlan> => ({
     appRoles: { approle: { app: { local_secret_ids, token_ttl } } },
@@ -56,7 +56,7 @@ describe('a role with local_secret_ids that the token may not read', () => {
     expect((await root.auth.approle().readRole('app')).token_ttl).toBe(120);
   });
 
-  it('stops the run if that setting differs', async () => {
+  it('stops the run if the existing role has another local_secret_ids', async () => {
     const { fake, run } = runningServers();
     await run(planOf(false));
     fake.faults.on({ method: 'GET', path }).respond(403).times(1);
@@ -64,7 +64,7 @@ describe('a role with local_secret_ids that the token may not read', () => {
   });
 });
 
-describe('a write of the plan that fails', () => {
+describe('a failed write of a bootstrap plan', () => {
   it.each<[string, Partial<BootstrapPlan>]>([
     ['sys/audit/log', { audit: { log: { type: 'file', options: { file_path: 'discard' } } } }],
     ['sys/mounts/kv/tune', { mounts: { kv: { type: 'kv', description: 'shop' } } }],
@@ -80,11 +80,11 @@ describe('a write of the plan that fails', () => {
   });
 });
 
-describe('audit devices', () => {
+describe('the audit devices of a bootstrap plan', () => {
   const log = { type: 'file', options: { file_path: 'discard' } };
   const declared = { audit: [{ ...log, path: 'log' }] };
 
-  it('stop the run if one has another type', async () => {
+  it('stop the run if one already exists with another type', async () => {
     const error = await failure(runningServers(declared).run({ audit: { log: { type: 'syslog' } } }));
     expect(error.message).toContain('audit device log/ is of type file, not syslog');
   });
@@ -96,7 +96,7 @@ describe('audit devices', () => {
     );
   });
 
-  it('get a next step in a dry run that may not read whether OpenBao allows them', async () => {
+  it("are listed in nextSteps for a manual check if a dry run may not read OpenBao's configuration", async () => {
     const { fake, run } = runningServers();
     fake.faults.on({ path: '/v1/sys/config/state/sanitized' }).respond(403);
     expect(await run({ ...keepRoot, audit: { log } }, planOnly)).toMatchObject({
@@ -106,7 +106,7 @@ describe('audit devices', () => {
   });
 });
 
-describe('the settings of autopilot', () => {
+describe('the autopilot settings of a bootstrap plan', () => {
   it('are all reported when they differ from the defaults', async () => {
     const autopilot = {
       dead_server_last_contact_threshold: '1h',
@@ -122,7 +122,7 @@ describe('the settings of autopilot', () => {
     });
   });
 
-  it('get a next step only for a value that is reset to 0', async () => {
+  it('cause a warning only for a value reset to 0, which takes effect at the next election', async () => {
     const { run, root } = runningServers();
     await root.raft.autopilot.configure({ cleanup_dead_servers: true, min_quorum: 3, max_trailing_logs: 50 });
     const autopilot = { cleanup_dead_servers: false, min_quorum: 5, max_trailing_logs: 0 };
@@ -151,7 +151,7 @@ it('a new KV v2 engine has finished its upgrade when configure is called', async
   expect(struck).toEqual([3]);
 });
 
-describe('a dry run', () => {
+describe('a dry run of bootstrapCluster', () => {
   it('reports a policy that cannot be parsed, also if its own login has that policy', async () => {
     const { run, root } = runningServers();
     await root.sys.policies.write('admin', 'path "*" { capabilities = ["read", "update", "list", "sudo"] }');
@@ -161,7 +161,7 @@ describe('a dry run', () => {
     ]);
   });
 
-  it('finds no change in other spellings of the applied plan', async () => {
+  it('finds no change if the applied plan is written with equivalent values', async () => {
     const { run } = runningServers();
     const policy = '# one\n# two';
     const planOf = (

@@ -7,7 +7,7 @@ import { emptyServers, init, type RunningServers, runningServers } from './serve
 const sealStatus = { path: '/v1/sys/seal-status' };
 const soon = { timeoutMs: 1000 };
 
-describe('the first contact with the nodes', () => {
+describe('bootstrapCluster, when it first contacts the nodes,', () => {
   it('initializes nothing while a node is down, and names that node', async () => {
     const { fake, run, sent } = emptyServers({ nodes: 2 });
     fake.kill('node2');
@@ -47,13 +47,13 @@ describe('concurrent bootstraps', () => {
   });
 });
 
-describe('the unsealing of members', () => {
+describe('the unsealing of members by bootstrapCluster', () => {
   const unseal = { path: '/v1/sys/unseal' };
 
   it.each([
     [500, 'internal error'],
     [503, 'Vault is sealed'],
-  ])('is attempted again with the joins if one of them responds with %i', async (status, text) => {
+  ])('is retried in the join phase if a member responds with %i', async (status, text) => {
     const { fake, run, shares } = runningServers({ nodes: 3 });
     fake.restart('node3');
     fake.faults
@@ -141,7 +141,7 @@ describe('the joins of a bootstrap', () => {
     expect(fake.node('node3').sealed).toBe(false);
   });
 
-  it('all end with the error of a node that has another ID', async () => {
+  it('all stop early if one node runs under another ID than was passed', async () => {
     const { fake, nodes } = emptyServers({ nodes: 3 });
     fake.faults.on({ path: /raft\/join/, node: 'node2' }).respond(500);
     const named = nodes.map(node => (node.id === 'node3' ? { ...node, id: 'node9' } : node));
@@ -159,7 +159,7 @@ it('a bootstrap works through a standby if the leader is not among its nodes', a
   expect(report.nodes).toMatchObject([{ id: 'node2', state: 'standby', voter: true }]);
 });
 
-describe('a dry run reports as a conflict', () => {
+describe('a dry run of bootstrapCluster reports as a conflict', () => {
   const conflictsOf = async ({ run }: RunningServers): Promise<unknown> =>
     (await run({}, { planOnly: true })).conflicts?.map(({ message }) => message);
 

@@ -23,7 +23,7 @@ it.each<[string, string, object]>([
     'emergencyLogin',
     { emergencyLogin: true, deliver() {}, appRoles: { apps: {}, people: { emergency: {} } } },
   ],
-])('a plan with %s is rejected before any request', async (_, where, plan) => {
+])('a bootstrap plan with %s is rejected before any request', async (_, where, plan) => {
   const { run, sent } = emptyServers();
   expect(await failure(run(plan))).toMatchObject({ code: 'INVALID_INPUT', where });
   expect(sent).toEqual([]);

@@ -159,7 +159,7 @@ describe('a bootstrap that expects an existing cluster', () => {
   });
 });
 
-describe('the credentials of a role', () => {
+describe('the AppRole credentials that a bootstrap creates', () => {
   it('are delivered before the server registers them, and again after an interrupted run', async () => {
     const cluster = servers(1);
     const keyStore = new MemoryStore();
@@ -183,7 +183,7 @@ describe('the credentials of a role', () => {
   });
 });
 
-describe('a plan that is applied again', () => {
+describe('a bootstrap plan that is applied again', () => {
   it('accepts the KV mounts and local_secret_ids that it created, and reports changes to them', async () => {
     const cluster = servers(1);
     const plan: Partial<BootstrapPlan> = {

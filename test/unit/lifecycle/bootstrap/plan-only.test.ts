@@ -30,7 +30,7 @@ it.each([
   },
 );
 
-describe('the lockout warning of a dry run', () => {
+describe("a dry run's warning that the login would lose the permission to write policies", () => {
   const grant = (...capabilities: string[]): string =>
     `path "*" { capabilities = ${JSON.stringify(capabilities)} }`;
   const [writer, reader] = [grant('read', 'list', 'update', 'sudo'), grant('read', 'list', 'sudo')];

@@ -30,7 +30,7 @@ async function expectValid(root: VaultClient): Promise<void> {
   expect((await root.auth.token.lookupSelf()).policies).toEqual(['root']);
 }
 
-describe('the root token is kept', () => {
+describe('bootstrapCluster does not revoke the root token', () => {
   it('if the administrator lacks permissions for later runs, and the error lists each of them', async () => {
     const { run, root } = runningServers();
     const plan = {
@@ -81,7 +81,7 @@ describe('the root token is kept', () => {
   it.each<[string, Partial<BootstrapPlan>]>([
     ['revokeRootToken and roles, but no admin', { revokeRootToken: true, appRoles: { approle: {} } }],
     ['configure, but neither admin nor revokeRootToken', { configure() {} }],
-  ])('by a plan with %s', async (_, plan) => {
+  ])('for a plan with %s', async (_, plan) => {
     const { run, root } = runningServers();
     expect(await run(plan)).toMatchObject({
       rootTokenRevoked: false,
@@ -91,7 +91,7 @@ describe('the root token is kept', () => {
   });
 });
 
-describe('the root token is revoked without a warning', () => {
+describe('bootstrapCluster revokes the root token without a warning', () => {
   it('if the administrator needs no secret_id, and is denied only what the plan does not use', async () => {
     const plan = administrator('sys/audit');
     expect(await runningServers().run(plan)).toMatchObject({ rootTokenRevoked: true, nextSteps: [] });
@@ -135,7 +135,7 @@ describe('a node that still accepts the revoked root token', () => {
   });
 });
 
-describe('a later run as the administrator', () => {
+describe('a later bootstrap run as the administrator', () => {
   it('does not claim that the root token is revoked if it knows no token', async () => {
     const { run } = runningServers();
     await run({ ...administrator(), revokeRootToken: false });

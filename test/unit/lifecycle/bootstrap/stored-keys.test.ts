@@ -6,7 +6,7 @@ import { init, runningServers, storeOf } from './servers.ts';
 
 const keepRoot = { revokeRootToken: false };
 
-describe('the key shares of a later run', () => {
+describe('the key shares of a repeated bootstrap', () => {
   it('are decrypted by openShares', async () => {
     const { fake, run, shares } = runningServers();
     fake.restart('node1');
@@ -20,7 +20,7 @@ describe('the key shares of a later run', () => {
     expect((await run({ keyStore, openShares: () => expect.unreachable() })).nodes).toHaveLength(2);
   });
 
-  it('come from a source that is closed at the end', async () => {
+  it('may come from an async generator, which is closed when the run ends', async () => {
     const { fake, run, shares } = runningServers();
     fake.restart('node1');
     let isClosed = false;
@@ -99,7 +99,7 @@ it.each([
     { recovery_shares: 5, recovery_threshold: 2 },
     'rekeyCluster',
   ],
-])('nextSteps names the procedure if the plan specifies %s', async (_, byKms, scheme, procedure) => {
+])('nextSteps advises a rekey or migration if the plan has %s', async (_, byKms, scheme, procedure) => {
   const { run } = runningServers(byKms ? { seal: { type: 'transit' } } : {});
   expect((await run({ ...keepRoot, init: scheme })).nextSteps).toEqual([
     expect.stringContaining(`or run ${procedure}`),

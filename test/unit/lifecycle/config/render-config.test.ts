@@ -64,7 +64,7 @@ describe('renderServerConfig', () => {
     expect(render(at(address))).toContain(` address = "${listener}"`);
   });
 
-  it('disables the previous seal only', () => {
+  it('marks previousSeal as disabled for a seal migration, and leaves the new seal enabled', () => {
     expect(render({ seal: transit, previousSeal: local }).match(/seal "\w+"|disabled.*/g)).toEqual([
       'seal "transit"',
       'seal "static"',

@@ -291,7 +291,7 @@ describe('findMember', () => {
     ['one', 'vault.east.example', 'vault.west.example', false],
     ['10', 'localhost', '10.0.0.1', false],
     ['one', '127.0.0.1', '127.0.0.1', false],
-  ])('compares %s at %s with a generated ID at %s: %s', (id, host, raftHost, isFound) => {
+  ])('matches %s at %s to a member with a generated ID at %s: %s', (id, host, raftHost, isFound) => {
     expect(findMember(node(id, host), [member(raftHost)]) !== undefined).toBe(isFound);
   });
 

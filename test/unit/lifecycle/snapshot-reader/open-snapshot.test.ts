@@ -189,7 +189,7 @@ describe('openSnapshot', () => {
   });
 });
 
-describe('a bad record', () => {
+describe('a damaged or malformed record in a snapshot', () => {
   const [damaged, unknown] = [
     /^SNAPSHOT_INVALID .*damaged record/,
     /^UNSUPPORTED_BY_SERVER .*unknown layout/,
@@ -222,7 +222,7 @@ describe('a bad record', () => {
     expect(await errorOf(readAll())).toMatch(expected);
   });
 
-  it('is named by prove()', async () => {
+  it('is listed by prove() with the reason that it cannot be read', async () => {
     const changed = await edited(editor => {
       damage(/sys\/policy\/default/)(editor);
       editor.records.set('core/new', Buffer.from('{}'));
@@ -253,7 +253,7 @@ describe('a bad record', () => {
   });
 });
 
-it('a snapshot of an earlier fake has an unknown layout, but one taken after restoring it opens', async () => {
+it('openSnapshot rejects a snapshot from an earlier release of the fake, but opens one taken after restoring it', async () => {
   const earlier = readFileSync(new URL('../../testing/cluster/earlier-fake.snap', import.meta.url));
   const cluster = createFakeCluster({ seed: 1 });
   const { keys: shares, rootToken: token } = cluster.initAndUnseal({ shares: 1, threshold: 1 });

@@ -52,7 +52,7 @@ it('a token that may not read snapshots can restore one, and the valid shares ar
   expect(nextSteps[0]).toContain('rehearseShares');
 });
 
-it("a drill restarts the server, and passes only with the snapshot's recovery shares", async () => {
+it("restoreDrill with auto-unseal restarts the server, and passes only with the snapshot's recovery shares", async () => {
   const { source, token, shares } = await backedUp(1);
   const drill = (given: typeof shares) => {
     const { fake, vault } = server(3);

@@ -23,7 +23,7 @@ async function verdictOn(cluster: ScriptedCluster, records: Records, options = {
   return verdict;
 }
 
-describe('restoreSnapshot compares the keyrings', () => {
+describe("restoreSnapshot checks the snapshot's keyring against the cluster's", () => {
   /** A record that is encrypted with the key of this term. */
   const encrypted = (term: number): string => `\0\0\0${String.fromCharCode(term)} ciphertext`;
   /** The keyring has reached `term`, and `leader` was elected at `electedAt`. */
@@ -40,7 +40,7 @@ describe('restoreSnapshot compares the keyrings', () => {
     ['a second before the snapshot', 3, -1000, 'may seal every node'],
     ['after the snapshot', 3, 5000, 'uploaded'],
   ])(
-    'of a snapshot at term 2 by time, if a key was installed %s at term %i',
+    'by install time, for a snapshot at key term 2 and a cluster key installed %s at term %i',
     async (_, term, ms, verdict) => {
       const cluster = clusterWith(new Uint8Array(), 'leader');
       const data = { term, install_time: new Date(takenAtMs + ms).toISOString() };
@@ -60,7 +60,7 @@ describe('restoreSnapshot compares the keyrings', () => {
       { ...keyring(2, 'b', 1), 'core/leader/b': '' },
       'uploaded',
     ],
-  ])('by their records without the key status, if %s', async (_, running, verdict) => {
+  ])('by the stored keyrings if sys/key-status is unavailable and %s', async (_, running, verdict) => {
     const cluster = clusterWith(await smallSnapshot(running), 'leader');
     expect(await verdictOn(cluster, keyring(2, 'a', 1))).toContain(verdict);
   });
@@ -70,7 +70,7 @@ describe('restoreSnapshot compares the keyrings', () => {
   });
 });
 
-describe('restoreSnapshot compares the versions', () => {
+describe('restoreSnapshot compares the server versions of snapshot and cluster', () => {
   const writtenBy = (product: 'Vault' | 'OpenBao', ...versions: string[]): Records => ({
     [product === 'Vault' ? 'core/master' : 'core/root-key']: '',
     ...Object.fromEntries(versions.map(version => [`core/versions/${version}`, ''])),

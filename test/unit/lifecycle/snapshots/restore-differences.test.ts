@@ -60,7 +60,7 @@ it('a snapshot of Vault 1.x restores into OpenBao with force, and the report war
   expect(nextSteps.at(-1)).toContain('written by the other product');
 });
 
-it("optional requests treat a server's denial as unknown, but rethrow InvalidInputError", async () => {
+it('undefinedIfRejected returns undefined for a denial, but it and optionalRequest rethrow InvalidInputError', async () => {
   const invalidInput = new InvalidInputError('query', 'is wrong');
   expect(undefinedIfRejected(new VaultError('PERMISSION_DENIED', 'denied'))).toBeUndefined();
   expect(() => undefinedIfRejected(invalidInput)).toThrow(invalidInput);

@@ -111,27 +111,27 @@ describe('restoreSnapshot reports a sealed cluster', () => {
   });
 });
 
-describe('restoreSnapshot does not take it for proof of the restore', () => {
-  it.each([500, 503])('that the leader responds to the read of the marker with %i', async status => {
+describe('restoreSnapshot does not conclude that the snapshot was applied', () => {
+  it.each([500, 503])('from a %i for the read of its cubbyhole marker', async status => {
     const intercept: Script['intercept'] = ({ method, path }) =>
       method === 'GET' && path.includes('cubbyhole') ? status : undefined;
     const error = await failure(restore({ before: ['leader'], intercept }));
     expect(error.message).toContain('applied on no node');
   });
 
-  it('that a standby does not respond, if there is no marker', async () => {
+  it('from an unresponsive standby, if it could not write its cubbyhole marker', async () => {
     const error = await failure(restore({ before: ['leader', 'standby', 'dead'], intercept: denyMarker }));
     expect(error.message).toContain('It is unknown whether the snapshot was applied');
   });
 
-  it('that the probe was run, if there is no marker', async () => {
+  it('from a probe that returns false, if it could not write its cubbyhole marker', async () => {
     const probe = async (): Promise<boolean> => false;
     const error = await failure(restore({ before: ['leader'], intercept: denyMarker }, { probe }));
     expect(error.message).toContain('20 s: the probe did not succeed');
   });
 });
 
-describe('restoreSnapshot without a marker', () => {
+describe('restoreSnapshot that cannot write its cubbyhole marker', () => {
   /** Makes the leader take this long for each request before the upload, and for `sys/leader` after it. */
   function restoreWithLatency(beforeMs: number, afterMs: number): Promise<RestoreReport> {
     let nowMs = 1e6;

@@ -114,7 +114,7 @@ describe('restoreSnapshot with a snapshot that has another raft TLS key', () => 
     expect(nextSteps.slice(-2)).toEqual([restartsAll, checksAll]);
   });
 
-  it('names the restart in the error if the outcome is unknown', async () => {
+  it('advises restarting every node in the error if the outcome is unknown', async () => {
     const cluster = new ScriptedCluster('leader');
     cluster.node(0).restore = () => {
       throw broken();
@@ -123,7 +123,7 @@ describe('restoreSnapshot with a snapshot that has another raft TLS key', () => 
     expect(message).toMatch(/If the snapshot was applied, restart every node.*raft_applied_index/);
   });
 
-  it('names the restart once in the error if the probe fails', async () => {
+  it('advises restarting every node only once in the error if the probe fails', async () => {
     const options = { timeoutMs: 1, probe: async () => false };
     const { message } = await failure(
       restoreSnapshot(new ScriptedCluster('leader').client(), otherTlsKey, options),
@@ -247,7 +247,7 @@ describe('restoreSnapshot with a namespace that has its own seal', () => {
     expect((await restoreSlowly(cluster, snapshot)).nextSteps.at(-1)).toEqual(unsealsNamespace);
   });
 
-  it('names its steps and the seal to configure in the error if the outcome is unknown', async () => {
+  it('lists the steps to seal, reconfigure, restart and unseal in the error if the outcome is unknown', async () => {
     const cluster = clusterWith(archive);
     cluster.node(0).restore = () => {
       throw broken();

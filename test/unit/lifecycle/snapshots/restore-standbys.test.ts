@@ -61,7 +61,7 @@ describe('restoreSnapshot does not report OpenBao standbys as applied', () => {
   it.each([
     ['denies', response(403)],
     ['redirects', response(302, 'https://login.example/v1/sso')],
-  ])('when a gateway %s the requests that the restore adds', async (_, blocked) => {
+  ])('when a gateway %s the reads of mounts, members and health', async (_, blocked) => {
     const { connect, snapshot } = await backedUp();
     const vault = connect(({ path }) =>
       /ui\/mounts|raft\/configuration|health/.test(path) ? blocked : undefined,
@@ -69,7 +69,7 @@ describe('restoreSnapshot does not report OpenBao standbys as applied', () => {
     expect(states(await restoreSnapshot(vault, snapshot))).toEqual(['applied', 'stale', 'stale']);
   });
 
-  it('in the "state" field, which existing programs read', async () => {
+  it('but as "away", with the overall state "restart-needed"', async () => {
     const { vault, snapshot } = await backedUp();
     const report = await restoreSnapshot(vault, snapshot);
     expect(report.state).toBe('restart-needed');
@@ -205,7 +205,7 @@ describe('restoreSnapshot with key shares seals no standby', () => {
   });
 });
 
-describe('reloading the standbys', () => {
+describe('the reload of standbys (seal, then unseal) after a restore', () => {
   it('is not needed for standbys that forward reads, and redirect only on request', async () => {
     const { connect, snapshot, urls } = await backedUp();
     const vault = connect(({ path, headers }) =>

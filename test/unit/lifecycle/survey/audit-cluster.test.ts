@@ -32,7 +32,7 @@ it('the manual has a section for every finding and no other, with its title and 
   expect(sections).toEqual(allChecks().map(({ id, title, severity }) => [id, title, severity]));
 });
 
-it('auditCluster lists failures first, by severity, each with evidence and a fix', () => {
+it('auditCluster lists failed checks first, by severity, each with what was observed and how to fix it', () => {
   const findings = auditCluster(survey);
   const failed = findings.filter(({ result }) => result === 'fail');
   expect(findings.slice(0, failed.length)).toEqual(failed);
@@ -40,7 +40,7 @@ it('auditCluster lists failures first, by severity, each with evidence and a fix
   expect(failed.filter(({ evidence, fix }) => evidence.length === 0 || !fix)).toEqual([]);
 });
 
-it('an unreachable cluster passes no check that needs a server response', async () => {
+it('auditCluster passes no check that needs a server response if the cluster is unreachable', async () => {
   const { cluster, vault } = onFake();
   for (const { id } of cluster.nodes) cluster.kill(id);
   const findings = auditCluster(await surveyCluster(vault));
@@ -48,7 +48,7 @@ it('an unreachable cluster passes no check that needs a server response', async 
   expect(findings.filter(({ id, result }) => result === 'pass' && id !== 'VER-2')).toEqual([]);
 });
 
-it('an ignore rule applies through its last day, and the finding stays a failure', () => {
+it('auditCluster marks a failed check as ignored through the "until" day of its ignore rule, and no longer', () => {
   const until = (day: string) =>
     finding(auditCluster(survey, { ignore: [{ id: 'AUD-1', reason: 'a lab', until: day }] }), 'AUD-1');
   expect(until('2027-03-31')).toMatchObject({ result: 'fail', ignored: { reason: 'a lab' } });
@@ -93,17 +93,17 @@ it.each([
   ['vault', '1.21.4+ent', 'fail'],
   ['vault', '2.0.0', 'pass'],
   ['vault', undefined, 'unknown'],
-] as const)('VER-1 for %s %s is %s', (product, version, result) => {
+] as const)('the audit for known defects rates %s %s as %s', (product, version, result) => {
   expect(finding(auditCluster(withNodes({ product, version })), 'VER-1').result).toBe(result);
 });
 
-it('years later, KEY-4 advises a rotation and VER-2 is unknown', () => {
+it('auditCluster in 2099 advises a key rotation (KEY-4), and rates its list of known defects unknown (VER-2)', () => {
   const findings = auditCluster({ ...survey, at: '2099-01-01T00:00:00.000Z' });
   expect(finding(findings, 'KEY-4').fix).toBe('bao operator rotate');
   expect(finding(findings, 'VER-2').result).toBe('unknown');
 });
 
-it('HST-2 reports swap, and HST-1 reports a nearly full disk as high', () => {
+it('auditCluster reports a host with swap (HST-2), and a nearly full disk with high severity (HST-1)', () => {
   const host = { value: { swapBytes: 2e9, disks: [{ path: '/', usedBytes: 97e9, freeBytes: 3e9 }] } };
   const settings = survey.nodes[0]?.settings.value;
   const findings = auditCluster(withNodes(settings ? { settings: { value: { ...settings, host } } } : {}));
@@ -119,7 +119,7 @@ it.each([
   ['path "auth/token/create" { capabilities = ["update"] }', 'pass'],
   ['path "auth/token/create" { capabilities = ["update", "sudo"] }', 'fail'],
   ['path "', 'unknown'],
-])('POL-1 for %s is %s, unless the policy is for administrators', (value, result) => {
+])('the audit for admin privileges (POL-1) rates %s as %s, unless in adminPolicies', (value, result) => {
   const policies = [{ path: 'sys/policies/acl/ops', value }];
   const changed = { ...survey, settings: { value: { ...survey.settings.value, policies } } } as ClusterSurvey;
   expect(finding(auditCluster(changed), 'POL-1').result).toBe(result);
@@ -137,7 +137,7 @@ it.each([
   ['auth/userpass/users/+', true],
   ['sys/policies/acl/team-*', false],
   ['secret/data/shop/*', false],
-])('the audit and the lint agree whether writing to %s is dangerous: %s', (path, dangerous) => {
+])('auditCluster and lintPolicy agree whether writing to %s escalates privileges: %s', (path, dangerous) => {
   const value = `path "${path}" { capabilities = ["create", "update", "sudo"] }`;
   const policies = [{ path: 'sys/policies/acl/shop', value }];
   const changed = { ...survey, settings: { value: { ...survey.settings.value, policies } } } as ClusterSurvey;
@@ -145,7 +145,7 @@ it.each([
   expect(lintPolicy(value).some(({ rule }) => rule === 'escalation')).toBe(dangerous);
 });
 
-it('without raft, RFT-3, BKP-1 and BKP-2 are manual checks', () => {
+it('without raft, auditCluster leaves member health, backups and restore tests to manual checks', () => {
   const none = { value: null };
   const findings = auditCluster({ ...survey, storage: 'file', members: none, autopilot: none });
   for (const id of ['RFT-3', 'BKP-1', 'BKP-2'])

@@ -7,7 +7,7 @@ const testTitle = /^ +it\(\s*'[^']+'/gm;
 /** A row of a table of faults: the ids, then the fault in words. */
 const faultRow = /^ {2}\[\s*'[A-Z\d -]+',(?=\s+['"])/gm;
 
-it('every check has a test that reproduces its misconfiguration on a real server', () => {
+it('every check of auditCluster has a test that reproduces its misconfiguration on a real server', () => {
   const named = readdirSync(folder)
     .filter(name => /^findings-.+\.test\.ts$/.test(name))
     .map(name => readFileSync(new URL(name, folder), 'utf8'))

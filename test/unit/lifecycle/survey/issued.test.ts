@@ -29,7 +29,7 @@ function results(survey: ClusterSurvey, ids: readonly string[], options?: AuditO
   return ids.map(id => finding(findings, id).result);
 }
 
-it('checks of issued credentials are unknown without lookUpTokens, and in a survey of an older version', async () => {
+it("auditCluster rates issued tokens and secret IDs unknown without lookUpTokens, or in an older release's survey", async () => {
   const { cluster, vault } = await withRole();
   await vault.write('auth/jwt/config', jwtMethod.config);
   await vault.write('auth/jwt/role/ci', { ...jwtMethod.role('ci'), token_max_ttl: '1h' });
@@ -60,13 +60,13 @@ it('checks of issued credentials are unknown without lookUpTokens, and in a surv
   expect(results(complete, ['BKP-1'], withoutGeneration)).toEqual(['unknown']);
 });
 
-it('an empty list of leases proves nothing about the token store', async () => {
+it('auditCluster passes AppRole tokens if no lease exists, but rates tokens of the token store unknown', async () => {
   const { vault } = await withRole();
   const survey = await surveyCluster(vault, { timeoutMs: 60_000 });
   expect(results(survey, ['APR-4', 'AUT-2', 'TOK-4'])).toEqual(['pass', 'unknown', 'unknown']);
 });
 
-it('a survey looks up 1000 secret IDs of all roles together, and the rest is unknown', {
+it('surveyCluster looks up at most 1000 secret IDs across all roles, and reports the rest as unseen', {
   timeout: 120_000,
 }, async () => {
   const { cluster, vault } = await withRole();
@@ -85,13 +85,13 @@ it.each([
   [204, undefined, 'pass'],
   [403, { errors: ['permission denied'] }, 'unknown'],
   [200, { data: {} }, 'unknown'],
-])('if the lookup of a secret ID gets %d %j, APR-1 is %s', async (status, body, result) => {
+])('if a secret ID lookup gets %d %j, its expiry audit is %s', async (status, body, result) => {
   const { cluster, vault } = await withRole();
   cluster.faults.on({ path: /secret-id-accessor/ }).respond(status, body);
   expect(results(await surveyCluster(vault, thorough), ['APR-1'])).toEqual([result]);
 });
 
-it('a role that issues batch tokens is unknown, because no API lists them', async () => {
+it('auditCluster rates the tokens of a role unknown if they are batch tokens, which no API lists', async () => {
   const { vault } = await withRole({ ...limited, token_type: 'batch' });
   await vault.write('auth/token/roles/ci', {
     allowed_policies: 'app',
@@ -111,7 +111,7 @@ it.each([
   ['also read a secret', `${emergencyPolicy}path "kv/data/a" { capabilities = ["read"] }`, 'fail'],
   ['use a wildcard', 'path "sys/generate-root*" { capabilities = ["update"] }', 'fail'],
   ['not generate a root token', 'path "auth/token/lookup-self" { capabilities = ["read"] }', 'fail'],
-])('an unlimited role that may %s is judged by its policy, not by its name', async (_, policy, result) => {
+])('the audit exempts a break-glass AppRole by policy, not name: it may %s', async (_, policy, result) => {
   for (const [name, policyName] of [
     ['emergency', 'emergency-generate-root'],
     ['other', 'other'],

@@ -6,7 +6,9 @@ import { operatorIn } from '../../../package/examples/run-operator.ts';
 import { createDoomedFolder, removeDoomedFolder } from '../../../servers/reaper.ts';
 import { operate } from './operator-example.ts';
 
-it('07-operator runs every command on the fake and prints no secret', { timeout: 240_000 }, async () => {
+it('the example 07-operator runs every command on the fake and prints no secret', {
+  timeout: 240_000,
+}, async () => {
   await using cluster = createFakeCluster({ timing: { heartbeatMs: 100, electionMs: 100 } });
   await cluster.listen();
   const { rootToken: token, keys } = cluster.initAndUnseal();
@@ -21,7 +23,7 @@ it('07-operator runs every command on the fake and prints no secret', { timeout:
   });
 });
 
-it('07-operator names a node that missed a rekey, and still unseals the other nodes', {
+it('the example 07-operator names a node that missed a rekey, and still unseals the other nodes', {
   timeout: 240_000,
 }, async () => {
   await using cluster = createFakeCluster({ timing: { heartbeatMs: 100, electionMs: 100 } });

@@ -17,7 +17,7 @@ import { faultsIn, makeSound } from './planted-faults.ts';
 /** A node that the client lacks, or requests that are denied: all to a node, or those for a path. */
 type Loss = { readonly leftOut?: string; readonly node?: string; readonly path?: string };
 
-it('removing nodes, namespaces or permissions from a survey never turns a fail into a pass', async () => {
+it('auditCluster never turns a fail into a pass when the survey sees fewer nodes, namespaces or paths', async () => {
   const { cluster, vault, token } = onFake();
   await fill(vault);
   const surveyWith = async (losses: readonly Loss[]): Promise<ClusterSurvey> => {

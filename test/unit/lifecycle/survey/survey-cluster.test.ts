@@ -50,7 +50,7 @@ it.each([
   [60_000, [], 'pass'],
   [1000, ['RATE_LIMITED'], 'unknown'],
 ])(
-  'under a rate limit, surveyCluster with timeoutMs %d reports the gaps %j',
+  'under a rate limit, surveyCluster with timeoutMs %d lists unread data with the error codes %j',
   async (timeoutMs, codes, result) => {
     vi.useFakeTimers();
     const { cluster, vault } = onFake(1);
@@ -69,7 +69,7 @@ it.each([
 it.each([
   [404, 'route entry found, but backend is nil.'],
   [500, 'plugin is shut down'],
-])('a mount that responds with %d %s is a finding, and its roles are unknown', async (status, error) => {
+])('auditCluster reports an auth mount that responds with %d %s', async (status, error) => {
   const { cluster, vault } = onFake(1);
   await vault.write('sys/auth/ci', { type: 'approle' });
   cluster.faults.on({ path: 'auth/ci/*' }).respond(status, { errors: [error] });
@@ -97,7 +97,7 @@ it('surveyCluster records a malformed response as unseen, and does not throw', a
   for (const id of ['RFT-1', 'RFT-3', 'RFT-5', 'RFT-6']) expect(finding(findings, id).result).toBe('unknown');
 });
 
-it('a node gets at most seven requests at a time', async () => {
+it('surveyCluster sends a node at most seven requests at a time', async () => {
   const { cluster, vault, token } = onFake(1);
   let inFlight = 0;
   let maxInFlight = 0;
@@ -113,7 +113,7 @@ it('a node gets at most seven requests at a time', async () => {
   expect(maxInFlight).toBe(7);
 });
 
-it('RFT-6 reports a lagging standby', async () => {
+it('auditCluster reports how many raft entries a standby is behind the leader (RFT-6)', async () => {
   const { cluster, vault } = onFake();
   await vault.raft.autopilot.configure({ max_trailing_logs: 2 });
   cluster.lag('node3', 5);

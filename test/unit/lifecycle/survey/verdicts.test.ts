@@ -33,7 +33,7 @@ async function auditAfter(writes: Readonly<Record<string, object>>, options?: Au
   return (id: string) => finding(findings, id);
 }
 
-it('auditCluster accepts a survey of an older version, and reports missing data as unknown', () => {
+it('auditCluster accepts a survey saved by an earlier release, and rates checks that lack data as unknown', () => {
   expect(Object.fromEntries(auditCluster(stored).map(({ id, result }) => [id, result]))).toMatchObject({
     'SEAL-4': 'pass',
     'APR-1': 'fail',
@@ -45,7 +45,7 @@ it('auditCluster accepts a survey of an older version, and reports missing data 
 });
 
 it.each(['https://0.0.0.0:8200', 'https://[::]:8200', 'https://[0:0:0:0:0:0:0:0]', 'https://:8200'])(
-  'TLS-4 reports %s, even if no configuration shows it',
+  'auditCluster reports %s in the HA status as an api_addr that other hosts cannot reach (TLS-4)',
   api_address => {
     const value = stored.haNodes.value?.map(node => ({ ...node, api_address })) ?? [];
     expect(finding(auditCluster({ ...stored, haNodes: { value } }), 'TLS-4').evidence[0]).toContain(
@@ -54,14 +54,14 @@ it.each(['https://0.0.0.0:8200', 'https://[::]:8200', 'https://[0:0:0:0:0:0:0:0]
   },
 );
 
-it('without raft, SEAL-4 is unknown unless every HA node was surveyed', () => {
+it('without raft, the check that every node is unsealed (SEAL-4) is unknown unless every HA node was surveyed', () => {
   const consul = { ...stored, storage: 'consul', members: { value: null } };
   expect(finding(auditCluster(consul), 'SEAL-4').result).toBe('pass');
   expect(finding(auditCluster({ ...consul, nodes: stored.nodes.slice(1) }), 'SEAL-4').result).toBe('unknown');
 });
 
 it.each([[['Admin']], [[]]])(
-  "no fix restricts an administrator's access, with adminPolicies %j",
+  'auditCluster comments out suggested commands that could lock out an administrator (adminPolicies %j)',
   async adminPolicies => {
     const of = await auditAfter(
       {
@@ -87,7 +87,7 @@ it.each([[['Admin']], [[]]])(
   },
 );
 
-it('no fix limits the secret IDs of a break-glass login that also has the default policy', async () => {
+it('auditCluster comments out commands that limit the secret IDs of a break-glass role with the default policy', async () => {
   const [name, policy] = Object.entries(emergencyPlan.policies ?? {})[0] ?? [];
   const of = await auditAfter({
     [`sys/policies/acl/${name}`]: { policy },
@@ -99,7 +99,7 @@ it('no fix limits the secret IDs of a break-glass login that also has the defaul
   }
 });
 
-it('the fix of MNT-1 does not move secrets out from under a deny', async () => {
+it('auditCluster comments out its command to upgrade a KV v1 mount, which could bypass a deny rule (MNT-1)', async () => {
   const found = (await auditAfter({ 'sys/mounts/old': { type: 'kv' } }))('MNT-1');
   expect(commands(found)).toEqual([]);
   expect(found.fix).toMatch(/^# Only if .*"deny".*: bao kv enable-versioning -- old\/$/m);
@@ -112,7 +112,7 @@ it.each([
   ['web/secret-id', [], 'pass'],
   ['web/secret-id', ['app'], 'fail'],
 ])(
-  'creating a secret ID grants the privileges of its role: %s, with the adminPolicies %j',
+  "auditCluster treats creating an admin role's secret ID as admin access: %s, further adminPolicies %j",
   async (path, more, result) => {
     const of = await auditAfter(
       {
@@ -129,7 +129,7 @@ it.each([
   },
 );
 
-it('creating a secret ID for a role in a child namespace grants its privileges too', async () => {
+it('auditCluster reports a policy that can create a secret ID for an admin role in a child namespace', async () => {
   const of = await auditAfter(
     {
       'sys/namespaces/shop': {},
@@ -146,12 +146,12 @@ it.each([
   [{ state: 'sealed' }, 'unknown'],
   [{ state: 'unreachable', id: undefined }, 'unknown'],
   [{}, 'pass'],
-] as const)('while autopilot reports all nodes as healthy, RFT-3 with a node %j is %s', (change, result) => {
+] as const)('with a healthy autopilot, the raft health audit of a node %j is %s', (change, result) => {
   const nodes = stored.nodes.map(node => (node === stored.nodes[2] ? { ...node, ...change } : node));
   expect(finding(auditCluster({ ...stored, nodes }), 'RFT-3').result).toBe(result);
 });
 
-it('RFT-3 ignores a node of the client that is down and is not a member', () => {
+it('the member health audit (RFT-3) ignores an unreachable node of the client that is not a raft member', () => {
   const unreachable = stored.nodes
     .slice(2)
     .map(node => ({ ...node, id: undefined, state: 'unreachable' as const }));
@@ -163,7 +163,7 @@ it('RFT-3 ignores a node of the client that is down and is not a member', () => 
 it.each([
   [12, 'pass'],
   [48, 'unknown'],
-])('a backup and a drill %i hours after the survey are %s', async (hours, result) => {
+])('the audit rates a backup and drill dated %i hours after the survey as %s', async (hours, result) => {
   const survey = await surveyCluster(onFake(1).vault, { timeoutMs: 60_000, lookUpTokens: true });
   const mark = survey.settings.value?.keyMark?.value;
   const at = new Date(Date.parse(survey.at) + hours * 3_600_000).toISOString();
@@ -173,7 +173,7 @@ it.each([
 });
 
 it.each(['vault', 'openbao'] as const)(
-  'the fixes of AUD-1 and AUD-2 on %s apply only to that product',
+  "auditCluster on %s gives that product's instructions for adding an audit device (AUD-1, AUD-2)",
   product => {
     const device = {
       path: 'a/',
@@ -194,7 +194,7 @@ it.each(['vault', 'openbao'] as const)(
   },
 );
 
-it('the fix of AUD-3 does not remove the last audit device', () => {
+it('auditCluster suggests deleting an audit device with log_raw only if another device remains (AUD-3)', () => {
   const raw = { path: 'raw/', type: 'file', target: 'a', logRaw: true, hmacAccessor: true, hasPrefix: false };
   const fixOf = (...value: (typeof raw)[]) =>
     commands(finding(auditCluster({ ...stored, product: 'vault', auditDevices: { value } }), 'AUD-3'));
@@ -202,14 +202,14 @@ it('the fix of AUD-3 does not remove the last audit device', () => {
   expect(fixOf(raw, { ...raw, logRaw: false })).toEqual(['vault delete sys/audit/raw/']);
 });
 
-it('the fix of RFT-5 keeps a higher quorum and a longer wait', async () => {
+it('the autopilot command that auditCluster suggests keeps a higher min_quorum and dead-server threshold (RFT-5)', async () => {
   const of = await auditAfter({
     'sys/storage/raft/autopilot/configuration': { min_quorum: 5, dead_server_last_contact_threshold: '72h' },
   });
   expect(of('RFT-5').fix).toContain('-min-quorum=5 -dead-server-last-contact-threshold=72h');
 });
 
-it('two harmless policies can combine to make a role privileged', async () => {
+it('auditCluster fails a role whose two policies are harmless alone but grant admin privileges together', async () => {
   const of = await auditAfter({
     'sys/policies/acl/a': allow('auth/token/create'),
     'sys/policies/acl/b': allow('auth/token/create', 'sudo'),
@@ -219,13 +219,13 @@ it('two harmless policies can combine to make a role privileged', async () => {
   expect(['POL-1', 'APR-4', 'TOK-4'].map(id => of(id).result)).toEqual(['pass', 'fail', 'fail']);
 });
 
-it('adminPolicies names a policy with its namespace', async () => {
+it('auditCluster exempts a policy in a namespace only if adminPolicies names it with that namespace', async () => {
   const writes = { 'sys/namespaces/shop': {}, 'shop/sys/policies/acl/admin': allow('*') };
   expect((await auditAfter(writes, { adminPolicies: ['admin'] }))('POL-1').result).toBe('fail');
   expect((await auditAfter(writes, { adminPolicies: ['shop/admin'] }))('POL-1').result).toBe('pass');
 });
 
-it('loginHours is the limit for a token with its renewals', async () => {
+it('auditCluster compares limits.loginHours with the token_max_ttl of a role, not its token_ttl', async () => {
   const writes = { 'auth/approle/role/web': { token_ttl: '5m', token_max_ttl: '72h' } };
   expect((await auditAfter(writes))('APR-4')).toMatchObject({ result: 'fail', severity: 'medium' });
   expect((await auditAfter(writes, { limits: { loginHours: 72 } }))('APR-4').result).toBe('pass');

@@ -30,7 +30,7 @@ it.each([
   ['its host', 'a.out b.out c.out', 'b.in c.in a.in'],
   ['its IP address', '10.0.0.1 10.0.0.2 10.0.0.3', '10.0.0.2 10.0.0.3 10.0.0.1'],
   ['a host that is named after it', 'node3.out node1.out node2.out', 'a b c'],
-])('a member is identified by %s', async (_, hosts, clusterHosts) => {
+])('an upgrade matches a node to its raft member by %s', async (_, hosts, clusterHosts) => {
   expect(await idsOf(hosts, clusterHosts)).toBe('node3 node1 node2');
 });
 
@@ -38,6 +38,6 @@ it.each([
   ['a host that it shares with an identified member', 'x a c', 'a.one a.two c', undefined],
   ['an API address that all members share', 'lb b c', 'a b c', 'lb lb lb'],
   ['elimination, because the last address may be a load balancer', 'a b lb', 'a b c', undefined],
-])('a member is not identified by %s', async (_, hosts, clusterHosts, apiHosts) => {
+])('an upgrade does not match a node to a raft member by %s', async (_, hosts, clusterHosts, apiHosts) => {
   await expect(idsOf(hosts, clusterHosts, apiHosts)).rejects.toThrow('do not match');
 });

@@ -76,14 +76,14 @@ describe('upgradeCluster stops at the first node and explains the rollback', () 
   });
 });
 
-it('no node stops after another has died during the backup', async () => {
+it('upgradeCluster restarts no node after another has died during the backup', async () => {
   const { fake, store, upgrade, restarted } = await oldFake();
   store.onCommit = () => fake.kill('node3');
   await expect(upgrade()).rejects.toThrow('8220 does not respond');
   expect(restarted).toEqual([]);
 });
 
-it('no node stops while another is one raft entry behind', async () => {
+it('upgradeCluster stops no node while another is one raft entry behind', async () => {
   const { fake, connect, upgrade, restarted } = await oldFake();
   // The expiry of the probe adds entries, so the lag is counted from the first index that is reported after the probe.
   let probe: number | 'written' | undefined;
@@ -117,7 +117,7 @@ it.each([
   expect(Math.min(...pauses)).toBeGreaterThanOrEqual(expectedMs);
 });
 
-it('a login that the upgrade has broken is an error at the end', async () => {
+it('upgradeCluster throws at the end if a login no longer works on the new version', async () => {
   const { root, upgrade, plan, states } = await oldFake();
   const restart: typeof plan.restart = async (node, options) => {
     if (node.id === 'node1') await root.delete('auth/people/role/admin');
@@ -147,7 +147,7 @@ it('a run resumed at the last node still reports the changes of the new version'
   );
 });
 
-it('no node stops without a backup, even if the new version leads and the first backup is lost', async () => {
+it('upgradeCluster stops no node without a backup, even if the new version leads and the first backup is lost', async () => {
   const { fake, store, upgrade, plan } = await oldFake();
   const restart: typeof plan.restart = (node, options) =>
     node.id === 'node1' ? Promise.reject(new Error('no route')) : plan.restart(node, options);

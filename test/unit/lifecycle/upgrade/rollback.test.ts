@@ -46,7 +46,7 @@ it('a leader of the new version rules out an in-place rollback, whatever the ver
   await expect(old.upgrade(plan, {}, stale)).rejects.toThrow(hasLed);
 });
 
-it('the version history reveals a leader between two polls, and the first backup stays the one to restore', async () => {
+it('upgradeCluster sees in the version history that the new version led briefly, and takes no second backup', async () => {
   const old = await oldFake({ product: 'vault' });
   const plan = failingAt(old, 'node3', () => ['node2', 'node1'].map(id => old.fake.elect(id)));
   await expect(old.upgrade(plan)).rejects.toThrow(hasLed);
@@ -125,7 +125,7 @@ it('the rollback advice takes the old version from the backup when no node runs 
   expect(await rollbackOfPlan(old)).toContain('never start 2.6.2 on this data');
 });
 
-it('the first backup stays the one to restore while rollback safety is unknown', async () => {
+it('upgradeCluster keeps its first backup as the rollback target while rollback safety is unknown', async () => {
   const old = await oldFake();
   const vault = old.connect(async request =>
     request.path.includes('version-history')
