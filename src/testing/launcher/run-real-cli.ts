@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { accessSync, constants, realpathSync, statSync } from 'node:fs';
@@ -33,11 +33,13 @@ function callId(file: string, args: readonly string[]): string {
 export async function runRealCli(file: string, args: readonly string[], io: LauncherIo): Promise<number> {
   const { VAULT_FAKE_COMMAND: _, ...env } = io.env;
   env['VAULT_FAKE_TRIED'] = `${env['VAULT_FAKE_TRIED'] ?? ''} ${callId(file, args)}`;
-  const child = spawn(file, args, { env, stdio: 'inherit' });
   const signals = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT', 'SIGUSR1', 'SIGUSR2'] as const;
-  const forward = (signal: NodeJS.Signals): void => void child.kill(signal);
+  let child: ChildProcess | undefined;
+  const forward = (signal: NodeJS.Signals): void => void child?.kill(signal);
+  // The listeners come first. Otherwise an early signal would end this process and leave the CLI running.
   for (const signal of signals) process.on(signal, forward);
   try {
+    child = spawn(file, args, { env, stdio: 'inherit' });
     const [code, signal] = (await once(child, 'exit')) as [number | null, NodeJS.Signals];
     // A shell reports a signal in this way.
     return code ?? 128 + os.signals[signal];
