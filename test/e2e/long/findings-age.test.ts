@@ -63,7 +63,7 @@ describeOnServers('age-based auditCluster findings', flavor => {
     expect(changed).toMatchObject([{ id: 'VER-2', result: 'unknown' }]);
   });
 
-  it('the four checks that the API cannot answer (OUT-1 to OUT-4) have the result "manual"', async () => {
+  it('the checks that the API cannot decide (OUT-1, OUT-2, OUT-3, OUT-4) have the result "manual"', async () => {
     const outside = (await servers.audit()).filter(({ id }) => id.startsWith('OUT-'));
     expect(outside.map(({ result }) => result)).toEqual(Array(4).fill('manual'));
   });

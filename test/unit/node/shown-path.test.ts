@@ -1,4 +1,4 @@
-import { randomBytes, randomUUID } from 'node:crypto';
+import { createHash, randomUUID } from 'node:crypto';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -26,7 +26,8 @@ test.each([
 
 test('redactPath hides a credential that was passed as a path', () => {
   for (let count = 0; count < 1000; count++) {
-    const bytes = randomBytes(33);
+    // The bytes are fixed, because about one run in a thousand would draw base64 that begins with `srv/` or `tmp/`.
+    const bytes = createHash('sha512').update(String(count)).digest().subarray(0, 33);
     const credentials = [
       randomUUID(),
       bytes.toString('hex'),
