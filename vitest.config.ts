@@ -7,6 +7,9 @@ import LongFirstSequencer from './test/support/long-first-sequencer.ts';
 /** Two more workers than processors, since some tests wait for timers. Vitest's default is one fewer. */
 const workers = availableParallelism() + 2;
 
+/** The tests create much short-lived garbage. A larger young generation saves a tenth of their CPU time. */
+const execArgv = ['--max-semi-space-size=64'];
+
 const defaultFake: TargetId = 'fake-openbao-2.7';
 
 /**
@@ -67,6 +70,7 @@ function unitProject(): TestProjectInlineConfiguration {
       ],
       setupFiles: ['test/support/property-seed.ts'],
       maxWorkers: workers,
+      execArgv,
       // Files in one worker share their imports, which would otherwise take a third of this project's time.
       isolate: false,
       restoreMocks: true,
@@ -131,7 +135,7 @@ function contractProject(id: TargetId, entry: Entry): TestProjectInlineConfigura
       isolate: false,
       ...(real
         ? { ...onServers, runner: 'test/contract/skipping-runner.ts' }
-        : { maxWorkers: workers, testTimeout: 60_000, hookTimeout: 60_000 }),
+        : { maxWorkers: workers, execArgv, testTimeout: 60_000, hookTimeout: 60_000 }),
       setupFiles: [
         'test/support/property-seed.ts',
         'test/contract/setup.ts',
@@ -209,6 +213,8 @@ function slowProject(): TestProjectInlineConfiguration {
     test: {
       ...unitProject().test,
       name: 'slow',
+      // Some of these tests measure memory.
+      execArgv: [],
       include: ['test/**/*.slow.ts'],
       testTimeout: 3_600_000,
     },
