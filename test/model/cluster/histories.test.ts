@@ -3,7 +3,7 @@ import { fakeSite } from './fake-site.ts';
 import { ciHistory, playHistory } from './history.ts';
 import { allSteps, playHistories } from './play.ts';
 
-it("14 random histories of 30 operator steps on a fake cluster keep the model's six invariants", {
+it('a fake cluster stays unsealable, restorable and administrable through 14 random histories', {
   timeout: 600_000,
 }, async () => {
   const met = await playHistories({ site: fakeSite, numRuns: 14, seed: 1 });

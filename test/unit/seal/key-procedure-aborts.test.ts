@@ -116,7 +116,7 @@ describe("the caller's AbortSignal is passed to every abortable request", () => 
   });
 });
 
-it('readKeyAges passes its signal to the read of the date policy', async () => {
+it('aborting readKeyAges aborts its request for the policy named in datePolicy', async () => {
   const { vault, probe } = probed(/key-shares$/);
   await failure(readKeyAges(vault, { datePolicy: 'key-shares', signal: probe.signal }));
   expect(probe.hasAbortedRequest).toBe(true);

@@ -258,7 +258,7 @@ describe('migrateSeal', () => {
 describe('an abort of migrateSeal', () => {
   it.each<[string, RegExp, readonly string[]]>([
     ['reads the state of the nodes', /^seal-status$/, []],
-    ['asks the leader to step down', /step-down$/, unabortedRekeyRequests],
+    ['requests a step-down', /step-down$/, unabortedRekeyRequests],
   ])('reaches every request until it %s', async (_, at, unaborted) => {
     const probe = new AbortProbe(at);
     const { migrate } = site('shamir', 'transit', 'vault-2.0', 3, probe);

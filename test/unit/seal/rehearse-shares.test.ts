@@ -19,7 +19,7 @@ it('rehearseShares lists a holder who gave only malformed input as wrong, and no
   expect(await rehearseShares(vault, typed())).toEqual({ proven: holders.slice(0, 3), wrong: ['Eve'] });
 });
 
-it('rehearseShares prompts again if a holder retypes the share that another has just retyped', async () => {
+it('rehearseShares rejects the share of another holder in the second round of prompts too', async () => {
   const { vault, keys } = openCluster();
   const [alice, bob, carol] = keys;
   const inputs = [mistyped(alice), bob, carol, alice, alice, bob, carol];

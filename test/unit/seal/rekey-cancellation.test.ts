@@ -132,7 +132,7 @@ describe('a rekey that fails after it has created new shares', () => {
   });
 });
 
-it('a rekey with "compromised" does not rotate the keyring if its rehearsal cannot be cancelled', async () => {
+it('rekeyCluster with compromised: true rotates no key if its trial rekey cannot be cancelled', async () => {
   const { intercept, rekey, direct } = site();
   intercept(cancel, failWith(400));
   await expect(rekey({ compromised: true })).rejects.toThrow('could not be cancelled');

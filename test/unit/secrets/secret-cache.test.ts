@@ -439,7 +439,7 @@ describe('a secret cache', () => {
     expect(clock.timers).toBe(0);
   });
 
-  it('overwrites the bytes of removed secrets', async () => {
+  it('with keep: bytes zeroes its secrets on clear()', async () => {
     const seen: Uint8Array[] = [];
     const fill = Uint8Array.prototype.fill;
     Uint8Array.prototype.fill = function (this: Uint8Array, ...filling: Parameters<typeof fill>) {

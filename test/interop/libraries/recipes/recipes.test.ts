@@ -229,7 +229,7 @@ function disposeAfterTest<T extends AsyncDisposable>(resource: T): T {
 }
 
 describeOnServer('openbao-2.7.2', 'the recipes for database libraries', ({ id: flavor }) => {
-  it('fail no query through four rotations, one to a user that cannot log in at once', {
+  it('fail no query during credential rotations, even if the new user cannot log in yet', {
     timeout: 400_000,
   }, async () => {
     // The manual says that Knex's own pool does not retry a rejected login.

@@ -428,7 +428,7 @@ describe('backupSchedule', () => {
     expect(runner.types()).toEqual(['started', 'saved', 'planned']);
   });
 
-  it('takes a backup as soon as its sealed cluster turns out to have none in the store', async () => {
+  it('backs up right after an unseal if the store has only a backup of another cluster', async () => {
     const [clock, store, other] = [new VirtualClock(), new MemoryStore(), new ScriptedCluster('leader')];
     other.node(0).clusterId = '22222222-2222-2222-2222-222222222222';
     await takeBackup(other.client({ clock }), store);

@@ -77,10 +77,11 @@ describe('upgradeCluster restarts no node', () => {
     expect(restarted).toEqual([]);
   });
 
-  it('if no node responds', async () => {
-    const { fake, upgrade } = await oldFake({ nodes: 1 });
+  it('if no node responds, even with takeOver', async () => {
+    const { fake, upgrade, restarted } = await oldFake({ nodes: 1 });
     fake.kill('node1');
     expect(await errorOf(upgrade({}, { takeOver }))).toMatch(/^NOT_CONVERGED .*does not respond/);
+    expect(restarted).toEqual([]);
   });
 
   it('while a member has lost its data, even with takeOver', async () => {

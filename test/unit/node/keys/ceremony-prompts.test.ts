@@ -158,7 +158,7 @@ describe('after a well-formed but mistyped share', () => {
   it.each([
     ['check codes', envelopeStore],
     ['the other shares', memoryStore],
-  ])('rekeyCluster asks only that holder to retype a new share if %s identify it', async (_, store) => {
+  ])('rekeyCluster prompts only that holder to retype a new share if %s identify it', async (_, store) => {
     const { rekey, prompted } = ceremony({ typos: ['Bob new'] }, store());
     expect((await rekey()).valid).toBe('new');
     expect(prompted.slice(3)).toEqual([...holderNames, 'Bob'].map(name => `${name} new`));

@@ -201,7 +201,7 @@ describe('a disk fault with file storage', () => {
     expect((await send('GET', 'kv/a')).status).toBe(200);
   });
 
-  it('never shows a token in an error', async () => {
+  it('keeps the token and its accessor out of the errors of renew and revoke', async () => {
     const { vault, send } = setUp();
     const { auth } = await send('POST', 'auth/token/create', { ttl: '1h' });
     const { client_token: token = '', accessor = '' } = auth ?? {};
