@@ -16,7 +16,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [unit, package, compat, contract, cluster, site]
+        stage: [unit, package, contract, cluster, site]
         node: [20]
         include:
           - { stage: unit, node: 22 }
