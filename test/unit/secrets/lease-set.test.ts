@@ -216,14 +216,14 @@ describe('LeaseSet', () => {
     await set.close();
   });
 
-  it('renews 1000 leases with one timer, within the concurrency limit', async () => {
+  it('renews 10 000 leases with one timer, within the concurrency limit', async () => {
     const set = open({ concurrency: 4 });
-    for (let created = 0; created < 1000; created++) await set.issue(`database/creds/r${created}`);
-    expect(set.size).toBe(1000);
+    for (let created = 0; created < 10_000; created++) await set.issue(`database/creds/r${created}`);
+    expect(set.size).toBe(10_000);
     expect(clock.timers).toBe(1);
     mostInFlight = 0;
     await clock.advance(hour);
-    expect(count('POST sys/leases/renew')).toBe(1000);
+    expect(count('POST sys/leases/renew')).toBe(10_000);
     expect(mostInFlight).toBeLessThanOrEqual(4);
     expect(clock.timers).toBe(1);
     await set.close();

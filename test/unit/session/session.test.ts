@@ -87,16 +87,16 @@ describe('a session', () => {
     await session.close();
   });
 
-  it('reads every hour for a month, across renewals and maximum lifetimes, without a failed read', async () => {
+  it('reads every hour for half a year, across renewals and maximum lifetimes, without a failed read', async () => {
     const session = await open();
-    for (let hours = 0; hours < 30 * 24; hours++) {
+    for (let hours = 0; hours < 180 * 24; hours++) {
       await clock.advance(hour);
       await read(session);
     }
     const logins = server.count('POST auth/approle/login');
     // The maximum TTL is four hours, and one login precedes each expiry.
-    expect(logins).toBeGreaterThanOrEqual(30 * 6);
-    expect(logins).toBeLessThanOrEqual((30 * 24) / 3);
+    expect(logins).toBeGreaterThanOrEqual(180 * 6);
+    expect(logins).toBeLessThanOrEqual((180 * 24) / 3);
     expect(server.log.filter(({ status }) => status === 403)).toEqual([]);
     expect(server.alive().length).toBe(1);
     expect(server.revoked.length).toBe(logins - 1);
