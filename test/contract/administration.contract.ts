@@ -79,7 +79,7 @@ describe('quotas', () => {
     expect(await quotas(root).listRateLimits()).toEqual([]);
   });
 
-  it('keep rate_limit_exempt_paths when configure changes another setting, unlike a raw write', async () => {
+  it('configure keeps rate_limit_exempt_paths when it changes another setting, whereas a raw write clears them', async () => {
     const change = { enable_rate_limit_response_headers: true };
     await quotas(root).configure({ rate_limit_exempt_paths: ['sys/health'] });
     await quotas(root).configure(change);
@@ -92,7 +92,7 @@ describe('quotas', () => {
   });
 });
 
-it('plugins are listed, read and reloaded, and need a plugin directory to be registered', async () => {
+it('plugins are listed, read and reloaded, and registering one fails on a server without a plugin directory', async () => {
   const catalog = plugins(root);
   const approle = (await catalog.list()).find(({ name }) => name === 'approle') ?? expect.fail('not listed');
   expect(await catalog.read(approle)).toMatchObject({ builtin: true, version: approle.version });
@@ -105,7 +105,7 @@ it('plugins are listed, read and reloaded, and need a plugin directory to be reg
   await responseError('NOT_FOUND', catalog.read(own));
 });
 
-it('leases are listed, counted and force-revoked under one prefix only', async () => {
+it('leases are listed, counted and force-revoked by prefix, and the prefix app does not match app2', async () => {
   const all = leases(root);
   const before = await all.count();
   for (const role of ['app', 'app', 'app2']) {
@@ -137,7 +137,7 @@ describe('remount', () => {
     expect(Object.keys(await root.sys.auth.list()).sort()).toEqual(['services/', 'token/']);
   });
 
-  it('reports that the move began if the token cannot read its status', async () => {
+  it('throws an error saying that the move began if the token cannot read the migration status', async () => {
     await root.sys.mounts.enable('blind', { type: 'kv' });
     await root.write('sys/policies/acl/mover', {
       policy: 'path "sys/remount" { capabilities = ["update", "sudo"] }',

@@ -67,7 +67,7 @@ it('a KV call rejects an unsupported option with INVALID_INPUT and leaves the se
   for (const { secrets } of [one, two]) expect((await secrets.get('app')).data).toEqual({ user: 'ada' });
 });
 
-it('wrapTtl wraps the response of read, write and send, and is rejected in a query or a body', async () => {
+it('the wrapTtl option wraps the response of read, write and send, and throws INVALID_INPUT as a query or body field', async () => {
   const { root, mount, secrets } = await engine('1');
   const wrap = { wrapTtl: '5m' };
   await secrets.write('app', wrap); // a secret's own fields can have any name

@@ -38,7 +38,7 @@ describe('a raw API path such as secret/app', () => {
     await responseError('UNSUPPORTED_BY_SERVER', root.list('no-such-engine/x'));
   });
 
-  it('returns the unenveloped body of sys/seal-status as `data`, and a new token as `auth`', async () => {
+  it('returns the whole body as `data` for sys/seal-status, and returns a new token as `auth`', async () => {
     const { data } = await root.read<{ sealed: boolean }>('sys/seal-status');
     expect(data.sealed).toBe(false);
     const { auth } = await root.write('auth/token/create', { ttl: '1h', policies: ['default'] });
@@ -114,7 +114,7 @@ describe('vault.server()', () => {
   });
 });
 
-it('a KV v2 write with cas at the wrong nesting level throws INVALID_INPUT instead of overwriting', async () => {
+it('a KV v2 write throws INVALID_INPUT instead of overwriting if cas is passed where the server would ignore it', async () => {
   await root.kv(mount).write('guarded', { n: 1 });
   const fields = { data: { n: 2 }, cas: 0 };
   const invalidInput = { code: 'INVALID_INPUT' };
@@ -128,7 +128,7 @@ it('a KV v2 write with cas at the wrong nesting level throws INVALID_INPUT inste
   await root.write(`${mount}/data/guarded`, { data: { n: 2 }, options: { cas: 1 } });
 });
 
-it('api() accepts the mount as a string, and rejects wrapTtl among its options', async () => {
+it('api() accepts a mount path in place of its options object, and throws if the options contain wrapTtl', async () => {
   expect((await api(root, 'kv2', mount).read('config')).data).toHaveProperty('max_versions');
   const options = { mount, wrapTtl: '1m' };
   expect(() => api(root, 'kv2', options)).toThrow('options.wrapTtl');
@@ -188,7 +188,7 @@ describe('with pagination_limit in the policy', () => {
     expect((await vault.list(`${mount}/metadata/many`, { after: 'a' })).data.keys).toEqual(names.slice(1));
   });
 
-  it('listing an endpoint without pagination does not truncate the next list', async () => {
+  it('listing an endpoint that has no pagination does not make a later KV list return fewer keys', async () => {
     const engine = unique('database');
     await root.sys.mounts.enable(engine, { type: 'database' });
     expect(await database(vault, engine).listConnections()).toEqual([]);
@@ -217,7 +217,7 @@ describe('with pagination_limit in the policy', () => {
   });
 });
 
-it('token creation takes role as an option, and rejects role in the body or policies as an option', async () => {
+it('token creation takes "role" as an option, and throws INVALID_INPUT if a body field and an option are mixed up', async () => {
   const { token } = root.auth;
   const role = unique('narrow');
   await token.roles.write(role, { allowed_policies: ['narrow'] });

@@ -60,7 +60,7 @@ describe('AppRole roles', () => {
     expect(await approle.readRoleId(role)).toBe(chosen);
   });
 
-  it('are rejected without any constraint', async () => {
+  it('are rejected with SERVER_ERROR if bind_secret_id is false and no other constraint is set', async () => {
     const error = await responseError(
       'SERVER_ERROR',
       approle.writeRole(unique('role'), { bind_secret_id: false }),
@@ -195,7 +195,7 @@ describe('an AppRole login', () => {
     expect((await vault.auth.approle(mount).login({ role_id, secret_id })).policies).toContain('app');
   });
 
-  it('is rejected with advice for a wrong role ID or secret ID', async () => {
+  it('throws CREDENTIALS_REJECTED for a wrong role ID or secret ID, with a message that says what to check', async () => {
     const { secret_id } = await approle.createSecretId(role);
     const message = messageLike(
       'POST /auth/{+approle}/login: 400 invalid role or secret ID (check the role ID, and issue a new secret ID if this one is expired or used up; five failed logins lock the role)',
@@ -251,7 +251,7 @@ describe('an AppRole login', () => {
     expect(auth).toMatchObject({ token_type: 'batch', accessor: '', renewable: false });
   });
 
-  it('with an expired secret ID is rejected at once, or allowed until tidy, depending on the server', async () => {
+  it('with an expired secret ID is rejected since OpenBao 2.7.1, and still succeeds on other servers', async () => {
     const { secret_id } = await approle.createSecretId(role, { ttl: '1s' });
     await subject.passTime(2200);
     const outcome = await anonymous.login({ role_id, secret_id }).then(
@@ -307,7 +307,7 @@ describe('rotateSecretId', () => {
     ['the request, for its tokens', {}, { token_bound_cidrs: elsewhere }],
     ['the role, which the token may not read', { secret_id_bound_cidrs: elsewhere }, {}, 'update only'],
   ])(
-    'verifies by lookup a secret ID that is bound to other CIDRs by %s',
+    'verifies the new secret ID by lookup, not login, if CIDRs are bound by %s',
     async (_who, rules, request, capabilities = '') => {
       const role = unique('bound');
       await approle.writeRole(role, { token_policies: ['app'], ...rules });
@@ -333,7 +333,7 @@ describe('rotateSecretId', () => {
     },
   );
 
-  it('succeeds and reports the old accessor if only destroying the old secret ID fails', async () => {
+  it("succeeds and reports the old secret ID's accessor if only its last step, destroying that secret ID, fails", async () => {
     const role = unique('kept');
     await approle.writeRole(role, { token_policies: ['app'] });
     const old = await approle.createSecretId(role);

@@ -48,7 +48,7 @@ const standbys = (): number[] => [0, 1, 2].filter(n => n !== activeIndex);
 const inTime = (): AuditLogEntry[] =>
   played.flatMap(({ added }) => [...standbys(), activeIndex].flatMap(n => added[n] ?? []));
 
-it(`each request that fills the audit logs gets its expected HTTP status (seed "${seed}")`, () => {
+it(`the test requests that populate the audit logs each get the expected HTTP status (seed "${seed}")`, () => {
   expect(played.map(({ request, status }) => `${request.route} ${status}`)).toEqual(
     requests().map(({ route, status }) => `${route} ${status}`),
   );
@@ -79,8 +79,8 @@ it('a request to a standby is in the audit log of that standby on OpenBao, but n
 describe.each<[string, () => AuditLogEntry[]]>([
   ['merged by time', inTime],
   ['newest first', () => inTime().reverse()],
-  ["with the active node's first", () => [activeIndex, ...standbys()].flatMap(logOf)],
-  ["with the active node's last", () => [...standbys(), activeIndex].flatMap(logOf)],
+  ["with the active node's log first", () => [activeIndex, ...standbys()].flatMap(logOf)],
+  ["with the active node's log last", () => [...standbys(), activeIndex].flatMap(logOf)],
 ])('from the audit logs of all nodes, %s,', (_, merged) => {
   it('whoRead counts each read and each rejected read once', async () => {
     const rows = await whoRead(merged(), '*');
@@ -94,7 +94,7 @@ describe.each<[string, () => AuditLogEntry[]]>([
     );
   });
 
-  it('auditAlerts raises one alert per request', async () => {
+  it('auditAlerts raises exactly one alert for each sensitive request', async () => {
     const alerts = await all(auditAlerts(merged(), { sensitivePaths, denials: { count: 10_000 } }));
     expect(alerts.map(({ types, path }) => `${types} ${path}`).sort()).toEqual(
       requests()
@@ -103,7 +103,7 @@ describe.each<[string, () => AuditLogEntry[]]>([
     );
   });
 
-  it('a denial burst counts each denial and failed login once, and nothing else', async () => {
+  it('auditAlerts counts each denied request and failed login once towards a "denial-burst" alert', async () => {
     const burstsAt = async (count: number): Promise<number> =>
       (await all(auditAlerts(merged(), { denials: { count, withinMs: 3_600_000 } }))).filter(
         ({ type }) => type === 'denial-burst',

@@ -40,7 +40,7 @@ it('auditAlerts raises 20 alerts for 20 sensitive operations among ordinary requ
   expect(alerts[13]?.types).toEqual(['root-token', 'policy-change']);
 });
 
-it('auditAlerts reports failed logins as a denial burst', async () => {
+it('auditAlerts raises a "denial-burst" alert when the number of failed logins reaches denials.count', async () => {
   const entries = await entriesOf(async () => {
     for (const role_id of ['a', 'b', 'c'])
       await isAllowed(subject.vault, 'POST /auth/approle/login', { role_id, secret_id: 'wrong' });
@@ -93,7 +93,7 @@ it('tokenEntries distinguishes two batch tokens, which have no accessor', async 
   expect(await all(tokenEntries(day.admin, entries, { token }))).toEqual(entries.slice(0, 2));
 });
 
-it('leastPolicy derives a sufficient policy from the audit log of a service, with no spare capability', async () => {
+it("leastPolicy derives from a service's audit log a policy that allows its requests and has no unused capability", async () => {
   async function service(): Promise<void> {
     await day.admin.delete('shop/metadata/cart');
     const vault = subject.vault.withToken(await day.login());
@@ -136,7 +136,7 @@ it('leastPolicy escapes invisible characters in a form that the server parses', 
   expect(response?.data).toMatchObject({ [path]: ['read'] });
 });
 
-it('auditAlerts reports the removal of the only device, and no report contains a log_raw secret', async () => {
+it('auditAlerts reports that the only audit device was disabled, and alerts and whoRead omit secrets of a log_raw log', async () => {
   const { client_token, accessor } = await subject.root.auth.token.create({ policies: ['root'] });
   const entries = await entriesOf(async () => {
     await day.admin.sys.audit.disable('file');

@@ -9,7 +9,7 @@ describe('an audit device', () => {
     subject = await sharedNode();
   });
 
-  it('is enabled through the API where that is allowed, listed and disabled', async () => {
+  it('is enabled, listed and disabled on a server that allows audit devices to be created through the API', async () => {
     const { audit } = subject.root.sys;
     const path = unique('file');
     await audit.enable(path, {
@@ -109,14 +109,14 @@ describe('a server with default audit settings', () => {
   });
   afterAll(async () => await subject.stop());
 
-  it('lists the audit devices that its configuration declares, if the product supports that', async () => {
+  it('lists the audit devices declared in its configuration file on OpenBao, and none on Vault', async () => {
     const devices = await subject.root.sys.audit.list();
     expect(Object.keys(devices)).toEqual(fact('declaredAuditDevices'));
   });
 
   const creates = fact('apiCreatesAuditDevices');
   it.runIf(creates === 'rejected')(
-    'rejects a new audit device through the API, and the error points to the configuration',
+    'rejects a new audit device through the API on OpenBao, and the error says to declare it in the configuration',
     async () => {
       const call = subject.root.sys.audit.enable('file-2', {
         type: 'file',
@@ -138,7 +138,7 @@ describe('a server with default audit settings', () => {
     expect(error.errors).toEqual(['cannot disable configuration-managed audit device']);
   });
 
-  it.runIf(creates === 'allowed')('creates an audit device by API where allowed', async () => {
+  it.runIf(creates === 'allowed')('creates an audit device through the API on Vault', async () => {
     await subject.root.sys.audit.enable('file', { type: 'file', options: { file_path: 'audit.log' } });
     expect(Object.keys(await subject.root.sys.audit.list())).toEqual(['file/']);
   });

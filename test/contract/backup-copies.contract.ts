@@ -14,7 +14,7 @@ import { MemoryStore } from '../unit/lifecycle/memory-store.ts';
 import { startReady } from './shared.ts';
 import { type SubjectNode, start, target } from './target.ts';
 
-it('backupSchedule on a restored clone does not count or delete the backups of the original cluster', async ({
+it("backupSchedule on a cluster restored from a backup does not count or delete the original cluster's backups", async ({
   onTestFinished,
 }) => {
   const original = await startReady({ shares: 3, threshold: 2 });

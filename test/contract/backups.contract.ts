@@ -108,7 +108,7 @@ describe('on a cluster of three', () => {
     expect(restoring.code).toBe('NO_ACTIVE_NODE');
   });
 
-  it('backupSchedule with a lease takes several backups in a row through a standby', async () => {
+  it('backupSchedule with the "lease" option takes five backups in a row when its first node is a standby', async () => {
     const mount = unique('lease');
     const leader = await findLeader(subject.root);
     await leader.sys.mounts.enable(mount, { type: 'kv', options: { version: '2' } });
@@ -144,7 +144,7 @@ describe('on a cluster of three', () => {
     expect((await failure(restoreSnapshot(mixed, snapshot))).code).toBe('CLUSTER_MISMATCH');
   });
 
-  it('saveSnapshot retries if the leader dies and its truncated stream ends without an error', async () => {
+  it('saveSnapshot retries if the leader dies mid-download and the truncated stream ends without an error', async () => {
     const store = new MemoryStore();
     let dead: SubjectNode | undefined;
     const dying: Transport = async request => {
@@ -200,7 +200,7 @@ describe('on a cluster of three', () => {
     expect(await (await findLeader(subject.root)).kv1(mount).read('a')).toEqual({ value: 'mine' });
   });
 
-  it('a forced restore from another cluster seals all nodes, and its nextSteps recover the cluster', async () => {
+  it("restoreSnapshot with force seals all nodes for another cluster's snapshot, and following nextSteps recovers them", async () => {
     const { mount } = await withCanary(other.root, 'foreign');
     const foreign = await saved(other.root);
     const report: RestoreReport = await whileTimePasses(
@@ -254,7 +254,7 @@ describe('backups', () => {
   });
   afterAll(async () => await subject.stop());
 
-  it('are taken by only one of two backupSchedule instances, once the lock of a dead one expires', async () => {
+  it('are taken by only one of two backupSchedule instances after the lock of a crashed third instance expires', async () => {
     const store = new MemoryStore();
     const lease = { mount: 'ops', path: 'backup-lease', ttlMs: 1500 };
     const events: BackupEvent[] = [];
@@ -287,7 +287,7 @@ describe('backups', () => {
     expect(data).toMatchObject({ state: 'free', fence: expect.any(Number) });
   });
 
-  it('are restored by restoreDrill on a temporary node, which is unsealed and serves the canary', async () => {
+  it('are restored by restoreDrill on a temporary node, where the "canary" callback can read a known secret', async () => {
     const { probe } = await withCanary(subject.root, 'drilled');
     const store = new MemoryStore();
     await using backups = backupSchedule(subject.root, { store, everyMs: 3_600_000 });
@@ -315,7 +315,7 @@ describe('backups', () => {
     ]);
   });
 
-  it('are restored by restoreDrill on three temporary nodes, which all serve the canary', async () => {
+  it('are restored by restoreDrill on three temporary nodes, where the "canary" callback can read a known secret', async () => {
     const { probe } = await withCanary(subject.root, 'drilled by three');
     const source = await saved(subject.root);
     const probed = new Set<string>();

@@ -38,7 +38,7 @@ describe('cluster membership', () => {
     return servers.map(server => `${server.node_id}${server.voter ? '' : ' (no vote)'}`).sort();
   };
 
-  it('joinNode does not join if the token cannot read the raft configuration', async () => {
+  it('joinNode throws PERMISSION_DENIED before it joins if the token cannot read the raft configuration', async () => {
     const { client_token } = await root.auth.token.create({ policies: ['default'] });
     const member = root.withNode((await subject.active()).address).withToken(client_token);
     const rejection = await failure(joinNode(cluster(4), { ...join, member }));
@@ -57,7 +57,7 @@ describe('cluster membership', () => {
     expect(await memberIds()).toEqual(['node1', 'node2', 'node3', 'node4']);
   });
 
-  it('addNode rejects an empty server with the ID of an existing member', async () => {
+  it('addNode rejects an uninitialized server that has the node ID of an existing member', async () => {
     const rejection = await failure(addNode(root, { ...cluster(5), id: 'node4' }, join));
     expect(rejection.message).toMatch(/^node.id: node4 is a member already, and .* is an empty server/);
     expect((await cluster(5).vault.sys.sealStatus()).initialized).toBe(false);
@@ -75,7 +75,7 @@ describe('cluster membership', () => {
     expect(await memberIds()).toContain('node4');
   });
 
-  it('removeNode and demoteNode change nothing with planOnly', async () => {
+  it('removeNode and demoteNode change nothing with planOnly: true', async () => {
     const planned = await removeNode(root, 'node4', { planOnly: true });
     expect(planned).toMatchObject({ changed: false, plan: { refusals: [] } });
     expect(planned.table).toContain('failures tolerated');
@@ -121,7 +121,7 @@ describe('cluster membership', () => {
     expect(written.filter(number => !kept.has(`n${number}`))).toEqual([]);
   });
 
-  it('removeNode removes the leader only with stepDown', async () => {
+  it('removeNode removes the leader with stepDown: true, and throws QuorumAtRiskError without it', async () => {
     const leader = (await subject.active()).id;
     const rejection = await failure(removeNode(root, leader));
     expect(rejection).toBeInstanceOf(QuorumAtRiskError);

@@ -398,7 +398,7 @@ it.each(
   [...tokens, ...policies, ...paths, ...logins, ...connections, ...servers].map(
     row => [row.mistake, row] as const,
   ),
-)('the error names the cause, and its advice works, if %s', async (_, { cause, notCause, setUp }) => {
+)('the error names the cause and a working fix if %s', async (_, { cause, notCause, setUp }) => {
   const { program, follow, result = secret } = await setUp(await sharedNode());
   const { message } = await failure(program);
   expect(message).toMatch(cause);
@@ -407,7 +407,7 @@ it.each(
   expect(await program()).toEqual(result);
 });
 
-it('a token, a role ID and a secret ID that really are in quotes are sent unchanged', async () => {
+it('a token, role ID or secret ID whose actual value includes quotation marks is sent with them and accepted', async () => {
   const subject = await sharedNode();
   const id = `"${unique('canary-token')}"`;
   await subject.root.auth.token.create({ id });

@@ -81,7 +81,7 @@ describe('the database engine', () => {
     expect(await users.canLogIn(data)).toBe(false);
   });
 
-  it('replaces a leased user in ready({ verify: true }) only if its lease was revoked', async () => {
+  it('issues a new user in lease.ready({ verify: true }) only if the current lease was revoked', async () => {
     await using leases = new LeaseSet(subject.root);
     const lease = await leases.issue(db.leased('app'));
     const first = lease.data;
@@ -90,7 +90,7 @@ describe('the database engine', () => {
     expect(await users.canLogIn(await lease.ready({ verify: true }))).toBe(true);
   });
 
-  it('creates only one user if the response is lost', async () => {
+  it('creates only one user if the response to credentials() is lost, because the request is not retried', async () => {
     await db.writeRole('app-lost', role);
     const losing = subject.connect({
       token: subject.rootToken,
@@ -118,7 +118,7 @@ describe('the database engine', () => {
     await responseError('INVALID_REQUEST', db.credentials('other'));
   });
 
-  it('returns a connection without its password, and cannot drop users after it is deleted', async () => {
+  it('omits the password from readConnection, and cannot revoke a user while its connection is deleted', async () => {
     const connection = { ...users.connection, allowed_roles: ['*'] };
     await db.writeConnection('second', connection);
     const { connection_url, username } = connection;

@@ -64,7 +64,9 @@ it.each([
   expect(await command(flags)).toEqual(outcome);
 });
 
-it('operator generate-root -decode needs a token, except on Vault 1', { timeout: 120_000 }, async () => {
+it('operator generate-root -decode is denied without a token, except on Vault 1.x', {
+  timeout: 120_000,
+}, async () => {
   const denied =
     /^Error getting root generation status: Error making API request\.\n\nURL: GET \S+\/attempt\nCode: 403\. Errors:\n\n\* permission denied\n$/;
   expect(await command(`-decode=${encoded} -otp=ABCD`, false)).toEqual(

@@ -120,7 +120,7 @@ describe('a token without any permission', () => {
 
   // A server without standbys accepts any step-down, and a wrapping token is checked before the caller's token.
   const others = ['sys.stepDown', 'sys.wrapping.rewrap'];
-  it.each(names.filter(name => !others.includes(name)))('is denied by %s', async name => {
+  it.each(names.filter(name => !others.includes(name)))('gets PERMISSION_DENIED from %s', async name => {
     const error = await responseError('PERMISSION_DENIED', locked[name]?.() ?? Promise.resolve());
     expect(error).toMatchObject({
       name: 'PermissionDeniedError',

@@ -38,7 +38,7 @@ describe('sys.stepDown', () => {
     await responseError('PERMISSION_DENIED', limited.sys.stepDown());
   });
 
-  it('makes another node active, and a client of all nodes fails over', async () => {
+  it('makes another node active, and a client that knows all nodes fails over to it', async () => {
     const before = await subject.active();
     await subject.root.withNode(before.address).sys.stepDown();
     const after = await subject.eventually('another is active', async () => {
@@ -120,7 +120,7 @@ describe('when a node is killed', () => {
 });
 
 describe('when a node hangs', () => {
-  it('a request times out or is aborted, and a client of all nodes fails over', async () => {
+  it('a request to it throws TIMEOUT, or ABORTED if aborted, and a client that knows all nodes fails over', async () => {
     const [standby] = await subject.standbys();
     const node = standby as SubjectNode;
     const one = subject.connect({ token: subject.rootToken, retry: { attempts: 1 } });
@@ -163,7 +163,7 @@ describe('when a node hangs', () => {
 });
 
 describe('a cluster without a quorum', () => {
-  it('throws NO_ACTIVE_NODE for writes, responds to health checks, and recovers with its data', async () => {
+  it('throws NO_ACTIVE_NODE for writes, responds to health checks, and keeps its data when the quorum returns', async () => {
     await (await leader()).kv1(mount).write('survives', { n: 1 });
     const survivor = await subject.active();
     const dead = subject.nodes.filter(node => node !== survivor);

@@ -73,7 +73,7 @@ describe('a client with fetchTransport', () => {
     expect((await vault.sys.policies.read(name)).policy).toBe(policy);
   });
 
-  it('streams a snapshot download, and streams a truncated upload that the server rejects', async () => {
+  it('downloads an intact snapshot, and streams an upload to raft.restore, which rejects a truncated snapshot', async () => {
     const snapshot = new Uint8Array(await new Response(await vault.raft.snapshot()).arrayBuffer());
     expect((await verifySnapshot(snapshot)).problems).toEqual([]);
     const half = snapshot.slice(0, snapshot.length / 2);

@@ -24,7 +24,7 @@ import { type Subject, type SubjectNode, start } from './target.ts';
 
 const init = { secret_shares: 3, secret_threshold: 2 };
 
-describe('a cluster that is bootstrapped, backed up, rekeyed and restored', () => {
+describe('through bootstrap, backup, rekey and restore', () => {
   const credentials = new Map<string, AppRoleCredentials>();
   let folder: string;
   let subject: Subject;
@@ -68,7 +68,7 @@ describe('a cluster that is bootstrapped, backed up, rekeyed and restored', () =
     return nextSteps.join('\n');
   }
 
-  it("reports in each run when the administrator's secret ID expires", async () => {
+  it("bootstrapCluster reports in each run when the administrator's secret ID expires", async () => {
     expect(await bootstrap(first)).toMatch(
       /^the administrator's secret_id .* expires at \S+Z and allows 49 more logins.*$/,
     );
@@ -77,7 +77,7 @@ describe('a cluster that is bootstrapped, backed up, rekeyed and restored', () =
     );
   });
 
-  it('has a break-glass login that can generate a root token, but cannot administer', async () => {
+  it('the break-glass login can generate a root token, but cannot write a policy or take a snapshot', async () => {
     const emergency = await logIn('emergency');
     expect((await failure(emergency.sys.policies.write('own', '# none'))).code).toBe('PERMISSION_DENIED');
     expect((await failure(emergency.raft.snapshot())).code).toBe('PERMISSION_DENIED');
@@ -85,7 +85,7 @@ describe('a cluster that is bootstrapped, backed up, rekeyed and restored', () =
     expect(token.policies).toEqual(['root']);
   });
 
-  it('records the same key generation in its key file and its backup', async () => {
+  it('the key file and a backup record the same generation of key shares', async () => {
     const backups = new MemoryStore();
     const backup = await takeBackup(await logIn('admin'), backups);
     expect(backup.mark).toMatchObject({
@@ -97,13 +97,13 @@ describe('a cluster that is bootstrapped, backed up, rekeyed and restored', () =
     expect((await listBackups(backups)).backups[0]?.mark).toEqual(await first.loadMark?.());
   });
 
-  it('reports a plan with another share count and threshold', async () => {
+  it('bootstrapCluster reports that its plan has a different share count and threshold than the cluster', async () => {
     expect(await bootstrap(first, { init: { secret_shares: 5, secret_threshold: 3 } })).toContain(
       'the plan asks for 3 of 5 key shares, but the cluster has 2 of 3 key shares',
     );
   });
 
-  it('reports a key file from before a rekey as outdated, with or without a recorded generation', async () => {
+  it('bootstrapCluster reports a key file from before a rekey as outdated, even if it records no key generation', async () => {
     const path = join(folder, 'unmarked.json');
     writeFileSync(path, JSON.stringify({ keys: (await first.load())?.keys }), { mode: 0o600 });
     const unmarked = await keyFile(path);
@@ -114,7 +114,7 @@ describe('a cluster that is bootstrapped, backed up, rekeyed and restored', () =
     expect(await bootstrap(second)).not.toContain('outdated');
   });
 
-  it('restores a backup from before the rekey only with force, and then unseals with the old shares', async () => {
+  it('a backup from before the rekey is restored only with force: true, and then needs the old shares to unseal', async () => {
     // Vault sometimes deadlocks at the start of a restore, so each attempt of this test has a server of its own.
     await tearDown().then(setUp);
     await bootstrap(first);

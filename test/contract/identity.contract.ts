@@ -35,7 +35,7 @@ it.each(['entities', 'groups'] as const)(
   },
 );
 
-it('an alias from an earlier login is moved to an entity, whose groups then grant their policies', async () => {
+it("an alias created by a login can be moved to another entity, and the next login gets that entity's group policies", async () => {
   const { entities, groups, entityAliases, alias, login } = await setUp();
   expect(await entities.lookup(alias)).toBeUndefined();
   await login();
@@ -80,7 +80,7 @@ it.each([
   ['entities', 'entity'],
   ['groups', 'group'],
 ] as const)(
-  'identity rejects a name with a leading or trailing slash, which would address other %s',
+  'identity %s reject a name with a leading or trailing slash, which the server would trim',
   async (kind, path) => {
     const { root } = await sharedNode();
     const records = identity(root)[kind];
@@ -101,7 +101,7 @@ it.each([
   },
 );
 
-it("a group's only alias is replaced only by update, or after its auth method is disabled", async () => {
+it("groupAliases.write does not replace a group's alias unless its auth method is disabled, but update does", async () => {
   const { root, groups, groupAliases, alias } = await setUp();
   const { alias: second } = await setUp();
   const ops = await groups.write(unique('ops'), { type: 'external' });

@@ -240,7 +240,7 @@ describe('sealing a node', () => {
   });
   afterAll(async () => await subject.stop());
 
-  it('is set up by an init with secret_shares 1, which returns a single share of 32 bytes', () => {
+  it('setup: sys.init with secret_shares: 1 returns a single share of 32 bytes', () => {
     expect(initResult.keys).toEqual([expect.stringMatching(/^[0-9a-f]{64}$/)]);
   });
 
@@ -314,13 +314,13 @@ describe('unsealNode', () => {
     return { state, shares: supply() };
   };
 
-  it('names the one wrong share of four when the threshold is three', async () => {
+  it('unseals with four shares at a threshold of three, and lists the one wrong share in wrongShares', async () => {
     const [one = '', two = '', three = '', four = ''] = await sealed(1);
     const shares = [one, { holder: 'Ben', share: two }, three, four];
     expect(await unsealNode(root, shares)).toMatchObject({ sealed: false, wrongShares: ['Ben'] });
   });
 
-  it('names two wrong shares of five', async () => {
+  it('unseals with five shares of which two are wrong, and lists both in wrongShares', async () => {
     const shares = await sealed(0, 3);
     expect(await unsealNode(root, shares)).toMatchObject({
       sealed: false,
@@ -351,7 +351,7 @@ describe('unsealNode', () => {
     ]);
   });
 
-  it('reports that a consistent set of shares belongs to another cluster', async () => {
+  it('throws SHARES_REJECTED for the shares of another cluster, and says that they match each other but not this one', async () => {
     await sealed();
     const foreign = split(new Uint8Array(32).fill(7), { shares: 5, threshold: 3 });
     const shares = foreign.map(share => formatShare(share, 'hex'));

@@ -81,7 +81,7 @@ describe.each(['jwks_url', 'oidc_discovery_url'] as const)('a JWT login with %s'
     return { ...method, config, publish: keys.publish };
   }
 
-  it('reads the configuration back, and opens a session with the policies of the role', async () => {
+  it('opens a session with the policies of the role, and the mount returns its configuration as written', async () => {
     const { vault, mount, config, read } = await configured({ bound_issuer: 'ci' });
     expect(await read()).toMatchObject({ data: config });
     const login = jwt({ mount, role: 'ci', jwt: first.sign({ ...job, iss: 'ci' }) });
@@ -135,7 +135,7 @@ describe.each(['jwks_url', 'oidc_discovery_url'] as const)('a JWT login with %s'
     );
   });
 
-  it('accepts a retired key until it fetches the keys again', async () => {
+  it('accepts a key that the provider has removed until the server fetches the key set again', async () => {
     const { logIn, publish, configure, config } = await configured();
     expect(await logIn(first.sign(job))).toBe(ok);
     publish(second);
@@ -157,7 +157,7 @@ describe.each(['jwks_url', 'oidc_discovery_url'] as const)('a JWT login with %s'
 });
 
 describe('a JWT configuration', () => {
-  it('with a client ID accepts a JWT login only on OpenBao', async () => {
+  it('with oidc_client_id allows a JWT login on OpenBao, and rejects it on Vault', async () => {
     const [{ oidc_discovery_url }, { configure, logIn }] = [await provider(first), await mounted()];
     expect(await configure({ oidc_discovery_url, ...client })).toBe(ok);
     expect(await logIn(first.sign(job))).toEqual(
@@ -181,7 +181,7 @@ describe('a JWT configuration', () => {
     expect(await logIn(first.sign(job, { kid: 'other' }))).toEqual(onVault2('no key found', unverified));
   });
 
-  it("parses each CA field like Go's PEM decoder", async () => {
+  it('accepts a CA certificate with CRLF or surrounding text, and rejects damaged PEM, in every CA field', async () => {
     const [{ jwks_url, oidc_discovery_url }, { configure }] = [await provider(first), await mounted()];
     const pem = `${createCertificateAuthority().caPem.trim()}\n`;
     const crlf = pem.replaceAll('\n', '\r\n');

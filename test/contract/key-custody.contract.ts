@@ -20,7 +20,7 @@ const holders = [
   { name: 'Carol', age: 'age1pfepkl2j6pa8vv5xskajgtjh56enwlwtz3espsnwdcg2hvw3ua9sddrzx3' },
 ];
 
-it('bootstrapCluster saves the keys in three stores, and unseals from them after a restart', async () => {
+it('bootstrapCluster saves the key shares in three key stores, and unseals from them after a restart', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'custody-'));
   const other = await sharedNode();
   const mount = unique('keys');

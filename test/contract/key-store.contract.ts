@@ -39,7 +39,7 @@ describe('vaultKeyStore', () => {
     expect((await subject.root.kv(mount).read('ops/cluster')).metadata.version).toBe(3);
   });
 
-  it('never overwrites other keys or an unrelated secret', async () => {
+  it('never overwrites key shares that are already stored, or an unrelated secret at its path', async () => {
     const store = vaultKeyStore(subject.root, mount, 'taken');
     await store.save(keysOf(3, 4));
     for (const call of [() => store.prepare(), () => store.save(keysOf(5, 6))]) {
@@ -56,7 +56,7 @@ describe('vaultKeyStore', () => {
     expect((await subject.root.kv(mount).read('other')).data).toEqual({ password: 'canary' });
   });
 
-  it('stores the keys of only one of two concurrent runs', async () => {
+  it('lets only one of two concurrent save() calls succeed, and keeps the key shares of that call', async () => {
     const [one, other] = [1, 2].map(() => vaultKeyStore(subject.root, mount, 'race'));
     await Promise.all([one?.prepare(), other?.prepare()]);
     const outcomes = await Promise.allSettled([one?.save(keysOf(1, 2)), other?.save(keysOf(3, 4))]);

@@ -81,7 +81,7 @@ describe.each([1, 2])('a folder in KV version %i', version => {
     expect([await contentOf(mount), await contentOf(target)]).toEqual([siblings, tree('b')]);
   });
 
-  it('is moved over a different secret at the target only with overwrite', async () => {
+  it('is moved onto a target secret with different data only with overwrite: true', async () => {
     const clash = { 'a/x': { n: 1 }, 'b/x': { n: 2 } };
     const mount = await kvWith(version, { ...clash, 'a/y': { n: 3 } });
     expect(await leftBy(moveFolder(root, aToB(mount)))).toEqual({ 'a/x': 'conflict' });
@@ -90,7 +90,7 @@ describe.each([1, 2])('a folder in KV version %i', version => {
     expect(await contentOf(mount)).toEqual({ 'b/x': { n: 1 }, 'b/y': { n: 3 } });
   });
 
-  it('keeps and reports secrets that are written during a move', async () => {
+  it('keeps a source secret that is written during moveFolder, and reports it as "changed"', async () => {
     const mount = await kvWith(version, { 'a/x': { n: 1 } });
     const vault = await clientWithHook(async ({ method }) => {
       if (method === 'POST')
@@ -103,7 +103,7 @@ describe.each([1, 2])('a folder in KV version %i', version => {
     expect(await contentOf(mount)).toEqual({ 'a/new': { n: 2 }, 'a/x': { n: 2 }, 'b/x': { n: 1 } });
   });
 
-  it('is not moved onto itself under any name, or into another kind of engine', async () => {
+  it('cannot be moved onto or into itself, however the target is spelled, or into an engine that is not KV', async () => {
     const mount = await kvWith(version, tree('a'));
     for (const to of [
       { mount: `/${mount}/`, path: 'a/' },
@@ -119,7 +119,7 @@ describe.each([1, 2])('a folder in KV version %i', version => {
 });
 
 describe('moveFolder in KV version 2', () => {
-  it('copies the metadata settings, and leaves a version history that undelete restores', async () => {
+  it('copies the metadata settings, and soft-deletes the source versions so that undelete restores them', async () => {
     const mount = await kvWith(2, { 'a/x': { n: 1 }, 'a/gone': { n: 0 } });
     const kv = root.kv(mount);
     const settings = {
@@ -143,7 +143,7 @@ describe('moveFolder in KV version 2', () => {
   it.each([
     ['/delete/a/x', 'a/x', 'changed'],
     ['/data/b/x', 'b/x', 'conflict'],
-  ])('keeps a concurrent write that lands just before POST %s', async (request, written, reason) => {
+  ])('keeps a concurrent write made just before POST %s', async (request, written, reason) => {
     const mount = await kvWith(2, { 'a/x': { n: 1 } });
     const vault = await clientWithHook(
       ({ method, path }) =>
@@ -181,7 +181,7 @@ describe('moveFolder in KV version 2', () => {
 
 describe('moveFolder', () => {
   it.each([1, 2] as const)(
-    'does not report success for a single secret or an empty source in KV v%i',
+    'throws if the source is a single secret, or if source and target are both empty, in KV v%i',
     async version => {
       const mount = await kvWith(version, { a: { n: 1 }, 'full/c': { n: 2 } });
       const move = (from: string, to: string) =>
@@ -197,7 +197,7 @@ describe('moveFolder', () => {
     },
   );
 
-  it('adds no deletion_time to a secret without one, and reports each secret whose expiry changes', async () => {
+  it('does not make a non-expiring secret expire, and lists in nextSteps each secret whose expiry changes', async () => {
     const mount = await kvWith(2, { 'a/lasting': { n: 1 } });
     const kv = root.withReads('leader').kv(mount);
     await kv.writeMetadata('a/guest', { delete_version_after: '1h' });
@@ -220,7 +220,7 @@ describe('moveFolder', () => {
     expect((await kv.readMetadata('b/lasting')).delete_version_after).toBe('720h0m0s');
   });
 
-  it('with purge keeps a source secret whose custom_metadata the target lacks', async () => {
+  it('with purge: true does not delete a source secret whose custom_metadata is missing at the target', async () => {
     const mount = await kvWith(2, { 'a/db': { n: 1 }, 'b/db': { n: 1 } });
     const labels = { custom_metadata: { owner: 'payments' } };
     const purge = () => moveFolder(root, { ...aToB(mount), purge: true });

@@ -314,7 +314,7 @@ describe('KV version 2', () => {
     );
   });
 
-  it('rejects integers that the server would round before it sends them', async () => {
+  it('write and patch throw INVALID_INPUT for an integer of 2^53 or more, which the server would round', async () => {
     const path = unique('s');
     // A raw request shows that the server rounds them.
     const route = 'POST /{+kv2}/data/{+path}';
@@ -486,7 +486,7 @@ describe('a KV version mismatch', () => {
     await vault.kv1(one).delete('plain');
   });
 
-  it('is detected anew after the engine is upgraded', async () => {
+  it('is detected for kv1(), and no longer for kv(), after the engine is upgraded to KV v2', async () => {
     const mount = unique('upgraded');
     const { root } = subject;
     await root.sys.mounts.enable(mount, { type: 'kv' });
@@ -510,7 +510,7 @@ describe('a KV version mismatch', () => {
     expect((await root.kv(mount).read('s')).data).toEqual({ n: 2 });
   });
 
-  it('is checked without spending a single-use token, and is detected for a write-only token', async () => {
+  it('is detected with a write-only token, and the check does not use up a token with num_uses: 1', async () => {
     const policy = unique('writer');
     await subject.root.sys.policies.write(policy, `path "+/data/s" { capabilities = ["create", "update"] }`);
     const request = { policies: [policy], no_default_policy: true, ttl: '10m' };

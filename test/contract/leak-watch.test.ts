@@ -24,7 +24,7 @@ describe('the leak detector', () => {
     ['a wrapping token', {}, { wrap_info: { token: 'watched-wrapping' } }, 'watched-wrapping'],
     ['a share in a response', {}, { keys: ['watched-share-1', 'watched-share-2'] }, 'watched-share-2'],
     ['a string that contains "canary"', {}, { data: { a: { b: ['a canary here'] } } }, 'a canary here'],
-  ])('records %s and detects it in an error', async (_what, sent, body, secret) => {
+  ])('treats %s as a secret, and detects it in an error message', async (_what, sent, body, secret) => {
     const response = await watchTransport(respondingWith(body))({ ...request, path: '/v1/x', ...sent });
     await response.text();
     watchError(new Error(`this tells ${secret}`));

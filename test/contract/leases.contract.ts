@@ -48,7 +48,7 @@ describe('leases', () => {
     expect(error.message).toBe('POST /sys/leases/renew: 400 tokens cannot be renewed through this endpoint');
   });
 
-  it('revoke their token when they are revoked', async () => {
+  it('of tokens invalidate the token when they are revoked', async () => {
     const { token, leaseId } = await login();
     await subject.root.sys.leases.revoke(leaseId);
     await responseError('PERMISSION_DENIED', subject.vault.withToken(token).auth.token.lookupSelf());

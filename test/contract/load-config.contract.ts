@@ -9,7 +9,7 @@ const schema = z.object({ mail: z.object({ host: z.string(), port: z.number() })
 const mail = { host: 'common', port: 25 };
 
 it.each([true, false])(
-  'loadConfig merges KV v1 and v2 secrets and keeps the last valid configuration, with watch %s',
+  'loadConfig with watch: %s merges KV v1 and v2 secrets, and keeps the last valid configuration',
   async watch => {
     const { root } = await sharedNode();
     const common = await kvWith(2, { a: { mail } });
@@ -34,7 +34,7 @@ it.each([true, false])(
   },
 );
 
-it('loadConfig names missing secrets, and a denied one even if it is optional', async () => {
+it("loadConfig's error names the missing secrets, and a denied secret fails the load even with optional: true", async () => {
   const { root } = await sharedNode();
   const mount = await kvWith(2, { a: { mail } });
   const from = [`${mount}/b`, `${mount}/data/a`];
@@ -61,7 +61,7 @@ it.each([
   [1, undefined, /(\S+) for KV v1/],
   [2, undefined, /(\S+) for KV v2/],
 ])(
-  'loadConfig names the policy path that makes the read work in KV v%i, if the policy has %s',
+  "loadConfig's 403 error names the policy path that KV v%i needs, if the policy grants %s",
   async (version, wrong, advice) => {
     const mount = await kvWith(version, { orders: { port: 80 } });
     const anything = {

@@ -113,7 +113,7 @@ describe('a login with a certificate', () => {
   });
 });
 
-it('appRoleFromEnv logs in with values and with files', async () => {
+it('appRoleFromEnv logs in with a role ID and secret ID from environment variables, or from their _FILE variants', async () => {
   const mount = await mountLogin(server.root, 'approle', { 'role/app': { token_policies: 'app' } });
   const approle = server.root.auth.approle(mount);
   const [roleId, { secret_id }] = [await approle.readRoleId('app'), await approle.createSecretId('app')];

@@ -21,7 +21,7 @@ it.skipIf(target().id === 'vault-1.21.0').for([
   ['bound_service_account_names', 'service account name not authorized'],
   ['bound_service_account_namespaces', 'namespace not authorized'],
   ['audience', 'invalid audience'],
-] as const)('only OpenBao 2.7 denies a Kubernetes renewal after a change of %s', async ([field, reason]) => {
+] as const)('only OpenBao 2.7 denies a Kubernetes token renewal if %s changes', async ([field, reason]) => {
   const { root, vault } = await sharedNode();
   await using cluster = await startKubernetes();
   const role = {

@@ -29,7 +29,7 @@ async function createRole(request = {}): Promise<Login> {
 }
 
 describe('with pagination_limit in an OpenBao policy', () => {
-  it('listRoles is complete, and listSecretIdAccessors is either complete or denied', async () => {
+  it('listRoles returns all roles, and listSecretIdAccessors returns all accessors or throws PERMISSION_DENIED', async () => {
     const { mount } = await createRole();
     const root = subject.root.auth.approle(mount);
     for (const role of ['b', 'c', 'd', 'e']) await root.writeRole(role, { token_policies: ['default'] });
@@ -54,7 +54,7 @@ describe('with pagination_limit in an OpenBao policy', () => {
 });
 
 describe('a login at a missing mount', () => {
-  it('throws AuthMountMissingError, unlike a login to a locked role', async () => {
+  it('throws AuthMountMissingError, whereas the same 403 from a locked-out role throws PermissionDeniedError', async () => {
     const { mount, role_id, secret_id } = await createRole();
     const nowhere = subject.vault.auth.approle(unique('nowhere'));
     const missing = await responseError('PERMISSION_DENIED', nowhere.login({ role_id, secret_id }));
@@ -151,7 +151,7 @@ describe('a login that requires MFA', () => {
     expect(requirements).toHaveLength(1);
   });
 
-  it('opens a session with the mfa callback, and fails after a single login without it', async () => {
+  it('lets openSession succeed with the mfa callback, and throw MfaRequiredError after one attempt without it', async () => {
     const { mount, role_id, secret_id, phone, code } = await withTotp();
     const logins: string[] = [];
     const vault = subject.connect({

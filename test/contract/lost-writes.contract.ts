@@ -25,14 +25,14 @@ describe.each([0, -3_600_000, 3_600_000])(
       return { subject, kv, rival: subject.root.kv(mount) };
     }
 
-    it('is recognized as applied although another client has patched since, and is not repeated', async () => {
+    it('is not sent again if it was applied, even though another client has patched the secret since', async () => {
       const { kv, rival } = await open('after', () => rival.patch('app', { size: 2 }));
       await rival.write('app', { colour: 'blue' });
       expect(await kv.patch('app', { users: [{ name: 'a', mail: null }] })).toMatchObject({ version: 2 });
       expect((await rival.readMetadata('app')).current_version).toBe(3);
     });
 
-    it("does not mistake another client's earlier write of equal data for its own", async () => {
+    it('throws CHECK_AND_SET_FAILED if it never arrived and another client wrote the same data earlier', async () => {
       const { subject, kv, rival } = await open('before');
       await rival.write('job', { claimed: true }, { cas: 0 });
       await subject.passTime(2100);

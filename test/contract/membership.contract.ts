@@ -40,7 +40,7 @@ async function join(node: SubjectNode, leader: SubjectNode = node1): Promise<boo
 }
 
 describe('raft.join', () => {
-  it('fails with SERVER_ERROR while the other node is uninitialized', async () => {
+  it('fails with SERVER_ERROR while the node at leader_api_addr is uninitialized', async () => {
     const error = await responseError('SERVER_ERROR', join(node2));
     expect(error.name).toBe('ServerError');
     expect(error.message).toBe(
@@ -59,7 +59,7 @@ describe('raft.join', () => {
     }
   });
 
-  it('is set up by initializing and unsealing the first node, which becomes leader and only voter', async () => {
+  it('setup: the first node becomes the leader and only voter after init and unseal', async () => {
     initResult = await at(node1).sys.init({ secret_shares: 3, secret_threshold: 2 });
     await unseal(node1);
     root = subject.vault.withToken(initResult.root_token).withNode(node1.address);
@@ -85,7 +85,7 @@ describe('raft.join', () => {
     expect(await members()).toEqual({ node1: true });
   });
 
-  it('makes a later init throw ALREADY_INITIALIZED', async () => {
+  it('makes a later sys.init on the joining node throw ALREADY_INITIALIZED', async () => {
     const call = at(node2).sys.init({ secret_shares: 1, secret_threshold: 1 });
     await responseError('ALREADY_INITIALIZED', call);
   });
@@ -126,7 +126,7 @@ describe('raft.join', () => {
     expect(await members()).toEqual({ node1: true, node2: true, node3: true });
   });
 
-  it('returns true for any address if the node is already a member', async () => {
+  it('returns true for any leader_api_addr if the node is already a member', async () => {
     expect(await at(node2).raft.join({ leader_api_addr: 'http://127.0.0.1:1' })).toBe(true);
     expect(await members()).toEqual({ node1: true, node2: true, node3: true });
   });
@@ -290,7 +290,7 @@ describe('raft members', () => {
     expect(await members()).toEqual({ node1: true, node2: true });
   });
 
-  it('detect their own removal or not, depending on the product', async () => {
+  it('that were removed report the state "removed" on Vault, and still "standby" on OpenBao', async () => {
     const wanted = fact('removedMember');
     const health = await subject.eventually('node3 reports the expected state', async () => {
       const found = await at(node3).sys.health();
@@ -314,7 +314,7 @@ describe('raft members', () => {
     await subject.eventually('node3 votes', async () => (await members())['node3'] === true);
   });
 
-  it('cannot lose their last voter', async () => {
+  it('keep their last voter, because removePeer fails for it with SERVER_ERROR', async () => {
     // Until autopilot has seen its own promotion of node3, it may promote it again and so undo a removal.
     await subject.eventually('autopilot knows that node3 votes', async () =>
       (await root.raft.autopilot.state())?.voters.includes('node3'),

@@ -126,7 +126,7 @@ describe('secrets engines', () => {
     );
   });
 
-  it('that do not exist throw UNSUPPORTED_BY_SERVER with a token, and PERMISSION_DENIED without', async () => {
+  it('that do not exist make a read throw UNSUPPORTED_BY_SERVER with a token, and PERMISSION_DENIED without one', async () => {
     const path = unique('nowhere');
     const error = await responseError('UNSUPPORTED_BY_SERVER', subject.root.kv1(path).read('x'));
     expect(error.name).toBe('UnsupportedByServerError');

@@ -94,11 +94,11 @@ describe('an OIDC login in a browser', () => {
     [{ bound_claims: { sub: 'bob' } }, 'does not match any associated bound claim values'],
     [{ bound_subject: 'bob' }, 'sub claim does not match bound subject'],
     [{ bound_audiences: 'other' }, 'invalid id_token audiences'],
-  ])('fails for a role with %o', async (role, words) => {
+  ])('fails if the ID token does not match the role setting %o', async (role, words) => {
     expect((await failure(openSession(vault, oidc(await mounted({ role }))))).message).toContain(words);
   });
 
-  it('accepts a state only once, and only with the original client_nonce', async () => {
+  it('accepts the OAuth state parameter only once, and only with the original client_nonce', async () => {
     const path = `auth/${(await mounted()).mount}/oidc`;
     const begin = async () => {
       const body = { role: 'app', redirect_uri: 'http://127.0.0.1:8250/oidc/callback', client_nonce: 'mine' };
@@ -123,7 +123,7 @@ describe('an OIDC login in a browser', () => {
     expect(error.message).toContain('the provider rejected the login (access_denied: not assigned)');
   });
 
-  it('names a redirect URI that the role does not allow, and a missing mount', async () => {
+  it('fails with an error that names the cause if the role disallows the redirect URI or the mount is missing', async () => {
     const options = await mounted();
     const error = await failure(openSession(vault, oidc({ ...options, callbackHost: 'localhost' })));
     expect(error.message).toMatch(/redirect_uri.*http:\/\/localhost:\d+\/oidc\/callback/);

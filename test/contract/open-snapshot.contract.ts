@@ -39,7 +39,7 @@ async function engine(version: number): Promise<string> {
 
 describe('a snapshot decrypted by openSnapshot', () => {
   it.each(seeds)(
-    'returns the same data as the server for the random trees of seed %i, across a key rotation',
+    'returns the same KV data as the server after random writes and a key rotation (seed %i)',
     async seed => {
       const [one, two] = [unique('deep/one'), unique('two')];
       await growTree(root, one, { version: 1, seed, steps: 32 });
@@ -52,7 +52,7 @@ describe('a snapshot decrypted by openSnapshot', () => {
     },
   );
 
-  it('reads engines that are empty or upgraded, long paths and large values', async () => {
+  it('reads an empty KV engine, one upgraded from v1 to v2, long paths and large values', async () => {
     const [empty, mount] = [await engine(2), await engine(1)];
     await root.kv1(mount).write('old/one', { a: 1 });
     await root.sys.mounts.tune(mount, { options: { version: '2' } });
@@ -73,7 +73,7 @@ describe('a snapshot decrypted by openSnapshot', () => {
     expect((await failure(backup.secrets(empty).get('x'))).code).toBe('NOT_FOUND');
   });
 
-  it('has the mounts and policies of the server, and prove() verifies every record', async () => {
+  it('lists the same mounts and policies as the server, and its prove() method decrypts every encrypted record', async () => {
     await root.sys.policies.write('Team/App', '# ü\npath "a/*" { capabilities = ["read"] }\n');
     await root.write(`sys/auth/${unique('login')}`, { type: 'approle' });
     const backup = await open();
@@ -100,7 +100,7 @@ describe('a snapshot decrypted by openSnapshot', () => {
 });
 
 describe('recoverSecrets', () => {
-  it('plans without secret values, recovers deleted secrets, and replaces others only with overwrite', async () => {
+  it('omits secret values from its plan, recovers deleted secrets, and replaces changed ones only with overwrite: true', async () => {
     const mount = await engine(2);
     const kv = root.kv(mount);
     for (const name of ['changed', 'deleted', 'old', 'purged', 'same'])
@@ -231,7 +231,7 @@ describe('recoverSecrets', () => {
 });
 
 it.runIf(isOpenbao)(
-  'sealed OpenBao namespaces decrypt with their own shares, and prove() lists those that do not',
+  'openSnapshot decrypts a sealed OpenBao namespace only with namespaceShares, and prove() lists undecrypted ones',
   async () => {
     const team = unique('team');
     const namespaceShares: Record<string, readonly string[]> = {};
@@ -280,7 +280,7 @@ it.runIf(isOpenbao)(
   },
 );
 
-it('a snapshot decrypts only with the shares of its key generation, even a single share', async () => {
+it('openSnapshot accepts only the shares that were valid when the snapshot was taken, even for a single share', async () => {
   const taken = [{ file: await snapshotOf(root), shares }];
   for (const count of [2, 1]) {
     const keyStore = memoryStore();

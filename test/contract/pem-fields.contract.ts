@@ -19,7 +19,7 @@ const errorOf = async (call: Promise<unknown>) =>
   (await responseError('INVALID_REQUEST', call)).errors.join();
 
 describe('a PEM field', () => {
-  it('accepts CRLF and surrounding text in a certificate role, and rejects damaged line breaks', async () => {
+  it('of a cert auth role accepts CRLF and surrounding text, and rejects damaged line breaks', async () => {
     const { root } = await sharedNode();
     const mount = unique('cert');
     await root.write(`sys/auth/${mount}`, { type: 'cert' });
@@ -29,7 +29,7 @@ describe('a PEM field', () => {
       expect(await errorOf(write(damage(authority.caPem))), name).toBe('failed to parse certificate');
   });
 
-  it("rejects a damaged or missing key of a database role's CA", async () => {
+  it('of a database role (ca_private_key) rejects a damaged or missing private key', async () => {
     const { root } = await sharedNode();
     const mount = unique('database');
     await root.write(`sys/mounts/${mount}`, { type: 'database' });
@@ -54,7 +54,7 @@ describe('a PEM field', () => {
     expect(await errorOf(write(certificatePem, keyPem))).toContain('not marked for CA use');
   });
 
-  it('rejects a damaged, swapped or mismatched client certificate of a join', async () => {
+  it('of a raft join rejects a client certificate and key that are damaged, swapped or mismatched', async () => {
     const cluster = await sharedCluster();
     const node = cluster.at(await cluster.active());
     const join = (leader_client_cert: string, leader_client_key: string) =>

@@ -99,7 +99,7 @@ it('pki lists a revoked certificate on the CRLs of a renewed intermediate and of
   }
 });
 
-it('pki signs no RSA key below 2048 bits, neither for an intermediate nor with a role for any key', async context => {
+it('pki does not sign an RSA key below 2048 bits, either as an intermediate CA or through a role with key_type "any"', async context => {
   needsProgram(context, 'openssl');
   const { write, generateRoot } = await mountEmpty();
   await generateRoot('top');
@@ -111,7 +111,7 @@ it('pki signs no RSA key below 2048 bits, neither for an intermediate nor with a
   }
 });
 
-it('pki imports a certificate as a CA by its basic constraints, whatever its key usage', async context => {
+it('pki imports a CA certificate as an issuer even if its key usage lacks keyCertSign', async context => {
   needsProgram(context, 'openssl');
   const { write } = await mountEmpty();
   const pem_bundle = workshop().run(

@@ -97,7 +97,7 @@ it('pki signs a CSR from openssl with an intermediate CA', async context => {
   ).toContain('OK');
 });
 
-it('pki revokes an unstored certificate by its PEM, and skips an expired one', async () => {
+it('pki revoke accepts a certificate issued with no_store, and returns undefined for an expired certificate', async () => {
   const { engine } = await setUp({ no_store: true });
   const issued = await engine.issue('web', request);
   await responseError('NOT_FOUND', engine.readCertificate(issued.serial_number));
@@ -106,7 +106,7 @@ it('pki revokes an unstored certificate by its PEM, and skips an expired one', a
   expect(await engine.revoke(await engine.issue('web', { ...request, ttl: 1 }))).toBeUndefined();
 });
 
-it('pki keeps an alt name that follows a comma and a space', async () => {
+it('pki issue includes the last name of alt_names given as "a, b", despite the space after the comma', async () => {
   const { engine } = await setUp();
   const issued = await engine.issue('web', { ...request, alt_names: 'b.example.com, c.example.com' });
   expect(new X509Certificate(issued.certificate).subjectAltName).toContain('DNS:c.example.com');
@@ -122,7 +122,7 @@ it('pki replaces, lists and deletes roles', async () => {
   await responseError('NOT_FOUND', engine.readRole('web'));
 });
 
-it('certificate() renews with a new key, and throws at once if the server rejects the request', async () => {
+it('certificate() gets a new private key on renew(), and throws at once if the server rejects the first request', async () => {
   const { mount, engine } = await setUp();
   const session = await logIn(mount);
   const tls = await certificate(session, { mount, role: 'web', request });
@@ -138,7 +138,7 @@ it('certificate() renews with a new key, and throws at once if the server reject
   expect((await engine.readCertificate(tls.current.serialNumber)).revocation_time).toBe(0);
 });
 
-it('certificate() replaces a leased certificate at a new login, and revokes it only on session close', async () => {
+it('certificate() with generate_lease is reissued after a new login, and the old one is revoked on session close', async () => {
   const { mount, engine, eventually } = await setUp({ generate_lease: true });
   const session = await logIn(mount);
   const tls = await certificate(session, { mount, role: 'web', request });
@@ -151,7 +151,7 @@ it('certificate() replaces a leased certificate at a new login, and revokes it o
   await eventually('it is revoked', isRevoked);
 });
 
-it('pki warns of names that the server omitted, and returns each server warning once', async () => {
+it('pki issue warns of requested names that are missing from the certificate, and returns each server warning once', async () => {
   const { engine } = await setUp({ max_ttl: '2h', allowed_uri_sans: ['*'] });
   const names = {
     ...request,
@@ -179,7 +179,7 @@ it.for([
   [true, 'ip_sans: the server left "10.0.0.1" out'],
   [false, 'csr: the server left "b.example.com" out'],
 ] as const)(
-  'pki warns of the SANs that a role with use_csr_sans %s did not sign',
+  'pki sign warns of requested SANs missing from the certificate, with use_csr_sans: %s',
   async ([use_csr_sans, warning]) => {
     const { root, mount, engine } = await setUp({ use_csr_sans });
     const { data } = await root.write<{ csr: string }>(`${mount}/intermediate/generate/internal`, {
@@ -192,7 +192,7 @@ it.for([
   },
 );
 
-it('pki accepts or rejects a name with a trailing dot, depending on the product', async () => {
+it('pki rejects an alt name with a trailing dot on OpenBao 2.7, and accepts it on other servers', async () => {
   const { engine } = await setUp({ allow_any_name: true });
   const outcome = await engine.issue('web', { ...request, alt_names: ['b.example.com.'] }).then(
     issued => new X509Certificate(issued.certificate).subjectAltName,
@@ -215,7 +215,7 @@ it('pki lists all certificates with a pagination_limit of 1', async () => {
   expect(await pki(root.withToken(auth?.client_token), mount).listCertificates()).toEqual(all);
 });
 
-it('certificate() expires a certificate with its root CA, even under a longer-lived intermediate', async () => {
+it("certificate() reports the root CA's expiry as expiresAt if it is the earliest in the chain", async () => {
   const { root } = await sharedNode();
   const [top, mount] = [unique('pki'), unique('pki')];
   for (const path of [top, mount]) await root.sys.mounts.enable(path, { type: 'pki' });

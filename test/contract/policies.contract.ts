@@ -98,7 +98,7 @@ describe('policies', () => {
     expect((await responseError('INVALID_REQUEST', update)).errors).toEqual(['cannot update "root" policy']);
   });
 
-  it('support cas on a server with policy versions, and elsewhere the client rejects cas', async () => {
+  it('accept cas on a server with policy versions, and throw UNSUPPORTED_BY_SERVER for it on other servers', async () => {
     const { policies } = subject.root.sys;
     const name = unique('policy');
     const policy = 'path "a" { capabilities = ["read"] }';

@@ -75,7 +75,7 @@ describe('lintPolicy reports a policy that denies a request that it seems to all
       'LIST /auth/token/accessors',
     ],
     ['missing-sudo', 'sys/leases/lookup list', 'sys/leases/lookup list sudo', 'LIST /sys/leases/lookup'],
-  ])('%s: %s', async (rule, wrong, right, route) => {
+  ])('rule %s for "%s"', async (rule, wrong, right, route) => {
     expect(await verdicts(wrong, route)).toEqual([[rule], false]);
     expect(await verdicts(right, route)).toEqual([[], true]);
   });
@@ -86,7 +86,7 @@ it.each([
   ['OLD/* list; * deny', 'OLD', 'OLD'],
   ['OLD/+/* list; * deny', 'OLD/+', 'OLD/app'],
   ['OLD/app/db/* list; OLD/app/* read', 'OLD/app/db', 'OLD/app/db'],
-])('lintPolicy reports that %s hides a list on Vault only', async (blocks, fix, folder) => {
+])('lintPolicy reports that "%s" denies a LIST on Vault only', async (blocks, fix, folder) => {
   expect(await verdicts(blocks, `LIST /${folder}`)).toEqual(
     product === 'vault' ? [['hidden-list'], false] : [[], true],
   );
@@ -101,7 +101,7 @@ it.each([
   ['path "a" { policy = "read", policy = "read" }', product === 'openbao'],
   [policyOf('a scan'), product === 'openbao'],
   [policyOf('a subscribe'), product === 'vault'],
-])('lintPolicy accepts %j only if the server does', async (text, stored) => {
+])('lintPolicy accepts the policy text %j only if the server does', async (text, stored) => {
   const [written] = await Promise.allSettled([root.sys.policies.write(unique('text'), text)]);
   expect(written.status).toBe(stored ? 'fulfilled' : 'rejected');
   expect(lintPolicy(text, { product })).toMatchObject(stored ? [] : [{ rule: 'refused', severity: 'error' }]);
@@ -123,7 +123,7 @@ describe('lintPolicy reports a policy that allows more than it seems to', () => 
       read,
     ],
     ['deny-overridden', 'KV/data/a* read; KV/data/+/db deny', 'KV/+/a* read; KV/data/+/db deny', read],
-  ])('%s: %s', async (rule, wrong, right, route) => {
+  ])('rule %s for "%s"', async (rule, wrong, right, route) => {
     expect(await verdicts(wrong, route)).toEqual([[rule], true]);
     expect(await verdicts(right, route)).toEqual([[], false]);
   });
@@ -137,7 +137,7 @@ describe('lintPolicy reports a policy that allows privilege escalation', () => {
     ['auth/token/roles/* create update', `auth/token/roles/${name}`, { allowed_policies: ['admin'] }],
     ['identity/entity/* update', `identity/entity/name/${name}`, { policies: ['admin'] }],
     ['identity/group/name/+ update', `identity/group/name/${name}`, { policies: ['admin'] }],
-  ])('%s', async (blocks, path, body) => {
+  ])('by granting "%s"', async (blocks, path, body) => {
     expect(await verdicts(blocks, `POST /${path}`, body)).toEqual([['escalation'], true]);
     expect((await root.send({ route: `GET /${path}` })).body).toMatchObject({ data: body });
     await root.send({ route: `DELETE /${path}` });
@@ -148,7 +148,7 @@ describe('lintPolicy reports a policy that allows privilege escalation', () => {
     ['capabilities = ["update"]', false],
     ['capabilities = ["update", "sudo"]\nallowed_parameters = { ttl = [] }', false],
     ['capabilities = ["update", "sudo"]\nallowed_parameters = { "*" = [] }', true],
-  ])('auth/token/create with %j: %s', async (block, escalates) => {
+  ])('on auth/token/create with %j (escalates: %s)', async (block, escalates) => {
     const policy = `path "auth/token/create" { ${block} }`;
     expect(lintPolicy(policy).map(({ rule }) => rule)).toEqual(escalates ? ['escalation'] : []);
     const client = await clientWith(root, policy);
@@ -171,7 +171,7 @@ describe('lintPolicy reports a policy that can grant the policy "admin" to a log
     ['allowed_parameters = { token_policies = ["team-a"], "*" = [] }', true],
     ['denied_parameters = { token_policies = [] }', true],
     ['denied_parameters = { token_policies = [], policies = [] }', false],
-  ])('"create" on one role with %j: %s', async (limit, escalates) => {
+  ])('through "create" on a role with %j (escalates: %s)', async (limit, escalates) => {
     const path = `auth/${mount}/role/${unique('role')}`;
     const policy = `path "${path}" { capabilities = ["create"]\n${limit} }`;
     expect(lintPolicy(policy).map(({ rule }) => rule)).toEqual(escalates ? ['escalation'] : []);

@@ -44,7 +44,7 @@ describe('leastPolicy from the request log of a fake', () => {
     needs = readNeeds(fake.requests.needs());
   });
 
-  it('lets the program run twice, and denies other paths', async () => {
+  it('returns a policy under which the logged program can run twice, and which denies other paths', async () => {
     const policy = leastPolicy(needs);
     const client = await clientWith(root, policy);
     await program(client);
@@ -106,7 +106,7 @@ describe('assertCapabilities', () => {
     'app/db list',
     '* list; ~app/* deny',
     '* read; ~app/* list',
-  ])('agrees with the server about a list under %s', async blocks => {
+  ])('agrees with the server on whether LIST is allowed by the policy "%s"', async blocks => {
     const client = await holder(`~${blocks}`.replaceAll('~', `${kv}/metadata/`));
     const [checked] = await Promise.allSettled([
       assertCapabilities(client, { [`${kv}/metadata/app`]: ['list'] }),

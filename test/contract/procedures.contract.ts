@@ -79,7 +79,7 @@ describe('unsealNode', () => {
     expect((await vault.sys.sealStatus()).progress).toBe(0);
   });
 
-  it('throws SHARES_REJECTED if one of exactly the threshold of shares is wrong', async () => {
+  it('throws SHARES_REJECTED if it is given only the threshold number of shares and one is wrong', async () => {
     const error = await failureOf(unsealNode(vault, [share(0), wrong(1), share(2)]));
     expect(error.code).toBe('SHARES_REJECTED');
     expect(error.message).toMatch(
@@ -100,19 +100,19 @@ describe('unsealNode', () => {
     await root.sys.seal();
   });
 
-  it('skips a wrong share if it has more than the threshold', async () => {
+  it('skips a wrong share if it is given more shares than the threshold', async () => {
     expect((await unsealNode(vault, [wrong(0), share(1), share(2), share(3), share(4)])).sealed).toBe(false);
   });
 });
 
-describe('unsealNode and joinNode on a node that was never initialized', () => {
+describe('on a node that was never initialized', () => {
   let subject: Subject;
   beforeAll(async () => {
     subject = await start({ nodes: 2 });
   });
   afterAll(async () => await subject.stop());
 
-  it('throw NOT_INITIALIZED, and CLUSTER_MISMATCH once it belongs to another cluster', async () => {
+  it('unsealNode throws NOT_INITIALIZED, and joinNode throws CLUSTER_MISMATCH after a separate init', async () => {
     const [first, second] = subject.nodes as [SubjectNode, SubjectNode];
     const error = await failureOf(unsealNode(subject.vault.withNode(first.address), ['00'.repeat(33)]));
     expect(error.code).toBe('NOT_INITIALIZED');
@@ -172,7 +172,7 @@ describe('bootstrapCluster', () => {
     expect((await nodes[0]?.vault.sys.sealStatus())?.sealed).toBe(true);
   });
 
-  it('names the missing key shares or token in its error when it is run again without them', async () => {
+  it('throws NotConvergedError that lists what is missing when it is rerun without the key shares or a token', async () => {
     const error = await failureOf(bootstrapCluster(nodes, { ...basicPlan, onKeys: () => {} }));
     expect(error).toBeInstanceOf(NotConvergedError);
     expect((error as NotConvergedError).missing).toEqual([
@@ -187,7 +187,7 @@ describe('bootstrapCluster', () => {
     );
   });
 
-  it('resumes, makes every node a voter, applies the plan, and honours revokeRootToken: false', async () => {
+  it('resumes an interrupted run, makes every node a voter, applies the plan, and honours revokeRootToken: false', async () => {
     const events: BootstrapEvent[] = [];
     let written = 0;
     const plan: BootstrapPlan = {
@@ -220,7 +220,7 @@ describe('bootstrapCluster', () => {
     expect(written).toBe(2);
   });
 
-  it('accepts a declared audit device, and creates another if the API allows that', async () => {
+  it('accepts a planned audit device that the server configuration declares, and creates a second only on Vault', async () => {
     const audit = { file: { type: 'file', options: { file_path: 'audit.log' } } };
     const plan: BootstrapPlan = { ...basicPlan, audit, onKeys: () => {}, revokeRootToken: false };
     await bootstrapCluster(nodes, plan, { token: keys?.root_token ?? '' });
@@ -239,7 +239,7 @@ describe('bootstrapCluster', () => {
     }
   });
 
-  it('keeps the root token if the plan has no admin, and reports why', async () => {
+  it('does not revoke the root token if the plan has no "admin" login, and says so in nextSteps', async () => {
     const report = await bootstrapCluster(
       nodes,
       { ...basicPlan, onKeys: () => {}, configure: () => {} },
@@ -269,7 +269,7 @@ describe('bootstrapCluster', () => {
     },
   };
 
-  it('keeps the root token if the admin token is a root token, a child token or lacks permissions', async () => {
+  it('does not revoke the root token if "admin" returns a root token, a child token or one that lacks permissions', async () => {
     const options = { token: keys?.root_token ?? '' };
     const missingWith = async (admin: BootstrapPlan['admin']): Promise<string> => {
       const error = await failureOf(
@@ -308,7 +308,7 @@ describe('bootstrapCluster', () => {
     expect(read.data).toEqual({ colour: 'blue' });
   });
 
-  it('runs as the administrator after the root token is revoked, and delivers no credential twice', async () => {
+  it('uses the "admin" login when rerun after the root token is revoked, and does not call deliver again', async () => {
     const before = credentials.get('app');
     const options = { shares: keys?.keys ?? [], token: keys?.root_token ?? '' };
     const report = await bootstrapCluster([...nodes].reverse(), lasting, options);
@@ -317,7 +317,7 @@ describe('bootstrapCluster', () => {
     expect(credentials.get('app')).toBe(before);
   });
 
-  it('explains, when given a revoked root token, that an earlier run revoked it as its last step', async () => {
+  it('fails when given a revoked root token, and the error says that an earlier run may have revoked it', async () => {
     const options = { shares: keys?.keys ?? [], token: keys?.root_token ?? '' };
     const error = await failureOf(bootstrapCluster(nodes, { ...basicPlan, onKeys: () => {} }, options));
     expect((error as NotConvergedError).missing).toEqual([

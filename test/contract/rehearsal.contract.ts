@@ -61,7 +61,7 @@ describe('rehearseShares', () => {
     expect(await openRekeys(root)).toEqual([]);
   });
 
-  it('counts a truncated share as wrong, unless its holder supplies it again', async () => {
+  it('reports a truncated share as wrong, unless its holder then enters the complete share', async () => {
     const source = async function* () {
       for (const [at, share] of subject.unsealKeys.entries()) {
         if (at >= 3) yield { holder: `h${at}`, share: share.slice(0, 40) };
@@ -71,7 +71,7 @@ describe('rehearseShares', () => {
     expect(await rehearseShares(root, source())).toEqual({ proven: ['h0', 'h1', 'h2', 'h3'], wrong: ['h4'] });
   });
 
-  it('verifies no share of another cluster, and throws SHARES_REJECTED if it cannot tell which is wrong', async () => {
+  it('accepts no share of another cluster, and throws SHARES_REJECTED if too few shares remain to find the wrong one', async () => {
     expect((await rehearseShares(root, foreign.slice(0, 4))).proven).toEqual([]);
     const [one = '', two = ''] = subject.unsealKeys;
     const error = await failure(rehearseShares(root, [one, two, foreign[0] as string]));
@@ -85,7 +85,7 @@ describe('rehearseShares', () => {
     expect(error.message).toBe('shares: 2 given and 3 needed; nothing was sent');
   });
 
-  it("does not cancel someone else's rekey without takeOver", async () => {
+  it("fails while another operator's rekey is in progress, and cancels that rekey only with takeOver: true", async () => {
     const leader = root.withNode((await subject.active()).address);
     const api = (await sysKeys(leader)
       .rotate.root.status()

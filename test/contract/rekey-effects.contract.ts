@@ -52,7 +52,7 @@ describe('the effects of a rekey', () => {
   }
   const operator = () => allowed(['sys/rotate/root/*', 'sys/rekey/*', 'sys/generate-root*']);
 
-  it('a rekey starts a new key generation, but a keyring rotation and a rehearsal do not', async () => {
+  it('rekeyCluster changes the result of readKeyGeneration, but rotateKeyring and rehearseShares do not', async () => {
     const first = await readKeyGeneration(root);
     await rotateKeyring(root);
     await rehearseShares(root, shares);
@@ -68,7 +68,7 @@ describe('the effects of a rekey', () => {
     expect(nextSteps?.at(-1)).toContain('The keyring was not rotated');
   });
 
-  it('the key generation is unknown if the token cannot take a snapshot', async () => {
+  it('rekeyCluster reports no key generation if its token cannot take a snapshot', async () => {
     const { mark, previousMark, nextSteps } = await rekey({}, await operator());
     expect(mark).toEqual({ clusterId: expect.any(String), seal: 'shamir', shares: 5, threshold: 3 });
     expect(compareKeyGenerations(mark, previousMark)).toBe('unknown');
@@ -93,14 +93,14 @@ describe('the effects of a rekey', () => {
     expect((await root.sys.policies.read('date')).policy).toContain(undated.mark?.generation);
   });
 
-  it('recording the rekey date in datePolicy never overwrites a policy that has rules', async () => {
+  it('rekeyCluster does not write the rekey date to the policy named by datePolicy if that policy has rules', async () => {
     const rules = 'path "a" { capabilities = ["read"] }';
     await root.sys.policies.write('in-use', rules);
     expect((await rekey({ datePolicy: 'in-use' })).nextSteps?.at(-1)).toContain('has other content');
     expect((await root.sys.policies.read('in-use')).policy).toBe(rules);
   });
 
-  it('the new shares are never stored inside the cluster, even as one of several key stores', async () => {
+  it('rekeyCluster never stores the new shares in the cluster being rekeyed, even as one of several key stores', async () => {
     const inside = () => vaultKeyStore(root, 'safe', 'own');
     for (const keyStore of [inside(), keyStores([memoryStore(), Promise.resolve(inside())])])
       expect((await failure(rekey({ keyStore }))).message).toContain('is inside the cluster');
@@ -110,7 +110,7 @@ describe('the effects of a rekey', () => {
     expect(await inside().load()).toBeUndefined();
   });
 
-  it('vaultKeyStore needs the update capability, and stores the key generation', async () => {
+  it('vaultKeyStore.prepare fails without the update capability, and loadMark returns what saveMark stored', async () => {
     const weak = await allowed(['safe/*'], ['create', 'read']);
     const path = unique('keys');
     expect((await failure(vaultKeyStore(weak, 'safe', path).prepare())).code).toBe('PERMISSION_DENIED');
@@ -132,7 +132,7 @@ describe('the effects of a rekey', () => {
   });
 
   it.each(['rehearsal', 'root token', 'old shares', 'new shares'])(
-    'the error reports a token that expires while shares are entered: %s',
+    'the error says to log in again if the token expires while holders enter shares (%s)',
     async moment => {
       const vault = await operator();
       const keyStore = memoryStore();
@@ -157,7 +157,7 @@ describe('the effects of a rekey', () => {
     },
   );
 
-  it("keepUnsealed with the old shares does not reset the holders' unseal progress", async () => {
+  it('keepUnsealed with outdated shares does not reset the unseal progress while holders enter the new ones', async () => {
     const { plan } = await rekey();
     await root.sys.seal();
     const waiting = shares.slice(0, 3);
@@ -176,7 +176,7 @@ describe('the effects of a rekey', () => {
   });
 });
 
-it('rekeyCluster reports a node that missed the rekey, which needs the old shares once', {
+it('rekeyCluster lists a node that was down in missedNodes, and that node then unseals only with the old shares', {
   timeout: 180_000,
 }, async () => {
   const subject = await startReady({ nodes: 3, shares: 5, threshold: 3 });
@@ -199,7 +199,7 @@ it('rekeyCluster reports a node that missed the rekey, which needs the old share
 });
 
 it.each([3, 4])(
-  'bootstrapCluster unseals the other nodes if one missed a rekey to a threshold of %i',
+  'bootstrapCluster unseals the other nodes if one was down during a rekey to a threshold of %i',
   { timeout: 180_000 },
   async secret_threshold => {
     const subject = await startReady({ nodes: 3, shares: 5, threshold: 4 });

@@ -16,7 +16,7 @@ import { target } from './target.ts';
  * `valid: 'old'` tells the holders to discard the new shares, so it must never be reported if those unseal the
  * cluster.
  */
-describe('rekeyCluster under failures', () => {
+describe('rekeyCluster with mistakes and failures', () => {
   let subject: ReadySubject;
   let root: VaultClient;
   /** The shares that are valid now. */
@@ -33,7 +33,7 @@ describe('rekeyCluster under failures', () => {
   const through = (transport: Transport): VaultClient =>
     subject.connect({ clock: subject.clock, token: subject.rootToken, transport });
 
-  it('reports that the key store has the current shares if it is rerun with another share count', async () => {
+  it('rejects a rerun with a different share count, because the key store already holds the current shares', async () => {
     const store = memoryStore();
     const old = shares;
     const plan = { shares: old, secret_shares: 7, secret_threshold: 4, keyStore: store };
@@ -44,14 +44,14 @@ describe('rekeyCluster under failures', () => {
     expect(await proven()).toBe(7);
   });
 
-  it('rejects a key store that has the current shares, also for a lower threshold', async () => {
+  it('rejects a key store that already holds the current shares, even if the plan lowers the threshold', async () => {
     const store = Object.assign(memoryStore(), { keys: { keys: shares } });
     const plan = { shares: [...shares].reverse(), secret_shares: 3, secret_threshold: 2, keyStore: store };
     const error = await failure(rekeyCluster(root, plan));
     expect(error.message).toMatch(/^keyStore: memory has the current shares; use an empty key store/);
   });
 
-  it('does not report the new shares as invalid because a holder mistyped one', async () => {
+  it('does not report the new shares as invalid on a rerun in which a holder mistypes one of them', async () => {
     const store = envelopeStore();
     const old = shares;
     const plan = { ...scheme, shares: old, keyStore: store };
@@ -70,7 +70,7 @@ describe('rekeyCluster under failures', () => {
     expect(report.valid).toBe('new');
   });
 
-  it('does not report correct shares as wrong if a proxy loses the response to the last one', async () => {
+  it('rehearseShares reports no share as wrong if a proxy loses the response to the last share', async () => {
     let updates = 0;
     const transport: Transport = async request => {
       const response = await subject.transport(request);

@@ -53,7 +53,7 @@ describe('rekeyCluster', () => {
     expect((await unsealNode(at, shares)).sealed).toBe(false);
   });
 
-  it('leaves running standbys with the old threshold, and unsealNode advises a restart', async () => {
+  it('leaves running standbys with the old threshold, so unsealNode on a sealed one says to restart it', async () => {
     const node = (await subject.standbys())[0] as SubjectNode;
     const { t: counted } = await subject.at(node).sys.sealStatus();
     const store = memoryStore();
@@ -77,7 +77,7 @@ describe('rekeyCluster', () => {
     expect((await unsealNode(at, shares)).sealed).toBe(false);
   });
 
-  it('records the rekey date in datePolicy, and reports the new shares as valid when it is run again', async () => {
+  it('records the rekey date in the policy named by datePolicy, and reports valid: "new" when it is run again', async () => {
     const store = memoryStore();
     const plan = { ...scheme, shares, keyStore: store, datePolicy: 'key-shares' };
     expect((await readKeyAges(root, plan)).shares.madeAt).toBeUndefined();
@@ -94,7 +94,7 @@ describe('rekeyCluster', () => {
     expect(error.message).toMatch(/^keyStore: memory has the current shares; use an empty key store/);
   });
 
-  it('determines which shares are valid when only the holders can decrypt the new ones', async () => {
+  it('uses newShares on a rerun to report whether the old or new shares are valid, if the stored ones are encrypted', async () => {
     const store = envelopeStore();
     const old = shares;
     const plan = { ...scheme, keyStore: store };
@@ -138,7 +138,7 @@ describe('rekeyCluster', () => {
     }
   });
 
-  it('completes a rekey that is waiting for verification when it is run again', async () => {
+  it('completes an interrupted rekey that is waiting for verification, using the shares in the key store', async () => {
     const store = memoryStore();
     const { api } = await leaderApi();
     const { nonce = '' } = await api.start({ ...scheme, require_verification: true });
@@ -151,7 +151,7 @@ describe('rekeyCluster', () => {
     expect(await proven()).toBe(5);
   });
 
-  it('keeps the old shares valid unless every holder reads back a new share', async () => {
+  it('fails and keeps the old shares valid if newShares yields only four of the five new shares', async () => {
     const created: string[] = [];
     const onKeys = ({ keys = [] }: { readonly keys?: readonly string[] }): void => void created.push(...keys);
     // Both iterators may prompt at the same terminal, so they must not overlap.
@@ -176,7 +176,7 @@ describe('rekeyCluster', () => {
     expect(await proven()).toBe(5);
   });
 
-  it('rejects a plan that could lose the keys before it sends a request', async () => {
+  it('rejects a plan with no key store, a single share, a threshold above the share count, or invalid pgp_keys', async () => {
     const store = memoryStore();
     const messageFor = async (plan: Partial<Parameters<typeof rekeyCluster>[1]>): Promise<string> =>
       (await failure(rekeyCluster(root, { ...scheme, shares, ...plan }))).message;
@@ -210,7 +210,7 @@ describe('rekeyCluster', () => {
     });
     afterAll(async () => await gpg.stop());
 
-    it('returns encrypted shares, and completes when the holders have decrypted them', {
+    it('stores encrypted shares, and completes when newShares yields the shares that the holders have decrypted', {
       timeout: 60_000, // gpg generates keys.
     }, async () => {
       const names = ['anna', 'ben', 'carla'];

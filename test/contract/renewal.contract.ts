@@ -10,7 +10,7 @@ beforeAll(async () => {
   subject = await sharedNode();
 });
 
-it('a session logs in again after one renewal is rejected because the policies have changed', async () => {
+it("a session logs in again when the server rejects its renewal because the user's policies have changed", async () => {
   const { root } = subject;
   const mount = unique('people');
   const password = 'an example';
@@ -30,7 +30,7 @@ it('a session logs in again after one renewal is rejected because the policies h
   ]);
 });
 
-it('a session names token_bound_cidrs when the server rejects the token of each login', async () => {
+it("a session's error mentions token_bound_cidrs when logins succeed but the server denies each new token", async () => {
   const { root } = subject;
   const mount = unique('machines');
   await root.sys.auth.enable(mount, { type: 'approle' });

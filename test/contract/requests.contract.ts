@@ -51,7 +51,7 @@ describe('the client rejects before sending', () => {
     expect(sent()).toBe(0);
   });
 
-  it('a single-segment name that contains a slash', async () => {
+  it('a name with a slash where one path segment is expected, such as a role name', async () => {
     const { vault, sent } = counting();
     const error = await failure(vault.auth.token.roles.read('a/b'));
     expect(error.message).toBe('role: must not contain a slash');
@@ -180,7 +180,7 @@ describe('a request', () => {
     expect(role.message).toContain('no auth method is mounted at this path');
   });
 
-  it('has its path in the error message, and only its route template in events and error fields', async () => {
+  it('that fails has its real path in the error message, but only the route template in events and error fields', async () => {
     const events: HttpEvent[] = [];
     const vault = subject.connect({ token: subject.rootToken, onEvent: event => events.push(event) });
     const error = await responseError('NOT_FOUND', vault.kv1(mount).read('canary-path-of-a-secret'));
@@ -257,14 +257,14 @@ describe('a request', () => {
     expect(await root.withNamespace('root').sys.mounts.list()).toHaveProperty([`${mount}/`]);
   });
 
-  it("for node status works regardless of the client's namespace", async () => {
+  it("to sys/health, sys/init or sys/metrics works regardless of the client's namespace", async () => {
     const team = root.withNamespace('team');
     expect((await team.sys.health()).state).toBe('active');
     expect((await team.read('sys/init')).data).toEqual({ initialized: true });
     expect((await team.read('sys/metrics')).data).toHaveProperty('Gauges');
   });
 
-  it('in a missing namespace is rejected, also for a server without namespaces', async () => {
+  it('in a namespace that does not exist is rejected, even by a server without namespace support', async () => {
     const error = await failure(root.withNamespace('no-such-namespace').sys.mounts.list());
     expect(error.code).toBe(fact('unknownNamespace'));
     expect(await root.withNamespace('no-such-namespace').withNamespace('').sys.mounts.list()).toHaveProperty([

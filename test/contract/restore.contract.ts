@@ -77,7 +77,7 @@ async function makeMistakes(
   return { snapshot, served };
 }
 
-it('restoreSnapshot reports nodes with stale policies and mounts, and reloads them if given the shares', async () => {
+it('restoreSnapshot reports standbys that still serve old policies and mounts, and reloads them if given "shares"', async () => {
   const vault = await startThree({ timing: 'restore' });
   const { snapshot, served } = await makeMistakes(vault);
   const standby = fact('standbyAfterRestore');
@@ -98,7 +98,7 @@ it('restoreSnapshot reports nodes with stale policies and mounts, and reloads th
   expect(await served()).toEqual([restored, restored, restored]);
 });
 
-it('restoreSnapshot reports a node that was down, which on OpenBao has stale mounts until a restart', async () => {
+it('restoreSnapshot reports a node that was down, which on OpenBao serves old mounts until a second restart', async () => {
   const vault = await startThree({ timing: 'restore' });
   const { snapshot, served } = await makeMistakes(vault);
   const [down] = (await subject.standbys()) as [SubjectNode];
@@ -126,7 +126,7 @@ it('restoreSnapshot reports a node that was down, which on OpenBao has stale mou
   expect(await caughtUp()).toEqual(restored);
 });
 
-it('standbys that forward reads serve the restored data without a restart', async () => {
+it('standbys with disable_standby_reads serve the restored data after restoreSnapshot, without a restart', async () => {
   const vault = await startThree({ timing: 'restore', disableStandbyReads: true });
   const { snapshot, served } = await makeMistakes(vault);
   const report = await whileTimePasses(restoreSnapshot(vault, snapshot));
@@ -134,7 +134,7 @@ it('standbys that forward reads serve the restored data without a restart', asyn
   expect(await served()).toEqual([restored, restored, restored]);
 });
 
-it('a restore that will seal every node needs force, and then the same shares unseal them', async () => {
+it('restoreSnapshot needs force: true if it would seal every node, and the existing shares then unseal them', async () => {
   const vault = await startThree({ timing: 'restore' });
   const older = await snapshotOf(vault);
   await vault.request('POST /sys/rotate');
@@ -173,7 +173,7 @@ async function startRotated(): Promise<{ vault: VaultClient; first: Uint8Array; 
   return { vault, first, second: await snapshotOf(vault) };
 }
 
-it('a restore needs force if the keyring has diverged from that of the snapshot and has a higher term', async () => {
+it("restoreSnapshot needs force: true if an earlier restore and two key rotations replaced the snapshot's key", async () => {
   const { vault, first, second } = await startRotated();
   await whileTimePasses(restoreSnapshot(vault, first));
   await vault.request('POST /sys/rotate');
@@ -187,7 +187,7 @@ it('a restore needs force if the keyring has diverged from that of the snapshot 
   expect(nodes.map(({ state }) => state)).toEqual(['sealed']);
 });
 
-it('a restore needs no force if the keyring was only rotated since, also after a restore or a restart', async () => {
+it('restoreSnapshot needs no force if the keyring was only rotated since the snapshot, even across a restart', async () => {
   const { vault, second } = await startRotated();
   const rotateAndRestore = async (): Promise<string> => {
     await vault.request('POST /sys/rotate');
@@ -200,7 +200,7 @@ it('a restore needs no force if the keyring was only rotated since, also after a
   expect(await rotateAndRestore()).toBe('applied');
 });
 
-it('recoverSecrets finds no conflict when its only address is that of a standby', async () => {
+it('recoverSecrets recovers every deleted secret without false conflicts when the client knows only a standby', async () => {
   const vault = await startThree();
   const names = Array.from({ length: 12 }, (_, at) => `app/s${at}`);
   const mounts = { one: '1', two: '2', gone: '2' };

@@ -15,7 +15,7 @@ import { target } from './target.ts';
 const policyPath = (): string =>
   target().line === 'vault-1.21' ? 'sys/generate-root/*' : 'sys/generate-root-token/*';
 
-describe('root tokens from key shares', () => {
+describe('root tokens from generateRootToken', () => {
   let subject: ReadySubject;
   /** Has only the permissions that the procedures need. */
   let operator: VaultClient;
@@ -42,7 +42,7 @@ describe('root tokens from key shares', () => {
     await created.auth.token.revokeSelf();
   });
 
-  it('are generated despite a wrong share if there is a spare one', async () => {
+  it('are generated despite one wrong share if enough correct shares are also given', async () => {
     const [one = '', two = '', three = ''] = subject.unsealKeys;
     const shares = [wrongShare(one, two, three), one, two, three];
     const created = root.withToken(await generateRootToken(operator, shares));
@@ -79,7 +79,7 @@ describe('root tokens from key shares', () => {
     expect(updates).toBe(5);
   });
 
-  it('are generated even if the first attempt could not be cancelled', async () => {
+  it('are generated on a retry even if a proxy error hit both the first attempt and its cancellation', async () => {
     let updates = 0;
     let cancels = 0;
     const transport: Transport = async request =>
@@ -98,7 +98,7 @@ describe('root tokens from key shares', () => {
   });
 
   // With three nodes, a former leader is active again by the third run, and still has its unfinished attempt.
-  it.each([1, 2, 3])('are generated even if the leader steps down before the last share (%i)', async () => {
+  it.each([1, 2, 3])('are generated if the leader steps down before the last share (run %i)', async () => {
     // By body: a leader that has just stepped down may redirect a share, which is then sent twice.
     const updates = new Set<unknown>();
     const transport: Transport = async request => {
@@ -142,7 +142,7 @@ describe('root tokens from key shares', () => {
     expect(await findRootTokens(root)).toEqual([]);
   });
 
-  it("are not generated during someone else's attempt, unless takeOver cancels it", async () => {
+  it("are not generated while another operator's attempt is in progress, unless takeOver: true cancels it", async () => {
     const sys = sysKeys(root.withNode((await subject.active()).address));
     const api = target().line === 'vault-1.21' ? sys.generateRoot : sys.generateRootToken;
     await api.start();
@@ -153,7 +153,7 @@ describe('root tokens from key shares', () => {
     expect((await api.status()).started).toBe(false);
   });
 
-  it('are revoked by revokeRootToken only if the successor token has administrator permissions', async () => {
+  it('are revoked by revokeRootToken only if the "successor" client has an independent administrator token', async () => {
     const old = root.withToken(await generateRootToken(operator, subject.unsealKeys));
     const as = async (policy: string, orphan: boolean): Promise<VaultClient> => {
       const name = unique('successor');
@@ -201,7 +201,7 @@ describe('root tokens from key shares', () => {
     expect((await heir.auth.token.lookupSelf()).orphan).toBe(true);
   });
 
-  it('need a token except on Vault 1, and the error names the policy and the option of the server', async () => {
+  it('need a login except on Vault 1.x, and the error names the policy path and the server setting that allow it', async () => {
     const anonymous = operator.withToken(undefined);
     if (target().id.includes('vault-1.')) {
       const token = await generateRootToken(anonymous, subject.unsealKeys);

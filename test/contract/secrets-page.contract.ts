@@ -28,8 +28,8 @@ async function acquire(path: string, engine: Kv2 = kv): Promise<() => Promise<un
   return release;
 }
 
-describe('the lock of docs/secrets.md', () => {
-  it('is held until it is released, and needs only create, read and update', async () => {
+describe('the KV lock example in docs/secrets.md', () => {
+  it('excludes other callers until it is released, and needs only the create, read and update capabilities', async () => {
     const path = unique('lock');
     const limited = (await clientWith(root, policyOf(`${mount}/data/${path} create read update`))).kv(mount);
     for (let round = 0; round < 2; round++) {
@@ -39,7 +39,7 @@ describe('the lock of docs/secrets.md', () => {
     }
   });
 
-  it('is acquired by one of several concurrent callers, when it is new and after a release', async () => {
+  it('is acquired by exactly one of several concurrent callers, both on first use and after a release', async () => {
     const path = unique('lock');
     for (let round = 0; round < 2; round++) {
       const results = await Promise.all([1, 2, 3, 4].map(() => tryLock(kv, path)));
@@ -59,7 +59,7 @@ describe('the lock of docs/secrets.md', () => {
     await release();
   });
 
-  it('accepts cas 0 again after deleteMetadata, but not after delete', async () => {
+  it('can be recreated with cas: 0 after deleteMetadata, but not after a soft delete', async () => {
     const path = unique('lock');
     await acquire(path);
     await kv.delete(path);

@@ -16,7 +16,7 @@ describe('a cluster with a single key share', () => {
   });
   afterAll(async () => await subject.stop());
 
-  it('supports a rehearsal, a root token, and a rekey to three shares and back to one', async () => {
+  it('supports rehearseShares, generateRootToken, and a rekey to three shares and back to one', async () => {
     const first = subject.unsealKeys;
     const wrong = `${'5a'.repeat(32)}`;
     expect(await rehearseShares(root, first)).toEqual({ proven: ['shares[0]'], wrong: [] });

@@ -128,7 +128,7 @@ describe('raft.restore', () => {
     expect(servers.map(({ node_id }) => node_id).sort()).toEqual(['node1', 'node2', 'node3']);
   });
 
-  it('on a standby reaches the leader, or is lost and seals the standby, depending on the product', async () => {
+  it('sent to a standby is applied on Vault, but on OpenBao restores nothing and seals the standby', async () => {
     const [standby] = await subject.standbys();
     const node = standby as SubjectNode;
     const mount = unique('kv1');

@@ -51,7 +51,7 @@ it.each([
   },
 );
 
-it('ssh signs host keys with a role, and never sends a private key', async () => {
+it('ssh signs a host key, and throws INVALID_INPUT if a private key is passed as public_key', async () => {
   const { engine, run, read, public_key } = await setUp({ key_type: 'ed25519' }, 'ed25519');
   await engine.writeRole('hosts', {
     allow_host_certificates: true,

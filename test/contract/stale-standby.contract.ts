@@ -88,7 +88,7 @@ async function behindBalancer(kvVersion: number, own?: ReadySubject) {
 }
 
 describe('watchSecret and loadConfig behind a load balancer', () => {
-  it.each([1, 2])('ignore an older or missing secret of a stale standby in KV v%i', async version => {
+  it.each([1, 2])('ignore an old version or a 404 from a stale standby in KV v%i', async version => {
     const { write, poll, passMinute, missing, first } = await behindBalancer(version);
     await write(2);
     expect(await poll()).toEqual([[2], 2]);
@@ -100,7 +100,7 @@ describe('watchSecret and loadConfig behind a load balancer', () => {
     expect(await poll()).toEqual([[3], 3]);
   });
 
-  it('follow a secret that was deleted and recreated, and ignore a stale read of the deleted one', async () => {
+  it('report the versions of a deleted and recreated secret, and ignore a stale standby that returns the old secret', async () => {
     const { root, mount, write, copy, poll } = await behindBalancer(2);
     await write(2, 3);
     expect(await poll()).toEqual([[2, 3], 3]);
@@ -113,7 +113,7 @@ describe('watchSecret and loadConfig behind a load balancer', () => {
     expect(await poll()).toEqual([[9], 9]);
   });
 
-  it('follow a snapshot restore, after a minute if standbys serve reads, and at once at the active node', async () => {
+  it('report a secret rolled back by a snapshot restore, after a one-minute delay if standbys serve reads', async () => {
     const subject = await startReady({ timing: 'restore' });
     onTestFinished(() => subject.stop());
     const { root, mount, write, copy, poll, passMinute } = await behindBalancer(2, subject);
@@ -141,7 +141,7 @@ describe('watchSecret and loadConfig behind a load balancer', () => {
     expect(await poll(beforeRestore)).toEqual([[], 1]);
   });
 
-  it('follow a deletion, after a minute if standbys serve reads, and do not undo it for a stale standby', async () => {
+  it('report a deletion (after a minute if standbys serve reads), and ignore a stale standby that still has the secret', async () => {
     const { root, mount, poll, passMinute, first } = await behindBalancer(2);
     await root.kv(mount).delete('a');
     if (standbysServeReads) {

@@ -82,7 +82,7 @@ describe('a standby', () => {
     }
   });
 
-  it('supports rotateSecretId despite replication lag', async () => {
+  it('lets rotateSecretId succeed despite replication lag', async () => {
     const path = unique('approle');
     await subject.root.sys.auth.enable(path, { type: 'approle' });
     const role = 'app';
@@ -104,7 +104,7 @@ describe('a standby', () => {
     await responseError('WRAPPING_TOKEN_INVALID', subject.at(active).sys.wrapping.unwrap(token));
   });
 
-  it('wraps a forwarded response, but on OpenBao fails to wrap one that it serves locally', async () => {
+  it('wraps a new token, but fails sys.wrapping.wrap with a 500 on OpenBao', async () => {
     const wrapped = await throughStandby.auth.token.createWrapped({ ttl: '5m' }, { ttl: '5m' });
     expect(wrapped.creation_path).toBe('auth/token/create');
     const own = await throughStandby.sys.wrapping.wrap({ n: 1 }, { ttl: '5m' }).then(
@@ -114,7 +114,7 @@ describe('a standby', () => {
     expect(own).toBe(fact('wrapOnStandby'));
   });
 
-  it('rejects sys.seal or seals only itself, depending on the product', async () => {
+  it('rejects sys.seal on Vault, and seals only itself on OpenBao', async () => {
     const outcome = await throughStandby.sys.seal().then(
       () => 'seals itself',
       error => (error as Error).message,
@@ -128,8 +128,8 @@ describe('a standby', () => {
   });
 });
 
-describe('a client that has all nodes, a standby first', () => {
-  it('sends a write that is not idempotent to the active node, unless standbys serve requests', async () => {
+describe('a client that knows all nodes and starts at a standby', () => {
+  it('sends a token creation to the active node on Vault, and to the standby on OpenBao', async () => {
     const nodes = subject.nodes.map(({ address }) => address);
     const vault = subject.connect({ address: standby.address, nodes }).withToken(subject.rootToken);
     const create = () => vault.send({ route: 'POST /auth/token/create', body: { ttl: '1m' } });

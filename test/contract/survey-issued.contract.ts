@@ -66,7 +66,7 @@ describe('auditCluster after a role or mount was tightened', () => {
     expect((await audit(surveyor))(id)).toMatchObject({ result: 'pass' });
   }
 
-  it('reports each earlier secret ID that escapes the new TTL, use or CIDR limit (APR-1, APR-2)', async () => {
+  it("reports each existing secret ID that the role's new TTL, use or CIDR limit does not restrict (APR-1, APR-2)", async () => {
     const approle = root.auth.approle('team/apps');
     const elsewhere = ['192.0.2.0/24'];
     for (const [role, id, secretId, correction] of [
@@ -87,7 +87,7 @@ describe('auditCluster after a role or mount was tightened', () => {
     }
   });
 
-  it("accepts an earlier secret ID that the role's new CIDRs also restrict (APR-2)", async () => {
+  it("does not report an existing secret ID that the role's new CIDRs also restrict (APR-2)", async () => {
     const approle = root.auth.approle('team/apps');
     for (const field of ['secret_id_bound_cidrs', 'token_bound_cidrs']) {
       await approle.writeRole(field, { role_id: field });
@@ -102,7 +102,7 @@ describe('auditCluster after a role or mount was tightened', () => {
     expect((await audit(surveyor))('APR-2').result).toBe('pass');
   });
 
-  it('without lookUpTokens, passes the AppRole token check (APR-4) only while no token exists', async () => {
+  it('without lookUpTokens, rates AppRole tokens (APR-4) "pass" while none exists, and "unknown" after a login', async () => {
     const surveyBy = async (policy: string) => {
       await root.sys.policies.write('brief', policy);
       const { client_token } = await root.auth.token.create({ policies: ['brief'], ttl: '10m' });
@@ -140,7 +140,7 @@ describe('auditCluster after a role or mount was tightened', () => {
     ['APR-4', 'auth/team/apps', appRoleMethod],
     ['AUT-3', 'auth/ci', jwtMethod],
   ])(
-    'reports each earlier login token that keeps a longer TTL or wider policies (%s, POL-3)',
+    'reports each token from an earlier login that keeps a longer TTL or wider policies (%s, POL-3)',
     async (id, mount, method) => {
       if (method.config) {
         await root.write(`sys/${mount}`, { type: method.type });
@@ -200,7 +200,7 @@ describe('auditCluster after a role or mount was tightened', () => {
     expect(await later()).toBe('fail');
   });
 
-  it('reports each earlier token-store token that keeps a longer TTL or wider policies (TOK-4, AUT-2)', async () => {
+  it('reports each existing token from auth/token/create that keeps a longer TTL or wider policies (TOK-4, AUT-2)', async () => {
     await root.write('auth/token/roles/ci', { allowed_policies: 'ops', token_type: 'service' });
     await root.write('auth/token/create/ci', { policies: ['ops'] });
     await root.write('auth/token/roles/ci', { allowed_policies: 'other' });
@@ -217,7 +217,7 @@ describe('auditCluster after a role or mount was tightened', () => {
   });
 
   if (target().line.startsWith('openbao'))
-    it('finds earlier secret IDs and tokens in a namespace', async () => {
+    it('also reports existing secret IDs and tokens inside a namespace', async () => {
       await root.write('sys/namespaces/shop');
       const shop = root.withNamespace('shop');
       await shop.sys.auth.enable('approle', { type: 'approle' });
@@ -230,7 +230,9 @@ describe('auditCluster after a role or mount was tightened', () => {
     });
 });
 
-it('the backup check (BKP-1) passes after a rekey only with a new backup', { timeout: 120_000 }, async () => {
+it('auditCluster fails its backup check (BKP-1) after a rekey until a new backup is taken', {
+  timeout: 120_000,
+}, async () => {
   const subject = await startReady();
   try {
     const root = subject.connect({ token: subject.rootToken, clock: subject.clock });
@@ -273,7 +275,7 @@ it('the backup check (BKP-1) passes after a rekey only with a new backup', { tim
   }
 });
 
-it("the manual's bootstrap passes the audit with its break-glass login, once other roles are limited", {
+it('a cluster bootstrapped with emergencyLogin passes auditCluster once its other AppRole roles have limits', {
   timeout: 120_000,
 }, async () => {
   const subject = await start();

@@ -54,7 +54,7 @@ describe('the result of surveyCluster', () => {
     expect(finding(auditCluster(survey), 'TOK-1')).toMatchObject({ result: 'fail', severity: 'critical' });
   });
 
-  it('without a token evaluates only the checks that use unauthenticated endpoints', async () => {
+  it('without a token lets auditCluster pass or fail only the checks that use unauthenticated endpoints', async () => {
     const blind = await surveyCluster(subject.vault, patient);
     expect(blind.members.unseen?.code).toBe('PERMISSION_DENIED');
     const isPublic = /^(NODE-.|SEAL-[1-5]|TIM-1|RFT-7|KEY-[23]|TLS-[135]|LSN-4|VER-.)$/;
@@ -63,7 +63,7 @@ describe('the result of surveyCluster', () => {
     expect(finding(judged, 'NODE-2').result).toBe('pass');
   });
 
-  it('has every permission that it needs with surveyPolicy', async () => {
+  it('lists no denied request if the token has only the policy from surveyPolicy()', async () => {
     const name = unique('survey');
     const leader = subject.root.withNode((await subject.active()).address);
     await leader.write(`sys/policies/acl/${name}`, {
@@ -74,7 +74,7 @@ describe('the result of surveyCluster', () => {
     expect(unseen.filter(({ code }) => code === 'PERMISSION_DENIED')).toEqual([]);
   });
 
-  it('through a single standby still reports the members, and that there is a leader', async () => {
+  it('still has all members and shows that a leader exists if the client knows only one standby', async () => {
     const [standby] = await subject.standbys();
     const partial = await surveyCluster(subject.root.withNode(standby?.address ?? ''), {
       ...patient,

@@ -4,7 +4,7 @@ import { sharedNode } from './shared.ts';
 
 const page = readFileSync(new URL('../../docs/tokens.md', import.meta.url), 'utf8');
 
-it('the programs of docs/tokens.md print what their comments say', async () => {
+it('the code examples in docs/tokens.md print the output that their comments show', async () => {
   const { root } = await sharedNode();
   const printed: string[] = [];
   const log = (value: unknown) => printed.push(String(value));

@@ -157,7 +157,7 @@ describe('a transit key', () => {
     expect(await engine.decryptText(key, ciphertext)).toBe('a');
   });
 
-  it('can be created twice, but not with different settings', async () => {
+  it('can be created again with the same settings, but not with different ones', async () => {
     const key = await newKey();
     expect((await engine.keys.create(key, { derived: false })).latest_version).toBe(1);
     expect((await failure(engine.keys.create(key, { derived: true }))).message).toContain(
@@ -167,7 +167,7 @@ describe('a transit key', () => {
 });
 
 describe('transit batches', () => {
-  it('keep the order of more items than fit into a request, each with its own context', async () => {
+  it('keep the order and the context of each item when the items are split over several requests', async () => {
     const key = await newKey({ derived: true });
     const rows = Array.from({ length: 400 }, (_, id) => ({
       plaintext: 'x'.repeat(id),
@@ -210,7 +210,7 @@ describe('transit batches', () => {
 });
 
 describe('only the bad item goes to onError when the server fails the entire batch', () => {
-  it('if it is a damaged ciphertext of an RSA key', async () => {
+  it('if that item is a damaged ciphertext of an RSA key', async () => {
     const key = await newKey({ type: 'rsa-2048' });
     const good = await values(engine.encryptMany(key, ['a', 'b', 'c']));
     const items = [...good.slice(0, 2), 'vault:v1:YWJj', ...good.slice(2)];
@@ -222,7 +222,7 @@ describe('only the bad item goes to onError when the server fails the entire bat
     expect(failed).toEqual([expect.stringContaining('items[2]: failed to RSA decrypt')]);
   });
 
-  it('if it lacks the context of a derived key', async () => {
+  it('if that item lacks the context that a derived key requires', async () => {
     const key = await newKey({ derived: true });
     const items = ['a', undefined, '', 'b'].map(context => ({ plaintext: 'x', context }));
     const failed: unknown[] = [];

@@ -54,7 +54,7 @@ describe('watchSecret', () => {
     expect(paths.filter(path => path.includes(mount))).toEqual(Array(2).fill(`/v1/${mount}/metadata/a`));
   });
 
-  it('reports missed versions in order, even if an outage interrupts the catch-up', async () => {
+  it('reports each version written between two polls in order, even if a network error interrupts fetching them', async () => {
     const mount = await kvWith(2, { a: { n: 1 } });
     let down = true;
     const vault = await clientWithHook(({ path }) => {
@@ -69,7 +69,7 @@ describe('watchSecret', () => {
     expect([await changes(), await latest.changes()]).toEqual([[2, 4, 5], [5]]);
   });
 
-  it('notices an undelete, and a recreated secret that reaches the same version number', async () => {
+  it('reports an undelete, and a deleted and recreated secret that has the same version number as before', async () => {
     const mount = await kvWith(2, { a: { n: 1 } });
     const { changes, write } = await watching(root, mount);
     await write(2, 3);
@@ -82,7 +82,7 @@ describe('watchSecret', () => {
     expect(await changes()).toEqual([7, 8, 9]);
   });
 
-  it('needs only read on the data/ path, and throws PERMISSION_DENIED at the start without it', async () => {
+  it('needs only the read capability on the data/ path, and throws PERMISSION_DENIED at startup without it', async () => {
     const mount = await kvWith(2, { a: { n: 1 } });
     const { changes, write } = await watching(
       await clientWithCapabilities({ [`${mount}/data/a`]: ['read'] }),
@@ -96,7 +96,7 @@ describe('watchSecret', () => {
     );
   });
 
-  it('reports every version during and after a denied poll of the metadata', async () => {
+  it('reports every version while the token is denied the metadata/ path, and after access returns', async () => {
     const mount = await kvWith(2, { a: { n: 1 } });
     const policy = unique('watch');
     const allow = (...kinds: string[]) =>
@@ -118,7 +118,7 @@ describe('watchSecret', () => {
     expect(paths.at(-1)).toBe(`/v1/${mount}/metadata/a`);
   });
 
-  it('continues through an upgrade of the engine', async () => {
+  it('keeps reporting changes after the engine is upgraded from KV v1 to v2', async () => {
     const mount = await kvWith(1, { a: { n: 1 } });
     const { changes, write } = await watching(root, mount);
     await root.sys.mounts.tune(mount, { options: { version: '2' } });

@@ -86,7 +86,7 @@ describe('a wrapped response', () => {
     expect((await vault.sys.wrapping.unwrap(second.token)).data).toEqual({ n: 7 });
   });
 
-  it('has a token that is denied on other paths, and is spent by the attempt', async () => {
+  it('can no longer be unwrapped after its wrapping token was used, and denied, on another path', async () => {
     const info = await subject.root.sys.wrapping.wrap({ n: 1 }, { ttl: '5m' });
     const holder = subject.vault.withToken(info.token);
     await responseError('PERMISSION_DENIED', holder.sys.mounts.list());
@@ -110,7 +110,7 @@ describe('a wrapped response', () => {
     expect((await responseError('INVALID_REQUEST', root.send(call))).errors).toEqual([reason]);
   });
 
-  it('throws PROTOCOL if the server did not wrap it', async () => {
+  it('that arrives unwrapped, as when a proxy drops the header, makes createWrapped throw PROTOCOL', async () => {
     const { root } = subject;
     // Like a proxy that removes the header.
     const request = (route: 'POST /auth/token/create') => root.request(route, { body: { ttl: '1m' } });

@@ -45,7 +45,7 @@ describe('the comparison of fake and recorded responses', () => {
     expect(rate).toBeGreaterThanOrEqual(0.99);
   });
 
-  it('ignores at most 15% of all values, and of those in bodies, by replacing them with placeholders', () => {
+  it('masks at most 15% of all recorded values as random, and at most 15% of the values in response bodies', () => {
     const counts = recordings.flatMap(({ scenarios: recorded }) => recorded.map(({ count }) => count));
     const sum = (of: keyof LeafCount): number => counts.reduce((total, each) => total + each[of], 0);
     const share = sum('renamed') / sum('leaves');
@@ -59,7 +59,7 @@ describe('the comparison of fake and recorded responses', () => {
 });
 
 describe('the masking of random values in a recording', () => {
-  it('keeps values whose keys the scenario lists as exact, and does not count them as renamed', () => {
+  it('does not mask or count a field that the scenario lists under "exact"', () => {
     const hmac = 'vault:v1:dGhpcyBpcyBhbiBITUFDLCBub3QgcmVhbGx5';
     const renamed = (exact?: readonly string[]) => {
       const text = JSON.stringify({ data: { hmac, other: hmac } });
@@ -85,7 +85,7 @@ describe('parseScenario', () => {
     ['{"title":"t","steps":[{"do":"POST a","body":1,"raw":"1"}]}', 'step 1: "raw" and "body" exclude'],
     ['{"title":"t","steps":[{"do":"GET a","after":"soon"}]}', 'step 1: "after" must be a time'],
   ] as const;
-  it.each(mistakes)('names the file and the step of the error in %s', (text, message) => {
+  it.each(mistakes)('says where the mistake is in the invalid scenario %s', (text, message) => {
     expect(() => parseScenario('a', text)).toThrow(message);
   });
 });

@@ -18,11 +18,11 @@ const recordings = new Map(allFlavors.map(flavor => [flavor, readRecording(flavo
 /** A retried test replaces all verdicts of its flavor. */
 const verdicts = new Map<FakeFlavor, readonly Verdict[]>();
 
-describe.each(allFlavors)('the fake as %s', flavor => {
+describe.each(allFlavors)('the fake of %s', flavor => {
   const recording = recordings.get(flavor);
   const startMs = recording && timeOf(recording);
 
-  it('has an up-to-date recording of the scenarios', () => {
+  it('has a real-server recording that matches the current scenario files and server version', () => {
     expect(recording?.provenance.version).toBe(servers[realIdOf(flavor)].version);
     expect(recording?.provenance.source).toBe(sourceOf(realIdOf(flavor)));
     const wanted = scenarios.filter(({ flavors }) => flavors.includes(flavor));
@@ -43,7 +43,7 @@ describe.each(allFlavors)('the fake as %s', flavor => {
     expect(own.flatMap(describeDifferences)).toEqual([]);
   });
 
-  it('responds the same over loopback, in the first scenario of each folder', async () => {
+  it('responds like the recorded server over a loopback socket too, in the first scenario of each folder', async () => {
     const unknown: string[] = [];
     const folders = new Set<string>();
     for (const scenario of scenarios) {
@@ -62,7 +62,7 @@ describe.each(allFlavors)('the fake as %s', flavor => {
 });
 
 describe("the fake's fidelity score", () => {
-  it('is not below the committed score in any figure', () => {
+  it('is at least as high as the score committed to the repository, in every metric', () => {
     const counts = [...recordings.values()].flatMap(recording =>
       [...(recording?.scenarios.values() ?? [])].map(({ count }) => count),
     );
@@ -70,7 +70,7 @@ describe("the fake's fidelity score", () => {
     expect(regressions(readScore(), now)).toEqual([]);
   });
 
-  it('needs every entry in the register of known divergences, so that none is obsolete', () => {
+  it('uses every entry in the register of known divergences, so that none is obsolete', () => {
     const used = new Set(
       [...verdicts.values()].flat().flatMap(({ differences }) => differences.map(({ known }) => known)),
     );

@@ -12,7 +12,7 @@ const covered = (difference: Omit<Difference, 'fake' | 'real'> & Partial<Differe
   knownDivergence([entry], 'folder/file', 1, 'vault-1.21', { fake: 'a', real: 'b', ...difference }) === entry;
 
 describe('an entry in the register of known divergences', () => {
-  it('excuses a differing value at a path that it lists, where a trailing * matches a prefix', () => {
+  it('allows fake and server to differ in a value at a listed path, where a trailing * matches a prefix', () => {
     expect(covered({ kind: 'value', path: 'help' })).toBe(true);
     expect(covered({ kind: 'value', path: 'openapi.paths./a.get.operationId' })).toBe(true);
     expect(covered({ kind: 'header', path: 'header content-length' })).toBe(true);
@@ -20,7 +20,7 @@ describe('an entry in the register of known divergences', () => {
     expect(covered({ kind: 'value', path: 'openapi.info.title' })).toBe(false);
   });
 
-  it('never excuses a differing status or key order, or a missing key or header', () => {
+  it('never allows fake and server to differ in status or key order, or by a missing key or header', () => {
     expect(covered({ kind: 'status', path: 'status' })).toBe(false);
     expect(covered({ kind: 'shape', path: 'help', fake: '(absent)' })).toBe(false);
     expect(covered({ kind: 'shape', path: 'openapi.paths./a.get' })).toBe(false);

@@ -21,7 +21,7 @@ import { lockFolder } from './lock-folder.ts';
 const timeout = 60_000;
 const project = fileURLToPath(new URL('../../', import.meta.url));
 
-it('the installer reports that Python and Go are missing, and saves the reasons for the test run', {
+it('the server installer reports that Python and Go are missing, and saves the reasons for the test run to show', {
   timeout,
 }, () => {
   const bare = bareProject();
@@ -69,7 +69,7 @@ it('the installer rejects a binary that reports an unexpected version', { timeou
   expect(readdirSync(join(bare.folder, '.servers'))).toEqual(['openbao-2.6.2.failed.txt']);
 });
 
-it('the installer installs once for two concurrent runs, and needs no tools for an installed server', {
+it('the server installer installs once for two concurrent runs, and needs no Python if the server is installed', {
   timeout,
 }, async () => {
   const bare = bareProject();

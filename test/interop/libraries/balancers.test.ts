@@ -53,7 +53,7 @@ function activeNode({ nodes }: ServerCluster): Promise<ServerNode> {
 }
 
 it.concurrent.for(['openbao-2.7.2', 'vault-2.0.1'] as const)(
-  'a service behind each load balancer survives a killed leader, a sealed node and a reload, on %s',
+  'a service keeps working behind each load balancer through a leader kill, a sealed node and a proxy reload, on %s',
   { timeout: 300_000 },
   async (flavor, { expect }) => {
     await using cluster = await startCluster({ flavor, nodes: 3 });

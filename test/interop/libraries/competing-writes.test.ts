@@ -30,7 +30,7 @@ async function compete(kv: Kv2, path: string, name: string, reports: Report[], s
 }
 
 it.concurrent.for(['openbao-2.7.2', 'vault-2.0.1'] as const)(
-  'the version history agrees with the results of competing clients while leaders are killed, on %s',
+  'concurrent cas writes are stored once if reported successful, and never if rejected, across leader kills on %s',
   { timeout: 300_000 },
   async (flavor, { expect }) => {
     await using cluster = await startCluster({ flavor, nodes: 3 });

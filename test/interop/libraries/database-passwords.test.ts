@@ -10,7 +10,7 @@ import { describeOnServer } from '../../servers/vitest/index.ts';
 
 for (const flavor of ['openbao-2.7.2', 'vault-2.0.1'] as const) {
   describeOnServer(flavor, 'a static role', () => {
-    it("serves a pool through a rotation and a seal, and locks the server out if it rotates the server's own user", async () => {
+    it("keeps pgPool working through a rotation and a seal, and locks Vault out if it rotates Vault's own database user", async () => {
       await using postgres = await startPostgres();
       await using server = await startSessionServer({ flavor, storage: 'inmem' });
       await server.root.sys.mounts.enable('database', { type: 'database' });
@@ -43,7 +43,7 @@ for (const flavor of ['openbao-2.7.2', 'vault-2.0.1'] as const) {
 }
 
 describeOnServer('openbao-2.7.2', 'a dynamic role', () => {
-  it('a pool discards the open connections of a user that an operator has revoked', async () => {
+  it('makes pgPool discard the open connections of a database user that an operator has revoked', async () => {
     await using postgres = await startPostgres();
     await using server = await startSessionServer({ flavor: 'openbao-2.7.2', storage: 'inmem' });
     await server.root.sys.mounts.enable('database', { type: 'database' });

@@ -87,7 +87,7 @@ it('examples/service queries PostgreSQL, reloads its configuration, and drops it
   await expect.poll(users, patience).toBe('');
 });
 
-it("Fastify without an error handler sends Vault's status and message to its caller", async () => {
+it('Fastify without an error handler exposes the status and message of a Vault error in its HTTP response', async () => {
   const app = Fastify().get('/', () => root.withToken('revoked').kv('secret').get('orders'));
   expect(await app.inject('/')).toMatchObject({
     statusCode: 403,

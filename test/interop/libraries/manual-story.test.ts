@@ -50,8 +50,10 @@ function configure({ product }, node, all) {
 }
 
 for (const id of ['openbao-2.7.2', 'vault-2.0.1'] as const) {
-  describeOnServer(id, 'the pages on configuration, bootstrap, keys, backup and recovery', flavor => {
-    it('run in sequence, and leave no key share in plaintext', { timeout: 400_000 }, async context => {
+  describeOnServer(id, 'the manual pages on configuration, bootstrap, keys, backup and recovery', flavor => {
+    it('have code examples that run in sequence on one cluster, and leave no key share in plaintext', {
+      timeout: 400_000,
+    }, async context => {
       needsProgram(context, 'age');
       enterEmptyFolder();
       const tls = createCertificateAuthority();

@@ -45,7 +45,7 @@ async function keysFor({ bucket, endpoint, region, credentials }, sids: RegExp) 
   };
 }
 
-it.each([false, true])('the documented S3 policy permits backups (lock: %s)', async objectLock => {
+it.each([false, true])('the documented S3 policy permits backups (Object Lock: %s)', async objectLock => {
   const options = { ...(await server.createBucket({ objectLock })), folder: 'prod' };
   const storeFor = async (tasks: string, more = {}) => {
     const sids = new RegExp(`^(?:${tasks})${objectLock ? '' : '$'}`);

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { VaultClient } from '../../../src/index.ts';
 import { initAndUnseal, plainRequest, startCluster, waitUntil } from '../../servers/index.ts';
 
-it('clients read what was written during an upgrade from OpenBao 2.6 to 2.7, whichever version leads', {
+it('reads return the latest write in a cluster of mixed OpenBao 2.6 and 2.7 nodes, whichever version leads', {
   timeout: 300_000,
 }, async () => {
   await using older = await startCluster({ flavor: 'openbao-2.6.2' });

@@ -55,8 +55,10 @@ async function inTransaction(pool: pg.Pool): Promise<pg.QueryResult> {
 }
 
 for (const flavor of ['openbao-2.7.2', 'vault-2.0.1'] as const) {
-  describeOnServer(flavor, 'a seal that outlasts the token and the lease', () => {
-    it('fails no query of pgPool, as with fixed credentials', async ({ annotate }) => {
+  describeOnServer(flavor, 'Vault staying sealed past the token and lease TTLs', () => {
+    it('causes no failed query in pgPool, just as in a pg.Pool with a fixed password', async ({
+      annotate,
+    }) => {
       await using postgres = await startPostgres();
       await using server = await startSessionServer({ flavor, storage: 'inmem' });
       await postgres.sql(

@@ -30,7 +30,7 @@ function recordingClient(failuresMs: number[]): typeof pg.Client {
   };
 }
 
-it('pgPool keeps the old user until the new one can log in, and retries with backoff', async () => {
+it('pgPool keeps using the old database user until the new one can log in, and retries the new one with backoff', async () => {
   await using lease = await fakeLease(postgres, 1);
   const { user, session, revoked } = lease;
   const old = user.data.username;
@@ -54,7 +54,7 @@ it('pgPool keeps the old user until the new one can log in, and retries with bac
   await pool.end();
 });
 
-it('pgPool retries the first login until the user exists', async () => {
+it('pgPool retries its first connection while the database still rejects the newly issued user', async () => {
   await using lease = await fakeLease(postgres, 2);
   await createUser(postgres, lease.user.data);
   // The rejections are simulated, because a busy machine may not create a user within the time for retries.
@@ -72,7 +72,7 @@ it('pgPool retries the first login until the user exists', async () => {
   await pool.end();
 });
 
-it('pgPool throws if the login stays rejected, or the session is closed', async () => {
+it('pgPool fails a query if the database keeps rejecting the user, or if the Vault session is closed', async () => {
   await using lease = await fakeLease(postgres, 3);
   const pool = pgPool(pg.Pool, lease.user, configFor(postgres));
   await expect(userOf(pool)).rejects.toMatchObject({ code: '28P01' });
@@ -83,7 +83,7 @@ it('pgPool throws if the login stays rejected, or the session is closed', async 
   await pool.end();
 });
 
-it('pgPool with a static role uses the old password while the new one is rejected or the server fails', async () => {
+it('pgPool with a static role uses the old password while the database rejects the new one or Vault fails', async () => {
   const login = { username: 'reports', password: 'old' };
   await createUser(postgres, login);
   let read = async () => login;
@@ -102,7 +102,7 @@ it('pgPool with a static role uses the old password while the new one is rejecte
   await pool.end();
 });
 
-it('pgPool stops using a revoked user while the server denies a new one', async () => {
+it('pgPool fails queries instead of using a revoked database user while Vault denies new credentials', async () => {
   await using lease = await fakeLease(postgres, 4);
   const { user, root } = lease;
   await createUser(postgres, user.data);
@@ -126,7 +126,7 @@ it('pgPool stops using a revoked user while the server denies a new one', async 
   await pool.end();
 });
 
-it('pgPool with a static role waits for a slow Vault once its last password is rejected', async () => {
+it('pgPool with a static role waits for a slow read from Vault if the database rejects the cached password', async () => {
   const login = { username: 'slow', password: 'old' };
   await createUser(postgres, login);
   let read = async () => login;
@@ -154,7 +154,7 @@ it('pgPool rotates the user even if the database has no spare connection', async
   await pool.end();
 });
 
-it('pgPool creates no unused socket with the `stream` option of pg during a rotation', async () => {
+it("pgPool leaves no unused socket during a credential rotation when pg's `stream` option creates the sockets", async () => {
   await using lease = await fakeLease(postgres, 6);
   const { user, session } = lease;
   const old = user.data.username;

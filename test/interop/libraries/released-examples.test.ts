@@ -54,7 +54,7 @@ async function listeningCluster() {
   return cluster.nodes.map(({ id }, index) => `${id}=${urls[index]}`);
 }
 
-describe.each(readdirSync(kept))('the examples of %s', release => {
+describe.each(readdirSync(kept))('the examples of release %s', release => {
   let project: string;
   beforeEach(() => {
     project = createProject(release);
@@ -111,7 +111,7 @@ describe.each(readdirSync(kept))('the examples of %s', release => {
       'kubernetes/main.test.ts',
       'ci-job/with-secrets.test.ts',
     ].filter(has),
-  )('%s passes', async file => {
+  )('the test file %s passes', async file => {
     const output = await node(['--test-reporter=tap', join(project, 'examples', file)], {
       folder: dirname(file),
     });

@@ -251,10 +251,10 @@ const cases: Record<(typeof signalHandlers)[number], (file: string) => Promise<v
 
 describe('on OpenBao', { retry: 0 }, () => {
   beforeAll(() => prepare('openbao-2.7.2'));
-  it.each(signalHandlers)('%s shuts down on SIGTERM, and leaves nothing behind', file => cases[file](file));
+  it.each(signalHandlers)('%s cleans up and exits on SIGTERM', file => cases[file](file));
 });
 
 describe('on Vault', { retry: 0 }, () => {
   beforeAll(() => prepare('vault-2.0.1'));
-  it('docs/service.md shuts down on SIGTERM, and leaves nothing behind', runManualsService);
+  it('the service in docs/service.md cleans up and exits on SIGTERM', runManualsService);
 });

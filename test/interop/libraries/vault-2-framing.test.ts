@@ -3,7 +3,7 @@ import { nodeTransport } from '../../../src/node/index.ts';
 import { startCluster } from '../../servers/index.ts';
 import { transports } from '../../unit/node/transports.ts';
 
-test("the transports read Vault 2's close-delimited 431 response to an oversized token", async () => {
+test('nodeTransport reads the 431 response, without Content-Length, that Vault 2 sends for an oversized token', async () => {
   await using cluster = await startCluster({ flavor: 'vault-2.0.1', storage: 'inmem' });
   const request = { origin: cluster.first.address, method: 'GET', path: '/v1/sys/init', streams: false };
   for (const [, way] of transports) {

@@ -36,7 +36,7 @@ const situations = [
 /** Sixty histories may miss these situations. The histories on real servers cover them. */
 const rare = ['restore rejects a newer version', 'restore seals the nodes'];
 
-it(`${numRuns} random cluster histories keep the six invariants, and cover every step and situation`, {
+it(`a fake cluster stays unsealable, restorable and administrable through ${numRuns} random sequences of operations`, {
   timeout: numRuns * 60_000,
 }, async () => {
   const { 'complete history': completed, ...met } = await playHistories({ site: fakeSite, numRuns });
@@ -80,7 +80,7 @@ it.each([
   ['rotateKeyring', ['stop a node', 'rotate', 'months pass'], /invariant 4: a node cannot read the data/],
   ['bootstrapCluster', ['months pass'], /invariant 3: the administrator cannot log in/],
   ['bootstrapCluster', ['rekey', 'bootstrap again'], /invariant 4: a bootstrap passes/],
-] as const)('the cluster model catches a %s that omits nextSteps, in %j', async (name, only, broken) => {
+] as const)('the model-based test fails if %s omits nextSteps in %j', async (name, only, broken) => {
   const silent = async (...given: unknown[]) => {
     const forced = name === 'restoreSnapshot' ? [...given.slice(0, 2), { force: true }] : given;
     return { ...(await Reflect.apply(today[name], undefined, forced)), nextSteps: [] };
@@ -91,7 +91,7 @@ it.each([
   ).rejects.toThrow(broken);
 });
 
-it('the cluster model catches a restoreSnapshot that does not report stale standbys', async () => {
+it('the model-based test fails if restoreSnapshot does not report stale standbys', async () => {
   const product: Product = {
     ...today,
     restoreSnapshot: async (...given) => ({ ...(await today.restoreSnapshot(...given)), nodes: [] }),
@@ -123,7 +123,7 @@ it.each<[string, string, RegExp, Partial<Product>]>([
         today.recoverSecrets(vault, backup, { ...plan, planOnly: true }),
     },
   ],
-])('the cluster model catches %s', async (_, name, broken, fault) => {
+])('the model-based test fails for %s', async (_, name, broken, fault) => {
   const product = { ...today, ...fault };
   await expect(
     playHistories({ site: fakeSite, product, only: [name], length: 2, seed: 1, endOnFailure: true }),

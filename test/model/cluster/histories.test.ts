@@ -3,7 +3,7 @@ import { fakeSite } from './fake-site.ts';
 import { ciHistory, playHistory } from './history.ts';
 import { allSteps, playHistories } from './play.ts';
 
-it('a fake cluster stays unsealable, restorable and administrable through 14 random histories', {
+it('a fake cluster stays unsealable, restorable and administrable through 14 random sequences of operations', {
   timeout: 600_000,
 }, async () => {
   const met = await playHistories({ site: fakeSite, numRuns: 14, seed: 1 });
@@ -12,7 +12,7 @@ it('a fake cluster stays unsealable, restorable and administrable through 14 ran
 });
 
 it.each(['openbao-2.6', 'vault-1.21'] as const)(
-  'the cluster history that CI runs includes an upgrade, rollbacks, a rotation and restores on %s',
+  'the seed that CI runs on real servers generates an upgrade, rollbacks, a rotation and restores on %s',
   async flavor => {
     const outcomes = await playHistory(
       { ...(await fakeSite(ciHistory.seed, flavor)), aside: undefined },

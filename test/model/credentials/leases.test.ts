@@ -26,7 +26,7 @@ async function replaceToken(): Promise<void> {
   await world.clock.advance(0);
 }
 
-it('ten services under random failures never hold an expired or revoked credential', async () => {
+it('a service never holds an expired or revoked credential in ten runs with random failures', async () => {
   // With the last seed, the process is frozen while it waits for a certificate.
   for (const seed of [1, 2, 3, 4, 5, 6, 7, 8, 9, 2439]) {
     const run = new ServiceRun(server, seed);
@@ -35,7 +35,7 @@ it('ten services under random failures never hold an expired or revoked credenti
   }
 });
 
-it('if an onChange listener fails, the old database user is kept, and the lease is unusable once it expires', async () => {
+it('if a lease.onChange listener throws, the old database user is kept, and lease.usable is false once it expires', async () => {
   const lease = await issue();
   const first = lease.data;
   let failure: Error | undefined = new Error('too many connections');
@@ -52,7 +52,7 @@ it('if an onChange listener fails, the old database user is kept, and the lease 
   expect([lease.usable, lease.problem]).toEqual([true, undefined]);
 });
 
-it('a hanging onChange listener makes the lease unusable when its database user expires', async () => {
+it('if a lease.onChange listener never returns, lease.usable is false once the old database user expires', async () => {
   const lease = await issue();
   const first = lease.data;
   lease.onChange(() => new Promise(() => {}));
@@ -71,7 +71,7 @@ it('lease.onChange ignores undefined, and a listener called after a process free
   expect([seen, lease.problem]).toEqual([[true], undefined]);
 });
 
-it('the warning about a failed listener does not quote its error', async () => {
+it("the console warning about a failed onChange listener omits the listener's error message, which may hold a secret", async () => {
   const warn = vi
     .spyOn(console, 'warn')
     .mockImplementation(() => {})
@@ -84,7 +84,7 @@ it('the warning about a failed listener does not quote its error', async () => {
   expect(String(warn.mock.calls)).not.toContain('hunter2');
 });
 
-it('a replaced database user is revoked revokeAfterMs after its last lease.hold() is released', async () => {
+it('a replaced database user is revoked only after every lease.hold() is released and revokeAfterMs has passed', async () => {
   const lease = await issue(new LeaseSet(session, { revokeAfterMs: 5000 }));
   const first = lease.data;
   const [one, other] = [lease.hold(), lease.hold()];
@@ -135,7 +135,7 @@ it('lease.ready() rejects on its timeout or its signal while the server is unrea
   expect(await codes).toEqual(['TIMEOUT', 'ABORTED', 'INVALID_INPUT']);
 });
 
-it("a lease made through a session's derived client or engine stays valid when the token is replaced", async () => {
+it('a lease issued through session.vault.withReads() or database(session) stays valid when the token is replaced', async () => {
   const leases = [
     await issue(new LeaseSet(session.vault.withReads('leader'))),
     await new LeaseSet(world.vault.withToken('root')).issue(database(session).leased('app')),
@@ -144,7 +144,7 @@ it("a lease made through a session's derived client or engine stays valid when t
   expect(leases.map(({ data }) => exists(data))).toEqual([true, true]);
 });
 
-it('LeaseSet reports PROTOCOL, and revokes nothing, if new credentials have the current lease ID', async () => {
+it('LeaseSet reports PROTOCOL and revokes nothing if a request for new credentials returns the current ones', async () => {
   const response = await database(session).credentials('app');
   const lease = await new LeaseSet(session).issue({ name: 'app', issue: async () => response });
   await replaceToken();
@@ -152,7 +152,7 @@ it('LeaseSet reports PROTOCOL, and revokes nothing, if new credentials have the 
   expect(lease.problem).toMatchObject({ code: 'PROTOCOL' });
 });
 
-it('LeaseSet accepts a repeated lease ID if the credentials differ, as a mock may return them', async () => {
+it('LeaseSet accepts new credentials that reuse the current lease ID, as a mock may return them', async () => {
   const response = await database(session).credentials('app');
   let count = 0;
   const lease = await new LeaseSet(session).issue({
@@ -171,7 +171,7 @@ it('closing a session does not revoke the database user of another session behin
   expect(exists(lease.data)).toBe(true);
 });
 
-it('a supplied token is not ready after the clock jumps past its expiry, until the server confirms it', async () => {
+it('a session with a given token is not ready after the clock jumps past its expiry, until the server confirms the token', async () => {
   const { client_token } = await server.root.auth.token.create({ policies: ['app'], ttl: '1m' });
   const given = await openSession(world.vault, tokenMethod(client_token));
   world.clock.aheadMs = 120_000;
@@ -180,7 +180,7 @@ it('a supplied token is not ready after the clock jumps past its expiry, until t
   expect(given.health().ready).toBe(true);
 });
 
-it('pgPool rejects a class other than Pool, and a lease that was not awaited', async () => {
+it('pgPool throws if its class is not pg.Pool, or if it is given the promise of a lease instead of the lease', async () => {
   const lease = new LeaseSet(session).issue(database(session).leased('app'));
   expect(() => pgPool(class {}, lease as never)).toThrow('await leases.issue');
   const user = await lease;

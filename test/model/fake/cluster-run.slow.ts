@@ -7,7 +7,7 @@ const inOne = 50;
 
 describe('a fake cluster under random events', () => {
   it.each(Array.from({ length: Math.ceil(runs / inOne) }, (_, part) => [part * inOne + 1]))(
-    'keeps its invariants, from seed %i on',
+    'never has two active nodes, and recovers with the same data on every node (seeds from %i)',
     async first => {
       const until = Math.min(first + inOne, runs + 1);
       for (let seed = first; seed < until; seed++) expect((await runCluster(seed)).broken).toBeUndefined();

@@ -52,7 +52,7 @@ describe.each(flavors)('random requests to a fake %s', flavor => {
     );
   });
 
-  it('leave storage that a snapshot restores exactly, whatever requests follow the snapshot', async () => {
+  it('that follow a snapshot are undone exactly by restoring it', async () => {
     await fc.assert(
       fc.asyncProperty(steps, steps, async (before, after) => {
         const server = new ServerUnderTest(flavor, { raft: true });
@@ -70,7 +70,7 @@ describe.each(flavors)('random requests to a fake %s', flavor => {
     );
   });
 
-  it('get 503 from a sealed server, or the same 400 as from an unsealed one', async () => {
+  it('get 503 while it is sealed, except invalid ones, which get the same 400 as when it is unsealed', async () => {
     const server = new ServerUnderTest(flavor);
     const unsealed = new ServerUnderTest(flavor);
     for (const each of [server, unsealed]) await each.prepare();

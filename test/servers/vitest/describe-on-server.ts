@@ -16,7 +16,7 @@ export function describeOnServer(id: FlavorId, name: string, body: (flavor: Flav
   }
   describe.skip(title, () => body(flavors[id]));
   if (process.env['CI'] !== 'true') return;
-  it(`${title} has its server`, () => {
+  it(`${title} needs its server to be installed`, () => {
     throw new Error(`${id} is missing: ${available.reason}`);
   });
 }

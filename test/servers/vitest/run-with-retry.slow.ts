@@ -25,7 +25,7 @@ function run(files: Record<string, string>, ...options: string[]) {
   return { status, ...JSON.parse(readFileSync(env.VAULT_LIFECYCLE_TOTALS, 'utf8')) };
 }
 
-test('a failed file is retried in a new process, and is reported with its first error', () => {
+test('a failed test file is retried in a new process, and the summary shows its first error even if the retry passes', () => {
   const flaky = `beforeAll(() => { globalThis.setups = (globalThis.setups ?? 0) + 1; });
     test('elects', () => { if (isFirstRun()) throw new Error('no leader'); });
     test('starts fresh', () => expect(globalThis.setups).toBe(1));`;
@@ -39,7 +39,7 @@ test('a failed file is retried in a new process, and is reported with its first 
   });
 });
 
-test('a failure skips only the tests that share its beforeAll, and is final with retry: 0', () => {
+test('a failed test skips only the tests that share its beforeAll, and is not retried if it has retry: 0', () => {
   const broken = `describe('shared', () => {
       beforeAll(() => {});
       test('seals', () => { throw new Error('sealed'); });
@@ -61,7 +61,7 @@ test("vitest's own --retry does not turn a failed test into a skipped one", () =
   expect(run({ broken }, '--retry', '1')).toMatchObject({ status: 1, failed: 1, skipped: 0 });
 });
 
-test('a failed assertion in a hook is final, but a server that did not start is retried', () => {
+test('a test file is not retried after a failed assertion in a hook, but is retried if its server did not start', () => {
   const leaks = `afterAll(() => expect(isFirstRun(), 'a leak').toBe(false)); test('reads', () => {});`;
   const starts = `beforeAll(() => { if (isFirstRun()) throw new Error('no leader'); }); test('reads', () => {});`;
   expect(run({ leaks, starts })).toMatchObject({
@@ -71,13 +71,13 @@ test('a failed assertion in a hook is final, but a server that did not start is 
   });
 });
 
-test('--exclude leaves a file out, and --bail allows no retry, since other files may not have run', () => {
+test('the retrying test runner honours --exclude, and retries nothing with --bail, since some files may not have run', () => {
   const flaky = `test('elects', () => { if (isFirstRun()) throw new Error('no leader'); });`;
   const result = run({ flaky, left: `throw new Error('excluded');` }, '--exclude', 'left.*', '--bail', '2');
   expect(result).toMatchObject({ status: 1, failures: [expect.stringContaining('no leader')] });
 });
 
-test.each(['live', 'long', 'neighbours'])('each project of the mode %s skips after a failure', mode => {
+test.each(['live', 'long', 'neighbours'])('%s tests are set up to skip after a failure', mode => {
   vi.stubEnv('VAULT_LIFECYCLE_SERVERS', 'all');
   const projects = config({ mode, command: 'serve' }).test?.projects ?? [];
   expect(projects.length).toBeGreaterThan(0);

@@ -58,7 +58,7 @@ export function describeCloudLogins(server: () => LoginServer): void {
     expect(message).toContain(words);
   }
 
-  it('aws logs in with a known key only', async () => {
+  it('aws() logs in with an access key that STS knows, and is denied with an unknown one', async () => {
     const at = { ...(await mounted('aws')), stsAddress: 'https://sts.example' };
     const withKey = (accessKeyId: string) =>
       aws({ ...at, credentials: { accessKeyId, secretAccessKey: 'example' } });
@@ -66,17 +66,17 @@ export function describeCloudLogins(server: () => LoginServer): void {
     await expectLogin(at.mount, withKey('AKIDEXAMPLE'), { account_id: '123456789012' });
   });
 
-  it('gcp logs in with a key file', async () => {
+  it('gcp() logs in with a service account key file', async () => {
     const at = await mounted('gcp');
     await expectLogin(at.mount, gcp({ ...at, keyFile: temporaryFile(googleKey) }), { project_id: 'shop' });
   });
 
-  it('gcp logs in with a JWT that Google signs', async () => {
+  it("gcp() with serviceAccount logs in with a JWT that Google's IAM API signs", async () => {
     const at = { ...(await mounted('gcp')), iamAddress: metadataAddress };
     await expectLogin(at.mount, gcp({ ...at, serviceAccount: 'default' }), { project_id: 'shop' });
   });
 
-  it('gcp logs in with the instance identity, and with an iam role only if max_jwt_exp allows an hour', async () => {
+  it('gcp() logs in with the instance identity token, which an iam role accepts only if max_jwt_exp allows an hour', async () => {
     const at = await mounted('gcp');
     await expectDenial(gcp(at), 'expire within 900 seconds');
     await server().root.write(`auth/${at.mount}/role/app`, { max_jwt_exp: '1h' });
@@ -84,12 +84,12 @@ export function describeCloudLogins(server: () => LoginServer): void {
     await expectLogin(at.mount, gcp({ ...at, role: 'machine' }), { instance_name: 'web' });
   });
 
-  it('azure logs in with the managed identity of its VM', async () => {
+  it('azure() logs in with the managed identity of its VM', async () => {
     const at = await mounted('azure');
     await expectLogin(at.mount, azure(at), { vm_name: 'web', resource_group_name: 'shop' });
   });
 
-  it('azure treats a denial with status 500 as a rejected login, not as an outage', async () => {
+  it('azure() treats a denial with status 500 as a rejected login, not as an outage', async () => {
     const at = await mounted('azure');
     const token = (claims: object) =>
       azure({ ...at, jwt: cloudIssuer.sign({ ...machineClaims.azure, ...claims }) });

@@ -68,8 +68,8 @@ async function run(library: string, mode: Job['mode']): Promise<Observed & { arr
   return { ...JSON.parse(stdout.trim().split('\n').at(-1) ?? ''), arrived };
 }
 
-describe.each(['first', 'later'] as const)('a library that is started %s', mode => {
-  test.each([...tracers, ...mocks, 'spies'])('%s observes every request and changes none', async library => {
+describe.each(['first', 'later'] as const)('a tracing or mocking library (started: %s)', mode => {
+  test.each([...tracers, ...mocks, 'spies'])('%s sees every request and changes none', async library => {
     const { requests, exported, arrived } = await run(library, mode);
     const lines = arrived.map(({ method, url }) => `${method} ${url?.split('?')[0]}`);
     expect(requests.toSorted()).toEqual(lines.toSorted());

@@ -229,7 +229,7 @@ function disposeAfterTest<T extends AsyncDisposable>(resource: T): T {
 }
 
 describeOnServer('openbao-2.7.2', 'the recipes for database libraries', ({ id: flavor }) => {
-  it('fail no query during credential rotations, even if the new user cannot log in yet', {
+  it('run without a failed query through credential rotations, even if a new database user cannot log in yet', {
     timeout: 400_000,
   }, async () => {
     // The manual says that Knex's own pool does not retry a rejected login.
@@ -280,7 +280,7 @@ describeOnServer('openbao-2.7.2', 'the recipes for database libraries', ({ id: f
     await expect.poll(existingUsers, patience).toEqual([]);
   });
 
-  it('fail no query while Vault is sealed past the TTL, and get new users afterwards', {
+  it('run without a failed query while Vault is sealed past the lease TTL, and get new users after the unseal', {
     timeout: 400_000,
   }, async () => {
     const { server, each, existingUsers } = await startServices(flavor, 15);
@@ -307,7 +307,7 @@ describeOnServer('openbao-2.7.2', 'the recipes for database libraries', ({ id: f
     });
   });
 
-  it('survive restarts of the database during transactions, and get new users when it rejects the old ones', {
+  it('recover from database restarts during transactions, and get new users when the database rejects the old ones', {
     timeout: 600_000,
   }, async ({ annotate }) => {
     const { postgres, mariaDb, server, each, existingUsers } = await startServices(flavor, 3600);
@@ -366,7 +366,7 @@ describeOnServer('openbao-2.7.2', 'the recipes for database libraries', ({ id: f
     }
   });
 
-  it("PgBouncer fails a revoked user's query at query_wait_timeout, and the pool then gets a new user", {
+  it("behind PgBouncer, a revoked user's query fails at query_wait_timeout, and pgPool then gets a new user", {
     timeout: 200_000,
   }, async () => {
     await using postgres = await startPostgres();
@@ -388,7 +388,9 @@ describeOnServer('openbao-2.7.2', 'the recipes for database libraries', ({ id: f
     await pool.end();
   });
 
-  it('NestJS finishes its request on SIGTERM, drops the user and exits', { timeout: 200_000 }, async () => {
+  it('NestJS completes the request in progress on SIGTERM, revokes its database user and exits', {
+    timeout: 200_000,
+  }, async () => {
     await using postgres = await startPostgres();
     await using server = await startSessionServer({ flavor, nodes: 1 });
     using project = createProject();

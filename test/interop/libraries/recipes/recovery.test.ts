@@ -41,9 +41,9 @@ const service = (port: string): string[] => [
 
 for (const flavor of ['openbao-2.7.2', 'vault-2.0.1'] as const) {
   describeOnServer(flavor, 'a service under load', () => {
-    it('has working credentials a minute after each disruption', { timeout: 600_000 }, async ({
-      annotate,
-    }) => {
+    it('has working credentials within a minute of each disruption, such as a revoked token or lease', {
+      timeout: 600_000,
+    }, async ({ annotate }) => {
       await using postgres = await startPostgres();
       await using server = await startSessionServer({ flavor, nodes: 3 });
       using project = createProject();
