@@ -39,7 +39,7 @@ describe('a leader whose applied index is behind its committed index', () => {
     expect(await untilReplicated(vault)).toEqual({ missed: [], isComplete: true });
   });
 
-  it('counts as having applied a restore, and its standbys are reloaded', async () => {
+  it('does not stop restoreSnapshot from reporting the snapshot as applied on every node', async () => {
     const { fake, vault, keys } = await afterSuchWrite();
     const snapshot = new Uint8Array(await new Response(await vault.raft.snapshot()).arrayBuffer());
     const hurry = setInterval(() => fake.clock.advance(100), 1);

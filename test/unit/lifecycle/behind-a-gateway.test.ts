@@ -70,7 +70,7 @@ it('bootstrapCluster writes a policy that a gateway blocks it from reading, but 
   expect((await root.sys.policies.read('app')).policy).toBe(policy);
 });
 
-it('moveFolder reports that an empty folder had nothing to move, even if a gateway blocks its diagnostic reads', async () => {
+it('moveFolder reports that an empty folder had nothing to move, even if a gateway blocks the reads that look for a cause', async () => {
   const { vault, blocked } = await behindGateway(({ path }) => /\/data\/old$|\/metadata\/new/.test(path));
   const report = await moveFolder(vault, {
     from: { mount: 'secret', path: 'old' },
@@ -90,7 +90,7 @@ it("recoverSecrets succeeds if a gateway blocks reading the engine's settings", 
   expect(blocked).not.toEqual([]);
 });
 
-it('withRootToken uses the routes that the gateway lets through', async () => {
+it('withRootToken generates a root token through sys/generate-root if a gateway blocks sys/generate-root-token', async () => {
   const { vault, keys, blocked } = await behindGateway(
     ({ path }) => path.includes('generate-root-token'),
     'vault-1.21',
@@ -108,7 +108,7 @@ it('withRootToken throws PROTOCOL if a gateway blocks every generate-root route'
   await expect(withRootToken(vault, keys.keys, async () => {})).rejects.toMatchObject({ code: 'PROTOCOL' });
 });
 
-it('a certificate that would outlive its issuer is issued even if a gateway blocks not_after', async () => {
+it('certificate() gets a certificate that expires before its issuer, even if a gateway blocks requests with not_after', async () => {
   const { root, vault, blocked } = await behindGateway(({ body }) => String(body).includes('not_after'));
   await root.sys.mounts.enable('pki', { type: 'pki' });
   await pki(root).writeRole('web', { key_type: 'ec', ttl: '1h' });

@@ -14,15 +14,15 @@ it('isUpgraded throws UNSUPPORTED_BY_SERVER for an engine that is not KV v2', as
   await expect(check('old', { body: { data: {} } })).rejects.toMatchObject({ code: 'UNSUPPORTED_BY_SERVER' });
 });
 
-it('isUpgraded does not mistake a mount named "upgrading" for the upgrade message', async () => {
+it('isUpgraded does not mistake a 403 from a mount named "upgrading" for a KV v2 upgrade in progress', async () => {
   expect(await check('upgrading', { status: 403, body: { errors: ['permission denied'] } })).toBe(true);
 });
 
-it('isUpgraded throws an error that is neither a denial nor about the upgrade', async () => {
+it('isUpgraded rethrows an error that is neither a 403 nor the message that a KV v2 upgrade is in progress', async () => {
   const rejection = { status: 400, body: { errors: ['invalid request'] } };
   await expect(check('secret', rejection)).rejects.toMatchObject({ code: 'INVALID_REQUEST' });
 });
 
-it('a gateway that blocks the settings of the engine does not stop a bootstrap', async () => {
+it('isUpgraded treats a KV v2 engine as ready if a gateway blocks reading its configuration', async () => {
   expect(await check('secret', { status: 403 })).toBe(true);
 });

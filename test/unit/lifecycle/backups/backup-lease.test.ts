@@ -74,7 +74,7 @@ describe('acquiring the backup lease', () => {
     expect((await runner.start()).newest?.fence).toBe(fence);
   });
 
-  it('succeeds immediately if this runner failed to release it', async () => {
+  it('succeeds immediately if the same runner failed to release it after its previous backup', async () => {
     const runner = new Runner();
     runner.failLeaseRequests(broken(), ({ body }) => String(body).includes('"free"'));
     const schedule = await runner.start();
@@ -82,12 +82,15 @@ describe('acquiring the backup lease', () => {
     expect((await schedule.runNow()).fence).toBe(2);
   });
 
-  it.each(['GET', 'POST'])('fails with the error of a %s request, and takes no backup', async method => {
-    const runner = new Runner();
-    runner.failLeaseRequests(broken(), request => request.method === method);
-    await runner.start();
-    expect(runner.events).toMatchObject([{ type: 'failed', code: 'NETWORK' }]);
-  });
+  it.each(['GET', 'POST'])(
+    "fails, and takes no backup, if the lease's %s request hits a network error",
+    async method => {
+      const runner = new Runner();
+      runner.failLeaseRequests(broken(), request => request.method === method);
+      await runner.start();
+      expect(runner.events).toMatchObject([{ type: 'failed', code: 'NETWORK' }]);
+    },
+  );
 
   it.each([
     [120_000, 30_000],
@@ -113,7 +116,7 @@ describe('a runner that holds the backup lease', () => {
   it.each([
     [120_000, 30_000],
     [2000, 1000],
-  ])('with a TTL of %i ms lets a write of the lease time out after %i ms', async (ttlMs, timeoutMs) => {
+  ])('with a TTL of %i ms gives each lease write a timeout of %i ms', async (ttlMs, timeoutMs) => {
     const runner = new Runner();
     const timeouts = new Set<number | undefined>();
     runner.onLeaseRequest = request => void (request.method === 'POST' && timeouts.add(request.timeoutMs));

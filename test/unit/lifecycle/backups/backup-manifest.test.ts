@@ -75,7 +75,7 @@ function storeWith(text: string): MemoryStore {
 it.each([
   [65_536, []],
   [65_537, [`${manifest.snapshot}.json`]],
-])('listBackups reads at most 64 KiB of a manifest of %i bytes', async (bytes, broken) => {
+])('listBackups lists a manifest as broken only above 64 KiB: %i bytes', async (bytes, broken) => {
   expect((await listBackups(storeWith(JSON.stringify(manifest).padEnd(bytes)))).broken).toEqual(broken);
 });
 

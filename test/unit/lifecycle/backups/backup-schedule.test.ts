@@ -85,7 +85,7 @@ describe('backupSchedule', () => {
     ]);
   });
 
-  it('takes one catch-up backup after process downtime, based on the store', async () => {
+  it('takes one catch-up backup at startup if the newest backup in the store is many intervals old', async () => {
     const clock = new VirtualClock(Date.UTC(2026, 2, 1, 12));
     const store = new MemoryStore();
     const cluster = new ScriptedCluster('leader');
@@ -251,7 +251,7 @@ describe('backupSchedule', () => {
     ['its own leader', 'node1@10.0.0.1:8201', ['planned']],
     ['a restored clone', 'copy@sandbox:8201', ['started', 'saved', 'planned']],
   ])(
-    'skips the backup at startup only if a recent one lists its leader as a raft member: backup of %s',
+    'skips the startup backup only if a recent one lists the leader as a raft member: backup of %s',
     async (_, member, types) => {
       const [clock, store, cluster] = [new VirtualClock(), new MemoryStore(), new ScriptedCluster('leader')];
       const recent = { ...(await takeBackup(cluster.client({ clock }), store)), members: [member] };
@@ -284,7 +284,7 @@ describe('backupSchedule', () => {
     },
   );
 
-  it('provides the age of the newest backup to watchCluster', async () => {
+  it('has an ageMs() that lets watchCluster report a backup as too old', async () => {
     const clock = new VirtualClock(Date.UTC(2026, 2, 1));
     const cluster = new ScriptedCluster('leader');
     const { schedule, types } = run(cluster, clock, { store: new MemoryStore(), everyMs: hourMs });
@@ -380,7 +380,7 @@ describe('backupSchedule', () => {
     ['a lease in the options', {}, { lease: { mount: 'kv', path: 'lease' } }, 'put it into the plan'],
     ['planOnly in the plan', { planOnly: true }, {}, 'planOnly'],
     ['planOnly in the options', {}, { planOnly: true }, 'planOnly'],
-  ])('rejects %s, which it would ignore', (_, more, options, message) => {
+  ])('throws for %s instead of ignoring it', (_, more, options, message) => {
     const vault = new ScriptedCluster('leader').client({ clock: new VirtualClock() });
     const plan = { store: new MemoryStore(), everyMs: hourMs, ...(more as object) };
     expect(() => backupSchedule(vault, plan, options as object)).toThrow(message);
@@ -648,14 +648,14 @@ describe('a backup', () => {
     expect(store.files.size).toBe(2);
   });
 
-  it('does not reuse a name of which only the snapshot or the manifest exists', async () => {
+  it('gets another file name if a snapshot or a manifest already has the intended name', async () => {
     const store = new MemoryStore();
     store.files.set('vault-20260101T000000Z.snap', archive);
     store.files.set('vault-20260101T000000.000Z.snap.json', new Uint8Array());
     expect((await taken(store)).snapshot).toBe('vault-20260101T000000.001Z.snap');
   });
 
-  it('fails verification if another intact snapshot has replaced its own', async () => {
+  it('fails verifyBackup if its snapshot file was replaced with another intact snapshot', async () => {
     const store = new MemoryStore();
     const manifest = await taken(store);
     store.files.set(manifest.snapshot, fixture('openbao-2.6').bytes);
@@ -740,7 +740,7 @@ describe('an unreadable manifest', () => {
     });
   });
 
-  it('makes findGoodBackup throw if no backup is left, or if the read error is retryable', async () => {
+  it('makes findGoodBackup throw if no other manifest is readable, or if the read error is retryable', async () => {
     const { store, newest, failReads } = await threeBackups();
     failReads(() => true);
     await expect(findGoodBackup(store)).rejects.toThrow(/^its KMS key is gone$/);
@@ -751,7 +751,7 @@ describe('an unreadable manifest', () => {
     expect((await failure(findGoodBackup(store))).code).toBe('NETWORK');
   });
 
-  it('does not change the timing of a schedule, which reports it and deletes nothing', async () => {
+  it('makes backupSchedule report that pruning failed, delete nothing, and plan the next backup on time', async () => {
     const { store, clock, cluster, failReads } = await threeBackups();
     failReads(name => name.endsWith('.json'));
     const runner = run(cluster, clock, { store, everyMs: hourMs, keep: { last: 1 } });
@@ -857,7 +857,7 @@ it.each([
   ['checks the nodes', /^seal-status$/],
   ['searches for the leader that holds its lease', /leader$/],
   ['reads its lease', /lease$/],
-])('closing a schedule aborts the request with which it %s', async (_, at) => {
+])('closing a backup schedule aborts its pending request while it %s', async (_, at) => {
   const cluster = new ScriptedCluster('leader', 'standby');
   const clock = new VirtualClock();
   const probe = new AbortProbe(at);
@@ -870,7 +870,7 @@ it.each([
   expect(probe.hasAbortedRequest).toBe(true);
 });
 
-it('a schedule prunes nothing while the store does not list the backup that it has just taken', async () => {
+it("backupSchedule prunes nothing while the store's listing lacks the backup that was just taken", async () => {
   const cluster = new ScriptedCluster('leader');
   const clock = new VirtualClock();
   const store = new MemoryStore();

@@ -53,10 +53,13 @@ it.each<[string, Facts, Facts]>([
   ['by an earlier release, after a failover', legacy, { ...legacy, leader: 'http://b:8200' }],
   ['after an upgrade of this package', legacy, {}],
   ['after a downgrade of this package', {}, legacy],
-])('chooseBackups with last: 1 removes the earlier backup for a backup %s', (_, earlier, later) => {
-  const all = backups(earlier, later);
-  expect(chooseBackups(all, { last: 1 }).remove).toEqual([all[0]]);
-});
+])(
+  'chooseBackups with last: 1 removes the earlier backup if the later one is a backup %s',
+  (_, earlier, later) => {
+    const all = backups(earlier, later);
+    expect(chooseBackups(all, { last: 1 }).remove).toEqual([all[0]]);
+  },
+);
 
 it('chooseBackups keeps the newest backup of both a cluster and its clone with the same node names', () => {
   const all = backups({}, { term: 3, index: 110 }, { index: 120 }, { term: 3, index: 130 }, { index: 140 });
@@ -66,15 +69,18 @@ it('chooseBackups keeps the newest backup of both a cluster and its clone with t
 it.each<[string, Facts, Facts]>([
   ['term', { term: 3, index: 110 }, {}],
   ['index', { members: ['a'] }, { members: ['b'], index: 110 }],
-])('chooseBackups assigns a backup that fits two clones by the higher raft %s', (_, copy, original) => {
-  for (const earlier of [
-    [copy, original],
-    [original, copy],
-  ]) {
-    const all = backups(...earlier, { index: 120 });
-    expect(chooseBackups(all, { last: 1 }).remove).toEqual([all[earlier.indexOf(original)]]);
-  }
-});
+])(
+  'chooseBackups attributes an ambiguous backup to the clone with the higher raft %s',
+  (_, copy, original) => {
+    for (const earlier of [
+      [copy, original],
+      [original, copy],
+    ]) {
+      const all = backups(...earlier, { index: 120 });
+      expect(chooseBackups(all, { last: 1 }).remove).toEqual([all[earlier.indexOf(original)]]);
+    }
+  },
+);
 
 it.each<[string, Facts, boolean]>([
   ['the node is listed', { members: ['a@10.0.0.1:8201', 'b@10.0.0.2:8201'] }, false],
@@ -105,13 +111,13 @@ it.each<[string, Facts, Facts]>([
 });
 
 it.each<Facts>([{ clusterId: 'two' }, { prefix: 'staging' }])(
-  'chooseBackups does not expire a backup because of a much later one with a different %j',
+  'chooseBackups keeps an old backup if the only later one has a different %j',
   later => {
     expect(chooseBackups(backups({}, { ...later, minute: 10 * eightDays }), { last: 1 }).remove).toEqual([]);
   },
 );
 
-it('chooseBackups keeps backups of replaced machines until the new machines fill the retention limit', () => {
+it('chooseBackups keeps the backups of replaced machines until the new machines have enough to fill the retention rules', () => {
   const all = backups({}, {}, {}, { members: ['x'], minute: 2 * eightDays });
   expect(chooseBackups(all, { daily: 3 }).remove).toEqual([all[0]]);
 });
@@ -121,13 +127,13 @@ it('chooseBackups does not count the backups of a stopped clone against the rete
   expect(chooseBackups(all, { last: 2 }).keep).toContain(all[0]);
 });
 
-it('chooseBackups does not expire the backups of replaced machines because a running clone has newer ones', () => {
+it("chooseBackups does not count a running clone's newer backups toward expiring those of replaced machines", () => {
   const onDay = (day: number, member: string): Facts => ({ members: [member], minute: day * 1440 });
   const all = backups(onDay(0, 'old'), onDay(19, 'copy'), onDay(20, 'copy'), onDay(21, 'new'));
   expect(chooseBackups(all, { last: 2 }).remove).toEqual([]);
 });
 
-it("chooseBackups does not expire a cluster's backup because its clone has one dated in the future", () => {
+it("chooseBackups keeps a cluster's backup even if a clone of the cluster has one dated in the future", () => {
   const all = backups({}, { members: ['copy'], minute: 500 * 365 * 1440 });
   expect(chooseBackups(all, { last: 1 }).remove).toEqual([]);
 });
@@ -142,7 +148,7 @@ it.each([
   [0, '2025-01-01T00:00:00.000Z'],
   [1, '2026-02-02T00:00:00.000Z'],
 ])(
-  "chooseBackups removes neither of two clones' backups if takenAt contradicts file name %i",
+  "chooseBackups keeps both clones' backups if takenAt of backup %i contradicts its file name",
   (damaged, takenAt) => {
     const all = backups({}, { members: ['copy'] }).map((one, at) =>
       at === damaged ? { ...one, takenAt } : one,

@@ -74,7 +74,7 @@ it('findGoodBackup skips a backup dated in the future, and reports it in nextSte
   });
 });
 
-it('findGoodBackup lists a newer pre-upgrade backup in passedOver', async () => {
+it('findGoodBackup does not choose a newer backup that an upgrade keeps for rollback, and lists it in passedOver', async () => {
   const { store } = await twoBackups();
   for (const year of [2025, 2027]) store.files.set(`before-2.7.2.vault-${year}0101T000000Z.snap`, archive);
   expect((await findGoodBackup(store)).passedOver).toEqual([
@@ -82,7 +82,7 @@ it('findGoodBackup lists a newer pre-upgrade backup in passedOver', async () => 
   ]);
 });
 
-it('findGoodBackup names the snapshot in its error if every manifest is damaged', async () => {
+it('findGoodBackup throws SNAPSHOT_INVALID and names the newest snapshot if every manifest is damaged', async () => {
   const { store, older, newer } = await twoBackups();
   for (const { snapshot } of [older, newer]) store.files.set(`${snapshot}.json`, new Uint8Array());
   expect(await failure(findGoodBackup(store))).toMatchObject({

@@ -74,7 +74,7 @@ it.each<[string, Backup[]]>([
   ['at the upgrade of this package', [old, old, failedOver, failedOver]],
   ['while an old and a new release take turns', [old, failedOver, old, old, failedOver]],
   ['after a downgrade of this package', [failedOver, old]],
-])("backups from before and after a failover %s are pruned as one cluster's", async (_, backups) => {
+])("pruneBackups treats backups before and after a failover %s as one cluster's", async (_, backups) => {
   const [store, ...names] = await storeOf(...backups);
   expect((await findGoodBackup(store)).nextSteps).toBeUndefined();
   await pruneBackups(store, { last: 1 }, { nowMs });
@@ -82,7 +82,7 @@ it.each<[string, Backup[]]>([
 });
 
 it.each([copy.leader, old.leader])(
-  "pruneBackups keeps a cluster's last legacy backup beside a clone at %s",
+  "pruneBackups keeps a cluster's last backup in the old manifest format if a clone at %s has newer ones",
   async leader => {
     const [store, , original, , ofCopy] = await storeOf(old, old, { ...copy, leader }, { ...copy, leader });
     await pruneBackups(store, { last: 1 }, { nowMs });
@@ -91,7 +91,7 @@ it.each([copy.leader, old.leader])(
   },
 );
 
-it('pruneBackups expires a legacy backup of replaced nodes even after the backups in between were pruned', async () => {
+it("pruneBackups expires an old-format backup of replaced nodes even after the backups that link it to today's nodes are pruned", async () => {
   const before = { ...old, hosts: ['10.0.0.7'] };
   const between = { ...old, hosts: ['10.0.0.7', '10.0.0.1'] };
   const [store, ...names] = await storeOf(before, before, between, ...Array<Backup>(8).fill(failedOver));
@@ -116,13 +116,13 @@ it('findGoodBackup names a mistyped prefix, and lists the prefixes in the store'
   );
 });
 
-it('pruneBackups deletes a legacy manifest whose snapshot an interrupted prune has already deleted', async () => {
+it('pruneBackups deletes an old-format manifest whose snapshot an interrupted prune has already deleted', async () => {
   const [store, deleted = ''] = await storeOf(old, failedOver);
   store.files.delete(deleted);
   expect(await pruneBackups(store, { last: 1 }, { nowMs })).toEqual([`${deleted}.json`]);
 });
 
-it('pruneBackups keeps a legacy backup with a higher raft term than later backups, since it may be of a clone', async () => {
+it('pruneBackups keeps an old-format backup with a higher raft term than later backups, since a clone may have taken it', async () => {
   const [store, ofCopy, , newest] = await storeOf({ ...old, term: 9 }, old, failedOver);
   await pruneBackups(store, { last: 1 }, { nowMs });
   expect(snapshotsIn(store)).toEqual([ofCopy, newest]);
@@ -134,7 +134,7 @@ it("pruneBackups deletes an expired manifest without a snapshot even if the stor
   expect(await pruneBackups(store, { last: 1 }, { nowMs })).toEqual([`${deleted}.json`]);
 });
 
-it('pruneBackups reads only the start of a legacy snapshot to find its raft members, even in one-byte chunks', async () => {
+it('pruneBackups reads only the start of a snapshot to find the raft members that its manifest lacks, even in one-byte chunks', async () => {
   const [store, last = ''] = await storeOf(old, failedOver);
   const bytes = store.files.get(last) as Uint8Array;
   const read = store.read.bind(store);
@@ -147,7 +147,7 @@ it('pruneBackups reads only the start of a legacy snapshot to find its raft memb
   expect(served).toBeLessThan(bytes.length);
 });
 
-it('findGoodBackup returns a legacy manifest as stored, without adding the raft members from its snapshot', async () => {
+it('findGoodBackup returns an old-format manifest as stored, without adding the raft members from its snapshot', async () => {
   const [store, , , last = '', newest = ''] = await storeOf(old, old, old, failedOver);
   const stored: unknown = JSON.parse(new TextDecoder().decode(store.files.get(`${last}.json`)));
   store.files.set(newest, new Uint8Array(1));
@@ -176,7 +176,7 @@ it('pruneBackups keeps a backup that lists no raft members if its snapshot and m
   expect(await pruneBackups(store, { last: 1 }, { nowMs })).toEqual([]);
 });
 
-it('pruneBackups and findGoodBackup throw if the store is unreachable while they read a legacy snapshot', async () => {
+it('pruneBackups and findGoodBackup throw if the store is unreachable while they read raft members from a snapshot', async () => {
   const [store, last] = await storeOf(old, { ...copy, leader: old.leader });
   const outage = new VaultError('NETWORK', 'the store is unreachable');
   failReading(store, last, outage);
@@ -190,7 +190,7 @@ it.each<[string, Backup[], number]>([
   ['after a rollback of this package', [failedOver, failedOver, old, { ...copy, legacy: true }], 2],
   ['beside a newer one of the copy', [{ ...old, term: 9 }, copy, { ...copy, legacy: true }], 0],
 ])(
-  "pruneBackups keeps a cluster's last backup despite a clone's later legacy backup %s",
+  "pruneBackups keeps a cluster's last backup despite a clone's later old-format one %s",
   async (_, backups, newest) => {
     const [store, ...names] = await storeOf(...backups);
     await pruneBackups(store, { last: 1 }, { nowMs });
@@ -198,26 +198,26 @@ it.each<[string, Backup[], number]>([
   },
 );
 
-it('findGoodBackup warns that a cluster and its clone share the store, even with one address and no member lists', async () => {
+it('findGoodBackup warns that a cluster and its clone share the store, even if both have one address and old-format manifests', async () => {
   const [store, original] = await storeOf(old, { ...copy, leader: old.leader, legacy: true });
   expect((await findGoodBackup(store)).nextSteps?.join()).toContain(original);
 });
 
-it('pruneBackups does not read the raft members from a legacy snapshot over eight days older than the newest', async () => {
+it('pruneBackups does not read the raft members from an old-format backup over eight days older than the newest', async () => {
   const [store, ...names] = await storeOf(old, old, ...Array<Backup>(8).fill(failedOver));
   const read = vi.spyOn(store, 'read');
   await pruneBackups(store, { last: 1 }, { nowMs });
   expect(read.mock.calls.flat().filter(name => name.endsWith('.snap'))).toEqual([names[1], names.at(-1)]);
 });
 
-it('pruneBackups keeps the monthly legacy backups of both a cluster and its clone after more than eight days', async () => {
+it('pruneBackups keeps the monthly old-format backups of both a cluster and its clone after more than eight days', async () => {
   const upgraded = Array.from({ length: 10 }, (_, day) => (day % 2 ? copy : { ...old, legacy: false }));
   const [store, ...names] = await storeOf(old, { ...copy, legacy: true }, ...upgraded);
   await pruneBackups(store, { monthly: 2 }, { nowMs });
   expect(snapshotsIn(store)).toEqual([...names.slice(0, 2), ...names.slice(-2)]);
 });
 
-it('pruneBackups keeps an unreadable legacy backup although a clone with the same address has a newer one', async () => {
+it('pruneBackups keeps an unreadable old-format backup although a clone with the same address has a newer one', async () => {
   const [store, original] = await storeOf(old, { ...copy, leader: old.leader });
   failReading(store, original, new Error('archived'));
   expect(await pruneBackups(store, { last: 1 }, { nowMs })).toEqual([]);

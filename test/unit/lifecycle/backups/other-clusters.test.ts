@@ -79,7 +79,7 @@ it('findGoodBackup warns, and needs no clusterId, if the newest of two clusters 
   ]);
 });
 
-it('findGoodBackup requires clusterId if it falls back to a cluster that may be empty', async () => {
+it('findGoodBackup requires clusterId if the newest backup is damaged and the next is of another, possibly empty cluster', async () => {
   const damaged = { ...lost, day: 10, sha256: '00'.repeat(32) };
   const error = await failure(findGoodBackup(storeOf(lost, { ...larger, bytes: 1 }, damaged)));
   expect(error.message).toMatch(/is of cluster new .*also has cluster lost/);
@@ -91,12 +91,12 @@ it('findGoodBackup needs no clusterId if unsealKey decrypts the newest backup', 
   expect([found.manifest.clusterId, found.nextSteps]).toEqual(['new', undefined]);
 });
 
-it('findGoodBackup returns a newest backup that has no cluster ID', async () => {
+it('findGoodBackup returns the newest backup even if its manifest has no cluster ID', async () => {
   const { manifest } = await findGoodBackup(storeOf(lost, { day: 2, clusterId: undefined }));
   expect(manifest.snapshot).toBe('vault-20260102T000000Z.snap');
 });
 
-it("findGoodBackup names the last backup of a stopped cluster whose backups overlap in time with its clone's", async () => {
+it("findGoodBackup names a cluster's last backup in nextSteps if the cluster stopped taking backups and its clone continued", async () => {
   const on = (member: string, ...days: number[]): Facts[] => days.map(day => ({ day, members: [member] }));
   const { nextSteps } = await findGoodBackup(storeOf(...on('original', 1, 3, 4), ...on('copy', 2, 19, 20)));
   expect(nextSteps).toEqual([expect.stringContaining('would write it: vault-20260104T000000Z.snap')]);

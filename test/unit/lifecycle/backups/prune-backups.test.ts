@@ -83,12 +83,15 @@ it.each([{ prefix: 'other' }, { clusterId: 'other' }])(
   },
 );
 
-it.each(['', '.json'])('pruneBackups keeps snapshot and manifest if the .snap%s is locked', async suffix => {
-  const [store, oldest, middle] = await threeBackups();
-  Object.assign(store, { isRetained: async (name: string) => name === oldest + suffix });
-  expect(await pruneBackups(store, { last: 1 }, { nowMs })).toEqual([`${middle}.json`, middle]);
-  expect(store.files.size).toBe(4);
-});
+it.each(['', '.json'])(
+  'pruneBackups keeps both files of a backup if the store locks its .snap%s file',
+  async suffix => {
+    const [store, oldest, middle] = await threeBackups();
+    Object.assign(store, { isRetained: async (name: string) => name === oldest + suffix });
+    expect(await pruneBackups(store, { last: 1 }, { nowMs })).toEqual([`${middle}.json`, middle]);
+    expect(store.files.size).toBe(4);
+  },
+);
 
 it('pruneBackups deletes the oldest backup first, so that a failure leaves the newer ones', async () => {
   const [store, oldest, middle] = await threeBackups();
@@ -97,7 +100,7 @@ it('pruneBackups deletes the oldest backup first, so that a failure leaves the n
   expect(deleted.mock.calls.flat()).toEqual([oldest, `${oldest}.json`, middle, `${middle}.json`]);
 });
 
-it('pruneBackups deletes partial files only after a day, and skips onLeftAlone if no file is unknown', async () => {
+it('pruneBackups deletes partial files only after a day, and does not call onLeftAlone if the store has no unknown file', async () => {
   const [store] = await threeBackups();
   const [sweep, onLeftAlone] = [vi.fn(async () => ['killed.partial']), vi.fn()];
   Object.assign(store, { sweep });

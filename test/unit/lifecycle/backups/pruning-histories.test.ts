@@ -86,7 +86,7 @@ const history = fc.record({
   withMembersFromDay: fc.constantFrom(0, 0, 5),
 });
 
-it('pruning keeps the newest good backup of each running cluster, and the store stays bounded', async () => {
+it("in random histories of a cluster and its clones, pruning keeps each one's newest good backup and bounds the store's size", async () => {
   const property = fc.asyncProperty(history, async drawn => {
     const { steps, keep, copyEveryDays, bySchedule, withMembersFromDay } = drawn;
     const store = new MemoryStore();
@@ -161,7 +161,7 @@ it('pruneBackups keeps the backups of replaced machines while the new machines h
   expect(await pruneBackups(store, { last: 1 }, { nowMs: Date.now() })).toEqual([]);
 });
 
-it("pruneBackups does not expire a cluster's backup because its clone has one dated in the future", async () => {
+it("pruneBackups keeps a cluster's backup even if a clone of the cluster has one dated in the future", async () => {
   const store = new MemoryStore();
   for (const [day, member] of ['original', 'copy'].entries())
     backUp(store, { members: [member], term: 5, index: 100 }, startMs + day * dayMs);
@@ -193,7 +193,7 @@ it('pruning reads each manifest once, and only the snapshot that it keeps', asyn
   expect([list.mock.calls.length, remove.mock.calls.length]).toEqual([1, 298]);
 });
 
-it("pruneBackups keeps the manifest of a cluster's missing newest snapshot although a clone has a later backup", async () => {
+it("pruneBackups keeps a cluster's newest manifest whose snapshot is missing, even if a clone has a later backup", async () => {
   const store = new MemoryStore();
   const original: Cluster = { members: ['original'], term: 5, index: 100 };
   backUp(store, original, startMs);

@@ -45,7 +45,7 @@ function administrator(): (policy: string) => Partial<BootstrapPlan> {
   });
 }
 
-it('with auto-unseal, the bootstrap error explains how to start over only if no keys were stored', async () => {
+it('bootstrapCluster without a token for an auto-unseal cluster explains how to start over only if no keys were stored', async () => {
   const fake = createFakeCluster({ seal: { type: 'transit' } });
   const vault = new VaultClient({
     address: fake.nodes[0]?.url ?? '',
@@ -67,11 +67,11 @@ it('with auto-unseal, the bootstrap error explains how to start over only if no 
   }
 });
 
-describe("a bootstrap's root token that no key store saves", () => {
+describe('the initial root token of bootstrapCluster, if no key store saves it,', () => {
   it.each([
     ['an administrator who lacks permissions', 'path "secret/*" { capabilities = ["read"] }'],
     ['a mistyped policy', 'path "*" {'],
-  ])('is in the error of a run with %s, and lets a corrected plan finish', async (_, policy) => {
+  ])("is in the error's takeKeys() after %s, and works for a corrected plan", async (_, policy) => {
     const { run } = server();
     const plan = administrator();
     const error = await failure(run(plan(policy)));
@@ -84,7 +84,7 @@ describe("a bootstrap's root token that no key store saves", () => {
     expect(await run(plan(everything), { token })).toMatchObject({ rootTokenRevoked: true, nextSteps: [] });
   });
 
-  it('is in the error even if onKeys was called', async () => {
+  it("is in the error's takeKeys() even if onKeys was called", async () => {
     const { run } = server();
     const plan = administrator();
     const error = await failure(run({ ...plan('path "*" {'), onKeys() {} }));
@@ -94,7 +94,7 @@ describe("a bootstrap's root token that no key store saves", () => {
     expect(await run(plan(everything), { token })).toMatchObject({ rootTokenRevoked: true });
   });
 
-  it('is reported as possibly lost after a run with onKeys only if the plan has no administrator', async () => {
+  it('is reported as possibly lost if it was passed to onKeys and the plan has no "admin"', async () => {
     const onKeys = (): void => {};
     expect(await server().run({ ...administrator()(everything), onKeys })).toMatchObject({ nextSteps: [] });
     expect((await server().run({ onKeys })).nextSteps).toEqual([
@@ -111,7 +111,7 @@ describe("a bootstrap's root token that no key store saves", () => {
   });
 
   it.each([undefined, false])(
-    'is reported as lost without an administrator (revokeRootToken: %s)',
+    'is reported as lost if the plan has no "admin" (revokeRootToken: %s)',
     async revokeRootToken => {
       const { nextSteps } = await server().run({ revokeRootToken });
       expect(nextSteps).toEqual([
@@ -121,7 +121,7 @@ describe("a bootstrap's root token that no key store saves", () => {
   );
 });
 
-describe('rootTokenRevoked after a killed first run whose root token was lost', () => {
+describe('rootTokenRevoked of a second bootstrap, after a killed first one lost its root token,', () => {
   async function killedRun() {
     const { vault, run } = server();
     const plan = administrator()(everything);
@@ -137,7 +137,7 @@ describe('rootTokenRevoked after a killed first run whose root token was lost', 
   }
 
   it.each(['a root token from the key shares', 'an invalid token'])(
-    'is false with %s, and nextSteps names the initial root token',
+    'is false if the run gets %s, and nextSteps says how to revoke the lost one',
     async given => {
       const { run, plan, initial, accessor, generate } = await killedRun();
       const token = given === 'an invalid token' ? 'expired' : await generate();
@@ -158,7 +158,7 @@ describe('rootTokenRevoked after a killed first run whose root token was lost', 
     expect(report).toMatchObject({ rootTokenRevoked: false, nextSteps: [] });
   });
 
-  it('is false with the key store of another cluster', async () => {
+  it('is false if the key store belongs to another cluster', async () => {
     const { run, plan } = await killedRun();
     const generation = { clusterId: 'another', seal: 'shamir', shares: 3, threshold: 2 };
     const keyStore = {
@@ -170,7 +170,7 @@ describe('rootTokenRevoked after a killed first run whose root token was lost', 
   });
 });
 
-it('nextSteps reports when the token expires if the administrator has only a token', async () => {
+it('bootstrapCluster reports the token\'s expiry in nextSteps if "admin" returns a token instead of logging in', async () => {
   const { fake, run } = server();
   const { nextSteps } = await run({
     policies: { admin: everything },
@@ -183,7 +183,7 @@ it('nextSteps reports when the token expires if the administrator has only a tok
   expect((Date.parse(expiresAt) - fake.clock.now()) / 3_600_000).toBeCloseTo(1, 1);
 });
 
-it('nextSteps warns about a file that has all key shares in plaintext', async () => {
+it('bootstrapCluster warns in nextSteps if the key store is a file with all key shares in plaintext', async () => {
   let stored: ClusterKeys | undefined;
   const clearFile = async (keys: ClusterKeys): Promise<void> => {
     stored = keys;
@@ -199,7 +199,7 @@ it('nextSteps warns about a file that has all key shares in plaintext', async ()
   ]);
 });
 
-it('a store that cannot save the key generation is reported, and the bootstrap finishes', async () => {
+it('bootstrapCluster finishes, and warns in nextSteps, if the key store cannot record the key generation', async () => {
   const keyStore = { ...envelopes, saveMark: () => Promise.reject(new Error('the disk is full')) };
   const done: number[] = [];
   const report = await server().run(
@@ -217,7 +217,7 @@ it.each<[string, object, object]>([
   ['revokeRootToken', { revokeRootToken: 'false' }, {}],
   ['options.revokeRootToken', {}, { revokeRootToken: false }],
   ['plan.token', { token: 'old' }, {}],
-])('an invalid or misplaced %s is rejected before init (%#)', async (where, plan, options) => {
+])('bootstrapCluster rejects an invalid or misplaced %s before init (%#)', async (where, plan, options) => {
   const { vault, run } = server();
   expect(await failure(run(plan, options))).toMatchObject({ code: 'INVALID_INPUT', where });
   expect(await vault.sys.initialized()).toBe(false);
@@ -226,22 +226,25 @@ it.each<[string, object, object]>([
 it.each([
   ['inmem', 'UNSUPPORTED_BY_SERVER'],
   ['raft', 'CLUSTER_MISMATCH'],
-] as const)('a server with inmem storage and one with %s are rejected before init', async (storage, code) => {
-  const { vault } = server('inmem');
-  const { fake } = server(storage);
-  const other = new VaultClient({
-    address: 'http://127.0.0.1:8300',
-    transport: request => fake.transport({ ...request, origin: fake.url }),
-  });
-  const nodes = [
-    { id: 'node1', vault },
-    { id: 'node2', vault: other },
-  ];
-  expect((await failure(bootstrapCluster(nodes, { init, keyStore: envelopes }))).code).toBe(code);
-  expect(await vault.sys.initialized()).toBe(false);
-});
+] as const)(
+  'bootstrapCluster rejects two servers with inmem and %s storage before init',
+  async (storage, code) => {
+    const { vault } = server('inmem');
+    const { fake } = server(storage);
+    const other = new VaultClient({
+      address: 'http://127.0.0.1:8300',
+      transport: request => fake.transport({ ...request, origin: fake.url }),
+    });
+    const nodes = [
+      { id: 'node1', vault },
+      { id: 'node2', vault: other },
+    ];
+    expect((await failure(bootstrapCluster(nodes, { init, keyStore: envelopes }))).code).toBe(code);
+    expect(await vault.sys.initialized()).toBe(false);
+  },
+);
 
-it('a key store may be outdated if it has no key generation, and is outdated if its scheme differs', async () => {
+it('bootstrapCluster calls a key store outdated if its share count differs, and possibly outdated if it has no key generation', async () => {
   const { run } = server();
   const plan = administrator()(everything);
   await run(plan);

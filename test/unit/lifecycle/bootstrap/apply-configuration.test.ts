@@ -29,13 +29,13 @@ describe('the delivery of AppRole credentials by bootstrapCluster', () => {
   it.each([
     [403, /permission denied/],
     [500, /role app, which was delivered and does not work yet/],
-  ])('fails the run if the registration gets a %i', async (status, message) => {
+  ])('fails if registering the secret_id gets status %i', async (status, message) => {
     const { fake, run } = runningServers();
     fake.faults.on(register).respond(status);
     expect((await failure(run({ appRoles, deliver() {} }, { timeoutMs: 1000 }))).message).toMatch(message);
   });
 
-  it('skips a role that takes no secret_id', async () => {
+  it('skips a role with bind_secret_id: false', async () => {
     const app = { bind_secret_id: false, token_bound_cidrs: ['10.0.0.0/8'] };
     const plan = { appRoles: { approle: { app } }, deliver: () => expect.unreachable() };
     expect((await runningServers().run(plan)).changes?.map(({ kind }) => kind)).toEqual(['auth', 'role']);
@@ -56,7 +56,7 @@ describe("a bootstrap plan's role with local_secret_ids that the token may not r
     expect((await root.auth.approle().readRole('app')).token_ttl).toBe(120);
   });
 
-  it('stops the run if the existing role has another local_secret_ids', async () => {
+  it('stops the run if the existing role has a different value for local_secret_ids', async () => {
     const { fake, run } = runningServers();
     await run(planOf(false));
     fake.faults.on({ method: 'GET', path }).respond(403).times(1);
@@ -69,7 +69,7 @@ describe('a failed write of a bootstrap plan', () => {
     ['sys/audit/log', { audit: { log: { type: 'file', options: { file_path: 'discard' } } } }],
     ['sys/mounts/kv/tune', { mounts: { kv: { type: 'kv', description: 'shop' } } }],
     ['auth/approle/role/app', { appRoles: { approle: { app: {} } } }],
-  ])('fails the run with the error of %s', async (path, plan) => {
+  ])('fails the run with SERVER_ERROR if %s returns 500', async (path, plan) => {
     const { fake, run, root } = runningServers();
     await root.sys.mounts.enable('kv', { type: 'kv' });
     fake.faults
@@ -89,7 +89,7 @@ describe('the audit devices of a bootstrap plan', () => {
     expect(error.message).toContain('audit device log/ is of type file, not syslog');
   });
 
-  it('match a plan that spells out their defaults', async () => {
+  it('cause no conflict with an existing device if the plan only spells out default options', async () => {
     const options = { ...log.options, mode: '0600', format: 'json', hmac_accessor: 'true' };
     expect((await runningServers(declared).run({ audit: { log: { ...log, options } } })).conflicts).toEqual(
       [],
@@ -107,7 +107,7 @@ describe('the audit devices of a bootstrap plan', () => {
 });
 
 describe('the autopilot settings of a bootstrap plan', () => {
-  it('are all reported when they differ from the defaults', async () => {
+  it("are each listed as a change by a dry run if they differ from the server's defaults", async () => {
     const autopilot = {
       dead_server_last_contact_threshold: '1h',
       last_contact_threshold: '5s',
@@ -142,7 +142,7 @@ describe('the autopilot settings of a bootstrap plan', () => {
   });
 });
 
-it('a new KV v2 engine has finished its upgrade when configure is called', async () => {
+it('bootstrapCluster calls "configure" only after a new KV v2 engine has finished its internal upgrade', async () => {
   const { fake, run } = runningServers();
   const errors = ['Upgrading from non-versioned to versioned data. This backend will be unavailable'];
   const upgrading = fake.faults.on({ path: '/v1/kv/config' }).respond(400, { errors }).times(3);
@@ -152,7 +152,7 @@ it('a new KV v2 engine has finished its upgrade when configure is called', async
 });
 
 describe('a dry run of bootstrapCluster', () => {
-  it('reports a policy that cannot be parsed, also if its own login has that policy', async () => {
+  it("reports a policy that cannot be parsed, even if the dry run's own token has that policy", async () => {
     const { run, root } = runningServers();
     await root.sys.policies.write('admin', 'path "*" { capabilities = ["read", "update", "list", "sudo"] }');
     const { client_token: token } = await root.auth.token.create({ policies: ['admin'] });
@@ -161,7 +161,7 @@ describe('a dry run of bootstrapCluster', () => {
     ]);
   });
 
-  it('finds no change if the applied plan is written with equivalent values', async () => {
+  it('finds no change if the plan differs from the applied one only in notation, such as the order of policies', async () => {
     const { run } = runningServers();
     const policy = '# one\n# two';
     const planOf = (

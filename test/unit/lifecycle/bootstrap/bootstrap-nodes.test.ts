@@ -28,7 +28,7 @@ describe('bootstrapCluster, when it first contacts the nodes,', () => {
   });
 });
 
-describe('concurrent bootstraps', () => {
+describe('concurrent runs of bootstrapCluster', () => {
   it('initialize the node whose ID sorts first, in whatever order the nodes are listed', async () => {
     const { fake, nodes } = emptyServers({ nodes: 2 });
     const stop = new AbortController();
@@ -84,7 +84,7 @@ describe('the unsealing of members by bootstrapCluster', () => {
     expect((await failure(run({}, soon))).message).toContain('has not unsealed itself');
   });
 
-  it('throws ALREADY_INITIALIZED without keys if someone else has initialized only the first node', async () => {
+  it('throws ALREADY_INITIALIZED if the caller has no keys and someone else has initialized only the first node', async () => {
     const { nodes, run } = emptyServers({ nodes: 2 });
     await nodes[0]?.vault.sys.init(init);
     expect((await failure(run())).code).toBe('ALREADY_INITIALIZED');
@@ -99,15 +99,15 @@ it('a bootstrap times out while a standby cannot serve a new KV v2 engine', asyn
   expect(error.message).toContain(`${fake.node('node2').url} does not have kv yet`);
 });
 
-it('a bootstrap passes its signal to every request but the init, whose keys would be lost', async () => {
+it('bootstrapCluster passes its abort signal to every request except sys/init, whose keys an abort would lose', async () => {
   const { run, sent } = emptyServers();
   const plan = { mounts: { kv: { type: 'kv-v2' } }, appRoles: { approle: { app: {} } }, deliver() {} };
   await run({ ...plan, configure() {}, revokeRootToken: true }, { signal: new AbortController().signal });
   expect(sent.filter(({ signal }) => signal === undefined).map(({ path }) => path)).toEqual(['/v1/sys/init']);
 });
 
-describe('the joins of a bootstrap', () => {
-  it('time out while a node does not vote', async () => {
+describe('the raft joins of bootstrapCluster', () => {
+  it('time out if a joined node does not become a voter', async () => {
     const { run, root } = runningServers({ nodes: 2 });
     await demoteNode(root, 'node2');
     expect((await failure(run({}, soon))).message).toContain('node2 not voting yet');
@@ -125,7 +125,7 @@ describe('the joins of a bootstrap', () => {
     expect((await run({}, soon)).nodes).toMatchObject([{ state: 'active', voter: true }]);
   });
 
-  it("name the leader by its apiAddress, since the caller's address may be a forwarded port", async () => {
+  it("use the leader's apiAddress as the join address, since the client's address may be a forwarded port", async () => {
     const { fake, nodes } = emptyServers({ nodes: 2 });
     const [join, apiAddress] = [{ path: /raft\/join/ }, 'http://127.0.0.1:9200'];
     fake.faults.on(join).respond(400);
@@ -141,7 +141,7 @@ describe('the joins of a bootstrap', () => {
     expect(fake.node('node3').sealed).toBe(false);
   });
 
-  it('all stop early if one node runs under another ID than was passed', async () => {
+  it("all stop early if one node's node_id differs from the ID that was passed for it", async () => {
     const { fake, nodes } = emptyServers({ nodes: 3 });
     fake.faults.on({ path: /raft\/join/, node: 'node2' }).respond(500);
     const named = nodes.map(node => (node.id === 'node3' ? { ...node, id: 'node9' } : node));
@@ -163,13 +163,13 @@ describe('a dry run of bootstrapCluster reports as a conflict', () => {
   const conflictsOf = async ({ run }: RunningServers): Promise<unknown> =>
     (await run({}, { planOnly: true })).conflicts?.map(({ message }) => message);
 
-  it('a permanent non-voter', async () => {
+  it('a node that is a permanent non-voter', async () => {
     const servers = runningServers({ nodes: 2 });
     await demoteNode(servers.root, 'node2');
     expect(await conflictsOf(servers)).toEqual([expect.stringContaining('is a permanent non-voter')]);
   });
 
-  it('a Vault node that was removed', async () => {
+  it('a Vault node that was removed from the raft cluster', async () => {
     const servers = runningServers({ nodes: 2, flavor: 'vault-2.0' });
     await servers.root.raft.removePeer('node2');
     servers.fake.clock.advance('10s');
@@ -177,14 +177,14 @@ describe('a dry run of bootstrapCluster reports as a conflict', () => {
   });
 });
 
-describe('nodes with shared storage', () => {
+describe('bootstrapCluster with shared storage such as Consul', () => {
   function onConsul(): RunningServers {
     const servers = runningServers({ nodes: 2 });
     servers.edit(sealStatus.path, status => Object.assign(status, { storage_type: 'consul' }));
     return servers;
   }
 
-  it('are unsealed and do not join, also if they find the cluster only after the run began', async () => {
+  it('unseals the nodes without a raft join, even if one reports itself initialized only after the run began', async () => {
     const { fake, run, shares, edit } = onConsul();
     fake.restart('node2');
     let polls = 0;
@@ -199,7 +199,7 @@ describe('nodes with shared storage', () => {
     expect(fake.requests.match({ path: /raft/ })).toEqual([]);
   });
 
-  it('fail a run and its dry run if one of them has another storage', async () => {
+  it('fails, and its dry run reports a conflict, if one node uses a different storage', async () => {
     const { fake, run, shares } = onConsul();
     fake.wipe('node2');
     expect((await run({}, { planOnly: true })).conflicts).toMatchObject([{ name: 'node2', stopsRun: true }]);
@@ -207,7 +207,7 @@ describe('nodes with shared storage', () => {
   });
 });
 
-it('bootstrapCluster reports that recovery keys were handed over for auto-unseal servers', async () => {
+it('bootstrapCluster with auto-unseal emits an event that says that recovery keys were handed over', async () => {
   const details: (string | undefined)[] = [];
   await emptyServers({ seal: { type: 'transit' } }).run(
     { init: { recovery_shares: 3, recovery_threshold: 2 } },

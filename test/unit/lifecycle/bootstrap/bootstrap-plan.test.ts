@@ -29,12 +29,12 @@ it.each<[string, string, object]>([
   expect(sent).toEqual([]);
 });
 
-it('a plan with pgp_keys is accepted if it has openShares', async () => {
+it('bootstrapCluster accepts a plan with pgp_keys if the plan has "openShares" to decrypt the shares', async () => {
   const plan = { init: { secret_shares: 1, secret_threshold: 1, pgp_keys: [key] }, openShares: () => [] };
   expect((await emptyServers().run(plan, { planOnly: true })).changes?.[0]?.kind).toBe('cluster');
 });
 
-it('one object may serve as both the plan and the options of a dry run', async () => {
+it('bootstrapCluster accepts one object as both the plan and the options of a dry run', async () => {
   const { nodes, token } = runningServers();
   const both = { init, onKeys() {}, policies: { app: '# new' }, token, planOnly: true } as const;
   expect((await bootstrapCluster(nodes, both, both)).changes).toMatchObject([{ name: 'app' }]);

@@ -73,7 +73,7 @@ describe('initCluster', () => {
     expect(sent).toEqual([]);
   });
 
-  it('does not report lost keys if someone else has initialized the node', async () => {
+  it('throws ALREADY_INITIALIZED, not InitResultLostError, if someone else has initialized the node', async () => {
     const { fake, init } = emptyServer();
     fake.initAndUnseal();
     expect((await failure(init())).code).toBe('ALREADY_INITIALIZED');
@@ -106,7 +106,7 @@ describe('initCluster', () => {
   it.each<[string, (keys: InitResult) => unknown]>([
     ['the root token', keys => keys.root_token],
     ['an object with the keys', keys => keys],
-  ])("omits the code of onKeys' error if that is %s", async (_, codeOf) => {
+  ])('omits the "code" of an error thrown by onKeys if it is %s', async (_, codeOf) => {
     const onKeys = (keys: InitResult): never => {
       throw Object.assign(new Error('failed'), { code: codeOf(keys) });
     };
@@ -115,7 +115,7 @@ describe('initCluster', () => {
 });
 
 describe('InitResultLostError', () => {
-  it('warns that an already unsealed node may have data', () => {
+  it('warns that someone may have written data if the node is already unsealed', () => {
     const { message } = new InitResultLostError('https://node1', { sealed: false });
     expect(message).toContain(
       'It is unsealed already: it unseals itself, or someone else has keys to it and may have written data',
@@ -123,13 +123,13 @@ describe('InitResultLostError', () => {
   });
 });
 
-describe('an init with a PGP key that cannot encrypt', () => {
+describe('initCluster with a PGP key that cannot encrypt', () => {
   const { key } = pgpKeys.keys['rsa that only signs'];
   it.each([
     { secret_shares: 1, secret_threshold: 1, pgp_keys: [key] },
     { recovery_shares: 1, recovery_threshold: 1, recovery_pgp_keys: [key] },
     { secret_shares: 1, secret_threshold: 1, root_token_pgp_key: key },
-  ])('is not sent: %#', async request => {
+  ])('throws before any request: %#', async request => {
     const fake = createFakeVault({ state: 'uninitialized' });
     const node = { id: 'node1', vault: new VaultClient({ address: fake.url, transport: fake.transport }) };
     await expect(initCluster(node, request, { onKeys: () => {} })).rejects.toThrow('cannot encrypt');
@@ -153,39 +153,36 @@ describe('an init that is aborted in flight', () => {
   });
 });
 
-describe('keys that could not be stored', () => {
+describe('the keys from initCluster, if onKeys throws,', () => {
   it.each([
     ['synchronously', (fail: () => never) => fail()],
     ['asynchronously', async (fail: () => never) => await Promise.resolve().then(fail)],
-  ])(
-    'are available only through takeKeys(), even if onKeys throws them in an error %s',
-    async (_, invoke) => {
-      const fake = createFakeVault({ state: 'uninitialized' });
-      const node = { id: 'node1', vault: new VaultClient({ address: fake.url, transport: fake.transport }) };
-      let created: InitResult | undefined;
-      const error = await failureOf(
-        initCluster(node, scheme, {
-          onKeys: keys => {
-            created = keys;
-            return invoke(() => {
-              throw Object.assign(new Error(`cannot post ${JSON.stringify(keys)}`), {
-                request: { body: keys },
-                code: 'ENOSPC',
-              });
+  ])('are exposed only by takeKeys(), even if onKeys throws them %s', async (_, invoke) => {
+    const fake = createFakeVault({ state: 'uninitialized' });
+    const node = { id: 'node1', vault: new VaultClient({ address: fake.url, transport: fake.transport }) };
+    let created: InitResult | undefined;
+    const error = await failureOf(
+      initCluster(node, scheme, {
+        onKeys: keys => {
+          created = keys;
+          return invoke(() => {
+            throw Object.assign(new Error(`cannot post ${JSON.stringify(keys)}`), {
+              request: { body: keys },
+              code: 'ENOSPC',
             });
-          },
-        }),
-      );
-      expect(error).toBeInstanceOf(KeysNotHandedOverError);
-      const keys = created as InitResult;
-      expect((error as KeysNotHandedOverError).takeKeys()).toEqual(keys);
-      const shown =
-        inspect(error, { depth: Number.POSITIVE_INFINITY, showHidden: true }) + JSON.stringify(error);
-      for (const secret of [keys.root_token, ...keys.keys, ...keys.keys_base64])
-        expect(shown).not.toContain(secret);
-      expect(shown).toContain('ENOSPC');
-    },
-  );
+          });
+        },
+      }),
+    );
+    expect(error).toBeInstanceOf(KeysNotHandedOverError);
+    const keys = created as InitResult;
+    expect((error as KeysNotHandedOverError).takeKeys()).toEqual(keys);
+    const shown =
+      inspect(error, { depth: Number.POSITIVE_INFINITY, showHidden: true }) + JSON.stringify(error);
+    for (const secret of [keys.root_token, ...keys.keys, ...keys.keys_base64])
+      expect(shown).not.toContain(secret);
+    expect(shown).toContain('ENOSPC');
+  });
 });
 
 describe('an observer of bootstrapCluster that throws', () => {

@@ -96,7 +96,7 @@ describe('a bootstrap with a key store', () => {
     expect(await cluster.nodes[0]?.vault.sys.initialized()).toBe(false);
   });
 
-  it('passes the keys to onKeys even if the store fails, and keeps them in the error', async () => {
+  it("passes the keys to onKeys even if the store fails to save them, and offers them through the error's takeKeys()", async () => {
     const keyStore = new MemoryStore();
     keyStore.save = () => Promise.reject(new Error('the disk is full'));
     const received: InitResult[] = [];
@@ -133,7 +133,7 @@ describe('a bootstrap that expects an existing cluster', () => {
     }
   });
 
-  it('treats empty shares and an empty token as absent, because scripts may pass them', async () => {
+  it('initializes empty servers if "shares" and "token" are empty, since scripts may pass empty values', async () => {
     const report = await run(servers(1), { onKeys: () => {} }, { shares: [], token: '' });
     expect(report.initialized).toBe(true);
   });
@@ -160,7 +160,7 @@ describe('a bootstrap that expects an existing cluster', () => {
 });
 
 describe('the AppRole credentials that a bootstrap creates', () => {
-  it('are delivered before the server registers them, and again after an interrupted run', async () => {
+  it('are passed to "deliver" before the server registers them, and delivered anew if "deliver" threw in the last run', async () => {
     const cluster = servers(1);
     const keyStore = new MemoryStore();
     const secretIds: string[] = [];
@@ -184,7 +184,7 @@ describe('the AppRole credentials that a bootstrap creates', () => {
 });
 
 describe('a bootstrap plan that is applied again', () => {
-  it('accepts the KV mounts and local_secret_ids that it created, and reports changes to them', async () => {
+  it('accepts its own KV mounts and roles, but fails if it changes a KV version or local_secret_ids', async () => {
     const cluster = servers(1);
     const plan: Partial<BootstrapPlan> = {
       keyStore: new MemoryStore(),
@@ -207,8 +207,8 @@ describe('a bootstrap plan that is applied again', () => {
   });
 });
 
-describe('an administrator who cannot log in', () => {
-  it('is reported with the error code, but without the error message, which may hold a secret', async () => {
+describe('a bootstrap whose "admin" login throws', () => {
+  it('reports the code of that error but not its message, which may hold a secret', async () => {
     const cluster = servers(1);
     const keyStore = new MemoryStore();
     await run(cluster, { keyStore });
@@ -228,7 +228,7 @@ describe('an administrator who cannot log in', () => {
   });
 });
 
-it("the root token is kept if the login check uses up the administrator's secret_id", async () => {
+it("bootstrapCluster keeps the root token if its test login uses up the administrator's secret_id", async () => {
   const cluster = servers(1);
   const keyStore = new MemoryStore();
   let credentials = { role_id: '', secret_id: '' };
@@ -263,7 +263,7 @@ it.each([
   ['secret_shares', { ...init, secret_shares: 2 }],
   ['secret_threshold', { ...init, secret_threshold: 3 }],
   ['pgp_keys', { ...init, pgp_keys: ['a', 'b', 'c'] }],
-])('no cluster is initialized if the key store requires a different %s', async (field, needed) => {
+])('bootstrapCluster initializes nothing if the key store requires another %s', async (field, needed) => {
   const cluster = servers(1);
   const keyStore = Object.assign(new MemoryStore(), { init: needed });
   expect((await failure(run(cluster, { keyStore }))).message).toContain(`init.${field}: `);

@@ -6,7 +6,7 @@ import { planEachStep } from './planned-life.ts';
 import { runningServers } from './servers.ts';
 
 it.each(['openbao-2.7', 'vault-1.21'] as const)(
-  'a dry run predicts the changes of each bootstrap step on %s',
+  'a dry run of bootstrapCluster predicts the changes of each step on %s',
   async line => {
     await planEachStep(startFakes(line, { nodes: 3 }), line.startsWith('vault'));
   },
@@ -19,7 +19,7 @@ it.each([
   [{}, { dryRun: true }, 'is called "planOnly"'],
   [{}, { planOnly: 'true' }, 'must be true or false'],
 ])(
-  'a plan with %j and the options %j are rejected before anything is sent',
+  'bootstrapCluster rejects a plan with %j and the options %j before any request',
   async (more, options, message) => {
     const vault = new VaultClient({
       address: 'https://vault.example',
@@ -30,7 +30,7 @@ it.each([
   },
 );
 
-describe("a dry run's warning that the login would lose the permission to write policies", () => {
+describe('a dry run of bootstrapCluster whose plan changes the policy of its own token', () => {
   const grant = (...capabilities: string[]): string =>
     `path "*" { capabilities = ${JSON.stringify(capabilities)} }`;
   const [writer, reader] = [grant('read', 'list', 'update', 'sudo'), grant('read', 'list', 'sudo')];
@@ -49,15 +49,15 @@ describe("a dry run's warning that the login would lose the permission to write 
     };
   }
 
-  it('is given although another policy gains the permission', async () => {
+  it('warns that the token may no longer write policies, even if a policy that the token lacks gains that permission', async () => {
     expect(await (await withLogin(writer)).dryRun()).toContain('may no longer write policies');
   });
 
-  it('is not given to a login that cannot write policies now', async () => {
+  it('does not warn of losing the permission to write policies if the token never had it', async () => {
     expect(await (await withLogin(reader)).dryRun()).not.toContain('may no longer write policies');
   });
 
-  it('is not silently omitted if the read of a policy fails without a denial', async () => {
+  it('throws, instead of skipping the lockout check, if reading a policy fails with an error other than 403', async () => {
     const { fake, dryRun } = await withLogin(writer);
     fake.faults.on(defaultPolicy).respond(400, { errors: ['failed'] });
     await expect(dryRun()).rejects.toThrow('failed');

@@ -70,7 +70,7 @@ describe('bootstrapCluster does not revoke the root token', () => {
     await expectValid(root);
   });
 
-  it("if the limits of the administrator's role cannot be read", async () => {
+  it("if the administrator's AppRole cannot be read to check its login limits", async () => {
     const { fake, run, root } = runningServers();
     const onEvent = ({ step }: BootstrapEvent): unknown =>
       step === 'revoke-root' && fake.faults.on({ path: '/v1/auth/approle/role/admin' }).respond(403);
@@ -122,8 +122,8 @@ describe('bootstrapCluster revokes the root token without a warning', () => {
   });
 });
 
-describe('a node that still accepts the revoked root token', () => {
-  it('fails the run, and the error does not offer that token for another run', async () => {
+describe('bootstrapCluster, if a node still accepts the root token after its revocation,', () => {
+  it('fails with NOT_CONVERGED, and says that the revoked token still works', async () => {
     const { fake, run, edit } = emptyServers();
     edit(lookupSelf.path, body => fake.faults.on(lookupSelf).respond(200, body));
     const keyStore = storeOf(undefined, { keepsRootToken: false });
@@ -136,7 +136,7 @@ describe('a node that still accepts the revoked root token', () => {
 });
 
 describe('a later bootstrap run as the administrator', () => {
-  it('does not claim that the root token is revoked if it knows no token', async () => {
+  it('reports rootTokenRevoked: false if it was given no root token to check', async () => {
     const { run } = runningServers();
     await run({ ...administrator(), revokeRootToken: false });
     expect(await run(administrator(), { token: '' })).toMatchObject({
@@ -145,7 +145,7 @@ describe('a later bootstrap run as the administrator', () => {
     });
   });
 
-  it('succeeds if the administrator may not list the auth methods to find their own limits', async () => {
+  it('succeeds without a warning if the administrator may not list the auth methods', async () => {
     const { run } = runningServers();
     const { admin, ...setup } = administrator('sys/auth');
     await run(setup);
@@ -160,14 +160,14 @@ describe('a later bootstrap run as the administrator', () => {
     expect(error.message).toContain('"admin" lacks permission for this');
   });
 
-  it('does not begin if the lookup of the known token fails, since it may be valid', async () => {
+  it('fails without logging in if the lookup of the given token gets a 500, since that token may be valid', async () => {
     const { fake, run } = runningServers();
     fake.faults.on(lookupSelf).respond(500);
     expect((await failure(run({ admin: () => expect.unreachable() }))).code).toBe('SERVER_ERROR');
   });
 });
 
-describe('the advice for an unsealed cluster with auto-unseal and no known token', () => {
+describe('the error of a bootstrap without a token on an initialized cluster with auto-unseal', () => {
   const mark = { seal: 'transit', shares: 3, threshold: 2 };
 
   it.each<[string, Partial<BootstrapPlan>]>([

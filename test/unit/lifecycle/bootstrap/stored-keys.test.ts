@@ -6,8 +6,8 @@ import { init, runningServers, storeOf } from './servers.ts';
 
 const keepRoot = { revokeRootToken: false };
 
-describe('the key shares of a repeated bootstrap', () => {
-  it('are decrypted by openShares', async () => {
+describe('the key shares for a bootstrap of an initialized cluster', () => {
+  it('are decrypted by the plan\'s "openShares" function', async () => {
     const { fake, run, shares } = runningServers();
     fake.restart('node1');
     await run({ keyStore: storeOf({ keys: ['encrypted'] }), openShares: () => shares });
@@ -45,7 +45,7 @@ describe('the key shares of a repeated bootstrap', () => {
   });
 });
 
-describe('a key store without a recorded key generation', () => {
+describe('a bootstrap whose key store has no recorded key generation', () => {
   const loadMark = async (): Promise<undefined> => undefined;
   const other = (index: number): string => `${'ab'.repeat(31)}0${index}0${index}`;
 
@@ -59,7 +59,7 @@ describe('a key store without a recorded key generation', () => {
       { openShares: () => [] },
     ],
     ['is outdated', 'just enough shares, of another key', () => ({ keys: [1, 2].map(other) }), {}],
-  ])('%s if it has %s', async (verdict, _, keysOf, plan) => {
+  ])('warns that the store %s if it has %s', async (verdict, _, keysOf, plan) => {
     const { run, shares } = runningServers();
     const { nextSteps } = await run({
       ...keepRoot,
@@ -69,14 +69,14 @@ describe('a key store without a recorded key generation', () => {
     expect(nextSteps).toEqual([expect.stringContaining(`the safe ${verdict}`)]);
   });
 
-  it('causes no warning if it cannot record one and its shares cannot be tested', async () => {
+  it('gives no warning if the store cannot record a generation and has too few shares to test', async () => {
     const { run, shares } = runningServers();
     expect((await run({ ...keepRoot, keyStore: storeOf({ keys: shares.slice(0, 1) }) })).nextSteps).toEqual(
       [],
     );
   });
 
-  it('causes no warning if the token may not take a snapshot to test its shares', async () => {
+  it('gives no warning if the token may not take the snapshot that would test the stored shares', async () => {
     const { fake, run, shares } = runningServers();
     fake.faults.on({ path: '/v1/sys/storage/raft/snapshot' }).respond(403);
     expect((await run({ ...keepRoot, keyStore: storeOf({ keys: shares }, { loadMark }) })).nextSteps).toEqual(
@@ -99,9 +99,12 @@ it.each([
     { recovery_shares: 5, recovery_threshold: 2 },
     'rekeyCluster',
   ],
-])('nextSteps advises a rekey or migration if the plan has %s', async (_, byKms, scheme, procedure) => {
-  const { run } = runningServers(byKms ? { seal: { type: 'transit' } } : {});
-  expect((await run({ ...keepRoot, init: scheme })).nextSteps).toEqual([
-    expect.stringContaining(`or run ${procedure}`),
-  ]);
-});
+])(
+  'bootstrapCluster advises a rekey or seal migration if the plan has %s',
+  async (_, byKms, scheme, procedure) => {
+    const { run } = runningServers(byKms ? { seal: { type: 'transit' } } : {});
+    expect((await run({ ...keepRoot, init: scheme })).nextSteps).toEqual([
+      expect.stringContaining(`or run ${procedure}`),
+    ]);
+  },
+);

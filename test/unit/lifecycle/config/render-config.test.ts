@@ -95,7 +95,7 @@ describe('renderServerConfig', () => {
     ['auditFiles[1]: is listed twice', { auditFiles: ['/a', '/a'] }],
     ['auditFiles: Vault enables audit devices only through its API', { product: 'vault' }],
     ['seal.type: Vault has no static seal', { product: 'vault', seal: local }],
-  ])('throws "%s"', (message, changes) => {
+  ])('rejects an invalid configuration with "%s"', (message, changes) => {
     expect(() => render(changes)).toThrow(message);
   });
 });

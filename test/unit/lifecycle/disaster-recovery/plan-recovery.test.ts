@@ -182,7 +182,7 @@ describe('planRecovery', () => {
     expect(plan.steps.join('\n')).toContain('/data/raft/raft/peers.json');
   });
 
-  it('stops the survivor before its data is copied, with a placeholder for an unknown storage path', () => {
+  it('advises stopping the surviving node before copying its data, with a placeholder for an unknown storage path', () => {
     const { steps } = planRecovery({ nodes: [node(1, 'standby'), node(2, 'lost'), node(3, 'lost')] });
     expect(steps.slice(0, 4)).toEqual([
       'make sure that no node but node1 comes back: one that does, with old data, must be wiped first',
@@ -192,7 +192,7 @@ describe('planRecovery', () => {
     ]);
   });
 
-  it('advises planning again with "lost" nodes if two of three emptied nodes may have been members', () => {
+  it('advises planning again with the state "lost" if two of three nodes are uninitialized or removed', () => {
     const swapped = [node(2, 'uninitialized'), node(3, 'removed')];
     const { action, steps } = planRecovery({ nodes: [node(1, 'standby'), ...swapped] });
     expect(action).toBe('wait');
@@ -213,7 +213,7 @@ describe('planRecovery', () => {
       true,
     ],
   ])(
-    'points to the log, and lists the possible causes of a missing leader for %s',
+    'points to the server log, and lists why there may be no leader, for %s',
     (_, nodes, network, unknownVoters) => {
       const advice = planRecovery({ nodes }).steps.join('\n');
       expect(advice).toMatch(/server log of node1.*audit device.*node_id/s);

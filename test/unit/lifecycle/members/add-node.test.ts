@@ -39,7 +39,7 @@ describe('addNode', () => {
   });
 });
 
-describe('addNode with an empty server that has the ID of a non-voter', () => {
+describe('addNode with an empty server that has the ID of an existing non-voter', () => {
   async function withWipedNonVoter(lastIndex: number | undefined) {
     const cluster = clusterWithSpare();
     const { fake, vault, node, join, edit } = cluster;
@@ -52,7 +52,7 @@ describe('addNode with an empty server that has the ID of a non-voter', () => {
     return cluster;
   }
 
-  it('joins it if that member has never reported an index', async () => {
+  it('joins the server if that non-voter has never reported a raft index', async () => {
     const { fake, vault, node, join } = await withWipedNonVoter(0);
     await vault.raft.autopilot.configure({ server_stabilization_time: '1s' });
     await addNode(vault, node, join);
@@ -62,7 +62,7 @@ describe('addNode with an empty server that has the ID of a non-voter', () => {
   it.each([
     ['has reported an index', 40],
     ['is unknown to autopilot', undefined],
-  ])('rejects it if that member %s', async (_, lastIndex) => {
+  ])('rejects the server if that non-voter %s', async (_, lastIndex) => {
     const { vault, node, join } = await withWipedNonVoter(lastIndex);
     expect((await failure(addNode(vault, node, join))).message).toContain('node4 is a member already');
   });

@@ -18,7 +18,7 @@ describe('the wait after a membership change', () => {
     ['remove-peer', removeNode, 'node2'],
     ['demote', demoteNode, 'node2'],
     ['promote', promoteNode, 'node3'],
-  ])('times out if %s is accepted and has no effect', async (route, change, id) => {
+  ])('times out if the leader accepts %s but the members do not change', async (route, change, id) => {
     const { fake, vault } = await withNonVoter();
     fake.faults.on({ path: `/v1/sys/storage/raft/${route}` }).respond(204);
     expect((await failure(change(vault, id, { timeoutMs: 500 }))).message).toContain(notShown);
@@ -51,14 +51,14 @@ describe('the wait after a membership change', () => {
 });
 
 describe('removeNode for the leader', () => {
-  it('does not step it down if the removal would be rejected afterwards', async () => {
+  it('does not make the leader step down if its removal would then put the quorum at risk', async () => {
     const { vault, edit, writes } = clusterWithSpare();
     edit('autopilot/state', ({ data }) => Object.assign(data.servers.node3 ?? {}, { healthy: false }));
     expect((await failure(removeNode(vault, 'node1', { stepDown: true }))).code).toBe('QUORUM_AT_RISK');
     expect(writes()).toEqual([]);
   });
 
-  it('reports in a dry run that a client of one node cannot find the next leader', async () => {
+  it('reports in a dry run that the client needs all node addresses to find the next leader', async () => {
     const { fake, vault } = clusterWithSpare();
     const alone = vault.withNode(fake.node('node1').url);
     const { plan } = await removeNode(alone, 'node1', { stepDown: true, planOnly: true });
@@ -74,7 +74,7 @@ it('removeNode rejects an unsafe change without waiting if the leader has heard 
   expect(fake.clock.now() - startedMs).toBeLessThan(1000);
 });
 
-it('removeNode does not take a voter for dead before it has had time to report to the leader', async () => {
+it("removeNode waits for a voter's first report to the leader before it counts that voter as dead", async () => {
   const { fake, vault, edit } = clusterWithSpare({ nodes: 5 });
   const reportsMs = fake.clock.now() + 3000;
   edit('autopilot/state', ({ data: { servers } }) => {

@@ -38,7 +38,7 @@ it('explainAutopilot reports a tolerance of two for five voters, and no promotio
   ]);
 });
 
-it('explainAutopilot does not count a lagging non-voter against the voters', () => {
+it('explainAutopilot reports a lagging non-voter as unhealthy, but leaves it out of the count of healthy voters', () => {
   const lagging = server('node2', { status: 'non-voter', healthy: false, last_index: 40 });
   expect(explainAutopilot(state([server('node1', { status: 'leader' }), lagging], 0))).toEqual([
     'No voter may fail: 1 voter, 1 of them healthy.',

@@ -75,7 +75,7 @@ describe('bootstrapCluster with generated node IDs', () => {
     expect(report).toMatchObject({ changes: [], conflicts: [], unplanned: [] });
   });
 
-  it('joins no node if the first one matches no member, and explains which ID to pass', async () => {
+  it('joins no node if the ID passed for the first node matches no raft member, and explains which ID to pass', async () => {
     const { pod } = pods(2);
     const second = pod(1, 'second');
     const error = await failure(bootstrapCluster([pod(0, 'first'), second], plan));
@@ -96,7 +96,7 @@ describe('bootstrapCluster with generated node IDs', () => {
     }
   });
 
-  it('waits for a leader that a standby names by its pod IP', async () => {
+  it('waits for and finds the leader if a standby reports it by its pod IP', async () => {
     let hidden = 2;
     const { fake, pod, initialize } = pods(3, next => async request => {
       const isHidden = request.origin === fake.node('node2').url && request.path === '/v1/sys/leader';
@@ -116,7 +116,7 @@ describe('bootstrapCluster with generated node IDs', () => {
 });
 
 describe('a membership change with generated node IDs', () => {
-  it('adds a pod by its name, after which a dry run knows it as a member', async () => {
+  it('adds a pod by its name, and a later dry run of addNode rejects the pod as an existing member', async () => {
     const { fake, pod, initialize } = pods(1);
     const { vault, shares } = initialize();
     fake.add();
@@ -126,7 +126,7 @@ describe('a membership change with generated node IDs', () => {
     expect(again.message).toContain(`${uuid(1)} is a member already`);
   });
 
-  it('counts a pod that has joined only once when a replacement is resumed', async () => {
+  it('does not count the new pod twice when replaceNode is resumed after that pod has joined', async () => {
     const { pod, initialize } = pods(4);
     const { vault, shares, ids } = initialize();
     const change = { oldId: uuid(2), node: pod(3), join: { shares } };
@@ -150,7 +150,7 @@ describe('a membership change with generated node IDs', () => {
     expect(await ids()).toContain(uuid(2));
   });
 
-  it('does not mistake an empty pod for the member that it replaces', async () => {
+  it('plans an emptied pod as a new voter, not as the member that it replaces', async () => {
     const { fake, pod, initialize } = pods(3);
     const { vault, shares } = initialize();
     fake.wipe('node3');
@@ -159,7 +159,7 @@ describe('a membership change with generated node IDs', () => {
     expect(plan.after.voters).toEqual([uuid(0), uuid(1), 'vault-2']);
   });
 
-  it('reports a pod that has joined with a copy of the ID of a member', async () => {
+  it("fails if the joined pod has a copy of a member's ID and took over its raft address", async () => {
     // No two nodes of the fake share an ID, so this moves the member as the servers would.
     const { fake, pod, initialize } = pods(2, next => async request => {
       const response = await next(request);
@@ -192,7 +192,7 @@ describe('a membership change with generated node IDs', () => {
     expect((await joinNode(pod(2), { member: vault, shares })).node_id).toBe(uuid(2));
   });
 
-  it('names the address that a pod could not join through', async () => {
+  it('names the leader address in the error if a pod cannot connect to it', async () => {
     const { fake, pod, initialize } = pods(1);
     const { vault, shares } = initialize();
     fake.add();
@@ -201,7 +201,7 @@ describe('a membership change with generated node IDs', () => {
     expect(error.message).toMatch(/connect to http:\/\/localhost:9200.*forwarded port.*"leaderApiAddress"/);
   });
 
-  it('does not advise wiping a node of another cluster, which a wrong forwarded port can lead to', async () => {
+  it('throws CLUSTER_MISMATCH for a node of another cluster, and does not advise wiping it', async () => {
     const { fake, pod, initialize } = pods(1);
     const { vault, shares } = initialize();
     fake.add();
@@ -215,7 +215,7 @@ describe('a membership change with generated node IDs', () => {
   });
 });
 
-describe('a node that is not the member on its host', () => {
+describe('a node that is mistaken for a raft member because of its host name', () => {
   /** Vault's leader keeps a challenge for the ID of the second member, which the joining node has copied. */
   const withCopiedId =
     (next: Transport): Transport =>
@@ -226,7 +226,7 @@ describe('a node that is not the member on its host', () => {
       return await next(request);
     };
 
-  it('gets no key share if it has a copy of the ID of that member', async () => {
+  it("gets no key share from joinNode if it has a copy of that member's ID", async () => {
     const { fake, pod, initialize } = pods(2, withCopiedId, 'vault-2.0');
     const { vault, shares, ids } = initialize();
     fake.add();
@@ -235,7 +235,7 @@ describe('a node that is not the member on its host', () => {
     expect(await ids()).toEqual([uuid(0), uuid(1)]);
   });
 
-  it('is not reported as that member after it has joined from another host', async () => {
+  it('makes joinNode fail, and name the new member, if it joins from another host', async () => {
     const { fake, pod, initialize } = pods(2);
     const { vault, shares } = initialize();
     fake.add();
@@ -258,7 +258,7 @@ describe('a node that is not the member on its host', () => {
     return { ...cluster, ...started };
   }
 
-  it('fails a bootstrap if it runs under another ID', async () => {
+  it('makes bootstrapCluster fail if it runs under another ID than that member', async () => {
     const { pod, token } = withChangedId();
     const error = await failure(bootstrapCluster([pod(0), pod(1), pod(2)], plan, { token }));
     expect(error.message).toContain(`no heartbeat from ${uuid(2)}`);
@@ -268,7 +268,7 @@ describe('a node that is not the member on its host', () => {
   it.each([
     ['the same leader', {}],
     ['a new leader', { last_contact: '1s', last_term: 0 }],
-  ])('fails a join if it runs under another ID, with %s', async (_, fields) => {
+  ])('makes joinNode fail if it runs under another ID, with %s', async (_, fields) => {
     const { pod, vault, shares } = withChangedId(fields);
     const error = await failure(joinNode(pod(2), { member: vault, shares }));
     expect(error.message).toContain(`no heartbeat from ${uuid(2)}`);
@@ -291,23 +291,26 @@ describe('findMember', () => {
     ['one', 'vault.east.example', 'vault.west.example', false],
     ['10', 'localhost', '10.0.0.1', false],
     ['one', '127.0.0.1', '127.0.0.1', false],
-  ])('matches %s at %s to a member with a generated ID at %s: %s', (id, host, raftHost, isFound) => {
-    expect(findMember(node(id, host), [member(raftHost)]) !== undefined).toBe(isFound);
-  });
+  ])(
+    'given node %s at %s and a member with a generated ID at %s, finds a match: %s',
+    (id, host, raftHost, isFound) => {
+      expect(findMember(node(id, host), [member(raftHost)]) !== undefined).toBe(isFound);
+    },
+  );
 
-  it('does not match a configured node_id by its host', () => {
+  it('does not match by host if the member has a configured node_id instead of a generated one', () => {
     expect(findMember(node('vault-1', 'vault-1'), [member('vault-1', 'mistyped')])).toBeUndefined();
   });
 
-  it('does not match a node that was given a UUID as its ID by its host', () => {
+  it('does not match by host if the ID passed for the node is a UUID', () => {
     expect(findMember(node(uuid(1), 'big'), [member('big')])).toBeUndefined();
   });
 
-  it('does not choose between two members on one host', () => {
+  it("returns undefined if two members are on the node's host", () => {
     expect(findMember(node('one', 'big'), [member('big'), member('big', uuid(1))])).toBeUndefined();
   });
 
-  it('matches a member to the node that has its ID, although another node is on its host', () => {
+  it("matches a member to the node with the same ID, even if another node is on the member's host", () => {
     const named = node(uuid(0), 'localhost');
     expect(findMemberAmong(named, [named, node('two', 'big')], [member('big')])).toEqual(member('big'));
   });
@@ -321,7 +324,7 @@ describe('findMember', () => {
   });
 });
 
-it('joinNode accepts the member on the host of a pod if autopilot may not be read', async () => {
+it("joinNode identifies a pod's raft member by host alone if the token may not read the autopilot state", async () => {
   const probe = new AbortProbe();
   const { fake, pod, initialize } = pods(2, next => probe.wrap(next));
   const { vault, shares } = initialize();

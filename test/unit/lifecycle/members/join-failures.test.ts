@@ -45,7 +45,7 @@ describe('joinNode', () => {
     });
   });
 
-  it('requests a new challenge if the leader has lost the first one', async () => {
+  it('requests a new raft join challenge if the leader has lost the first one', async () => {
     const cluster = clusterWithSpare({ nodes: 1 });
     const errors = ['no expected answer for the server id provided'];
     cluster.fake.faults.on(unseal).respond(400, { errors }).times(1);
@@ -60,7 +60,7 @@ describe('joinNode', () => {
     expect(cluster.writes()).toEqual(['join', 'join']);
   });
 
-  it.each(['node1', 'node2'])('does not report another cluster if %s omits its cluster_id', async id => {
+  it.each(['node1', 'node2'])('does not report a cluster mismatch if %s omits its cluster_id', async id => {
     const cluster = clusterWithSpare({ nodes: 1 });
     cluster.edit('sys/seal-status', (status, { origin }) => {
       if (origin === cluster.fake.node(id).url) delete status.cluster_id;
@@ -68,7 +68,7 @@ describe('joinNode', () => {
     expect(await joinSpare(cluster)).toMatchObject({ node_id: 'node2' });
   });
 
-  it("discards no member's challenge when it only unseals a member", async () => {
+  it('sends no response to a raft join challenge if the node is already a member and only needs unsealing', async () => {
     const cluster = clusterWithSpare({ flavor: 'vault-2.0' });
     cluster.fake.restart('node3');
     await joinSpare({ ...cluster, node: cluster.nodeOf('node3') });
@@ -90,7 +90,7 @@ describe.each([
     return cluster;
   }
 
-  it('is reported within seconds if it has taken the raft address of a member', async () => {
+  it('makes joinNode fail within seconds if it has taken the raft address of a member', async () => {
     const cluster = staysSealed((members, { address }) => members.map(member => ({ ...member, address })));
     const startedMs = cluster.fake.clock.now();
     const error = await failure(joinSpare(cluster));
@@ -98,7 +98,7 @@ describe.each([
     expect(cluster.fake.clock.now() - startedMs).toBeLessThan(10_000);
   });
 
-  it('is reported as unlisted only after a background join has had 15 s', async () => {
+  it('makes joinNode wait 15 s for a background join before it reports that the cluster does not list the node', async () => {
     const cluster = staysSealed(members => members);
     const startedMs = cluster.fake.clock.now();
     const error = await failure(joinSpare(cluster));
@@ -107,7 +107,7 @@ describe.each([
   });
 });
 
-describe('an empty server with the ID of a member', () => {
+describe('joinNode with an empty server that has the ID of an existing member', () => {
   /** The leader lists node3 at `apiAddress`. `lastEcho` returns its heartbeat at each poll, or nothing to unlist it. */
   function withWipedMember(
     lastEcho: (poll: number, cluster: ClusterWithSpare) => Promise<string> | string | undefined,
@@ -139,13 +139,13 @@ describe('an empty server with the ID of a member', () => {
     ['is not in sys/ha-status', [() => undefined]],
     ['leaves sys/ha-status', [poll => (poll === 0 ? echoAt(0) : undefined), elsewhere]],
     ["has sent its heartbeats from the server's own address", [poll => echoAt(poll)]],
-  ])('joins if that member %s', async (_, scenario) => {
+  ])('joins the server if that member %s', async (_, scenario) => {
     const cluster = withWipedMember(...scenario);
     await joinSpare(cluster);
     expect(cluster.fake.node('node3').sealed).toBe(false);
   });
 
-  it('joins if the new heartbeats are its own, after retry_join', async () => {
+  it("joins the server if the member's new heartbeats come from the server itself, after retry_join", async () => {
     const cluster = withWipedMember(async (poll, { fake, node }) => {
       await node.vault.raft.join({ leader_api_addr: fake.node('node1').url });
       return echoAt(poll);
@@ -155,7 +155,7 @@ describe('an empty server with the ID of a member', () => {
   });
 });
 
-describe('joinNode, while a node that has its shares is still sealed,', () => {
+describe('joinNode, while it waits for the node to unseal after the last share,', () => {
   /** Reads of the configuration fail from the first share until just before the node unseals. */
   function withFailingRead(status: number, message: string): ClusterWithSpare {
     const cluster = clusterWithSpare({ nodes: 1, timing: { joinUnsealMs: 3500 } });
@@ -168,17 +168,17 @@ describe('joinNode, while a node that has its shares is still sealed,', () => {
     return cluster;
   }
 
-  it('tolerates a member that is briefly sealed', async () => {
+  it('succeeds if a read of the raft configuration briefly fails because the cluster node is sealed', async () => {
     expect(await joinSpare(withFailingRead(503, 'Vault is sealed'))).toMatchObject({ node_id: 'node2' });
   });
 
-  it('fails if the token is denied', async () => {
+  it('fails with PERMISSION_DENIED if the token may not read the raft configuration', async () => {
     const error = await failure(joinSpare(withFailingRead(403, 'permission denied')));
     expect(error.code).toBe('PERMISSION_DENIED');
   });
 });
 
-describe('joinNode succeeds although the raft address changes', () => {
+describe('joinNode succeeds despite a change of the raft address', () => {
   it('of the joining node, which was a member before', async () => {
     const original = clusterWithSpare();
     const cluster = { ...original, node: original.nodeOf('node3') };

@@ -111,17 +111,20 @@ describe('joinNode', () => {
     ['shamir', 10_000],
     ['shamir', 120_000],
     ['transit', 10_000],
-  ])('points to cluster_addr if a listed node stays sealed (%s, %i ms)', async (type, timeoutMs) => {
-    const { script, join } = scriptedJoin();
-    script.status = { ...sealed, type };
-    script.servers = [{ node_id: 'node9', address: '10.0.0.9:8201', voter: false, leader: false }];
-    const failed = join({ shares: ['00'.repeat(32)] }, timeoutMs);
-    await vi.advanceTimersByTimeAsync(timeoutMs + 3000);
-    expect(await failed).toMatchObject({
-      code: 'NOT_CONVERGED',
-      message: expect.stringContaining('cluster_addr'),
-    });
-  });
+  ])(
+    'blames cluster_addr if a joined node stays sealed (seal %s, timeout %i ms)',
+    async (type, timeoutMs) => {
+      const { script, join } = scriptedJoin();
+      script.status = { ...sealed, type };
+      script.servers = [{ node_id: 'node9', address: '10.0.0.9:8201', voter: false, leader: false }];
+      const failed = join({ shares: ['00'.repeat(32)] }, timeoutMs);
+      await vi.advanceTimersByTimeAsync(timeoutMs + 3000);
+      expect(await failed).toMatchObject({
+        code: 'NOT_CONVERGED',
+        message: expect.stringContaining('cluster_addr'),
+      });
+    },
+  );
 
   it('sends no more writes to the node after it has timed out', async () => {
     const { transport, sent } = slowToJoin(10_000);

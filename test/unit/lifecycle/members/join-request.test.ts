@@ -54,7 +54,7 @@ const overHttp = { leaderApiAddress: 'http://127.0.0.1:8200' };
 
 describe('joinNode, when its join request fails,', () => {
   it.each(['openbao-2.7', 'vault-2.0'] as const)(
-    'submits the shares to a node of %s that has fetched its own challenge',
+    'unseals a node of %s whose retry_join has already fetched a join challenge',
     async flavor => {
       const { join, retryJoin } = withFailingJoin(Number.POSITIVE_INFINITY, flavor);
       await retryJoin();
@@ -62,7 +62,7 @@ describe('joinNode, when its join request fails,', () => {
     },
   );
 
-  it('passes a signal to every request', async () => {
+  it('passes its abort signal to every request', async () => {
     const { join, retryJoin, probe } = withFailingJoin(Number.POSITIVE_INFINITY);
     await retryJoin();
     await join();
@@ -75,13 +75,13 @@ describe('joinNode, when its join request fails,', () => {
     expect((await failure(join())).message).toContain('asks to join with the node_id of the member node1');
   });
 
-  it('does not complete a challenge that would make a non-voter a voter', async () => {
+  it('does not unseal a node whose retry_join would make it a voter although nonVoter is set', async () => {
     const { join, retryJoin } = withFailingJoin(Number.POSITIVE_INFINITY);
     await retryJoin();
     expect((await failure(join({ nonVoter: true }))).code).toBe('NOT_CONVERGED');
   });
 
-  it('names the missing CA within seconds', async () => {
+  it('fails within seconds and points to leader_ca_cert if TLS is used without a CA', async () => {
     const { join, elapsedMs } = withFailingJoin(Number.POSITIVE_INFINITY);
     const error = await failure(join(overTls));
     expect(error).toMatchObject({
@@ -91,7 +91,7 @@ describe('joinNode, when its join request fails,', () => {
     expect(elapsedMs()).toBeLessThan(12_000);
   });
 
-  it('names a different seal within seconds', async () => {
+  it("fails within seconds and names both seal types if the node's seal differs from the cluster's", async () => {
     const { fake, join, elapsedMs } = withFailingJoin(0);
     fake.restart('node2', { seal: { type: 'transit', key: 'unseal' } });
     const error = await failure(join(overHttp));

@@ -76,7 +76,7 @@ it.each<[string, Call, 'sys/leader' | 'sys/seal-status', string]>([
   ["joinNode's later search for the leader", joinSpare, 'sys/leader', 'seal-status'],
   ["removeNode's check of the storage", removeLeader, 'sys/seal-status', ''],
   ["removeNode's search for the leader after a step-down", removeLeader, 'sys/leader', 'step-down'],
-])('an abort reaches the request in flight of %s', async (_, call, path, after) => {
+])('an abort cancels the pending request of %s', async (_, call, path, after) => {
   const cluster = clusterWithSpare();
   const controller = new AbortController();
   let isAborted: boolean | undefined;

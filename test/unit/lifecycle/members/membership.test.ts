@@ -212,7 +212,7 @@ describe('an interrupted replaceNode', () => {
     expect(await ids()).not.toContain(old);
   });
 
-  it('reports that the new node has joined if the old node has become the leader meanwhile', async () => {
+  it('fails, and says that the new node has joined, if the old node has become the leader meanwhile', async () => {
     const { fake, root, rootToken, keys } = fourNodes();
     const fresh = fake.add();
     const old = (await currentLeader(root)).leader === 'node4' ? 'node3' : 'node4';
@@ -310,7 +310,7 @@ describe('an interrupted replaceNode', () => {
 });
 
 describe('removeNode with autopilot disabled', () => {
-  it('still detects a dead voter, and removes no healthy voter before it', async () => {
+  it('still detects a dead voter, and rejects removing a healthy voter until the dead one is removed', async () => {
     const { fake, root } = fourNodes();
     await removeNode(root, 'node4');
     const path = '/v1/sys/storage/raft/autopilot/state';
@@ -388,7 +388,7 @@ describe('a membership change', () => {
     await expect(addNode(root, node, join, { nonVoter: true } as never)).rejects.toThrow('options.nonVoter');
   });
 
-  it('reports each step', async () => {
+  it('reports each step of replaceNode to onProgress', async () => {
     const { root, node, join } = withSpare();
     const lines = new Set<string>();
     await replaceNode(

@@ -47,7 +47,7 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('the node_id of a joining n
     expect(joined.node_id).toBe('node4');
   });
 
-  it('is not checked beforehand when a gateway blocks the check', async () => {
+  it('is not checked before the join, which still succeeds, if a gateway blocks raft/bootstrap/answer', async () => {
     let blocked = 0;
     const { vault, newcomer, shares } = withNewcomer(flavor, next => async request => {
       if (!request.path.endsWith('bootstrap/answer')) return await next(request);
@@ -92,7 +92,7 @@ it("bootstrapCluster fails if the first node's ID differs from the ID that was p
 it.each([
   ['the check of a running member', 'node2', /ha-status seal-status$/],
   ['the check of the challenges', 'node4', /answer$/],
-])('an abort of joinNode reaches every request of %s', async (_, id, at) => {
+])('an abort of joinNode cancels the pending request during %s', async (_, id, at) => {
   const probe = new AbortProbe(at);
   const { vault, newcomer, shares } = withNewcomer('vault-2.0', next => probe.wrap(next));
   await failure(joinNode({ id, vault: newcomer }, { member: vault, shares }, { signal: probe.signal }));

@@ -64,29 +64,29 @@ async function upgradeSteps(call: () => Promise<readonly string[]>): Promise<str
 const cannotLead = expect.stringMatching(/node4 .*2\.6\.\d.*2\.7\.\d.*never become the active node/);
 
 describe.each(Object.entries(calls))('%s', (_, call) => {
-  it('rejects OpenBao 2.6 under a leader of 2.7 before the node requests to join', async () => {
+  it('rejects an OpenBao 2.6 node before its join request if the leader runs 2.7', async () => {
     const setup = withNewNode('openbao-2.7', 'openbao-2.6');
     expect(await failure(call(setup))).toMatchObject({ code: 'INVALID_INPUT', message: cannotLead });
     expect((await setup.node.vault.sys.sealStatus()).initialized).toBe(false);
     expect((await setup.vault.raft.configuration()).servers).toHaveLength(3);
   });
 
-  it('joins Vault 1.21 under a leader of 2.0, and advises once to upgrade it', async () => {
+  it('joins a Vault 1.21 node to a leader on 2.0, and advises once to upgrade the node', async () => {
     expect(await upgradeSteps(() => call(withNewNode('vault-2.0', 'vault-1.21')))).toEqual([
       expect.stringMatching(/upgrade node4 .*1\.21\.\d.*2\.0\.\d/),
     ]);
   });
 
   it.each(['openbao-2.6', 'openbao-2.7'] as const)(
-    'gives no upgrade advice for %s under a leader of 2.6',
+    'gives no upgrade advice for a node on %s if the leader runs 2.6',
     async flavor => {
       expect(await upgradeSteps(() => call(withNewNode('openbao-2.6', flavor)))).toEqual([]);
     },
   );
 });
 
-describe('OpenBao 2.6 under a leader of 2.7', () => {
-  it('is reported by the dry runs', async () => {
+describe('an OpenBao 2.6 node that joins a leader on 2.7', () => {
+  it('is rejected by the dry runs of addNode, replaceNode and bootstrapCluster', async () => {
     const { vault, node, join, bootstrap } = withNewNode('openbao-2.7', 'openbao-2.6');
     expect((await addNode(vault, node, join, { planOnly: true })).plan.refusals).toEqual([cannotLead]);
     const replacing = replaceNode(vault, { oldId: 'node3', node, join }, { planOnly: true });
@@ -94,7 +94,7 @@ describe('OpenBao 2.6 under a leader of 2.7', () => {
     expect((await bootstrap(true)).conflicts).toMatchObject([{ stopsRun: true, message: cannotLead }]);
   });
 
-  it('passes the dry runs as a permanent non-voter', async () => {
+  it('passes the dry runs of addNode and replaceNode if nonVoter is set', async () => {
     const { vault, node, join: voter } = withNewNode('openbao-2.7', 'openbao-2.6');
     const join = { ...voter, nonVoter: true };
     const added = await addNode(vault, node, join, { planOnly: true });
@@ -108,7 +108,7 @@ describe('OpenBao 2.6 under a leader of 2.7', () => {
     expect(error.message).toContain('never become the active node');
   });
 
-  it('is rejected under a leader of exactly 2.7.0', async () => {
+  it('is rejected if the leader runs exactly 2.7.0', async () => {
     const { fake, vault, node, join } = withNewNode('openbao-2.7', 'openbao-2.6');
     const health = { ...(await vault.sys.health()), version: '2.7.0' };
     fake.faults.on({ path: '/v1/sys/health' }).respond(200, health);
@@ -116,7 +116,7 @@ describe('OpenBao 2.6 under a leader of 2.7', () => {
     expect(plan.refusals).toEqual([expect.stringContaining('the leader runs OpenBao 2.7.0')]);
   });
 
-  it('is rejected through a standby too', async () => {
+  it('is also rejected if the client reaches the cluster through a standby', async () => {
     const setup = withNewNode('openbao-2.7', 'openbao-2.6');
     const error = await failure(calls.joinNode({ ...setup, vault: setup.at('node2') }));
     expect(error.message).toEqual(cannotLead);
@@ -134,7 +134,7 @@ describe('OpenBao 2.6 under a leader of 2.7', () => {
     expect(await upgradeSteps(async () => (await promoteNode(vault, 'node4')).nextSteps)).toHaveLength(1);
   });
 
-  it('is unsealed with a warning if it is a member already, but replaces no other member', async () => {
+  it('is unsealed with a warning if it is already a member, but replaceNode rejects it as a replacement', async () => {
     const setup = withNewNode('openbao-2.7', 'openbao-2.7');
     await calls.addNode(setup);
     setup.fake.restart('node4', { flavor: 'openbao-2.6' });
@@ -143,21 +143,21 @@ describe('OpenBao 2.6 under a leader of 2.7', () => {
   });
 });
 
-it('a node of the old version joins through an upgraded standby while the old version leads', async () => {
+it("joinNode gives no upgrade advice if the node has the leader's version and joins through an upgraded standby", async () => {
   const setup = withNewNode('openbao-2.6', 'openbao-2.6');
   await setup.install('node2', 'openbao-2.7');
   setup.fake.clock.advance(10_000);
   expect(await upgradeSteps(() => calls.joinNode({ ...setup, vault: setup.at('node2') }))).toEqual([]);
 });
 
-it('a node whose listener hides its version gets no upgrade advice', async () => {
+it('addNode gives no upgrade advice for a node whose listener hides its version', async () => {
   const { fake, vault, node, join } = withNewNode('vault-2.0', 'vault-1.21');
   const status = { ...(await node.vault.sys.sealStatus()), version: '' };
   fake.faults.on({ path: '/v1/sys/seal-status', node: 'node4' }).respond(200, status);
   expect((await addNode(vault, node, join, { planOnly: true })).nextSteps).toEqual([]);
 });
 
-it('the dry run of addNode names an older Vault, and does not need the new node to run', async () => {
+it('a dry run of addNode advises upgrading an older Vault node, and still passes if that node is down', async () => {
   const { fake, vault, node, join } = withNewNode('vault-2.0', 'vault-1.21');
   const dryRun = () => addNode(vault, node, join, { planOnly: true });
   expect(await dryRun()).toMatchObject({

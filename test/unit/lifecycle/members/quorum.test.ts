@@ -68,10 +68,13 @@ describe('planMembership', () => {
   it.each([
     ['demote', 'b', [expect.stringContaining('remove the unhealthy one first')]],
     ['promote', 'x', []],
-  ] as const)('decides on "%s %s" with one dead voter of five', (kind, id, refusals) => {
-    const members = [...three, node('d'), node('e', { healthy: false }), node('x', { voter: false })];
-    expect(planMembership(members, { kind, id }).refusals).toEqual(refusals);
-  });
+  ] as const)(
+    'with one dead voter of five, rejects a demotion but allows a promotion: %s %s',
+    (kind, id, refusals) => {
+      const members = [...three, node('d'), node('e', { healthy: false }), node('x', { voter: false })];
+      expect(planMembership(members, { kind, id }).refusals).toEqual(refusals);
+    },
+  );
 
   it('rejects removing the last voter', () => {
     expect(planMembership([node('a', { leader: true })], { kind: 'remove', id: 'a' }).refusals).toEqual([
@@ -139,7 +142,7 @@ describe('planMembership', () => {
 });
 
 describe('describePlan', () => {
-  it('shows before and after side by side', () => {
+  it('shows the voters and the quorum before and after a change in two columns', () => {
     const members = [three[0], three[1], node('c', { healthy: false })] as Member[];
     expect(describePlan(planMembership(members, { kind: 'remove', id: 'c' }))).toBe(
       [
@@ -155,7 +158,7 @@ describe('describePlan', () => {
 });
 
 describe('membersOf', () => {
-  it('takes health from autopilot, trusts the leader, and assumes health where autopilot is off', () => {
+  it('takes health from autopilot, always counts the leader as healthy, and counts all as healthy without autopilot', () => {
     const configuration = {
       index: 0,
       servers: ['a', 'b'].map(id => ({

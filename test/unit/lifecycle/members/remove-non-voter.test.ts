@@ -59,7 +59,7 @@ function withStaleAutopilot({ staleReads, promotedAtRead, voter = false, gateway
   return { vault, node4, requests, count };
 }
 
-describe('removing a node that autopilot may still promote', () => {
+describe('removeNode for a non-voter that autopilot may still promote', () => {
   it.each<[string, Scenario]>([
     ['while its state is stale', { staleReads: 5, promotedAtRead: 3 }],
     ['between the reads of the configuration and the state', { staleReads: 0, promotedAtRead: 1 }],
@@ -73,13 +73,13 @@ describe('removing a node that autopilot may still promote', () => {
     expect(node4.listed).toBe(false);
   });
 
-  it('times out while autopilot lists it', async () => {
+  it('times out if the autopilot state keeps listing the removed node', async () => {
     const { vault, count } = withStaleAutopilot({ staleReads: Infinity });
     expect((await failure(removeNode(vault, 'node4', { timeoutMs: 3000 }))).code).toBe('NOT_CONVERGED');
     expect(count('remove-peer')).toBe(1);
   });
 
-  it('can be aborted while autopilot lists it', async () => {
+  it('can be aborted while the autopilot state still lists the removed node', async () => {
     const { vault, count } = withStaleAutopilot({ staleReads: Infinity });
     const controller = new AbortController();
     const onProgress = (): void => {
@@ -92,7 +92,7 @@ describe('removing a node that autopilot may still promote', () => {
   it.each<[string, Scenario]>([
     ['for a voter', { staleReads: 0, voter: true }],
     ['without the state of autopilot', { staleReads: 0, noState: true }],
-  ])('sends no further request %s', async (_, scenario) => {
+  ])('checks the removal only once %s', async (_, scenario) => {
     const { vault, requests } = withStaleAutopilot(scenario);
     await removeNode(vault, 'node4');
     expect(requests).toEqual(['remove-peer', 'configuration', 'state']);

@@ -42,7 +42,7 @@ describe('replaceNode', () => {
   it.each([
     ['without stepDown', false, /node1 is the leader; let it step down first/],
     ['if the client knows no other node', true, /^vault: must know all nodes/],
-  ])('adds no node in place of the leader %s', async (_, stepDown, message) => {
+  ])('fails before any write if the old node is the leader, %s', async (_, stepDown, message) => {
     const { fake, vault, node, join, writes } = clusterWithSpare();
     const alone = vault.withNode(fake.node('node1').url);
     const error = await failure(replaceNode(alone, { oldId: 'node1', node, join, stepDown }));
@@ -50,7 +50,7 @@ describe('replaceNode', () => {
     expect(writes()).toEqual([]);
   });
 
-  it('reports that the client must know all nodes if the old node becomes the leader meanwhile', async () => {
+  it('fails if the old node becomes the leader meanwhile and the client knows no other node', async () => {
     const { fake, vault, node, join } = clusterWithSpare();
     await vault.raft.autopilot.configure({ server_stabilization_time: '1s' });
     const replacing = replaceNode(
@@ -71,7 +71,7 @@ describe('replaceNode', () => {
   it.each([
     [false, ['node1', 'node2', 'node4']],
     [true, ['node1', 'node2']],
-  ])('plans the new node as a voter unless nonVoter is set (%s)', async (nonVoter, voters) => {
+  ])('lists the new node as a voter in a dry run unless nonVoter is true: %s', async (nonVoter, voters) => {
     const { vault, node, join } = clusterWithSpare();
     const change = { oldId: 'node3', node, join: { ...join, nonVoter } };
     expect(await replaceNode(vault, change, { planOnly: true })).toMatchObject({
@@ -80,7 +80,7 @@ describe('replaceNode', () => {
     });
   });
 
-  it('counts the vote of a new node that has already joined as a voter, despite nonVoter', async () => {
+  it('lists the new node as a voter in a dry run, despite nonVoter, if it has already joined as a voter', async () => {
     const { vault, nodeOf, join } = clusterWithSpare();
     const change = { oldId: 'node3', node: nodeOf('node2'), join: { ...join, nonVoter: true } };
     const { plan } = await replaceNode(vault, change, { planOnly: true });

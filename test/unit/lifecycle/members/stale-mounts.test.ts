@@ -40,9 +40,9 @@ const old = (): Response => Response.json({ data: { 'old/': { accessor: 'old_1' 
 const denied = (): Response => Response.json({ errors: ['permission denied'] }, { status: 403 });
 const restart = expect.stringContaining('restart and unseal node4');
 
-describe('the mounts of a new node', () => {
+describe('the check of a new node for stale mounts', () => {
   it.each(['mounts', 'auth'])(
-    'cause a restart warning if sys/%s differs and the other list is denied',
+    'advises a restart if sys/%s differs, even if the other list is denied',
     async list => {
       const { vault, node, join } = withNewcomer(({ pathname }, isNewcomer) => {
         if (!pathname.endsWith(list)) return denied();
@@ -53,14 +53,14 @@ describe('the mounts of a new node', () => {
     },
   );
 
-  it('are compared by accessor, since a path can be mounted again', async () => {
+  it('advises a restart if a mount has the same path as on the leader but another accessor', async () => {
     const { vault, node, join } = withNewcomer((_, isNewcomer) =>
       isNewcomer ? old() : Response.json({ data: { 'old/': { accessor: 'old_2' } } }),
     );
     expect(await addNode(vault, node, join)).toEqual({ nextSteps: [restart] });
   });
 
-  it('cause no warning if only their order differs', async () => {
+  it('gives no warning if only the order of the mounts differs', async () => {
     const [a, b] = [{ accessor: 'a_1' }, { accessor: 'b_1' }];
     const { vault, node, join } = withNewcomer((_, isNewcomer) =>
       Response.json({ data: isNewcomer ? { 'a/': a, 'b/': b } : { 'b/': b, 'a/': a } }),
@@ -68,13 +68,13 @@ describe('the mounts of a new node', () => {
     expect(await addNode(vault, node, join)).toEqual({ nextSteps: [] });
   });
 
-  it('are reported by replaceNode too', async () => {
+  it('also runs in replaceNode, and advises a restart', async () => {
     const { vault, node, join } = withNewcomer((_, isNewcomer) => (isNewcomer ? old() : undefined));
     const { nextSteps } = await replaceNode(vault, { oldId: 'node3', node, join });
     expect(nextSteps).toEqual([restart, expect.stringContaining('stop the server node3')]);
   });
 
-  it('cause no warning if they lag only briefly', async () => {
+  it("gives no warning if the node's mounts lag only briefly", async () => {
     let lagging = 4;
     const { vault, node, join } = withNewcomer((_, isNewcomer) =>
       isNewcomer && lagging-- > 0 ? old() : undefined,
@@ -92,7 +92,7 @@ describe('the mounts of a new node', () => {
         throw new Error('unexpected request');
       },
     ],
-  ])('cause no warning if %s blocks the reads on either node', async (_, block) => {
+  ])('gives no warning if %s blocks the reads on either node', async (_, block) => {
     for (const onNewcomer of [true, false]) {
       const { vault, node, join } = withNewcomer((_, isNewcomer) =>
         isNewcomer === onNewcomer ? block() : old(),
@@ -101,7 +101,7 @@ describe('the mounts of a new node', () => {
     }
   });
 
-  it.each(['vault-1.21', 'vault-2.0'] as const)('are not requested on %s', async flavor => {
+  it.each(['vault-1.21', 'vault-2.0'] as const)('sends no request on %s', async flavor => {
     const { vault, node, join, lists } = withNewcomer(old, flavor);
     expect(await addNode(vault, node, join)).toEqual({ nextSteps: [] });
     expect(lists).toEqual([]);

@@ -52,7 +52,7 @@ it.each([1, 2, 3, 4])(
   },
 );
 
-it('recoverSecrets preserves a concurrent write between its comparison and its own write', async () => {
+it('recoverSecrets reports a conflict and keeps the other value if another client writes the secret just before it does', async () => {
   const { fake, kv, through, backup } = await backedUp();
   await kv.deleteMetadata('app/db');
   const racing = through(async request => {
@@ -63,7 +63,7 @@ it('recoverSecrets preserves a concurrent write between its comparison and its o
   expect((await kv.get('app/db')).data).toEqual({ word: 'theirs' });
 });
 
-it('recoverSecrets does not evict a deleted version without "overwrite"', async () => {
+it('recoverSecrets without "overwrite" writes nothing if max_versions would then evict a soft-deleted version', async () => {
   const { vault, kv, backup } = await backedUp(vault => vault.kv('secret').writeConfig({ max_versions: 1 }));
   await kv.write('app/db', { word: 'newer' });
   await kv.delete('app/db');
@@ -74,7 +74,7 @@ it('recoverSecrets does not evict a deleted version without "overwrite"', async 
   expect((await kv.get('app/db')).data).toEqual({ word: 'newer' });
 });
 
-it('"includeDeleted" recovers an older deleted version, under another name or into a folder', async () => {
+it('recoverSecrets with "includeDeleted" recovers an older deleted version under another name or into a folder', async () => {
   const { vault, kv, backup } = await backedUp(async vault => {
     await vault.kv('secret').delete('app/db');
     await vault.kv('secret').write('app/db', { word: 'second' });
@@ -91,7 +91,7 @@ it('"includeDeleted" recovers an older deleted version, under another name or in
     expect((await kv.get(path)).data).toEqual({ word: 'hunter2' });
 });
 
-it('a secret that expired after the snapshot is recovered, and the report names its new expiry', async () => {
+it('recoverSecrets recovers a secret that expired after the snapshot, and reports when the recovered copy expires', async () => {
   const { fake, vault, backup } = await backedUp(async vault => {
     await vault.kv('secret').writeMetadata('app/db', { delete_version_after: '1h' });
     await vault.kv('secret').write('app/db', { word: 'short' });
@@ -103,7 +103,7 @@ it('a secret that expired after the snapshot is recovered, and the report names 
   });
 });
 
-it('recoverSecrets requires "to" for another cluster or a moved engine', async () => {
+it('recoverSecrets requires the option "to" if the target is another cluster or the engine was moved', async () => {
   const { vault, backup } = await backedUp();
   const other = (await fakeWithSecrets(2)).vault;
   await other.kv('secret').deleteMetadata('app/db');
@@ -115,7 +115,7 @@ it('recoverSecrets requires "to" for another cluster or a moved engine', async (
   expect((await failure(recoverSecrets(vault, backup, db))).message).toContain('was moved to moved/');
 });
 
-it('recovery across KV versions skips values that would be rounded, and reports lost metadata', async () => {
+it('recoverSecrets between KV v1 and v2 skips a secret whose numbers would be rounded, and reports lost metadata', async () => {
   const { vault, backup } = await backedUp(async vault => {
     await vault.kv1('one').write('app/db', { id: 2n ** 53n + 1n });
     await vault.kv('secret').writeMetadata('app/db', { custom_metadata: { a: 'b' } });
@@ -134,7 +134,7 @@ it('recovery across KV versions skips values that would be rounded, and reports 
   ]);
 });
 
-it('a name that the client cannot send fails the dry run, and can be recovered under another name', async () => {
+it('recoverSecrets fails a dry run for a secret name that the client cannot send, but recovers it under another name', async () => {
   const { fake, vault, shares } = await fakeWithSecrets();
   const [path, headers] = ['app/a\u3164b', { 'X-Vault-Token': fake.keys.root }];
   await fake.fetch(`${fake.url}/v1/one/${encodeURI(path)}`, { method: 'POST', headers, body: '{"a":1}' });
@@ -149,7 +149,7 @@ it('a name that the client cannot send fails the dry run, and can be recovered u
   expect(await vault.kv1('one').read('app/ab')).toEqual({ a: 1 });
 });
 
-it('a secret stored with an empty path segment is recovered under its listed name', async () => {
+it('recoverSecrets recovers a secret stored as "app//db" when it is requested as "app/db"', async () => {
   const { vault, file, shares } = await fakeWithSecrets();
   const editor = await editSnapshot(file, unsealKeyOf(shares));
   const [base, salt] = [
@@ -169,7 +169,7 @@ it('a secret stored with an empty path segment is recovered under its listed nam
   expect(await vault.kv('secret').list('all')).toEqual(['db', 'mail']);
 });
 
-it('"includeDeleted" is advised only to a caller who has not passed it', async () => {
+it('recoverSecrets suggests "includeDeleted" for skipped secrets only if that option was not set', async () => {
   const { vault, backup } = await backedUp(vault => vault.kv('secret').destroy('app/db', [1]));
   const stepsWith = async (includeDeleted: boolean) =>
     (await recoverSecrets(vault, backup, { ...db, path: 'app/', includeDeleted })).nextSteps;
@@ -207,7 +207,7 @@ it('recoverSecrets rejects an invalid plan before any request', async () => {
     await expect(recoverSecrets(offline, backup, { ...db, ...change })).rejects.toThrow(message);
 });
 
-it('a write that is never readable fails with a hint about a lagging standby, not as a conflict', async () => {
+it('recoverSecrets blames a lagging standby, not a conflict, if it cannot read back what it wrote', async () => {
   const cluster = createFakeCluster({ flavor: 'openbao-2.6' });
   const { keys: shares, rootToken: token } = cluster.initAndUnseal();
   cluster.elect('node1');

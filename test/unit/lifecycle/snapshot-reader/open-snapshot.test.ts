@@ -41,7 +41,7 @@ async function errorOf(work: Promise<unknown>): Promise<string> {
   return `${error.code} ${error.message}`;
 }
 
-it.each(fixtures)('every record of a recorded snapshot of $flavor decrypts', async one => {
+it.each(fixtures)('openSnapshot decrypts every record of a real snapshot of $flavor', async one => {
   const shares = split(one.unsealKey, one).map(share => Buffer.from(share).toString('hex'));
   const backup = await openSnapshot(one.bytes, { shares });
   expect(await backup.prove()).toMatchObject({ ok: true, shut: [] });
@@ -50,7 +50,7 @@ it.each(fixtures)('every record of a recorded snapshot of $flavor decrypts', asy
 });
 
 describe('the key shares of openSnapshot', () => {
-  it('cause different errors if they are too few or of another key generation', async () => {
+  it('cause INVALID_INPUT if they are too few, and SHARES_REJECTED if they are of another key generation', async () => {
     expect(await errorOf(openSnapshot(file, { shares: shares.slice(2) }))).toMatch(
       /^INVALID_INPUT shares: too few: 1 given.*2 of 3/,
     );
@@ -59,7 +59,7 @@ describe('the key shares of openSnapshot', () => {
     );
   });
 
-  it('are rejected as another generation if a store has one share and several are needed, or the reverse', async () => {
+  it('cause SHARES_REJECTED if a key store yields one share for a 2-of-3 snapshot, or several for a 1-of-1 snapshot', async () => {
     const single = createFakeCluster({ nodes: 1, seed: 4 });
     const { keys, rootToken: token } = single.initAndUnseal({ shares: 1, threshold: 1 });
     const address = single.nodes[0]?.url ?? '';
@@ -89,7 +89,7 @@ describe('the key shares of openSnapshot', () => {
     expect((await backup.prove()).nextSteps).toEqual([expect.stringMatching(/^holder 1 is not a share/)]);
   });
 
-  it('cannot replace an auto-unseal key or function, which decrypts the snapshot', async () => {
+  it('do not open a snapshot with auto-unseal, which needs the KMS key or a decrypt function as "seal"', async () => {
     const cluster = createFakeCluster({ nodes: 1, seal: { type: 'awskms' }, seed: 3 });
     const { keys, rootToken: token } = cluster.initAndUnseal();
     const sealed = await snapshotOf(
@@ -236,24 +236,34 @@ describe('a damaged or malformed record in a snapshot', () => {
     });
   });
 
-  it('of another mount does not stop the recovery of a disabled engine', async () => {
+  it('does not stop the recovery of a disabled engine if the record belongs to another mount', async () => {
     const backup = await openSnapshot(await edited(damage(/^core\/auth\//)), { shares });
     const { vault } = await fakeWithSecrets();
     await vault.sys.mounts.disable('one');
     expect((await recoverSecrets(vault, backup, { mount: 'one', path: '' })).secrets).toHaveLength(2);
   });
 
-  it.each(['versions', 'metadata'])('below %s/ fails the recovery of only that secret', async folder => {
-    const backup = await openSnapshot(await edited(damage(new RegExp(`^logical.*/${folder}/`))), { shares });
-    const error = await failure(
-      recoverSecrets(vault, backup, { mount: 'secret', path: 'app/', to: { path: folder }, concurrency: 1 }),
-    );
-    expect(error).toMatchObject({ code: 'NOT_CONVERGED', left: [{ error: { code: 'SNAPSHOT_INVALID' } }] });
-    expect(await vault.kv('secret').list(folder)).toHaveLength(1);
-  });
+  it.each(['versions', 'metadata'])(
+    'fails the recovery of only its own secret if it is below %s/',
+    async folder => {
+      const backup = await openSnapshot(await edited(damage(new RegExp(`^logical.*/${folder}/`))), {
+        shares,
+      });
+      const error = await failure(
+        recoverSecrets(vault, backup, {
+          mount: 'secret',
+          path: 'app/',
+          to: { path: folder },
+          concurrency: 1,
+        }),
+      );
+      expect(error).toMatchObject({ code: 'NOT_CONVERGED', left: [{ error: { code: 'SNAPSHOT_INVALID' } }] });
+      expect(await vault.kv('secret').list(folder)).toHaveLength(1);
+    },
+  );
 });
 
-it('openSnapshot rejects a snapshot from an earlier release of the fake, but opens one taken after restoring it', async () => {
+it('openSnapshot rejects a snapshot from an earlier release of the fake, but opens a new snapshot of the restored data', async () => {
   const earlier = readFileSync(new URL('../../testing/cluster/earlier-fake.snap', import.meta.url));
   const cluster = createFakeCluster({ seed: 1 });
   const { keys: shares, rootToken: token } = cluster.initAndUnseal({ shares: 1, threshold: 1 });
@@ -269,7 +279,7 @@ it('openSnapshot rejects a snapshot from an earlier release of the fake, but ope
   expect((await backup.secrets('kv').get('a')).data).toEqual({ word: 'earlier' });
 });
 
-it('openSnapshot accepts checksums that were sealed with the stored copy of an earlier unseal key', async () => {
+it('openSnapshot accepts checksums sealed with an earlier unseal key if the snapshot stores that key in core/shamir-kek', async () => {
   for (const { bytes, unsealKey } of fixtures)
     expect((await editSnapshot(bytes, unsealKey)).read('core/shamir-kek')).toEqual(Buffer.from(unsealKey));
   const earlier = new Uint8Array(32).fill(7);
@@ -280,7 +290,7 @@ it('openSnapshot accepts checksums that were sealed with the stored copy of an e
   expect(await backup.secrets('one').list('app', { after: 'db', limit: 1 })).toEqual(['mail']);
 });
 
-it('an unseal key copy encrypted with a rotated-out key is trusted only with expectedSha256', async () => {
+it('openSnapshot requires expectedSha256 if core/shamir-kek is encrypted with a rotated-out key, since it could be forged', async () => {
   const { vault, shares } = await fakeWithSecrets();
   await vault.write('sys/rotate', {});
   const editor = await editSnapshot(await snapshotOf(vault), unsealKeyOf(shares));
@@ -293,7 +303,7 @@ it('an unseal key copy encrypted with a rotated-out key is trusted only with exp
   expect((await openSnapshot(forged, { shares, expectedSha256 })).sha256).toBe(expectedSha256);
 });
 
-it('reading a secret reopens a large snapshot once, and the source is closed each time', async () => {
+it('reading a secret from a large snapshot opens the source once more, and every opened source is closed', async () => {
   const { vault, shares } = await fakeWithSecrets();
   const dataOf = (at: number) => ({ text: `${at}`.repeat(90_000) });
   for (let at = 0; at < 9; at++) await vault.kv('secret').write(`large/${at}`, dataOf(at));

@@ -30,7 +30,7 @@ async function backedUp(seed: number) {
   return { root, token, shares, source: () => store.read('a') };
 }
 
-it('a new cluster with the same KMS key restores without force, and the report names the valid shares', async () => {
+it("restoreSnapshot needs no force on a new cluster with the same KMS key, and reports the snapshot's shares as valid", async () => {
   const { source, token, shares } = await backedUp(1);
   const { root } = await backedUp(2);
   const report = await restoreSnapshot(root, source);
@@ -43,7 +43,7 @@ it('a new cluster with the same KMS key restores without force, and the report n
   expect((await rehearseShares(root.withToken(token), shares ?? [])).proven).toHaveLength(3);
 });
 
-it('a token that may not read snapshots can restore one, and the valid shares are reported as unknown', async () => {
+it('restoreSnapshot works with a token that may not read snapshots, and reports that it is unknown which shares are valid', async () => {
   const { root, source } = await backedUp(1);
   await root.sys.policies.write('restore', 'path "sys/storage/raft/snapshot" { capabilities = ["update"] }');
   const { client_token } = await root.auth.token.create({ policies: ['restore'] });
@@ -76,7 +76,7 @@ it("restoreDrill with auto-unseal restarts the server, and passes only with the 
   await expect(drill((await backedUp(2)).shares)).rejects.toMatchObject({ step: 'unseal' });
 });
 
-it('restoreDrill explains what "start" must return if it returns nothing', async () => {
+it('restoreDrill throws an error that names { nodes, stop } if its "start" callback returns nothing', async () => {
   const { source } = await backedUp(1);
   await expect(restoreDrill({ source, start: async () => {} } as never)).rejects.toThrow('{ nodes, stop }');
 });

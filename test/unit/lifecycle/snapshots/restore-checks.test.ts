@@ -23,7 +23,7 @@ async function verdictOn(cluster: ScriptedCluster, records: Records, options = {
   return verdict;
 }
 
-describe("restoreSnapshot checks the snapshot's keyring against the cluster's", () => {
+describe('the check of restoreSnapshot for a keyring that would seal the cluster', () => {
   /** A record that is encrypted with the key of this term. */
   const encrypted = (term: number): string => `\0\0\0${String.fromCharCode(term)} ciphertext`;
   /** The keyring has reached `term`, and `leader` was elected at `electedAt`. */
@@ -40,7 +40,7 @@ describe("restoreSnapshot checks the snapshot's keyring against the cluster's", 
     ['a second before the snapshot', 3, -1000, 'may seal every node'],
     ['after the snapshot', 3, 5000, 'uploaded'],
   ])(
-    'by install time, for a snapshot at key term 2 and a cluster key installed %s at term %i',
+    'compares times for a snapshot at key term 2 and a cluster key installed %s at term %i',
     async (_, term, ms, verdict) => {
       const cluster = clusterWith(new Uint8Array(), 'leader');
       const data = { term, install_time: new Date(takenAtMs + ms).toISOString() };
@@ -60,12 +60,12 @@ describe("restoreSnapshot checks the snapshot's keyring against the cluster's", 
       { ...keyring(2, 'b', 1), 'core/leader/b': '' },
       'uploaded',
     ],
-  ])('by the stored keyrings if sys/key-status is unavailable and %s', async (_, running, verdict) => {
+  ])('compares the stored keyrings if sys/key-status is unavailable and %s', async (_, running, verdict) => {
     const cluster = clusterWith(await smallSnapshot(running), 'leader');
     expect(await verdictOn(cluster, keyring(2, 'a', 1))).toContain(verdict);
   });
 
-  it('only if it can read the key status or the records of the cluster', async () => {
+  it('allows the upload if neither the key status nor a snapshot of the cluster can be read', async () => {
     expect(await verdictOn(clusterWith(new Uint8Array(), 'leader'), keyring(2, 'a', 1))).toBe('uploaded');
   });
 });
@@ -90,7 +90,7 @@ describe('restoreSnapshot compares the server versions of snapshot and cluster',
     );
   });
 
-  it('only if the snapshot records one', async () => {
+  it('and uploads a snapshot that records no version', async () => {
     const cluster = clusterWith(plain, 'leader');
     cluster.responses.set('sys/health', {
       initialized: true,
@@ -102,7 +102,7 @@ describe('restoreSnapshot compares the server versions of snapshot and cluster',
   });
 });
 
-describe('restoreSnapshot rejects another keyring of a namespace', () => {
+describe('restoreSnapshot rejects a snapshot with a different keyring for a namespace', () => {
   const withKeyring = (keyring: string): Records => ({
     'core/namespaces/4f2a': 'its name',
     'namespaces/4f2a/core/keyring': keyring,
@@ -134,7 +134,7 @@ describe('restoreSnapshot rejects another keyring of a namespace', () => {
   });
 });
 
-describe('checkKeyChange without force', () => {
+describe('checkKeyChange without the option "force"', () => {
   const shamir: KeyMark = { seal: 'shamir', shares: 3, threshold: 2, generation: 'aaaa-0000' };
   const transit: KeyMark = { ...shamir, seal: 'transit', sealKey: 'v2', generation: 'aaaa-bbbb' };
   const unread: KeyMark = { ...shamir, generation: undefined };
@@ -161,7 +161,7 @@ describe('checkKeyChange without force', () => {
   });
 });
 
-it('restoreSnapshot does not warn of the caches of OpenBao on a cluster of Vault', async () => {
+it("restoreSnapshot does not warn about OpenBao's stale standby caches on a Vault cluster", async () => {
   const ofVault = await smallSnapshot({ 'core/master': '' });
   const { nextSteps } = await restoreSnapshot(clusterWith(ofVault, 'leader', 'dead').client(), ofVault);
   expect(nextSteps).toEqual([expect.stringContaining('it keeps the encryption keys')]);

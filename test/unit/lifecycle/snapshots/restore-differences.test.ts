@@ -41,7 +41,7 @@ describe('a snapshot of OpenBao 2.7.2', () => {
     expect(report).toMatchObject({ differences, shares: { valid: 'same' }, nextSteps: [] });
   });
 
-  it('is restored on an older version that already runs on data of 2.7.2', async () => {
+  it('is restored on an older server whose version history already lists 2.7.2', async () => {
     const cluster = running('2.6.2');
     cluster.responses.set('sys/version-history', { request_id: 'a', data: { keys: ['2.6.2', '2.7.2'] } });
     const { signal } = new AbortController();
@@ -60,7 +60,7 @@ it('a snapshot of Vault 1.x restores into OpenBao with force, and the report war
   expect(nextSteps.at(-1)).toContain('written by the other product');
 });
 
-it('undefinedIfRejected returns undefined for a denial, but it and optionalRequest rethrow InvalidInputError', async () => {
+it('undefinedIfRejected returns undefined for a denial; undefinedIfRejected and optionalRequest rethrow InvalidInputError', async () => {
   const invalidInput = new InvalidInputError('query', 'is wrong');
   expect(undefinedIfRejected(new VaultError('PERMISSION_DENIED', 'denied'))).toBeUndefined();
   expect(() => undefinedIfRejected(invalidInput)).toThrow(invalidInput);
@@ -84,7 +84,7 @@ describe('restoring a snapshot with other key shares', () => {
     );
   });
 
-  it('needs a restart if the leader seals itself and too few nodes remain for an election', async () => {
+  it('reports "restart-needed" if the leader seals itself and too few nodes remain for an election', async () => {
     const clock = new VirtualClock(0);
     const cluster = new ScriptedCluster('leader', 'standby', 'dead');
     cluster.node(0).restore = () => {

@@ -85,7 +85,7 @@ function sandboxFor(plan: Omit<RestoreDrillPlan, 'start'>, fakeOptions: FakeClus
 }
 
 describe('restoreDrill', () => {
-  it('recovers with a single key share, stops the servers, and reports the time without the stop', async () => {
+  it('recovers with a single key share, stops the servers, and excludes the time to stop them from recoveryMs', async () => {
     const { fake, node, stop, drill } = sandboxFor(shamirPlan);
     const startMs = fake.clock.now();
     let stoppedMs = 0;
@@ -103,13 +103,13 @@ describe('restoreDrill', () => {
     expect(recoveryMs).toBeLessThanOrEqual(stoppedMs - startMs);
   });
 
-  it('warns of a snapshot of the other product', async () => {
+  it('warns if a snapshot of OpenBao is restored on Vault', async () => {
     const { drill } = sandboxFor(shamirPlan, { flavor: 'vault-1.21' });
     const { nextSteps } = await drill({ allowVersionMismatch: true });
     expect(nextSteps?.[0]).toContain('written by the other product');
   });
 
-  it('fails at "unseal" for a Shamir snapshot without key shares', async () => {
+  it('fails at the step "unseal" if it gets no key shares for a snapshot with a Shamir seal', async () => {
     const error = await failure(
       sandboxFor({ ...shamirPlan, shares: undefined }).drill({ timeoutMs: 15_000 }),
     );
@@ -117,7 +117,7 @@ describe('restoreDrill', () => {
     expect([error.toJSON()['step'], error.cause]).toMatchObject(['unseal', { code: 'NOT_CONVERGED' }]);
   });
 
-  it('names the seal if a server with auto-unseal does not come back from its restart', async () => {
+  it('names the required seal in its error if a server with auto-unseal does not respond after its restart', async () => {
     const { fake, node, drill } = sandboxFor(transitPlan, transit);
     node.restart.mockImplementation(async () => void fake.kill('node1'));
     const { message } = await failure(drill({ timeoutMs: 15_000 }));
@@ -157,7 +157,7 @@ it.each([
     transit,
     /snapshot-force( \S+)* init$/,
   ],
-])('an abort of restoreDrill reaches every request until it %s', async (_, plan, fakeOptions, at) => {
+])('an abort of restoreDrill cancels the pending request while it %s', async (_, plan, fakeOptions, at) => {
   const { fake, node, drill } = sandboxFor(plan, fakeOptions);
   const probe = new AbortProbe(at);
   const { url: address } = fake.node('node1');

@@ -111,27 +111,27 @@ describe('restoreSnapshot reports a sealed cluster', () => {
   });
 });
 
-describe('restoreSnapshot does not conclude that the snapshot was applied', () => {
-  it.each([500, 503])('from a %i for the read of its cubbyhole marker', async status => {
+describe('restoreSnapshot does not report the snapshot as applied', () => {
+  it.each([500, 503])('if reading its cubbyhole marker, which a restore erases, gets a %i', async status => {
     const intercept: Script['intercept'] = ({ method, path }) =>
       method === 'GET' && path.includes('cubbyhole') ? status : undefined;
     const error = await failure(restore({ before: ['leader'], intercept }));
     expect(error.message).toContain('applied on no node');
   });
 
-  it('from an unresponsive standby, if it could not write its cubbyhole marker', async () => {
+  it('merely because a standby is unresponsive, if it could not write its marker to the cubbyhole', async () => {
     const error = await failure(restore({ before: ['leader', 'standby', 'dead'], intercept: denyMarker }));
     expect(error.message).toContain('It is unknown whether the snapshot was applied');
   });
 
-  it('from a probe that returns false, if it could not write its cubbyhole marker', async () => {
+  it('if the "probe" callback returns false and it could not write its marker to the cubbyhole', async () => {
     const probe = async (): Promise<boolean> => false;
     const error = await failure(restore({ before: ['leader'], intercept: denyMarker }, { probe }));
     expect(error.message).toContain('20 s: the probe did not succeed');
   });
 });
 
-describe('restoreSnapshot that cannot write its cubbyhole marker', () => {
+describe('restoreSnapshot, if it cannot write the cubbyhole marker that detects a restore,', () => {
   /** Makes the leader take this long for each request before the upload, and for `sys/leader` after it. */
   function restoreWithLatency(beforeMs: number, afterMs: number): Promise<RestoreReport> {
     let nowMs = 1e6;
@@ -147,15 +147,15 @@ describe('restoreSnapshot that cannot write its cubbyhole marker', () => {
     });
   }
 
-  it('detects the restore by a response that is over a second slower than before', async () => {
+  it('reports the snapshot as applied if the leader responds over a second slower than before the upload', async () => {
     expect((await restoreWithLatency(400, 1401)).state).toBe('applied');
   });
 
-  it('does not mistake network latency for the restore', async () => {
+  it('times out if the leader responds at most a second slower than before the upload', async () => {
     expect((await failure(restoreWithLatency(400, 1400))).code).toBe('NOT_CONVERGED');
   });
 
-  it('reports why the upload failed', async () => {
+  it('throws RESTORE_NOT_APPLIED if the upload is rejected', async () => {
     const intercept: Script['intercept'] = request =>
       request.method === 'POST' && request.path.endsWith('snapshot') ? 400 : denyMarker(request);
     expect((await failure(restore({ intercept }))).code).toBe('RESTORE_NOT_APPLIED');
@@ -207,12 +207,12 @@ it.each([
   ['a bug', new TypeError('greeting is undefined')],
   ['invalid input', new InvalidInputError('path', 'is empty')],
   ['an abort', new VaultError('ABORTED', 'aborted')],
-])('restoreSnapshot does not retry a probe after %s', async (_, error) => {
+])('restoreSnapshot rethrows, without a retry, if "probe" fails with %s', async (_, error) => {
   const probe = (): Promise<boolean> => Promise.reject(error);
   await expect(restore({ before: ['leader'], appliedAt: 0 }, { probe })).rejects.toBe(error);
 });
 
-describe('a failed upload', () => {
+describe('a failed upload of restoreSnapshot', () => {
   it('is reported as aborted if the source fails because of the same signal', async () => {
     const control = new AbortController();
     let opened = 0;
@@ -244,7 +244,7 @@ describe('a failed upload', () => {
   it.each([
     ['a VaultError', new VaultError('CREDENTIALS_REJECTED', 'expired'), { code: 'CREDENTIALS_REJECTED' }],
     ['another error', new Error('EIO'), { code: 'INVALID_INPUT', cause: { message: 'EIO' } }],
-  ])('blames the source, not the connection, if it throws %s the second time', async (_, error, expected) => {
+  ])('blames the source, not the connection, if reopening it throws %s', async (_, error, expected) => {
     let opened = 0;
     async function* source(): AsyncGenerator<Uint8Array, void, undefined> {
       if (++opened === 2) throw error;
@@ -265,7 +265,7 @@ describe('a failed upload', () => {
   });
 });
 
-it('restoreSnapshot does not report a sealed cluster while another node leads with the old data', async () => {
+it('restoreSnapshot fails, instead of reporting a sealed cluster, if the leader is sealed and a new one has the old data', async () => {
   const error = await failure(restore({ after: { 0: ['sealed', 'leader', 'dead'] } }));
   expect(error.message).toContain('leads now, with the data from before');
 });

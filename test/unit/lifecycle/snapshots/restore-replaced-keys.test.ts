@@ -47,7 +47,7 @@ async function restoreSlowly(cluster: ScriptedCluster, snapshot: Uint8Array, opt
 
 describe('restoreSnapshot with a snapshot that has another raft TLS key', () => {
   it.each([[['leader']], [['leader', 'standby', 'standby']]] as const)(
-    'advises restarting every node of %j',
+    'advises restarting every node of a cluster with the nodes %j',
     async states => {
       const report = await restoreSnapshot(new ScriptedCluster(...states).client(), otherTlsKey);
       expect(report).toMatchObject({ state: 'restart-needed', nextSteps: [restartsAll, checksAll] });
@@ -55,7 +55,7 @@ describe('restoreSnapshot with a snapshot that has another raft TLS key', () => 
   );
 
   it.each(['dead', 'sealed'] as const)(
-    'advises replacing a node that was %s, after the restart',
+    'advises restarting the others and then replacing a node that was %s',
     async state => {
       const cluster = new ScriptedCluster('leader', 'standby', state);
       const { nextSteps } = await restoreSnapshot(cluster.client(), otherTlsKey);
@@ -64,7 +64,7 @@ describe('restoreSnapshot with a snapshot that has another raft TLS key', () => 
     },
   );
 
-  it('does not advise replacing nodes that the quorum needs and only the client cannot reach', async () => {
+  it('does not advise replacing unreachable nodes if the cluster could have no quorum without them', async () => {
     const cluster = new ScriptedCluster('leader', 'dead', 'dead');
     const { nextSteps } = await restoreSnapshot(cluster.client(), otherTlsKey);
     expect(nextSteps.join()).not.toMatch(/Leave out|Do not unseal/);
@@ -123,7 +123,7 @@ describe('restoreSnapshot with a snapshot that has another raft TLS key', () => 
     expect(message).toMatch(/If the snapshot was applied, restart every node.*raft_applied_index/);
   });
 
-  it('advises restarting every node only once in the error if the probe fails', async () => {
+  it('advises restarting every node only once in the error if the "probe" callback fails', async () => {
     const options = { timeoutMs: 1, probe: async () => false };
     const { message } = await failure(
       restoreSnapshot(new ScriptedCluster('leader').client(), otherTlsKey, options),
@@ -142,23 +142,26 @@ it("restoreSnapshot advises restarting every node if it cannot read the cluster'
 it.each([
   ['stays, as after an earlier restore', Number.POSITIVE_INFINITY, [restartsAll, checksAll]],
   ['is deleted in a moment, as after an election', 1, []],
-])('restoreSnapshot decides on a restart when a second leader record %s', async (_, reads, nextSteps) => {
-  const cluster = new ScriptedCluster('leader');
-  const withTwo = await snapshotWith({ 'core/leader/earlier': 'another leader' });
-  cluster.node(0).snapshot = () => pieces(reads-- > 0 ? withTwo : archive);
-  const clock = {
-    ...systemClock,
-    schedule: (ms: number, run: () => void) => systemClock.schedule(ms / 100, run),
-  };
-  expect((await restoreSnapshot(cluster.client({ clock }), archive)).nextSteps).toEqual(nextSteps);
-});
+])(
+  'restoreSnapshot advises a restart only if a second core/leader record persists: it %s',
+  async (_, reads, nextSteps) => {
+    const cluster = new ScriptedCluster('leader');
+    const withTwo = await snapshotWith({ 'core/leader/earlier': 'another leader' });
+    cluster.node(0).snapshot = () => pieces(reads-- > 0 ? withTwo : archive);
+    const clock = {
+      ...systemClock,
+      schedule: (ms: number, run: () => void) => systemClock.schedule(ms / 100, run),
+    };
+    expect((await restoreSnapshot(cluster.client({ clock }), archive)).nextSteps).toEqual(nextSteps);
+  },
+);
 
 it('restoreSnapshot needs no restart for a snapshot without a raft TLS key, as from the 0.4.0 fake', async () => {
   const snapshot = await snapshotWith({ 'core/raft/tls': undefined });
   expect((await restoreSnapshot(new ScriptedCluster('leader').client(), snapshot)).state).toBe('applied');
 });
 
-it('restoreSnapshot advises a restart before any backup if nodes cannot load the restored unseal key', async () => {
+it("restoreSnapshot advises a restart before the next backup if running nodes cannot load the snapshot's unseal key", async () => {
   const snapshot = await snapshotWith({
     'core/shamir-kek': undefined,
     'core/recovery-key': 'before the migration',
@@ -170,7 +173,7 @@ it('restoreSnapshot advises a restart before any backup if nodes cannot load the
   expect(nextSteps.at(-1)).toMatch(/^restart every node.*before any backup/);
 });
 
-it('restoreSnapshot names the shares for a node that missed a restore across a rekey', async () => {
+it('restoreSnapshot of a snapshot from before a rekey says that a node that was down still needs its previous shares', async () => {
   const cluster = new ScriptedCluster('leader', 'standby', 'dead');
   const snapshot = await snapshotWith({ 'core/shamir-kek': 'before the rekey' });
   const { nextSteps } = await restoreSnapshot(cluster.client(), snapshot, { force: true });
@@ -212,7 +215,7 @@ describe('restoreSnapshot with a namespace that has its own seal', () => {
     ['is unsealed', false, false, /namespace a\/b\/ .*retry the restore$/],
     ['is unsealed, even with force', false, true, /namespace a\/b\/ .*retry the restore$/],
     ['may be unsealed', undefined, false, /set "force"/],
-  ])('rejects another keyring while the namespace %s', async (_, sealed, force, message) => {
+  ])('rejects a snapshot with another keyring while the namespace %s', async (_, sealed, force, message) => {
     const { cluster, restore } = await rotated(sealed);
     const error = await failure(restore(force));
     expect(error).toMatchObject({ code: 'RESTORE_NOT_APPLIED', message: expect.stringMatching(message) });
@@ -222,12 +225,12 @@ describe('restoreSnapshot with a namespace that has its own seal', () => {
   it.each([
     ['if the namespace is sealed', true, false],
     ['with force if its seal status cannot be read', undefined, true],
-  ])('accepts another keyring %s, and advises a restart', async (_, sealed, force) => {
+  ])('accepts a snapshot with another keyring %s, and advises a restart', async (_, sealed, force) => {
     const { state, nextSteps } = await (await rotated(sealed)).restore(force);
     expect([state, ...nextSteps]).toEqual(['restart-needed', sealsNamespace, restartsAll, unsealsNamespace]);
   });
 
-  it('does not use the shares for a reload if every node needs a restart anyway', async () => {
+  it('does not seal and unseal the standbys with "shares" if every node needs a restart anyway', async () => {
     const cluster = new ScriptedCluster('leader', 'standby', 'standby');
     const plain = await snapshotWith(twoOfThree);
     cluster.node(0).snapshot = () => pieces(plain);

@@ -27,7 +27,9 @@ describe.concurrent('restoreSnapshot with slow nodes', () => {
     expect((await restoreSnapshot(vault, archive)).state).toBe('applied');
   });
 
-  it('succeeds when a slow follower starts to hang', async ({ expect }) => {
+  it('succeeds, and reports the follower as "away", if a slow follower hangs after the upload', async ({
+    expect,
+  }) => {
     const cluster = three();
     const vault = delayed(cluster, ({ origin }) =>
       origin !== cluster.node(2).address ? 0 : cluster.uploads.length === 0 ? 1400 : 60_000,
@@ -36,7 +38,9 @@ describe.concurrent('restoreSnapshot with slow nodes', () => {
     expect(nodes.map(({ state }) => state)).toEqual(['applied', 'applied', 'away']);
   });
 
-  it("does not compare followers with the leader's index from before the restore", async ({ expect }) => {
+  it("does not count a follower as restored if it has only the leader's raft index from before the restore", async ({
+    expect,
+  }) => {
     const cluster = three();
     cluster.node(0).restore = () => ({ status: 204 });
     const vault = delayed(cluster, ({ method, path }) => {
@@ -50,7 +54,7 @@ describe.concurrent('restoreSnapshot with slow nodes', () => {
     expect(nodes.map(({ state }) => state)).toEqual(['applied', 'away', 'away']);
   });
 
-  it('needs a probe if it cannot write its marker and the leader never stops responding', async ({
+  it('confirms the restore only with "probe" if it cannot write its cubbyhole marker and the leader never pauses', async ({
     expect,
   }) => {
     const cluster = three();

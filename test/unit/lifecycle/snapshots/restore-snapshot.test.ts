@@ -99,7 +99,7 @@ describe('restoreSnapshot', () => {
     ]);
   });
 
-  it('runs the probe on every node, and retries it after a failed request', async () => {
+  it('runs the "probe" callback on every node, and retries it after a failed request', async () => {
     const cluster = new ScriptedCluster('leader', 'standby');
     const probed: string[] = [];
     await restoreSnapshot(cluster.client(), archive, {
@@ -117,7 +117,7 @@ describe('restoreSnapshot', () => {
     ]);
   });
 
-  it('names the node on which the probe does not succeed', async () => {
+  it('names the node on which the "probe" callback does not succeed', async () => {
     const clock = new VirtualClock(0);
     const cluster = new ScriptedCluster('leader', 'standby');
     const probe = async (node: { nodes: readonly string[] }) => node.nodes[0] === 'http://10.0.0.1:8200';
@@ -132,7 +132,7 @@ describe('restoreSnapshot', () => {
     );
   });
 
-  it("detects the restore by the leader's downtime if the token may not write a marker", async () => {
+  it("detects the restore by the leader's downtime if the token may not write a marker to the cubbyhole", async () => {
     const clock = new VirtualClock(0);
     const cluster = new ScriptedCluster('leader');
     const inner = cluster.transport;
@@ -226,7 +226,7 @@ describe('restoreSnapshot uploads nothing', () => {
   });
 });
 
-describe('a snapshot upload', () => {
+describe('the upload of restoreSnapshot', () => {
   /** Returns the methods of the requests for the marker, and the number of markers that are left. */
   const marker = (cluster: ScriptedCluster) => ({
     requests: cluster.requests('cubbyhole/').map(({ method }) => method),
@@ -250,7 +250,7 @@ describe('a snapshot upload', () => {
     expect(marker(cluster)).toEqual(writtenAndDeleted);
   });
 
-  it('from another cluster is rejected with a hint about "force", and the marker is deleted', async () => {
+  it('is rejected with a hint about "force" for a snapshot of another cluster, and the cubbyhole marker is deleted', async () => {
     const cluster = new ScriptedCluster('leader');
     const words =
       'could not verify hash file, possibly the snapshot is using a different set of unseal keys; use the snapshot-force API to bypass this check';
@@ -320,7 +320,7 @@ describe('a snapshot upload', () => {
     expect(error.code).toBe('PERMISSION_DENIED');
   });
 
-  it('can be aborted, which deletes the marker', async () => {
+  it('can be aborted, which deletes the marker that restoreSnapshot wrote to the cubbyhole', async () => {
     const cluster = new ScriptedCluster('leader');
     const control = new AbortController();
     cluster.node(0).restore = () => {
@@ -334,7 +334,7 @@ describe('a snapshot upload', () => {
 });
 
 describe('a restore that seals nodes', () => {
-  it('reports all nodes as sealed after a forced foreign snapshot, with the next steps in order', async () => {
+  it('reports all nodes as sealed after "force" restores another cluster\'s snapshot, and lists the next steps in order', async () => {
     const clock = new VirtualClock(0);
     const cluster = new ScriptedCluster('leader', 'standby', 'standby');
     cluster.node(0).restore = () => {
@@ -388,7 +388,7 @@ describe('a restore that seals nodes', () => {
     expect(report.nodes.map(({ state }) => state)).toEqual(['away', 'sealed', 'sealed']);
   });
 
-  it('without force, reports the sealed node, which needs only the same shares', async () => {
+  it('without "force" advises unsealing the sealed node with the same key shares as before', async () => {
     const cluster = new ScriptedCluster('leader');
     cluster.node(0).restore = () => {
       cluster.node(0).state = 'sealed';
@@ -446,7 +446,7 @@ describe('a restore whose leader fails right after the upload', () => {
     );
   });
 
-  it('can be confirmed only by a probe if the marker cannot be written', async () => {
+  it('is confirmed only by the "probe" callback if the cubbyhole marker cannot be written', async () => {
     const denyingMarker =
       (cluster: ScriptedCluster): Transport =>
       async request => {

@@ -57,7 +57,7 @@ function response(status: number, location?: string): TransportResponse {
 const states = ({ nodes }: RestoreReport): string[] =>
   nodes.map(({ state, stale }) => (stale ? 'stale' : state));
 
-describe('restoreSnapshot does not report OpenBao standbys as applied', () => {
+describe('restoreSnapshot does not report OpenBao standbys with stale caches as "applied"', () => {
   it.each([
     ['denies', response(403)],
     ['redirects', response(302, 'https://login.example/v1/sso')],
@@ -69,7 +69,7 @@ describe('restoreSnapshot does not report OpenBao standbys as applied', () => {
     expect(states(await restoreSnapshot(vault, snapshot))).toEqual(['applied', 'stale', 'stale']);
   });
 
-  it('but as "away", with the overall state "restart-needed"', async () => {
+  it('but gives them the state "away", and the whole restore the state "restart-needed"', async () => {
     const { vault, snapshot } = await backedUp();
     const report = await restoreSnapshot(vault, snapshot);
     expect(report.state).toBe('restart-needed');
@@ -93,7 +93,7 @@ describe('restoreSnapshot does not report OpenBao standbys as applied', () => {
   });
 });
 
-describe('restoreSnapshot with key shares seals no standby', () => {
+describe('restoreSnapshot with "shares" does not seal and unseal the standbys', () => {
   it('if the shares are wrong, in which case it restores nothing either', async () => {
     const { vault, snapshot, count } = await backedUp();
     const { shares } = await backedUp({ seed: 4 });
@@ -101,7 +101,7 @@ describe('restoreSnapshot with key shares seals no standby', () => {
     expect([count('sys/seal'), count('sys/storage/raft/snapshot')]).toEqual([0, 0]);
   });
 
-  it('if the snapshot has other shares, which have to be proven before any restart', async () => {
+  it('if the snapshot has other key shares, and advises testing those with rehearseShares before a restart', async () => {
     const { vault, snapshot, shares: old, count } = await backedUp();
     const shares: string[] = [];
     await rekeyCluster(vault, {
@@ -179,7 +179,7 @@ describe('restoreSnapshot with key shares seals no standby', () => {
     expect(count('sys/seal')).toBe(0);
   });
 
-  it('if the client lacks a member, whose health is unknown', async () => {
+  it('if the client lacks the address of a member, whose health is therefore unknown', async () => {
     const { connect, snapshot, shares, urls, count } = await backedUp();
     const report = await restoreSnapshot(connect(undefined, { nodes: urls.slice(0, 2) }), snapshot, {
       shares,
@@ -206,7 +206,7 @@ describe('restoreSnapshot with key shares seals no standby', () => {
 });
 
 describe('the reload of standbys (seal, then unseal) after a restore', () => {
-  it('is not needed for standbys that forward reads, and redirect only on request', async () => {
+  it('is skipped for standbys that forward reads to the leader instead of serving them from a cache', async () => {
     const { connect, snapshot, urls } = await backedUp();
     const vault = connect(({ path, headers }) =>
       path.endsWith('ui/mounts') && new Headers(headers).has('X-Vault-No-Request-Forwarding')
@@ -231,7 +231,7 @@ describe('the reload of standbys (seal, then unseal) after a restore', () => {
   it.each([
     ['the search for the leader', /mounts leader$/],
     ['the checks before the seal', /ha-status seal-status seal-status$/],
-  ])('passes the signal to every request up to %s', async (_, at) => {
+  ])('passes the abort signal to its requests, including %s', async (_, at) => {
     const { cluster, connect, snapshot, shares } = await backedUp();
     const probe = new AbortProbe(at);
     const vault = connect(probe.wrap(cluster.transport));
@@ -239,7 +239,7 @@ describe('the reload of standbys (seal, then unseal) after a restore', () => {
     expect([probe.hasAbortedRequest, probe.withoutSignal]).toEqual([true, unabortedRekeyRequests]);
   });
 
-  it('reports them as stale if the token may not seal', async () => {
+  it('reports the standbys as stale if the token may not seal them', async () => {
     const { connect, snapshot, shares } = await backedUp();
     const vault = connect(({ path }) => (path === '/v1/sys/seal' ? response(403) : undefined));
     const report = await restoreSnapshot(vault, snapshot, { shares });
@@ -260,7 +260,7 @@ describe('the reload of standbys (seal, then unseal) after a restore', () => {
     expect(count('sys/seal')).toBe(1);
   });
 
-  it('proves that the nodes have loaded the raft TLS key from before a rotation', async () => {
+  it('makes a restart of all nodes unnecessary although the snapshot has an older raft TLS key', async () => {
     const { cluster, vault, snapshot, shares } = await backedUp();
     cluster.clock.advance('25h');
     const rotated = await restoreSnapshot(vault, snapshot, { shares });
@@ -281,7 +281,7 @@ describe('the reload of standbys (seal, then unseal) after a restore', () => {
     expect(sealed).toEqual([urls[2]]);
   });
 
-  it('stops at a node that stays sealed', async () => {
+  it('seals no further standby after one cannot be unsealed', async () => {
     const { connect, snapshot, shares, count } = await backedUp();
     const vault = connect(({ path }) => (path === '/v1/sys/unseal' ? response(403) : undefined));
     const report = await restoreSnapshot(vault, snapshot, { shares });
@@ -308,7 +308,7 @@ describe('the reload of standbys (seal, then unseal) after a restore', () => {
   it.each([
     [502, 'retries for a limited time', true],
     [403, 'does not retry', false],
-  ])('after a %i for every unseal, %s and names the sealed node', async (status, _, retries) => {
+  ])('if every unseal gets a %i, %s and names the sealed node', async (status, _, retries) => {
     const { connect, snapshot, shares, count } = await backedUp();
     const vault = connect(({ path }) => (path === '/v1/sys/unseal' ? response(status) : undefined));
     const report = await restoreSnapshot(vault, snapshot, { shares });
@@ -341,7 +341,7 @@ describe('the reload of standbys (seal, then unseal) after a restore', () => {
     expect(count('sys/unseal')).toBe(1);
   });
 
-  it('is not finished while the last node stays sealed', async () => {
+  it('reports "restart-needed" if the last standby cannot be unsealed', async () => {
     const { connect, snapshot, shares, urls } = await backedUp();
     const vault = connect(({ origin, path }) =>
       origin === urls[2] && path === '/v1/sys/unseal' ? response(403) : undefined,
@@ -351,7 +351,7 @@ describe('the reload of standbys (seal, then unseal) after a restore', () => {
   });
 
   it.each(['the caller aborts', 'the response is lost'])(
-    'unseals the node when %s as it is sealed',
+    'still unseals the standby if %s during the seal request',
     async event => {
       const { cluster, connect, snapshot, shares, urls, count } = await backedUp();
       const control = new AbortController();
@@ -369,7 +369,7 @@ describe('the reload of standbys (seal, then unseal) after a restore', () => {
   );
 });
 
-describe('the undo of a restore across a keyring rotation', () => {
+describe('restoring a snapshot from after a keyring rotation that an earlier restore rolled back', () => {
   async function rolledBack(options: FakeClusterOptions, afterRotation: string) {
     const setup = await backedUp(options);
     await setup.vault.request('POST /sys/rotate');
@@ -379,7 +379,7 @@ describe('the undo of a restore across a keyring rotation', () => {
     return { ...setup, newer };
   }
 
-  it('is rejected before the upload, even if the token may not read the key status', async () => {
+  it('is rejected without "force" because it would seal every node, even if the token may not read the key status', async () => {
     const { connect, newer, count } = await rolledBack({}, '3m');
     const vault = connect(({ path }) => (path.endsWith('key-status') ? response(403) : undefined));
     expect((await failure(restoreSnapshot(vault, newer))).message).toContain('would seal every node');
@@ -391,7 +391,7 @@ describe('the undo of a restore across a keyring rotation', () => {
     ]);
   });
 
-  it('requires force if the cluster has a key of a later term that is older than the snapshot', async () => {
+  it('requires "force" if the cluster\'s key has a later term than the snapshot\'s, but was installed before the snapshot', async () => {
     const { cluster, vault, snapshot, shares, save, count } = await backedUp({ nodes: 1 });
     const rotateAndSave = async (rotations: number): Promise<Uint8Array> => {
       for (let done = 0; done < rotations; done++) await vault.request('POST /sys/rotate');
@@ -420,7 +420,7 @@ describe('the undo of a restore across a keyring rotation', () => {
   });
 });
 
-it('a rotation right after the snapshot needs no force, although servers round the time of an archive up', async () => {
+it('restoreSnapshot needs no force if the keyring was rotated just after the snapshot, whose timestamp servers round up', async () => {
   const { vault, connect, save } = await backedUp({ nodes: 1 });
   await vault.request('POST /sys/rotate');
   const snapshot = await save();
@@ -435,7 +435,7 @@ it('a rotation right after the snapshot needs no force, although servers round t
   expect((await restoreSnapshot(rounded, snapshot)).state).toBe('applied');
 });
 
-it("the fake's stale standby reloads a policy that is written again, and everything when it becomes the leader", async () => {
+it('after a restore, a standby of the fake serves stale data until a policy is rewritten or it becomes the leader', async () => {
   const { cluster, vault, snapshot, urls } = await backedUp();
   const node2 = vault.withNode(urls[1] as string);
   await vault.sys.mounts.enable('later', { type: 'kv' });
@@ -451,8 +451,8 @@ it("the fake's stale standby reloads a policy that is written again, and everyth
   expect(await node2.sys.mounts.list()).not.toHaveProperty(['later/']);
 });
 
-describe('restoreSnapshot names every node that needs attention', () => {
-  it('after a snapshot of Vault, when the server does not report its product', async () => {
+describe('restoreSnapshot names every stale or sealed standby', () => {
+  it('after restoring a Vault snapshot on a server that does not report its product', async () => {
     const { snapshot } = await backedUp({ flavor: 'vault-1.21' });
     const vault = (await backedUp()).connect(({ path }) =>
       path.includes('health') ? response(403) : undefined,
@@ -464,7 +464,7 @@ describe('restoreSnapshot names every node that needs attention', () => {
     ]);
   });
 
-  it('when the probe fails', async () => {
+  it('in its error when the "probe" callback fails', async () => {
     const { connect, snapshot, shares, urls } = await backedUp();
     const vault = connect(({ path }) => (path.endsWith('sys/unseal') ? response(403) : undefined));
     const options = { shares, timeoutMs: 20_000, probe: async () => false };
@@ -474,7 +474,7 @@ describe('restoreSnapshot names every node that needs attention', () => {
     expect(message).toContain(`restart and unseal ${urls[2]}`);
   });
 
-  it('when a request to seal may still be running', async () => {
+  it('including one that may still seal itself because its sys/seal request timed out', async () => {
     const { connect, snapshot, shares, urls } = await backedUp();
     const vault = connect(({ path }) => (path.endsWith('sys/seal') ? response(504) : undefined));
     const { nextSteps } = await restoreSnapshot(vault, snapshot, { shares });
@@ -482,7 +482,7 @@ describe('restoreSnapshot names every node that needs attention', () => {
   });
 });
 
-it('no standby is sealed if another voter is lost during the checks', async () => {
+it('restoreSnapshot seals no standby for a reload if another voter falls behind during the safety checks', async () => {
   const { cluster, connect, snapshot, shares, count } = await backedUp();
   const vault = connect(({ path }) => {
     if (path.endsWith('ha-status')) cluster.lag('node3', Number.POSITIVE_INFINITY);
@@ -526,7 +526,7 @@ describe.each(['openbao-2.7', 'vault-1.21'] as const)(
   },
 );
 
-it('restoreSnapshot advises restarting a standby that missed a restore that sealed the cluster', async () => {
+it('restoreSnapshot advises restarting a standby that was partitioned while the restore sealed the other nodes', async () => {
   const { cluster, vault, connect, urls, snapshot: first, save } = await backedUp();
   await vault.request('POST /sys/rotate');
   cluster.clock.advance('3m');

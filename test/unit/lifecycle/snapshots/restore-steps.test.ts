@@ -56,7 +56,7 @@ describe('the next steps after a restore with other keys', () => {
   });
 });
 
-describe('the next steps for a node that sealed itself while the others run', () => {
+describe('the next steps after a restore in which only one node sealed itself', () => {
   it.each<[string, Partial<RestoreResult>, string]>([
     [
       'other unseal shares',
@@ -80,14 +80,14 @@ describe('the next steps for a node that sealed itself while the others run', ()
   });
 });
 
-it('the next steps for a sealed cluster with the same keys are only to unseal it and check the data', () => {
+it('the next steps after a restore that sealed the cluster but kept its keys are only to unseal it and check the data', () => {
   expect(sealedClusterSteps(result(['sealed', 'sealed']))).toEqual([
     expect.stringMatching(/^unseal node1, node2 with the same key shares/),
     expect.stringMatching(/^check the data/),
   ]);
 });
 
-it('the next steps do not advise replacing half of the nodes, which the quorum needs', () => {
+it('the next steps after a restore do not advise replacing two unreachable nodes of four, since the quorum needs one', () => {
   const half = result(['applied', 'applied', 'away', 'away'], {
     absent: ['node3', 'node4'],
     replaced: otherTlsKey,
@@ -98,15 +98,18 @@ it('the next steps do not advise replacing half of the nodes, which the quorum n
 it.each([
   ['there are unlisted standbys', ['restart the other standbys'], true],
   ['there are none', [], false],
-])('the restart of all nodes warns of stale permissions only for standbys: %s', (_, unlisted, warns) => {
-  const [restart] = runningClusterSteps(result(['applied'], { replaced: otherTlsKey }), unlisted);
-  expect(restart?.includes('they can grant permissions')).toBe(warns);
-});
+])(
+  'the advice to restart all nodes warns of stale permissions only if there are standbys: %s',
+  (_, unlisted, warns) => {
+    const [restart] = runningClusterSteps(result(['applied'], { replaced: otherTlsKey }), unlisted);
+    expect(restart?.includes('they can grant permissions')).toBe(warns);
+  },
+);
 
 it.each<[string, RestoredShares]>([
   ['other unseal shares that running nodes can load', changed(shamir)],
   ['other recovery shares', changed(transit)],
   ['the same shares', { valid: 'same', mark: { ...transit, seal: 'shamir' }, previousMark: undefined }],
-])('no restart is needed for %s', (_, shares) => {
+])('a restore needs no restart if the snapshot has %s', (_, shares) => {
   expect(needsRestart(result(['applied'], { shares }))).toBe(false);
 });

@@ -341,12 +341,12 @@ describe('saveSnapshot sinks', () => {
     expect(store.open).toBe(0);
   });
 
-  it('the path of several sinks is the first location that one of them reports', async () => {
+  it('the result\'s "path" is the first location that any of the sinks reports', async () => {
     const sinks = [streamSink(new WritableStream()), new MemoryStore().put(name)];
     expect((await saveSnapshot(clusterWith(small, 'leader').client(), sinks)).path).toBe(`memory:${name}`);
   });
 
-  it('a function that opens a stream serves every attempt', async () => {
+  it('a streamSink that is given a function opens a new stream for each attempt', async () => {
     const cluster = new ScriptedCluster('leader');
     const downloads = [small.subarray(0, 100), small];
     cluster.node(0).snapshot = () => downloads.splice(0, 1);
@@ -395,7 +395,7 @@ describe('saveSnapshot sinks', () => {
     );
   });
 
-  it('a single stream serves one attempt, and a retry fails with an explanation', async () => {
+  it('a streamSink that is given one stream fails on a retry, and advises passing a function', async () => {
     const cluster = new ScriptedCluster('leader');
     cluster.node(0).snapshot = () => cutAt(100, 'clean');
     const error = await failure(saveSnapshot(cluster.client(), streamSink(new WritableStream())));
@@ -422,7 +422,7 @@ it('saveSnapshot fails without a commit if the sink cannot write the last chunk'
   expect(calls).toEqual(['discard']);
 });
 
-it('saveSnapshot limits the silence during the download to idleTimeoutMs', async () => {
+it('saveSnapshot uses idleTimeoutMs as the timeout of the download request', async () => {
   const cluster = clusterWith(small, 'leader');
   const timeouts: (number | undefined)[] = [];
   const vault = cluster.client({
@@ -518,7 +518,7 @@ describe('saveSnapshot, when no attempt succeeds', () => {
     expect(await failedAtMs).toBe(250 + 500 + 750);
   });
 
-  it('does not name the seal if only some downloads were cut off', async () => {
+  it('does not blame the auto-unseal in its error if only some downloads were cut off', async () => {
     const cluster = new ScriptedCluster('dead', 'leader');
     const downloads = [small.subarray(0, 100), new Uint8Array(2000)];
     Object.assign(cluster.node(1), { sealType: 'transit', snapshot: () => downloads.splice(0, 1) });
@@ -527,7 +527,7 @@ describe('saveSnapshot, when no attempt succeeds', () => {
     expect(error.message).not.toContain('seal');
   });
 
-  it('does not name the seal for snapshots that are complete but damaged', async () => {
+  it('does not blame the auto-unseal in its error if the snapshots are complete but damaged', async () => {
     const cluster = new ScriptedCluster('leader');
     Object.assign(cluster.node(0), { sealType: 'transit', snapshot: () => [new Uint8Array(2000)] });
     const error = await failure(saveSnapshot(cluster.client(), new MemoryStore().put(name), { attempts: 1 }));
@@ -538,7 +538,7 @@ describe('saveSnapshot, when no attempt succeeds', () => {
 it.each([
   ['the check of the nodes', /^seal-status$/],
   ['the check that the node still leads', /snapshot leader$/],
-])('an abort of saveSnapshot reaches every request up to %s', async (_, at) => {
+])('an abort of saveSnapshot cancels the pending request during %s', async (_, at) => {
   const cluster = new ScriptedCluster('leader');
   const probe = new AbortProbe(at);
   const vault = cluster.client({ transport: probe.wrap(cluster.transport) });

@@ -24,7 +24,7 @@ beforeAll(async () => {
   };
 }, 120_000);
 
-it('the manual has a section for every finding and no other, with its title and severity', () => {
+it('docs/findings.md has exactly one section for each check of auditCluster, with its title and severity', () => {
   const page = readFileSync(new URL('../../../../docs/findings.md', import.meta.url), 'utf8');
   const sections = [...page.matchAll(/^### (.+)\n\n\*\*(.+)\*\* \((\w+)\)\n\n\S/gm)].map(match =>
     match.slice(1),
@@ -48,7 +48,7 @@ it('auditCluster passes no check that needs a server response if the cluster is 
   expect(findings.filter(({ id, result }) => result === 'pass' && id !== 'VER-2')).toEqual([]);
 });
 
-it('auditCluster marks a failed check as ignored through the "until" day of its ignore rule, and no longer', () => {
+it('auditCluster marks a failed check as ignored only until the end of the ignore rule\'s "until" day', () => {
   const until = (day: string) =>
     finding(auditCluster(survey, { ignore: [{ id: 'AUD-1', reason: 'a lab', until: day }] }), 'AUD-1');
   expect(until('2027-03-31')).toMatchObject({ result: 'fail', ignored: { reason: 'a lab' } });
@@ -71,7 +71,7 @@ it.each([
   expect(() => auditCluster(survey, options as unknown as AuditOptions)).toThrow(message);
 });
 
-it('a name in a finding cannot inject terminal escapes or shell commands', () => {
+it('a name from the server cannot inject terminal escapes or shell commands into a finding of auditCluster', () => {
   const device = {
     path: "a\n\x1b[2J'b",
     type: 'file',

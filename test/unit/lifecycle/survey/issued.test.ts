@@ -29,7 +29,7 @@ function results(survey: ClusterSurvey, ids: readonly string[], options?: AuditO
   return ids.map(id => finding(findings, id).result);
 }
 
-it("auditCluster rates issued tokens and secret IDs unknown without lookUpTokens, or in an older release's survey", async () => {
+it('auditCluster rates issued tokens and secret IDs as unknown if the survey lacks lookUpTokens or is from an older release', async () => {
   const { cluster, vault } = await withRole();
   await vault.write('auth/jwt/config', jwtMethod.config);
   await vault.write('auth/jwt/role/ci', { ...jwtMethod.role('ci'), token_max_ttl: '1h' });
@@ -60,13 +60,13 @@ it("auditCluster rates issued tokens and secret IDs unknown without lookUpTokens
   expect(results(complete, ['BKP-1'], withoutGeneration)).toEqual(['unknown']);
 });
 
-it('auditCluster passes AppRole tokens if no lease exists, but rates tokens of the token store unknown', async () => {
+it("auditCluster passes the check of AppRole tokens if no lease exists, but rates the token store's tokens as unknown", async () => {
   const { vault } = await withRole();
   const survey = await surveyCluster(vault, { timeoutMs: 60_000 });
   expect(results(survey, ['APR-4', 'AUT-2', 'TOK-4'])).toEqual(['pass', 'unknown', 'unknown']);
 });
 
-it('surveyCluster looks up at most 1000 secret IDs across all roles, and reports the rest as unseen', {
+it('surveyCluster looks up at most 1000 secret IDs across all roles, and reports the rest in "unseen"', {
   timeout: 120_000,
 }, async () => {
   const { cluster, vault } = await withRole();
@@ -85,11 +85,14 @@ it.each([
   [204, undefined, 'pass'],
   [403, { errors: ['permission denied'] }, 'unknown'],
   [200, { data: {} }, 'unknown'],
-])('if a secret ID lookup gets %d %j, its expiry audit is %s', async (status, body, result) => {
-  const { cluster, vault } = await withRole();
-  cluster.faults.on({ path: /secret-id-accessor/ }).respond(status, body);
-  expect(results(await surveyCluster(vault, thorough), ['APR-1'])).toEqual([result]);
-});
+])(
+  'if a secret ID lookup gets %d %j, auditCluster rates secret ID expiry as %s',
+  async (status, body, result) => {
+    const { cluster, vault } = await withRole();
+    cluster.faults.on({ path: /secret-id-accessor/ }).respond(status, body);
+    expect(results(await surveyCluster(vault, thorough), ['APR-1'])).toEqual([result]);
+  },
+);
 
 it('auditCluster rates the tokens of a role unknown if they are batch tokens, which no API lists', async () => {
   const { vault } = await withRole({ ...limited, token_type: 'batch' });
@@ -111,21 +114,24 @@ it.each([
   ['also read a secret', `${emergencyPolicy}path "kv/data/a" { capabilities = ["read"] }`, 'fail'],
   ['use a wildcard', 'path "sys/generate-root*" { capabilities = ["update"] }', 'fail'],
   ['not generate a root token', 'path "auth/token/lookup-self" { capabilities = ["read"] }', 'fail'],
-])('the audit exempts a break-glass AppRole by policy, not name: it may %s', async (_, policy, result) => {
-  for (const [name, policyName] of [
-    ['emergency', 'emergency-generate-root'],
-    ['other', 'other'],
-  ]) {
-    const { vault } = await withRole();
-    await vault.write(`sys/policies/acl/${policyName}`, { policy });
-    await vault.write(`sys/auth/${name}`, { type: 'approle' });
-    await vault.write(`auth/${name}/role/${name}`, {
-      token_policies: policyName,
-      token_no_default_policy: true,
-    });
-    await vault.write(`auth/${name}/role/${name}/secret-id`);
-    expect(results(await surveyCluster(vault, thorough), ['APR-1', 'APR-2', 'APR-4'])).toEqual(
-      Array(3).fill(result),
-    );
-  }
-});
+])(
+  'auditCluster exempts a break-glass AppRole only if it may just generate root: it may %s',
+  async (_, policy, result) => {
+    for (const [name, policyName] of [
+      ['emergency', 'emergency-generate-root'],
+      ['other', 'other'],
+    ]) {
+      const { vault } = await withRole();
+      await vault.write(`sys/policies/acl/${policyName}`, { policy });
+      await vault.write(`sys/auth/${name}`, { type: 'approle' });
+      await vault.write(`auth/${name}/role/${name}`, {
+        token_policies: policyName,
+        token_no_default_policy: true,
+      });
+      await vault.write(`auth/${name}/role/${name}/secret-id`);
+      expect(results(await surveyCluster(vault, thorough), ['APR-1', 'APR-2', 'APR-4'])).toEqual(
+        Array(3).fill(result),
+      );
+    }
+  },
+);

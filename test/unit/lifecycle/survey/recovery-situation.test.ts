@@ -34,7 +34,7 @@ it('planRecovery advises unsealing a sealed cluster, although its members cannot
   expect(planRecovery(survey, { sharesAtHand: false }).action).toBe('find-shares');
 });
 
-it('planRecovery builds peers.json from an earlier survey, and never guesses it', async () => {
+it('planRecovery builds peers.json from the survey passed as "earlier", and throws without one', async () => {
   const { survey, earlier } = await after(cluster => {
     cluster.kill('node1');
     cluster.kill('node2');

@@ -35,7 +35,7 @@ it('surveyCluster reports dead, hanging and sealed nodes, and still queries the 
   expect(members.value).toHaveLength(7);
 });
 
-it('a hanging login times out only the authenticated reads, and is not blamed on the leader', async () => {
+it("if the client's login hangs, surveyCluster times out only the authenticated reads, and auditCluster does not blame the leader", async () => {
   vi.useFakeTimers();
   const { vault } = onFake();
   await surveyCluster(vault);
@@ -50,7 +50,7 @@ it.each([
   [60_000, [], 'pass'],
   [1000, ['RATE_LIMITED'], 'unknown'],
 ])(
-  'under a rate limit, surveyCluster with timeoutMs %d lists unread data with the error codes %j',
+  'under a rate limit, surveyCluster with timeoutMs %d lists the error codes %j in "unseen"',
   async (timeoutMs, codes, result) => {
     vi.useFakeTimers();
     const { cluster, vault } = onFake(1);
@@ -69,17 +69,20 @@ it.each([
 it.each([
   [404, 'route entry found, but backend is nil.'],
   [500, 'plugin is shut down'],
-])('auditCluster reports an auth mount that responds with %d %s', async (status, error) => {
-  const { cluster, vault } = onFake(1);
-  await vault.write('sys/auth/ci', { type: 'approle' });
-  cluster.faults.on({ path: 'auth/ci/*' }).respond(status, { errors: [error] });
-  const findings = auditCluster(await surveyCluster(vault, { timeoutMs: 60_000 }));
-  expect(finding(findings, 'MNT-2')).toMatchObject({
-    result: 'fail',
-    evidence: [expect.stringContaining('auth/ci/')],
-  });
-  expect(finding(findings, 'APR-3').result).toBe('unknown');
-});
+])(
+  'auditCluster fails the mount check (MNT-2) for an auth mount that returns %d %s',
+  async (status, error) => {
+    const { cluster, vault } = onFake(1);
+    await vault.write('sys/auth/ci', { type: 'approle' });
+    cluster.faults.on({ path: 'auth/ci/*' }).respond(status, { errors: [error] });
+    const findings = auditCluster(await surveyCluster(vault, { timeoutMs: 60_000 }));
+    expect(finding(findings, 'MNT-2')).toMatchObject({
+      result: 'fail',
+      evidence: [expect.stringContaining('auth/ci/')],
+    });
+    expect(finding(findings, 'APR-3').result).toBe('unknown');
+  },
+);
 
 it('surveyCluster can be aborted, even with a transport that ignores signals', async () => {
   const vault = new VaultClient({ address: 'http://127.0.0.1:8200', transport: () => new Promise(() => {}) });
@@ -88,7 +91,7 @@ it('surveyCluster can be aborted, even with a transport that ignores signals', a
   });
 });
 
-it('surveyCluster records a malformed response as unseen, and does not throw', async () => {
+it('surveyCluster records a malformed response in "unseen", and does not throw', async () => {
   const { cluster, vault } = onFake();
   cluster.faults.on({ path: 'sys/storage/*' }).respond(200, { data: {} });
   const survey = await surveyCluster(vault, { timeoutMs: 60_000 });
@@ -122,7 +125,7 @@ it('auditCluster reports how many raft entries a standby is behind the leader (R
   expect(finding(findings, 'RFT-6').evidence).toEqual(['node3 is 5 entries behind the leader']);
 });
 
-it('a status survey of 300 nodes sends three requests per node, and five for the cluster', {
+it('surveyCluster with depth "status" on 300 nodes sends three requests per node, and five for the cluster', {
   timeout: 120_000,
 }, async () => {
   const { cluster, vault } = onFake(300);

@@ -87,7 +87,7 @@ it.each([[['Admin']], [[]]])(
   },
 );
 
-it('auditCluster comments out commands that limit the secret IDs of a break-glass role with the default policy', async () => {
+it('auditCluster comments out suggested commands that would limit the secret IDs of a break-glass role that also has "default"', async () => {
   const [name, policy] = Object.entries(emergencyPlan.policies ?? {})[0] ?? [];
   const of = await auditAfter({
     [`sys/policies/acl/${name}`]: { policy },
@@ -112,7 +112,7 @@ it.each([
   ['web/secret-id', [], 'pass'],
   ['web/secret-id', ['app'], 'fail'],
 ])(
-  "auditCluster treats creating an admin role's secret ID as admin access: %s, further adminPolicies %j",
+  "auditCluster fails a policy that can create an admin's secret ID: role/%s, extra adminPolicies %j",
   async (path, more, result) => {
     const of = await auditAfter(
       {
@@ -146,10 +146,13 @@ it.each([
   [{ state: 'sealed' }, 'unknown'],
   [{ state: 'unreachable', id: undefined }, 'unknown'],
   [{}, 'pass'],
-] as const)('with a healthy autopilot, the raft health audit of a node %j is %s', (change, result) => {
-  const nodes = stored.nodes.map(node => (node === stored.nodes[2] ? { ...node, ...change } : node));
-  expect(finding(auditCluster({ ...stored, nodes }), 'RFT-3').result).toBe(result);
-});
+] as const)(
+  'if autopilot is healthy but a node was surveyed as %j, member health (RFT-3) is %s',
+  (change, result) => {
+    const nodes = stored.nodes.map(node => (node === stored.nodes[2] ? { ...node, ...change } : node));
+    expect(finding(auditCluster({ ...stored, nodes }), 'RFT-3').result).toBe(result);
+  },
+);
 
 it('the member health audit (RFT-3) ignores an unreachable node of the client that is not a raft member', () => {
   const unreachable = stored.nodes
@@ -202,7 +205,7 @@ it('auditCluster suggests deleting an audit device with log_raw only if another 
   expect(fixOf(raw, { ...raw, logRaw: false })).toEqual(['vault delete sys/audit/raw/']);
 });
 
-it('the autopilot command that auditCluster suggests keeps a higher min_quorum and dead-server threshold (RFT-5)', async () => {
+it('the autopilot command that auditCluster suggests (RFT-5) does not lower min_quorum or the dead-server threshold', async () => {
   const of = await auditAfter({
     'sys/storage/raft/autopilot/configuration': { min_quorum: 5, dead_server_last_contact_threshold: '72h' },
   });

@@ -168,7 +168,7 @@ it('upgradeCluster rejects an invalid plan before any request', async () => {
 describe('upgradeCluster with planOnly', () => {
   const planOnly = true;
 
-  it('returns the order, and a verified backup that is not pruned', async () => {
+  it('returns the restart order, restarts nothing, and takes a verified backup that pruneBackups keeps', async () => {
     const { fake, root, store, upgrade, restarted } = await oldFake();
     const { nodes, backup, ...report } = await upgrade({ to: 'v2.7.2\r\n' }, { planOnly });
     expect(nodes.map(({ id }) => id)).toEqual(['node2', 'node3', 'node1']);
@@ -182,7 +182,7 @@ describe('upgradeCluster with planOnly', () => {
     expect(backup && (await verifyBackup(store, backup)).ok).toBe(true);
   });
 
-  it('reports a node that is out of service during a rollback', async () => {
+  it('reports a node that is sealed in a partly upgraded cluster, and with takeOver advises stopping no other node', async () => {
     const { fake, root, keys, upgrade } = await oldFake();
     fake.restart('node2', { flavor: 'openbao-2.7' });
     await unsealNode(root.withNode(root.nodes[1] as string), keys);
@@ -205,13 +205,13 @@ describe('upgradeCluster with planOnly', () => {
     expect(report.nextSteps.join()).toMatch(/not checked.*announce an outage/);
   });
 
-  it('accepts a root token as "admin" for Vault 2, and advises keeping it', async () => {
+  it('accepts a root token as "admin" for an upgrade to Vault 2, and advises keeping that token', async () => {
     const { rootToken, upgrade } = await oldFake({ product: 'vault' });
     const { unchecked } = await upgrade({ admin: tokenMethod(rootToken) }, { planOnly });
     expect(unchecked).toEqual([expect.stringContaining('Keep it')]);
   });
 
-  it('needs "addresses" if the cluster knows its nodes by other names', async () => {
+  it('requires the option "addresses" if the cluster advertises other node addresses than the client uses', async () => {
     const old = await oldFake();
     const forwarded = replacing(old, '"api_address":"http://127.0.0.1', '"api_address":"http://inside');
     await expect(old.upgrade({}, { planOnly }, forwarded)).rejects.toThrow('pass "addresses"');
@@ -220,7 +220,7 @@ describe('upgradeCluster with planOnly', () => {
   });
 });
 
-it('versions are ordered numerically, and build metadata is ignored', () => {
+it('isNewer orders versions numerically, and matchesVersion ignores build metadata', () => {
   const ordered = ['2.7.0-beta2', '2.7.0-beta10', '2.7.0-rc1', '2.7.0', '2.7.2+hsm', '2.10.0'];
   for (const [at, one] of ordered.entries())
     expect(ordered.filter(other => isNewer(one, other))).toEqual(ordered.slice(0, at));

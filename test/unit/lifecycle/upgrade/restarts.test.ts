@@ -33,7 +33,7 @@ it.each(['openbao', 'vault'] as const)(
   },
 );
 
-it('a node that is elected during the upgrade is restarted last', async () => {
+it('upgradeCluster restarts a node last if it becomes the leader during the upgrade', async () => {
   const { fake, upgrade, restarted } = await oldFake();
   await upgrade(
     {},
@@ -129,7 +129,7 @@ it('upgradeCluster throws at the end if a login no longer works on the new versi
   expect(await states()).toEqual(['2.7.2', '2.7.2', '2.7.2']);
 });
 
-it('takeOver continues with the node that was left stopped', async () => {
+it('upgradeCluster with takeOver first restarts the node that an earlier run left stopped', async () => {
   const { fake, upgrade, restarted } = await oldFake();
   fake.kill('node3');
   fake.clock.advance('1h');
@@ -137,7 +137,7 @@ it('takeOver continues with the node that was left stopped', async () => {
   expect(restarted).toEqual(['node3', 'node2', 'node1']);
 });
 
-it('a run resumed at the last node still reports the changes of the new version', async () => {
+it("upgradeCluster, resumed at the last node, still lists the new version's breaking changes in nextSteps", async () => {
   const { fake, upgrade, plan } = await oldFake({ product: 'vault' });
   const restart: typeof plan.restart = (node, options) =>
     node.id === 'node1' ? fake.kill(node.id) : plan.restart(node, options);
@@ -147,7 +147,7 @@ it('a run resumed at the last node still reports the changes of the new version'
   );
 });
 
-it('upgradeCluster stops no node without a backup, even if the new version leads and the first backup is lost', async () => {
+it('upgradeCluster takes a new backup before it stops a node if the first backup is lost and the new version already leads', async () => {
   const { fake, store, upgrade, plan } = await oldFake();
   const restart: typeof plan.restart = (node, options) =>
     node.id === 'node1' ? Promise.reject(new Error('no route')) : plan.restart(node, options);
@@ -160,7 +160,7 @@ it('upgradeCluster stops no node without a backup, even if the new version leads
   expect(unchecked).toEqual([expect.stringContaining(`${snapshot} has the data of 2.7.2`)]);
 });
 
-it('an abort interrupts a hanging "restart", and is passed to its signal', async () => {
+it('an abort of upgradeCluster interrupts a hanging "restart" callback, and aborts the signal passed to that callback', async () => {
   const { upgrade } = await oldFake();
   const stop = new AbortController();
   let given: AbortSignal | undefined;
@@ -180,7 +180,7 @@ it('an abort interrupts a hanging "restart", and is passed to its signal', async
   expect(given?.aborted).toBe(true);
 });
 
-it('a mount whose plugin no longer runs after the upgrade is an error at the end', async () => {
+it('upgradeCluster throws at the end if the plugin of a mount no longer runs on the new version', async () => {
   const { fake, root, connect, upgrade } = await oldFake();
   await root.sys.auth.enable('staff', { type: 'ldap' });
   const unknown = connect(rewriting(fake.transport, text => text.replaceAll('"ldap"', '"other"')));
@@ -215,7 +215,7 @@ describe('a rolling restart', () => {
     expect(await states()).toEqual(['2.6.2']);
   });
 
-  it('sends no share to a process that is shutting down', async () => {
+  it('sends no key share to a server process that is still shutting down', async () => {
     const { fake, connect, upgrade, states } = await oldFake();
     const stopping = new Map<string, { readonly id: string; readonly untilMs: number }>();
     const early: string[] = [];
@@ -238,11 +238,14 @@ describe('a rolling restart', () => {
     expect(await states()).toEqual(['2.6.2', '2.6.2', '2.6.2']);
   });
 
-  it.each(['shamir', 'transit'])('detects a restart between two polls, with the seal %s', async seal => {
-    const { fake, upgrade } = await oldFake({ seal });
-    const { unchecked } = await upgrade({ ...rolling, restart: ({ id }) => fake.restart(id) });
-    expect(unchecked.join()).not.toContain('restarted');
-  });
+  it.each(['shamir', 'transit'])(
+    'detects a restart that completes between two polls, with the seal %s',
+    async seal => {
+      const { fake, upgrade } = await oldFake({ seal });
+      const { unchecked } = await upgrade({ ...rolling, restart: ({ id }) => fake.restart(id) });
+      expect(unchecked.join()).not.toContain('restarted');
+    },
+  );
 
   it('sends no share to a node that was sealed and not restarted', async () => {
     const { fake, upgrade, states } = await oldFake();
@@ -252,7 +255,7 @@ describe('a rolling restart', () => {
     expect(await states()).toEqual(['2.6.2', 'sealed', '2.6.2']);
   });
 
-  it('sends no share to a sealed node whose connection expires while the run waits for its restart', async () => {
+  it('does not mistake an expired connection to a sealed node for a restart, and sends that node no share', async () => {
     const { fake, connect, upgrade, states } = await oldFake();
     let sealedPolls: number | undefined;
     const vault = connect(async request => {
@@ -305,7 +308,7 @@ describe('a rolling restart', () => {
           text => text.replaceAll(/("api_address":"http:..)127.0.0.1/g, '$1internal'),
         ),
     ],
-  ])('relies on "restart", and reports the restart as unchecked, if %s', async (_, transport) => {
+  ])('trusts the "restart" callback, and lists the restart as unchecked, if %s', async (_, transport) => {
     const old = await oldFake();
     const addresses = Object.fromEntries(old.fake.nodes.map(({ id, url }) => [id, url]));
     const plan: Partial<UpgradePlan> = { ...rolling, addresses, restart: ({ id }) => old.fake.restart(id) };
@@ -314,13 +317,13 @@ describe('a rolling restart', () => {
     expect(await old.states()).toEqual(['2.6.2', '2.6.2', '2.6.2']);
   });
 
-  it('does not become an upgrade by accident', async () => {
+  it('fails, and leaves the node sealed, if a node comes back with another version', async () => {
     const { upgrade, states } = await oldFake();
     await expect(upgrade(rolling)).rejects.toThrow('came back with 2.7.2 instead of 2.6.2');
     expect(await states()).toEqual(['2.6.2', 'sealed', '2.6.2']);
   });
 
-  it('reports a restart as unchecked if it never saw a node with auto-unseal stop', async () => {
+  it('lists a restart as unchecked if a node with auto-unseal was never seen down', async () => {
     const { upgrade } = await oldFake({ seal: 'transit' });
     expect((await upgrade({ ...rolling, restart() {} })).unchecked[0]).toContain('whether node2 restarted');
   });

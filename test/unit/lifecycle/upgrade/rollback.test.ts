@@ -26,7 +26,7 @@ function failingAt(
 const rollbackOfPlan = async ({ upgrade }: OldFake): Promise<string | undefined> =>
   (await upgrade({}, { planOnly: true })).nextSteps.find(step => step.startsWith('rollback'));
 
-it('an in-place rollback is advised while the new version has not led', async () => {
+it('upgradeCluster advises an in-place rollback as long as no node of the new version has been the leader', async () => {
   const old = await oldFake();
   expect(await rollbackOfPlan(old)).toBeUndefined();
   const inPlace = /ollback: 2.7.2 has not led.*start 2.6.2 again.*while \S+8200 stays the active node/;
@@ -37,7 +37,7 @@ it('an in-place rollback is advised while the new version has not led', async ()
   expect(await rollbackOfPlan(old)).toMatch(hasLed);
 });
 
-it('a leader of the new version rules out an in-place rollback, whatever the version history lists', async () => {
+it('upgradeCluster rules out an in-place rollback if the leader runs the new version, even if the version history omits it', async () => {
   const old = await oldFake();
   const stale = old.connect(
     rewriting(old.fake.transport, text => text.replace('"2.6.2","2.7.2"', '"2.6.2"')),
@@ -46,7 +46,7 @@ it('a leader of the new version rules out an in-place rollback, whatever the ver
   await expect(old.upgrade(plan, {}, stale)).rejects.toThrow(hasLed);
 });
 
-it('upgradeCluster sees in the version history that the new version led briefly, and takes no second backup', async () => {
+it('upgradeCluster sees in the version history that the new version was briefly the leader, and takes no second backup', async () => {
   const old = await oldFake({ product: 'vault' });
   const plan = failingAt(old, 'node3', () => ['node2', 'node1'].map(id => old.fake.elect(id)));
   await expect(old.upgrade(plan)).rejects.toThrow(hasLed);
@@ -56,7 +56,7 @@ it('upgradeCluster sees in the version history that the new version led briefly,
   expect([...old.store.files.keys()]).toEqual(files);
 });
 
-it('a leader of an intermediate version also rules out an in-place rollback', async () => {
+it('upgradeCluster rules out an in-place rollback if a version between the old and the target one has been the leader', async () => {
   const old = await oldFake();
   const plan = failingAt(old, 'node2', async () => {
     old.fake.restart('node2', { flavor: 'openbao-2.7' });
@@ -66,19 +66,19 @@ it('a leader of an intermediate version also rules out an in-place rollback', as
   await expect(old.upgrade({ ...plan, to: '2.8.0' })).rejects.toThrow('Rollback: 2.7.2 has led already');
 });
 
-it('rollback safety is unknown once the restart of the leader has begun', async () => {
+it('upgradeCluster reports rollback safety as unknown once the restart of the leader has begun', async () => {
   const old = await oldFake();
   await expect(old.upgrade(failingAt(old, 'node1'))).rejects.toThrow(isUnknown);
 });
 
-it('rollback safety is unknown without an active node', async () => {
+it('upgradeCluster reports rollback safety as unknown without an active node', async () => {
   const old = await oldFake();
   const plan = failingAt(old, 'node3', () => ['node3', 'node1'].map(id => old.fake.kill(id)));
   await expect(old.upgrade(plan)).rejects.toThrow(isUnknown);
 });
 
 it.each([403, 404, 500])(
-  'rollback safety is unknown if the version history responds with %i',
+  'upgradeCluster reports rollback safety as unknown if the version history returns %i',
   async status => {
     const old = await oldFake();
     const vault = old.connect(async request =>
@@ -90,7 +90,7 @@ it.each([403, 404, 500])(
   },
 );
 
-it('rollback safety is unknown if the leader steps down while its version history is read', async () => {
+it('upgradeCluster reports rollback safety as unknown if the leader steps down while its version history is read', async () => {
   const old = await oldFake();
   const vault = old.connect(async request => {
     const response = await old.fake.transport(request);
@@ -100,7 +100,7 @@ it('rollback safety is unknown if the leader steps down while its version histor
   await expect(old.upgrade(failingAt(old, 'node3'), {}, vault)).rejects.toThrow(isUnknown);
 });
 
-it('rollback safety is unknown while two nodes claim leadership', async () => {
+it('upgradeCluster reports rollback safety as unknown while two nodes claim leadership', async () => {
   const old = await oldFake();
   let isSplit = false;
   const split = rewriting(old.fake.transport, (text, origin) =>
@@ -114,7 +114,7 @@ it('rollback safety is unknown while two nodes claim leadership', async () => {
   await expect(old.upgrade(plan, {}, old.connect(split))).rejects.toThrow(isUnknown);
 });
 
-it('rollback safety is unknown between two builds of one release, which the history cannot distinguish', async () => {
+it('upgradeCluster reports rollback safety as unknown between two builds of one release, which the version history conflates', async () => {
   const old = await oldFake();
   await expect(old.upgrade({ ...failingAt(old, 'node2'), to: '2.6.2+hsm' })).rejects.toThrow(isUnknown);
 });

@@ -118,7 +118,7 @@ describe('upgradeCluster restarts no node', () => {
     expect([...store.files.keys()]).toEqual([]);
   });
 
-  it('with only a root token, if an intermediate version removes root generation without a token', async () => {
+  it('if the client has only a root token, and a version along the way stops allowing root generation without a token', async () => {
     const { fake, connect, rootToken, upgrade } = await oldFake();
     const older = connect(rewriting(fake.transport, text => text.replace('"2.6.2"', '"2.5.0"')));
     await expect(upgrade({ admin: undefined }, {}, older.withToken(rootToken))).rejects.toThrow(
@@ -126,7 +126,7 @@ describe('upgradeCluster restarts no node', () => {
     );
   });
 
-  it('after an abort during the login, which is not reported as a broken login', async () => {
+  it('if it is aborted during the login, and throws ABORTED instead of a login error', async () => {
     const { fake, connect, upgrade } = await oldFake();
     const stop = new AbortController();
     const vault = connect(request => {
@@ -142,7 +142,7 @@ describe('upgradeCluster restarts no node', () => {
     expect(old.restarted).toEqual([]);
   });
 
-  it('for Vault 2 with an administrator whose token expires', async () => {
+  it('if the target is Vault 2 and "admin" is a token that expires', async () => {
     const { root, upgrade, restarted } = await oldFake({ product: 'vault' });
     const { client_token: token } = await root.auth.token.create({ policies: ['admin'], ttl: '1h' });
     await expect(upgrade({ admin: tokenMethod(token) })).rejects.toThrow('no longer generate a root token');
@@ -167,7 +167,7 @@ describe('upgradeCluster stops before the second node', () => {
     expect(restarted).toEqual(['node2']);
   });
 
-  it('if the node that takeOver brought back dies during the pause', async () => {
+  it('if the first node, restarted because of takeOver, dies during the pause between nodes', async () => {
     const { fake, connect, upgrade, restarted } = await oldFake();
     fake.kill('node3');
     let probes = 0;
@@ -211,7 +211,7 @@ describe('upgradeCluster stops before the second node', () => {
     expect(old.restarted).toEqual(['node2']);
   });
 
-  it('if "restart" does not return in time', async () => {
+  it('if the "restart" callback does not return in time', async () => {
     const { upgrade } = await oldFake();
     const restart = () => new Promise(() => queueMicrotask(() => vi.advanceTimersByTime(40_000)));
     const hanging = upgrade(
@@ -223,13 +223,13 @@ describe('upgradeCluster stops before the second node', () => {
     );
   });
 
-  it('if "restart" does nothing in a rolling restart', async () => {
+  it('if the "restart" callback does nothing in a rolling restart', async () => {
     const { upgrade } = await oldFake();
     const idle = upgrade({ to: undefined, restart() {} });
     await expect(idle).rejects.toThrow('node2 still runs 2.6.2 and is unsealed');
   });
 
-  it('if "restart" does nothing with auto-unseal', async () => {
+  it('if the "restart" callback does nothing on a cluster with auto-unseal', async () => {
     const { upgrade } = await oldFake({ seal: 'transit' });
     await expect(upgrade({ restart() {} })).rejects.toThrow('node2 still runs 2.6.2');
   });
@@ -305,7 +305,7 @@ describe('upgrading a single sealed node', () => {
     await expect(upgrade({ allowDowntime })).rejects.toThrow('has no backup from before 2.7.2');
   });
 
-  it('unseals it on the new version once its backup has been verified', async () => {
+  it('unseals the node if it runs the new version, but only after verifying the pre-upgrade backup', async () => {
     const { fake, store, upgrade, states } = await oldFake({ nodes: 1 });
     const { backup } = await upgrade({}, { planOnly });
     fake.restart('node1', { flavor });
@@ -327,7 +327,7 @@ describe('after an interrupted upgrade', () => {
     expect(restarted).toEqual(['node2', 'node1']);
   });
 
-  it('a rolling restart restarts a sealed node again, which may have the old configuration', async () => {
+  it('a rolling restart restarts a sealed node again, since that node may still have the old configuration', async () => {
     const { fake, upgrade } = await oldFake();
     fake.restart('node3');
     const restarted: string[] = [];
@@ -338,7 +338,7 @@ describe('after an interrupted upgrade', () => {
     expect(restarted).toEqual(['node3', 'node2', 'node1']);
   });
 
-  it('one of two nodes is unsealed first, because there is no leader without it', async () => {
+  it('the sealed node of a two-node cluster is unsealed first, because no leader can be elected without it', async () => {
     const { fake, upgrade, states } = await oldFake({ nodes: 2 });
     await upgrade({}, { planOnly });
     fake.restart('node2', { flavor });
@@ -416,6 +416,6 @@ it.each([
   ['2.7.0', '2.7.2', []],
   ['2.6.0', '2.6.2', []],
   ['1.0.0', '2.7.2', ['2.5.3', '2.7.0']],
-])('an upgrade of OpenBao from %s to %s is checked for the changes of %j', (from, to, expected) => {
+])('an OpenBao upgrade from %s to %s is checked for the breaking changes of %j', (from, to, expected) => {
   expect(changesBetween('openbao', from, to).map(({ version }) => version)).toEqual(expected);
 });

@@ -58,7 +58,7 @@ describe('upgradeCluster on Vault Enterprise', () => {
     expect(old.restarted).toEqual([]);
   });
 
-  it('checks the mounts of its namespaces', async () => {
+  it('lists the namespaces in a dry run, so that their mounts are checked too', async () => {
     const { fake, connect, upgrade } = await oldFake({ product: 'vault' });
     const paths: string[] = [];
     const licensed = rewriting(fake.transport, text =>
@@ -84,15 +84,18 @@ describe('upgradeCluster on Vault Enterprise', () => {
     expect(unchecked.join()).toContain('whether automated upgrades are off');
   });
 
-  it.each(both)('sends no share to a node of another edition, if only %s is Enterprise', async version => {
-    const old = await oldFake({ product: 'vault' });
-    const vault = enterprise(old, [version]);
-    await expect(old.upgrade({}, {}, vault)).rejects.toThrow(/node2 came back with.*another edition/);
-    await expect(old.upgrade({}, { takeOver: true }, vault)).rejects.toThrow('to: must name the edition');
-    expect(await old.states()).toEqual(['1.21.0', 'sealed', '1.21.0']);
-  });
+  it.each(both)(
+    'sends no share to a node that restarts as another edition (only %s is Enterprise)',
+    async version => {
+      const old = await oldFake({ product: 'vault' });
+      const vault = enterprise(old, [version]);
+      await expect(old.upgrade({}, {}, vault)).rejects.toThrow(/node2 came back with.*another edition/);
+      await expect(old.upgrade({}, { takeOver: true }, vault)).rejects.toThrow('to: must name the edition');
+      expect(await old.states()).toEqual(['1.21.0', 'sealed', '1.21.0']);
+    },
+  );
 
-  it('leaves a single node of another edition sealed in the next run too', async () => {
+  it('leaves a single node sealed if it restarted as another edition, even when run again with takeOver', async () => {
     const old = await oldFake({ product: 'vault', nodes: 1 });
     const run = () => old.upgrade({ allowDowntime: true }, { takeOver: true }, enterprise(old, ['1.21.0']));
     await expect(run()).rejects.toThrow('another edition');
@@ -100,7 +103,7 @@ describe('upgradeCluster on Vault Enterprise', () => {
     expect(await old.states()).toEqual(['sealed']);
   });
 
-  it('replaces the community edition if "to" names it', async () => {
+  it('upgrades from the community edition if the target version in "to" ends in +ent', async () => {
     const old = await oldFake({ product: 'vault' });
     await old.upgrade({ to: '2.0.1+ent' }, {}, enterprise(old, ['2.0.1']));
     expect(old.restarted).toHaveLength(3);
@@ -124,7 +127,7 @@ describe('OpenBao 2.3 with auto-unseal', () => {
     expect(await old.states()).toEqual(['2.7.2', '2.7.2', '2.7.2']);
   });
 
-  it('is not upgraded past a node that restarts with a Shamir seal', async () => {
+  it('stops upgrading if a node restarts with a Shamir seal', async () => {
     const old = await oldFake({ seal: 'transit' });
     const vault = asOld(old, text =>
       text.replace('"transit"', '"shamir"').replace('"recovery_seal":true', '"recovery_seal":false'),
@@ -133,7 +136,7 @@ describe('OpenBao 2.3 with auto-unseal', () => {
   });
 });
 
-it('bootstrapCluster sends no share to an auto-unseal that OpenBao 2.3 calls "shamir"', async () => {
+it('bootstrapCluster sends no key share to nodes with auto-unseal whose seal type OpenBao 2.3 reports as "shamir"', async () => {
   const fake = createFakeCluster({ seed: 7, seal: { type: 'transit' } });
   const transport = rewriting(fake.transport, text => text.replace('"type":"transit"', '"type":"shamir"'));
   const clock = movingClock(fake);

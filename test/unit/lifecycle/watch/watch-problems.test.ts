@@ -82,7 +82,7 @@ function watch(first: Script = {}, options: Partial<WatchEventOptions> = {}) {
   };
 }
 
-describe('watchCluster with format 1', () => {
+describe('watchCluster with the option format: 1', () => {
   it.each([
     [['no-leader'], { a: {} }],
     [['several-leaders'], { b: { standby: false } }],
@@ -101,7 +101,7 @@ describe('watchCluster with format 1', () => {
     expect(await play({})).toEqual(keys.map(key => `end ${key}`));
   });
 
-  it('keeps its event schema, and the cluster ID while every node is sealed', async () => {
+  it('emits begin and end events with a fixed set of fields, including the cluster ID while every node is sealed', async () => {
     const { play, events } = watch();
     const sealed = { sealed: true, cluster_id: undefined };
     await play({});
@@ -142,7 +142,7 @@ describe('watchCluster with format 1', () => {
     expect(statuses.at(-1)?.leaderChanges).toBe(1);
   });
 
-  it('does not resolve a problem that it can no longer observe', async () => {
+  it('emits no end event for a problem that it can no longer observe', async () => {
     const { play, statuses } = watch();
     await play({ b: { version: '2.6.2' }, state: autopilot(false) });
     expect(await play({ b: 502, state: 403 })).toEqual([

@@ -77,7 +77,7 @@ describe('formatPrometheus', () => {
       ).toBe('');
   });
 
-  it('writes the values of the status', () => {
+  it('writes the poll time, the problems, the snapshot age and the raft lag of a status as metrics', () => {
     const text = formatPrometheus(full);
     expect(text).toContain('\nvault_watch_last_look_timestamp_seconds 1772323200.5\n');
     expect(text).toContain('\nvault_watch_problems{type="voter-lost",severity="warning"} 1\n');
