@@ -18,7 +18,7 @@ import { describeOnServers } from '../../servers/vitest/index.ts';
 
 describeOnServers('a cluster that the CLI initialized', ({ id: flavor }) => {
   it.each(['table', 'json', 'yaml'])(
-    'can be unsealed, rehearsed and rekeyed from the %s output of operator init',
+    'works with unsealNode, rehearseShares and rekeyCluster, given the %s output of operator init',
     async format => {
       await using server = await startCluster({ flavor, storage: 'inmem' });
       const { address } = server.first;

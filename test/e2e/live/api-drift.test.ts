@@ -6,7 +6,7 @@ import { recordedFlavorIds } from '../../servers/flavors.ts';
 import { describeOnServers } from '../../servers/vitest/index.ts';
 import { readTable } from '../../unit/api/read-table.ts';
 
-describeOnServers('the table of operations', flavor => {
+describeOnServers('the generated table of typed API operations', flavor => {
   /** The table is generated from three servers. Any other version is compared with the nearest of them. */
   const recorded = recordedFlavorIds.find(id => targets[id].line === targets[flavor.id].line);
 
@@ -14,7 +14,7 @@ describeOnServers('the table of operations', flavor => {
   const isOn = (on: readonly string[]): boolean =>
     on.length === 0 || on.some(id => id.split('+')[0] === recorded);
 
-  it("matches the server's operations, except for the recorded differences", async () => {
+  it("matches the server's OpenAPI operations, except for the recorded differences", async () => {
     await using server = await startApi(flavor.id);
     const offered = Object.keys(server.operations);
     const engines = new Set(offered.map(name => partsOf(name).engine));

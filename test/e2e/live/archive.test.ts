@@ -83,7 +83,7 @@ function inspectedByVault(archive: Uint8Array): InspectOutput | undefined {
 describeOnServers('snapshot archives', flavor => {
   const layout: SnapshotFlavor = targets[flavor.id].line;
 
-  it('verifySnapshot verifies the stream and its sealed checksums, and reports the members', {
+  it('verifySnapshot verifies a streamed snapshot and its sealed checksums, and lists the raft peers', {
     timeout,
   }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, nodes: 3 });
@@ -171,7 +171,7 @@ describeOnServers('snapshot archives', flavor => {
     expect(inspectedByVault(again)).toEqual(vault);
   });
 
-  it('the server restores the output of writeSnapshot, and an archive with its files reversed', {
+  it('the server restores an archive from writeSnapshot, and an archive with its files in reverse order', {
     timeout,
   }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, timing: 'restore' });

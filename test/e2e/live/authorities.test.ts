@@ -43,7 +43,7 @@ describeOnServers('a certificate that certificate() renews', flavor => {
   }
 
   it.each(['New Root', 'Old Root'])(
-    'fails no handshake during a rotation to a cross-signed root named %s',
+    'fails no TLS handshake while the CA is rotated to a cross-signed root named %s',
     async name => {
       const { old, open, crossSign } = await engineWithRoot('100h');
       await using early = await open();
@@ -69,7 +69,7 @@ describeOnServers('a certificate that certificate() renews', flavor => {
     },
   );
 
-  it('is rejected under an expired root, and gets its full TTL once a new root exists', async () => {
+  it('cannot be issued while the root CA is expired, and gets its full TTL from a new root CA', async () => {
     const { old, open, write, crossSign } = await engineWithRoot('2s');
     await write('issuer/default', { leaf_not_after_behavior: 'permit' });
     await setTimeout(old.expiration * 1000 + 1100 - Date.now());
@@ -80,7 +80,7 @@ describeOnServers('a certificate that certificate() renews', flavor => {
     expect(tls.current.warnings).toEqual([]);
   });
 
-  it("gets most of the issuer's remaining lifetime if its policy denies not_after", async () => {
+  it("gets 90% of the issuer's remaining lifetime if the token's policy denies the not_after parameter", async () => {
     const { mount, open } = await engineWithRoot('30m');
     const rule = 'capabilities = ["update"]\ndenied_parameters = { "not_after" = [] }';
     await root.sys.policies.write(mount, `path "${mount}/issue/web" {\n${rule}\n}`);

@@ -47,7 +47,7 @@ async function runScript(
 }
 
 describeOnServers('a bootstrap script', flavor => {
-  it('resumes after being killed, and leaves stored keys and working logins', {
+  it('resumes after being killed, and ends with the keys stored and working AppRole logins', {
     timeout: 300_000,
   }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, nodes: 3 });

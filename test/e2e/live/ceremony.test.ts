@@ -17,7 +17,7 @@ const timeout = 170_000;
 const electionMs = 20_000;
 
 describeOnServers('a rekey of three nodes from 5 shares, threshold 3, to 7, threshold 4', flavor => {
-  it('loses none of 10 writes a second, and delays none for longer than an election', {
+  it('loses no write at 10 writes a second, and delays no write for longer than an election', {
     timeout,
   }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, nodes: 3 });
@@ -37,7 +37,7 @@ describeOnServers('a rekey of three nodes from 5 shares, threshold 3, to 7, thre
     ['before', 'old'],
     ['after', 'new'],
   ] as const)(
-    'reports which shares are valid if the leader is killed %s the last verification',
+    'reports which shares are valid if the leader is killed %s the last new share is verified',
     {
       timeout,
     },
@@ -62,7 +62,7 @@ describeOnServers('a rekey of three nodes from 5 shares, threshold 3, to 7, thre
 });
 
 describeOnServers('a cluster with transit auto-unseal', flavor => {
-  it('has its recovery shares rehearsed, rekeyed and used to generate a root token', {
+  it('accepts its recovery shares in rehearseShares, rekeyCluster and withRootToken', {
     timeout,
   }, async () => {
     await using kms = await startCluster({ flavor: flavor.id, storage: 'inmem' });

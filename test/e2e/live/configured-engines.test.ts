@@ -50,7 +50,7 @@ describeOnServers('a server with a plugin directory and a low request limit', fl
     expect((await catalog.list()).filter(({ builtin }) => !builtin)).toMatchObject([{ version: 'v2.0.0' }]);
   });
 
-  it('makes encryptMany split its batches, so that only the oversized value fails', async () => {
+  it('makes encryptMany split batches that exceed the limit, so that only an oversized item fails', async () => {
     await vault.sys.mounts.enable('transit', { type: 'transit' });
     const items = Array.from({ length: 40 }, (_, at) => `${at}`.padEnd(at === 7 ? 5000 : 200));
     const errors: string[] = [];

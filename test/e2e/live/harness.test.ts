@@ -123,7 +123,7 @@ describeOnServers('the server harness', flavor => {
   });
 });
 
-describeOnServers('a test run', flavor => {
+describeOnServers('a process that uses the server harness', flavor => {
   it.each([
     ['is killed', (child: Killable) => child.kill('SIGKILL')],
     ['is interrupted', (child: Killable) => child.kill('SIGINT')],

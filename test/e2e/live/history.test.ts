@@ -5,7 +5,9 @@ import { describeOnServer, describeOnServers } from '../../servers/vitest/index.
 
 describeOnServers('a random sequence of cluster procedures', ({ id }) => {
   describeOnServer(previousVersion[id] ?? id, 'that begins', first => {
-    it('keeps the invariants, and has the same outcomes as on the fake', { timeout: 900_000 }, async () => {
+    it('never loses secrets, valid shares or admin access, and has the same outcomes on the fake', {
+      timeout: 900_000,
+    }, async () => {
       expect(await compareHistory(first, ciHistory)).toHaveLength(ciHistory.length);
     });
   });

@@ -6,7 +6,7 @@ import { describeOnServer, showLogsIfThisTestFails } from '../../servers/vitest/
 import { MemoryStore } from '../../unit/lifecycle/memory-store.ts';
 
 describeOnServer('openbao-2.7.2', 'a node that joins after a restore', flavor => {
-  it('is named in a warning as long as it serves the mounts from before the restore', async () => {
+  it('is named in a warning by addNode while it still serves the mounts from before the restore', async () => {
     await using cluster = await startCluster({ flavor: flavor.id, nodes: 2, timing: 'restore' });
     showLogsIfThisTestFails(cluster);
     const [first, second] = cluster.nodes as readonly [ServerNode, ServerNode];

@@ -18,7 +18,7 @@ import { describeOnServer, describeOnServers, showLogsIfThisTestFails } from '..
 import { failure } from '../../support/failure.ts';
 
 describeOnServers('a new node of a cluster with a private CA', flavor => {
-  it('joins with the CA of its retry_join, and fails within seconds without any CA', async () => {
+  it('joins using the CA file in its retry_join stanza, and fails within seconds if it has no CA', async () => {
     const authority = createCertificateAuthority();
     const folder = mkdtempSync(join(tmpdir(), 'join-node-'));
     onTestFinished(() => rmSync(folder, { recursive: true }));
@@ -48,8 +48,8 @@ describeOnServers('a new node of a cluster with a private CA', flavor => {
   }, 180_000);
 });
 
-describeOnServers('a node that returns empty at its old address', flavor => {
-  it('takes over from its former ID in replaceNode, whose nextSteps do not advise wiping it', async () => {
+describeOnServers('a wiped node that restarts at its old address with a new node_id', flavor => {
+  it('replaces its old ID through replaceNode, which reports no nextSteps', async () => {
     await using cluster = await startCluster({ flavor: flavor.id, nodes: 3 });
     showLogsIfThisTestFails(cluster);
     const { keys: shares, rootToken: token } = await initAndUnseal(cluster);

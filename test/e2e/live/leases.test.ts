@@ -31,7 +31,7 @@ async function connect(server: SessionServer, port: number): Promise<void> {
 describeOnServers('database leases', flavor => {
   // The Vault that the tests build has no database plugins.
   it.skipIf(flavor.source === 'go')(
-    'are renewed, and replaced before their max TTL or with their token, so credentials always work',
+    'are renewed, and reissued before their max TTL or when the token changes, so credentials always work',
     {
       timeout: 90_000,
     },

@@ -51,7 +51,7 @@ describeOnServers('migrateSeal on a single node', flavor => {
     await expect(migrateSeal([{ ...node, id: 'other' }], plan({}))).rejects.toThrow('the members are node1');
   });
 
-  it('throws if a restart did not change the seal', async () => {
+  it('throws if the node still has the old seal after its restart', async () => {
     await expect(migrateSeal([node], plan({ restart() {} }))).rejects.toThrow(
       'node1 has the seal "shamir" after its restart',
     );

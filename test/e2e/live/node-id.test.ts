@@ -32,7 +32,7 @@ async function restartAs(node: ServerNode, id: string, { wipe = true } = {}): Pr
 }
 
 describeOnServers('a node with the wrong node_id', flavor => {
-  it("fails addNode, on Vault before it evicts a member, and the error's advice repairs the cluster", async () => {
+  it('fails addNode (on Vault, before a member is evicted), and the advice in the error repairs the cluster', async () => {
     await using cluster = await startCluster({ flavor: flavor.id, nodes: 4 });
     showLogsIfThisTestFails(cluster);
     const [first, second, third, copy] = cluster.nodes as Four;
@@ -102,7 +102,7 @@ describeOnServers('an unsealed node that cannot become active', flavor => {
     ['a changed node_id', 'not part of stable configuration'],
     ['an audit file that it cannot open', 'post-unseal setup failed'],
   ])(
-    'logs the line that planRecovery quotes for %s',
+    'logs the line that planRecovery tells the operator to look for, if the cause is %s',
     async (cause, line) => {
       await using cluster = await startCluster({ flavor: flavor.id, allowApiAudit: true });
       showLogsIfThisTestFails(cluster);

@@ -30,7 +30,7 @@ describeOnServers('a snapshot of a server with auto-unseal', flavor => {
     expect((await backup.prove()).shut).toEqual([]);
   }
 
-  it('can be decrypted with its transit key or a function, until min_decryption_version is raised', async () => {
+  it('is decrypted through transit or a custom seal function, until min_decryption_version is raised', async () => {
     await using kms = await startCluster({ flavor: flavor.id, storage: 'inmem' });
     const client = { address: kms.first.address, token: (await initAndUnseal(kms)).rootToken };
     const vault = new VaultClient(client);

@@ -22,7 +22,7 @@ async function slowLink() {
 }
 
 describeOnServer('openbao-2.7.2', 'a lagging standby on PostgreSQL storage', ({ id: flavor }) => {
-  it("does not break read-your-writes consistency, or reads: 'leader'", async () => {
+  it("causes no stale read for the client that wrote, or for a client with reads: 'leader'", async () => {
     const postgres = await startPostgres();
     onTestFinished(() => postgres.stop());
     const link = await slowLink();

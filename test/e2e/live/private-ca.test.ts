@@ -13,7 +13,7 @@ import { describeOnServers, showLogsIfThisTestFails } from '../../servers/vitest
 import { failureOf } from '../../support/failure.ts';
 
 describeOnServers('servers with certificates from a private CA', flavor => {
-  it('are bootstrapped and backed up, and pass a restore drill, given leader_ca_cert', {
+  it('pass bootstrapCluster, saveSnapshot and restoreDrill if leader_ca_cert is set', {
     timeout: 120_000,
   }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, nodes: 2, tls: true });

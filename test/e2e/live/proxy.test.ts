@@ -58,7 +58,7 @@ describeOnServers('requests through tinyproxy', flavor => {
     expect(message).not.toContain('mistaken');
   });
 
-  it('obey HTTP_PROXY and NO_PROXY for a name that only the proxy knows', async () => {
+  it('obey HTTP_PROXY and NO_PROXY for a host name that only the proxy can resolve', async () => {
     await using server = await startHttpStandIn(() => [200, { data: { policies: ['app'] } }]);
     const proxy = await startProxy(`Upstream http ${new URL(server.address).host}`);
     const variables = { VAULT_ADDR: 'http://vault.test:8200', VAULT_TOKEN: 'token', HTTP_PROXY: proxy.host };

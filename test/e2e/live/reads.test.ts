@@ -41,7 +41,7 @@ async function runAll(vault: VaultClient, prefix: string): Promise<readonly stri
 }
 
 describeOnServers('a client whose first address is a standby', flavor => {
-  it('has read-your-writes consistency in every pair of operations', patience, async () => {
+  it('sees each of its writes in the request that follows it', patience, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, nodes: 3 });
     showLogsIfThisTestFails(cluster);
     const { token, nodes } = await prepare(cluster);

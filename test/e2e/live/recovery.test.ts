@@ -29,7 +29,7 @@ function onlyLeft(
 }
 
 describeOnServers('quorum recovery with planRecovery', flavor => {
-  it('from the only survivor of three with peers.json keeps the data, and a new node can join', {
+  it('keeps the data when peers.json revives the last of three nodes, and a new node can join', {
     timeout: 120_000,
   }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, nodes: 3 });
@@ -64,7 +64,7 @@ describeOnServers('quorum recovery with planRecovery', flavor => {
     expect(listed).toMatchObject({ node_id: again.id, leader: false });
   });
 
-  it('from a removed node restores its data if no other node has any', {
+  it('recovers the data from a node that was removed from raft, if all other nodes are lost', {
     timeout: 120_000,
   }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, nodes: 2 });
@@ -103,7 +103,7 @@ describeOnServers('quorum recovery with planRecovery', flavor => {
   });
 
   it.skipIf(flavor.product === 'vault')(
-    'from a non-voter restores the data if all voters are lost',
+    'recovers the data from a non-voter if all voters are lost',
     {
       timeout: 120_000,
     },

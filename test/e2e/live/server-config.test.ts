@@ -6,8 +6,8 @@ import { startHardenedCluster } from './hardened-cluster.ts';
 
 const awkward = `a"b\\c \${ "}\\n $\${x} %{y} %{ # /* é\u2028\ue123\ufffd🔑 \${`;
 
-describeOnServers('a rendered configuration', flavor => {
-  it('starts a hardened three-node cluster whose servers read back the given settings', async () => {
+describeOnServers('a configuration from renderServerConfig', flavor => {
+  it('starts a hardened three-node cluster whose servers report the configured settings', async () => {
     await using cluster = await startHardenedCluster(flavor, { config: { clusterName: awkward } });
     showLogsIfThisTestFails(cluster);
     const vault = cluster.vault.withToken((await cluster.bootstrap()).root_token);

@@ -13,7 +13,7 @@ import { eventLog, pause, startReaders, startSessionServer } from './session-set
 const timeout = 90_000;
 
 describeOnServers('a session under server faults', flavor => {
-  it('is degraded while an audit device blocks all requests, and recovers when it drains', {
+  it('is degraded while a blocked audit device stalls all requests, and recovers once it is unblocked', {
     timeout,
   }, async () => {
     await using server = await startSessionServer({ flavor: flavor.id, allowApiAudit: true });

@@ -66,7 +66,7 @@ describeOnServers('a session on one node', flavor => {
       'its token is revoked by accessor',
       async (vault: VaultClient) => await server.root.auth.token.revokeAccessor(await accessorOf(vault)),
     ],
-  ])('logs in once for all callers, and fails no read, after %s', { timeout }, async (_what, revoke) => {
+  ])('logs in again only once, and fails no read, after %s', { timeout }, async (_what, revoke) => {
     const { method } = await server.role('revoked', { token_ttl: '10m' });
     const log = eventLog();
     const session = await openSession(server.client(), method, { onEvent: log.onEvent });
@@ -191,7 +191,7 @@ describeOnServers('a session on one node', flavor => {
     await session.close();
   });
 
-  it('counts the uses of a use-limited token, and fails no read', { timeout }, async () => {
+  it('replaces a token with num_uses before it is used up, so that no read fails', { timeout }, async () => {
     const { method } = await server.role('uses', { token_num_uses: 10 });
     const log = eventLog();
     const session = await openSession(server.client(), method, { onEvent: log.onEvent });
@@ -282,7 +282,7 @@ describeOnServers('a session on one node', flavor => {
 
   // No other server has control groups without a licence.
   it.skipIf(!flavor.id.startsWith('openbao-2.7.'))(
-    'throws APPROVAL_PENDING for a read that a control group holds, without a new login',
+    'throws APPROVAL_PENDING, without a new login, for a read that needs control group approval',
     { timeout },
     async () => {
       const factor =

@@ -143,7 +143,7 @@ describeOnServers('key shares', flavor => {
     expect((await plainRequest(cluster.first, 'GET', 'sys/seal-status')).body?.['sealed']).toBe(true);
   });
 
-  it('with one share and threshold 1 are the key itself, on the server and in split', {
+  it('with one share and threshold 1 equal the unseal key, both from the server and from split()', {
     timeout,
   }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, storage: 'inmem' });

@@ -54,7 +54,7 @@ function slowly(
 }
 
 describeOnServers('saveSnapshot', flavor => {
-  it(`retries and saves an intact file if the leader is killed mid-download, ${kills} times`, {
+  it(`retries and saves an intact file each of the ${kills} times that the leader is killed mid-download`, {
     timeout: 175_000,
   }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, nodes: 3 });

@@ -49,7 +49,7 @@ describeOnServers('a survey by surveyCluster', flavor => {
     );
   });
 
-  it('sends only GET requests, and POSTs only to lookup-accessor with lookUpTokens', async () => {
+  it('sends only GET requests, plus POSTs to lookup-accessor if the option lookUpTokens is set', async () => {
     const sent: string[] = [];
     const proxy = createServer((incoming, outgoing) => {
       const { method, url, headers } = incoming;
@@ -74,7 +74,7 @@ describeOnServers('a survey by surveyCluster', flavor => {
     expect(others()).toEqual(['POST /v1/auth/token/lookup-accessor']);
   });
 
-  it("reports the node's certificate every time, and no secret from its configuration", async () => {
+  it("includes the node's TLS certificate on every run, and no secret from the node's configuration", async () => {
     const extraListener = 'custom_response_headers { "default" = { "X-Key" = ["not-for-reports"] } }';
     await using servers = await startSurveyed(flavor, { extraListener });
     const file = new X509Certificate(readFileSync(join(servers.cluster.first.folder, 'tls-cert.pem')));

@@ -15,7 +15,7 @@ describeOnServers('a dry run of bootstrapCluster', flavor => {
     await planEachStep(subject, flavor.id.startsWith('vault'));
   });
 
-  it('detects drift, and reports that an autopilot setting of 0 waits for the next election', {
+  it('detects configuration drift, and reports that an autopilot value of 0 applies only after an election', {
     timeout: 400_000,
   }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id });

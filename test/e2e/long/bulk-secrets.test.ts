@@ -31,7 +31,7 @@ describeOnServers('bulk operations', flavor => {
     expect(held).toBeLessThanOrEqual(2000);
   });
 
-  it('moveFolder resumes after the server is killed, and a watch reports the last of 200 secrets once', {
+  it('moveFolder resumes after the server is killed, and watchSecret reports the last moved secret once', {
     timeout,
   }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id });

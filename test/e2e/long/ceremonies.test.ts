@@ -40,7 +40,7 @@ const attendances: readonly [string, People][] = [
 ];
 
 // Each test begins with the shares and the seal that the one before it left.
-describeOnServers("the manual's ceremonies on a terminal", flavor => {
+describeOnServers("the manual's key ceremony programs on a terminal", flavor => {
   let kms: TransitSeal;
   let cluster: ServerCluster;
   let vault: VaultClient;
@@ -118,19 +118,19 @@ describeOnServers("the manual's ceremonies on a terminal", flavor => {
     await untilRejoined(node);
   }
 
-  describe('a rehearsal', () => {
+  describe('a test of the shares with rehearseShares', () => {
     const program = programOf('keys.md', 'await rehearseShares(');
     async function rehearse(people: People): Promise<void> {
       const proven = (people.present ?? holderNames).join(', ');
       expect(expectSuccess(await run(program, people))).toContain(`Proven: ${proven}. Wrong: .`);
     }
 
-    it.each(attendances)('proves the shares with %s', slow, async (_, people) => {
+    it.each(attendances)('confirms that the shares are valid with %s', slow, async (_, people) => {
       await rehearse(people);
       await expectOnlyValidSharesToUnseal();
     });
 
-    it('reports the holder whose share stays wrong', slow, async () => {
+    it('names the holder who keeps entering a wrong share', slow, async () => {
       const wrong = shares.with(1, `${'5a'.repeat(32)}${shares[1]?.slice(-2)}`);
       const shareOf = (_: string, holder: string): string => wrong[holderNames.indexOf(holder)] ?? '';
       const shown = expectSuccess(await run(program, { shareOf }));
@@ -233,7 +233,7 @@ describeOnServers("the manual's ceremonies on a terminal", flavor => {
       expect(valid, shown).toBe('new');
     });
 
-    it('keeps the old shares if only a threshold of the new holders is present', slow, async () => {
+    it('keeps the old shares if only 3 of the 5 new holders are present', slow, async () => {
       expect((await start({ present: three })).shown).toContain('the old shares are still valid');
       await expectOnlyValidSharesToUnseal(holderNames.map(newShare));
     });
@@ -249,7 +249,7 @@ describeOnServers("the manual's ceremonies on a terminal", flavor => {
       });
     });
 
-    it('is finished after a lost connection, also if the reruns are interrupted', slow, async () => {
+    it('resumes after a lost connection, even across interrupted reruns', slow, async () => {
       expect((await start({ interruptAt: 5 }, true)).prompted.at(-1)).toBe('Bob new');
       for (let interruptAt = 1; interruptAt <= 5; interruptAt++)
         expect((await rekey({ interruptAt })).shown).toContain('the rekey still waits');
@@ -257,7 +257,7 @@ describeOnServers("the manual's ceremonies on a terminal", flavor => {
       expect(valid, shown).toBe('new');
     });
 
-    it('does not report cancelled shares as valid if holders swap the old and new sets', slow, async () => {
+    it('reports no set as valid if holders swap their old and new shares', slow, async () => {
       await start({ interruptAt: 4 });
       const swapped = (set: string, holder: string): string =>
         shareOf(set === 'new' ? 'current' : 'new', holder);
@@ -341,18 +341,18 @@ describeOnServers("the manual's ceremonies on a terminal", flavor => {
       expectMigration(otherSeal(), people),
     );
 
-    it('is rolled back after the KMS has rejected the first node', slow, async () => {
+    it('can be rolled back after the KMS denies access to the first restarted node', slow, async () => {
       const trouble = { isRejected: true };
       expect((await migrate('transit', threshold, trouble)).shown).toContain('the server did not start');
       await expectMigration('shamir', threshold, trouble);
     });
 
-    it.each([1, 2])('to transit is rolled back after %i restarts', slow, async stopAfter => {
+    it.each([1, 2])('to transit can be rolled back after %i node restarts', slow, async stopAfter => {
       expect((await migrate('transit', threshold, { stopAfter })).shown).toContain('connection lost');
       await expectMigration('shamir', threshold);
     });
 
-    it.each([1, 2])('to Shamir is rolled back after %i restarts', slow, async stopAfter => {
+    it.each([1, 2])('to Shamir can be rolled back after %i node restarts', slow, async stopAfter => {
       if (seal === 'shamir') await expectMigration('transit', threshold);
       expect((await migrate('shamir', threshold, { stopAfter })).shown).toContain('connection lost');
       await expectMigration('transit', threshold);

@@ -55,7 +55,7 @@ describeOnServers('age-based auditCluster findings', flavor => {
     expect(await changesAt(2, { backups: await listBackups(store) })).toEqual(['BKP-1']);
   });
 
-  it('only the check VER-2 becomes unknown when the list of known defects is 180 days old', async () => {
+  it('only VER-2 changes, to "unknown", once the bundled list of known server defects is 180 days old', async () => {
     const days = (Date.parse(tableDate) - Date.now()) / 86_400_000 + 180;
     const [before, after] = [await auditIn(days - 1), await auditIn(days + 1)];
     // LEA-1 is unknown whenever the server's metrics have just begun a new interval.

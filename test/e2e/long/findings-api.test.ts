@@ -198,7 +198,7 @@ describeOnServers('auditCluster findings for API settings', flavor => {
       for (const key of servers.keys.slice(0, 2)) await root.write(`${rekey}/update`, { key, nonce });
     }));
 
-  it('TOK-1 reports another root token, and so does TOK-2 if it never expires', async () => {
+  it('TOK-1 reports a second root token, and TOK-2 also reports it if it never expires', async () => {
     const before = await servers.audit();
     await root.write('auth/token/create', { ttl: '1h', display_name: 'short' });
     expect(worsened(before, await servers.audit())).toEqual(['TOK-1']);
@@ -206,7 +206,7 @@ describeOnServers('auditCluster findings for API settings', flavor => {
     expect(worsened(before, await servers.audit())).toEqual(['TOK-1', 'TOK-2']);
   });
 
-  it('surveyPolicy permits a complete survey, and only the run-as-root check (TOK-5) differs from root', async () => {
+  it('a token with surveyPolicy can survey everything, and only TOK-5 (run as root) differs from a root survey', async () => {
     const [mounts, authMethods] = [await root.sys.mounts.list(), await root.sys.auth.list()];
     await root.write('sys/policies/acl/survey', {
       policy: surveyPolicy({ lookUpTokens: true, mounts, authMethods, namespaces: { shop: {} } }),

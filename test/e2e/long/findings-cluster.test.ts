@@ -59,7 +59,7 @@ describeOnServers('auditCluster findings in a three-node cluster', flavor => {
     expect(await changes({ lastDrillAt: inDays(-100) })).toEqual(['BKP-2']);
   });
 
-  it('RFT-7 reports a server of another cluster, and RFT-6 its version', async () => {
+  it('RFT-7 reports a node of another cluster, and RFT-6 reports that its version differs', async () => {
     const other = flavors[flavor.id === 'openbao-2.7.2' ? 'openbao-2.6.2' : 'openbao-2.7.2'];
     await using stranger = await startSurveyed(other, {
       tls: servers.cluster.certificateAuthority,
@@ -71,7 +71,7 @@ describeOnServers('auditCluster findings in a three-node cluster', flavor => {
     expect(planRecovery(survey).action).toBe('separate-clusters');
   });
 
-  it('NODE-1 reports a dead node, SEAL-4 a sealed node, and RFT-3 both', async () => {
+  it('NODE-1 reports a dead node, SEAL-4 reports a sealed node, and RFT-3 reports either as unhealthy', async () => {
     const [node] = standbys;
     await node.kill();
     await expect.poll(changes, patience).toEqual(['NODE-1', 'RFT-3']);
@@ -93,7 +93,7 @@ describeOnServers('auditCluster findings in a three-node cluster', flavor => {
     expect(finding(await servers.audit(), 'CFG-8').result).not.toBe('pass');
   });
 
-  it('RFT-1 and RFT-2 report two voters, and NODE-1 the removed node', async () => {
+  it('after remove-peer, RFT-1 and RFT-2 report that only two voters remain, and NODE-1 the removed node', async () => {
     sound = await servers.audit();
     await servers.root.write('sys/storage/raft/remove-peer', { server_id: standbys[0].id });
     await expect.poll(changes, patience).toEqual(['NODE-1', 'RFT-1', 'RFT-2', 'RFT-3']);

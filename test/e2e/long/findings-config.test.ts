@@ -115,7 +115,7 @@ describeOnServers('auditCluster findings for the server configuration', flavor =
     }
   });
 
-  it('RFT-7 and TLS-5 report two clusters with two CAs, and TIM-1 reports clock skew', async () => {
+  it('RFT-7 reports nodes of two clusters, TLS-5 reports their different CAs, and TIM-1 reports clock skew', async () => {
     await using one = await startSurveyed(flavor);
     await using other = await startSurveyed(flavor, { tls: lastingAuthority('another CA') });
     const options = {
@@ -148,7 +148,7 @@ describeOnServers('auditCluster findings for the server configuration', flavor =
     );
   });
 
-  it('AUD-8 reports an audit socket that is down, and AUD-6 its failures after it is back', async () => {
+  it('AUD-8 reports an audit socket that is down, and AUD-6 reports the past failures once it is up again', async () => {
     await using servers = await startSurveyed(flavor, { allowApiAudit: true });
     const sockets: Socket[] = [];
     const receiver = createServer(socket => sockets.push(socket.resume().on('error', () => {})));

@@ -20,7 +20,7 @@ describeOnServers('auditCluster findings for mounts', flavor => {
   const { id } = flavor;
   if (id !== 'openbao-2.6.2' && id !== 'vault-1.21.4') return;
 
-  it('MNT-3 warns about a plugin that an upgrade removes, and only MNT-2 reports it afterwards', async () => {
+  it('MNT-3 warns of mounts whose plugin an upgrade removes, and only MNT-2 reports them after the upgrade', async () => {
     await using servers = await startSurveyed(flavor, { storage: 'raft' });
     const { root, keys, cluster } = servers;
     await root.write('sys/auth/staff', { type: 'ldap' });

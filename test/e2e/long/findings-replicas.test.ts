@@ -61,7 +61,7 @@ describeOnServers('auditCluster findings for a standby that differs from its lea
   if (next === undefined) return;
 
   it(
-    'only RFT-6 reports a partial upgrade, and VER-1 the nodes that still have a known defect',
+    'only RFT-6 reports a partial upgrade, and VER-1 reports the old version if it has a known defect',
     slow,
     async () => {
       const { path: binary } = await installServer(next);

@@ -18,7 +18,7 @@ import {
 
 const mounts = Number(process.env['VAULT_LIFECYCLE_TRIALS'] ?? 8);
 
-describeOnServers('auditCluster findings for random roles', flavor => {
+describeOnServers('auditCluster findings for randomly generated roles', flavor => {
   const authority = lastingAuthority();
   let servers: SurveyedServers;
   let root: VaultClient;
@@ -34,11 +34,13 @@ describeOnServers('auditCluster findings for random roles', flavor => {
   });
   afterAll(() => servers?.cluster.stop());
 
-  it('the token role check (TOK-4) agrees with issued tokens', () => compareTokenRoles(root, 10 * mounts));
+  it('TOK-4 agrees with the policies and TTLs of the tokens that token roles really issue', () =>
+    compareTokenRoles(root, 10 * mounts));
 
-  it('the check APR-4 agrees with AppRole tokens', () => compareLoginRoles(root, appRoleMethod, mounts));
+  it('APR-4 agrees with the policies and TTLs of the tokens that AppRole roles really issue', () =>
+    compareLoginRoles(root, appRoleMethod, mounts));
 
-  it('the login token check (AUT-3) agrees with what JWT roles grant', () => {
+  it('AUT-3 agrees with the policies and TTLs of the tokens that JWT roles really issue', () => {
     // The fix must keep these.
     const more = {
       user_claim: '/sub',
@@ -57,7 +59,7 @@ describeOnServers('auditCluster findings for random roles', flavor => {
     );
   });
 
-  it('the login token check (AUT-3) agrees with what certificate roles grant', () => {
+  it('AUT-3 agrees with the policies and TTLs of the tokens that certificate roles really issue', () => {
     const role = () => ({
       certificate: authority.caPem,
       allowed_common_names: 'localhost',
@@ -70,7 +72,7 @@ describeOnServers('auditCluster findings for random roles', flavor => {
   // That build has no Kubernetes login.
   if (flavor.id === 'vault-1.21.0') return;
 
-  it('the login token check (AUT-3) agrees with what Kubernetes roles grant', async () => {
+  it('AUT-3 agrees with the policies and TTLs of the tokens that Kubernetes roles really issue', async () => {
     await using kubernetes = await startKubernetes();
     const role = () => ({
       bound_service_account_names: 'app',

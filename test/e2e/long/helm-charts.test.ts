@@ -83,7 +83,7 @@ async function install(context: TestContext, values: Values) {
   return { release, start, run, statusOf, ownIdOf, expectThreeVoters };
 }
 
-describeOnServers('the manual for Kubernetes', flavor => {
+describeOnServers("the code in the manual's Kubernetes guide", flavor => {
   it.for([
     ['generated node IDs', false],
     ['setNodeId', true],
@@ -190,7 +190,9 @@ describeOnServers('the manual for Kubernetes', flavor => {
   });
 
   if (flavor.product === 'openbao')
-    it('does not report a pod as a member after setNodeId has changed its ID', { timeout }, async context => {
+    it('fails the bootstrap if the Helm value setNodeId has changed the node ID of a pod', {
+      timeout,
+    }, async context => {
       const { release, run } = await install(context, { image: flavor.id, setNodeId: false });
       const bootstrap = (): Promise<string> => run([withClient, page('keyStore: kubernetesKeyStore(')]);
       await bootstrap();
@@ -202,7 +204,7 @@ describeOnServers('the manual for Kubernetes', flavor => {
 
   const from = earlier[flavor.id];
   if (from !== undefined)
-    it(`upgrades pods with generated node IDs from ${from}`, { timeout }, async context => {
+    it(`upgrades pods that have generated node IDs, starting from ${from}`, { timeout }, async context => {
       if (!serverAvailable(from).ok) notRun(context, from);
       const { run, statusOf, expectThreeVoters } = await install(context, { image: from, setNodeId: false });
       await run([withClient, page('keyStore: kubernetesKeyStore(')]);

@@ -13,7 +13,7 @@ describeOnServers('random sequences of 15 cluster procedures', ({ id }) => {
     if (from === undefined) continue;
     describeOnServer(from, 'that begin', first => {
       it.concurrent.for(seeds)(
-        'seed %i keeps the invariants, and has the same outcomes as on the fake',
+        "never lose secrets, valid shares or admin access, and match the fake's outcomes (seed %i)",
         { timeout: 1_800_000, retry: 0 },
         async seed => {
           const outcomes = await compareHistory(first, { seed, length: 15 });

@@ -114,7 +114,7 @@ describeOnServers('keepUnsealed', flavor => {
   const alone = { restart: false, seal: false };
 
   it.for(['HTTP', 'HTTPS'])(
-    'classifies all of 25 restarts and 10 seals in a cluster correctly, over %s',
+    'tells 25 restarts from 10 manual seals in a cluster without a mistake, over %s',
     once,
     async scheme => {
       await using cluster = await startCluster({ flavor: flavor.id, nodes: 3, tls: scheme === 'HTTPS' });
@@ -125,7 +125,7 @@ describeOnServers('keepUnsealed', flavor => {
     },
   );
 
-  it("does not mistake the server's idle timeout for a restart", once, async () => {
+  it('does not mistake a connection that the server closed as idle for a restart', once, async () => {
     await using cluster = await startCluster({
       flavor: flavor.id,
       extraListener: 'http_idle_timeout = "400ms"',
@@ -134,7 +134,7 @@ describeOnServers('keepUnsealed', flavor => {
     await play(cluster, await initAndUnseal(cluster), stepsOf(2, 3, alone));
   });
 
-  it('distinguishes restarts from seals through a forwarded port', once, async () => {
+  it('distinguishes restarts from manual seals through a forwarded port', once, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, tls: true });
     showLogsIfThisTestFails(cluster);
     await using proxy = await startTcpProxy(cluster.first.address);
@@ -142,7 +142,7 @@ describeOnServers('keepUnsealed', flavor => {
   });
 
   it(
-    'distinguishes restarts from seals through a TCP proxy that retries its connections',
+    'distinguishes restarts from manual seals through a TCP proxy that retries its connections',
     once,
     async context => {
       needsProgram(context, 'haproxy');

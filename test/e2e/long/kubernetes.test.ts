@@ -99,8 +99,8 @@ it('kubernetesKeyStore creates an immutable Secret without an owner, which an ad
   expect(await store.load()).toBeUndefined();
 });
 
-describeOnServers('a cluster whose keys are in Kubernetes', flavor => {
-  it("is bootstrapped with the manual's role and program, rekeyed and unsealed", {
+describeOnServers('a cluster whose unseal keys are in a Kubernetes Secret', flavor => {
+  it("can be bootstrapped with the manual's RBAC role and program, then rekeyed and unsealed", {
     timeout: 600_000,
   }, async () => {
     const { core, roles, tokenOf, allowing } = await newNamespace();

@@ -19,7 +19,7 @@ import { oktaAuthority, startOkta } from '../../support/logins/directory-stand-i
 import { startHttpStandIn } from '../../support/logins/http-stand-in.ts';
 import { type PluginServer, startWithPlugins } from '../../support/logins/plugin-server.ts';
 
-describeOnServers("logins at Vault's plugins", flavor => {
+describeOnServers("logins through Vault's auth plugins", flavor => {
   const types = ['kubernetes', 'ldap', 'radius', 'okta', 'github'] as const;
   let server: PluginServer;
   beforeAll(async () => {
@@ -51,7 +51,7 @@ describeOnServers("logins at Vault's plugins", flavor => {
     expect(shown).toEqual([42]);
   });
 
-  it.each(['REJECTED', 'TIMEOUT'])('okta does not retry a push that ended as %s', async factorResult => {
+  it.each(['REJECTED', 'TIMEOUT'])('okta sends no second push after one ended as %s', async factorResult => {
     let pushes = 0;
     await using provider = await startOkta(ada.password, () => {
       pushes++;
@@ -65,7 +65,7 @@ describeOnServers("logins at Vault's plugins", flavor => {
     expect(pushes).toBe(1);
   });
 
-  it.runIf(isVault)('aws signs a request whose signature is still valid when it reaches STS', async () => {
+  it.runIf(isVault)('aws logs in with a signed request that reaches STS with a valid signature', async () => {
     const credentials = {
       accessKeyId: 'AKIDEXAMPLE',
       secretAccessKey: 'example',

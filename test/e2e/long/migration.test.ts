@@ -26,7 +26,7 @@ beforeAll(async () => {
 });
 
 describeOnServers('migrating from another client', ({ id: flavor }) => {
-  it('the old and the new program of each page print the same output', async () => {
+  it('the "Before" and "After" programs of each migration guide print the same output', async () => {
     await using server = await startCluster({ flavor, storage: 'inmem' });
     const place = await prepare(server.first.address, (await initAndUnseal(server)).rootToken, server.folder);
     symlinkSync(peers, join(place.folder, 'node_modules'));
@@ -40,7 +40,7 @@ describeOnServers('migrating from another client', ({ id: flavor }) => {
     }
   });
 
-  it('the programs of node-vault’s README work with the edits that the migration guide counts', async () => {
+  it('the programs of node-vault’s README work after only the edits that the migration guide describes', async () => {
     await using empty = await startCluster({ flavor, storage: 'inmem' });
     await runEdited(0, { folder: empty.folder, env: { VAULT_ADDR: empty.first.address } });
 

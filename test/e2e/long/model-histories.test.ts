@@ -12,7 +12,7 @@ describeOnServers('short random sequences of cluster procedures', flavor => {
   afterAll(() => kms?.stop());
 
   it.concurrent.for([1, 2, 3, 4, 5, 6, 7, 8, 9, 10])(
-    'seed %i keeps the invariants of the cluster model',
+    'never lose secrets, valid shares or admin access (seed %i)',
     { timeout: 1_800_000, retry: 0 },
     async (seed, { expect }) => {
       const met = await playHistories({

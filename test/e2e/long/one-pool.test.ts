@@ -3,9 +3,9 @@ import { it } from 'vitest';
 import { checkOnePool } from '../../model/credentials/one-pool.ts';
 import { describeOnServers } from '../../servers/vitest/index.ts';
 
-describeOnServers('one pool under pg, Drizzle and Knex', ({ id }) => {
+describeOnServers('one pgPool shared by pg, Drizzle and Knex', ({ id }) => {
   it.for([{ throughProxy: true }, { throughProxy: false }])(
-    'fails no query during 20 rotations, the max TTL, a killed leader or a freeze (proxy: $throughProxy)',
+    'fails no query across credential rotations, the max TTL, or a killed or frozen leader (proxy: $throughProxy)',
     { timeout: 900_000 },
     async ({ throughProxy }) => {
       const { queries, users } = await checkOnePool({

@@ -14,7 +14,7 @@ afterAll(() => server?.[Symbol.asyncDispose]());
 
 describeBucket('a bucket of SeaweedFS', () => server, { pageSize: 1000, checksRegion: false, hasKms: false });
 
-it('backupBucket detects that rclone ignores conditions and locks, and works with allowUnconditionalWrites', async () => {
+it('backupBucket detects that rclone lacks If-None-Match and Object Lock, and works with allowUnconditionalWrites', async () => {
   await using rclone = await startS3('rclone');
   const options = { ...(await rclone.createBucket({ objectLock: true })), partBytes };
   await expect(put(backupBucket(options), 'a')).rejects.toThrow('ignores If-None-Match');

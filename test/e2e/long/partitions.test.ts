@@ -8,7 +8,7 @@ import { observe } from './observers.ts';
 const slow = { timeout: 600_000, retry: 0 };
 const lostIf = (lost: boolean): number => (lost ? Number.POSITIVE_INFINITY : 0);
 
-describeOnServers('survey, watch, session and backup reflect the state of the cluster', flavor => {
+describeOnServers('surveys, watches, sessions and backups report the true cluster state', flavor => {
   it('when the leader is partitioned from the other nodes, but clients still reach it', slow, async () => {
     const cluster = await startFaultyCluster(flavor, 'pipe');
     const { leader, writer, ...seen } = await observe(cluster);

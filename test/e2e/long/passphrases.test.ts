@@ -17,7 +17,7 @@ import { keyboard, openWithPassphrase, runOnTerminal } from '../../unit/node/key
 const tsx = fileURLToPath(new URL('../../../node_modules/.bin/tsx', import.meta.url));
 
 describeOnServers('a key holder whose share is encrypted with a passphrase', flavor => {
-  it('takes part in a bootstrap on a terminal, a rehearsal and a rekey, and unseals from paper', {
+  it('can take part in a bootstrap, rehearseShares and a rekey, and unseal with a printed share', {
     timeout: 600_000,
   }, async context => {
     needsProgram(context, 'age', 'python3', ...scanPrograms);

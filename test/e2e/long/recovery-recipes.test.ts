@@ -15,8 +15,8 @@ import { describeOnServers } from '../../servers/vitest/index.ts';
 import { startHardenedCluster } from '../live/hardened-cluster.ts';
 import { startTransitSeal } from '../live/transit-seal.ts';
 
-describeOnServers('"Nobody can log in" of docs/recovery.md', flavor => {
-  it('generates a root token from the shares alone on three nodes, and disables that again', {
+describeOnServers('the recipe "Nobody can log in" in docs/recovery.md', flavor => {
+  it('enables generate-root without a token on three nodes, uses it, and disables it again', {
     timeout: 600_000,
   }, async () => {
     await using cluster = await startHardenedCluster(flavor);
@@ -49,7 +49,7 @@ describeOnServers('"Nobody can log in" of docs/recovery.md', flavor => {
   });
 });
 
-describeOnServers('"Every disk is lost" of docs/recovery.md', flavor => {
+describeOnServers('the recipe "Every disk is lost" in docs/recovery.md', flavor => {
   it.each(['shamir', 'transit'])(
     'restores three voters that have retry_join and a %s seal',
     { timeout: 600_000 },
@@ -101,7 +101,7 @@ describeOnServers('"Every disk is lost" of docs/recovery.md', flavor => {
   );
 });
 
-describeOnServers('"With auto-unseal" of docs/recovery.md', flavor => {
+describeOnServers('the section "With auto-unseal" in docs/recovery.md', flavor => {
   it('a node keeps serving while its KMS is down, but cannot restart', async () => {
     await using kms = await startTransitSeal(flavor);
     await using cluster = await startHardenedCluster(flavor, {

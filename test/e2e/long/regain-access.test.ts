@@ -33,7 +33,7 @@ describeOnServers('three nodes whose tokens or shares are lost', flavor => {
     expect(await withRootToken(vault, keys, findRootTokens)).toEqual([]);
   });
 
-  it('get a new encryption key in a rekey with compromised: true, so old snapshots lack it', {
+  it('get a new encryption key, which old snapshots lack, from rekeyCluster with compromised: true', {
     timeout: 600_000,
   }, async () => {
     await using cluster = await startHardenedCluster(flavor);

@@ -133,7 +133,7 @@ async function saveWithOtherKey(flavor: Flavor, { vault, save }: Started, counte
 const states = ({ nodes }: RestoreReport) => nodes.map(({ state, stale }) => (stale ? 'stale' : state));
 
 describeOnServers('a restore that replaces the raft TLS key', flavor => {
-  it('locks out a restarted node, until every node has been restarted as the report says', async () => {
+  it('keeps a restarted node from rejoining until all nodes are restarted, as nextSteps advises', async () => {
     const cluster = await start(flavor, 3);
     const report = await restoreSnapshot(cluster.vault, await saveWithOtherKey(flavor, cluster, 0));
     expect(report.state).toBe('restart-needed');
@@ -144,7 +144,7 @@ describeOnServers('a restore that replaces the raft TLS key', flavor => {
     await cluster.expectEveryNodeRestarts();
   });
 
-  it('still requires the restart after a second restore', async () => {
+  it('still advises restarting every node when the same snapshot is restored again', async () => {
     const cluster = await start(flavor, 3);
     const snapshot = await saveWithOtherKey(flavor, cluster, 0);
     // The snapshot of another cluster would be that of another leader too.
@@ -155,7 +155,7 @@ describeOnServers('a restore that replaces the raft TLS key', flavor => {
     expect((await restoreSnapshot(cluster.vault, snapshot)).nextSteps[0]).toMatch(/^restart every node/);
   });
 
-  it.for([0, 2])('advises replacing a node that was down, with TLS key counter %i', async counter => {
+  it.for([0, 2])('advises replacing a node that was down (restored key term: %i)', async counter => {
     const cluster = await start(flavor, 3);
     await cluster.nodes[2]?.kill();
     await cluster.follow(
@@ -173,8 +173,8 @@ function describeIf(has: (flavor: Flavor) => boolean, name: string, body: (flavo
 const reloadsStandbys = ({ product }: Flavor) => product === 'openbao';
 const hasNamespaceSeals = ({ id }: Flavor) => id.startsWith('openbao-2.7');
 
-describeIf(reloadsStandbys, 'a restore with the key shares', flavor => {
-  it('needs no restart if the reloaded standbys rejoin with the restored raft TLS key', async () => {
+describeIf(reloadsStandbys, 'restoreSnapshot with the option shares', flavor => {
+  it('needs no restart if the standbys that it seals and unseals rejoin with the restored raft TLS key', async () => {
     const cluster = await start(flavor, 3);
     const { vault, shares } = cluster;
     const report = await restoreSnapshot(vault, await saveWithOtherKey(flavor, cluster, 2), { shares });
@@ -182,7 +182,7 @@ describeIf(reloadsStandbys, 'a restore with the key shares', flavor => {
     await cluster.expectEveryNodeRestarts();
   });
 
-  it.for(['first', 'second'])('reports a standby locked out by the reload in the %s restore', async run => {
+  it.for(['first', 'second'])('reports a standby that cannot rejoin (%s restore)', async run => {
     const cluster = await start(flavor, 3);
     const { vault, shares } = cluster;
     const snapshot = await saveWithOtherKey(flavor, cluster, 0);
@@ -219,13 +219,13 @@ describeIf(hasNamespaceSeals, 'a restore of a namespace with its own seal', flav
     return { ...cluster, empty, unseal, expectLaterWriteSurvives, snapshot: await cluster.save() };
   }
 
-  it('needs no restart if its keys are the same', async () => {
+  it('needs no restart if the namespace has the same keys as in the snapshot', async () => {
     const { vault, snapshot, expectLaterWriteSurvives } = await startWithNamespace();
     expect((await restoreSnapshot(vault, snapshot)).state).toBe('applied');
     await expectLaterWriteSurvives();
   });
 
-  it('is rejected across a rotation of its keyring until it is sealed, and then loses no later write', async () => {
+  it('is rejected after a keyring rotation until the namespace is sealed, and then loses no later write', async () => {
     const { vault, snapshot, follow, unseal, expectLaterWriteSurvives } = await startWithNamespace();
     await vault.write('team/sys/rotate/keyring', {});
     const { message } = await failure(restoreSnapshot(vault, snapshot, { force: true }));

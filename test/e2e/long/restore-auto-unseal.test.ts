@@ -76,7 +76,7 @@ describeOnServers('backups of a cluster that was migrated to auto-unseal', flavo
   }, slow.timeout);
   afterAll(() => Promise.all([cluster?.stop(), kms?.stop()]));
 
-  it('are restored without next steps if the recovery shares are unchanged', slow, async () => {
+  it('are restored with empty nextSteps if the recovery shares are unchanged', slow, async () => {
     expect(await restoreSnapshot(root, underKms)).toMatchObject({
       shares: { valid: 'same' },
       differences: [],
@@ -84,7 +84,7 @@ describeOnServers('backups of a cluster that was migrated to auto-unseal', flavo
     });
   });
 
-  it('make the old recovery shares valid again after a rekey, and the report says so', slow, async () => {
+  it('bring back the old recovery shares if restored after a rekey', slow, async () => {
     const keyStore = memoryStore();
     await rekeyCluster(root, { shares, secret_shares: 5, secret_threshold: 3, keyStore });
     laterShares = keyStore.keys?.recovery_keys ?? [];
@@ -97,7 +97,7 @@ describeOnServers('backups of a cluster that was migrated to auto-unseal', flavo
   });
 
   it(
-    'pass a drill without shares or with their own recovery shares, and fail it with other shares',
+    'pass restoreDrill without shares or with their own recovery shares, and fail it with other shares',
     slow,
     async () => {
       expect((await drill(undefined)).steps.map(({ step }) => step)).toContain('restart');
@@ -107,7 +107,7 @@ describeOnServers('backups of a cluster that was migrated to auto-unseal', flavo
   );
 
   it(
-    'from another seal are restored only with force, and nextSteps leads to a working node',
+    'need the option force if taken under another seal, and following nextSteps gives a working node',
     slow,
     async () => {
       for (const [source, seal] of [

@@ -60,7 +60,7 @@ describeOnServers('for a client with a round trip of 2 s', flavor => {
   });
 
   it.for(['with', 'without'])(
-    'restoreSnapshot with a token %s a cubbyhole is confirmed on every node',
+    'restoreSnapshot confirms the restore on every node, using a token %s cubbyhole access',
     slow,
     async kind => {
       const root = cluster.root.withNode(address);

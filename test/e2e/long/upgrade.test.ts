@@ -119,7 +119,9 @@ for (const [from, to] of upgrades) {
         expect(await versionsOf(root)).toEqual([version, version, version]);
       });
 
-      it('that fails after the new version has led is rolled back with its backup', { timeout }, async () => {
+      it('can be rolled back from its backup if it fails after a new-version node was leader', {
+        timeout,
+      }, async () => {
         const { cluster, root, upgrader, keys, plan, restarted } = await startOldCluster(from, to);
         await root.kv('secret').write('canary', { alive: true });
         const { id: rootToken } = await root.auth.token.lookupSelf();

@@ -142,13 +142,13 @@ const allowedImports: Readonly<Record<string, readonly string[]>> = {
 const below = 'testing/';
 const folderOf = (file: string): string => file.slice(below.length, file.lastIndexOf('/')) || '.';
 
-describe('a folder of the fake', () => {
+describe('each source folder of the fake', () => {
   const found = imports
     .filter(({ from, to }) => from.startsWith(below) && to.startsWith(below))
     .map(each => ({ ...each, folder: folderOf(each.from), target: folderOf(each.to) }))
     .filter(({ folder, target }) => folder !== target);
 
-  test('has a row in allowedImports', () => {
+  test('has a row in the layering table allowedImports', () => {
     const folders = new Set(files.filter(file => file.startsWith(below)).map(folderOf));
     expect([...folders].sort()).toEqual(Object.keys(allowedImports).sort());
   });
@@ -158,7 +158,7 @@ describe('a folder of the fake', () => {
     expect(wrong.map(describeImport)).toEqual([]);
   });
 
-  test('lists only earlier folders in allowedImports, and only those that it imports', () => {
+  test('has a row in allowedImports that lists only lower layers, and only those that it really imports', () => {
     const rows = Object.keys(allowedImports);
     const wrong = Object.entries(allowedImports).flatMap(([folder, targets], index) =>
       targets

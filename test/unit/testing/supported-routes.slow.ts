@@ -105,7 +105,7 @@ async function tryAll(flavor: FakeFlavor): Promise<(Operation & { outcome: Outco
   return tried;
 }
 
-describe("the manual's table of engines, compared with each operation of the real servers,", () => {
+describe("the manual's table of the fake's engines, checked against the real API,", () => {
   const tried: Awaited<ReturnType<typeof tryAll>> = [];
   beforeAll(async () => {
     for (const flavor of flavors) tried.push(...(await tryAll(flavor)));
@@ -127,7 +127,7 @@ describe("the manual's table of engines, compared with each operation of the rea
     expect(names(one => one.outcome === 'served' && !isListed(one))).toEqual([]);
   });
 
-  it('names no type or route that does not exist, and no exception that the fake serves', () => {
+  it('lists no type or route that does not exist, and lists as an exception no route that the fake serves', () => {
     const stale = rows.flatMap(row => {
       const some = (route: string, outcome: Outcome) =>
         tried.some(one => rowOf(one.engine) === row && one.outcome === outcome && covers(route, one));
@@ -142,7 +142,7 @@ describe("the manual's table of engines, compared with each operation of the rea
     expect(stale).toEqual([]);
   });
 
-  it('omits only routes that fail as unsupported', () => {
+  it('omits only routes that the fake reports as unsupported, not as nonexistent', () => {
     expect(names(one => one.outcome === 'said not to exist')).toEqual([]);
   });
 });

@@ -170,7 +170,7 @@ async function statusOf({ type, flavor = 'openbao-2.7', requests }: Group, optio
 }
 
 it.each(groups.flatMap(group => Object.keys(group.options).map(name => [name, group.type, group] as const)))(
-  'the option %s of %s fails as unsupported, and the same requests without it do not',
+  'a request with the option %s of %s gets 501 from the fake, and the same request without it does not',
   async (name, _type, group) => {
     expect(await statusOf(group, { [name]: group.options[name] })).toBe(501);
     expect(await statusOf(group, {})).not.toBe(501);

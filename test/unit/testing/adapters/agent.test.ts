@@ -110,7 +110,7 @@ describe("the fake's HTTP agent", () => {
     agent.destroy();
   });
 
-  test('surfaces injected resets and hangs as a socket would', async () => {
+  test('reports an injected reset as ECONNRESET, and an injected hang as a timeout', async () => {
     const vault = createFakeVault();
     const agent = vault.agent();
     const { faults } = vault;

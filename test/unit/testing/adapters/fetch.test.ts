@@ -87,7 +87,7 @@ describe("the fake's fetch", () => {
     );
   });
 
-  it('reaches only its own nodes', async () => {
+  it("fails with ECONNREFUSED for an address that is not one of the fake's nodes", async () => {
     const vault = createFakeVault();
     await expect(vault.fetch('https://example.com/v1/sys/health')).rejects.toMatchObject({
       message: 'fetch failed',
@@ -103,7 +103,7 @@ describe("the fake's fetch", () => {
     expect(vault.requests.all()).toEqual([]);
   });
 
-  it("follows the platform's rules for methods, bodies and signals", async () => {
+  it('rejects invalid methods, bodies and headers, and an aborted signal, as global fetch does', async () => {
     const vault = createFakeVault();
     await expect(vault.fetch('/v1/sys/health', { body: 'x' })).rejects.toThrow(
       'Request with GET/HEAD method cannot have body.',
@@ -140,7 +140,7 @@ describe("the fake's transport", () => {
     });
   });
 
-  it('resets a response stream after the number of bytes in midBody', async () => {
+  it('resets a response stream after n bytes when the fault reset({ midBody: n }) is injected', async () => {
     const vault = createFakeVault();
     vault.faults.on({}).reset({ midBody: 4 });
     const response = await vault.transport({

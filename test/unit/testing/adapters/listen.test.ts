@@ -57,7 +57,7 @@ describe("the fake's listen()", () => {
     expect((await inProcess.json()).data.data).toEqual({ x: 'y' });
   });
 
-  test('changes url to the open port, and back after close', async () => {
+  test('sets fake.url to the listening port, and restores the default after close', async () => {
     const vault = createFakeVault();
     const listening = await vault.listen();
     expect(vault.url).toBe(listening.url);
@@ -68,7 +68,7 @@ describe("the fake's listen()", () => {
     await expect(sendHttp(`${listening.url}/v1/sys/health`)).rejects.toMatchObject(connectionRefused);
   });
 
-  test('keeps url at an open port, in whatever order several listeners are closed', async () => {
+  test('keeps fake.url pointing at an open listener, in whatever order several listeners are closed', async () => {
     const vault = createFakeVault();
     const first = await vault.listen();
     const second = await vault.listen();
@@ -242,7 +242,7 @@ describe('slow clients of a listening fake', () => {
     );
   });
 
-  test('are dropped after 10 s if they send nothing, and after 5 min once they were served', async () => {
+  test('are disconnected after 10 s if they send nothing, or after 5 idle minutes following a response', async () => {
     expect(await responseAfter('', 11)).toBe('');
     expect(await responseAfter('GET /v1/sys/leader HTTP/1.1\r\nHost: x\r\n\r\n', 301)).toMatch(
       /^HTTP\/1\.1 200 OK/,

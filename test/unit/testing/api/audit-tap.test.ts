@@ -24,7 +24,7 @@ it.each([
   },
 );
 
-it('audit.entries warns of a device filter that matches no device, but not of an empty log', () => {
+it('audit.entries warns if its device filter matches no audit device, but not if the log is merely empty', () => {
   const warnings = watchWarnings();
   const fake = createFakeVault({ audit: [device] });
   fake.audit.clear();
@@ -42,7 +42,7 @@ it('audit.entries keeps the lines of a disabled device, without a warning', asyn
   expect(warnings).toEqual([]);
 });
 
-it('the audit option warns if a device is ignored: on Vault, and for a duplicate path', () => {
+it('the audit option warns that it ignores a device if the flavor is Vault or the path is a duplicate', () => {
   const warnings = watchWarnings();
   createFakeVault({ flavor: 'vault-2.0', audit: [] });
   createFakeVault({ audit: [device, { ...device, path: 'other' }] });

@@ -198,7 +198,7 @@ describe.each(flavors)('a fake cluster of %s', flavor => {
     expect(await servers()).toMatchObject({ [follower]: { healthy: true }, node1: unreported });
   });
 
-  it('records wipe() in its trace as a kill and a restart of the node', () => {
+  it('records wipe() in cluster.trace() as a kill and a restart of the node', () => {
     const rig = new Rig(flavor);
     const before = rig.cluster.trace().length;
     rig.cluster.wipe('node3');
@@ -228,7 +228,7 @@ describe.each(flavors)('a fake cluster of %s', flavor => {
     expect(rig.leader).toBe('node1');
   });
 
-  it('delays forwarded requests while connections are clogged', async () => {
+  it('delays the requests that a standby forwards while clog() blocks its connections', async () => {
     const rig = new Rig(flavor);
     rig.cluster.clog('node2', '2s');
     let status: number | undefined;
@@ -255,7 +255,7 @@ describe.each(flavors)('a fake cluster of %s', flavor => {
     expect((await rig.send('node3', 'GET', 'kv/a')).body.data).toEqual({ n: 1 });
   });
 
-  it('restores leader, seal state and data on reset to a mark', async () => {
+  it('restores leader, seal state and data when it is reset to a checkpoint from mark()', async () => {
     const rig = new Rig(flavor);
     const mark = rig.cluster.mark();
     rig.cluster.seed({ mounts: { kv: 'kv' } });
@@ -388,7 +388,7 @@ describe('the buggify option (random fault injection)', () => {
     return text;
   };
 
-  it('breaks connections for some seeds only, and at the same requests for the same seed', async () => {
+  it('breaks connections for some random seeds but not all, and reproducibly for the same seed', async () => {
     const [first, again] = [await transcript(3), await transcript(3)];
     expect(again).toBe(first);
     const broken = await Promise.all([1, 2, 3, 4, 5, 6, 7, 8].map(seed => transcript(seed)));
@@ -434,7 +434,7 @@ describe('the buggify option (random fault injection)', () => {
 });
 
 describe('a load balancer in front of the cluster', () => {
-  it('routes to the active node with "health", and rotates with "round-robin"', async () => {
+  it('routes to the active node in "health" mode, and alternates between nodes in "round-robin" mode', async () => {
     const rig = new Rig('vault-1.21');
     rig.cluster.kill('node1');
     rig.cluster.clock.advance('11s');
@@ -446,7 +446,7 @@ describe('a load balancer in front of the cluster', () => {
     expect(statuses.sort()).toEqual([200, 429]);
   });
 
-  it("balances any address, but sends requests for a node's own address to that node", async () => {
+  it("balances requests to any other host name, but sends those for a node's own address to that node", async () => {
     const { cluster } = new Rig('openbao-2.7');
     const balanced = cluster.lb('round-robin');
     const url = 'https://vault.internal/v1/sys/health';

@@ -206,7 +206,7 @@ describe('a route that the fake does not support', () => {
     expect((await send(vault, 'GET', 'sys/pprof/heap')).status).toBe(501);
   });
 
-  it('is not confused with a path that real servers lack too, which returns 404', async () => {
+  it('differs from a path that real servers lack too, for which the fake returns 404', async () => {
     const vault = createFakeVault();
     expect(await send(vault, 'GET', 'sys/no-such-thing')).toEqual({
       status: 404,
@@ -218,7 +218,7 @@ describe('a route that the fake does not support', () => {
     ['openbao-2.7', 'cert', 'ldap'],
     ['openbao-2.6', 'ldap', 'github'],
     ['vault-1.21', 'github', 'nonsense'],
-  ] as const)('allows enabling its auth type, unless %s lacks it', async (flavor, real, none) => {
+  ] as const)('still lets its auth method be enabled, if %s has that type', async (flavor, real, none) => {
     const vault = createFakeVault({ flavor });
     expect(await send(vault, 'POST', `sys/auth/${real}`, { type: real })).toMatchObject({ status: 204 });
     expect(await send(vault, 'POST', `sys/auth/${none}`, { type: none })).toMatchObject({
@@ -275,7 +275,7 @@ describe('fake.seed()', () => {
 });
 
 describe('fake.seed() on a running fake', () => {
-  it('succeeds despite injected faults and rate limits, and does not use them up', async () => {
+  it('succeeds despite injected faults and rate limits, and does not count against them', async () => {
     const vault = createFakeVault({ rootToken: 'root', storage: 'raft' });
     vault.clock.freeze();
     vault.faults.rateLimit(1);
@@ -309,7 +309,7 @@ describe('fake.seed() on a running fake', () => {
 });
 
 describe('the request log', () => {
-  it('finds a secret wherever it was sent, and does not show it', async () => {
+  it('makes assertNeverSent throw for a secret in a body or path, without showing the secret', async () => {
     const vault = createFakeVault({ state: 'sealed' });
     const [share = ''] = vault.keys.unseal;
     await send(vault, 'PUT', 'sys/unseal', { key: share }, '');
@@ -325,7 +325,7 @@ describe('the request log', () => {
   });
 });
 
-it('the request log has a request as soon as it is sent, before its response', async () => {
+it('the request log lists a request as soon as it is sent, before the response arrives', async () => {
   const vault = createFakeVault({ rootToken: 'root' });
   vault.faults.on({ path: 'cubbyhole/first' }).delay('1s');
   const first = send(vault, 'PUT', 'cubbyhole/first', { key: 'a secret' });

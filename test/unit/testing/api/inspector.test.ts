@@ -5,7 +5,7 @@ import { send } from '../send.ts';
 const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
 
 describe.each(flavors)('inspect.explain on %s', flavor => {
-  it('agrees with the status of the request, including sudo and unauthenticated paths', async () => {
+  it('predicts whether a request gets 403, including on sudo and unauthenticated paths', async () => {
     const vault = createFakeVault({ flavor, rootToken: 'root', storage: 'raft' });
     const plain = 'capabilities = ["read", "update", "list"]';
     vault.seed({
@@ -59,7 +59,7 @@ it('inspect.explain reports that a token is denied because its entity is disable
 });
 
 // Seen on OpenBao 2.7.2: 403 from the second in which the policy expires.
-it('an expired policy grants nothing, even to a token that was just used', async () => {
+it('a policy whose ttl has expired grants nothing, even to a token that used it before', async () => {
   const vault = createFakeVault({ rootToken: 'root' });
   const policy = 'path "secret/*" { capabilities = ["list"] }';
   await send(vault, 'POST sys/policies/acl/soon', { policy, ttl: '1h' });

@@ -113,7 +113,7 @@ describe.each<Flavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('a stub engi
 });
 
 describe('a stub engine', () => {
-  it('revokes leases when they expire, and with their token and mount', async () => {
+  it('revokes a lease when it expires, when its token is revoked, and when the mount is disabled', async () => {
     const { vault, ended } = withDatabase();
     const take = async (token: string) =>
       (await send(vault, 'GET database/creds/app', undefined, { token })).body.lease_id;
@@ -240,7 +240,7 @@ describe('a stub engine', () => {
     ]);
   });
 
-  it('is removed by reset, and restored by a reset to a mark', async () => {
+  it('is removed by reset(), and restored by a reset to a checkpoint from mark()', async () => {
     const { vault } = withDatabase();
     const mark = vault.mark();
     vault.reset();
@@ -261,14 +261,14 @@ describe('a stub engine', () => {
     expect(await response?.json()).toMatchObject({ data: { token: 'x' }, lease_duration: 2764800 });
   });
 
-  it('is rejected on a used or empty path, and without an active node', () => {
+  it('cannot be mounted on a path that is in use or empty, or while no node is active', () => {
     const vault = createFakeVault();
     expect(() => vault.stubEngine('secret', () => undefined)).toThrow(/secret\/ is mounted there/);
     expect(() => vault.stubEngine('/', () => undefined)).toThrow(/must not be empty/);
     expect(() => createFakeCluster().stubEngine('x', () => undefined)).toThrow(/no node is active/);
   });
 
-  it("throws the handler's bugs to the test instead of sending an error response", async () => {
+  it('throws a bug in the handler to the calling test, instead of sending an error response', async () => {
     const vault = createFakeVault({ rootToken: 'root' });
     vault.stubEngine('late', (async () => ({ data: {} })) as unknown as () => undefined);
     await expect(send(vault, 'GET late/x')).rejects.toThrow(/must not be async/);

@@ -86,7 +86,7 @@ describe('a stub for a path inside a mount', () => {
     expect(await response.json()).toMatchObject({ data: { token: 'signed' } });
   });
 
-  it('is rejected where no request would reach it', () => {
+  it('is rejected for a path such as sys/health, where no request would reach the stub', () => {
     expect(() => setUp().stubEngine('sys/health', () => undefined)).toThrow('use faults.on');
   });
 });

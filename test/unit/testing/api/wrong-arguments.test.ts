@@ -113,7 +113,7 @@ describe('argument validation of faults', () => {
     ],
   ];
 
-  it.each(rows)('rejects the fault (row %#): %s', async (message, set) => {
+  it.each(rows)('rejects an invalid fault (row %#) with the error: %s', async (message, set) => {
     const vault = createFakeVault({ audit: [{ type: 'file', path: 'file', options: { file_path: '/a' } }] });
     expect(await errorOf(() => set(vault))).toBe(message);
     expect((await vault.fetch('/v1/sys/health')).status).toBe(200);
@@ -128,7 +128,7 @@ describe('argument validation of faults', () => {
     ['fault.probability: must be a number from 0 to 1, not NaN', 'probability', Number.NaN],
     [`fault.until: ${steps}-5`, 'until', -5],
     [`fault.until: ${steps}Infinity`, 'until', Number.POSITIVE_INFINITY],
-  ] as const)('throws "%s", and keeps the earlier setting', async (message, name, value) => {
+  ] as const)('throws "%s", and leaves the fault unchanged', async (message, name, value) => {
     const vault = createFakeVault();
     const fault = vault.faults.on({}).respond(503).times(1);
     expect(await errorOf(() => fault[name](value))).toBe(message);
@@ -175,7 +175,7 @@ describe('argument validation of the clock', () => {
     ['clock.advance', 'x'],
     ['clock.advance', '-5s'],
     ['clock.advanceUntil max', undefined],
-  ] as const)('rejects %s by %s, and keeps the time', async (where, step) => {
+  ] as const)('rejects %s with the duration %s, and does not move the clock', async (where, step) => {
     const vault = createFakeVault();
     vault.clock.freeze();
     const before = vault.clock.now();
@@ -235,7 +235,7 @@ describe('argument validation of a single fake', () => {
       { unsupported: 'ignore' },
     ],
     ['createFakeVault.buggify: must be true or false, not this string', { buggify: 'yes' }],
-  ])('rejects the options (row %#): %s', async (message, options) => {
+  ])('rejects invalid options (row %#) with the error: %s', async (message, options) => {
     expect(await errorOf(() => createFakeVault(wrong(options)))).toBe(message);
   });
 
@@ -252,7 +252,7 @@ describe('argument validation of a single fake', () => {
     expect(createFakeVault(wrong({ storage: undefined, seed: undefined })).flavor).toBe('openbao-2.7');
   });
 
-  it('rejects a misspelt request filter, which would match everything', async () => {
+  it('rejects a misspelt field in a request log filter, instead of matching every request', async () => {
     const vault = createFakeVault();
     await vault.fetch('/v1/sys/health', { headers: { 'X-Token': 'a secret' } });
     const misspelt = wrong({ pth: 'sys/unseal' });
@@ -263,7 +263,7 @@ describe('argument validation of a single fake', () => {
     );
   });
 
-  it('rejects a reset to a mark of another fake, or to any other value', async () => {
+  it('rejects reset() with a checkpoint from another fake, or with a value that is no checkpoint', async () => {
     const vault = createFakeVault();
     const foreign = createFakeVault().mark();
     for (const mark of [foreign, {}, null, 5]) {
@@ -274,7 +274,7 @@ describe('argument validation of a single fake', () => {
     vault.reset(vault.mark());
   });
 
-  it('seeds nothing at all if one field is unknown', async () => {
+  it('writes nothing in seed() if one field is unknown', async () => {
     const vault = createFakeVault();
     const state = { mounts: { kv: 'kv' }, secrets: {} };
     expect(await errorOf(() => vault.seed(state))).toMatch(
@@ -318,7 +318,7 @@ describe('argument validation of a fake cluster', () => {
       { basePort: 65_520 },
     ],
     ['createFakeCluster: unknown option "storage"; options are: ', { storage: 'raft' }],
-  ])('rejects the options: %s', async (message, options) => {
+  ])('rejects invalid options with the error: %s', async (message, options) => {
     expect(await errorOf(() => createFakeCluster(wrong(options)))).toContain(message);
   });
 

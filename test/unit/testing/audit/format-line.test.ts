@@ -174,7 +174,7 @@ function shape(line: Line): string {
   return JSON.stringify(comparable(line)).replace(/hmac-sha256:[0-9a-f]{64}/g, 'HMAC');
 }
 
-describe.each<Flavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('audit lines of %s', flavor => {
+describe.each<Flavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('audit lines of a fake %s', flavor => {
   const facts = factsOf(flavor);
   const config = flavor === 'vault-1.21' ? { 'user-agent': { hmac: false } } : {};
   const named = vectors.lines[flavor].filter(isInScope).map((pair, index) => ({
@@ -182,12 +182,12 @@ describe.each<Flavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('audit lines
     pair,
   }));
 
-  it.each(named)('match the recorded line $name field for field with log_raw', ({ pair }) => {
+  it.each(named)("match the real server's line $name field for field when log_raw is set", ({ pair }) => {
     const line = formatAuditLine(eventOf(pair), device({ log_raw: 'true' }), config, facts);
     expect(JSON.stringify(comparable(JSON.parse(line) as Line))).toBe(JSON.stringify(comparable(pair.raw)));
   });
 
-  it.each(named)('hash the same fields as the recorded line $name', ({ pair }) => {
+  it.each(named)("hash the same fields as the real server's line $name", ({ pair }) => {
     const line = formatAuditLine(eventOf(pair), device(), config, facts);
     expect(shape(JSON.parse(line) as Line)).toBe(shape(pair.hashed));
   });
@@ -201,7 +201,7 @@ describe('an audit device', () => {
   );
   const list = eventOf(first as { raw: Line });
 
-  it('uses the salt as a string for the HMAC key', () => {
+  it('computes HMAC-SHA256 with the text of its salt as the key', () => {
     const { salt } = device();
     expect(auditHash({ salt }, 'hello')).toBe(
       `hmac-sha256:${createHmac('sha256', salt).update('hello').digest('hex')}`,
@@ -210,11 +210,11 @@ describe('an audit device', () => {
     expect(auditHash({ salt: 'other' }, 'hello')).not.toBe(auditHash({ salt }, 'hello'));
   });
 
-  it('puts the prefix before the line', () => {
+  it('writes the configured prefix before each line', () => {
     expect(formatAuditLine(list, device({ prefix: '@cee: ' }), {}, facts)).toMatch(/^@cee: \{"time":/);
   });
 
-  it('counts the entries of a list with elide_list_responses', () => {
+  it('logs the number of keys instead of the keys if elide_list_responses is set', () => {
     const line = JSON.parse(
       formatAuditLine(list, device({ elide_list_responses: 'true' }), {}, facts),
     ) as Line;

@@ -8,7 +8,7 @@ import { memoryStore } from '../../seal/memory-store.ts';
 const transit = { type: 'transit' };
 
 describe.each(['openbao-2.7', 'vault-1.21'] as const)('auto-unseal in a fake of %s', flavor => {
-  it('needs a configured seal to start a node, and the right key to unseal it', () => {
+  it('does not start a node without a seal, and leaves a node with the wrong KMS key sealed', () => {
     const cluster = createFakeCluster({ flavor, seal: transit });
     cluster.initAndUnseal();
     cluster.restart('node1');
@@ -22,7 +22,7 @@ describe.each(['openbao-2.7', 'vault-1.21'] as const)('auto-unseal in a fake of 
     expect(() => createFakeCluster({ flavor }).restart('node1', transit as never)).toThrow('type');
   });
 
-  it('rejects valid shares in a join after a migration to transit and back to Shamir, until a rekey', async () => {
+  it('rejects valid shares of a joining node after a migration to transit and back, until the next rekey', async () => {
     const cluster = createFakeCluster({ flavor, nodes: 1 });
     const { keys, rootToken: token } = cluster.initAndUnseal();
     const connect = (address: string) =>

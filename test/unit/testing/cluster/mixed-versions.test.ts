@@ -22,7 +22,7 @@ it.for([
   await steps(start({ flavor }).site);
 });
 
-it('an upgraded node keeps its seal, and keeps its new version until a reset', async () => {
+it('an upgraded node keeps its seal configuration, and keeps its new version until the fake is reset', async () => {
   const { cluster } = start({ flavor: 'openbao-2.6', seal: { type: 'transit' } });
   const mark = cluster.mark();
   cluster.restart('node2', { flavor: 'openbao-2.7' });
@@ -36,7 +36,7 @@ it('an upgraded node keeps its seal, and keeps its new version until a reset', a
   });
 });
 
-it('a node upgraded from OpenBao 2.6 to 2.7 with an awskms seal starts only once it is reconfigured', () => {
+it('a node with an awskms seal fails to start after an upgrade to OpenBao 2.7, until the seal is set again', () => {
   const seal = { type: 'awskms' };
   const { cluster } = start({ flavor: 'openbao-2.6', seal });
   cluster.restart('node2', { flavor: 'openbao-2.7' });

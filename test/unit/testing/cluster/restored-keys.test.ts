@@ -61,7 +61,7 @@ describe('the raft TLS key of a fake cluster', () => {
     expect(await tlsRecord()).toBe(record);
   });
 
-  it('does not lock out a member that is down for days', async () => {
+  it('does not prevent a member that was down for days from rejoining', async () => {
     const { cluster, restart, follows } = bringUp();
     cluster.pause('node2');
     cluster.clock.advance('3d');
@@ -73,7 +73,7 @@ describe('the raft TLS key of a fake cluster', () => {
   it.each([
     ['23h', true],
     ['25h', false],
-  ])('after a restore of a %s old backup, lets an absent member rejoin: %s', async (age, catchesUp) => {
+  ])('after a %s old backup is restored, admits a node that was down: %s', async (age, catchesUp) => {
     const { cluster, take, restore, restart, follows } = bringUp();
     const snapshot = await take();
     cluster.clock.advance(age);
@@ -85,7 +85,7 @@ describe('the raft TLS key of a fake cluster', () => {
   });
 });
 
-it('a fake cluster keeps the leader record of a restored snapshot until the next election', async () => {
+it('a fake cluster keeps the core/leader/ entry from a restored snapshot until the next election', async () => {
   const { cluster, take, restore } = bringUp();
   async function leaderRecords() {
     let count = 0;
@@ -126,7 +126,7 @@ describe('a fake namespace with its own seal', () => {
     };
   }
 
-  it('keeps its keyring through a restore that removes it and one that brings it back', async () => {
+  it('keeps its newer keyring in memory across restores that remove and then recreate the namespace', async () => {
     const { post, without, snapshot, restore, read, reload } = await withNamespace();
     await post('team/sys/rotate/keyring');
     await restore(without);
@@ -140,7 +140,7 @@ describe('a fake namespace with its own seal', () => {
     expect(String((await read('kv/db')).body['errors'])).toContain('message authentication failed');
   });
 
-  it('loses no write if it is sealed and unsealed right after the restore', async () => {
+  it('loses no later write if it is sealed and unsealed right after a snapshot restore', async () => {
     const { post, snapshot, restore, read, reload } = await withNamespace();
     await post('team/sys/rotate/keyring');
     await restore(snapshot);

@@ -178,7 +178,7 @@ describe.each(flavors)('a snapshot of %s', flavor => {
     expect(await rig.read('kv/a')).toEqual({ word: 'first' });
   });
 
-  it("needs force if it is from another cluster, and then that cluster's shares", async () => {
+  it("from another cluster is restored only with force, and then needs that cluster's unseal shares", async () => {
     const other = bringUp(flavor, 2);
     other.cluster.seed({ kv: { 'kv/a': { word: 'foreign' } } });
     const archive = await other.take();
@@ -197,7 +197,7 @@ describe.each(flavors)('a snapshot of %s', flavor => {
     expect(sealed).toBe(false);
   });
 
-  it("blocks the leader's responses until it is applied", async () => {
+  it("blocks the leader's responses during a restore, until it is applied", async () => {
     const rig = bringUp(flavor);
     const archive = await rig.take();
     const { cluster } = rig;

@@ -39,7 +39,7 @@ function cluster(options: FakeClusterOptions = {}) {
 }
 
 describe('the latest write to a fake cluster', () => {
-  it('stays visible on the leader that applied it after a step-down', async () => {
+  it('stays visible on the former leader after a step-down', async () => {
     const { fake, readAt, write } = cluster();
     await write(1);
     fake.stepDown();
@@ -59,7 +59,7 @@ describe('the latest write to a fake cluster', () => {
     }
   });
 
-  it('reaches a standby only when the next write is made, if the clock is frozen', async () => {
+  it('reaches a standby only with the next write while the clock is frozen', async () => {
     const { readAt, write } = cluster();
     for (const n of [1, 2, 3]) {
       await write(n);
@@ -67,7 +67,7 @@ describe('the latest write to a fake cluster', () => {
     }
   });
 
-  it('is visible at once on Vault, with standby reads disabled, and with a lag of 0', async () => {
+  it('is visible on a standby at once on Vault, or with disableStandbyReads, or with standbyLagMs: 0', async () => {
     for (const options of [
       { flavor: 'vault-1.21' },
       { disableStandbyReads: true },
@@ -99,7 +99,7 @@ describe('the latest write to a fake cluster', () => {
 });
 
 describe('a lagging standby of a fake OpenBao', () => {
-  it('rejects check-and-set with the version that was just written', async () => {
+  it('rejects a check-and-set write with the version that the leader has just created', async () => {
     const { fake, send } = cluster();
     const first = await send('node1', 'POST kv2/data/a', { data: { n: 1 } });
     const second = { data: { n: 2 }, options: { cas: first.body.data?.['version'] } };
@@ -112,7 +112,7 @@ describe('a lagging standby of a fake OpenBao', () => {
     expect((await send('node2', 'POST kv2/data/a', second)).status).toBe(200);
   });
 
-  it('does not see a new role or mount, and returns 204 for deleting a new secret without deleting it', async () => {
+  it('does not see a new role or mount, and returns 204 for a DELETE of a new secret that it does not delete', async () => {
     const { send } = cluster();
     await send('node1', 'POST sys/auth/approle', { type: 'approle' });
     await send('node1', 'POST auth/approle/role/app', { token_policies: 'default' });
@@ -140,7 +140,7 @@ describe('a lagging standby of a fake OpenBao', () => {
     expect((await send('node1', 'GET auth/token/lookup-self', undefined, token)).status).toBe(403);
   });
 
-  it('counts failed logins towards a lockout on that node only, even across successful logins', async () => {
+  it('counts failed logins towards a user lockout on that node only, and a success does not reset the count', async () => {
     const { fake, send } = cluster();
     await send('node1', 'POST sys/auth/approle', { type: 'approle' });
     await send('node1', 'POST auth/approle/role/app', { token_policies: 'default' });
@@ -159,7 +159,7 @@ describe('a lagging standby of a fake OpenBao', () => {
   });
 });
 
-describe('X-Vault-Index', () => {
+describe('a request with X-Vault-Index', () => {
   const index = (reply: Reply): Record<string, string> => {
     return { 'X-Vault-Index': reply.headers.get('x-vault-index') ?? '' };
   };
@@ -177,7 +177,7 @@ describe('X-Vault-Index', () => {
     expect((await send('node2', 'GET kv/a', undefined, written)).body.data).toEqual({ n: 1 });
   });
 
-  it('is rejected if it is malformed, and ignored if it is from another cluster', async () => {
+  it('is rejected if the index is malformed, and served if the index is from another cluster', async () => {
     const { send } = cluster();
     const encoded = (value: unknown): Record<string, string> => {
       return { 'X-Vault-Index': Buffer.from(JSON.stringify(value)).toString('base64') };
@@ -192,7 +192,7 @@ describe('X-Vault-Index', () => {
     expect(unknown.body.errors).toEqual(['unknown value for "X-Vault-Inconsistent" header']);
   });
 
-  it('is ignored by OpenBao 2.6 and Vault', async () => {
+  it('is served regardless of the index by OpenBao 2.6 and Vault', async () => {
     for (const flavor of ['openbao-2.6', 'vault-1.21'] as const) {
       const { send } = cluster({ flavor });
       const reply = await send('node2', 'GET kv/a', undefined, { 'X-Vault-Index': 'zz!', ...forward });
@@ -202,7 +202,7 @@ describe('X-Vault-Index', () => {
 });
 
 describe('cluster.lag', () => {
-  it('delays a standby by a duration', async () => {
+  it('delays replication to a standby by the given duration', async () => {
     const { fake, readAt, write } = cluster();
     fake.lag('node2', '2s');
     for (const n of [1, 2, 3]) {
@@ -212,7 +212,7 @@ describe('cluster.lag', () => {
     expect([await readAt('node2'), await readAt('node3')]).toEqual([2, 3]);
   });
 
-  it('with Infinity stalls a standby until heal or a lag of 0', async () => {
+  it('with Infinity stops replication to a standby until heal() is called or the lag is set to 0', async () => {
     for (const release of ['heal', 'lag'] as const) {
       const { fake, readAt, write } = cluster();
       fake.lag('node2', Number.POSITIVE_INFINITY);

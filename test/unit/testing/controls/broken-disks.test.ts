@@ -32,7 +32,7 @@ function sender(vault: FakeVault): (method: string, path: string, body?: unknown
   };
 }
 
-describe.each(flavors)('the disk of a node in a fake cluster (%s)', flavor => {
+describe.each(flavors)('a disk fault in a fake cluster (%s)', flavor => {
   function setUp() {
     const cluster = createFakeCluster({ flavor, nodes: 3, seed: 3 });
     cluster.clock.freeze();
@@ -57,7 +57,7 @@ describe.each(flavors)('the disk of a node in a fake cluster (%s)', flavor => {
     return { cluster, send, write, nextLeader };
   }
 
-  it('causes a failover to a node with a working disk if it is full on the active node', async () => {
+  it("causes a failover to another node if the active node's disk is full", async () => {
     const { cluster, send, write, nextLeader } = setUp();
     const fault = cluster.faults.storage('full', { node: 'node1' });
     expect(await write('node1')).toEqual({
@@ -79,7 +79,7 @@ describe.each(flavors)('the disk of a node in a fake cluster (%s)', flavor => {
     expect((await send('node1', 'GET', 'kv/new')).status).toBe(200);
   });
 
-  it('crashes the active node at its next election if it is read-only', async () => {
+  it("crashes the active node at the next election if that node's disk is read-only", async () => {
     const { cluster, write, nextLeader } = setUp();
     cluster.faults.storage('read-only', { node: 'node1' });
     expect((await write('node1')).status).toBe(500);
@@ -90,7 +90,7 @@ describe.each(flavors)('the disk of a node in a fake cluster (%s)', flavor => {
     expect((await write(leader)).status).toBe(204);
   });
 
-  it('does not affect writes or autopilot if it is full on a standby, which may serve stale reads', async () => {
+  it("does not affect writes or autopilot if a standby's disk is full, but that standby may serve stale reads", async () => {
     const { cluster, send, write } = setUp();
     const fault = cluster.faults.storage('full', { node: 'node2' });
     expect((await write('node1')).status).toBe(204);
@@ -105,7 +105,7 @@ describe.each(flavors)('the disk of a node in a fake cluster (%s)', flavor => {
     expect(fault.struck).toBe(0);
   });
 
-  it('leaves no active node if it is full on every server, until there is space', async () => {
+  it("leaves no active node while every node's disk is full", async () => {
     const { cluster, write, nextLeader } = setUp();
     const fault = cluster.faults.storage('full');
     expect((await write('node1')).status).toBe(500);
@@ -115,14 +115,14 @@ describe.each(flavors)('the disk of a node in a fake cluster (%s)', flavor => {
     expect((await write(nextLeader())).status).toBe(204);
   });
 
-  it('throws when too few standbys can write for a quorum', async () => {
+  it('makes the fake throw on a write if too few nodes have a working disk for a quorum', async () => {
     const { cluster, write } = setUp();
     cluster.faults.storage('full', { node: 'node2' });
     cluster.faults.storage('read-only', { node: 'node3' });
     await expect(write('node1')).rejects.toThrow('without a quorum of working disks');
   });
 
-  it('delays responses only if it is slow on the active node', async () => {
+  it("delays responses if the active node's disk is slow, but not if a standby's disk is slow", async () => {
     const { cluster, write } = setUp();
     const standby = cluster.faults.storage('slow', { node: 'node2', by: '1h' });
     expect((await write('node1')).status).toBe(204);
@@ -201,7 +201,7 @@ describe('a disk fault with file storage', () => {
     expect((await send('GET', 'kv/a')).status).toBe(200);
   });
 
-  it('keeps the token and its accessor out of the errors of renew and revoke', async () => {
+  it("does not leak the token or its accessor in the server's errors for auth/token/renew and revoke", async () => {
     const { vault, send } = setUp();
     const { auth } = await send('POST', 'auth/token/create', { ttl: '1h' });
     const { client_token: token = '', accessor = '' } = auth ?? {};
@@ -214,7 +214,7 @@ describe('a disk fault with file storage', () => {
     }
   });
 
-  it('is rejected for OpenBao 2.7 and Vault', () => {
+  it('cannot be injected into a fake OpenBao 2.7 or Vault, only into OpenBao 2.6', () => {
     for (const flavor of flavors) {
       const { faults } = createFakeVault({ flavor, storage: 'file' });
       expect(() => faults.storage('full')).toThrow('file storage of OpenBao 2.6');

@@ -53,8 +53,8 @@ describe('the clock of a fake', () => {
   });
 });
 
-describe('a cluster whose test sets the time back', () => {
-  it('still elects leaders, gets reports from followers and promotes new nodes', async () => {
+describe('a fake cluster whose clock is set back by fake timers', () => {
+  it('still elects a leader, promotes a new node, and becomes healthy in autopilot', async () => {
     const cluster = createFakeCluster({ seed: 3 });
     const { keys, rootToken } = cluster.initAndUnseal({ shares: 1, threshold: 1 });
     const mark = cluster.mark();

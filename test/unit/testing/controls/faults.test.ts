@@ -8,7 +8,7 @@ function health(vault: FakeVault): Promise<Response> {
 }
 
 describe('an injected fault', () => {
-  it('replaces the response, after ignoring skip(n) requests and for times(n) requests', async () => {
+  it('with skip(1) and times(2) replaces only the second and third response', async () => {
     const vault = createFakeVault();
     const fault = vault.faults
       .on({ path: 'sys/health' })
@@ -70,7 +70,7 @@ describe('an injected fault', () => {
     expect(responded).toBe(true);
   });
 
-  it('that delays a write delays only the response, so that fake.reset() in between undoes the write', async () => {
+  it('with delay() holds back only the response: the write is applied at once, and fake.reset() undoes it', async () => {
     const vault = createFakeVault({ rootToken: 'root' });
     const headers = { 'X-Vault-Token': 'root' };
     const mark = vault.mark();
@@ -117,7 +117,7 @@ describe('an injected fault', () => {
     expect(await run(7)).toMatch(/x.*\..*x/);
   });
 
-  it('in the audit log gives 500, and the write is applied only if the fault is in the response phase', async () => {
+  it('in an audit device gives 500, and the write is applied only if it was the response entry that failed', async () => {
     const vault = createFakeVault({
       audit: [{ type: 'file', path: 'file', options: { file_path: 'a.log' } }],
     });
@@ -305,7 +305,7 @@ describe.each(flavors)('a storage fault (%s)', flavor => {
     );
   });
 
-  it('is limited by skip(), times() and until(), and is removed by faults.clear()', async () => {
+  it('obeys skip(), times() and until(), and is removed by faults.clear()', async () => {
     const { vault, send } = setUp();
     const fault = vault.faults.storage('full').skip(1).times(1);
     const write = async (): Promise<number> => (await send('POST', 'secret/data/a', { data: {} })).status;
@@ -395,7 +395,7 @@ describe('faults.rateLimit', () => {
     expect(await limitedResponse(async vault => vault.faults.rateLimit(1))).toEqual(quota);
   });
 
-  it('is limited by skip() and times(), and rejects a rate that is not greater than 0', async () => {
+  it('obeys skip() and times(), and rejects a rate that is not greater than 0', async () => {
     const vault = createFakeVault();
     vault.clock.freeze();
     const send = sender(vault);

@@ -29,7 +29,7 @@ describe('faults.respond', () => {
     [429, 'RATE_LIMITED'],
     [500, 'SERVER_ERROR'],
     [503, 'NO_ACTIVE_NODE'],
-  ])('makes the client report %i as %s by default', async (status, code) => {
+  ])('with only the status %i makes the client throw %s', async (status, code) => {
     const { fake, vault } = setUp();
     fake.faults.on({ path: 'secret/data/*' }).respond(status);
     await expect(vault.kv('secret').get('app/db')).rejects.toMatchObject({ code, status });
@@ -59,7 +59,7 @@ describe('faults.respond', () => {
   });
 
   it.each([502, 503, 504])(
-    'with %i six times in a row is retried by the client as an outage, until the read succeeds',
+    'with %i for six requests in a row makes the client retry until the read succeeds',
     async status => {
       const { fake } = setUp();
       const { url: address, transport } = fake;
@@ -74,7 +74,7 @@ describe('faults.respond', () => {
     },
   );
 
-  it("sends a gateway's empty response if the body is an empty string", async () => {
+  it("with an empty string as the body makes the client throw PROTOCOL, as for a gateway's response", async () => {
     const { fake, vault } = setUp();
     fake.faults.on({ path: 'secret/data/*' }).respond(403, '');
     await expect(vault.kv('secret').get('app/db')).rejects.toMatchObject({ code: 'PROTOCOL' });
@@ -104,14 +104,14 @@ describe('a fault on a KV v2 path without "data/"', () => {
     ['secret/+/db', 'GET secret/data/app/db', false],
     ['secret/data/app', 'GET secret/metadata/data/app', false],
     ['old/app', 'GET old/data/app', false],
-  ])('such as %s is triggered by %s: %s', async (path, request, triggers) => {
+  ])('for the path %s is triggered by %s (expected: %s)', async (path, request, triggers) => {
     const { fake } = setUp();
     const fault = fake.faults.on({ path }).respond(500);
     await send(fake, request);
     expect(fault.struck).toBe(Number(triggers));
   });
 
-  it('triggers in a namespace, named by header or by path', async () => {
+  it('triggers in a namespace, whether the request names it in the header or in the path', async () => {
     const { fake, vault } = setUp();
     await vault.write('sys/namespaces/shop', {});
     await vault.withNamespace('shop').write('sys/mounts/own', { type: 'kv-v2' });

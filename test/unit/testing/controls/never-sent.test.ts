@@ -48,7 +48,7 @@ async function logOf(target: string, init: RequestInit = {}) {
 }
 
 describe('assertNeverSent', () => {
-  it.each(Object.entries(encodings))('finds a secret in %s, wherever it is', async (_name, encoded) => {
+  it.each(Object.entries(encodings))('finds a secret encoded as %s in any place', async (_name, encoded) => {
     for (const [place, request] of Object.entries(places)) {
       const requests = await logOf(...request(encoded(secret)));
       expect(() => requests.assertNeverSent(secret)).toThrow(`in the ${place}`);
@@ -67,7 +67,7 @@ describe('assertNeverSent', () => {
     }
   });
 
-  it.each(['latin1', 'utf8'] as const)('finds a secret that a header has in %s', async charset => {
+  it.each(['latin1', 'utf8'] as const)('finds a secret that a header encodes as %s', async charset => {
     const bytes = Buffer.from('me:Käsebrot', charset);
     for (const authorization of [bytes.toString('latin1'), `Basic ${bytes.toString('base64')}`]) {
       const requests = await logOf('', { headers: { authorization } });
@@ -80,7 +80,7 @@ describe('assertNeverSent', () => {
     expect(() => requests.assertNeverSent('hvs.Token')).toThrow(/leak on node1, in the name of a header$/);
   });
 
-  it.each(['\n', '\r', '\r\n'])('finds lines that end with %j in FormData, which sends CRLF', async end => {
+  it.each(['\n', '\r', '\r\n'])('finds a secret after FormData turns %j into CRLF', async end => {
     const body = new FormData();
     body.set('key', `first line${end}second line${end}`);
     const requests = await logOf('', { method: 'POST', body });
@@ -95,7 +95,7 @@ describe('assertNeverSent', () => {
     requests.assertNeverSent('another secret');
   });
 
-  it('does not depend on the stack of the regular expression engine', { timeout: 60_000 }, () => {
+  it('searches 9 MB without a stack overflow under --no-regexp-optimization', { timeout: 60_000 }, () => {
     // Without its optimizations, which a busy process may switch off, the engine needs stack for each repetition.
     const script = `
       import { secretFinder } from '${new URL('../../../../src/testing/controls/find-secret.ts', import.meta.url)}';
@@ -104,7 +104,7 @@ describe('assertNeverSent', () => {
     expect(execFileSync(process.execPath, flags, { encoding: 'utf8' })).toContain('true');
   });
 
-  it('throws instead of passing for a secret that is not a string, and after keepNothing()', async () => {
+  it('throws instead of passing if the secret is not a string, or if keepNothing() has disabled the log', async () => {
     const requests = await logOf('', { method: 'POST', body: secret });
     expect(() => requests.assertNeverSent({ secret } as never)).toThrow('must be a string, not this object');
     requests.keepNothing();

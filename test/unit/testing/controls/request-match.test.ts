@@ -3,7 +3,7 @@ import { VaultClient } from '../../../../src/index.ts';
 import { createFakeCluster, createFakeVault, type RequestMatch } from '../../../../src/testing/index.ts';
 import { send } from '../send.ts';
 
-describe('a fault rule and a filter of the request log', () => {
+describe('the patterns of faults.on() and requests.match()', () => {
   it.each<[RequestMatch, string, boolean]>([
     [{ path: 'secret/*/db' }, 'GET secret/data/app/db', true],
     [{ path: 'secret/*/db' }, 'GET secret/data/app/db2', false],
@@ -39,7 +39,7 @@ describe('a fault rule and a filter of the request log', () => {
     [{ method: 'LIST', path: 'secret/metadata/*' }, 'GET secret/metadata?list=true', true],
     [{ method: 'LIST', path: 'secret/metadata/app' }, 'LIST secret/metadata/app/', true],
     [{ path: 'secret/metadata/*' }, 'GET secret/metadata?list=true', false],
-  ])('with the pattern %o match the request %s: %s', async (match, request, matches) => {
+  ])('such as %o match the request %s (expected: %s)', async (match, request, matches) => {
     const fake = createFakeVault({ rootToken: 'root' });
     fake.faults.on(match).respond(418);
     const { status } = await send(fake, request);
@@ -53,7 +53,7 @@ describe('a fault rule and a filter of the request log', () => {
     await expect(client.kv('secret').list('app')).rejects.toMatchObject({ status: 403 });
   });
 
-  it('match a path outside of the API', async () => {
+  it('match a path outside of /v1/, such as /ui/', async () => {
     const fake = createFakeVault();
     fake.faults.on({ path: '/ui/*' }).respond(418);
     expect((await fake.fetch('/ui/')).status).toBe(418);
@@ -65,7 +65,7 @@ describe('a fault rule and a filter of the request log', () => {
     [{ method: '*' }, '.method: must be one HTTP method'],
     [{ method: 'update' }, '.method: must be one HTTP method'],
     [{ node: 'node2' }, '.node: unknown node; nodes are: node1'],
-  ])('reject %o, which matches nothing', (match, problem) => {
+  ])('such as %o are rejected, since they could never match', (match, problem) => {
     const { faults, requests } = createFakeVault();
     expect(() => faults.on(match)).toThrow(problem);
     expect(() => requests.match(match)).toThrow(problem);
@@ -74,7 +74,7 @@ describe('a fault rule and a filter of the request log', () => {
   });
 });
 
-it('the request log finds the requests of a node that a reset has removed', async () => {
+it('the request log still has the requests to a node after reset() has removed that node', async () => {
   const cluster = createFakeCluster();
   const added = cluster.add();
   await added.fetch('/v1/sys/health');

@@ -3,7 +3,7 @@ import { createFakeCluster, createFakeVault } from '../../../../src/testing/inde
 import { send } from '../send.ts';
 
 describe('resetting a fake to a checkpoint from mark()', () => {
-  it('works from an earlier mark, even one from before the initialization', async () => {
+  it('works in both directions between checkpoints, even one from before the initialization', async () => {
     const cluster = createFakeCluster({ seed: 1 });
     const empty = cluster.mark();
     const { rootToken } = cluster.initAndUnseal();
@@ -16,7 +16,7 @@ describe('resetting a fake to a checkpoint from mark()', () => {
     expect((await cluster.lb()('/v1/auth/token/lookup-self', self)).status).toBe(200);
   });
 
-  it('restores the marked cluster, not one that was initialized later', async () => {
+  it('restores the cluster of the checkpoint, not one that was initialized later', async () => {
     const cluster = createFakeCluster({ seed: 1 });
     const first = cluster.initAndUnseal();
     const mark = cluster.mark();
@@ -31,7 +31,7 @@ describe('resetting a fake to a checkpoint from mark()', () => {
     expect(await statusFor(second.rootToken)).toBe(403);
   });
 
-  it('removes nodes that were added later, and restores the marked ones', async () => {
+  it('removes nodes that were added later, and restores the nodes of the checkpoint', async () => {
     const cluster = createFakeCluster({ seed: 1 });
     cluster.initAndUnseal();
     const three = cluster.mark();
@@ -50,7 +50,7 @@ describe('resetting a fake to a checkpoint from mark()', () => {
     expect((await cluster.node('node1').fetch(health)).status).toBe(501);
   });
 
-  it('reopens the port of a node that was alive at the mark, and closes that of a killed one', async () => {
+  it('reopens the port of a node that was alive at the checkpoint, and closes the port of one that was dead', async () => {
     await using cluster = createFakeCluster({ seed: 1 });
     cluster.initAndUnseal();
     const { urls } = await cluster.listen();
@@ -65,7 +65,7 @@ describe('resetting a fake to a checkpoint from mark()', () => {
     await expect(fetch(health)).rejects.toThrow('fetch failed');
   });
 
-  it('leaves nothing of the later state in any cache', async () => {
+  it('stops writing to an audit device that was enabled after the checkpoint', async () => {
     const vault = createFakeVault({ flavor: 'vault-1.21', rootToken: 'root' });
     const enable = (name: string): Promise<unknown> =>
       send(vault, `PUT sys/audit/${name}`, { type: 'file', options: { file_path: 'discard' } });

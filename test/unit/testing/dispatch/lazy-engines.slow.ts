@@ -27,7 +27,7 @@ async function run(what: 'mount' | 'restore' | 'describe'): Promise<unknown> {
   return JSON.parse(stdout);
 }
 
-it('the fake serves requests in order while an engine is loading', async () => {
+it('the fake serves requests in order while the module of an engine is being lazily imported', async () => {
   expect(await run('mount')).toEqual({
     paths: [
       '/v1/sys/mounts/transit',
@@ -40,7 +40,7 @@ it('the fake serves requests in order while an engine is loading', async () => {
   });
 });
 
-it('the fake loads the engines of a restored snapshot', async () => {
+it('the fake lazily imports the engines that a restored snapshot has mounted', async () => {
   expect(await run('restore')).toEqual({ statuses: [204, 200], type: 'aes256-gcm96' });
 });
 

@@ -44,7 +44,7 @@ describe.each(flavors)('path help on %s', flavor => {
     expect(Object.keys(properties ?? {})).toEqual(['data', 'options', 'version']);
   });
 
-  it('lists the paths of a mount at its root, with and without a slash', async () => {
+  it("lists the paths of a mount at the mount's root, with or without a trailing slash", async () => {
     const fake = createFakeVault({ flavor, rootToken: 'root' });
     const { help, openapi } = (await send(fake, 'GET auth/token/?help=1')).body as unknown as Help;
     expect(help).toContain('\n## PATHS\n\n');

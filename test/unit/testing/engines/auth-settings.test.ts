@@ -225,7 +225,7 @@ describe('the settings of an auth method', () => {
     ['vault-2.0', 'RSA or ECDSA'],
     ['vault-1.21', 'RSA or ECDSA'],
     ['openbao-2.7', 'accepted'],
-  ])('may have an Ed25519 key for Kubernetes only on OpenBao: %s', async (flavor, response) => {
+  ])('accept an Ed25519 key in the Kubernetes pem_keys only on OpenBao: %s', async (flavor, response) => {
     const { write } = await mounted(`${flavor} kubernetes/config`);
     const pem_keys = generateKeyPairSync('ed25519').publicKey.export({ type: 'spki', format: 'pem' });
     expect(await write({ kubernetes_host: 'https://k8s.example', pem_keys })).toContain(response);

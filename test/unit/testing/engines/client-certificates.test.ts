@@ -51,7 +51,7 @@ describe.each<[string, string, (key: string) => object, string]>([
     });
   });
 
-  it('is not accepted with damaged line breaks in its key, and the error does not show the key', async () => {
+  it('is rejected if the line breaks of its private key are damaged, and the error does not show the key', async () => {
     const { status, text } = await write(keyPem.replaceAll('\n', ' '));
     // Vault crashes on such a key for PostgreSQL, so the fake calls it unsupported.
     expect(status).toBe(prefix === 'unable to load cert' ? 501 : 400);

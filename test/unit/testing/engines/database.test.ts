@@ -66,7 +66,7 @@ it('a database request sent to a standby creates or rotates the user only once',
   expect(changes.map(({ type }) => type)).toEqual(['create', 'rotate']);
 });
 
-it('a database that is down fails requests and delays rotations', async () => {
+it('while the database is down, credential requests and renewals fail, and static rotations are postponed', async () => {
   const { fake, root, db } = await setUp();
   const { lease_id } = await db.credentials('app');
   const { password } = await db.staticCredentials('legacy');

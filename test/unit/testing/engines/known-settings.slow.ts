@@ -106,7 +106,7 @@ describe.each(bao)('enabling an audit device on a fake %s', flavor => {
     ['http', { uri: '{mock}' }, 'UNSUPPORTED_BY_FAKE'],
     ['http', { uri: 'http://{mock}/', headers: '{"a":"b"}' }, 'UNSUPPORTED_BY_FAKE'],
     ['http', { uri: 'http://{mock}/', headers: '{"a":["b"]}' }, ok],
-  ])('of type %s with %j gives "%s"', async (type, options, outcome) => {
+  ])('of type %s with the options %j has the outcome "%s"', async (type, options, outcome) => {
     expect(await start(flavor).send('POST sys/audit/a', { type, options })).toContain(outcome);
   });
 });

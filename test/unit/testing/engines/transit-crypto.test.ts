@@ -194,7 +194,7 @@ describe(`base64 as Go reads it (seed ${seed})`, () => {
     ['Zm9-_w==', 3],
     ['=', 0],
     ['Z=', 1],
-  ])('reports the bad byte of %s: %d', (text, badByte) => {
+  ])('rejects the input %s, and reports the offset %d of the bad byte', (text, badByte) => {
     expect(decodeBase64(text)).toEqual({ badByte });
   });
 });

@@ -112,7 +112,7 @@ describe.each(flavors)('an import into transit as %s', flavor => {
     expect(attempt(good.subarray(0, 520))).toEqual([500, errorBody('kwp: wrapped key size too small')]);
   });
 
-  it('adds a version, which is the only way to rotate a key that may not rotate', () => {
+  it('can be rotated with import_version, but not with rotate, unless rotation was allowed', () => {
     const wrapped = (bytes: number) => ({ ciphertext: wrap(wrappingKey, randomBytes(bytes)) });
     send('POST transit/keys/v/import', wrapped(32));
     const rejected = errorBody('imported key v does not allow rotation within Vault');

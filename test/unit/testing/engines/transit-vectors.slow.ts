@@ -50,7 +50,7 @@ const verified = ({ input }: Case) => ({ ...input });
 
 const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
 
-describe.each(flavors)('a key of a real %s, restored on the fake', flavor => {
+describe.each(flavors)('a transit key from a real %s, restored on the fake', flavor => {
   const keys = readKeys(flavor);
 
   it('is covered by the test vectors for every key type of the product', () => {
@@ -105,7 +105,7 @@ describe.each(flavors)('a key of a real %s, restored on the fake', flavor => {
     }
   });
 
-  it.each(signers)('$name creates signatures that it accepts', key => {
+  it.each(signers)('$name creates signatures that the fake itself verifies', key => {
     const transit = fakeWithKey(flavor, key);
     const sameBytes = (each: Case) =>
       key.type === 'ed25519' || each.input['signature_algorithm'] === 'pkcs1v15';

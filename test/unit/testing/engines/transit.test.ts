@@ -45,7 +45,7 @@ describe('a transit key', () => {
     expect(await data(vault, 'GET transit/keys/k')).toMatchObject({ latest_version: 1, soft_deleted: true });
   });
 
-  it('is restored by a reset to a mark', async () => {
+  it('is restored when the fake is reset to a checkpoint', async () => {
     const vault = withTransit();
     const { ciphertext } = await data(vault, 'POST transit/encrypt/k', { plaintext: hello });
     const mark = vault.mark();
@@ -90,7 +90,7 @@ describe('a transit key', () => {
     expect(one['signature']).not.toBe(two['signature']);
   });
 
-  it('that a failed encrypt request created loses its first version on OpenBao 2.6 only', async () => {
+  it('that was auto-created by a failed encrypt request loses its first version, on OpenBao 2.6 only', async () => {
     const versions = async (flavor: Flavor) => {
       const vault = withTransit(flavor);
       expect((await send(vault, 'POST transit/encrypt/k', { plaintext: '!' })).status).toBe(400);
@@ -107,7 +107,7 @@ describe('a transit key', () => {
     expect(await versions('vault-1.21')).toEqual({ listed: 200, first: false, status: 400 });
   });
 
-  it('shows no secret in an error', async () => {
+  it('does not appear in the response to its creation, or in a decrypt error', async () => {
     const vault = withTransit();
     const created = await data(vault, 'POST transit/keys/k', { exportable: true });
     const { keys } = await data(vault, 'GET transit/export/encryption-key/k');
@@ -122,7 +122,7 @@ describe('a transit key', () => {
 });
 
 describe('a derived transit key', () => {
-  it('encrypts equal plaintexts equally for the same context only, if it is convergent', async () => {
+  it('with convergent_encryption gives the same ciphertext only for the same plaintext and context', async () => {
     const vault = withTransit();
     await data(vault, 'POST transit/keys/k', { derived: true, convergent_encryption: true });
     const seal = async (context: string, plaintext = hello) =>
@@ -160,7 +160,7 @@ describe.each(flavors)('the transit engine as %s', flavor => {
     },
   );
 
-  it('moves a key to another fake in a backup', async () => {
+  it('backs up a key so that another fake can restore it and decrypt with it', async () => {
     const [from, to] = [withTransit(flavor, 1), withTransit(flavor, 2)];
     await data(from, 'POST transit/keys/k', { exportable: true, allow_plaintext_backup: true });
     await data(from, 'POST transit/keys/k/rotate');

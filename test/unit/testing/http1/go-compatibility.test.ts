@@ -29,7 +29,7 @@ afterAll(async () => {
 });
 const urlOf = (flavor: Flavor = 'openbao-2.7'): string => fakes.get(flavor)?.url ?? '';
 
-describe('the HTTP server rejects, and closes the connection of, a request', () => {
+describe("the fake's HTTP server sends an error and closes the connection for a request", () => {
   test.each([
     [
       'without Host',
@@ -126,7 +126,7 @@ describe('the HTTP server rejects, and closes the connection of, a request', () 
   });
 });
 
-describe('the HTTP server accepts an unusual request', () => {
+describe("the fake's HTTP server accepts an unusual request", () => {
   test.each([
     ['lines end with a bare line feed', 'GET /v1/sys/leader HTTP/1.1\nHost: x\n\n'],
     ['a header is folded onto the next line', get('X-A: b\r\n c\r\n', '/v1/sys/leader')],
@@ -145,7 +145,7 @@ describe('the HTTP server accepts an unusual request', () => {
     expect(end).toBe('open');
   });
 
-  test('when it has both chunks and a length: the chunks win, and the rest is the next request', async () => {
+  test('when it has both chunked encoding and Content-Length, and ignores Content-Length', async () => {
     const bytes = `PUT /v1/sys/unseal HTTP/1.1\r\nHost: x\r\nContent-Length: 4\r\n${chunked}\r\n0\r\n\r\n${get('', '/v1/sys/leader')}`;
     const { text, end } = await sendRaw(urlOf(), bytes);
     expect(text.match(/HTTP\/1\.1 \d+/g)).toEqual(['HTTP/1.1 400', 'HTTP/1.1 200']);
@@ -174,7 +174,7 @@ describe('the HTTP server accepts an unusual request', () => {
     expect(text).toMatch(/^HTTP\/1\.1 200 OK/);
   });
 
-  test('when it uses HTTP/1.0, responds in that version, and keeps alive only on request', async () => {
+  test('when it uses HTTP/1.0, responds with HTTP/1.0, and closes unless keep-alive was requested', async () => {
     const closed = await sendRaw(urlOf(), get('', '/v1/sys/leader', 'HTTP/1.0', ''));
     expect(closed.text).toMatch(/^HTTP\/1\.0 200 OK\r\n/);
     expect(closed.text).not.toContain('Connection');

@@ -173,7 +173,7 @@ describe('RequestReader', () => {
     expect(steps[0]).toMatchObject({ kind: 'request', request: { complete: false } });
   });
 
-  test('emits one continue step for Expect: 100-continue', () => {
+  test('signals once that a 100 Continue is due, before it returns a request with Expect: 100-continue', () => {
     const head = 'PUT /v1/x HTTP/1.1\r\nHost: x\r\nExpect: 100-continue\r\nContent-Length: 2\r\n\r\n';
     expect(summarize(stepsOf([Buffer.from(head), Buffer.from('{}')]))).toEqual([
       ['continue'],

@@ -29,7 +29,7 @@ describe('flags of a dev server', () => {
     ['vault', '-dev-transactional', '2'],
     ['vault', '-dev-no-kv', undefined],
     ['vault', '-dev-no-kv -dev-kv-v1', undefined],
-  ])('%s server %s implies -dev, with KV version %s', async (name, flags, version) => {
+  ])('%s server %s implies -dev, and mounts secret/ with KV version %s', async (name, flags, version) => {
     const launched = await serve(name, [...dev.slice(1), ...flags.split(' ')]);
     const mounts = await fetch(`${addressOf(launched)}/v1/sys/mounts`, {
       headers: { 'X-Vault-Token': 'root' },
@@ -37,7 +37,7 @@ describe('flags of a dev server', () => {
     expect((await mounts.json()).data['secret/']?.options.version).toBe(version);
   });
 
-  test('-dev-cluster-json describes a single server', async () => {
+  test('-dev-cluster-json writes the address, CA path and root token of the single server', async () => {
     const file = join(folder, 'cluster.json');
     const launched = await serve('bao', [...dev, `-dev-cluster-json=${file}`]);
     expect(readFileSync(file, 'utf8')).toBe(
@@ -58,7 +58,7 @@ describe('flags of a dev server', () => {
     expect((await serve('bao', [...dev, '-dev-tls', ...empty])).out()).toMatch(/Root Token: s\.\w{24}\n/);
   });
 
-  test('-log-file gets the log lines too', async () => {
+  test('-log-file receives the same log lines as standard error', async () => {
     const launched = await serve('bao', [...dev, `-log-file=${folder}/`, '-log-format=JSON']);
     expect(launched.err()).toContain('"@message":"vault is unsealed"');
     expect(readFileSync(join(folder, 'bao.log'), 'utf8')).toBe(launched.err());
@@ -69,7 +69,7 @@ describe('flags of a dev server', () => {
     expect([launched.err().includes('[WARN]'), launched.err().includes('[INFO]')]).toEqual([true, false]);
   });
 
-  test('flags that change nothing on the fake are accepted', async () => {
+  test('flags without an effect on the fake, such as -disable-gated-logs, are accepted', async () => {
     const flags = ['-disable-gated-logs', '-ns=a', '-experiment=kmip.client_api.alpha1'];
     expect((await serve('vault', [...dev, ...flags], { VAULT_FAKE_FLAVOR: 'vault-2.0' })).out()).toContain(
       'Root Token',
@@ -119,7 +119,7 @@ describe('flags of a dev server', () => {
     }
   });
 
-  test('unsupported flags are rejected with an alternative', async () => {
+  test('unsupported flags are rejected with an error that suggests an alternative', async () => {
     expect(await run('bao', ['server', '-dev', '-dev-ha'])).toEqual([
       1,
       'vault-fake: the fake does not support -dev-ha; use -dev-three-node, or raft storage in a configuration\n',
@@ -136,7 +136,7 @@ describe('flags of a dev server', () => {
     expect(launched.out()).toContain(' Storage: inmem\n');
   });
 
-  test('a plugin folder must exist and be empty', async () => {
+  test('-dev-plugin-dir is rejected unless the folder exists and is empty', async () => {
     const plugins = join(folder, 'plugins');
     expect(await run('vault', ['server', ...dev, `-dev-plugin-dir=${plugins}`])).toEqual([
       1,
@@ -167,7 +167,7 @@ describe('flags of a dev server', () => {
   });
 });
 
-describe('flags of status', () => {
+describe('flags of the status command', () => {
   const at = '-address=http://127.0.0.1:1';
 
   test('-output-curl-string and -output-policy show the request and send none', async () => {
@@ -188,7 +188,7 @@ describe('flags of status', () => {
     ]);
   });
 
-  test('other client flags are accepted', async () => {
+  test('general client flags, such as -header, -mfa and -wrap-ttl, are accepted', async () => {
     const launched = await serve('bao', dev);
     const taken = [
       '-header=A=b',
@@ -224,7 +224,7 @@ describe('flags of status', () => {
 describe('operator generate-root -decode', () => {
   const decode = ['operator', 'generate-root', '-decode=ICAgIA', '-otp=ABCD'];
 
-  test('uses the token that a dev server has stored, and its CA', async () => {
+  test('authenticates with the ~/.vault-token of a dev server, and trusts BAO_CACERT', async () => {
     const launched = await serve('bao', ['-dev-tls', '-dev-listen-address=127.0.0.1:0']);
     const env = { BAO_ADDR: addressOf(launched), BAO_CACERT: /CACERT='(.+)'/.exec(launched.out())?.[1] };
     const outcome = await run('bao', decode, env);
@@ -233,7 +233,7 @@ describe('operator generate-root -decode', () => {
     expect(await run('bao', decode, env)).toEqual([2, expect.stringContaining('Code: 403')]);
   });
 
-  test('needs no server as Vault 1.21, unless it is given an address', async () => {
+  test('decodes without a server when it emulates Vault 1.21, unless -address is given', async () => {
     expect(await run('vault', decode)).toEqual([0, 'abcd']);
     const launched = await serve('vault', [...dev, '-dev-skip-init']);
     expect(await run('vault', [...decode, `-address=${addressOf(launched)}`])).toEqual([
@@ -247,7 +247,7 @@ describe('the dump signals SIGUSR1 and SIGUSR2', () => {
   test.each([
     ['bao', 'OpenBao', true],
     ['vault', 'Vault', false],
-  ] as const)('do not stop %s', async (name, product, handlesUsr1) => {
+  ] as const)('do not stop a fake %s server', async (name, product, handlesUsr1) => {
     const launched = await serve(name, dev);
     launched.signal('SIGUSR1');
     launched.signal('SIGUSR2');

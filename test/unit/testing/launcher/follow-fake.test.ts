@@ -4,7 +4,7 @@ import { followFake } from '../../../../src/testing/launcher/log-events.ts';
 import { ServerLog } from '../../../../src/testing/launcher/log-line.ts';
 import { send } from '../send.ts';
 
-it('followFake writes audit lines and retains no requests, so that a server can run for days', async () => {
+it('a fake that vault-fake runs writes its audit lines out, and keeps no requests or lines in memory', async () => {
   const vault = createFakeVault({ flavor: 'vault-1.21', rootToken: 'root' });
   let written = '';
   const out = (text: string): void => {

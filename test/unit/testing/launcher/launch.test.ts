@@ -20,7 +20,7 @@ function file(name: string, text: string): string {
 
 const addressOf = (launched: Launched): string => /Api Address: (\S+)/.exec(launched.out())?.[1] ?? '';
 
-describe('the launcher', () => {
+describe('the vault-fake launcher', () => {
   // The real binaries print these lines for `-version`, `--version`, `-v` and `version` alike.
   test.each([
     [
@@ -53,7 +53,7 @@ describe('the launcher', () => {
     ]);
   });
 
-  test('refers client commands to the real CLI', async () => {
+  test('fails client commands such as kv get with a hint to use the real CLI', async () => {
     expect(await run('vault', ['kv', 'get', 'secret/x'])).toEqual([
       1,
       'vault-fake: the fake has no command "kv", and no other "vault" is on the PATH; install the real CLI, and run it with VAULT_ADDR set to the fake\n',
@@ -107,7 +107,7 @@ describe('server -dev', () => {
     expect((await self.json()).data).toMatchObject({ id: 'mine', policies: ['root'], ttl: 0 });
   });
 
-  test('mounts KV 1 with -dev-kv-v1', async () => {
+  test('mounts KV v1 with -dev-kv-v1', async () => {
     const launched = await serve('vault', [
       '-dev',
       '-dev-kv-v1',
@@ -292,7 +292,7 @@ describe('server -config', () => {
     expect(statSync(path).mode & 0o777).toBe(0o600);
   });
 
-  test('reports its api_addr, also from the environment', async () => {
+  test('prints the api_addr of the configuration, or VAULT_API_ADDR if that is set', async () => {
     const config = file('api.hcl', `storage "inmem" {}\n${listener}\napi_addr = "https://vault.example"`);
     const first = await serve('vault', ['-config', config]);
     expect(addressOf(first)).toBe('https://vault.example');

@@ -13,7 +13,7 @@ const standIn = join(folder, 'launcher.cjs');
 writeFileSync(standIn, 'console.log([process.env.VAULT_FAKE_FLAVOR, ...process.argv.slice(2)].join())');
 const link = (...args: string[]) => run(`..${standIn}`, ['link', ...args]);
 
-test('vault-fake link is idempotent, and writes commands that forward their product and arguments', async () => {
+test('vault-fake link is idempotent, and writes vault and bao scripts that pass on their flavor and arguments', async () => {
   const bin = join(folder, 'test/bin');
   await link(bin);
   expect(await link(bin)).toEqual([0, `${bin}/vault: vault-1.21\n${bin}/bao: openbao-2.7\n`]);
@@ -44,7 +44,7 @@ test('vault-fake link exits with 1 unless its only argument is a folder', async 
   expect(await link(standIn)).toEqual([1, `vault-fake: write ${standIn}: ENOTDIR\n`]);
 });
 
-test('run by its file name, vault-fake prints which product it emulates, unless VAULT_FAKE_FLAVOR is set', async () => {
+test('vault-fake.js, when run directly, prints which product it emulates unless VAULT_FAKE_FLAVOR is set', async () => {
   const file = 'node_modules/dist/vault-fake.js';
   expect((await run(file, ['version']))[1]).toContain('running as openbao-2.7, because');
   expect((await run(file, ['version'], { VAULT_FAKE_FLAVOR: 'vault-1.21' }))[1]).toMatch(/^Vault v.*\n$/);

@@ -23,11 +23,11 @@ function endedBy(signal: 'SIGINT' | 'SIGTERM', ...args: string[]): Promise<numbe
   return new Promise(resolve => child.once('exit', resolve));
 }
 
-describe('the launcher as a process', () => {
+describe('the vault-fake launcher as a process', () => {
   test.each([
     ['bao', /^OpenBao v2\.7\.2 /],
     ['vault', /^Vault v1\.21\.0, built /],
-  ] as const)('runs as the product whose name it has: %s', async (name, line) => {
+  ] as const)('emulates the product that its command name implies: %s', async (name, line) => {
     const [node, script] = launcherCommand(bin, name);
     expect((await promisify(execFile)(node, [script, 'version'])).stdout).toMatch(line);
   });

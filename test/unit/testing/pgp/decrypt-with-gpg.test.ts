@@ -65,7 +65,7 @@ describe('gpg', () => {
     },
   );
 
-  it("finds a real server's packet layout in the fake's message, for the newest subkey", {
+  it('shows that the fake encrypts to the newest subkey, with the packet layout of a real server', {
     timeout,
   }, async () => {
     const { publicKey, subkeyIds } = keyOf('several');
@@ -105,7 +105,7 @@ describe.each(flavors)('the holder of a PGP key, on %s', flavor => {
     return last as Reply;
   }
 
-  it('unseals with the share and reads with the token from init', { timeout }, async () => {
+  it('can decrypt the shares and the root token from init, and both work', { timeout }, async () => {
     const { vault, shares, root } = await initialized();
     expect(shares.every(share => /^[0-9a-f]{66}$/.test(share))).toBe(true);
     expect((await unseal(vault, shares.slice(1))).body).toMatchObject({ sealed: false });
@@ -113,7 +113,7 @@ describe.each(flavors)('the holder of a PGP key, on %s', flavor => {
     expect(self.data['policies']).toEqual(['root']);
   });
 
-  it('unseals with the shares from a rekey, which its response and its backup both contain', {
+  it("can unseal with the shares from a rekey, which are in both the rekey's response and its backup", {
     timeout,
   }, async () => {
     const { vault, shares, root } = await initialized();

@@ -48,7 +48,7 @@ describe('a PGP key', () => {
     },
   );
 
-  it('becomes valid and expires according to the given time', () => {
+  it('is usable only between its creation and its expiry', () => {
     const { key } = vectors.keys.expired;
     expect(outcome(key, Date.parse('2024-06-01T00:00:00Z'))).toEqual({ to: expect.any(String) });
     expect(outcome(key, Date.parse('2023-12-31T00:00:00Z')).says).toContain('no valid encryption keys');
@@ -56,7 +56,7 @@ describe('a PGP key', () => {
     expect(outcome(newer.key, Date.parse('2024-02-01T00:00:00Z')).to).not.toBe(newer.to);
   });
 
-  it('is used with AES-256 only if its owner does not accept AES-128', () => {
+  it('is used with AES-128, or with AES-256 if its cipher preferences exclude AES-128', () => {
     const cipherOf = (key: string): number =>
       encryptionKeyOf(readEntity(Buffer.from(key, 'base64')), nowMs).cipher;
     expect(cipherOf(vectors.keys['ed25519 with cv25519, whose owner takes AES-256 alone'].key)).toBe(9);

@@ -86,7 +86,7 @@ describe('buildAcl', () => {
   });
 
   // Seen on OpenBao 2.7.2 (400 `Forbidden` for every request), 2.6.2 (403) and Vault 1.21.0 (acts as wildcard).
-  it('rejects * in a template value on OpenBao 2.7, denies access on 2.6, and allows it on Vault', () => {
+  it('handles "*" in a templated value by product: 400 on OpenBao 2.7, denied on 2.6, allowed on Vault', () => {
     const text = 'path "kv/{{identity.entity.name}}" { capabilities = ["read"] }';
     expect(() => acl(text).decide(read('kv/alice'))).toThrow(
       expect.objectContaining({ status: 400, text: 'Forbidden' }),
@@ -95,7 +95,7 @@ describe('buildAcl', () => {
     expect(acl(text, 'vault-1.21').decide(read('kv/al*ice')).allowed).toBe(true);
   });
 
-  it('ignores a block after its expiration', () => {
+  it('ignores a path block once the time in its expiration field has passed', () => {
     let nowMs = Date.parse('2026-01-01T00:00:00Z');
     const policy = parsePolicy(
       'p',

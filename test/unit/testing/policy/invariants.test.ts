@@ -74,7 +74,7 @@ describe('the policy engine', () => {
     );
   };
 
-  it('allows exactly the operations that capabilities lists', () => {
+  it('allows exactly the operations that capabilities() lists for the path', () => {
     fc.assert(
       fc.property(fc.constantFrom(...flavors), policies, path, operation, (flavor, texts, requested, op) => {
         const acl = aclOf(texts, flavor);

@@ -4,7 +4,7 @@ import { send } from '../send.ts';
 
 const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
 
-describe.each(flavors)('names on %s', flavor => {
+describe.each(flavors)('names on a fake %s', flavor => {
   it('of roles, users and keys get 404 for spaces, special characters, or a "-" at either end', async () => {
     const vault = createFakeVault({ flavor, rootToken: 'root' });
     await send(vault, 'POST sys/auth/approle', { type: 'approle' });
@@ -31,7 +31,7 @@ describe.each(flavors)('names on %s', flavor => {
     expect([await status('ui/headers/X-A'), await status('ui/headers/a%20b')]).toEqual([200, 404]);
   });
 
-  it('may be __proto__ wherever users choose names', async () => {
+  it('may be __proto__ in secret data and in custom_metadata', async () => {
     const vault = createFakeVault({ flavor, rootToken: 'root' });
     const text = '{"__proto__":{"a":1},"in":{"__proto__":3}}';
     const post = async (path: string, body: string): Promise<void> => {

@@ -193,7 +193,7 @@ describe.each(flavors)('the fake as %s', flavor => {
     expect([denied.status, denied.headers.get('content-length')]).toEqual([403, '60']);
   });
 
-  it('responds like the server outside of /v1/, and echoes the namespace header there too', async () => {
+  it('responds to paths outside of /v1/ as the real server does, and echoes X-Vault-Namespace', async () => {
     const vault = await createFake(flavor);
     const vaultLike = flavor === 'vault-1.21';
     const other = await send(vault, 'GET', '/foo', undefined, { 'X-Vault-Namespace': 'zz' });
@@ -227,7 +227,7 @@ describe.each(flavors)('the fake as %s', flavor => {
 });
 
 // Taken from OpenBao 2.7.2, OpenBao 2.6.2 and Vault 1.21.0 in dev mode, 2026-12-17.
-describe.each(flavors)('a path of KV 2 without a name, or with a trailing slash, on %s', flavor => {
+describe.each(flavors)('a KV v2 request without a secret name, or with a trailing slash, on %s', flavor => {
   const isVault = flavor === 'vault-1.21';
 
   it.each([

@@ -32,7 +32,7 @@ describe('Store', () => {
     expect(store.get('a/x')).toBe(1);
   });
 
-  it('changes its version with each change, including a reset', () => {
+  it('changes the version of a key with each write, and with a reset', () => {
     const store = new Store();
     store.put('a/x', 1);
     const mark = store.mark();

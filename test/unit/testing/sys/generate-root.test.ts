@@ -42,7 +42,7 @@ describe.each(flavors)('a root token generated on %s', flavor => {
     expect((await send('GET', 'attempt')).data).toMatchObject({ started: false });
   });
 
-  it('is not issued for wrong shares, and the attempt continues', async () => {
+  it('is not issued for wrong shares, and the attempt stays open with its progress reset', async () => {
     const vault = createFakeVault({ flavor, shares: 3, threshold: 2 });
     const send = generation(vault, flavor);
     const { nonce } = (await send('POST', 'attempt')).data;

@@ -3,7 +3,7 @@ import { createFakeVault } from '../../../../src/testing/index.ts';
 import { request } from './request.ts';
 
 describe('leases', () => {
-  it('have legacy paths on Vault that OpenBao removed', async () => {
+  it('have legacy paths such as sys/renew on a fake Vault, but not on a fake OpenBao', async () => {
     const vault = createFakeVault({ flavor: 'vault-1.21' });
     const bao = createFakeVault({ flavor: 'openbao-2.7' });
     for (const path of ['sys/renew', 'sys/revoke/x', 'sys/revoke-prefix/x', 'sys/revoke-force/x']) {

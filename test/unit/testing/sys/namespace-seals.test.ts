@@ -37,7 +37,7 @@ describe.each(openbao)('a namespace of %s with a seal of its own', flavor => {
     expect((await inNamespace(vault.fetch, root)).status).toBe(503);
   });
 
-  it('keeps its shares when its root key and its keyring change', async () => {
+  it('unseals with the same shares after its root key and its keyring are rotated', async () => {
     const vault = createFakeVault({ flavor });
     const { root } = vault.keys;
     const within = { 'X-Vault-Namespace': 's' };
@@ -72,7 +72,7 @@ describe.each(openbao)('a namespace of %s with a seal of its own', flavor => {
     expect((await inNamespace(vault.fetch, root)).errors).toEqual(['namespace is sealed']);
   });
 
-  it('is unsealed only on the active node, and stays unsealed there after a step-down', async () => {
+  it('is unsealed only on the active node, and stays unsealed on that node after it steps down', async () => {
     const cluster = createFakeCluster({ flavor, nodes: 3, seed: 5 });
     const { rootToken } = cluster.initAndUnseal({ shares: 1, threshold: 1 });
     cluster.clock.advance('30s');
@@ -95,7 +95,7 @@ describe.each(openbao)('a namespace of %s with a seal of its own', flavor => {
     expect((await inNamespace(next.fetch, rootToken)).errors).toEqual(['namespace is sealed']);
   });
 
-  it('is sealed again by a reset to an earlier mark', async () => {
+  it('is sealed again when the fake is reset to an earlier checkpoint', async () => {
     const vault = createFakeVault({ flavor });
     const { root } = vault.keys;
     const shares = await sealedNamespace(vault.fetch, root);

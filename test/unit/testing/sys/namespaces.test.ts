@@ -70,7 +70,7 @@ describe.each(openbao)('a namespace of %s', flavor => {
     }
   });
 
-  it('accepts a token of the parent namespace whose policy names it', async () => {
+  it("accepts a token of the parent namespace if the token's policy has a path in the child namespace", async () => {
     const { vault } = await setUp();
     const token = await tokenIn(vault, '', 'path "ns1/kv/*" { capabilities = ["read"] }');
     expect((await within(vault, 'ns1', token)('GET', 'kv/a')).status).toBe(200);
@@ -106,7 +106,7 @@ describe.each(openbao)('a namespace of %s', flavor => {
     expect((await ns1('GET', 'kv/a')).status).toBe(404);
   });
 
-  it('revokes a token when its parent is revoked', async () => {
+  it('revokes a token when its parent token in the root namespace is revoked', async () => {
     const { vault, root } = await setUp();
     const created = await root('POST', 'auth/token/create', { policies: ['root'], ttl: '1h' });
     const parent = (created.body['auth'] as { client_token: string }).client_token;

@@ -78,7 +78,7 @@ describe('a password policy', () => {
     expect((await send(vault, `GET ${path}`)).status).toBe(404);
   });
 
-  it('throws if a real server would parse it nondeterministically', async () => {
+  it('makes the fake throw UNSUPPORTED_BY_FAKE if a real server would parse it nondeterministically', async () => {
     const vault = createFakeVault({ rootToken: 'root' });
     for (const policy of [
       'length = 20\nrule { charset { charset = "a" } other {} }',

@@ -14,13 +14,13 @@ const signsOnly = vectors.keys['ed25519 that only signs'].key;
 const fingerprint = 'd8ec95a27807f8d48a3aaaec1c2916292184574c';
 const one = { secret_shares: 1, secret_threshold: 1 };
 
-describe.each(flavors)('a PGP key that only signs, on %s', flavor => {
+describe.each(flavors)('a PGP key that can sign but not encrypt, on %s', flavor => {
   const isVault = flavor === 'vault-1.21';
   const rekey = isVault ? 'sys/rekey' : 'sys/rotate/root';
   const generate = isVault ? 'sys/generate-root' : 'sys/generate-root-token';
   const status = (response: Reply): Record<string, unknown> => (isVault ? response.body : response.data);
 
-  it('makes every later init on raft fail, even after a restart, until the data is wiped', async () => {
+  it('fails an init on raft, and then every later init, even after a restart, until the data is wiped', async () => {
     const cluster = createFakeCluster({ flavor, nodes: 1 });
     const [node] = cluster.nodes as [(typeof cluster.nodes)[number]];
     const init = (body: object): Promise<Reply> =>
@@ -37,7 +37,7 @@ describe.each(flavors)('a PGP key that only signs, on %s', flavor => {
     expect((await init({ pgp_keys: [good] })).status).toBe(200);
   });
 
-  it('fails an in-memory init harmlessly in pgp_keys, but as root_token_pgp_key loses all shares', async () => {
+  it('fails an in-memory init; as root_token_pgp_key it leaves the server initialized with its shares lost', async () => {
     const vault = createFakeVault({ flavor, storage: 'inmem', state: 'uninitialized' });
     const init = (body: object): Promise<Reply> =>
       request(vault.fetch, '', 'PUT', 'sys/init', { ...one, ...body });
@@ -64,7 +64,7 @@ describe.each(flavors)('a PGP key that only signs, on %s', flavor => {
     expect(backup.errors).toEqual(['no backed-up keys found']);
   });
 
-  it('resets the connection of a root token generation, and leaves a token that nobody knows', async () => {
+  it('makes generate-root reset the connection, after creating a token that is never returned', async () => {
     const vault = createFakeVault({ flavor, shares: 1, threshold: 1 });
     const send = (method: string, path: string, body?: object): Promise<Reply> =>
       request(vault.fetch, vault.keys.root, method, `${generate}/${path}`, body);
@@ -106,7 +106,7 @@ describe.each(flavors)('the backup of PGP-encrypted shares from a rekey, on %s',
     return vault;
   }
 
-  it('is stored even if the rekey is cancelled before its shares are valid', async () => {
+  it('is stored even if the rekey is cancelled before the new shares are verified', async () => {
     const vault = await kept();
     const { data } = await request(vault.fetch, vault.keys.root, 'GET', backup);
     expect(data).toMatchObject({
@@ -130,7 +130,7 @@ describe.each(flavors)('the backup of PGP-encrypted shares from a rekey, on %s',
     expect((await request(vault.fetch, vault.keys.root, 'DELETE', backup)).status).toBe(204);
   });
 
-  it('is removed by a reset to an earlier mark', async () => {
+  it('is removed when the fake is reset to an earlier checkpoint', async () => {
     const vault = createFakeVault({ flavor, shares: 1, threshold: 1 });
     const before = vault.mark();
     const { nonce } = await request(vault.fetch, vault.keys.root, 'POST', `${rekey}/init`, {
@@ -170,7 +170,7 @@ describe('the lazily loaded PGP module', () => {
     },
   );
 
-  it('is loaded before a request is served, so that it is audited once and its token is used once', async () => {
+  it('is loaded before the request runs, so that the request is audited once and costs one token use', async () => {
     vi.resetModules();
     const fresh = await import('../../../../src/testing/index.ts');
     const audit = [{ type: 'file', path: 'file', options: { file_path: 'audit.log' } }];

@@ -87,7 +87,7 @@ describe.each(flavors)('a rate limit of %s', flavor => {
     expect((await send('GET', 'sys/quotas/rate-limit/kv')).status).toBe(404);
   });
 
-  it('is restored by a reset to a mark, including its counters', async () => {
+  it('is restored, with its counters, when the fake is reset to a checkpoint', async () => {
     const { vault, send } = setUp();
     await send('POST', 'sys/quotas/rate-limit/kv', { rate: 1, interval: '60s', path: 'secret/' });
     const mark = vault.mark();

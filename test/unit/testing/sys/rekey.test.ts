@@ -49,8 +49,8 @@ async function unseal(vault: FakeVault, keys: readonly string[]): Promise<boolea
   return last?.status === 200 && last.body['sealed'] === false;
 }
 
-describe.each(flavors)('the rekey of %s', flavor => {
-  it('takes effect with the last old share, after which only the new shares unseal', async () => {
+describe.each(flavors)('a rekey on a fake %s', flavor => {
+  it('takes effect when the last required old share is submitted, and then only the new shares unseal', async () => {
     const vault = fakeOf(flavor);
     const rekey = ceremony(vault, flavor);
     await request(vault.fetch, vault.keys.root, 'POST', 'secret/data/kept', { data: { a: 1 } });
@@ -105,7 +105,7 @@ describe.each(flavors)('the rekey of %s', flavor => {
     });
   });
 
-  it('can be completed again with other shares after the fake is reset to a mark taken halfway', async () => {
+  it('can be completed again with other shares after a reset to a checkpoint taken halfway', async () => {
     const vault = fakeOf(flavor);
     const rekey = ceremony(vault, flavor);
     const nonce = await rekey.start({ secret_shares: 1, secret_threshold: 1 });
@@ -144,7 +144,7 @@ describe.each(flavors)('the rekey of %s', flavor => {
     expect((await rekey.send('GET', 'init')).data).toMatchObject({ started: false });
   });
 
-  it('is undone by an earlier snapshot: the node stays unsealed, and the old shares are valid', async () => {
+  it('is undone by restoring an earlier snapshot: the node stays unsealed, and the old shares are valid', async () => {
     const vault = fakeOf(flavor, { storage: 'raft' });
     const rekey = ceremony(vault, flavor);
     const snapshot = async (): Promise<ArrayBuffer> => {
@@ -212,7 +212,7 @@ describe.each(openbao)('a fake %s', flavor => {
     }
   });
 
-  it('keeps a root key rotation local to the standby that began it, so that its last share fails', async () => {
+  it('does not forward a root key rotation begun on a standby, so that it fails at the last share', async () => {
     const cluster = createFakeCluster({ flavor });
     const { keys, rootToken } = cluster.initAndUnseal({ shares: 3, threshold: 2 });
     const standby = cluster.nodes.find(node => !node.active) as (typeof cluster.nodes)[number];

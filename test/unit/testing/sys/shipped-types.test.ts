@@ -34,7 +34,7 @@ it('a mount type that the fake does not implement can be moved, tuned, listed an
   expect(Object.keys(await root.sys.auth.list())).toEqual(['token/']);
 });
 
-it('a stub supplies the routes of a mount type that has none, behind the token check', async () => {
+it('stubEngine serves a mount whose type the fake does not implement, and still requires a token', async () => {
   const { fake, anyone, root } = await setUp();
   fake.stubEngine('aws', ({ path }) => ({ data: { path } }));
   expect((await root.send({ route: 'GET /aws/creds/app' })).body).toMatchObject({

@@ -61,7 +61,7 @@ describe.each(flavors)('the diagnostic sys/ endpoints of a fake %s', flavor => {
     expect(await leases()).toBe('0');
   });
 
-  it('reject Prometheus and anonymous callers without telemetry in the configuration', async () => {
+  it('reject Prometheus format and anonymous metrics requests if telemetry is not configured', async () => {
     const cluster = createFakeCluster({ flavor, nodes: 1, seed: 1 });
     const { rootToken } = cluster.initAndUnseal();
     const get = async (path: string, token: string) => {
@@ -77,7 +77,7 @@ describe.each(flavors)('the diagnostic sys/ endpoints of a fake %s', flavor => {
     expect((await get('sys/raw/core/x', rootToken))[1]).toContain('unsupported path');
   });
 
-  it('list the one request in progress', async () => {
+  it('list the current request at sys/in-flight-req', async () => {
     const { body } = await send(createFake(flavor), 'GET sys/in-flight-req');
     expect(Object.values(body)).toEqual([
       expect.objectContaining({
@@ -88,7 +88,7 @@ describe.each(flavors)('the diagnostic sys/ endpoints of a fake %s', flavor => {
     ]);
   });
 
-  it('count entities, and tokens only on OpenBao', async () => {
+  it('count entities at sys/internal/counters, and count tokens there only on OpenBao', async () => {
     const vault = createFake(flavor);
     vault.seed({ approle: { app: { role_id: 'r', secret_id: 's' } } });
     const login = { role_id: 'r', secret_id: 's' };
@@ -127,7 +127,7 @@ describe.each(flavors)('the diagnostic sys/ endpoints of a fake %s', flavor => {
     expect(await level()).toBe('info');
   });
 
-  it('list the built-in plugins and accept no others', async () => {
+  it('list the built-in plugins, and reject registering any other plugin', async () => {
     const vault = createFake(flavor);
     const { data } = (await send(vault, 'GET sys/plugins/catalog')).body;
     expect(data?.['secret']).toContain('kv');

@@ -22,7 +22,7 @@ async function capabilitiesOf(api: FakeApi, token: string, path: string): Promis
   return (body['data'] as Record<string, unknown>)[path];
 }
 
-describe.each(flavors)('identity as %s', flavor => {
+describe.each(flavors)('the identity engine of a fake %s', flavor => {
   it('creates one entity for a user, however often the user logs in', async () => {
     const { api } = begin(flavor);
     const { entity } = await loggedInUser(api);
@@ -113,7 +113,7 @@ describe.each(flavors)('identity as %s', flavor => {
     expect((await api.send('GET auth/token/lookup-self', undefined, token)).status).toBe(403);
   });
 
-  it('uses the entity that an alias was assigned to by hand', async () => {
+  it('logs a user in as the entity for which an alias was created in advance', async () => {
     const { api } = begin(flavor);
     const accessor = await api.addUser('amy');
     const entity = await api.member('data', 'id', 'POST identity/entity', { name: 'person' });
@@ -139,7 +139,7 @@ describe.each(flavors)('identity as %s', flavor => {
     expect((await api.send('GET auth/token/lookup-self', undefined, token)).status).toBe(403);
   });
 
-  it('restores entities, groups and indexes on reset to a mark', async () => {
+  it('restores entities, groups and indexes when the fake is reset to a checkpoint', async () => {
     const { fake, api } = begin(flavor);
     const { token, entity } = await loggedInUser(api);
     const mark = fake.mark();

@@ -65,7 +65,7 @@ describe.each(flavors)('a login of %s that needs a second factor', flavor => {
     expect((await complete(vault, await login(), code())).status).toBe(200);
   });
 
-  it('expires after five minutes, and after five wrong codes', async () => {
+  it('is rejected after five minutes, or after five wrong TOTP codes', async () => {
     const { vault, login, code } = await withPhone(flavor);
     const early = await login();
     vault.clock.advance('5m');

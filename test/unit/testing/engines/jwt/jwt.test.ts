@@ -43,7 +43,7 @@ async function loginResult(api: FakeApi, claims: object): Promise<unknown> {
 const unknownKey =
   'error validating token: error verifying token signature: no known key successfully validated the token signature';
 
-describe.each<Flavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('jwt as %s', flavor => {
+describe.each<Flavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('JWT auth on a fake %s', flavor => {
   it.each([
     ['RS256', keys.rsa],
     ['RS384', keys.rsa],
@@ -105,7 +105,7 @@ describe.each<Flavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('jwt as %s',
     expect(await loginResult(api, later)).toMatch('invalid expiration time (exp) claim: token is expired');
   });
 
-  it('accepts a token without an expiry until the leeway after its issue has passed', async () => {
+  it('accepts a token without exp until expiration_leeway has passed since its iat', async () => {
     const { api } = await begin(flavor, { expiration_leeway: 100, clock_skew_leeway: -1 });
     const age = (seconds: number): object => ({ exp: undefined, nbf: undefined, iat: now - seconds });
     expect(await loginResult(api, age(100))).toBe('logged in');

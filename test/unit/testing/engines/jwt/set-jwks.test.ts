@@ -30,7 +30,7 @@ describe('setJwks', () => {
     { jwks_url: url },
     { oidc_discovery_url: url },
     { jwks_pairs: [{ jwks_url: 'https://other.example' }, { jwks_url: url }] },
-  ])('is named in the error of a JWT login whose keys the fake lacks, for %j', async config => {
+  ])('is suggested by a JWT login error if the fake has no keys for %j', async config => {
     const { fake, root } = begin('vault-2.0');
     const logIn = await setUp(root, config);
     fake.setJwks('https://other.example', next.jwks);
@@ -42,7 +42,7 @@ describe('setJwks', () => {
     expect(await logIn()).toMatchObject(loggedIn);
   });
 
-  it('is named in the login error with the password and query of the JWKS URL redacted', async () => {
+  it('is suggested in the login error, with the password and query of the JWKS URL redacted', async () => {
     const logIn = await setUp(begin().root, { jwks_url: 'https://ada:hunter2@id.example/keys?key=hunter2' });
     expect((await failure(logIn())).message).toContain('setJwks("https://...@id.example/keys?..."');
   });
@@ -73,7 +73,7 @@ describe('setJwks', () => {
     expect((await failure((await setUp(root))())).code).toBe('UNSUPPORTED_BY_FAKE');
   });
 
-  it('stops a retired key from working once the server was sealed and unsealed', async () => {
+  it('with new keys makes logins with the old key fail after the server is sealed and unsealed', async () => {
     const { fake, root } = begin();
     const logIn = await setUp(root);
     fake.setJwks(url, issuer.jwks);
