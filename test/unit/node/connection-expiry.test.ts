@@ -80,7 +80,7 @@ describe.each(transports)('nodeTransport over %s', (_variant, variant) => {
   test.each([
     ['no response', false],
     ['another response', true],
-  ])('after an abort with %s in the meantime, connections are reused: %s', async (_, isAlive) => {
+  ])('whether connections are reused after an abort with %s from the server is %s', async (_, isAlive) => {
     const { send, three, arrived } = await connect();
     const before = await three();
     const caller = new AbortController();
@@ -92,7 +92,7 @@ describe.each(transports)('nodeTransport over %s', (_variant, variant) => {
     expect(before.includes(await send())).toBe(isAlive);
   });
 
-  test('after a 503, an in-flight request completes and its connection is then retired', async () => {
+  test('after one request gets a 503, another in-flight request completes, and its connection is not reused', async () => {
     const { send, hold } = await connect();
     const release = await hold(1);
     await send(503);

@@ -107,7 +107,7 @@ describe('a credential file', () => {
   });
 
   it.skipIf(process.platform === 'win32')(
-    'that is a named pipe is not read if the credential is optional',
+    'that is a named pipe is rejected without being read if the credential is optional',
     async () => {
       execFileSync('mkfifo', [path]);
       await expect(secretIdFile(path).read({ ...context, isOptional: true })).rejects.toThrow(
@@ -126,7 +126,7 @@ describe('a credential file', () => {
     expect(await read(tokenFile(path))).toBe('hvs.one');
   });
 
-  it('error never echoes a credential that was passed as the path', async () => {
+  it('whose path is mistakenly the credential itself throws an error that does not show the credential', async () => {
     const { message } = await failure(read(tokenFile('hvs.CANARY')));
     expect(message).toBe('token: (name not shown, it may be a credential): there is no such file');
     const pem = `-----BEGIN PRIVATE KEY-----\n${'CANARY/'.repeat(999)}`;
@@ -135,7 +135,7 @@ describe('a credential file', () => {
         expect(shown(await failure(read(source)))).not.toContain('CANARY');
   });
 
-  it('defaults to the token path of the CLI', async () => {
+  it("for a token defaults to the path of the CLI's token file", async () => {
     const home = vi.stubEnv('HOME', folder).stubEnv('BAO_TOKEN_PATH', undefined);
     await putSettled(join(folder, '.vault-token'), 'from-home');
     expect(await read(tokenFile())).toBe('from-home');

@@ -36,7 +36,7 @@ function sealedCache(): { kv: CachedKv2; events: CacheEvent[]; server: ScriptedS
 }
 
 describe('a fallback file', () => {
-  it('is reread and served as "fallback" with an event on each read while the server is sealed', async () => {
+  it('is reread for each KV read while Vault is sealed, which returns from: "fallback" and emits a "fallback" event', async () => {
     const { kv, events } = sealedCache();
     const fallback = fallbackFile<{ password: string; port: bigint }>(path);
     await put('{ "password": "one", "port": 9007199254740993 }');
@@ -102,7 +102,7 @@ describe('a fallback file', () => {
     );
   });
 
-  it('error never echoes content that was passed as the path', async () => {
+  it("whose path is mistakenly the secret's JSON throws an error that does not show the secret", async () => {
     const error = await failure(fallbackFile('{ "password": "CANARY" }')());
     expect(shown(error)).not.toContain('CANARY');
   });

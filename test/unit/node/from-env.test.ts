@@ -110,7 +110,7 @@ describe('fromEnv precedence', () => {
     expect(token({ BAO_TOKEN_PATH: join(folder, 'none') })).toBeUndefined();
   });
 
-  test('VAULT_CLIENT_TIMEOUT=0 means the default timeout', () => {
+  test('VAULT_CLIENT_TIMEOUT=0 selects the default timeout', () => {
     expect(fromEnv({ ...address, VAULT_CLIENT_TIMEOUT: '0' })).toEqual(fromEnv(address));
   });
 

@@ -95,7 +95,7 @@ describe('concurrent requests', () => {
     expect((await connected()).methods).toHaveLength(161);
   });
 
-  test('do not include one whose signal aborts before it is sent', async () => {
+  test('succeed when one of them is aborted before it is sent, and the aborted one never reaches the server', async () => {
     const { origin, methods } = await connected();
     const transport = nodeTransport({ tls: { ca: authority.caPem } });
     const read = { origin, method: 'GET', path: '/v1/x', headers: {}, streams: false };

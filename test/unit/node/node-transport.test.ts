@@ -70,7 +70,7 @@ describe.each(transports)('nodeTransport over %s', (_variant, variant) => {
     });
 
     test.each(['POST', 'PUT', 'DELETE', 'GET', 'PATCH'])(
-      '%s without a body declares no content',
+      'with the method %s and no body has no Transfer-Encoding and no Content-Length above 0',
       async method => {
         const { origin } = await loopback(async (request, response) => {
           expect(request.headers['transfer-encoding']).toBeUndefined();
@@ -116,7 +116,7 @@ describe.each(transports)('nodeTransport over %s', (_variant, variant) => {
       expect(sockets).toHaveLength(4);
     });
 
-    test('are all kept alive under a high maxSockets, which must be at least 1', async () => {
+    test('are all reused with maxSockets: 300, and a maxSockets below 1 is rejected', async () => {
       const { origin, sockets } = await loopback((_request, response) => {
         waiting.push(response);
         if (waiting.length === 300) for (const one of waiting.splice(0)) one.end('ok');

@@ -17,7 +17,7 @@ describe('nodesFromSrv', () => {
     ]);
   });
 
-  it('names the host that has no SRV records or does not resolve', async () => {
+  it('throws an error with the host name if it has no SRV records or does not resolve', async () => {
     await expect(nodesFromSrv('x.example', { resolve: async () => [] })).rejects.toThrow(
       'nodesFromSrv: x.example has no SRV records',
     );

@@ -9,7 +9,7 @@ import { loopback } from './loopback.ts';
 import { transports } from './transports.ts';
 
 test.each(transports)(
-  'a write whose response is not a TLS record is not reported as unsent, over %s',
+  'a write that gets a plaintext response on a TLS connection fails with unsent: false, over %s',
   async (_variant, options) => {
     const authority = createCertificateAuthority();
     const { certificatePem: cert, keyPem: key } = authority.issue();

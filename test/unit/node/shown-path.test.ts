@@ -20,7 +20,7 @@ test.each([
   'test/no-such-file',
   'package.json',
   'daily.snap',
-])('redactPath keeps the path %s', path => {
+])('redactPath returns the ordinary path %s unchanged', path => {
   expect(redactPath(path)).toBe(path);
 });
 

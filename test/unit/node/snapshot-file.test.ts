@@ -177,7 +177,7 @@ describe('fileSink', () => {
     expect(readdirSync(folder)).toEqual(['other']);
   });
 
-  it('reports that the file was written when the directory fsync fails', async () => {
+  it('throws if the directory fsync fails, with an error that says the file was written, and keeps the file', async () => {
     const path = join(folder, 'raft.snap');
     const writing = await fileSink(path).open();
     await writing.write(archive);
@@ -246,7 +246,7 @@ describe('fileSink', () => {
     expect(readdirSync(folder)).toEqual(['other']);
   });
 
-  it('keeps a committed file when it is discarded as too slow', async () => {
+  it('keeps the file if discard() is called for a timeout while the commit is finishing', async () => {
     const handle = await open(join(folder, 'other'), 'w');
     const prototype = Object.getPrototypeOf(handle) as { sync(): Promise<void> };
     await handle.close();
@@ -266,7 +266,7 @@ describe('fileSink', () => {
     expect(readdirSync(folder)).toEqual(['other', 'raft.snap']);
   });
 
-  it('continues after a short write', async () => {
+  it('writes the remaining bytes when the file system accepts only part of a chunk', async () => {
     const path = join(folder, 'raft.snap');
     const writing = await fileSink(path).open();
     const handle = await open(join(folder, 'other'), 'w');
@@ -331,7 +331,7 @@ describe('fileSource', () => {
 });
 
 describe('spool', () => {
-  it('makes a one-shot stream rereadable through an unlinked file', async () => {
+  it('lets a stream be read several times, from a temporary file that is already unlinked', async () => {
     const stream = new Blob([archive as Uint8Array<ArrayBuffer>]).stream();
     await using spooled = await spool(stream, { folder });
     expect(readdirSync(folder)).toEqual([]);
@@ -341,7 +341,7 @@ describe('spool', () => {
     expect((await bytesOf(spooled.open())).equals(archive)).toBe(true);
   });
 
-  it('copies chunks from a reused buffer', async () => {
+  it('stores the correct bytes if the stream reuses one buffer for all chunks', async () => {
     await using spooled = await spool(reusing(archive), { folder });
     expect((await bytesOf(spooled.open())).equals(archive)).toBe(true);
   });
@@ -421,7 +421,7 @@ describe('backupFolder', () => {
     expect(await store.list()).toEqual([]);
   });
 
-  it('sweeps the partial file of a dead process once it is old enough', async () => {
+  it('sweep() deletes the partial file of a dead process once it is older than the given age', async () => {
     const store = backupFolder(join(folder, 'a', 'b'));
     await put('dead.snap', archive);
     expect(await store.sweep?.(60_000)).toEqual([]);

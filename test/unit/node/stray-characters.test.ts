@@ -51,7 +51,7 @@ describe.each<[string, Spoil]>([
   ['quotes', value => `'${value}'`],
   ['color codes', withColors],
   ['an invisible character', value => `\u200b${value}`],
-])('an error points out %s (%#)', (cause, spoil) => {
+])('a setting with %s (%#) causes an error that says so', (cause, spoil) => {
   test.each(
     Object.entries({
       VAULT_ADDR,
@@ -64,13 +64,13 @@ describe.each<[string, Spoil]>([
       VAULT_CLIENT_TIMEOUT: '30s',
       VAULT_MAX_RETRIES: '2',
     }),
-  )('in %s', (variable, value) => {
+  )('when it is %s', (variable, value) => {
     expect(() => fromEnv({ VAULT_ADDR, [variable]: spoil(value) })).toThrow(
       new RegExp(`^${variable}: .*${cause}`),
     );
   });
 
-  test('in VAULT_TLS_SERVER_NAME', async () => {
+  test('when it is VAULT_TLS_SERVER_NAME', async () => {
     const { origin } = await loopback((_, response) => response.end(), {
       tls: { cert: certificatePem, key: keyPem },
     });
@@ -83,7 +83,7 @@ describe.each<[string, Spoil]>([
     expect(message).toMatch(new RegExp(`VAULT_TLS_SERVER_NAME.*${cause}`));
   });
 
-  test.each(['VAULT_TOKEN', 'VAULT_NAMESPACE'])('in %s', async variable => {
+  test.each(['VAULT_TOKEN', 'VAULT_NAMESPACE'])('when it is %s', async variable => {
     const { url, transport } = createFakeVault({ flavor: 'openbao-2.7' });
     const env = { VAULT_ADDR: url, [variable]: spoil('CANARY') };
     const error = await failure(
@@ -101,24 +101,27 @@ describe.each<[string, Spoil]>([
       SECRET_ID_FILE: file('CANARY'),
       APPROLE_MOUNT: 'approle',
     }),
-  )('in VAULT_%s, unless the value is trimmed and the AppRole login succeeds', async (name, value) => {
-    const env = {
-      VAULT_ROLE_ID: 'app',
-      VAULT_SECRET_ID: 'CANARY',
-      [`VAULT_${name.replace('_FILE', '')}`]: '',
-      [`VAULT_${name}`]: spoil(value),
-    };
-    const outcome = await logIn(() => appRoleFromEnv(env));
-    const isTrimmed = cause === 'a carriage return' && name.endsWith('_ID');
-    const named = cause === 'color codes' && name === 'APPROLE_MOUNT' ? 'control character' : cause;
-    expect(outcome).toContain(isTrimmed ? 'logged in' : named);
-  });
+  )(
+    'when it is VAULT_%s, except for a carriage return after an ID, which is trimmed',
+    async (name, value) => {
+      const env = {
+        VAULT_ROLE_ID: 'app',
+        VAULT_SECRET_ID: 'CANARY',
+        [`VAULT_${name.replace('_FILE', '')}`]: '',
+        [`VAULT_${name}`]: spoil(value),
+      };
+      const outcome = await logIn(() => appRoleFromEnv(env));
+      const isTrimmed = cause === 'a carriage return' && name.endsWith('_ID');
+      const named = cause === 'color codes' && name === 'APPROLE_MOUNT' ? 'control character' : cause;
+      expect(outcome).toContain(isTrimmed ? 'logged in' : named);
+    },
+  );
 });
 
 describe.each<[string, Spoil]>([
   ['quotes', inQuotes],
   ['color codes', withColors],
-])('the error of a rejected login points out the %s', (cause, spoil) => {
+])('the error of a rejected login says that the credential has %s', (cause, spoil) => {
   test.each<[string, (path: string) => AuthMethod]>([
     ['roleIdFile', path => appRole({ roleId: roleIdFile(path), secretId: 'CANARY' })],
     ['secretIdFile', path => appRole({ roleId: 'app', secretId: secretIdFile(path) })],
@@ -132,11 +135,11 @@ describe.each<[string, Spoil]>([
           secretId: wrappedSecretId({ role: 'app', wrappingToken: secretIdFile(path) }),
         }),
     ],
-  ])('in %s', async (_, method) => {
+  ])('if it comes from %s', async (_, method) => {
     expect(await logIn(() => method(file(`${spoil('CANARY')}\n`)))).toContain(cause);
   });
 
-  test('in jwtFile', async () => {
+  test('if it comes from jwtFile', async () => {
     const transport = scriptedTransport({
       status: 400,
       body: { errors: ['error validating token: malformed jwt'] },
@@ -172,14 +175,14 @@ test.each([
   expect(warnings.mock.calls).toEqual([[expect.stringMatching(warning)]]);
 });
 
-test('a missing token file and a NO_PROXY with spaces get no warning', () => {
+test('fromEnv emits no warning for a missing token file or a NO_PROXY with spaces', () => {
   const warnings = silenceWarnings();
   const proxy = { HTTPS_PROXY: 'proxy.example:3128', NO_PROXY: ' a.example, b.example\r' };
   fromEnv({ VAULT_ADDR, VAULT_TOKEN_PATH: join(folder, 'missing'), ...proxy });
   expect(warnings).not.toHaveBeenCalled();
 });
 
-test('a file in VAULT_CAPATH that is cut off gets a warning', () => {
+test('fromEnv emits a warning for a truncated file in VAULT_CAPATH', () => {
   const VAULT_CAPATH = mkdtempSync(join(folder, 'cut-'));
   writeFileSync(join(VAULT_CAPATH, 'new.pem'), authority.caPem.slice(0, 200));
   writeFileSync(join(VAULT_CAPATH, 'old.pem'), authority.caPem);

@@ -53,7 +53,7 @@ describe.each(transports)('nodeTransport over %s', (_variant, variant) => {
       expect(received).toBe(false);
     });
 
-    test('that is missing produces an error that names "tls.ca", without a retry', async () => {
+    test('that was not passed to the client causes an error that suggests "tls.ca", and no retry', async () => {
       const { origin, sockets } = await loopback((_request, response) => response.end(), { tls });
       const vault = new VaultClient({ address: origin, token: 'hvs.CANARY' });
       await expect(vault.sys.sealStatus()).rejects.toMatchObject({
@@ -65,7 +65,7 @@ describe.each(transports)('nodeTransport over %s', (_variant, variant) => {
       expect(sockets).toHaveLength(1);
     });
 
-    test('does not make an expired certificate or a wrong host name acceptable', async () => {
+    test('in tls.ca does not make the client accept an expired certificate or a wrong host name', async () => {
       const past = new Date(Date.now() - 1000);
       for (const [issued, code] of [
         [ca.issue({ notAfter: past }), 'CERT_HAS_EXPIRED'],
@@ -200,20 +200,25 @@ describe.each(transports)('nodeTransport over %s', (_variant, variant) => {
     test.each([
       [{ notBefore: new Date(0), notAfter: yesterday }, `has expired on ${inSeconds(yesterday)}`],
       [{ notBefore: tomorrow }, `is not valid before ${inSeconds(tomorrow)}`],
-    ])('on the server is reported with its date, not as a missing CA (%#)', async (dates, words) => {
-      const issued = ca.issue(dates);
-      const { origin, sockets } = await loopback((_request, response) => response.end(), {
-        tls: { cert: issued.certificatePem, key: issued.keyPem },
-      });
-      const error = await failure(new VaultClient({ address: origin, tls: { ca: caPem } }).sys.sealStatus());
-      expect(error).toMatchObject({ code: 'NETWORK', retryable: false, unsent: true });
-      expect(error.message).toContain(
-        `(the server's certificate ${words}; renew it on the server, or check this machine's clock)`,
-      );
-      expect(sockets).toHaveLength(1);
-    });
+    ])(
+      "causes an error that gives its date and does not blame the CA, if it is the server's (%#)",
+      async (dates, words) => {
+        const issued = ca.issue(dates);
+        const { origin, sockets } = await loopback((_request, response) => response.end(), {
+          tls: { cert: issued.certificatePem, key: issued.keyPem },
+        });
+        const error = await failure(
+          new VaultClient({ address: origin, tls: { ca: caPem } }).sys.sealStatus(),
+        );
+        expect(error).toMatchObject({ code: 'NETWORK', retryable: false, unsent: true });
+        expect(error.message).toContain(
+          `(the server's certificate ${words}; renew it on the server, or check this machine's clock)`,
+        );
+        expect(sockets).toHaveLength(1);
+      },
+    );
 
-    test('is still accepted as a client certificate, because only the server validates it', async () => {
+    test('is not rejected by the client if it is the client certificate, because only the server validates it', async () => {
       const own = ca.issue({ notBefore: new Date(0), notAfter: yesterday });
       const { origin } = await loopback((_request, response) => response.end('in'), { tls });
       expect(await read(origin, { ca: caPem, cert: own.certificatePem, key: own.keyPem })).toBe('in');
@@ -227,7 +232,7 @@ describe.each(transports)('nodeTransport over %s', (_variant, variant) => {
       ['indented', caPem.replaceAll(/^/gm, '    ')],
       ['joined to another without a line end', stranger.caPem.trim() + caPem],
       ['beside a key', server.keyPem + caPem],
-    ])('%s is read', async (_how, text) => {
+    ])('in PEM text %s is trusted', async (_how, text) => {
       const { origin } = await loopback((_request, response) => response.end('ok'), { tls });
       const warnings = vi.spyOn(process, 'emitWarning');
       expect(await read(origin, { ca: text })).toBe('ok');

@@ -64,7 +64,7 @@ describe('a session with a token file', () => {
     ['half a token', async () => put((await newToken()).slice(0, 9))],
     ['nothing', () => put('')],
   ])(
-    'that finds %s in the file after its token is revoked recovers once the file is complete',
+    'recovers from a revoked token once the file is complete, if the file first holds %s',
     async (_what, spoil) => {
       await put(await newToken());
       const session = await open();

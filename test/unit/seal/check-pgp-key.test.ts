@@ -19,10 +19,13 @@ function problemOf(key: unknown): string | undefined {
 }
 
 describe('checkPgpKey', () => {
-  it.each(keys)('accepts or rejects the fixture "%s" as recorded', (_name, { ok, key, says }) => {
-    if (ok) expect(problemOf(key)).toBeUndefined();
-    else expect(problemOf(key)).toContain(`pgp_keys[0]: ${says}`);
-  });
+  it.each(keys)(
+    'gives the expected result, acceptance or a specific error, for the key "%s"',
+    (_name, { ok, key, says }) => {
+      if (ok) expect(problemOf(key)).toBeUndefined();
+      else expect(problemOf(key)).toContain(`pgp_keys[0]: ${says}`);
+    },
+  );
 
   it('checks only the first key of an export with several, as the server does', () => {
     const signer = fixtures.keys['rsa that only signs'].key;

@@ -7,7 +7,7 @@ import { promisify } from 'node:util';
 import { expect, it, onTestFinished } from 'vitest';
 import { createFakeCluster } from '../../../src/testing/index.ts';
 
-it('no share remains as a string on the heap after an unseal or a rehearsal', {
+it('no share remains as a string on the heap after unsealNode or rehearseShares', {
   timeout: 180_000,
 }, async () => {
   const folder = mkdtempSync(join(tmpdir(), 'heap-'));

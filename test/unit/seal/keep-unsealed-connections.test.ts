@@ -84,7 +84,7 @@ describe.each([false, true])('keepUnsealed with tls: %s', tls => {
     },
   );
 
-  it('leaves a manually sealed node sealed, even if other requests made the pool replace connections', async () => {
+  it('leaves a manually sealed node sealed, even if another request made the client replace its pooled connections', async () => {
     const { fake, vault, pollAfter, nextEvent } = await watchedNode({ tls });
     await pollAfter(20_000);
     fake.seal('node1');
@@ -93,7 +93,7 @@ describe.each([false, true])('keepUnsealed with tls: %s', tls => {
     expect(await nextEvent()).toMatch(/^held: the connection to the node stayed open/);
   });
 
-  it('does not mistake the expiry of its own connection for a restart', async () => {
+  it('leaves a manually sealed node sealed if the polling connection was replaced at its maximum age', async () => {
     const { fake, pollAfter, nextEvent } = await watchedNode({ tls });
     await pollAfter(maxAgeMs - 15_000);
     fake.seal('node1');
@@ -101,7 +101,7 @@ describe.each([false, true])('keepUnsealed with tls: %s', tls => {
     expect(await nextEvent()).toMatch(replaced);
   });
 
-  it('does not mistake an idle timeout for a restart', async () => {
+  it('leaves a manually sealed node sealed if an idle timeout closed the polling connection', async () => {
     const { fake, pollAfter, nextEvent } = await watchedNode({ tls, idleMs: 500 });
     await pollAfter(0);
     fake.seal('node1');
@@ -109,7 +109,7 @@ describe.each([false, true])('keepUnsealed with tls: %s', tls => {
   });
 });
 
-it('keepUnsealed does not count the duration of a slow poll as idle time', async () => {
+it('keepUnsealed unseals a restarted node after a slow poll, whose duration it does not count as connection idle time', async () => {
   const { fake, pollAfter, nextEvent } = await watchedNode({ latencyMs: 15_000 });
   await pollAfter(10_000);
   fake.restart('node1');
@@ -120,7 +120,7 @@ it.each([
   [15_000, /^opened/],
   [25_000, /^held: the cause is unknown/],
 ])(
-  'if a connection once survived 20 s idle, and drops in a poll after %i ms idle, keepUnsealed emits %s',
+  'if a connection known to survive 20 s idle drops after %i ms idle, the keepUnsealed event matches %s',
   async (idleMs, expected) => {
     const { fake, pollAfter, skip, nextEvent } = await watchedNode();
     await pollAfter(20_000);
@@ -135,7 +135,7 @@ it.each([
   },
 );
 
-it('keepUnsealed leaves a node sealed if its connection was cut and the next resumes the TLS session', async () => {
+it('keepUnsealed leaves a node sealed after a dropped connection if a resumed TLS session shows that it did not restart', async () => {
   const { fake, proxy, pollAfter, nextEvent } = await watchedNode({ tls: true });
   await pollAfter(20_000);
   fake.seal('node1');
@@ -147,7 +147,7 @@ it.each([
   [0, replaced],
   [3_600_000, /^opened/],
 ])(
-  'if a proxy cuts the connection twice, %i ms apart, and the node is then sealed, keepUnsealed emits %s',
+  'if a proxy drops two connections %i ms apart and the node is sealed, the keepUnsealed event matches %s',
   async (ms, expected) => {
     const { fake, proxy, pollAfter, untilPolled, nextEvent } = await watchedNode();
     await pollAfter(20_000);

@@ -61,62 +61,114 @@ const times = (count: number, word: string): string => Array(count).fill(word).j
 
 describe('keepUnsealed', () => {
   it.each([
-    ['a restart', 'unsealed ECONNREFUSED sealed -', '2:share 2:opened'],
-    ['a restart between two polls', 'unsealed restart -', '1:share 1:opened'],
-    ['a restart just after it was unsealed', 'restart restart', '0:share 0:opened 1:share 1:opened'],
-    ['a shutdown behind a proxy that waits for the next process', 'unsealed stopping -', '2:share 2:opened'],
-    ['a restart and then a seal', 'unsealed restart sealed -', '1:share 1:opened 2:sealed-while-running'],
-    ['a seal and then a quick restart', 'unsealed sealed restart -', '1:sealed-while-running'],
-    ['three polls that an HTTP proxy could not deliver', 'unsealed 502 503 502 sealed', '4:share 4:opened'],
+    ['unseals a node after a restart', 'unsealed ECONNREFUSED sealed -', '2:share 2:opened'],
+    ['unseals a node after a restart between two polls', 'unsealed restart -', '1:share 1:opened'],
     [
-      'three polls that a TCP proxy could not deliver',
+      'unseals a node again if it restarts just after the unseal',
+      'restart restart',
+      '0:share 0:opened 1:share 1:opened',
+    ],
+    [
+      'unseals a node after a shutdown behind a proxy that waits for the next process',
+      'unsealed stopping -',
+      '2:share 2:opened',
+    ],
+    [
+      'unseals a restarted node, but not when it is then sealed manually',
+      'unsealed restart sealed -',
+      '1:share 1:opened 2:sealed-while-running',
+    ],
+    [
+      'leaves a node sealed after a manual seal and then a quick restart',
+      'unsealed sealed restart -',
+      '1:sealed-while-running',
+    ],
+    [
+      'unseals a node after three polls that an HTTP proxy could not deliver',
+      'unsealed 502 503 502 sealed',
+      '4:share 4:opened',
+    ],
+    [
+      'unseals a node after three polls that a TCP proxy could not deliver',
       `unsealed ${times(3, 'ECONNRESET')} sealed`,
       '4:share 4:opened',
     ],
-    ['a seal after two undelivered polls', 'unsealed 502 502 sealed', '3:sealed-while-running'],
-    ['a seal after scattered undelivered polls', 'unsealed 502 502 429 502 sealed', '5:sealed-while-running'],
+    ['leaves a node sealed after only two 502s', 'unsealed 502 502 sealed', '3:sealed-while-running'],
     [
-      'a seal that blocks the node for long',
+      'leaves a node sealed after three 502s that are not consecutive',
+      'unsealed 502 502 429 502 sealed',
+      '5:sealed-while-running',
+    ],
+    [
+      'leaves a node sealed after a long series of response timeouts',
       `unsealed ${times(150, 'TRANSPORT_TIMEOUT')} sealed`,
       '151:sealed-while-running',
     ],
-    ['a host that is down', 'unsealed EHOSTDOWN sealed', '2:share 2:opened'],
-    ['a seal', 'unsealed sealed - -', '1:sealed-while-running'],
-    ['a seal and a first share', 'unsealed partial -', '1:sealed-while-running'],
-    ['a seal and then a restart', 'unsealed sealed ECONNREFUSED sealed -', '1:sealed-while-running'],
+    ['unseals a node after its host was down', 'unsealed EHOSTDOWN sealed', '2:share 2:opened'],
+    ['leaves a node sealed after a manual seal', 'unsealed sealed - -', '1:sealed-while-running'],
     [
-      'a seal and then a reboot',
+      'leaves a node sealed if an operator sealed it and has entered one share',
+      'unsealed partial -',
+      '1:sealed-while-running',
+    ],
+    [
+      'leaves a node sealed after a manual seal and then a restart',
+      'unsealed sealed ECONNREFUSED sealed -',
+      '1:sealed-while-running',
+    ],
+    [
+      'leaves a node sealed after a manual seal and then a reboot',
       `unsealed sealed ${times(12, 'ETIMEDOUT')} sealed`,
       '1:sealed-while-running',
     ],
     [
-      'a seal, an unseal and a restart',
+      'leaves a manually sealed node sealed, but unseals it after a manual unseal and a restart',
       'unsealed sealed unsealed ECONNREFUSED sealed',
       '1:sealed-while-running 4:share 4:opened',
     ],
-    ['two seals', 'unsealed sealed unsealed sealed', '1:sealed-while-running 3:sealed-while-running'],
-    ['a seal just after it was unsealed', 'sealed sealed -', '0:share 0:opened 1:sealed-while-running'],
-    ['a seal after 9 s of silence', `unsealed ${times(10, 'ETIMEDOUT')} sealed`, '11:sealed-while-running'],
-    ['a seal after 10 s of silence', `unsealed ${times(11, 'ETIMEDOUT')} sealed`, '12:share 12:opened'],
     [
-      'a seal after two short silences',
+      'leaves a node sealed each time that it is manually sealed',
+      'unsealed sealed unsealed sealed',
+      '1:sealed-while-running 3:sealed-while-running',
+    ],
+    [
+      'leaves a node sealed if it is manually sealed just after the unseal',
+      'sealed sealed -',
+      '0:share 0:opened 1:sealed-while-running',
+    ],
+    [
+      'leaves a node sealed after only 9 s of ETIMEDOUT',
+      `unsealed ${times(10, 'ETIMEDOUT')} sealed`,
+      '11:sealed-while-running',
+    ],
+    [
+      'unseals a node that is sealed after 10 s of ETIMEDOUT',
+      `unsealed ${times(11, 'ETIMEDOUT')} sealed`,
+      '12:share 12:opened',
+    ],
+    [
+      'leaves a node sealed after two short series of 504s',
       `unsealed ${times(6, '504')} 429 ${times(6, '504')} sealed`,
       '14:sealed-while-running',
     ],
     [
-      'a seal after errors of the node itself',
+      'leaves a node sealed after a series of 500s',
       `unsealed ${times(12, '500')} sealed`,
       '13:sealed-while-running',
     ],
-    ['a restart after 10 s of gateway timeouts', `unsealed ${times(11, '504')} sealed`, '12:share 12:opened'],
     [
-      'a restart after 10 s of connect timeouts',
+      'unseals a node after a restart after 10 s of gateway timeouts',
+      `unsealed ${times(11, '504')} sealed`,
+      '12:share 12:opened',
+    ],
+    [
+      'unseals a node after a restart after 10 s of connect timeouts',
       `unsealed ${times(11, 'CONNECT_TIMEOUT')} sealed`,
       '12:share 12:opened',
     ],
-    ['only errors', 'ETIMEDOUT 429 ECONNREFUSED 429', ''],
-    ['a seal while the watcher is stopped', 'unsealed ctrl-c', ''],
-  ])('decides whether to unseal the node after %s', async (_, script, expected) => {
+    ['sends no share and emits no event if every poll fails', 'ETIMEDOUT 429 ECONNREFUSED 429', ''],
+    ['emits no event if it is stopped while it checks a sealed node', 'unsealed ctrl-c', ''],
+  ])('%s', async (_, script, expected) => {
     expect(await eventsOf(script)).toBe(expected);
   });
 
@@ -127,7 +179,7 @@ describe('keepUnsealed', () => {
     },
   );
 
-  it('obeys and reports the "hold" callback again when a node that it has unsealed restarts', async () => {
+  it('calls "hold" again when a node that it has unsealed restarts, and leaves the node sealed if it returns true', async () => {
     const decisions = [true, false, true];
     const hold = (): boolean => decisions.shift() ?? true;
     expect(await eventsOf('sealed - restart -', () => ({ hold }))).toBe('0:hold 1:share 1:opened 2:hold');
@@ -159,13 +211,16 @@ describe('keepUnsealed', () => {
     [`unsealed ${times(11, '502')} sealed`, '14'],
     ['restart', '2'],
     ['ETIMEDOUT -', undefined],
-  ])('after rejected shares and the polls "%s", resends the shares at poll %s', async (script, poll) => {
-    const wrong = (keys: readonly string[]) => ({
-      shares: [...keys.slice(0, 2), wrongShare(...keys.slice(0, 2))],
-    });
-    const events = await eventsOf(`sealed - ${script}`, wrong);
-    expect(events.match(/\d+(?=:share)/g)).toEqual(poll === undefined ? ['0'] : ['0', poll]);
-  });
+  ])(
+    'whose shares were rejected, and whose next polls see "%s", resends them at poll %s',
+    async (script, poll) => {
+      const wrong = (keys: readonly string[]) => ({
+        shares: [...keys.slice(0, 2), wrongShare(...keys.slice(0, 2))],
+      });
+      const events = await eventsOf(`sealed - ${script}`, wrong);
+      expect(events.match(/\d+(?=:share)/g)).toEqual(poll === undefined ? ['0'] : ['0', poll]);
+    },
+  );
 });
 
 it('keepUnsealed does not unseal a node that is manually sealed just after a short proxy outage', async () => {
@@ -191,7 +246,7 @@ it('keepUnsealed does not unseal a node that is manually sealed just after a sho
   expect(events).toEqual(['held']);
 });
 
-it('keepUnsealed polls right after an unseal, so its connection is never idle longer than an interval', async () => {
+it('keepUnsealed polls 100 ms after it has unsealed a node, and then returns to its normal interval', async () => {
   const stop = new AbortController();
   const pollsMs: number[] = [];
   const { fake, vault, keys } = openCluster(send => async request => {
@@ -209,7 +264,7 @@ it('keepUnsealed polls right after an unseal, so its connection is never idle lo
   expect([second - first, third - second]).toEqual([100, 1000]);
 });
 
-it('keepUnsealed reports polls that the client cannot send, and does not take them for downtime', async () => {
+it('keepUnsealed emits "failed" for polls that the client cannot send, and does not treat them as a node restart', async () => {
   const stop = new AbortController();
   const events: string[] = [];
   let polls = 0;
@@ -231,7 +286,7 @@ it('keepUnsealed reports polls that the client cannot send, and does not take th
   expect(events).toEqual(['failed', 'failed', 'failed', 'held']);
 });
 
-it('keepUnsealed polls again at once after a timeout, which leaves it without a connection', async () => {
+it('keepUnsealed polls again 100 ms after a poll times out, to open a new connection', async () => {
   const stop = new AbortController();
   const pollsMs: number[] = [];
   const { fake, vault } = openCluster(() => async () => {

@@ -15,7 +15,7 @@ it.each([
   ['ETIMEDOUT', 2, 'held'],
   [429, 30, 'held'],
 ])(
-  'for a node that is sealed after %s for %d s, keepUnsealed emits "%s"',
+  'if polls fail with %s for %d s and the node is then sealed, keepUnsealed emits "%s"',
   async (fault, seconds, expected) => {
     let polls = 0;
     let backMs = 0;
@@ -73,11 +73,11 @@ describe('under keepUnsealed, a node that reports "sealed" and then restarts', (
     return [...new Set(events)];
   }
 
-  it('is unsealed if its port was closed already, and the old process gets no share', async () => {
+  it('is unsealed after the restart if its port was already closed, and the stopping process gets no share', async () => {
     expect(await eventsWith('ECONNREFUSED')).toEqual(['share at 5 s', 'opened']);
   });
 
-  it('is unsealed if a proxy could not deliver new connections, and the old process gets no share', async () => {
+  it('is unsealed after the restart if a proxy reset new connections, and the stopping process gets no share', async () => {
     expect(await eventsWith('ECONNRESET')).toEqual(['share at 5 s', 'opened']);
   });
 
@@ -158,7 +158,7 @@ it.each([
 });
 
 it.each(['ECONNREFUSED', 'ECONNRESET'])(
-  'keepUnsealed detects a shutdown if only one of two connection checks of a sealed node fails with %s',
+  'keepUnsealed unseals a sealed node if just one of two test connections shows a shutdown, with %s',
   async code => {
     const stop = new AbortController();
     let requests = 0;

@@ -17,7 +17,9 @@ const holders = [
   'age174rff8j40jddvylxjzpg48m5precctntydrc6wj3w49ewcgpca8qjsdhhn',
 ].map((age, at) => ({ name: `Holder${at}`, age }));
 
-it('05-key-ceremony retries saving the keys after a disk failure', { timeout: 240_000 }, async () => {
+it('the example 05-key-ceremony retries saving the keys after a disk failure', {
+  timeout: 240_000,
+}, async () => {
   const base = mkdtempSync(join(tmpdir(), 'ceremony-'));
   onTestFinished(() => rmSync(base, { recursive: true }));
   const [folder, moved, people] = [join(base, 'disk'), join(base, 'moved'), join(base, 'people.json')];

@@ -12,15 +12,15 @@ const mark: KeyMark = {
 };
 
 it.each([
-  ['a migration to Shamir', { seal: 'shamir', sealKey: undefined }, 'same'],
-  ['new recovery shares', { generation: '1-2' }, 'different'],
-  ['new unseal shares', { seal: 'shamir', generation: '2-1' }, 'different'],
-  ['a new version of the KMS key', { sealKey: 'v2', generation: '1-2' }, 'unknown'],
-  ['a migration to another KMS', { seal: 'static', generation: '1-2' }, 'unknown'],
-  ['no generation', { generation: undefined }, 'unknown'],
-  ['another threshold', { generation: undefined, threshold: 2 }, 'different'],
-  ['another cluster', { generation: undefined, clusterId: 'b' }, 'different'],
-])('compareKeyGenerations tells whether the shares changed, given %s', (_, change, expected) => {
+  ['"same" for a migration to Shamir', { seal: 'shamir', sealKey: undefined }, 'same'],
+  ['"different" for new recovery shares', { generation: '1-2' }, 'different'],
+  ['"different" for new unseal shares', { seal: 'shamir', generation: '2-1' }, 'different'],
+  ['"unknown" for a new version of the KMS key', { sealKey: 'v2', generation: '1-2' }, 'unknown'],
+  ['"unknown" for a migration to another KMS', { seal: 'static', generation: '1-2' }, 'unknown'],
+  ['"unknown" for a missing generation ID', { generation: undefined }, 'unknown'],
+  ['"different" for another threshold', { generation: undefined, threshold: 2 }, 'different'],
+  ['"different" for another cluster', { generation: undefined, clusterId: 'b' }, 'different'],
+])('compareKeyGenerations returns %s', (_, change, expected) => {
   const other = { ...mark, ...change };
   expect([compareKeyGenerations(mark, other), compareKeyGenerations(other, mark)]).toEqual([
     expected,
@@ -34,7 +34,7 @@ it('compareKeyGenerations returns "unknown" for a damaged or missing key generat
   expect(keyGenerationOfRecords(new Map())).toBeUndefined();
 });
 
-it('keyGenerationOfRecords keeps the stored format of a key generation', () => {
+it('keyGenerationOfRecords derives the same KeyMark from fixed storage entries, so that saved marks stay comparable', () => {
   const records = new Map([
     ['core/seal-config', Buffer.from('{"type":"transit","secret_shares":1,"secret_threshold":1}')],
     ['core/recovery-config', Buffer.from('{"secret_shares":5,"secret_threshold":3}')],
@@ -45,16 +45,16 @@ it('keyGenerationOfRecords keeps the stored format of a key generation', () => {
   expect(keyGenerationOfRecords(records, 'a')).toEqual({ ...mark, generation: '00000000-ba7816bf' });
 });
 
-it('compareKeyGenerations does not take a re-encrypted recovery key under a Shamir seal for a rekey', () => {
+it('compareKeyGenerations returns "unknown" if only the encrypted recovery key differs under a Shamir seal', () => {
   const shamir = { ...mark, seal: 'shamir', sealKey: undefined };
   expect(compareKeyGenerations(shamir, { ...shamir, generation: '1-2' })).toBe('unknown');
 });
 
-it('compareKeyGenerations returns "unknown" if the second key generation is missing', () => {
+it('compareKeyGenerations returns "unknown" if its second argument is undefined', () => {
   expect(compareKeyGenerations(mark, undefined)).toBe('unknown');
 });
 
-it('parseMark keeps every field of an unfinished rekey', () => {
+it('parseMark keeps the fields pendingRekey, previousGeneration and cancelled of a KeyMark', () => {
   const unfinished = { ...mark, pendingRekey: 'ab', previousGeneration: '0-1', cancelled: true };
   expect(parseMark(unfinished)).toEqual(unfinished);
 });
@@ -67,7 +67,7 @@ it.each([7, '', 'one\ntwo'])('parseMark drops optional fields with the value %j'
   );
 });
 
-it('parseMark rejects a key generation record without a threshold', () => {
+it('parseMark returns undefined for a KeyMark without a threshold', () => {
   expect(parseMark({ ...mark, threshold: undefined })).toBeUndefined();
 });
 
@@ -75,7 +75,7 @@ it.each([
   ['shamir', '2a041a027631'],
   ['transit', '2a021801'],
   ['transit', '2801'],
-])('keyGenerationOfRecords finds no KMS key for the seal %s in the blob %s', (type, blob) => {
+])('keyGenerationOfRecords returns no sealKey for a %s seal whose stored keys are %s', (type, blob) => {
   const records = new Map([
     ['core/seal-config', Buffer.from(JSON.stringify({ type }))],
     ['core/hsm/barrier-unseal-keys', Buffer.from(blob, 'hex')],

@@ -89,7 +89,7 @@ function probed(at?: RegExp): InterceptedCluster & { readonly probe: AbortProbe 
 describe("the caller's AbortSignal is passed to every abortable request", () => {
   const scheme = { secret_shares: 3, secret_threshold: 2 };
 
-  it('of a resumed rekey, until it starts to test the stored shares', async () => {
+  it('of a resumed rekeyCluster, up to the one that begins to verify the stored shares', async () => {
     const { vault, direct, keys, probe } = probed(/update$/);
     const plan = { ...scheme, shares: keys, keyStore: memoryStore() };
     await failure(rekeyCluster(direct, { ...plan, newShares: [] }));
@@ -101,7 +101,7 @@ describe("the caller's AbortSignal is passed to every abortable request", () => 
     ['rotates the keyring', /rotate$|keyring$/],
     ['waits for the standbys', /(rotate|keyring)( \S+)* leader$/],
     ['waits for the old key to be deleted', /configuration( \S+)* snapshot$/],
-  ])('of a rekey of compromised shares, while it %s', async (_, at) => {
+  ])('of rekeyCluster with compromised: true, while it %s', async (_, at) => {
     const { vault, keys, probe } = probed(at);
     const plan = { ...scheme, shares: keys, keyStore: memoryStore(), compromised: true };
     await failure(rekeyCluster(vault, plan, { signal: probe.signal }));

@@ -17,7 +17,7 @@ describe('rotateKeyring with a standby that lags', () => {
     return { vault, url, clock: fake.clock };
   }
 
-  it('waits only until it has caught up', async () => {
+  it('returns with no nextSteps as soon as the standby has caught up', async () => {
     const { vault, clock } = withLag(count => count < 6);
     const startMs = clock.now();
     expect((await rotateKeyring(vault)).nextSteps).toEqual([]);
@@ -46,13 +46,13 @@ describe('rotateKeyring with a client that knows only the leader', () => {
     expect(clock.now() - startMs).toBeLessThan(5000);
   });
 
-  it('names a member that autopilot does not list', async () => {
+  it('warns in nextSteps that a raft member that autopilot does not list may have missed the new key', async () => {
     const { leader } = withAutopilot({ node2: current });
     expect((await rotateKeyring(leader)).nextSteps).toEqual(onlyMissedBy('node3'));
   });
 });
 
-it('rotateKeyring names a node that times out, and does not query it again', async () => {
+it('rotateKeyring lists a node whose status check times out in nextSteps, and does not query it again', async () => {
   const { fake, vault, intercept } = interceptedCluster();
   const { url } = fake.node('node3');
   let queries = 0;
@@ -67,14 +67,14 @@ it('rotateKeyring names a node that times out, and does not query it again', asy
   expect(queries).toBe(1);
 });
 
-it('rotateKeyring has no next steps on shared storage, even if a node is down', async () => {
+it('rotateKeyring returns no nextSteps with Consul storage, even if a node is down', async () => {
   const { fake, vault, intercept } = interceptedCluster();
   fake.kill('node3');
   intercept(/seal-status$/, withFields({ storage_type: 'consul' }));
   expect((await rotateKeyring(vault)).nextSteps).toEqual([]);
 });
 
-it('rotateKeyring does not name a node that takes 5 s to respond', async () => {
+it('rotateKeyring does not list a node in nextSteps just because it takes 5 s to respond', async () => {
   const { fake, vault, intercept } = interceptedCluster();
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
   onTestFinished(() => void vi.useRealTimers());

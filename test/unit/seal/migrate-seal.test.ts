@@ -106,7 +106,7 @@ describe('migrateSeal stops', () => {
     expect(steps).toEqual(['node2+']);
   });
 
-  it('if "restart" does not configure the new seal, and sends that node no share', async () => {
+  it('if the "restart" callback does not configure the new seal, and sends that node no share', async () => {
     const { fake, migrate } = site();
     await expect(migrate({ restart: ({ id }) => fake.restart(id) })).rejects.toThrow(
       'node2 has the seal "shamir" after its restart',
@@ -114,7 +114,7 @@ describe('migrateSeal stops', () => {
     expect(fake.requests.match({ path: 'sys/unseal' })).toEqual([]);
   });
 
-  it('if a node has no pending migration after two restarts', async () => {
+  it("if a node's seal status still has migration: false after two restarts", async () => {
     const { migrate, steps, edits } = site();
     edits['seal-status'] = (_node, { sealed }) => !sealed && { migration: false };
     await expect(migrate()).rejects.toThrow('node2 has no pending migration after its restart');
@@ -136,7 +136,7 @@ describe('migrateSeal stops', () => {
     expect([steps, fake.requests.match({ path: 'sys/unseal' })]).toEqual([['node2+'], []]);
   });
 
-  it('if the check for a pending migration is denied, instead of guessing', async () => {
+  it('with PERMISSION_DENIED if the request that checks for a pending migration is denied', async () => {
     const { migrate, steps, errors } = site('shamir', 'transit', 'openbao-2.7');
     let calls = 0;
     errors['unseal'] = () => ++calls > 2 && [403, 'permission denied'];
@@ -155,7 +155,7 @@ describe('migrateSeal stops', () => {
     expect((await failure(rollback)).code).toBe('ABORTED');
   });
 
-  it('when it is aborted while "restart" hangs', async () => {
+  it('with ABORTED when it is aborted while the "restart" callback hangs', async () => {
     const stop = new AbortController();
     const restart = () => new Promise<void>(() => stop.abort());
     expect((await failure(site().migrate({ restart }, { signal: stop.signal }))).code).toBe('ABORTED');
@@ -191,7 +191,7 @@ describe('migrateSeal', () => {
     expect(steps).toEqual(['node1+', 'node1']);
   });
 
-  it('unseals OpenBao nodes, which wait for shares while they have a disabled seal, also when it resumes', async () => {
+  it('unseals OpenBao nodes that wait for shares between two auto-unseal types, also when it resumes an aborted run', async () => {
     const { fake, migrate } = site('transit', 'awskms', 'openbao-2.7');
     const stop = new AbortController();
     const onProgress: MigrateSealOptions['onProgress'] = ({ step }) =>
@@ -201,7 +201,7 @@ describe('migrateSeal', () => {
     expect((await migrate()).shares).toBe('recovery');
   });
 
-  it('continues after an OpenBao standby responds to its last share with a seal mismatch', async () => {
+  it('continues if an OpenBao standby responds to the last share with a seal type mismatch error', async () => {
     const { migrate, steps, edits } = site('shamir', 'transit', 'openbao-2.7');
     const mismatch = 'barrier seal type of "shamir" does not match loaded type of "transit"';
     edits['unseal'] = (node, { sealed }) => node === 'node2' && !sealed && { errors: [mismatch] };
@@ -237,7 +237,7 @@ describe('migrateSeal', () => {
     expect((await migrate()).shares).toBe('recovery');
   });
 
-  it('unseals the other waiting nodes if some fail, and names each that failed', async () => {
+  it('unseals the remaining nodes if unsealing some of them fails, and its error lists the failed nodes', async () => {
     const { fake, nodes, migrate, errors } = site();
     for (const { id } of fake.nodes) fake.restart(id, { seal: { type: 'transit' } });
     errors['unseal'] = node => node !== 'node3' && [403, 'permission denied'];
@@ -245,7 +245,7 @@ describe('migrateSeal', () => {
     expect((await nodes[2]?.vault.sys.sealStatus())?.sealed).toBe(false);
   });
 
-  it('cancels the rekey that an interrupted run left pending if "takeOver" is set', async () => {
+  it('cancels a pending rekey and proceeds if the "takeOver" option is set', async () => {
     const { nodes, migrate } = site();
     await nodes[0]?.vault.request('POST /sys/rekey/init', {
       body: { secret_shares: 1, secret_threshold: 1 },
@@ -259,14 +259,14 @@ describe('an abort of migrateSeal', () => {
   it.each<[string, RegExp, readonly string[]]>([
     ['reads the state of the nodes', /^seal-status$/, []],
     ['requests a step-down', /step-down$/, unabortedRekeyRequests],
-  ])('reaches every request until it %s', async (_, at, unaborted) => {
+  ])('is signalled to every abortable request, up to when it %s', async (_, at, unaborted) => {
     const probe = new AbortProbe(at);
     const { migrate } = site('shamir', 'transit', 'vault-2.0', 3, probe);
     expect((await failure(migrate({}, { signal: probe.signal }))).code).toBe('ABORTED');
     expect([probe.hasAbortedRequest, probe.withoutSignal]).toEqual([true, unaborted]);
   });
 
-  it('is not hidden by the failure to unseal an earlier node', async () => {
+  it('throws ABORTED even if unsealing an earlier node had failed', async () => {
     const probe = new AbortProbe(/unseal$/);
     const { fake, migrate, errors } = site('shamir', 'transit', 'vault-2.0', 3, probe);
     for (const id of ['node2', 'node3']) fake.restart(id, { seal: { type: 'transit' } });

@@ -59,7 +59,7 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('migrateSeal on %s', flavor
       await expectSeal(from);
     });
 
-    it('that stopped after the election, and restarts the former leader first', async () => {
+    it('that stopped after the leader changed, and restarts the former leader first', async () => {
       const { fake, migrate, stopAfter } = site(flavor, from);
       const former = fake.leader()?.id;
       await stopAfter(2, from, to);
@@ -69,16 +69,19 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('migrateSeal on %s', flavor
     });
   });
 
-  it.each([0, 1])('rolls back without the KMS, which rejected a node after %i restarts', async restarts => {
-    const { fake, migrate, stopAfter, expectSeal } = site(flavor, 'shamir');
-    await stopAfter(restarts, 'shamir', 'transit', id => fake.kill(id));
-    const configured: boolean[] = [];
-    await migrate('transit', 'shamir', (_, hasTransit) => configured.push(hasTransit));
-    expect(configured).toEqual([false, false, false]);
-    await expectSeal('shamir');
-  });
+  it.each([0, 1])(
+    'rolls back without the KMS if a node failed to start after %i restarts',
+    async restarts => {
+      const { fake, migrate, stopAfter, expectSeal } = site(flavor, 'shamir');
+      await stopAfter(restarts, 'shamir', 'transit', id => fake.kill(id));
+      const configured: boolean[] = [];
+      await migrate('transit', 'shamir', (_, hasTransit) => configured.push(hasTransit));
+      expect(configured).toEqual([false, false, false]);
+      await expectSeal('shamir');
+    },
+  );
 
-  it('rolls back in a second run if "restart" failed in the first for a node that is down', async () => {
+  it('completes a rollback on the second run if the "restart" callback threw in the first for a node that is down', async () => {
     const { fake, migrate, stopAfter, expectSeal } = site(flavor, 'shamir');
     await stopAfter(0, 'shamir', 'transit', id => fake.kill(id));
     const rollback = migrate('transit', 'shamir', () => {
@@ -89,7 +92,7 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('migrateSeal on %s', flavor
     await expectSeal('shamir');
   });
 
-  it('does not roll back a pending migration while no node reports the stored seal', async () => {
+  it('throws instead of rolling back if all nodes are sealed mid-migration, so that none shows how far it got', async () => {
     const { fake, migrate } = site(flavor, 'shamir');
     for (const { id } of fake.nodes) fake.restart(id, { seal: { type: 'transit' } });
     await expect(migrate('transit', 'shamir')).rejects.toThrow('no active node shows how far that got');
@@ -108,7 +111,7 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('migrateSeal on %s', flavor
     return cluster;
   }
 
-  it('resumes with the previous seal on a node that was down during the migration', async () => {
+  it('on a rerun restarts a node that was down during the migration with the previous seal, and then without it', async () => {
     const { migrate, expectSeal } = await migratedWithoutNode1();
     const configured: boolean[] = [];
     await migrate('transit', 'shamir', (id, hasTransit) => id === 'node1' && configured.push(hasTransit));
@@ -116,7 +119,7 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('migrateSeal on %s', flavor
     await expectSeal('shamir');
   });
 
-  it('keeps the previous seal for a node that runs with its old configuration and has not caught up', async () => {
+  it('on a rerun keeps the previous seal configured for a node that missed the migration and has not caught up', async () => {
     const { fake, migrate } = await migratedWithoutNode1();
     fake.partition(['node1']);
     fake.restart('node1', { seal: { type: 'transit' } });
@@ -126,7 +129,7 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('migrateSeal on %s', flavor
     await expect(resumed).rejects.toThrow(/^restarts node1 with transit: true$/);
   });
 
-  it('resumes with the previous seal if "restart" throws for the node that missed the migration', async () => {
+  it('on a rerun retries with the previous seal if the "restart" callback throws for a node that missed the migration', async () => {
     const { migrate, expectSeal } = await migratedWithoutNode1();
     let calls = 0;
     await migrate('transit', 'shamir', id => {
@@ -135,7 +138,7 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('migrateSeal on %s', flavor
     await expectSeal('shamir');
   });
 
-  it('reports both errors if the node that missed the migration starts with neither configuration', async () => {
+  it('reports both errors if a node that missed the migration starts neither with nor without the previous seal', async () => {
     const { migrate } = await migratedWithoutNode1();
     const resumed = migrate('transit', 'shamir', (_, hasTransit) => {
       if (hasTransit) throw new Error('ssh: no route to host');

@@ -9,7 +9,7 @@ import { memoryStore } from './memory-store.ts';
 import { missRotation } from './missed-rotation.ts';
 
 it.each(['openbao-2.7', 'vault-2.0'] as const)(
-  'rotateKeyring on %s names a member that was down, which then needs a second restart',
+  'rotateKeyring on %s warns of a node that was down, which needs two restarts to get the new key',
   async flavor => {
     const fake = createFakeCluster({ flavor, nodes: 3, seed: 1 });
     const { keys: shares, rootToken: token } = fake.initAndUnseal();
@@ -33,7 +33,7 @@ function withNodeDown() {
   return { fake, shares, connect, downAddress: nodes[1] as string };
 }
 
-it('rotateKeyring stops waiting for the members on an abort, and still reports the new term', async () => {
+it('rotateKeyring returns the new key term if it is aborted while it waits for the standbys', async () => {
   const { fake, connect } = withNodeDown();
   const stop = new AbortController();
   let rotated = false;
@@ -48,7 +48,7 @@ it('rotateKeyring stops waiting for the members on an abort, and still reports t
   });
 });
 
-it('a rekey with "compromised" names a member that missed the rotation and returned during the rekey', async () => {
+it('rekeyCluster with compromised: true warns of a node that missed the keyring rotation but was back for the rekey', async () => {
   const { fake, shares, connect, downAddress } = withNodeDown();
   const vault = connect();
   const keyStore = memoryStore();

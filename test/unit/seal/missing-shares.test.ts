@@ -18,7 +18,7 @@ function setUp(hasKeys: boolean) {
   return { vault, keyStore };
 }
 
-it('unsealNode reports that storedShares() is exhausted if it gets the same source twice', async () => {
+it('unsealNode throws if it is given a storedShares() iterator that an earlier call has consumed', async () => {
   const { vault, keyStore } = setUp(true);
   const shares = storedShares(keyStore);
   await vault.withToken('root').sys.seal();
@@ -27,7 +27,7 @@ it('unsealNode reports that storedShares() is exhausted if it gets the same sour
   await expect(unsealNode(vault, shares)).rejects.toThrow('yields its shares only once');
 });
 
-it('bootstrapCluster reports by name a key store that is empty, for an unsealed and a sealed cluster', async () => {
+it('bootstrapCluster names an empty key store: in nextSteps if the cluster is unsealed, and in its error if sealed', async () => {
   const { vault, keyStore } = setUp(false);
   const run = () =>
     bootstrapCluster(
@@ -42,7 +42,7 @@ it('bootstrapCluster reports by name a key store that is empty, for an unsealed 
   await expect(run()).rejects.toThrow('no shares could be read from the safe');
 });
 
-it('unsealNode stops waiting for a node that accepts the shares and then reports its removal', async () => {
+it('unsealNode throws if a node accepts the shares and then reports that it was removed from the cluster', async () => {
   const fake = createFakeVault({ state: 'sealed' });
   let hasAccepted = false;
   const vault = new VaultClient({

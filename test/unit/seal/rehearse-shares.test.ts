@@ -9,7 +9,7 @@ import { openCluster } from './open-cluster.ts';
 const holders = ['Alice', 'Bob', 'Carol', 'Dan', 'Eve'];
 const mistyped = (share = ''): string => `${share.startsWith('a') ? 'b' : 'a'}${share.slice(1)}`;
 
-it('rehearseShares lists a holder who gave only malformed input as wrong, and not one who corrected it', async () => {
+it('rehearseShares lists a holder as wrong who entered only malformed text, but not one who then entered a valid share', async () => {
   const { vault, keys } = openCluster();
   async function* typed() {
     yield { holder: 'Alice', share: 'no share' };
@@ -19,7 +19,7 @@ it('rehearseShares lists a holder who gave only malformed input as wrong, and no
   expect(await rehearseShares(vault, typed())).toEqual({ proven: holders.slice(0, 3), wrong: ['Eve'] });
 });
 
-it('rehearseShares rejects the share of another holder in the second round of prompts too', async () => {
+it('rehearseShares rejects a duplicate share, and prompts its holder again, when all holders are retyping their shares', async () => {
   const { vault, keys } = openCluster();
   const [alice, bob, carol] = keys;
   const inputs = [mistyped(alice), bob, carol, alice, alice, bob, carol];
@@ -42,7 +42,7 @@ it.each([
   ['was skipped and is prompted again', 4, false],
   ['was skipped and is prompted again', 4, true],
 ])(
-  'rehearseShares throws ABORTED and closes the source while a holder %s (holders: %i, reusable: %s)',
+  'rehearseShares throws ABORTED and closes the prompt if aborted while a holder %s (of %i, reusable: %s)',
   async (_, count, reusable) => {
     const { vault, keys } = openCluster();
     const stop = new AbortController();
@@ -57,7 +57,7 @@ it.each([
   },
 );
 
-it('withReusableShares replays the late share of a skipped holder in a second rehearsal, with no prompt', async () => {
+it('withReusableShares gives a second rehearseShares call all shares without a prompt, including one entered late', async () => {
   const { vault, keys } = openCluster();
   const inputs = [mistyped(keys[0]), keys[1], keys[2], '', keys[3]];
   const source = askShares({ threshold: 3, holders: holders.slice(0, 4), ask: async () => inputs.shift() });
@@ -94,7 +94,7 @@ it('rehearseShares points to the server configuration if Vault responds to sys/r
   await expect(rehearseShares(vault, keys)).rejects.toThrow(/sys\/rekey.*in the configuration of the server/);
 });
 
-it('rehearseShares does not switch to the unauthenticated endpoints after an error that is no denial', async () => {
+it('rehearseShares does not fall back from sys/rotate to sys/rekey after a 400', async () => {
   const { fake, vault, keys } = openCluster(
     send => async request =>
       request.path.includes('/rotate/') ? responseOf(400, '{"errors":["bad request"]}') : await send(request),

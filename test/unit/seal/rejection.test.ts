@@ -9,7 +9,10 @@ it.each([
   [false, undefined, 'NETWORK'],
   [false, 400, 'SEALED'],
   [false, 500, 'NO_ACTIVE_NODE'],
-] as const)('isServerVerdict returns %s for the status %s with the code %s', (expected, status, code) => {
-  const error = Object.assign(new VaultError(code, 'failed'), status === undefined ? {} : { status });
-  expect(isServerVerdict(error)).toBe(expected);
-});
+] as const)(
+  'isServerVerdict (can the error mean that Vault rejected the shares?) is %s for %s %s',
+  (expected, status, code) => {
+    const error = Object.assign(new VaultError(code, 'failed'), status === undefined ? {} : { status });
+    expect(isServerVerdict(error)).toBe(expected);
+  },
+);

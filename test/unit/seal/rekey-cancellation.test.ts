@@ -44,14 +44,14 @@ function site(cluster = singleNode()) {
   };
 }
 
-describe('a rekey whose start gets no response', () => {
-  it('recognizes the pending rekey as its own, and needs no "takeOver"', async () => {
+describe('rekeyCluster, if the response to its rekey init request is lost,', () => {
+  it('recognizes the pending rekey as its own, and succeeds without the "takeOver" option', async () => {
     const { intercept, rekey } = site();
     intercept(start, loseResponse, nth(1));
     expect((await rekey()).valid).toBe('new');
   });
 
-  it('leaves no rekey pending if it gives up', async () => {
+  it('leaves no rekey pending if it times out', async () => {
     const { intercept, rekey, api } = site();
     intercept(start, loseResponse);
     expect((await failure(rekey({}, { timeoutMs: 100 }))).code).toBe('NETWORK');
@@ -63,7 +63,7 @@ describe('a rekey whose start gets no response', () => {
     ['has another threshold', { secret_threshold: 2 }, 0],
     ['has received a share', {}, 1],
     ['awaits verification', {}, 3],
-  ])('does not cancel a pending rekey that %s', async (_, change, entered) => {
+  ])("does not cancel another operator's pending rekey that %s", async (_, change, entered) => {
     const { intercept, rekey, api, startOther } = site();
     const otherIsFirst: Handler = async () => {
       await startOther(change, entered);
@@ -75,8 +75,8 @@ describe('a rekey whose start gets no response', () => {
   });
 });
 
-describe("another operator's rekey with the same scheme", () => {
-  it('is not cancelled if it was pending before the run', async () => {
+describe("another operator's pending rekey with the same share count and threshold", () => {
+  it('is not cancelled by rekeyCluster if it was started first', async () => {
     const { rekey, api, startOther } = site();
     await startOther();
     await expect(rekey()).rejects.toThrow('another rekey is in progress');
@@ -99,7 +99,7 @@ describe('a rekey that fails after it has created new shares', () => {
     ['has no effect', ignore],
   ];
 
-  it.each(obstacles)('is cancelled even if each of the first two attempts %s', async (_, handler) => {
+  it.each(obstacles)('is cancelled even if each of the first two cancel requests %s', async (_, handler) => {
     const { intercept, rekey, api, steps } = site();
     intercept(cancel, handler, count => count <= 2);
     await failure(rekey(noneReadBack));
@@ -108,7 +108,7 @@ describe('a rekey that fails after it has created new shares', () => {
   });
 
   it.each(obstacles)(
-    'keeps its error, and emits "not-cancelled", if every cancellation %s',
+    'throws its original error, and emits "not-cancelled", if every cancel request %s',
     async (_, handler) => {
       const { intercept, rekey, steps } = site();
       intercept(cancel, handler);
@@ -125,21 +125,21 @@ describe('a rekey that fails after it has created new shares', () => {
     expect(steps).not.toContain('not-cancelled');
   });
 
-  it('limits its cancellation to 3 s, so that a frozen node cannot block it', async () => {
+  it('sends its cancel request with a timeout of at most 3 s, so that a frozen node cannot block it', async () => {
     const { rekey, sent } = site();
     await failure(rekey(noneReadBack));
     expect(sent(cancel)[0]?.timeoutMs).toBeLessThanOrEqual(3000);
   });
 });
 
-it('rekeyCluster with compromised: true rotates no key if its trial rekey cannot be cancelled', async () => {
+it('rekeyCluster with compromised: true does not rotate the keyring if it cannot cancel the rekey that tests the old shares', async () => {
   const { intercept, rekey, direct } = site();
   intercept(cancel, failWith(400));
   await expect(rekey({ compromised: true })).rejects.toThrow('could not be cancelled');
   expect((await direct.sys.keyStatus()).term).toBe(1);
 });
 
-describe('a rekey starts again, instead of blaming the current shares,', () => {
+describe('rekeyCluster restarts the rekey and succeeds', () => {
   it.each([
     ['before', failWith(500)],
     ['after', applyAndFailWith(500)],
@@ -164,7 +164,7 @@ it.each([
     withFields({ complete: false }),
     { code: 'NOT_CONVERGED', retryable: true },
   ],
-])('a rekey does not start again if %s', async (_, handler, expected) => {
+])('rekeyCluster throws, and does not restart the rekey, if %s', async (_, handler, expected) => {
   const { intercept, rekey, sent } = site();
   intercept(update, handler);
   expect(await failure(rekey())).toMatchObject(expected);
@@ -178,13 +178,13 @@ describe('the verification of new shares in rekeyCluster', () => {
     expect((await rekey()).valid).toBe('new');
   });
 
-  it('reports the old shares as valid if it never reaches the server, and the threshold is unchanged', async () => {
+  it('reports the old shares as valid if every request gets a 502, in a rekey that keeps the threshold', async () => {
     const { intercept, rekey } = site();
     intercept(verify, failWith(502));
     expect((await rekey()).valid).toBe('old');
   });
 
-  it('says that the old shares are valid if the token expires before the last share', async () => {
+  it('throws an error that says the old shares are still valid if the token expires before the last share', async () => {
     const { intercept, rekey, direct } = site();
     intercept(verify, async () => {
       await direct.auth.token.revokeSelf();
@@ -194,7 +194,7 @@ describe('the verification of new shares in rekeyCluster', () => {
   });
 });
 
-it('an aborted rekey waits at most 10 s for an active node to cancel it on', async () => {
+it('an aborted rekeyCluster waits at most 10 s for an active node to send its cancel request to', async () => {
   const { fake, intercept, rekey, steps } = site(interceptedCluster({ nodes: 2 }));
   const stop = new AbortController();
   intercept(update, send => {
@@ -208,7 +208,7 @@ it('an aborted rekey waits at most 10 s for an active node to cancel it on', asy
   expect(steps).not.toContain('not-cancelled');
 });
 
-it('a rekey does not start if its key store is inside the cluster', async () => {
+it('rekeyCluster starts no rekey if its key store is hosted on the cluster that it would rekey', async () => {
   const { direct, rekey, sent } = site();
   const excludeCluster = (id: string): Promise<void> => Promise.reject(new Error(`inside ${id}`));
   const { cluster_id } = await direct.sys.sealStatus();

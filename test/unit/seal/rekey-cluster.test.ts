@@ -27,7 +27,7 @@ async function leaveWaiting(vault: VaultClient, shares: readonly string[], store
   }
 }
 
-it('rekeyCluster advises keeping an unreadable store, which may hold the current shares', async () => {
+it('rekeyCluster throws NOT_CONVERGED, and advises keeping the key store, if it has shares that cannot be read back', async () => {
   const { vault, keys } = openCluster();
   const keyStore = Object.assign(memoryStore(), { sealed: true, keys: { keys } });
   await expect(rekeyCluster(vault, { ...scheme, shares: keys, keyStore })).rejects.toMatchObject({
@@ -36,7 +36,7 @@ it('rekeyCluster advises keeping an unreadable store, which may hold the current
   });
 });
 
-it('rekeyCluster reports stored shares of another cluster, even if the old share source is exhausted', async () => {
+it('rekeyCluster reports that its key store has the shares of another cluster, even if "shares" yields none', async () => {
   const { vault } = openCluster();
   const other = createFakeCluster({ flavor: 'openbao-2.7', seed: 2 }).initAndUnseal();
   const keyStore = Object.assign(memoryStore(), { keys: { keys: other.keys } });
@@ -94,7 +94,7 @@ describe.each(['first', 'resumed'])('an abort of a %s rekey', run => {
   });
 });
 
-it('rekeyCluster finishes an earlier run only when enough stores have the new shares', async () => {
+it('a rerun of rekeyCluster finishes a pending rekey only once enough key stores have saved the new shares', async () => {
   const { vault, keys } = openCluster();
   const [first, second] = [memoryStore(), Object.assign(memoryStore(), { name: 'second' })];
   await leaveWaiting(vault, keys, first);
@@ -106,10 +106,10 @@ it('rekeyCluster finishes an earlier run only when enough stores have the new sh
   expect(await areValid(vault, second.keys?.keys)).toBe(true);
 });
 
-describe('a key store that requires one share scheme', () => {
+describe('a key store that requires a fixed share count and threshold', () => {
   const store = { ...memoryStore(), name: 'envelopes', init: { ...scheme, secret_threshold: 2 } };
 
-  it('rejects a rekey to another scheme before anything is sent, even inside keyStores', async () => {
+  it('makes rekeyCluster reject other values before any request, even inside keyStores', async () => {
     const { vault, keys } = openCluster(() => () => expect.unreachable());
     for (const keyStore of [keyStores([Promise.resolve(store)]), keyStores([memoryStore(), store]), store]) {
       const error = await failure(rekeyCluster(vault, { ...scheme, shares: keys, keyStore }));
@@ -117,7 +117,7 @@ describe('a key store that requires one share scheme', () => {
     }
   });
 
-  it('cannot be combined with a store that requires another scheme', () => {
+  it('cannot be combined in keyStores with a store that requires other values', () => {
     const other = { ...memoryStore(), init: scheme };
     expect(() => keyStores([store, other])).toThrow('stores[1].init.secret_threshold: is 3');
   });
@@ -128,9 +128,9 @@ describe('a key store that requires one share scheme', () => {
   });
 });
 
-describe('in rekeyCluster, compromised shares', () => {
+describe('rekeyCluster with compromised: true', () => {
   it.each([false, true])(
-    'are replaced two minutes after the rotation or a later election (election: %s)',
+    'creates new shares two minutes after the keyring rotation or a later election (election: %s)',
     async elects => {
       const { vault, keys, fake } = openCluster();
       let sinceMs = fake.clock.now();
@@ -153,7 +153,7 @@ describe('in rekeyCluster, compromised shares', () => {
     },
   );
 
-  it('are verified first, so that a wrong share prevents the keyring rotation', async () => {
+  it('verifies the current shares first, and does not rotate the keyring if one is wrong', async () => {
     const { vault, keys } = openCluster();
     const shares = [...keys.slice(0, 2), wrongShare(...keys.slice(0, 2))];
     const plan = { ...scheme, shares, keyStore: memoryStore(), compromised: true };
@@ -161,7 +161,7 @@ describe('in rekeyCluster, compromised shares', () => {
     expect((await vault.sys.keyStatus()).term).toBe(1);
   });
 
-  it('are rejected if "compromised" is passed in the options instead of the plan', async () => {
+  it('throws if "compromised" is passed in the options argument instead of the plan argument', async () => {
     const { vault, keys } = openCluster();
     const rekey = rekeyCluster(vault, { ...scheme, shares: keys, keyStore: memoryStore() }, {
       compromised: true,
@@ -170,7 +170,7 @@ describe('in rekeyCluster, compromised shares', () => {
   });
 });
 
-it('rekeyCluster advises keeping both share sets if the last response is lost and the token has expired', async () => {
+it('rekeyCluster advises keeping the old and new shares if the last verification response is lost and the token has expired', async () => {
   let verified = 0;
   const { vault, keys } = openCluster(send => async request => {
     const response = await send(request);
@@ -182,7 +182,7 @@ it('rekeyCluster advises keeping both share sets if the last response is lost an
   expect(error.message).toMatch(/the token expired.*keep both/);
 });
 
-it('rekeyCluster reports a key generation that cannot be saved, and that the new shares are valid', async () => {
+it("rekeyCluster reports the new shares as valid, with a warning in nextSteps, if the store's saveMark() fails", async () => {
   const { vault, keys } = openCluster();
   const keyStore = { ...memoryStore(), saveMark: () => Promise.reject(new Error('disk full')) };
   const { valid, nextSteps } = await rekeyCluster(vault, { ...scheme, shares: keys, keyStore });

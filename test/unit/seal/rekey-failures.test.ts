@@ -83,7 +83,7 @@ it('rekeyCluster restarts the verification if the response to its first share is
   await expectValid(vault, keyStore.keys?.keys);
 });
 
-it('rekeyCluster reports the new shares as valid if their key generation cannot be read', async () => {
+it('rekeyCluster reports the new shares as valid, with no "mark", if the seal status cannot be read afterwards', async () => {
   let sent = 0;
   const { vault, keys } = openCluster(send => async request => {
     if (request.method === 'POST' && request.path.endsWith('/verify')) sent++;
@@ -94,7 +94,7 @@ it('rekeyCluster reports the new shares as valid if their key generation cannot 
   expect(report).toMatchObject({ valid: 'new', mark: undefined });
 });
 
-it('rekeyCluster does not replace compromised shares while the leader keeps changing', async () => {
+it('rekeyCluster with compromised: true throws and keeps the old shares valid if the leader keeps changing', async () => {
   let term = 0;
   const { vault, keys } = openCluster(send => async request => {
     const response = await send(request);
@@ -134,7 +134,7 @@ it('rekeyCluster rejects PGP keys without "newShares"', async () => {
   );
 });
 
-it('rekeyCluster finishes an interrupted rekey whose store only the holders can read', async () => {
+it('rekeyCluster finishes an interrupted rekey with "newShares" if the key store cannot read its shares back', async () => {
   const { vault, keys } = openCluster();
   const api = await rekeyRoutes(vault, 'test', {});
   const { nonce = '' } = await api.start({ ...scheme, require_verification: true });
@@ -148,7 +148,7 @@ it('rekeyCluster finishes an interrupted rekey whose store only the holders can 
   await expectValid(vault, newShares);
 });
 
-it('rekeyCluster advises rerunning a pending rekey if the old shares were entered as "newShares"', async () => {
+it('rekeyCluster throws and leaves the rekey pending for a rerun if the old shares are passed as "newShares"', async () => {
   const { vault, keys } = openCluster();
   const api = await rekeyRoutes(vault, 'test', {});
   const { nonce = '' } = await api.start({ ...scheme, require_verification: true });
@@ -166,7 +166,7 @@ it('rekeyCluster advises rerunning a pending rekey if the old shares were entere
   expect((await rekeyCluster(vault, { ...plan, newShares })).valid).toBe('new');
 });
 
-it('rekeyCluster recognizes stored shares of another threshold as invalid', async () => {
+it('rekeyCluster reports the old shares as valid if its key store has unrelated shares with another threshold', async () => {
   const { vault, keys } = openCluster();
   const others = split(new Uint8Array(32), { shares: 5, threshold: 2 }).map(share =>
     formatShare(share, 'hex'),
@@ -183,7 +183,7 @@ it('rekeyCluster fails if the store loses a new recovery share', async () => {
   await expect(rekeyCluster(vault, plan)).rejects.toThrow('returned other shares');
 });
 
-it('rekeyCluster detects a wrong spare share of a 2 of 3 scheme, which the server would not see', async () => {
+it('rekeyCluster throws if the third new share of a 2-of-3 split is mistyped, although the server verifies only two', async () => {
   const { vault, keys } = openCluster();
   const keyStore = memoryStore();
   async function* newShares(): AsyncGenerator<string> {

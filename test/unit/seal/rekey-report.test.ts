@@ -19,7 +19,7 @@ const rekey = ({ vault, keys }: InterceptedCluster, plan: Partial<RekeyPlan> = {
 
 const containing = (...texts: string[]): unknown[] => texts.map(text => expect.stringContaining(text));
 
-describe('the next steps of a rekey', () => {
+describe('the nextSteps of rekeyCluster', () => {
   it('say that the keyring was not rotated, and which backups need the old shares', async () => {
     const cluster = interceptedCluster({ nodes: 1 });
     const { nextSteps, previousMark } = await rekey(cluster);
@@ -33,7 +33,7 @@ describe('the next steps of a rekey', () => {
     expect((await cluster.direct.sys.keyStatus()).term).toBe(1);
   });
 
-  it('say that a rerun of a finished rekey has replaced no shares', async () => {
+  it('say that no new shares were created if an earlier run had already finished the rekey', async () => {
     const cluster = interceptedCluster({ nodes: 1 });
     const keyStore = memoryStore();
     const { mark } = await rekey(cluster, { keyStore });
@@ -50,8 +50,8 @@ describe('the next steps of a rekey', () => {
   });
 
   it.each([
-    ['advise a rehearsal if no holder has decrypted a new share', false],
-    ['advise no rehearsal if the holders have entered their new shares', true],
+    ['recommend rehearseShares if no holder has decrypted a new share', false],
+    ['do not recommend rehearseShares if the holders have entered their new shares', true],
   ])('%s', async (_, wereEntered) => {
     const store = memoryStore();
     async function* entered(): AsyncGenerator<string> {
@@ -69,14 +69,14 @@ describe('the next steps of a rekey', () => {
   });
 });
 
-describe('in the report of a rekey, a member that was down', () => {
+describe('in the report of rekeyCluster, a node that was down', () => {
   function withMemberDown(cluster = interceptedCluster()) {
     cluster.fake.kill('node3');
     cluster.intercept(/snapshot$/, failWith(403));
     return { cluster, down: cluster.fake.node('node3').url };
   }
 
-  it('is named once with "compromised", and needs the old shares', async () => {
+  it('is listed once, as needing the old shares, even if compromised: true also rotated the keyring', async () => {
     const { cluster, down } = withMemberDown();
     expect(await rekey(cluster, { compromised: true })).toMatchObject({
       missedNodes: [down],
@@ -90,7 +90,7 @@ describe('in the report of a rekey, a member that was down', () => {
     });
   });
 
-  it('is not named with auto-unseal', async () => {
+  it('is not listed in missedNodes with auto-unseal', async () => {
     const { cluster } = withMemberDown(interceptedCluster(autoUnseal));
     expect(await rekey(cluster)).toMatchObject({
       missedNodes: [],
@@ -98,14 +98,14 @@ describe('in the report of a rekey, a member that was down', () => {
     });
   });
 
-  it('is named with auto-unseal if "compromised" has rotated the keyring', async () => {
+  it('is listed in missedNodes with auto-unseal if compromised: true has rotated the keyring', async () => {
     const { cluster, down } = withMemberDown(interceptedCluster(autoUnseal));
     const { missedNodes, nextSteps } = await rekey(cluster, { compromised: true });
     expect(missedNodes).toEqual([down]);
     expect(nextSteps?.[0]).toContain(`${down} may have missed the new encryption key`);
   });
 
-  it('is not named on shared storage', async () => {
+  it('is not listed in missedNodes with Consul storage', async () => {
     const { cluster } = withMemberDown();
     cluster.intercept(/seal-status$/, withFields({ storage_type: 'consul' }));
     const { missedNodes, nextSteps } = await rekey(cluster, { compromised: true });
@@ -115,8 +115,8 @@ describe('in the report of a rekey, a member that was down', () => {
   });
 
   it.each([
-    ['is named after a failed verification if the keyring was rotated', true],
-    ['is not named after a failed verification if the keyring is unchanged', false],
+    ['is listed in nextSteps after a failed verification if the keyring was rotated', true],
+    ['is not listed after a failed verification if the keyring is unchanged', false],
   ])('%s', async (_, compromised) => {
     const { cluster, down } = withMemberDown();
     cluster.intercept(/^POST .*verify$/, failWith(502));
@@ -129,14 +129,14 @@ describe('in the report of a rekey, a member that was down', () => {
   });
 });
 
-describe('after a rekey, the key generation of the new shares', () => {
-  it('is saved in a store that cannot read it back', async () => {
+describe('after a rekey, the KeyMark that identifies the new shares', () => {
+  it('is passed to saveMark() even if the key store has no loadMark()', async () => {
     const saveMark = vi.fn(async () => {});
     const { mark } = await rekey(singleNode(), { keyStore: { ...memoryStore(), saveMark } });
     expect(saveMark).toHaveBeenLastCalledWith(mark);
   });
 
-  it('does not replace a generation that the store has recorded', async () => {
+  it('is not saved again by a rerun if the key store already has it', async () => {
     const cluster = interceptedCluster({ nodes: 1 });
     const store = memoryStore();
     const { mark } = await rekey(cluster, { keyStore: store });
@@ -145,7 +145,7 @@ describe('after a rekey, the key generation of the new shares', () => {
     expect(saveMark).not.toHaveBeenCalled();
   });
 
-  it('is not saved if it cannot be read', async () => {
+  it('is not saved if it cannot be read from the server', async () => {
     const cluster = interceptedCluster({ nodes: 1 });
     const saveMark = vi.fn(async () => {});
     const onKeys = (): void => cluster.intercept(/seal-status$/, failWith(400));
@@ -154,7 +154,7 @@ describe('after a rekey, the key generation of the new shares', () => {
   });
 });
 
-describe('the wait after the keyring rotation of a rekey with "compromised"', () => {
+describe('the wait of rekeyCluster with compromised: true, after it has rotated the keyring,', () => {
   it('is extended while a snapshot shows that an old encryption key can still decrypt a newer one', async () => {
     const cluster = interceptedCluster({ nodes: 1 });
     const { clock } = cluster.fake;
@@ -183,7 +183,7 @@ describe('the wait after the keyring rotation of a rekey with "compromised"', ()
     expect(cluster.fake.clock.now() - startMs).toBeGreaterThan(120_000);
   });
 
-  it('reports the remaining time, and ends on an abort before new shares exist', async () => {
+  it('reports remainingMs to onProgress, and on an abort throws ABORTED before any new share is stored', async () => {
     const stop = new AbortController();
     const keyStore = memoryStore();
     const options: RekeyOptions = {

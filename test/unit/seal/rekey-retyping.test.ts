@@ -5,7 +5,7 @@ import { singleNode } from './intercepted-cluster.ts';
 import { envelopeStore, memoryStore } from './memory-store.ts';
 
 it.each([
-  ['only that holder if check codes identify it', envelopeStore, 3, 3, ['B'], 'not from memory'],
+  ['only that holder if share checksums identify it', envelopeStore, 3, 3, ['B'], 'not from memory'],
   ['only that holder if two spare shares identify it', memoryStore, 4, 2, ['B'], 'may be mistyped'],
   ['every holder if one spare share detects it', memoryStore, 3, 2, ['A', 'B', 'C'], 'may be mistyped'],
   ['every holder if only the server detects it', memoryStore, 3, 3, ['A', 'B', 'C'], 'were rejected'],

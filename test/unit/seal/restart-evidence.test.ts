@@ -11,7 +11,7 @@ it.each([
   ['no restart', 1, 'new', false],
   ['no restart', 2, 'resumed', false],
 ] as const)(
-  'RestartEvidence infers %s from a possible idle timeout, %i undelivered polls and a %s connection',
+  'RestartEvidence infers %s from a routine connection close, %i polls that a proxy failed, and a %s connection',
   (_, failures, connection, isRestart) => {
     const evidence = new RestartEvidence();
     evidence.responded('same');
@@ -23,7 +23,7 @@ it.each([
   },
 );
 
-it('RestartEvidence still infers a restart from a closed connection after a late "unsealed" response', () => {
+it('RestartEvidence infers a restart from an unexpected connection close, even if an "unsealed" response arrives after it', () => {
   const evidence = new RestartEvidence();
   evidence.responded('same');
   evidence.closed('unexpected');
@@ -32,7 +32,7 @@ it('RestartEvidence still infers a restart from a closed connection after a late
   expect(evidence.record(sealed, 0, 0)).toBe(true);
 });
 
-it('RestartEvidence infers a restart from a closed connection after an earlier outage and a manual unseal', () => {
+it('RestartEvidence infers a second restart from a closed connection after an operator unsealed the node following the first', () => {
   const evidence = new RestartEvidence();
   evidence.closed('unexpected');
   evidence.record({ outcome: 'down' } as Poll, 0, 0);
@@ -43,7 +43,7 @@ it('RestartEvidence infers a restart from a closed connection after an earlier o
   expect(evidence.record(sealed, 0, 0)).toBe(true);
 });
 
-it('RestartEvidence requests a quick follow-up poll only for the first 99 undelivered polls of an outage', () => {
+it('RestartEvidence requests an early next poll only for the first 99 consecutive polls that a proxy fails to deliver', () => {
   const evidence = new RestartEvidence();
   const needs = Array.from({ length: 101 }, () => {
     evidence.record(undelivered, 0, 0);

@@ -72,10 +72,10 @@ function site(wrap = (transport: Transport): Transport => transport) {
 }
 
 describe.each([
-  ['without share check codes', pgpStore],
-  ['with share check codes', ageStore],
-])('a resumed rekey whose store only holders can read, %s,', (_, newStore) => {
-  it('advises keeping both share sets if the old and new shares are swapped', async () => {
+  ['without share checksums', pgpStore],
+  ['with share checksums', ageStore],
+])('a rerun of rekeyCluster with a write-only key store, %s,', (_, newStore) => {
+  it('throws and advises keeping both share sets if "shares" and "newShares" are swapped', async () => {
     const { keys, rekey, cancel } = site();
     const store = newStore();
     await cancel(store);
@@ -83,7 +83,7 @@ describe.each([
     expect(error.message).toMatch(/Keep both/);
   });
 
-  it('does not claim that the store has the current shares if they are also entered as "newShares"', async () => {
+  it('does not report the stored shares of a cancelled rekey as valid if the old shares are passed as "newShares"', async () => {
     const { keys, rekey, cancel } = site();
     const store = newStore();
     await cancel(store);
@@ -91,7 +91,7 @@ describe.each([
     expect(outcome).toMatch(/^old$|are not the shares in/);
   });
 
-  it('throws that the store has the current shares if those of the finished rekey are passed as "shares"', async () => {
+  it('throws if the rekey has finished and its new shares, which the store holds, are passed as "shares"', async () => {
     const { rekey } = site();
     const store = newStore();
     await rekey(store, {});
@@ -100,7 +100,7 @@ describe.each([
     );
   });
 
-  it('finishes the pending rekey that filled the store', async () => {
+  it('finishes a pending rekey whose new shares are in that store', async () => {
     const { rekey, abandon } = site();
     const store = newStore();
     await abandon(store);
@@ -108,7 +108,7 @@ describe.each([
     expect([valid, await store.loadMark?.()]).toEqual(['new', mark]);
   });
 
-  it('does not finish a pending rekey that filled another store', async () => {
+  it('does not finish a pending rekey whose new shares are in another store', async () => {
     const { vault, keys, rekey, cancel, abandon } = site();
     const [store, other] = [newStore(), newStore()];
     await cancel(store);
@@ -119,12 +119,8 @@ describe.each([
 });
 
 it.each([
-  ['only for the current shares if the store has no share check codes', pgpStore, ['current']],
-  [
-    'for the new and then the current shares if the store has share check codes',
-    ageStore,
-    ['new', 'current'],
-  ],
+  ['only for the current shares if the store has no share checksums', pgpStore, ['current']],
+  ['for the new and then the current shares if the store has share checksums', ageStore, ['new', 'current']],
 ])('the rerun of a cancelled rekey prompts %s', async (_, newStore, sets) => {
   const { keys, rekey, cancel } = site();
   const store = newStore();
@@ -139,7 +135,7 @@ it.each([
   expect(prompted).toEqual(sets.flatMap(set => [set, set, set]));
 });
 
-it('a rekey whose verification got no response does not mistake the old shares for the new shares', async () => {
+it('rekeyCluster reports valid: "old" if the old shares are passed as "newShares" and the verification gets a 502', async () => {
   const { keys, rekey } = site(
     send => async request =>
       request.path.endsWith('/verify') ? responseOf(502, 'Bad Gateway') : await send(request),
@@ -147,8 +143,8 @@ it('a rekey whose verification got no response does not mistake the old shares f
   expect((await rekey(pgpStore(), { newShares: keys })).valid).toBe('old');
 });
 
-describe('a resumed rekey whose store has no share check codes', () => {
-  it('throws NOT_CONVERGED if holders retype the shares of a finished rekey with no recorded generation', async () => {
+describe('a rerun of rekeyCluster with a write-only key store without share checksums', () => {
+  it('throws NOT_CONVERGED if the rekey finished unrecorded, and holders enter the old shares and then the new ones', async () => {
     const { keys, rekey } = site();
     const store = withMark(memoryStore(), mark => mark.generation === undefined && mark);
     await rekey(store, {});
@@ -162,7 +158,7 @@ describe('a resumed rekey whose store has no share check codes', () => {
     });
   });
 
-  it('reports the old shares as valid if the rekey was lost and the key generation is unchanged', async () => {
+  it('reports the old shares as valid if someone else cancelled the rekey and the key generation ID is unchanged', async () => {
     const { vault, keys, rekey, abandon } = site();
     const store = pgpStore();
     await abandon(store);
@@ -181,14 +177,14 @@ describe('a resumed rekey whose store has no share check codes', () => {
     expect((await failure(rekey(store, { shares: shares() }))).code).toBe('NOT_CONVERGED');
   });
 
-  it('reports the old shares as valid after a cancelled run, even if the key generation is unknown', async () => {
+  it('reports the old shares as valid after a cancelled run, even if the token cannot read the key generation ID', async () => {
     const { rekey, cancel } = site(withoutSnapshots);
     const store = pgpStore();
     await cancel(store);
     expect((await rekey(store, { newShares: sharesIn(store) })).valid).toBe('old');
   });
 
-  it('reports the old shares as valid after "takeOver" cancels the rekey, with no known key generation', async () => {
+  it('reports the old shares as valid after takeOver: true cancels the rekey, even without a key generation ID', async () => {
     const { rekey, abandon } = site(withoutSnapshots);
     const store = pgpStore();
     await abandon(store);
@@ -196,7 +192,7 @@ describe('a resumed rekey whose store has no share check codes', () => {
     expect((await rekey(store, {})).valid).toBe('old');
   });
 
-  it('is not marked as cancelled by a first run that fails after another run has finished it', async () => {
+  it('throws NOT_CONVERGED, and does not assume a cancellation, if one run failed after another had finished the rekey', async () => {
     const { rekey } = site(withoutSnapshots);
     const store = pgpStore();
     const ask = async () => void (await rekey(store, { newShares: sharesIn(store) }));
@@ -205,10 +201,10 @@ describe('a resumed rekey whose store has no share check codes', () => {
   });
 
   it.each([
-    ['names the rekey', pgpStore, 'its shares are in memory'],
-    ['does not name the rekey', legacyStore, 'Nothing shows'],
+    ['has the ID of the rekey', pgpStore, 'its shares are in memory'],
+    ['has no rekey ID', legacyStore, 'Nothing shows'],
   ])(
-    'reports the new shares as valid if the last response is lost, and the key generation record %s',
+    'reports valid: "new" if the last verification response is lost, and the stored KeyMark %s',
     async (_, newStore, text) => {
       let sent = 0;
       const { rekey, abandon } = site(send => async request => {
@@ -225,7 +221,7 @@ describe('a resumed rekey whose store has no share check codes', () => {
     },
   );
 
-  it('throws NOT_CONVERGED if the rekey is lost and the old shares are entered as "newShares"', async () => {
+  it('throws NOT_CONVERGED if someone else cancels the rekey while the old shares are entered as "newShares"', async () => {
     const { vault, keys, rekey, abandon } = site();
     const store = pgpStore();
     await abandon(store);
@@ -238,8 +234,8 @@ describe('a resumed rekey whose store has no share check codes', () => {
   });
 
   it.each([
-    ['a key generation record of 0.4.0', legacyStore],
-    ['no key generation record', bareStore],
+    ['a KeyMark from release 0.4.0', legacyStore],
+    ['no KeyMark', bareStore],
   ])(
     'finishes a pending rekey for a store with %s, and warns that the store may lack the new shares',
     async (_, newStore) => {
@@ -256,9 +252,9 @@ describe('a resumed rekey whose store has no share check codes', () => {
 });
 
 it.each([
-  ['share check codes', ageStore],
-  ['key generation records', pgpStore],
-])('a resumed rekey reports and updates only the key stores whose %s match', async (_, newStore) => {
+  ['share checksums', ageStore],
+  ['KeyMarks', pgpStore],
+])('a resumed rekey uses only the key stores whose %s match the new shares', async (_, newStore) => {
   for (const isPending of [true, false]) {
     const { rekey, abandon } = site();
     const named = (name: string): MemoryStore => Object.assign(newStore(), { name });
@@ -272,7 +268,7 @@ it.each([
   }
 });
 
-it('rekeyId keeps the stored format of "pendingRekey"', () => {
+it('rekeyId returns the first 16 hex digits of a SHA-256 hash, the format that key stores save as "pendingRekey"', () => {
   // This is the first SHA-256 example of FIPS 180.
   expect(rekeyId('abc')).toBe('ba7816bf8f01cfea');
 });
@@ -287,31 +283,34 @@ describe('a resumed rekey whose second key store is left over from a cancelled r
   }
 
   it.each([
-    ['pending', 'no share check codes', pgpStore],
-    ['finished', 'no share check codes', pgpStore],
-    ['pending', 'other share check codes', ageStore],
-  ])('omits that store from its report if it is %s, and the store has %s', async (state, _, newStale) => {
-    const { rekey, abandon, full, both } = await withStaleCopy(ageStore, newStale);
-    await (state === 'pending' ? abandon(full) : rekey(full, {}));
-    expect((await rekey(both, { newShares: sharesIn(full) })).detail).toMatch(/its shares are in usbA$/);
-  });
+    ['pending', 'no share checksums', pgpStore],
+    ['finished', 'no share checksums', pgpStore],
+    ['pending', 'other share checksums', ageStore],
+  ])(
+    'omits that store from its report if the rekey is %s, and the store has %s',
+    async (state, _, newStale) => {
+      const { rekey, abandon, full, both } = await withStaleCopy(ageStore, newStale);
+      await (state === 'pending' ? abandon(full) : rekey(full, {}));
+      expect((await rekey(both, { newShares: sharesIn(full) })).detail).toMatch(/its shares are in usbA$/);
+    },
+  );
 
-  it('names only the first store as having the current shares', async () => {
+  it('names only the first store in its error if the shares in that store are passed as "shares"', async () => {
     const { rekey, full, both } = await withStaleCopy(pgpStore, pgpStore);
     await rekey(full, {});
     await expect(rekey(both, { shares: sharesIn(full) })).rejects.toThrow('keyStore: usbA has the current');
   });
 });
 
-describe('the rerun of a finished rekey with "compromised"', () => {
+describe('rekeyCluster with compromised: true, after an earlier rekey has finished,', () => {
   const unfinishedStore = (): MemoryStore =>
     withMark(envelopeStore(), mark => mark.generation === undefined && mark);
 
   it.each([
-    ['has recorded its key generation', ageStore, undefined],
-    ['has no key generation record', memoryStore, undefined],
-    ['lacks a key generation that the token cannot read', ageStore, withoutSnapshots],
-  ])('rejects a store that %s, because its shares may be the compromised ones', async (_, newStore, wrap) => {
+    ['has recorded its key generation ID', ageStore, undefined],
+    ['has no KeyMark', memoryStore, undefined],
+    ['has no key generation ID because snapshots are denied', ageStore, withoutSnapshots],
+  ])("rejects that rekey's key store if it %s", async (_, newStore, wrap) => {
     const { rekey } = site(wrap);
     const store = newStore();
     await rekey(store, {});
@@ -319,7 +318,7 @@ describe('the rerun of a finished rekey with "compromised"', () => {
     await expect(rerun).rejects.toThrow('has the current shares');
   });
 
-  it('accepts the store of an interrupted run, and does not claim to have rotated the keyring', async () => {
+  it("accepts that rekey's key store if the run was interrupted, and reports that it did not rotate the keyring", async () => {
     const { rekey } = site();
     const store = unfinishedStore();
     await rekey(store, {});
@@ -332,7 +331,7 @@ describe('the rerun of a finished rekey with "compromised"', () => {
 describe.each([{ secret_shares: 4 }, { secret_threshold: 2 }])(
   'a rerun of rekeyCluster whose plan has changed to %j',
   change => {
-    it('does not report a finished rekey as its own', async () => {
+    it('throws if the key store has the shares of a rekey that finished with the earlier plan', async () => {
       const { rekey } = site();
       const store = ageStore();
       await rekey(store, {});
@@ -340,7 +339,7 @@ describe.each([{ secret_shares: 4 }, { secret_threshold: 2 }])(
       await expect(rerun).rejects.toThrow('has the current shares');
     });
 
-    it('does not finish the pending rekey', async () => {
+    it('throws instead of finishing a rekey that is pending with the earlier plan', async () => {
       const { rekey, abandon } = site();
       const store = memoryStore();
       await abandon(store);
@@ -349,13 +348,13 @@ describe.each([{ secret_shares: 4 }, { secret_threshold: 2 }])(
   },
 );
 
-describe('a rerun of rekeyCluster throws, instead of reporting valid stored shares as invalid,', () => {
+describe('a rerun of rekeyCluster throws, and does not report the valid shares in its key store as invalid,', () => {
   it.each<
     [string, () => MemoryStore, (old: readonly string[], stored: readonly string[]) => readonly string[]]
   >([
     ['too few of them are entered', ageStore, (_, stored) => stored.slice(0, 2)],
-    ['other shares are entered, and the store has share check codes', ageStore, old => old],
-    ['other shares are entered, and the store has no share check codes', pgpStore, old => old],
+    ['other shares are entered, and the store has share checksums', ageStore, old => old],
+    ['other shares are entered, and the store has no share checksums', pgpStore, old => old],
   ])('if %s', async (_, newStore, enter) => {
     const { keys, rekey } = site();
     const store = newStore();
@@ -364,20 +363,20 @@ describe('a rerun of rekeyCluster throws, instead of reporting valid stored shar
     await expect(rerun).rejects.toThrow('could not be verified against the cluster. Keep both');
   });
 
-  it('if one of them is corrupt, and there is no spare one', async () => {
+  it('if the store has only a threshold of shares, and one is corrupt', async () => {
     const { keys, rekey } = site();
     const two = keys.slice(0, 2);
     const store = Object.assign(memoryStore(), { keys: { keys: [...two, wrongShare(...two)] } });
     await expect(rekey(store, { shares: [] })).rejects.toThrow('Keep both');
   });
 
-  it('if they are entered as the current shares, and the store can return only their check codes', async () => {
+  it('if they are passed as "shares", and the store can return only their checksums', async () => {
     const { keys, rekey } = site();
     const store = Object.assign(envelopeStore(), { keys: { keys } });
     await expect(rekey(store, {})).rejects.toThrow('has the current shares');
   });
 
-  it('if "takeOver" cancels the rekey of another operator', async () => {
+  it('if takeOver: true cancels the rekey of another operator', async () => {
     const { vault, rekey } = site(withoutSnapshots);
     const store = pgpStore();
     await rekey(store, {});
@@ -386,7 +385,7 @@ describe('a rerun of rekeyCluster throws, instead of reporting valid stored shar
   });
 });
 
-describe('a rekey whose last verification share a proxy delivers just before the cancel request', () => {
+describe('if a proxy delays the last verification share, so that the rekey completes just before it is cancelled,', () => {
   /** Responds to the last share of each round with a 502, and holds it back until a rekey is cancelled. */
   function delayingLastShare(send: Transport): Transport {
     let sent = 0;
@@ -401,7 +400,7 @@ describe('a rekey whose last verification share a proxy delivers just before the
     });
   }
 
-  it('is not recorded as cancelled by a first run', async () => {
+  it('rekeyCluster reports the new shares as valid, and does not record the rekey as cancelled', async () => {
     const { rekey } = site(delayingLastShare);
     const saved: KeyMark[] = [];
     const store = withMark(memoryStore(), mark => saved.push(mark) && mark);
@@ -409,7 +408,7 @@ describe('a rekey whose last verification share a proxy delivers just before the
     expect(saved.filter(mark => mark.cancelled)).toEqual([]);
   });
 
-  it('makes a resumed run advise keeping both share sets', async () => {
+  it('a rerun of rekeyCluster throws and advises keeping both share sets', async () => {
     const { rekey, abandon } = site(delayingLastShare);
     const store = pgpStore();
     await abandon(store);
@@ -429,7 +428,7 @@ describe('a rerun of rekeyCluster while a rekey into another store is pending', 
   it.each([
     ['can be read', memoryStore, 'another rekey is in progress (its new shares'],
     ['records the ID of a different rekey', pgpStore, 'did not create the shares in memory'],
-  ])('needs "takeOver" if its store %s', async (_, newStore, message) => {
+  ])('throws without takeOver: true if its own key store %s', async (_, newStore, message) => {
     const rerun = await withOtherPending(newStore());
     await expect(rerun(false)).rejects.toThrow(message);
     expect(await rerun(true)).toMatchObject({
@@ -439,7 +438,7 @@ describe('a rerun of rekeyCluster while a rekey into another store is pending', 
   });
 });
 
-it('a resumed rekey recognizes from share check codes alone that its store has the new shares', async () => {
+it('a resumed rekey confirms from share checksums alone that its write-only key store has the new shares', async () => {
   const { rekey, abandon } = site();
   const store = envelopeStore();
   await abandon(store);
@@ -456,7 +455,7 @@ it('a resumed rekey with PGP keys verifies "newShares", and not the encrypted sh
   expect((await rekey(store, { pgp_keys, newShares })).valid).toBe('new');
 });
 
-it('a resumed rekey reports the replaced key generation if the last verification response is lost', async () => {
+it('a resumed rekey returns the KeyMark of the old shares as previousMark if the last verification response is lost', async () => {
   let sent = 0;
   const { rekey, abandon } = site(send => async request => {
     const response = await send(request);
@@ -480,7 +479,7 @@ it('a resumed rekey advises keeping both share sets if the token expires', async
   await expect(rekey(store, { newShares: newShares() })).rejects.toThrow(/the token expired.*keep both/);
 });
 
-it.each(['first', 'resumed'])('a %s rekey closes the source of the new shares', async run => {
+it.each(['first', 'resumed'])('a %s rekey closes the "newShares" iterator', async run => {
   const { rekey, abandon } = site();
   const store = pgpStore();
   if (run === 'resumed') await abandon(store);
@@ -496,7 +495,7 @@ it.each(['first', 'resumed'])('a %s rekey closes the source of the new shares', 
   expect(isClosed).toBe(true);
 });
 
-it('the rerun of a cancelled rekey to a threshold of 2 needs only 2 new shares to report the old as valid', async () => {
+it('a rerun of a cancelled rekey with secret_threshold: 2 needs only two "newShares" to report valid: "old"', async () => {
   const { rekey } = site();
   const store = ageStore();
   await failure(rekey(store, { secret_threshold: 2, newShares: [] }));
@@ -514,7 +513,7 @@ it('the rerun of a finished rekey prompts only a threshold of holders for their 
   expect(prompted).toEqual(['current', 'current', 'current']);
 });
 
-it('rekeyCluster does not overwrite the current shares in a store whose prepare() accepts them', async () => {
+it("rekeyCluster throws if its key store has the current shares, even if the store's prepare() allows overwriting them", async () => {
   const { keys, rekey } = site();
   const store = Object.assign(memoryStore(), { keys: { keys }, prepare: async () => {} });
   await expect(rekey(store, {})).rejects.toThrow('has the current shares');

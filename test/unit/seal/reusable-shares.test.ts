@@ -30,7 +30,7 @@ async function take(shares: ShareSource | undefined, count: number): Promise<Key
   return taken;
 }
 
-it('withReusableShares reads each share once, however many nodes use it, and then closes the source', async () => {
+it('withReusableShares reads each share once for any number of consumers, and then closes the share source', async () => {
   const { seen, source } = holders(['a', 'b', 'c', 'd']);
   await withReusableShares(source, async shares => {
     expect(await Promise.all([take(shares, 2), take(shares, 3)])).toEqual([
@@ -43,7 +43,7 @@ it('withReusableShares reads each share once, however many nodes use it, and the
   expect(seen).toEqual({ reads: 3, closed: true });
 });
 
-it('a bootstrap after a power outage prompts each holder once', async () => {
+it('bootstrapCluster reads each share only once to unseal all three nodes after a power outage', async () => {
   const cluster = createFakeCluster({ nodes: 3 });
   const { keys, rootToken } = cluster.initAndUnseal();
   for (const { id } of cluster.nodes) cluster.restart(id);
@@ -61,7 +61,7 @@ it('a bootstrap after a power outage prompts each holder once', async () => {
   expect(seen).toEqual({ reads: t, closed: true });
 });
 
-it('withReusableShares replays all shares of an exhausted source', async () => {
+it('withReusableShares yields the same shares again after its share source has ended', async () => {
   const { seen, source } = holders(['a', 'b']);
   const taken = await withReusableShares(source, async shares => [
     ...(await take(shares, 3)),

@@ -33,22 +33,22 @@ function site() {
   };
 }
 
-describe('a root generation whose start gets no response', () => {
-  it('recognizes the pending generation as its own, and needs no "takeOver"', async () => {
+describe('generateRootToken, if the response to its request to start an attempt is lost,', () => {
+  it('recognizes the pending attempt as its own, and succeeds without the "takeOver" option', async () => {
     const { vault, direct, keys, intercept } = site();
     intercept(start, loseResponse, nth(1));
     await generateRootToken(vault, keys);
     expect(await findRootTokens(direct)).toHaveLength(1);
   });
 
-  it('leaves no generation pending if it gives up', async () => {
+  it('leaves no attempt pending if it times out', async () => {
     const { vault, keys, intercept, api } = site();
     intercept(start, loseResponse);
     expect((await failure(generateRootToken(vault, keys, { timeoutMs: 100 }))).code).toBe('NETWORK');
     expect((await api.status()).started).toBe(false);
   });
 
-  it('does not cancel a pending generation that has received a share', async () => {
+  it("does not cancel another operator's pending attempt that has received a share", async () => {
     const { vault, keys, intercept, api, startOther } = site();
     intercept(start, () => startOther(1).then(() => Promise.reject(networkError('ECONNRESET'))), nth(1));
     await expect(generateRootToken(vault, keys)).rejects.toThrow('another generation');
@@ -56,14 +56,14 @@ describe('a root generation whose start gets no response', () => {
   });
 });
 
-it("generateRootToken does not cancel another operator's generation that has replaced its own", async () => {
+it("generateRootToken does not cancel another operator's attempt that has replaced its own", async () => {
   const { vault, keys, intercept, api, startOther } = site();
   intercept(update, send => startOther(0).then(send), nth(1));
   await expect(generateRootToken(vault, keys)).rejects.toThrow('another generation');
   expect((await api.status()).started).toBe(true);
 });
 
-describe('generateRootToken warns of an orphaned root token, and creates no second one,', () => {
+describe('generateRootToken warns that a root token may exist that nobody received, and creates no second one,', () => {
   it.each<[string, (stepDown: () => void) => Handler]>([
     ['a proxy replaces the last response with a 500', () => applyAndFailWith(500)],
     ['a proxy truncates the last response', () => send => send().then(() => responseOf(200, '{"data":{'))],
@@ -88,7 +88,7 @@ describe('generateRootToken warns of an orphaned root token, and creates no seco
   });
 });
 
-it('generateRootToken starts again if the connection for the last share is refused', async () => {
+it('generateRootToken starts a new attempt and succeeds if the last share gets ECONNREFUSED', async () => {
   const { vault, direct, keys, intercept, sent } = site();
   const refuse: Handler = () => Promise.reject(networkError('ECONNREFUSED', 'connect'));
   intercept(update, refuse, count => count >= 3 && sent(start).length === 1);
@@ -99,7 +99,7 @@ it('generateRootToken starts again if the connection for the last share is refus
 it.each<[string, Handler, string]>([
   ['is denied', failWith(403, 'permission denied'), 'PERMISSION_DENIED'],
   ['gets an HTML page', async () => responseOf(200, '<html></html>'), 'PROTOCOL'],
-])('generateRootToken does not start again if the first share %s', async (_, handler, code) => {
+])('generateRootToken throws, and does not retry, if the first share %s', async (_, handler, code) => {
   const { vault, keys, intercept } = site();
   intercept(update, handler, nth(1));
   expect((await failure(generateRootToken(vault, keys))).code).toBe(code);
@@ -120,7 +120,7 @@ it('generateRootToken discards the random bytes that would bias its one-time pas
   expect(sent(start)[0]?.body).toMatch(/"otp":"B+"/);
 });
 
-it('withRootToken limits each request of the revocation to 5 s, so that it can retry within its minute', async () => {
+it('withRootToken gives each request that revokes the token a timeout of at most 5 s, to leave time for retries', async () => {
   const { vault, keys, sent } = site();
   await withRootToken(vault, keys, async () => {});
   for (const route of [/lookup-self$/, /revoke-self$/])

@@ -20,7 +20,7 @@ function failing(end: string, status: number, message: string, times = Number.PO
 }
 
 describe('generateRootToken', () => {
-  it('warns of an orphaned root token if the last response is lost, and creates no second token', async () => {
+  it('warns that a root token may exist that nobody received if the last response is lost, and creates no second one', async () => {
     let updates = 0;
     let cutOff = true;
     const { vault, keys } = openCluster(send => async request => {
@@ -111,7 +111,7 @@ describe('revokeRootToken', () => {
     return { vault, successor: vault.withToken(client_token) };
   }
 
-  it('revokes nothing if the successor has no permissions, is invalid, or is swapped with the root client', async () => {
+  it('revokes nothing if the "successor" client has no permissions or an invalid token, or is swapped with the root client', async () => {
     const { vault, successor } = await withSuccessor('default');
     await expect(revokeRootToken(vault, { successor })).rejects.toThrow('has no policy but "default"');
     await expect(revokeRootToken(vault, { successor: vault.withToken('unknown') })).rejects.toThrow(
@@ -121,7 +121,7 @@ describe('revokeRootToken', () => {
     expect(await vault.auth.token.accessors()).toHaveLength(2);
   });
 
-  it('revokes nothing if the successor cannot be checked', async () => {
+  it('revokes nothing if the token of the "successor" client cannot be checked', async () => {
     const { vault, successor } = await withSuccessor(
       'root',
       failing('/lookup-accessor', 500, 'internal error'),
@@ -130,7 +130,7 @@ describe('revokeRootToken', () => {
     expect(await vault.auth.token.accessors()).toHaveLength(2);
   });
 
-  it('accepts a successor who may update only one of their policies', async () => {
+  it('revokes the root token if the "successor" token may update just one of its own policies', async () => {
     const { vault } = openCluster();
     await vault.sys.policies.write('admin', 'path "sys/policies/acl/admin" { capabilities = ["update"] }');
     const { client_token } = await vault.auth.token.create({ policies: ['admin', 'audit'], no_parent: true });
@@ -138,14 +138,14 @@ describe('revokeRootToken', () => {
     expect((await failure(vault.auth.token.lookupSelf())).code).toBe('PERMISSION_DENIED');
   });
 
-  it('accepts another root token as successor', async () => {
+  it('accepts another root token as "successor"', async () => {
     const { vault, successor } = await withSuccessor('root');
     await revokeRootToken(vault, { successor });
     expect(await findRootTokens(successor)).toEqual([]);
   });
 });
 
-it('generateRootToken finds the three valid shares among six consistent shares of another key', async () => {
+it('generateRootToken succeeds if three valid shares are mixed with six shares of another key', async () => {
   const { vault, keys } = openCluster();
   const right = keys.slice(0, 3);
   const places = ['01', '02', '03', '04', '05', '06', '07', '08', '09'];
@@ -155,7 +155,7 @@ it('generateRootToken finds the three valid shares among six consistent shares o
   expect((await root.auth.token.lookupSelf()).policies).toEqual(['root']);
 });
 
-it('generateRootToken does not cancel a generation that another client started at the same moment', async () => {
+it('generateRootToken does not cancel an attempt that another client started at the same moment', async () => {
   const { vault, keys } = openCluster(send => async request => {
     if (request.method === 'POST' && request.path.endsWith('/attempt')) await send(request);
     return await send(request);

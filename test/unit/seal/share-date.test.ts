@@ -7,7 +7,7 @@ import { openCluster } from './open-cluster.ts';
 const scheme = { secret_shares: 3, secret_threshold: 2 };
 const datePolicy = 'key-shares';
 
-it('a second rekey updates the share creation date in "datePolicy", even with an unknown key generation', async () => {
+it('a second rekey updates the share creation date in the policy named by "datePolicy", even if snapshots are denied', async () => {
   const { fake, vault, keys } = openCluster(
     send => async request =>
       request.path.endsWith('/snapshot')
@@ -23,7 +23,7 @@ it('a second rekey updates the share creation date in "datePolicy", even with an
   expect((await vault.sys.policies.read(datePolicy)).policy).not.toBe(first.policy);
 });
 
-it('the rerun of a completed rekey records a missing share creation date in "datePolicy"', async () => {
+it('a rerun of a completed rekey writes the missing share creation date to the policy named by "datePolicy"', async () => {
   const { vault, keys } = openCluster();
   const plan = { ...scheme, shares: keys, keyStore: memoryStore() };
   await rekeyCluster(vault, plan);

@@ -37,7 +37,7 @@ it.each<[what: string, share: string, threshold: number, problem: RegExp]>([
   expect(message).not.toContain(share.slice(0, 16));
 });
 
-it('ShareIntake distinguishes the key of a single-share cluster from a share of a split key', () => {
+it('ShareIntake rejects an unsplit key if the threshold is 3, and a Shamir share if the threshold is 1', () => {
   const take = (share: string, threshold: number) => () =>
     new ShareIntake([{ holder: 'Anna', share }], { threshold, where: 'test' });
   expect(take('5a'.repeat(32), 3)).toThrow(
@@ -48,7 +48,7 @@ it('ShareIntake distinguishes the key of a single-share cluster from a share of 
   expect(take('5a'.repeat(32), 1)).not.toThrow();
 });
 
-it('ShareIntake overwrites the shares when it is closed', async () => {
+it('ShareIntake overwrites the shares in memory when it is closed', async () => {
   const intake = new ShareIntake(shares, { threshold: 3, where: 'test' });
   const bytes = intake.taken.map(share => share.bytes);
   await intake.close();
@@ -56,7 +56,7 @@ it('ShareIntake overwrites the shares when it is closed', async () => {
   expect(bytes.every(share => share.every(byte => byte === 0))).toBe(true);
 });
 
-it('ShareIntake rethrows a bug in a source instead of reporting a mistyped share', async () => {
+it('ShareIntake rethrows an unexpected error of the share source instead of reporting a mistyped share', async () => {
   async function* source() {
     yield {
       holder: 'Anna',
@@ -68,7 +68,7 @@ it('ShareIntake rethrows a bug in a source instead of reporting a mistyped share
   await expect(new ShareIntake(source(), { threshold: 3, where: 'test' }).next()).rejects.toThrow(RangeError);
 });
 
-it('findWorkingShares stops after 300 combinations', async () => {
+it('findWorkingShares gives up after 300 rejected combinations of shares', async () => {
   const unrelated = Array.from(
     { length: 14 },
     (_, at) => `${createHash('sha256').update(`${at}`).digest('hex')}${at + 10}`,

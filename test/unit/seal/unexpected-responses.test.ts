@@ -48,7 +48,7 @@ describe('a rekey', () => {
   const rekey = ({ vault, keys }: ReturnType<typeof openCluster>) =>
     rekeyCluster(vault, { secret_shares: 3, secret_threshold: 2, shares: keys, keyStore: memoryStore() });
 
-  it('fails after too many interruptions, and reports that the old shares stay valid', async () => {
+  it('fails if every share submission gets a 500, and reports that the old shares stay valid', async () => {
     await expect(rekey(clusterWith(/update$/, () => 500))).rejects.toThrow(
       /interrupted \d+ times.*shares stay valid/,
     );
@@ -71,7 +71,7 @@ describe('a rekey', () => {
     expect(sent).toBe(8);
   });
 
-  it('reports the old shares as valid if the server has lost the verification', async () => {
+  it('reports the old shares as valid if the server says that no verification is in progress', async () => {
     const cluster = clusterWith(/^GET .*verify$/, () => ({ started: false }));
     expect((await rekey(cluster)).valid).toBe('old');
     expect((await rehearseShares(cluster.vault, cluster.keys)).proven).toHaveLength(5);
@@ -88,12 +88,12 @@ describe('a rekey', () => {
   });
 });
 
-it('readKeyAges throws if reading the date policy is denied, instead of reporting an unknown date', async () => {
+it('readKeyAges throws PERMISSION_DENIED if it may not read the policy named by the "datePolicy" option', async () => {
   const { vault } = clusterWith(/key-shares$/, () => 403);
   expect((await failure(readKeyAges(vault, { datePolicy: 'key-shares' }))).code).toBe('PERMISSION_DENIED');
 });
 
-it('readKeyGeneration throws if its snapshot is aborted, instead of reporting an unknown generation', async () => {
+it('readKeyGeneration throws ABORTED if it is aborted while it requests a snapshot', async () => {
   const stop = new AbortController();
   const { vault } = clusterWith(/snapshot$/, () => void stop.abort());
   expect((await failure(readKeyGeneration(vault, stop.signal))).code).toBe('ABORTED');
@@ -145,7 +145,7 @@ describe('a seal migration', () => {
     ],
     ['/sys/unseal: 403', /unseal$/, () => 403],
     ['/sys/step-down: 403', /step-down$/, () => 403],
-  ])('stops with "%s"', async (message, route, change) => {
+  ])('throws an error that contains "%s"', async (message, route, change) => {
     await expect(migrate(clusterWith(route, change))).rejects.toThrow(message);
   });
 
@@ -176,7 +176,7 @@ describe('a seal migration', () => {
     );
   });
 
-  it('retries the step-down of a leader that stays active only every 15 seconds', async () => {
+  it('waits 15 seconds before it retries the step-down of a leader that stays active', async () => {
     let calls = 0;
     const cluster = openCluster(send => async request => {
       if (!request.path.endsWith('/step-down')) return await send(request);
@@ -220,7 +220,7 @@ describe('a seal migration', () => {
   });
 });
 
-it.each(['polls', 'waits'])('keepUnsealed does not swallow a bug while it %s', async when => {
+it.each(['polls', 'waits'])('keepUnsealed rethrows an unexpected error while it %s', async when => {
   const { vault, keys, options } = openCluster();
   const bug = (): never => {
     throw new RangeError('a bug');
@@ -231,7 +231,7 @@ it.each(['polls', 'waits'])('keepUnsealed does not swallow a bug while it %s', a
   await expect(keepUnsealed([node], { shares: keys, hold: () => false })).rejects.toThrow(RangeError);
 });
 
-it('keepUnsealed leaves a node sealed when "hold" throws', async () => {
+it('keepUnsealed leaves a node sealed when the "hold" callback throws', async () => {
   const { fake, vault, keys } = openCluster();
   fake.restart('node2');
   const node = vault.withNode(fake.nodes[1]?.url ?? '');
@@ -245,7 +245,7 @@ it('keepUnsealed leaves a node sealed when "hold" throws', async () => {
   expect(await node.sys.sealStatus()).toMatchObject({ sealed: true, progress: 0 });
 });
 
-it('a rekey of recovery shares notes that the old ones cannot decrypt a backup without the KMS key', async () => {
+it('after a rekey of recovery shares, nextSteps says that the old shares cannot decrypt a backup without the KMS key', async () => {
   const fake = createFakeCluster({ flavor: 'openbao-2.7', seed: 1, seal: { type: 'transit' } });
   const { keys: shares, rootToken: token } = fake.initAndUnseal();
   const [address = '', ...nodes] = fake.nodes.map(node => node.url);

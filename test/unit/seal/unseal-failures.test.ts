@@ -33,13 +33,13 @@ describe('unsealNode', () => {
     ['has 34 bytes', {}, [share('0101')]],
     ['x coordinate of 0', {}, [share('00')]],
     ['the key of a cluster with a single share has 32', { t: 1 }, [share('0101')]],
-  ])('sends no share and throws "%s"', async (message, status, given) => {
+  ])('sends no share and throws an error that contains "%s"', async (message, status, given) => {
     const { vault, sent } = node(sealed(status));
     await expect(unsealNode(vault, given as string[])).rejects.toThrow(message);
     expect(sent.map(request => request.method)).toEqual(['GET']);
   });
 
-  it('reports that the node counted fewer shares than were sent', async () => {
+  it("throws if the node's unseal progress is lower than the number of shares sent", async () => {
     const { vault } = node(sealed(), sealed({ progress: 1 }));
     await expect(unsealNode(vault, shares)).rejects.toThrow('counts 1 of 2 shares');
   });
@@ -61,7 +61,7 @@ describe('unsealNode', () => {
   it.each([
     ['unseals', sealed({ sealed: false })],
     ['accepts the key and begins to join', sealed()],
-  ])('sends no further share once the node %s, because someone else had entered one', async (_, response) => {
+  ])("sends no more shares if the node %s early thanks to someone else's share", async (_, response) => {
     const { vault, sent } = node(sealed({ progress: 1 }), response, sealed({ sealed: false }));
     expect(await unsealNode(vault, shares)).toMatchObject({ sealed: false, wrongShares: [] });
     expect(sent.filter(({ method }) => method === 'PUT')).toHaveLength(1);
@@ -77,7 +77,7 @@ describe('unsealNode', () => {
     expect(sent.filter(({ method }) => method === 'PUT')).toHaveLength(2);
   });
 
-  it("does not blame the shares for a gateway's error that is worded like a rejection", async () => {
+  it('throws a gateway\'s 502, not SHARES_REJECTED, even if its text says "message authentication failed"', async () => {
     const { vault } = node(sealed(), { status: 502, body: { errors: ['message authentication failed'] } });
     expect(await failure(unsealNode(vault, shares))).toMatchObject({ status: 502 });
   });
@@ -91,7 +91,7 @@ describe('unsealNode', () => {
   });
 
   it.each([false, true])(
-    'throws ABORTED without waiting for a source that waits for input (reusable: %s)',
+    'throws ABORTED at once if aborted while the share source waits for input (reusable: %s)',
     async reusable => {
       const { vault } = node(sealed());
       const stop = new AbortController();
@@ -104,7 +104,7 @@ describe('unsealNode', () => {
     },
   );
 
-  it.each([false, true])('returns only after the source has closed (reusable: %s)', async reusable => {
+  it.each([false, true])('returns only after its share source has closed (reusable: %s)', async reusable => {
     const { vault, clock } = node(request => sealed({ sealed: request.method === 'GET' }));
     let isClosed = false;
     async function* slowToClose(): AsyncGenerator<string> {
@@ -120,7 +120,7 @@ describe('unsealNode', () => {
     expect(isClosed).toBe(true);
   });
 
-  it('stops waiting for a node that stays sealed', async () => {
+  it('throws after timeoutMs if the node accepts the shares but stays sealed', async () => {
     const { vault, clock } = node(sealed(), sealed({ progress: 1 }), sealed());
     const failed = failure(unsealNode(vault, shares, { timeoutMs: 1000 }));
     await clock.advance(2000);
@@ -128,7 +128,7 @@ describe('unsealNode', () => {
   });
 
   it.each([false, true])(
-    'closes the source once, and succeeds even if closing fails (reusable: %s)',
+    'closes the share source once, and succeeds even if closing it fails (reusable: %s)',
     async reusable => {
       const { vault } = node(request => sealed({ sealed: request.method === 'GET' }));
       const typed = shares.values();
@@ -143,7 +143,7 @@ describe('unsealNode', () => {
   );
 });
 
-it('keepUnsealed needs "hold", and shares that can be read again', async () => {
+it('keepUnsealed rejects options without a "hold" callback, or with "shares" that can be read only once', async () => {
   const { vault, sent } = node();
   async function* once() {
     yield* shares;
@@ -185,7 +185,7 @@ it('keepUnsealed resends shares that were accepted if the node is still sealed a
 it.each([
   ['has rejected the shares', { status: 400, body: { errors: ['cipher: message authentication failed'] } }],
   ['has accepted the shares and is still sealed', sealed()],
-])('an abort of unsealNode reaches the status check of a node that %s', async (_, response) => {
+])('aborting unsealNode aborts its status request to a node that %s', async (_, response) => {
   const probe = new AbortProbe(/unseal seal-status$/);
   const transport = probe.wrap(scriptedTransport(sealed(), sealed({ progress: 1 }), response, sealed()));
   const vault = new VaultClient({ address: 'http://127.0.0.1:8200', transport, clock: new VirtualClock() });

@@ -32,7 +32,7 @@ it('unsealNode zeroes the bytes of the shares, both on success and when it rejec
   }
 });
 
-it('unsealNode names an invalid share, and how many more shares would identify a mistyped one', async () => {
+it("unsealNode's error gives the index of a malformed share, or the number of shares needed to find a mistyped one", async () => {
   const fake = createFakeVault({ state: 'sealed' });
   const vault = new VaultClient({ address: fake.url, transport: fake.transport });
   const [one = '', two = '', three = ''] = fake.keys.unseal;
@@ -110,7 +110,7 @@ function sealedNode() {
   };
 }
 
-it('unsealNode sends a consistent set first, so that a wrong share causes no rejection', async () => {
+it('unsealNode identifies one wrong share among five locally, and sends only three valid ones', async () => {
   const { vault, keys, sharesSent } = sealedNode();
   const { wrongShares } = await unsealNode(vault, [wrongShare(...keys.slice(0, 4)), ...keys.slice(0, 4)]);
   expect([wrongShares, sharesSent()]).toEqual([['shares[0]'], 3]);
@@ -119,14 +119,17 @@ it('unsealNode sends a consistent set first, so that a wrong share causes no rej
 it.each([
   [3, 'all 5 shares belong together, but not to this cluster', 1],
   [4, 'the 5 shares belong together with a threshold of 4, and the node counts to 3', 10],
-])('unsealNode reports shares of another key whose threshold is %i', async (threshold, why, sets) => {
-  const { vault, sharesSent } = sealedNode();
-  const shares = split(new Uint8Array(32), { shares: 5, threshold }).map(one => formatShare(one, 'hex'));
-  await expect(unsealNode(vault, shares)).rejects.toThrow(why);
-  expect(sharesSent()).toBe(3 * sets);
-});
+])(
+  'unsealNode throws and explains why if the shares are of another key with threshold %i',
+  async (threshold, why, sets) => {
+    const { vault, sharesSent } = sealedNode();
+    const shares = split(new Uint8Array(32), { shares: 5, threshold }).map(one => formatShare(one, 'hex'));
+    await expect(unsealNode(vault, shares)).rejects.toThrow(why);
+    expect(sharesSent()).toBe(3 * sets);
+  },
+);
 
-it('unsealNode does not resend a rejected set after it has read another share', async () => {
+it('unsealNode does not resend a combination of shares that the node has rejected when it gets one more share', async () => {
   const { vault, keys, sharesSent } = sealedNode();
   const good = keys.slice(0, 3);
   async function* typed(): AsyncGenerator<string> {

@@ -70,7 +70,7 @@ describe('backupBucket options', () => {
   });
 });
 
-describe('the bucket capability probe', () => {
+describe("backupBucket's check of the S3 server's features", () => {
   it.each([
     ['conditions', 'ignores If-None-Match'],
     ['conditions of uploads', 'ignores If-None-Match'],
@@ -87,7 +87,7 @@ describe('the bucket capability probe', () => {
     expect([await store.list(), await keysOf(options, 'uploads')]).toEqual([[], []]);
   });
 
-  it('leaves one version of its _probe object across stores, even after its Object Lock has expired', async () => {
+  it('leaves one version of its test object "_probe" after several runs, even once its Object Lock has expired', async () => {
     const { options, pass } = newBucket(true);
     for (const name of ['a', 'b', 'c']) {
       await put(backupBucket({ ...options, lock }), name);
@@ -96,7 +96,7 @@ describe('the bucket capability probe', () => {
     expect(await keysOf(options, 'versions')).toEqual(['_probe', 'a', 'b', 'c']);
   });
 
-  it('runs again after a failure, but not for reads or after a success', async () => {
+  it('runs again if it failed, but not after it has succeeded, and never for a read', async () => {
     let mayProbe = false;
     const store = storeBehind(newBucket().options, async (request, send) =>
       request.path.includes('_probe') && !mayProbe
@@ -158,7 +158,7 @@ it.each([
   ['in the region eu-west-1', { status: 301, headers: { 'x-amz-bucket-region': 'eu-west-1' } }],
   ['have s3:ListBucket', errorResponse(403, 'AccessDenied')],
   ['try again later', { status: 502 }],
-])('backupBucket list() throws "%s" instead of returning an empty list', async (words, response) => {
+])('backupBucket list() throws an error with "%s" instead of returning []', async (words, response) => {
   await expect(storeBehind(newBucket().options, async () => responseOf(response)).list()).rejects.toThrow(
     words,
   );
@@ -225,7 +225,7 @@ it('a backupBucket write aborts multipart uploads of other machines that have be
 });
 
 describe('aborting a bucket operation', () => {
-  it("with the store's signal leaves no object and no unfinished multipart upload", async () => {
+  it('with the "signal" option of backupBucket leaves no object and no unfinished multipart upload', async () => {
     const { options } = newBucket();
     const stop = new AbortController();
     const store = storeBehind({ ...options, signal: stop.signal }, async (request, send) => {
@@ -239,7 +239,7 @@ describe('aborting a bucket operation', () => {
   it.each([
     ['ABORTED', []],
     ['SNAPSHOT_NOT_TAKEN', ['a']],
-  ] as const)('by discard() with %s after a commit leaves the objects %j', async (code, left) => {
+  ] as const)('by discard(%s) after commit() leaves the bucket with the objects %j', async (code, left) => {
     const store = backupBucket(newBucket().options);
     const writing = await begin(store, 'a', small);
     await writing.commit(facts);

@@ -77,7 +77,7 @@ function onUnreliableNetwork(newBucket: NewBucket): void {
     expect([await store.list(), await keysOf(options, 'uploads')]).toEqual([[], []]);
   });
 
-  it.each(sizes)('completes a %s upload whose final response was lost, by retrying', async (_, bytes) => {
+  it.each(sizes)('retries and completes a %s upload whose final response was lost', async (_, bytes) => {
     const options = await newBucket();
     let attempts = 0;
     const store = storeBehind(options, async (request, send) => {
@@ -161,7 +161,7 @@ function withLock(newBucket: NewBucket): void {
     expect(await holds(store, 'a', bytes)).toBe(true);
   });
 
-  it('lets findGoodBackup find a locked backup that was deleted and overwritten, without the "lock" option', async () => {
+  it('findGoodBackup finds a backup under Object Lock that was deleted and overwritten, even without the "lock" option', async () => {
     const options = await newBucket(true);
     const manifest = await takeBackup(runningVault().vault, backupBucket({ ...options, lock }));
     const names = await keysOf(options, 'objects');
@@ -187,7 +187,7 @@ function withLock(newBucket: NewBucket): void {
     await expect(put(store, name)).rejects.toThrow('already exists');
   });
 
-  it('prunes all versions of a backup whose lock expired, and none under a lock or legal hold', async () => {
+  it('pruneBackups deletes all versions of a backup whose Object Lock expired, and none under a lock or legal hold', async () => {
     const options = await newBucket(true);
     const { vault } = runningVault();
     const store = backupBucket({ ...options, lock });
@@ -215,7 +215,7 @@ function withLock(newBucket: NewBucket): void {
     expect(others).toEqual(['_probe']);
   });
 
-  it('rejects "lock" before writing if the bucket has no Object Lock', async () => {
+  it('rejects the "lock" option before writing if the bucket has no Object Lock', async () => {
     const options = await newBucket();
     await expect(put(backupBucket({ ...options, lock }), 'a')).rejects.toThrow(
       'the bucket has no Object Lock',

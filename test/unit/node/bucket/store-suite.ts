@@ -64,7 +64,7 @@ export function describeStore(title: string, emptyPlace: () => Promise<string | 
       expect([await store.list(), await unfinished()]).toEqual([[], []]);
     });
 
-    it.each(sizes)('does not let a %s write replace one that finished first', async (_, bytes) => {
+    it.each(sizes)('rejects a %s write if another write of that name finished first', async (_, bytes) => {
       const slower = await begin(store, 'a', bytes);
       await put(newStore(), 'a', Buffer.from('first'));
       await expect(finish(slower)).rejects.toThrow('already exists');
@@ -109,7 +109,7 @@ export function describeStore(title: string, emptyPlace: () => Promise<string | 
       expect([await store.list(), await unfinished()]).toEqual([['a', 'b'], []]);
     });
 
-    it('sweeps an unfinished write only when it is old enough', async () => {
+    it('sweep() deletes an unfinished write only when it is older than the given age', async () => {
       const writing = await begin(store, 'a', large);
       await untilBegun('a');
       expect(await store.sweep?.(3_600_000)).toEqual([]);
@@ -122,7 +122,7 @@ export function describeStore(title: string, emptyPlace: () => Promise<string | 
       checkPruning(emptyPlace),
     );
 
-    it('works with backupSchedule, including pruning', async () => {
+    it('holds only the last two backups after three runs of a backupSchedule that keeps two', async () => {
       await using schedule = backupSchedule(runningVault().vault, {
         store,
         everyMs: 3_600_000,

@@ -9,7 +9,7 @@ import { mountPki } from './tools.ts';
 
 const minute = 60_000;
 
-it('a certificate is renewed at two thirds of its lifetime, hides its key and closes with its session', async () => {
+it('certificate() renews at two thirds of the lifetime, hides the private key, and stops when the session closes', async () => {
   const { open, clock, session } = await onFake();
   const events: CertificateEvent[] = [];
   const tls = await open({ onEvent: event => events.push(event) });
@@ -28,7 +28,7 @@ it('a certificate is renewed at two thirds of its lifetime, hides its key and cl
   await expect(tls.renew()).rejects.toMatchObject({ code: 'SESSION_CLOSED' });
 });
 
-it('a certificate stays in use while Vault is sealed, and is replaced within 1 s of recovery if expired', async () => {
+it('certificate() keeps its certificate while Vault is sealed, and replaces an expired one within 1 s of the unseal', async () => {
   const { open, clock, fake } = await onFake();
   const tls = await open();
   const first = tls.current;
@@ -99,7 +99,7 @@ it('an expired certificate is replaced within a minute after a system suspend', 
   expect(tls.health().ready).toBe(true);
 });
 
-it('the error suggests clock skew when a new certificate has already expired', async () => {
+it('the error of certificate() suggests clock skew when a newly issued certificate has already expired', async () => {
   const { open, clock } = await onFake();
   clock.sleepMachine(120 * minute);
   await expect(open()).rejects.toThrow('compare the clocks');
@@ -124,7 +124,7 @@ it.each([
   });
 });
 
-it('a certificate from session.vault closes with the session, and a closed session is rejected', async () => {
+it('certificate(session.vault) closes with the session, and certificate() throws SESSION_CLOSED afterwards', async () => {
   const { session, open } = await onFake();
   const tls = await certificate(session.vault, { role: 'web', request: { common_name: 'localhost' } });
   await session.close();
@@ -147,7 +147,7 @@ it('the fake throws UNSUPPORTED_BY_FAKE for PKI and SSH routes and settings that
   }
 });
 
-it('ready() returns a valid certificate after a suspend, and reports the cause during an outage', async () => {
+it('certificate.ready() returns a new certificate after a system suspend, or times out with the cause if Vault is sealed', async () => {
   const { open, clock, fake } = await onFake();
   const tls = await open();
   const first = await tls.ready();
@@ -162,7 +162,7 @@ it('ready() returns a valid certificate after a suspend, and reports the cause d
   ]);
 });
 
-it('a failing onChange listener is retried, and health is not ready once its certificate expires', async () => {
+it("certificate() retries a failing onChange listener, and reports not ready once the listener's certificate has expired", async () => {
   const { open, clock } = await onFake();
   const tls = await open();
   const onError = vi.fn();
@@ -178,7 +178,7 @@ it('a failing onChange listener is retried, and health is not ready once its cer
   expect([tls.health().state, listener.mock.lastCall]).toEqual(['fresh', [tls.current]]);
 });
 
-it('a certificate with a lease reports not ready from the revocation of its token until it is reissued', async () => {
+it('a leased certificate is reported as not ready after its token is revoked, until a new certificate is issued', async () => {
   const { open, clock, fake, root, session } = await onFake();
   await pki(root).writeRole('web', { key_type: 'ec', ttl: '1h', generate_lease: true });
   const tls = await open();
@@ -192,7 +192,7 @@ it('a certificate with a lease reports not ready from the revocation of its toke
   expect((await pki(root).readCertificate(serialNumber)).revocation_time).toBe(0);
 });
 
-it('renewal does not flood the server as the CA expires, and switches to the next issuer', async () => {
+it('certificate renewal does not flood the server while the CA expires, and recovers once the role has a new issuer', async () => {
   const { open, clock, root } = await onFake();
   const issueFrom = async (name: string, ttl: string) => {
     await pki(root).generateRoot({ common_name: name, issuer_name: name, key_type: 'ec', ttl });
@@ -249,7 +249,7 @@ describe('certificate.ready() after the process was suspended', () => {
     expect(await ready()).toEqual(expected);
   });
 
-  it('returns the still valid certificate at timeoutMs or after 5 s of a slow renewal, then stops waiting', async () => {
+  it('returns the old, still valid certificate after timeoutMs or 5 s of a slow renewal, and at once on later calls', async () => {
     const ready = await thawedWith(30_000, 20_000);
     expect([await ready(300), await ready(), await ready()]).toEqual([
       ['old', 300],

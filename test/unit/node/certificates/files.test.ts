@@ -9,7 +9,7 @@ import { writeVersion } from '../../../../src/node/certificates/write-version.ts
 import { onFake } from './on-fake.ts';
 import { workshop } from './tools.ts';
 
-it('certificateFiles swaps the pair atomically, writes keys with mode 0600 and removes old keys', async () => {
+it('certificateFiles replaces certificate and key atomically, writes keys with mode 0600 and removes old keys', async () => {
   const tls = await (await onFake()).open();
   const { folder, read } = workshop();
   writeFileSync(join(folder, 'notes'), 'mine');
@@ -29,7 +29,7 @@ it('certificateFiles swaps the pair atomically, writes keys with mode 0600 and r
   expect(readdirSync(folder).sort().slice(2)).toEqual(['current', 'notes']);
 });
 
-it('certificateFiles reports and retries a failed write and a failed reload', async () => {
+it('certificateFiles calls onError and retries when a file write or the "reload" callback fails', async () => {
   const tls = await (await onFake()).open();
   const folder = join(workshop().folder, 'tls');
   const [reload, onError] = [vi.fn(), vi.fn()];
@@ -45,7 +45,7 @@ it('certificateFiles reports and retries a failed write and a failed reload', as
   expect(readFileSync(files.certPath, 'utf8')).toBe(cert);
 });
 
-it('certificateFiles rejects a mismatched key, and does not overwrite a foreign "current" folder', async () => {
+it('certificateFiles rejects a mismatched key, and does not overwrite a folder named "current" that it did not create', async () => {
   const tls = await (await onFake()).open();
   const { folder } = workshop();
   const first = tls.current;

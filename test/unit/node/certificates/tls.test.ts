@@ -53,7 +53,7 @@ it('an in-flight httpsAgent request survives a certificate renewal, and its conn
   expect(Object.values(target.agent.freeSockets).flat()).toHaveLength(1);
 });
 
-it('serveCertificate updates an existing server until it is stopped', async () => {
+it('serveCertificate installs each new certificate in an existing server until the updates are stopped', async () => {
   const tls = await (await onFake()).open();
   const server = createSecureServer({ allowHTTP1: true }, (_request, response) => response.end());
   const stop = serveCertificate(server, tls);
@@ -70,7 +70,7 @@ it('httpsServer rejects a promise of a certificate, and serveCertificate rejects
   expect(() => serveCertificate(createServer({ ca: tls.current.ca }), tls)).toThrow('options.ca');
 });
 
-it('a failed setSecureContext emits a warning and is retried', async () => {
+it("serveCertificate emits a warning and retries if the server's setSecureContext() fails", async () => {
   const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
   const { open, clock } = await onFake();
   const tls = await open();

@@ -103,7 +103,7 @@ test('a duplicated response, split at any byte, is never delivered to the next r
   }
 });
 
-test('an unsolicited byte closes an idle connection', async () => {
+test('an idle connection is closed when the server sends a byte without a request', async () => {
   const { send, sockets } = connect((name, socket) => socket.respond(responseTo(name)));
   expect(await send('A')).toBe('to A');
   sockets[0]?.respond(Buffer.from('H'));

@@ -31,7 +31,7 @@ const beyondNode: Readonly<Record<string, RegExp>> = {
   'an empty coding in the list': /transfer-encoding: *\r/i,
 };
 
-test(`the HTTP/1 parser differs from node:http only for known reasons on ${count} responses (seed ${seed})`, async () => {
+test(`the HTTP/1 parser matches node:http on ${count} random responses, except for listed differences (seed ${seed})`, async () => {
   const below = seededRandom(seed).int;
   const rejected = new Set<string>();
   let accepted = 0;

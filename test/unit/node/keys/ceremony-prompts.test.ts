@@ -60,7 +60,7 @@ describe('absent share holders', () => {
     expect(prompted).toHaveLength(4);
   });
 
-  it('are skipped by askShares, even if it was given a higher threshold than the cluster has', async () => {
+  it('are prompted only once by askShares, even if its "threshold" option is higher than the cluster\'s threshold', async () => {
     const { vault, keys } = openCluster();
     let prompts = 0;
     const ask = async ({ holder }: ShareQuestion) =>
@@ -69,7 +69,7 @@ describe('absent share holders', () => {
     expect(prompts).toBe(5);
   });
 
-  it('are prompted again for the new shares of a rekey, and Ctrl-C reports that the old shares are valid', async () => {
+  it('are prompted again for their new shares in a rekey, and after Ctrl-C the error says that the old shares are valid', async () => {
     const { rekey, prompted } = ceremony({ present: three });
     expect((await failure(rekey())).message).toMatch(/Ctrl-C; the old shares are still valid$/);
     expect(prompted.slice(-3)).toEqual(['Dan new', 'Eve new', 'Dan new']);
@@ -98,7 +98,7 @@ describe('a share holder who was skipped at the prompt', () => {
     expect((await rekeyCluster(vault, plan)).valid).toBe('new');
   });
 
-  it('does not end the prompts for the next holders if another generator wraps promptShares', async () => {
+  it('does not prevent the prompts for later holders if another generator wraps promptShares', async () => {
     const { vault, keys } = openCluster();
     const { input, output } = keyboard(
       ...[...keys.slice(0, 3), '', keys[3]].map(line => `${line}\r`),
@@ -111,17 +111,20 @@ describe('a share holder who was skipped at the prompt', () => {
     expect(output.shown).toContain('Enter alone asks the next holder; Ctrl-D goes on without more shares');
   });
 
-  it.each([false, true])('is prompted again when the shares are rejected (cached: %s)', async isCached => {
-    const { vault, keys } = openCluster();
-    const entries = keys.with(0, mistyped(keys[0] ?? ''));
-    const source = lateDan(holder => entries[holderNames.indexOf(holder)] ?? '', holderNames.slice(0, 4));
-    const rehearsal = isCached
-      ? withReusableShares(source, (shares = []) => rehearseShares(vault, shares))
-      : rehearseShares(vault, source);
-    expect(await rehearsal).toEqual({ proven: ['Bob', 'Carol', 'Dan'], wrong: ['Alice'] });
-  });
+  it.each([false, true])(
+    "is prompted again if the others' shares are rejected (reusable: %s)",
+    async isCached => {
+      const { vault, keys } = openCluster();
+      const entries = keys.with(0, mistyped(keys[0] ?? ''));
+      const source = lateDan(holder => entries[holderNames.indexOf(holder)] ?? '', holderNames.slice(0, 4));
+      const rehearsal = isCached
+        ? withReusableShares(source, (shares = []) => rehearseShares(vault, shares))
+        : rehearseShares(vault, source);
+      expect(await rehearsal).toEqual({ proven: ['Bob', 'Carol', 'Dan'], wrong: ['Alice'] });
+    },
+  );
 
-  it('is prompted again on a terminal, even without a name', async () => {
+  it("is prompted again by promptShares when the others' shares are rejected, even if the holders have no names", async () => {
     const { vault, keys } = openCluster();
     const lines = [mistyped(keys[0] ?? ''), keys[1], keys[2], '', keys[3], ''];
     const { input, output } = keyboard(...lines.map(line => `${line}\r`));
@@ -133,20 +136,20 @@ describe('a share holder who was skipped at the prompt', () => {
 describe('after a well-formed but mistyped share', () => {
   const typos = current('Bob');
 
-  it('rehearseShares prompts only that holder again if the other shares identify the wrong one', async () => {
+  it('rehearseShares prompts only its holder again if the other shares show which share is wrong', async () => {
     const { vault, prompt, prompted } = ceremony({ typos });
     expect(await rehearseShares(vault, prompt())).toEqual({ proven: holderNames, wrong: [] });
     expect(prompted).toEqual(current(...holderNames, 'Bob'));
   });
 
-  it('generateRootToken prompts all holders again if it has no surplus share, then releases the terminal', async () => {
+  it('generateRootToken prompts all holders again if only a threshold of shares was entered, then restores the terminal', async () => {
     const { vault, anonymous, prompted, input } = ceremony({ typos, present: three });
     await generateRootToken(vault, anonymous());
     expect(prompted).toEqual(current(...three, 'Dan', ...three));
     expect([input.isRaw, input.listenerCount('data')]).toEqual([false, 0]);
   });
 
-  it('migrateSeal prompts the holders again once, not once per node', async () => {
+  it('migrateSeal runs one more round of prompts for the whole cluster, not one per node', async () => {
     const { vault, fake, prompt, prompted } = ceremony({ typos, present: three });
     const nodes = fake.nodes.map(({ id, url }) => ({ id, vault: vault.withNode(url) }));
     const restart = ({ id }: { readonly id: string }) => fake.restart(id, { seal: { type: 'transit' } });
@@ -156,9 +159,9 @@ describe('after a well-formed but mistyped share', () => {
   });
 
   it.each([
-    ['check codes', envelopeStore],
+    ['share checksums', envelopeStore],
     ['the other shares', memoryStore],
-  ])('rekeyCluster prompts only that holder to retype a new share if %s identify it', async (_, store) => {
+  ])('rekeyCluster has only its holder retype a new share if %s identify it', async (_, store) => {
     const { rekey, prompted } = ceremony({ typos: ['Bob new'] }, store());
     expect((await rekey()).valid).toBe('new');
     expect(prompted.slice(3)).toEqual([...holderNames, 'Bob'].map(name => `${name} new`));
@@ -176,16 +179,19 @@ describe('after a well-formed but mistyped share', () => {
     expect((await rekeyCluster(vault, plan)).valid).toBe('new');
   });
 
-  it.each(['the same share', 'nothing'])('a holder who then enters %s is reported', async again => {
-    const { vault, keys } = openCluster();
-    const ask = async ({ holder, problem }: ShareQuestion) => {
-      const share = keys[holderNames.indexOf(holder)] ?? '';
-      if (holder !== 'Bob') return share;
-      return problem !== undefined && again === 'nothing' ? '' : mistyped(share);
-    };
-    const { wrong } = await rehearseShares(vault, askShares({ threshold: 3, holders: holderNames, ask }));
-    expect(wrong).toEqual(['Bob']);
-  });
+  it.each(['the same share', 'nothing'])(
+    'the holder is listed as wrong after entering %s next',
+    async again => {
+      const { vault, keys } = openCluster();
+      const ask = async ({ holder, problem }: ShareQuestion) => {
+        const share = keys[holderNames.indexOf(holder)] ?? '';
+        if (holder !== 'Bob') return share;
+        return problem !== undefined && again === 'nothing' ? '' : mistyped(share);
+      };
+      const { wrong } = await rehearseShares(vault, askShares({ threshold: 3, holders: holderNames, ask }));
+      expect(wrong).toEqual(['Bob']);
+    },
+  );
 
   it('askShares does not prompt again once its callback has returned undefined', async () => {
     const { vault, keys } = openCluster();
@@ -210,7 +216,7 @@ describe('after a well-formed but mistyped share', () => {
     expect(prompted).toEqual(current(...holderNames));
   });
 
-  it('an abort during the second prompt throws ABORTED and releases the terminal', async () => {
+  it('an abort during the second round of prompts throws ABORTED and restores the terminal', async () => {
     const { vault, keys } = openCluster();
     const stop = new AbortController();
     const { input, output } = keyboard(

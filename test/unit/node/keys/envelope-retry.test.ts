@@ -21,7 +21,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(parent, { recursive: true, force: true }));
 
-it('holderFiles keeps complete files when save() is retried on a full disk', async () => {
+it('holderFiles does not damage the files of a failed save() when the retry finds the disk full', async () => {
   const store = holderFiles(folder, holders, { threshold: 2, rootTokenTo: 'nobody' });
   mkdirSync(join(folder, 'in the way'), { recursive: true });
   await expect(store.save(keys)).rejects.toThrow('the files are complete in');
@@ -47,7 +47,7 @@ it('holderFiles keeps complete files when save() is retried on a full disk', asy
   expect(readdirSync(parent)).toEqual(['envelopes']);
 });
 
-it('holderFiles load() renames the complete folder of a killed run into place', async () => {
+it('holderFiles load() gives the temporary folder of a killed process its final name if all files are complete', async () => {
   const createStore = () => holderFiles(folder, holders, { threshold: 2, rootTokenTo: 'nobody' });
   await createStore().save(keys);
   renameSync(folder, `${folder}.killed.partial`);

@@ -159,14 +159,14 @@ it('holderFiles rejects a non-empty folder and does not modify it', async () => 
   expect(readdirSync(folder)).toEqual(['old']);
 });
 
-it('holderFiles recovers a run that was killed between the last file and the rename', async () => {
+it('holderFiles completes the save of a process that was killed after writing the last file, before renaming the folder', async () => {
   await holderFiles(folder, holders, options).save(keys);
   renameSync(folder, `${folder}.killed.partial`);
   await expect(holderFiles(folder, holders, options).prepare()).rejects.toThrow('is not empty');
   expect(readdirSync(folder).sort()).toEqual(files);
 });
 
-it('holderFiles keeps and reports the incomplete files of a killed run', async () => {
+it('holderFiles prepare() throws if a killed process left incomplete files, and does not delete them', async () => {
   await holderFiles(folder, holders, options).save(keys);
   const partial = `${folder}.killed.partial`;
   renameSync(folder, partial);
@@ -178,7 +178,7 @@ it('holderFiles keeps and reports the incomplete files of a killed run', async (
   expect(readdirSync(partial)).toHaveLength(7);
 });
 
-it('holderFiles does not publish the folder if read-back fails, and a retry succeeds', async () => {
+it('holderFiles does not create the final folder if a file reads back differently, and a retry of save() succeeds', async () => {
   const store = holderFiles(folder, holders, options);
   const { readFile } = fileSystem;
   const replace = (by: typeof readFile): void => {
@@ -195,7 +195,7 @@ it('holderFiles does not publish the folder if read-back fails, and a retry succ
   expect(readdirSync(parent)).toEqual(['envelopes']);
 });
 
-it('holderFiles writes nothing if the share count or encryption does not match the holders', async () => {
+it('holderFiles writes nothing if the number of shares differs from that of the holders, or the shares are already encrypted', async () => {
   const store = holderFiles(folder, holders, options);
   await expect(store.save({ keys: keys.keys.slice(1) })).rejects.toThrow(
     'there are 2 key shares for 3 holders',
@@ -206,7 +206,7 @@ it('holderFiles writes nothing if the share count or encryption does not match t
   expect(readdirSync(parent)).toEqual([]);
 });
 
-it('holderFiles ignores the partial folder of a store with a longer name', async () => {
+it('holderFiles ignores the temporary folder of another store whose name begins with its own', async () => {
   await holderFiles(folder, holders, options).save(keys);
   const partial = `${folder}.prod.killed.partial`;
   renameSync(folder, partial);
@@ -222,7 +222,7 @@ it('holderFiles save() is idempotent across runs, and rejects different keys', a
   await expect(holderFiles(folder, holders, options).save(others)).rejects.toThrow('cannot be created');
 });
 
-it('holderFiles saveMark adds the key generation to its list and letters; earlier letters have the set ID', async () => {
+it('holderFiles saveMark() adds the key generation ID to holders.json and the letters, which carry a set ID before that', async () => {
   const store = holderFiles(folder, holders, options);
   await store.save(keys);
   const early = { clusterId: 'c1', seal: 'shamir', shares: 3, threshold: 2 };
@@ -242,7 +242,7 @@ it('holderFiles saveMark adds the key generation to its list and letters; earlie
   );
 });
 
-it('hasOtherHolders detects a changed holder name or public key', async () => {
+it("holderFiles hasOtherHolders() returns true if a holder's name or public key differs from the saved files", async () => {
   await holderFiles(folder, holders, options).save(keys);
   const [alice, ...others] = holders as [AgeHolder, ...AgeHolder[]];
   const differs = (last: AgeHolder) => holderFiles(folder, [...others, last], options).hasOtherHolders?.();
@@ -254,13 +254,13 @@ it('hasOtherHolders detects a changed holder name or public key', async () => {
 const named = (...given: string[]): AgeHolder[] =>
   holders.map((holder, at) => ({ ...holder, name: given[at] ?? holder.name }));
 
-it('holder names are distinct if a vowel sign differs, but not if only Unicode normalization does', async () => {
+it('holderFiles treats two names as distinct if a vowel sign differs, but not if only their Unicode normalization does', async () => {
   await holderFiles(folder, named('मीना', 'मोना', 'علی\u200cرضا'), options).save(keys);
   expect(openWith(1, read('key-share-मोना.age'))).toBe(`${share(1)}\n`);
   expect(() => holderFiles(folder, named('Zo\u00eb', 'Zoe\u0308'), options)).toThrow('has the same name');
 });
 
-it('prepare() rejects a holder name that is too long for the file system', async () => {
+it('holderFiles prepare() rejects a holder name that is too long for the file system', async () => {
   const name = '長'.repeat(90);
   const rootTokenTo = { name, age: pairs[3]?.[1] ?? '' };
   for (const store of [

@@ -52,7 +52,7 @@ it('keyStores saveMark writes no key metadata to a store whose keys differ from 
   expect([await all.loadMark?.(), await outdated.loadMark?.()]).toEqual([mark, undefined]);
 });
 
-it('keyFile works without hard links, and fails early if link() returns EIO', async () => {
+it('keyFile saves keys on a file system without hard links, but throws on opening if link() returns EIO', async () => {
   const link = vi.spyOn(fileSystem, 'link').mockRejectedValue({ code: 'EISDIR' });
   syncBuiltinESMExports();
   expect(await (await saved('keys')).load()).toMatchObject(keysOf('5a'));

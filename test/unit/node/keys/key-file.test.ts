@@ -64,7 +64,7 @@ it('keyFile reads a file that an editor saved with a byte order mark, CRLF or UT
   }
 });
 
-it('keyFile names a damaged file and the problem, but never its content', async () => {
+it("keyFile's error for a damaged file gives the path and the problem, but never the content", async () => {
   const path = join(folder, 'keys.json');
   const text = JSON.stringify({ ...keys, root_token: 'canary' }, undefined, 2);
   for (const [content, problem] of [
@@ -104,7 +104,7 @@ it('keyFile does not overwrite a file that appeared after it was opened', async 
   expect(JSON.parse(readFileSync(join(folder, kept), 'utf8'))).toEqual(keys);
 });
 
-it('keyFile keeps and names the partial file if read-back fails', async () => {
+it('keyFile throws if its temporary file reads back differently, keeps that file, and gives its path', async () => {
   const path = join(folder, 'keys.json');
   const store = await keyFile(path);
   const { readFile } = fileSystem;
@@ -127,7 +127,7 @@ it('keyFile works without hard links, and still does not overwrite other keys', 
   expect(JSON.parse(readFileSync(path, 'utf8'))).toEqual(keys);
 });
 
-it('the first of two concurrent keyFile runs gets the path, and neither loses its keys', async () => {
+it('if two keyFile stores save to one path, the second throws and keeps its keys in a temporary file', async () => {
   const path = join(folder, 'keys.json');
   const [first, second] = [await keyFile(path), await keyFile(path)];
   await first(keys);
@@ -137,21 +137,21 @@ it('the first of two concurrent keyFile runs gets the path, and neither loses it
   expect(JSON.parse(readFileSync(join(folder, kept), 'utf8'))).toEqual(others);
 });
 
-it('keyFile recovers from a run that exited after prepare()', async () => {
+it('keyFile saves the keys and leaves no temporary file if an earlier process exited after prepare()', async () => {
   const path = join(folder, 'keys.json');
   await (await keyFile(path)).prepare();
   await (await keyFile(path))(keys);
   expect(readdirSync(folder)).toEqual(['keys.json']);
 });
 
-it('keyFile does not truncate a non-empty partial file of an earlier run', async () => {
+it('keyFile does not truncate a non-empty temporary file of an earlier process', async () => {
   const partial = join(folder, 'keys.json.partial');
   writeFileSync(partial, 'the only copy');
   await expect(keyFile(join(folder, 'keys.json'))).rejects.toMatchObject({ code: 'INVALID_INPUT' });
   expect(readFileSync(partial, 'utf8')).toBe('the only copy');
 });
 
-it('keyFile renames the complete partial file of a killed run into place', async () => {
+it('keyFile renames the temporary file of a killed process to the key file if it is complete', async () => {
   const path = join(folder, 'keys.json');
   writeFileSync(`${path}.7-abc.partial`, JSON.stringify(keys));
   expect(await (await keyFile(path)).load()).toEqual(keys);
@@ -162,7 +162,7 @@ it('keyFile renames the complete partial file of a killed run into place', async
   expect(readdirSync(folder)).toEqual(['keys.json']);
 });
 
-it('keyFile throws if a leftover partial file has different keys than the key file', async () => {
+it('keyFile throws if a leftover temporary file has different keys than the key file', async () => {
   const path = join(folder, 'keys.json');
   writeFileSync(path, JSON.stringify(keys));
   writeFileSync(`${path}.7-abc.partial`, JSON.stringify(others));
@@ -170,7 +170,7 @@ it('keyFile throws if a leftover partial file has different keys than the key fi
   expect(readdirSync(folder)).toHaveLength(2);
 });
 
-it('keyFile saves the keys even if another run deleted its placeholder file', async () => {
+it('keyFile saves the keys even if another process deleted the temporary file that it had reserved', async () => {
   const path = join(folder, 'keys.json');
   const store = await keyFile(path);
   await keyFile(path);
@@ -179,7 +179,7 @@ it('keyFile saves the keys even if another run deleted its placeholder file', as
   expect(readdirSync(folder)).toEqual(['keys.json']);
 });
 
-it('keyFile ignores the partial file of a store with a longer name', async () => {
+it('keyFile ignores the temporary file of another store whose name begins with its own', async () => {
   const partial = join(folder, 'keys.prod.7-abc.partial');
   writeFileSync(partial, JSON.stringify(keys));
   expect(await (await keyFile(join(folder, 'keys'))).load()).toBeUndefined();

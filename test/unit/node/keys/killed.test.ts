@@ -22,7 +22,7 @@ const copies = (): string[] =>
     readFileSync(join(folder, name), 'utf8').includes('"root_token": "r"\n}'),
   );
 
-it('after a kill at any point in save(), keyFile recovers complete keys or reports the leftover', async () => {
+it('after a kill at any point in save(), keyFile loads the complete keys, finds none, or reports an incomplete file', async () => {
   let found = 0;
   for (let limit = 0; ; limit++) {
     const path = join(folder, `keys-${limit}.json`);
@@ -46,7 +46,7 @@ it('after a kill at any point in save(), keyFile recovers complete keys or repor
   expect(found).toBeGreaterThan(3);
 });
 
-it('after a kill at any point in save(), holderFiles has all files or none, and reports leftovers', async () => {
+it('after a kill at any point in save(), the holderFiles folder has all files or none, and prepare() reports incomplete ones', async () => {
   const holders = [
     { name: 'Alice', age: 'age1ffnu458dfkhrunv3x9cjrtmhq5dhdj3x5yj23y87tmxfr7l7ne2s0f3tws' },
     { name: 'Bob', age: 'age12zu3jnlclnfmg3hjuxsylvaxejln42mrlg5wexu7tyddddd68ass67mhsk' },

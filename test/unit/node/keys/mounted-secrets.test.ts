@@ -15,7 +15,7 @@ function sealedNode() {
   return { vault: vault.withNode(fake.node('node2').url), keys, folder };
 }
 
-it("the manual's program unseals with share files mounted as Docker secrets", async () => {
+it('the unseal example in the manual unseals a node with share files mounted as Docker secrets', async () => {
   const { vault, keys, folder } = sealedNode();
   for (const [at, end] of ['', '\n', '\r\n'].entries())
     writeFileSync(join(folder, `share-${at + 1}`), keys[at] + end, { mode: 0o444 });

@@ -64,7 +64,7 @@ it("extra input from one holder is never used as the next holder's passphrase", 
   expect(await promptPassphrase('Carol', terminal)).toBe(other);
 });
 
-it('holderFiles rejects a holder with both a key and a passphrase, and treats an empty key as absent', () => {
+it('holderFiles rejects a holder with both a public key and a passphrase, and treats an empty public key as absent', () => {
   const withBob = (age: string | undefined) =>
     holderFiles(folder, [alice, { name: 'Bob', age: age as string, passphrase: true }], {
       threshold: 2,
@@ -76,7 +76,7 @@ it('holderFiles rejects a holder with both a key and a passphrase, and treats an
   for (const age of ['', undefined]) expect(withBob(age).asksPeople).toBe(true);
 });
 
-it('one backspace erases a complete multibyte character', async () => {
+it('one backspace at the passphrase prompt erases a complete multibyte character', async () => {
   const typed = `\u007f${good}ä🔑\u007f\r`;
   expect((await enter(typed, typed)).passphrase).toBe(`${good}ä`);
 });
@@ -130,7 +130,7 @@ it.each([
   expect(error.message).not.toContain('canary');
 });
 
-it('keyStores does not time out a passphrase prompt, and Ctrl-C aborts all stores', async () => {
+it('keyStores does not time out a passphrase prompt, and its prepare() throws ABORTED on Ctrl-C', async () => {
   const [clock, terminal] = [new VirtualClock(), keyboard()];
   const stores = keyStores([keyStores([storeWith(terminal)], { clock }), memoryStore()], {
     atLeast: 1,
@@ -143,14 +143,14 @@ it('keyStores does not time out a passphrase prompt, and Ctrl-C aborts all store
   expect((await prepared).code).toBe('ABORTED');
 });
 
-it('keyStores does not prompt if another store already has keys', async () => {
+it('keyStores does not prompt for a passphrase if another store already has keys', async () => {
   const terminal = keyboard();
   const used = Object.assign(memoryStore(), { keys: {} });
   expect((await failure(keyStores([storeWith(terminal), used]).prepare())).name).toBe('KeysExistError');
   expect(terminal.output.shown).toBe('');
 });
 
-it("a passphrase holder's letter explains how to decrypt, and a later run does not prompt", async () => {
+it('the letter to a holder with a passphrase explains how to decrypt the share, and a later run does not prompt', async () => {
   const keys = { keys: ['01'.repeat(33), '02'.repeat(33)] };
   await storeWith({}, () => new Secret(good)).save(keys);
   const read = (name: string): string => readFileSync(join(folder, name), 'utf8');

@@ -29,7 +29,7 @@ it('parseClusterKeys reads colored CLI output, and rejects keys from two cluster
   );
 });
 
-it('readRecipient accepts the public key lines of age-keygen, and rejects a full key file as secret', () => {
+it('readRecipient accepts the public key lines of age-keygen, and rejects a file that includes the secret key', () => {
   const key = 'age1ffnu458dfkhrunv3x9cjrtmhq5dhdj3x5yj23y87tmxfr7l7ne2s0f3tws';
   for (const line of [`Public key: ${key}\n`, `# public key: ${key}`, `"${key}"`])
     expect(readRecipient(line, 'age')).toEqual(readRecipient(key, 'age'));

@@ -102,7 +102,7 @@ it('promptShares cancels a pending prompt when its iterator is closed', async ()
 });
 
 it.each(['end', 'destroy'] as const)(
-  'promptShares finishes without shares during and after %s() on a pipe',
+  'promptShares yields no share and ends if its input pipe is closed with %s()',
   async how => {
     const input = new PassThrough();
     const prompt = promptShares({ threshold: 2, input });

@@ -39,7 +39,7 @@ function site() {
   };
 }
 
-it('rekeyCluster does not report the old shares as valid when a later rekey replaced both sets', async () => {
+it('rekeyCluster throws SHARES_REJECTED if a later rekey has replaced both the given and the stored shares', async () => {
   const { file, rekey } = site();
   const plan = { secret_shares: 5, secret_threshold: 3 };
   const { created } = await rekey(await file('a'), plan);
@@ -48,7 +48,7 @@ it('rekeyCluster does not report the old shares as valid when a later rekey repl
   expect((await rekey(await file('a'), { ...plan, shares: last.created })).valid).toBe('old');
 });
 
-it('rekeyCluster does not mistake the holder files of a cancelled rekey for those of the valid shares', async () => {
+it('rekeyCluster throws if "newShares" are valid but its holderFiles store is left over from a cancelled rekey', async () => {
   const { envelopes, rekey } = site();
   await failure(rekey(envelopes('cancelled'), { onKeys: () => Promise.reject(new Error('no printer')) }));
   const { created: newShares } = await rekey(envelopes('valid'));
@@ -59,7 +59,7 @@ it('rekeyCluster does not mistake the holder files of a cancelled rekey for thos
   expect((await rekey(envelopes('valid'), { newShares })).valid).toBe('new');
 });
 
-it('rekeyCluster detects outdated holder files by their key generation if they have no share checksums', async () => {
+it('rekeyCluster throws NOT_CONVERGED for holderFiles without share checksums whose key generation ID is outdated', async () => {
   const { envelopes, rekey } = site();
   const { created } = await rekey(envelopes('a'));
   const { created: newShares } = await rekey(envelopes('b'), { shares: created });
@@ -69,7 +69,7 @@ it('rekeyCluster detects outdated holder files by their key generation if they h
   expect((await rekey(finished, { newShares })).valid).toBe('new');
 });
 
-it('rekeyCluster records no key generation in holder files that it cannot match to the valid shares', async () => {
+it('rekeyCluster writes no key generation ID to holderFiles that it cannot match to the valid shares', async () => {
   const { envelopes, rekey } = site();
   await failure(rekey(envelopes('cancelled'), { newShares: [] }));
   const { created: newShares } = await rekey(envelopes('valid'));
@@ -78,7 +78,7 @@ it('rekeyCluster records no key generation in holder files that it cannot match 
   expect((await envelopes('cancelled').loadMark?.())?.generation).toBeUndefined();
 });
 
-it('rekeyCluster does not relabel outdated holder files that are passed with the current key file', async () => {
+it('rekeyCluster does not write the current key generation ID to outdated holderFiles combined with a current keyFile', async () => {
   const { file, envelopes, rekey } = site();
   const { created: shares, mark } = await rekey(envelopes('old'));
   await failure(rekey(envelopes('cancelled'), { shares, newShares: [] }));
@@ -89,7 +89,7 @@ it('rekeyCluster does not relabel outdated holder files that are passed with the
   expect(await envelopes('old').loadMark?.()).toEqual(mark);
 });
 
-it('rekeyCluster rejects "compromised" with a store that holds the current, exposed shares', async () => {
+it('rekeyCluster with compromised: true rejects a key store that already holds the current shares', async () => {
   const { file, rekey } = site();
   await rekey(await file('a'));
   expect((await failure(rekey(await file('a'), { compromised: true }))).message).toContain(

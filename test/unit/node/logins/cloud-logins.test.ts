@@ -140,7 +140,7 @@ describe('the AWS login', () => {
     expect(stsAddressOfPod(environment)).toBe(address);
   });
 
-  it("exchanges a web identity at the pod's STS endpoint, and signs for the mount's endpoint", async () => {
+  it("gets its keys from the pod's STS endpoint, but signs the login request for the global STS endpoint", async () => {
     const { at, address, requests } = await cloud({
       '/': '<SessionToken>t</SessionToken><SecretAccessKey>s</SecretAccessKey><AccessKeyId>AKID</AccessKeyId>',
     });
@@ -193,11 +193,14 @@ describe('the AWS login', () => {
     [{ AWS_PROFILE: 'dev' }, 'profiles are not read'],
     [{ AWS_ACCESS_KEY_ID: 'AKID' }, 'AWS_SECRET_ACCESS_KEY must be set too'],
     [{ AWS_EC2_METADATA_DISABLED: 'true' }, 'the environment has no keys'],
-  ])('does not fall back to the instance identity with %o', async (environment, words) => {
-    const { at, requests } = await cloud();
-    expect((await failure(sentBy(aws({ ...at, environment })))).message).toContain(words);
-    expect(requests).toEqual([]);
-  });
+  ])(
+    'throws, and does not query the EC2 metadata service, in the environment %o',
+    async (environment, words) => {
+      const { at, requests } = await cloud();
+      expect((await failure(sentBy(aws({ ...at, environment })))).message).toContain(words);
+      expect(requests).toEqual([]);
+    },
+  );
 });
 
 describe('the GCP login', () => {
@@ -257,7 +260,7 @@ describe('the Azure login', () => {
   it.each([
     ['', { vm_name: 'vm' }],
     ['set', { vmss_name: 'set' }],
-  ])('sends the VM\'s identity, with the scale set "%s"', async (vmScaleSetName, name) => {
+  ])('sends the VM name, or the scale set name if there is one ("%s")', async (vmScaleSetName, name) => {
     const machine = { subscriptionId: 's', resourceGroupName: 'g', name: 'vm', vmScaleSetName };
     const { at, requests } = await cloud({
       '/metadata/identity/oauth2/token': token,
@@ -319,7 +322,7 @@ describe('the Azure login', () => {
   it.each([
     [401, 'CREDENTIALS_REJECTED'],
     [429, 'SERVER_ERROR'],
-  ])('reports only the AADSTS code of a %d response', async (status, code) => {
+  ])('shows only the AADSTS code in its error if Entra ID responds with %d', async (status, code) => {
     const { at } = await cloud(
       { [tokenPath]: { error: 'invalid_client', error_description: 'AADSTS70021: hidden' } },
       status,
@@ -334,7 +337,7 @@ describe('the Azure login', () => {
   });
 });
 
-it('the container authorization token is sent over plain HTTP only to loopback', () => {
+it('the AWS login sends the container authorization token over plain HTTP only to a loopback address', () => {
   const urls = [
     'http://[::1]/keys',
     'https://agent.example',
@@ -344,7 +347,7 @@ it('the container authorization token is sent over plain HTTP only to loopback',
   expect(urls.map(isSafeForAgent)).toEqual([true, true, false, false]);
 });
 
-it('azure rejects AZURE_CLIENT_SECRET instead of falling back to the managed identity', () => {
+it('the Azure login rejects AZURE_CLIENT_SECRET instead of falling back to the managed identity', () => {
   expect(() => azure({ role: 'app', environment: { AZURE_CLIENT_SECRET: 'x' } })).toThrow(
     'AZURE_CLIENT_SECRET: is not supported',
   );

@@ -14,7 +14,7 @@ describeCloudLogins(() => ({ vault, root, fake }));
 it.each([
   ['azure', 'bound_locations'],
   ['gcp', 'bound_regions'],
-])('the fake rejects a login at %s if the role has the unsupported %s', async (type, bound) => {
+])('the fake rejects a %s login if the role sets %s, which it does not support', async (type, bound) => {
   const mount = await mountLogin(root, type, { 'role/app': { type: 'gce', [bound]: 'north' } });
   await expect(root.write(`auth/${mount}/login`, { role: 'app', jwt: 'a.b.c' })).rejects.toThrow(
     `${bound}: the fake does not support`,

@@ -53,19 +53,22 @@ const transientFailures = [
 ] as const;
 
 test.each(transientFailures)(
-  'a login treats %s failing with %s %s as transient',
+  'a login error is classified as transient if the cloud service %s fails with %s %s',
   async (name, status, body) => {
     const { vault, methods } = await failingOnce(status, body);
     expect(classifyLogin(await failure(methods[name].login(loginContext(vault)))).kind).toBe('transient');
   },
 );
 
-test.each(transientFailures)('firstOf falls back if %s gives %s %s', async (name, status, body) => {
-  const { vault, methods } = await failingOnce(status, body);
-  const token = { client_token: 'next', lease_duration: 0, renewable: false };
-  const next: AuthMethod = { name: 'next', login: async () => token };
-  expect(await firstOf(methods[name], next).login(loginContext(vault))).toBe(token);
-});
+test.each(transientFailures)(
+  'firstOf tries the next method if %s fails with %s %s',
+  async (name, status, body) => {
+    const { vault, methods } = await failingOnce(status, body);
+    const token = { client_token: 'next', lease_duration: 0, renewable: false };
+    const next: AuthMethod = { name: 'next', login: async () => token };
+    expect(await firstOf(methods[name], next).login(loginContext(vault))).toBe(token);
+  },
+);
 
 test.each([
   ['gcp', 404, ''],

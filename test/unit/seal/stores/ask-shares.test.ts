@@ -7,7 +7,7 @@ import { parseShare } from '../../../../src/shamir/share-text.ts';
 
 const share = (x: number): string => `${'5a'.repeat(32)}0${x}`;
 
-it('askShares prompts each holder, again after a mistake, and returns to an absent holder last', async () => {
+it('askShares prompts the holders in order, prompts again after invalid input, and returns to a skipped holder last', async () => {
   const questions: ShareQuestion[] = [];
   const inputs = [share(1), '', 'no share', share(3), share(2)];
   const ask = async (question: ShareQuestion): Promise<string | undefined> => {
@@ -27,7 +27,7 @@ it('askShares prompts each holder, again after a mistake, and returns to an abse
   expect(JSON.stringify(questions)).not.toMatch(/5a5a|no share/);
 });
 
-it('askShares uses share check codes to detect the share of another holder or cluster', async () => {
+it('askShares detects the share of another holder or cluster by its checksum', async () => {
   const other = `${'77'.repeat(32)}01`;
   const checks = {
     a: await shareCheck(parseShare(share(1))),
@@ -54,7 +54,7 @@ it('askShares uses share check codes to detect the share of another holder or cl
   ]);
 });
 
-it('askShares finishes when the prompt returns undefined', async () => {
+it('askShares finishes when its "ask" callback returns undefined', async () => {
   const taken = [];
   for await (const held of askShares({ threshold: 2, ask: async () => undefined })) taken.push(held);
   expect(taken).toEqual([]);
@@ -77,7 +77,7 @@ it('storedShares loads the store only when a share is needed, and throws if it i
   );
 });
 
-it('askShares prompts again if a holder with a share check code enters text that is not a share', async () => {
+it('askShares prompts again if a holder whose share checksum is known enters text that is not a share', async () => {
   const checks = { a: await shareCheck(parseShare(share(1))) };
   const ask = async ({ problem }: ShareQuestion) => (problem === undefined ? '???' : share(1));
   expect((await askShares({ threshold: 2, holders: ['a'], checks, ask }).next()).value).toMatchObject({

@@ -190,7 +190,7 @@ describe.each(Object.entries(outputs))('parseClusterKeys: the init output %s', (
     });
 
     it.each(['', '(revoked)', '<removed>', 'revoked on Monday'])(
-      'yields no root token if it reads "%s"',
+      'yields no root token if the token was replaced with "%s"',
       note => {
         expect(read(output.replace(token, note))).toEqual({ shares, token: undefined });
       },

@@ -30,7 +30,7 @@ it.each(
   expect(read(withToken(value)).root_token).toBe(value);
 });
 
-it('parseClusterKeys joins a long token wherever it is wrapped, and omits the note below it', () => {
+it('parseClusterKeys rejoins a long token that is wrapped at any position, and ignores a comment on the next line', () => {
   for (let at = 'hvs.C'.length; at <= long.length; at++) {
     const wrapped = `${long.slice(0, at)}\n${long.slice(at)}`.trim();
     expect(read(withToken(`${wrapped}\nwJones`)).root_token).toBe(long);
@@ -47,7 +47,7 @@ it.each(
   expect(() => read(withToken(value))).toThrow(/complete token.*\(line \d+\)$/);
 });
 
-it('parseClusterKeys reads the token, and not the note beside its label', () => {
+it('parseClusterKeys reads the root token, and not a UUID that someone added to its label', () => {
   expect(read(intact.replace('Token:', `Token (cluster ${uuid}):`))).toEqual(read(intact));
 });
 
@@ -62,7 +62,7 @@ const notes = Object.entries({
   'another token': `admin token: hvs.${'Ab'.repeat(12)}`,
 });
 
-it.each(notes)('parseClusterKeys ignores a note with %s, even if a key line was removed', (_, note) => {
+it.each(notes)('parseClusterKeys ignores added text with %s, even if a key line was removed', (_, note) => {
   for (const removed of [/^$/g, /Initial Root.*\n/g, /Unseal Key 2.*\n/g]) {
     const text = intact.replaceAll(removed, '');
     for (const noted of [`${text}\n${note}\n`, `${note}\n${text}`]) expect(read(noted)).toEqual(read(text));
@@ -85,7 +85,7 @@ it.each(['AAAA', btoa('share-one'), 'a'.repeat(44)])(
   },
 );
 
-it('parseClusterKeys reads a single key without its padding', () => {
+it('parseClusterKeys reads the key of a single-share cluster whose base64 padding is missing', () => {
   const key = Buffer.from(other, 'base64').toString('base64', 0, 32);
   const text = `Unseal Key 1: ${key.slice(0, -1)}\n\nVault initialized with 1 key shares`;
   expect(read(text).keys_base64).toEqual([key]);
@@ -94,7 +94,7 @@ it('parseClusterKeys reads a single key without its padding', () => {
 it.each([
   ['my:token', 'my:token'],
   ['revoked on Monday', undefined],
-])('parseClusterKeys reads the YAML root token "%s" completely or not at all', (value, expected) => {
+])('parseClusterKeys reads the YAML root_token "%s" as a whole token or as none', (value, expected) => {
   const text = outputs['openbao-2.7.2.plain.yaml'].replace(/(?<=root_token: ).*/, value);
   expect(read(text).root_token).toBe(expected);
 });
@@ -118,7 +118,7 @@ it('parseClusterKeys rejects YAML from which a share was removed in both encodin
 it.each([
   ['in hex', Buffer.from(other, 'base64').toString('hex')],
   ['in base64', other],
-])('parseClusterKeys rejects a share %s without a label in a file that has no count', (_, share) => {
+])('parseClusterKeys rejects an unlabelled share %s if the file states no share count', (_, share) => {
   const text = `${share}\n\n${intact.slice(0, intact.indexOf(token) + token.length)}`;
   expect(() => read(text)).toThrow(/not where "operator init" prints it.*\(line 1\)$/);
 });
@@ -145,7 +145,7 @@ it.each([
   expect(() => read(`Unseal Key 1: ${truncated}`)).toThrow('complete key share');
 });
 
-it('parseClusterKeys rejects a long token with no encoded length if it has a line break or an ellipsis', () => {
+it('parseClusterKeys rejects a long token with a line break or an ellipsis if the token does not encode its own length', () => {
   const value = `hvs.CAES${'Qx7z'.repeat(20)}`;
   expect(read(withToken(value)).root_token).toBe(value);
   for (const gap of ['\n', '…'])
@@ -159,6 +159,6 @@ it.each(['s.Qx7z', 'hvs.Qx7z'])(
   },
 );
 
-it('parseClusterKeys reads a token that follows a note', () => {
+it('parseClusterKeys reads the root token if someone added words between the label and the token', () => {
   expect(read(withToken(`revoke soon ${token}`)).root_token).toBe(token);
 });

@@ -55,7 +55,7 @@ it('keyStores saves if enough stores succeed, and reports the failed stores with
   expect(problems).toEqual([{ store: 'c', problem: 'could not send {"root_token":"[not shown]"}' }]);
 });
 
-it('keyStores names the stores that have the keys if too few do, and resumes on the next save', async () => {
+it('keyStores save() throws and lists the successful stores if they are fewer than atLeast, and a later save() succeeds', async () => {
   const a = memory('a');
   const b = memory('b', { save: failsWith('the disk is full') });
   const c = memory('c', { save: never });
@@ -99,7 +99,7 @@ it('keyStores fails prepare() if any store has keys, even if enough other stores
   });
 });
 
-it('keyStores loads the keys that enough stores agree on, and reports a store that differs', async () => {
+it('keyStores loads the keys that enough stores agree on, and reports a store that has different keys', async () => {
   const cases = [
     [{ ...keys, keys: ['aa', 'cc'] }, 'has other key shares'],
     [{ ...keys, keys: ['bb'] }, 'has only 1 of 2 key shares'],
@@ -117,7 +117,7 @@ it('keyStores loads the keys that enough stores agree on, and reports a store th
   }
 });
 
-it('keyStores loads keys that only one store has, and a root token that another store lacks', async () => {
+it('keyStores load() returns shares that only one store has, and includes the root token if any store has it', async () => {
   const { root_token, ...shares } = keys;
   const [a, b, c] = [memory('a'), memory('b'), memory('c')];
   a.content = shares;
@@ -126,7 +126,7 @@ it('keyStores loads keys that only one store has, and a root token that another 
   expect((await keyStores([a, b, c], { atLeast: 2 }).load())?.root_token).toBe(root_token);
 });
 
-it('keyStores does not choose between stores that hold different keys', async () => {
+it('keyStores load() throws instead of choosing between stores that hold different keys', async () => {
   const [a, b] = [memory('a'), memory('b')];
   Object.assign(a, { content: keys });
   Object.assign(b, { content: { ...keys, keys: ['cc', 'dd'] } });
@@ -147,7 +147,7 @@ it('keyStores throws instead of reporting no keys if too few stores respond', as
   expect(await keyStores([memory('a'), memory('b'), down('c')], { atLeast: 2 }).load()).toBeUndefined();
 });
 
-it('keyStores continues without a store that cannot be opened, and names the stores that could', async () => {
+it('keyStores skips and reports a store that cannot be opened, and takes its own name from the other stores', async () => {
   const problems: KeyStoreProblem[] = [];
   const stores = [
     Promise.reject(new Error('/media/stick/keys.json cannot be written: ENOENT')),
@@ -174,7 +174,7 @@ it('keyStores rejects a duplicate store, an empty list and an invalid atLeast', 
     );
 });
 
-it('keyStores does not load the keys of a majority that is smaller than atLeast', async () => {
+it('keyStores load() throws SHARES_INCONSISTENT if most stores agree on the keys, but fewer than atLeast', async () => {
   const stores = [keys, keys, { keys: ['cc', 'dd'] }].map((content, at) => ({
     ...memory(`s${at}`),
     content,
@@ -182,7 +182,7 @@ it('keyStores does not load the keys of a majority that is smaller than atLeast'
   expect((await failure(keyStores(stores).load())).code).toBe('SHARES_INCONSISTENT');
 });
 
-it('keyStores keeps the stores that have the keys in the JSON of its error', async () => {
+it('toJSON() of the error of a failed keyStores save() lists the stores that saved the keys', async () => {
   const error = await failure(keyStores([memory('a'), memory('b', { save: failsWith('full') })]).save(keys));
   expect(error.toJSON()).toMatchObject({ code: 'KEYS_NOT_HANDED_OVER', stored: ['a'], unknown: [] });
 });
@@ -193,7 +193,7 @@ it('keyStores sets keepsRootToken after a save if one of the stores that succeed
   expect(store.keepsRootToken).toBe(true);
 });
 
-it('keyStores sets asksPeople if one of its stores does, even one that is passed as a promise', async () => {
+it('keyStores has asksPeople: true if one of its stores does, even one that is passed as a promise', async () => {
   const store = keyStores([memory('a'), Promise.resolve({ ...memory('b'), asksPeople: true })]);
   await store.load();
   expect(store.asksPeople).toBe(true);
@@ -210,12 +210,12 @@ it.each([
   expect(error?.code).toBe(code);
 });
 
-it('keyStores continues without a store that prompts and fails for another reason than Ctrl-C', async () => {
+it('keyStores prepare() skips an interactive store that fails for a reason other than Ctrl-C', async () => {
   const broken = { ...memory('b', { prepare: failsWith('no terminal') }), asksPeople: true };
   await expect(keyStores([memory('a'), broken], { atLeast: 1 }).prepare()).resolves.toBeUndefined();
 });
 
-it('keyStores passes excludeCluster, loadChecks and hasOtherHolders on to the stores that have them', async () => {
+it('keyStores forwards excludeCluster(), loadChecks() and hasOtherHolders() to the stores that implement them', async () => {
   const excludeCluster = vi.fn(async () => {});
   const optional = { excludeCluster, loadChecks: async () => ['code'], hasOtherHolders: async () => true };
   const store = keyStores([memory('a'), Promise.resolve({ ...memory('b'), ...optional })]);
@@ -233,7 +233,7 @@ it.each([
   expect(await findCopies(store, async ({ name }) => verdicts[Number(name)])).toBe(expected);
 });
 
-it('keyStores reports no problem for stores that lack the optional methods', async () => {
+it('keyStores does not call onProblem for stores that lack saveMark(), loadMark() and loadChecks()', async () => {
   const onProblem = vi.fn();
   const store = keyStores([memory('a'), Promise.resolve(memory('b'))], { onProblem });
   await store.saveMark?.({ seal: 'shamir', shares: 2, threshold: 2 });
@@ -241,23 +241,23 @@ it('keyStores reports no problem for stores that lack the optional methods', asy
   expect(onProblem).not.toHaveBeenCalled();
 });
 
-describe('the key generation that keyStores loads or saves', () => {
+describe('the KeyMark that keyStores loads or saves', () => {
   const mark = { seal: 'shamir', shares: 2, threshold: 2 };
   const [first, second] = ['1-0', '2-0'].map(generation => ({ ...mark, generation }));
   const [pending, otherPending] = ['x', 'y'].map(pendingRekey => ({ ...mark, pendingRekey }));
 
   it.each([
-    ['is the one that a store knows', [mark, first], first],
-    ['is unknown if two of three stores disagree', [mark, first, second], undefined],
-    ['names the pending rekey that one store knows', [pending, mark], pending],
-    ['is unknown if the stores belong to different pending rekeys', [pending, otherPending], undefined],
+    ['has the key generation ID if only one store has it', [mark, first], first],
+    ['is undefined if two stores have different key generation IDs', [mark, first, second], undefined],
+    ['has pendingRekey if only one store has it', [pending, mark], pending],
+    ['is undefined if the stores belong to different pending rekeys', [pending, otherPending], undefined],
   ])('%s', async (_, marks, expected) => {
     const stores = marks.map((one, at) => ({ ...memory(`s${at}`), loadMark: async () => one }));
     expect(await keyStores(stores).loadMark?.()).toEqual(expected);
   });
 
   it.each(['keys', 'recovery_keys'])(
-    'is saved only in stores that have the same %s and no generation yet',
+    'is saved only in stores that hold the same "%s" and have no key generation ID yet',
     async field => {
       const content = { [field]: ['aa'.repeat(33)] };
       const codeOf = (byte: number) => async () => [await shareCheck(new Uint8Array(33).fill(byte))];

@@ -20,7 +20,7 @@ function site() {
   return { ...cluster, office, safe, warnings: () => warn.mock.calls.map(([message]) => message) };
 }
 
-it('rehearseShares names only the store that has the keys, and keyStores warns once of the empty one', async () => {
+it('rehearseShares labels each share with the key store that has it, and keyStores warns once of an empty store', async () => {
   const { vault, office, safe, warnings } = site();
   const store = keyStores([office, safe]);
   for (let run = 0; run < 2; run++)
@@ -28,7 +28,7 @@ it('rehearseShares names only the store that has the keys, and keyStores warns o
   expect(warnings()).toEqual([`keyStores: a copy of the keys is missing: ${missing}`]);
 });
 
-it('keyStores does not warn of an empty store if onProblem is set, or if it hands shares to holders', async () => {
+it('keyStores does not warn of an empty store if onProblem is set, or if that store distributes shares to holders', async () => {
   const { office, safe, warnings } = site();
   await keyStores([office, safe], { onProblem() {} }).load();
   await keyStores([office, { ...safe, init: scheme }]).load();
@@ -41,7 +41,7 @@ it('storedShares labels a share from nested keyStores with only the store that h
   expect(value).toMatchObject({ holder: 'office.json keys[0]' });
 });
 
-it('storedShares omits from the label of a share a store whose keys differ from the majority', async () => {
+it('storedShares labels a share with the stores that agree on it, and not with a store that has different keys', async () => {
   const { office, safe } = site();
   safe.keys = { keys: ['aa'] };
   const store = keyStores([safe, office, { ...office, name: 'bank.json' }], { atLeast: 2 });
@@ -77,7 +77,7 @@ it('a rerun of rekeyCluster names the store that has the shares, and lists the e
   expect(nextSteps).toContainEqual(expect.stringContaining(missing));
 });
 
-it("a store's error, which may quote its keys, reaches no warning or next step", async () => {
+it("a key store's error message, which may contain keys, appears in no warning and not in nextSteps", async () => {
   const { fake, vault, keys, office, safe, warnings } = site();
   safe.load = () => Promise.reject(new Error(`bad record ${keys[0]}`));
   const nodes = fake.nodes.map(({ id, url }) => ({ id, vault: vault.withNode(url) }));

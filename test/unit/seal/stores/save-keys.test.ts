@@ -50,18 +50,21 @@ function emptyNode() {
 }
 
 describe.each([false, true])('after a transient key store error (write applied: %s)', applies => {
-  it.each(['keyStore', 'onKeys'])('a bootstrap and a rekey store the keys in "%s"', async field => {
-    const node = emptyNode();
-    const [first, second] = [flaky([reset], { applies }), flaky([reset], { applies })];
-    await bootstrapCluster([node], { init, [field]: asFunction(first) });
-    const { keys: shares = [], root_token } = (await first.load()) ?? {};
-    const plan = { ...init, shares, [field]: asFunction(second) };
-    expect(await rekeyCluster(node.vault.withToken(root_token), plan)).toMatchObject({ valid: 'new' });
-    expect((await second.load())?.keys).toHaveLength(3);
-    for (const { save } of [first, second]) expect(save).toHaveBeenCalledTimes(2);
-  });
+  it.each(['keyStore', 'onKeys'])(
+    'bootstrapCluster and rekeyCluster retry a store passed as "%s"',
+    async field => {
+      const node = emptyNode();
+      const [first, second] = [flaky([reset], { applies }), flaky([reset], { applies })];
+      await bootstrapCluster([node], { init, [field]: asFunction(first) });
+      const { keys: shares = [], root_token } = (await first.load()) ?? {};
+      const plan = { ...init, shares, [field]: asFunction(second) };
+      expect(await rekeyCluster(node.vault.withToken(root_token), plan)).toMatchObject({ valid: 'new' });
+      expect((await second.load())?.keys).toHaveLength(3);
+      for (const { save } of [first, second]) expect(save).toHaveBeenCalledTimes(2);
+    },
+  );
 
-  it('initCluster stores the keys', async () => {
+  it('initCluster retries and stores the keys', async () => {
     const store = flaky([reset], { applies });
     const created = await initCluster(emptyNode(), init, { onKeys: asFunction(store) });
     expect(await store.load()).toEqual(created);
@@ -86,7 +89,7 @@ it.each([
   [{ code: 'ENOSPC' }, 1],
   [{ retryable: false, cause: reset }, 1],
   [new Error('wrong'), 1],
-])('saveKeys fails on %o after %i attempts', async (error, attempts) => {
+])('saveKeys rethrows the store error %o after %i attempts', async (error, attempts) => {
   const store = flaky(Array(9).fill(error));
   await expect(saveKeys(store, keys, { clock })).rejects.toBe(error);
   expect(store.save).toHaveBeenCalledTimes(attempts);
@@ -100,13 +103,13 @@ it.each([undefined, { ...keys, keys: ['aa'] }, { keys: keys.keys }])(
   },
 );
 
-it('saveKeys makes one last attempt when it is aborted', async () => {
+it("saveKeys retries once more, and then throws the store's error, if its signal is aborted", async () => {
   const store = flaky([reset, reset, reset]);
   await expect(saveKeys(store, keys, { clock, signal: AbortSignal.abort() })).rejects.toBe(reset);
   expect(store.save).toHaveBeenCalledTimes(2);
 });
 
-it('bootstrapCluster does not retry an onKeys that is not a key store', async () => {
+it('bootstrapCluster does not retry a failed "onKeys" callback that is a plain function and not a key store', async () => {
   const onKeys = vi.fn(() => Promise.reject(reset));
   expect((await failure(bootstrapCluster([emptyNode()], { init, onKeys }))).code).toBe(
     'KEYS_NOT_HANDED_OVER',
@@ -122,7 +125,7 @@ it('keyStores clears keepsRootToken if only a store that drops the root token sa
   expect(both.keepsRootToken).toBe(false);
 });
 
-it('saveKeys makes one last attempt when the clock is frozen', async () => {
+it("saveKeys retries only once, instead of hanging in its backoff, if the fake's clock is frozen", async () => {
   const fake = createFakeVault();
   fake.clock.freeze();
   const store = flaky(Array(9).fill(reset));
@@ -130,7 +133,7 @@ it('saveKeys makes one last attempt when the clock is frozen', async () => {
   expect(store.save).toHaveBeenCalledTimes(2);
 });
 
-it('saveKeys fails with the error of the store if its causes form a cycle', async () => {
+it('saveKeys rethrows the store\'s error, and does not hang, if the error\'s "cause" chain is circular', async () => {
   const error = new Error('wrong');
   error.cause = error;
   await expect(saveKeys(flaky([error]), keys, { clock })).rejects.toBe(error);
@@ -153,14 +156,14 @@ it('saveKeys succeeds if a retry finds the shares already saved in a store that 
   await expect(saveKeys(store, keys, { clock })).resolves.toBeUndefined();
 });
 
-it('saveKeys starts no retry after a minute', async () => {
+it('saveKeys stops retrying once a minute has passed', async () => {
   const store = flaky(Array(9).fill(reset));
   const slow = { ...clock, monotonicMs: () => 30_000 * store.save.mock.calls.length };
   await expect(saveKeys(store, keys, { clock: slow })).rejects.toBe(reset);
   expect(store.save).toHaveBeenCalledTimes(3);
 });
 
-it('saveKeys ends its backoff when it is aborted, saves the keys, and leaves no timer', async () => {
+it('saveKeys retries at once if it is aborted during its backoff, saves the keys, and leaves no timer', async () => {
   const [store, stop, stopped] = [flaky([reset]), new AbortController(), new VirtualClock()];
   const saved = saveKeys(store, keys, { clock: stopped, signal: stop.signal });
   await stopped.settle();
@@ -184,7 +187,7 @@ it('keyStores retries until enough stores have the keys, and then returns withou
   await saved;
 });
 
-it('keyStores does not count the successful retry of one store for another that failed', async () => {
+it('keyStores save() throws if one of two required stores fails permanently, even if the other succeeds on a retry', async () => {
   const stores = [flaky([reset]), flaky([new Error('full')], { name: 'full' })];
   expect(await failure(keyStores(stores, { clock }).save(keys))).toMatchObject({ stored: ['flaky'] });
 });

@@ -50,7 +50,7 @@ describe('vaultKeyStore', () => {
     [404, { errors: [] }],
     [403, {}],
     [404, { message: 'no route' }],
-  ])('saves behind a gateway that responds %i %j for the seal status', async (status, body) => {
+  ])('saves the keys if a gateway responds to sys/seal-status with %i %j', async (status, body) => {
     const { store, keys } = await responding('GET /v1/sys/seal-status', status, body);
     await store.save({ keys });
     expect(await store.load()).toMatchObject({ keys });
@@ -125,7 +125,7 @@ describe('a write of vaultKeyStore', () => {
 describe('keyStores', () => {
   const mark = { seal: 'shamir', shares: 5, threshold: 3 };
 
-  it('keeps the optional methods and properties of a store that is passed as a promise', async () => {
+  it('exposes the optional methods and properties of a store that is passed as a promise', async () => {
     const saveMark = vi.fn(async () => {});
     const store = keyStores([
       Promise.resolve({
@@ -143,7 +143,7 @@ describe('keyStores', () => {
     expect(store.keepsRootToken).toBe(false);
   });
 
-  it('returns no key generation if the stores disagree', async () => {
+  it('returns undefined from loadMark() if its stores have different KeyMarks', async () => {
     const stores = [2, 3].map(threshold => ({
       ...memoryStore(),
       name: `store ${threshold}`,

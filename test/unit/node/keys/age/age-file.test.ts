@@ -11,7 +11,7 @@ const secret = 'AGE-SECRET-KEY-1GFPYYSJZGFPYYSJZGFPYYSJZGFPYYSJZGFPYYSJZGFPYYSJZ
 const recipient = 'age1zvkyg2lqzraa2lnjvqej32nkuu0ues2s82hzrye869xeexvn73equnujwj';
 const [identity, key] = [readIdentity(secret, 'identity'), readRecipient(recipient, 'recipient')];
 
-it('files round-trip in both directions with the age CLI', context => {
+it('the age CLI decrypts the files that the package encrypts, and the reverse', context => {
   needsProgram(context, 'age', 'age-keygen');
   const tool = new AgeKey();
   try {
@@ -28,14 +28,14 @@ it('files round-trip in both directions with the age CLI', context => {
   }
 });
 
-it('sealAge output decrypts, and differs on every call', () => {
+it('sealAge returns a different ciphertext on every call, and it decrypts to the input', () => {
   const content = Buffer.from('a key share');
   const files = [sealAge(content, key), sealAge(content, key)];
   expect(files[0]).not.toBe(files[1]);
   for (const file of files) expect(openAge(Buffer.from(file), identity).toString()).toBe('a key share');
 });
 
-it('decryption fails if any byte is changed or the file is truncated', () => {
+it('age decryption fails if any byte is changed or the file is truncated', () => {
   const text = sealAge(Buffer.from('a key share'), key);
   const file = Buffer.from(text.split('\n').slice(1, -2).join(''), 'base64');
   expect(openAge(file, identity).toString()).toBe('a key share');
@@ -47,7 +47,7 @@ it('decryption fails if any byte is changed or the file is truncated', () => {
   }
 });
 
-it('equivalent encodings of a public key are the same recipient', () => {
+it('equivalent encodings of an age public key are parsed as the same recipient', () => {
   const upper = readRecipient(` ${recipient.toUpperCase()}\n`, 'recipient');
   expect(isSameRecipient(key, upper)).toBe(true);
   // X25519 ignores the highest bit.

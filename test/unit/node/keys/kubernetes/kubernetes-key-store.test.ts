@@ -101,7 +101,7 @@ it('kubernetesKeyStore save() fails if the keys cannot be read back', async () =
   expect((await failure(store.save(keysOf(1)))).code).toBe('KEYS_NOT_HANDED_OVER');
 });
 
-it('kubernetesKeyStore quotes an admission error in prepare(), but not in save(), where it could contain keys', async () => {
+it("kubernetesKeyStore quotes the API server's admission error in prepare(), but not in save(), where it could contain keys", async () => {
   const { store } = await standIn((verb, serve, message) =>
     verb === 'create' ? errorReply(422, { message }) : serve(),
   );

@@ -70,7 +70,7 @@ export function keyStoreSuite(newNamespace: () => Promise<Namespace>): void {
     );
   });
 
-  it('a rejected token throws CREDENTIALS_REJECTED without exposing the token', async () => {
+  it('kubernetesKeyStore throws CREDENTIALS_REJECTED if the API server rejects its token, and does not show the token', async () => {
     const options = await (await newNamespace()).allowing('get');
     const error = await failure(kubernetesKeyStore('keys', { ...options, token: 'canary' }).load());
     expect(error.code).toBe('CREDENTIALS_REJECTED');
