@@ -77,7 +77,7 @@ it('auditAlerts reports an unwrap response that contains a root token', async ()
   ]);
 });
 
-it('auditAlerts reports a burst of denials once, but not denials spread over time or over addresses', async () => {
+it('auditAlerts raises one alert per burst of denials, and none for denials spread over time or client addresses', async () => {
   const options = { denials: { count: 3, withinMs: 10_000 } };
   expect(
     await keysOf(
@@ -99,7 +99,7 @@ it('auditAlerts reports a burst of denials once, but not denials spread over tim
   ).toEqual([]);
 });
 
-it('alerts and whoRead escape control characters and redact a token in a path', async () => {
+it('auditAlerts and whoRead escape control characters in their results, and redact a token in a request path', async () => {
   const text = 'a\x1b[2J\n\x9b\u202e';
   const auth = { policies: ['root'], display_name: text, entity_id: text, metadata: { role: text } };
   const entries = [
@@ -117,7 +117,7 @@ it('alerts and whoRead escape control characters and redact a token in a path', 
   expect(texts.join()).not.toMatch(/[^ -~]|canary/);
 });
 
-it('alerts and their status work with formatNdjson and formatPrometheus', async () => {
+it('formatNdjson formats the alerts of auditAlerts, and formatPrometheus formats its status()', async () => {
   const alerts = auditAlerts([entryOf(1, 'delete sys/audit/file'), entryOf(2)], { clusterId: 'c' });
   expect(formatPrometheus(alerts.status())).not.toContain('timestamp');
   expect((await all(alerts)).map(alert => JSON.parse(formatNdjson(alert)))).toMatchObject([
@@ -161,7 +161,7 @@ it.each([['audit.log'], [[Buffer.from('{}')]]])(
   },
 );
 
-it('leastPolicy grants only what the log shows as allowed', () => {
+it('leastPolicy grants only the requests that the audit log shows as allowed', () => {
   const unclear = [
     denied(2),
     entryOf(3, 'update sys/seal', { auth: {} }),

@@ -25,7 +25,7 @@ it.each<[string, More]>([
   );
 });
 
-it('the alert message distinguishes a sensitive write from a read', async () => {
+it('auditAlerts says "sensitive read" or "sensitive write" in its message, according to the operation', async () => {
   const alerts = auditAlerts([entryOf(1, 'read a'), entryOf(2, 'delete a')], { sensitivePaths: ['a'] });
   expect((await all(alerts)).map(({ message }) => message.split(':')[0])).toEqual([
     'sensitive read',
@@ -46,7 +46,7 @@ it('auditAlerts counts a rate-limited login, which has only a request line, towa
   expect(await typesOf([throttled])).toEqual(['denial-burst']);
 });
 
-it('auditAlerts reports a failed login below a sensitive path as a denial-burst, not as a write', async () => {
+it('auditAlerts raises denial-burst, not a sensitive write, for a failed login under one of the sensitivePaths', async () => {
   const request = { namespace: { id: 'a', path: 'shop/' }, mount_point: 'shop/auth/userpass/' };
   const call = 'update auth/userpass/login/bob';
   const failed = entryOf(1, call, { request, type: 'response', error: 'invalid credentials' });
@@ -87,7 +87,7 @@ describe('a log without mounts and policy results, as older versions of Vault wr
     expect(await typesOf([failed])).toEqual(['denial-burst']);
   });
 
-  it('yields a leastPolicy without denied requests and paths that need no policy', () => {
+  it('makes leastPolicy omit denied requests, and paths that need no policy', () => {
     const entries = [
       ...old('read shop/data/a'),
       ...old('delete team/pki/root'),
@@ -117,7 +117,7 @@ describe('a request that a standby forwards', () => {
     (await all(tokenEntries(vault, entries, { token }))).map(({ request }) => request.id).join('');
 
   it.each([readOnly, 'failed to persist keyring: node is not the leader'])(
-    'counts once after %j, also if the clocks of the nodes differ',
+    'is counted once if the standby logged the error %j, even with clock skew',
     async error => {
       const [[a, b], [c, d]] = [linesOf(1, 'read shop/a', error), linesOf(2, 'read shop/a')];
       for (const entries of [
@@ -161,7 +161,7 @@ describe('a request that a standby forwards', () => {
     expect([ids.join(''), keys.join('')]).toEqual(['112', '12']);
   });
 
-  it('is not deduplicated against a much later request or a different request', async () => {
+  it('is not treated as a duplicate of a much later request, or of one with another path or operation', async () => {
     const attempt = linesOf(1, 'update shop/a', readOnly);
     for (const other of [
       linesOf(60, 'update shop/a'),
@@ -171,7 +171,7 @@ describe('a request that a standby forwards', () => {
       expect(await typesOf([...attempt, ...other])).toHaveLength(2);
   });
 
-  it('does not hide a second identical request that has no response', async () => {
+  it('is reported separately from a second identical request that has no response line', async () => {
     const [first, [again]] = [linesOf(1, 'delete sys/audit/a'), linesOf(2, 'delete sys/audit/a')];
     expect(await typesOf([...first, again])).toHaveLength(2);
     expect(await typesOf([...first, again, entryOf(30, 'read shop/a')])).toEqual([
@@ -182,7 +182,7 @@ describe('a request that a standby forwards', () => {
     expect(await idsOf([...first, again])).toBe('112');
   });
 
-  it('does not delay the alert for a request that has no duplicate', async () => {
+  it('raises its alert at once, without waiting for more lines, if no earlier request is identical', async () => {
     async function* live(): AsyncGenerator<AuditLogEntry> {
       yield linesOf(1, 'delete sys/audit/a')[0];
       throw new Error('the alert waits for another line');

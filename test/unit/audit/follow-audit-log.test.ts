@@ -94,7 +94,7 @@ it('followAuditLog reads entries that the server appends to the rotated file bef
   expect(events).toEqual(['rotated']);
 });
 
-it('followAuditLog detects copytruncate after the file has regrown, and reads the rest from the rotated file', async context => {
+it("followAuditLog loses no entry to logrotate's copytruncate, even if the log has regrown past the read offset", async context => {
   needsProgram(context, 'logrotate');
   write(1);
   const rotate = async (): Promise<void> => {
@@ -168,7 +168,7 @@ it('close() of followAuditLog stops an iteration that is waiting for entries', a
   expect(await rest).toEqual([]);
 });
 
-it('followAuditLog rejects a path that is not an audit log, and never overwrites a non-position file', async () => {
+it('followAuditLog rejects a path that is not an audit log, and never overwrites an unrelated file as positionFile', async () => {
   await expect(follow()).rejects.toThrow('audit.log: there is no such file');
   await expect(all(followAuditLog(folder))).rejects.toThrow('not a regular file');
   writeFileSync(path, 'other\n');
@@ -184,7 +184,7 @@ it('followAuditLog rejects a path that is not an audit log, and never overwrites
   expect(readFileSync(positionFile, 'utf8')).toBe('{"keys":[]}');
 });
 
-it('auditAlerts on followAuditLog alerts at once for a possible duplicate, so a restart cannot lose the alert', async () => {
+it('auditAlerts alerts at once for the second of two identical requests when it reads from followAuditLog', async () => {
   const lineOf = (n: number, type: 'request' | 'response'): string =>
     `${JSON.stringify(entryOf(n, 'read sys/storage/raft/snapshot', { type, request: { remote_port: 1 } }))}\n`;
   appendFileSync(path, lineOf(1, 'request') + lineOf(1, 'response') + lineOf(2, 'request'));
@@ -194,7 +194,7 @@ it('auditAlerts on followAuditLog alerts at once for a possible duplicate, so a 
   expect(whileQuiet).toEqual(['1', '2']);
 });
 
-it('tokenEntries does not buffer entries of a followed log, even from a standby', async () => {
+it('tokenEntries yields each entry from followAuditLog at once, even for a request that a standby forwards', async () => {
   const token = 'hmac-sha256:0';
   const request = { remote_port: 1, client_token: token };
   const lines = [

@@ -67,7 +67,7 @@ it('every example in docs/audit-log.md runs and prints the expected output', asy
   expect(outputs).toEqual(expected.map(words => expect.stringMatching(words)));
 });
 
-it('the operator example\'s "log" command prints alerts and query results', async () => {
+it('the "log" command of the operator example prints alerts and query results', async () => {
   const { fake, folder, text } = await afterBusyDay();
   const { run, printed } = operatorIn(folder);
   fs.writeFileSync(join(folder, 'old.gz'), gzipSync(text));

@@ -27,7 +27,7 @@ function* inPieces(bytes: Buffer, size: number): Generator<Uint8Array> {
 it.each(
   Object.entries({
     'plain lines': plain,
-    'no last newline': plain.subarray(0, -1),
+    'lines without a final newline': plain.subarray(0, -1),
     'BOMs, CRLF and empty lines': each(line => `\ufeff${line}\r\n\r`),
     'UTF-16': utf16(),
     'UTF-16BE without a BOM': utf16().swap16().subarray(2),
@@ -37,8 +37,8 @@ it.each(
     syslog: each(line => `<38>1 ${time} host vault 7 - [a b="}"] ${line}#012`),
     'Compose with colours': each(line => `\x1b[36mbao-1 |\x1b[0m ${line}`),
     journald: each(line => JSON.stringify({ _PID: '7', MESSAGE: line })),
-    'a shipper': each(line => JSON.stringify({ log: line, stream: 'stdout' })),
-    'a shipper that parses': each(line => `{"host":"a","event":${line}}`),
+    'JSON records of a log shipper': each(line => JSON.stringify({ log: line, stream: 'stdout' })),
+    'entries that a log shipper has parsed': each(line => `{"host":"a","event":${line}}`),
     Filebeat: each(message => JSON.stringify({ log: { offset: 0, file: { path: '/a' } }, message })),
     'a record with other text in `log`': each(message => JSON.stringify({ log: 'a'.repeat(5000), message })),
     Logstash: each(message => JSON.stringify({ message, event: { original: message } })),
@@ -89,7 +89,7 @@ it('readAuditLog reports a message that journalctl omitted as too-long', async (
   });
 });
 
-it('readAuditLog reassembles a split line that is interleaved with stderr', async () => {
+it('readAuditLog reassembles an entry that a CRI container log has split around a line of stderr', async () => {
   const text = `${cri}`.split('\n').toSpliced(2, 0, `${time} stderr F [INFO] core: unsealed`).join('\n');
   expect(await read(text)).toEqual({ ids: [1, 2, 3], skipped: ['3 not-an-entry'] });
 });
@@ -113,7 +113,7 @@ it.each(['', 'canary\n', '{"type":"request","canary":1}', '{"canary'])(
 );
 
 it.each([
-  ['cut', gzipSync(plain, { finishFlush: constants.Z_SYNC_FLUSH })],
+  ['truncated', gzipSync(plain, { finishFlush: constants.Z_SYNC_FLUSH })],
   ['damaged', Buffer.concat([gzipSync(plain).subarray(0, -8), Buffer.alloc(8)])],
 ])('readAuditLog yields the readable entries of a %s gzip file, then throws', async (_, bytes) => {
   const log = readAuditLog(bytes);
@@ -121,7 +121,7 @@ it.each([
   expect(log.counts.entries).toBe(3);
 });
 
-it('readAuditLog reads Web streams with progress, and closes its input when the loop ends', async () => {
+it('readAuditLog calls onProgress for a Web stream, and destroys an input stream when the caller stops iterating', async () => {
   const progress: unknown[] = [];
   await all(readAuditLog(new Blob([`${plain}`]).stream(), { onProgress: one => progress.push(one) }));
   expect(progress.at(-1)).toEqual({ done: plain.length });
@@ -226,7 +226,7 @@ it.each([
     `{"@level":"trace","@message":"completed_request","request_path":${forged}}`,
   ],
   ['the end of a line that was split', `1,"path":${forged},"remote_address":"192.0.2.1"}}`],
-  ['the keys in such an end', `{${forged}:1}},"remote_address":"192.0.2.1"}}`],
+  ['the JSON keys at the end of a split line', `{${forged}:1}},"remote_address":"192.0.2.1"}}`],
   [
     'an entry without a path in a record',
     `{"_source":{"time":"${time}","type":"request","request":{"operation":"read","headers":{"user-agent":[${forged}]}}}}`,

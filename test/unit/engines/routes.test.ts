@@ -27,7 +27,7 @@ function expand(route: string): readonly string[] {
   );
 }
 
-test('every route of the engines is an operation that the servers declare', () => {
+test('every route that src/engines calls is an API operation that Vault or OpenBao declares', () => {
   const folder = new URL('../../../src/engines/', import.meta.url);
   const routes = readdirSync(folder, { recursive: true, encoding: 'utf8' })
     .filter(file => file.endsWith('.ts'))

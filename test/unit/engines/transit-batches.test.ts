@@ -38,7 +38,7 @@ it('encryptMany reads ahead a bounded number of items, and closes its source whe
   expect([handled, closed]).toEqual([42, true]);
 });
 
-it('encryptMany omits unknown fields, and splits batches that OpenBao would reject', async () => {
+it('encryptMany does not send unknown fields of an item, and splits a batch that is too large for OpenBao', async () => {
   const { engine, bodies } = await setUp();
   const rows = Array.from({ length: 300 }, () => ({ plaintext: 'a', associated_data: 'b', email: 'c' }));
   const progress: number[] = [];

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { transit } from '../../../src/engines/transit/index.ts';
 import { hookedFake } from './hooked-fake.ts';
 
-it('an engine ignores wrapTtl in a method that returns nothing, and rejects it in one that returns data', async () => {
+it('a secrets engine method ignores the wrapTtl option if it returns nothing, and rejects it if it returns data', async () => {
   const headers: string[] = [];
   const { root, vault } = hookedFake((request, send) => {
     headers.push(...Object.keys(request.headers));

@@ -96,7 +96,7 @@ describe('a renewable token is renewed while logins fail', () => {
     await session.close();
   });
 
-  it('until the server rejects a renewal, after which only a login recovers', async () => {
+  it('until the server rejects a renewal, after which the session only retries the login', async () => {
     const { clock, server, downBetween } = periodic(3600);
     const method = appRole({ roleId: server.roleId, secretId: () => secretId });
     const session = await openSession(server.client(), method, { identity: 'x' });
@@ -118,7 +118,7 @@ describe('a renewable token is renewed while logins fail', () => {
   });
 });
 
-it('a request from a listener throws SESSION_CLOSED if an earlier listener closed the session', async () => {
+it("a request sent by a session's event listener throws SESSION_CLOSED if an earlier listener closed the session", async () => {
   const { clock, server } = periodic(3600);
   const session = await openSession(server.client(), appRole({ roleId: server.roleId, secretId }));
   const read = () =>

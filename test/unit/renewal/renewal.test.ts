@@ -96,7 +96,7 @@ describe('the renewal state machine', () => {
     expect(run.state.token?.expiresMs).toBe(10_000);
   });
 
-  it('logs in before the token expires when a renewal granted a shorter TTL, and uses the old token until then', () => {
+  it('logs in before the token expires if a renewal shortened its TTL, and uses the old token during the login', () => {
     const run = new Run();
     run.open({});
     const renewAt = run.state.wakeMs;
@@ -201,7 +201,7 @@ describe('the renewal state machine', () => {
     expect(run.state.condition).toBe('expired');
   });
 
-  it.each([6, 60, 120])('logs in before a token of %i seconds expires when its renewals fail', seconds => {
+  it.each([6, 60, 120])('logs in before a token with a TTL of %i s expires if renewals fail', seconds => {
     const run = new Run();
     run.open({ ttlMs: seconds * 1000 });
     const failure = { kind: 'transient', code: 'SERVER_ERROR' } as const;
@@ -217,7 +217,7 @@ describe('the renewal state machine', () => {
   });
 
   it.each([60, 120, 3600])(
-    'retries the renewal of a token of %i seconds until just before the fallback login',
+    'retries the renewal of a token with a TTL of %i s until 85 percent of the TTL has passed',
     seconds => {
       const run = new Run();
       run.open({ ttlMs: seconds * 1000 });
@@ -261,7 +261,7 @@ describe('the renewal state machine', () => {
     expect(run.at(2, { type: 'ask' })).toEqual([{ type: 'login', work: 2, reason: 'asked' }]);
   });
 
-  it('logs in when a fifth of the uses of a token are left, so that no request has to wait', () => {
+  it('logs in early, when a limited-use token has a fifth of its uses left', () => {
     const run = new Run();
     run.open({ uses: 50 });
     expect(run.at(1, { type: 'spent', serial: 1, uses: 11 })).toEqual([]);
@@ -279,7 +279,7 @@ describe('the renewal state machine', () => {
     ]);
   });
 
-  it('retries sooner while requests wait, but not before a rate limit ends', () => {
+  it('retries a failed login within 2 s while requests wait for a token, but not before Retry-After', () => {
     const run = new Run();
     run.at(0, { type: 'open' });
     const failure = { kind: 'transient', code: 'SEALED' } as const;
@@ -300,7 +300,7 @@ describe('the renewal state machine', () => {
     expect(run.state.wakeMs).toBe(at + 60_000);
   });
 
-  it('does not log in more often because more requests wait', () => {
+  it('does not retry a failed login sooner for 1000 waiting requests than for one', () => {
     const run = new Run();
     run.at(0, { type: 'open' });
     for (let failures = 0; failures < 12; failures++) {
@@ -354,7 +354,7 @@ describe('the renewal state machine', () => {
     expect(kinds(run.at(3 * hour, { type: 'changed' }))).toEqual(['login']);
   });
 
-  it('keeps renewing after a permanent login failure, and keeps the error until login() is called', () => {
+  it('keeps renewing the token after a permanent login failure, and reports that failure until login() is called', () => {
     const run = new Run();
     run.open({});
     run.at(1000, { type: 'ask' });
@@ -397,7 +397,7 @@ describe('the renewal state machine', () => {
     },
   );
 
-  it('stops renewing later tokens too once a renewal needs approval', () => {
+  it('replaces every later token by a login instead of renewing it, once a renewal has needed control group approval', () => {
     const run = new Run();
     run.open({});
     run.at(run.state.wakeMs, { type: 'tick' });
@@ -422,7 +422,7 @@ describe('the renewal state machine', () => {
     expect(run.state.work?.kind).toBe('login');
   });
 
-  it('waits half a minute to five minutes after a denied login', () => {
+  it('backs off for up to 30 s after the first denied login, and for up to five minutes after later ones', () => {
     const run = new Run();
     run.at(0, { type: 'open' });
     let at = 0;
@@ -439,7 +439,7 @@ describe('the renewal state machine', () => {
     expect(waits.at(-1)).toBe(225_000);
   });
 
-  it('logs in at once when a token is revoked, and backs off if new tokens are revoked early too', () => {
+  it('logs in at once when a token is revoked, and backs off if each new token is also revoked right after its login', () => {
     const run = new Run();
     run.open({});
     let at = 60_000;
@@ -464,7 +464,7 @@ describe('the renewal state machine', () => {
     ['a token that was replaced in time', { renewable: false }],
     ['a token that was renewed', {}],
     ['a token that expired', { renewable: false }],
-  ])('resets the backoff if %s comes between two early revocations', (what, grant) => {
+  ])('resets the login backoff if two quickly revoked tokens have %s between them', (what, grant) => {
     const run = new Run();
     const ttlMs = 20_000;
     run.open({ ttlMs, ...grant });
@@ -487,7 +487,7 @@ describe('the renewal state machine', () => {
     expect(kinds(run.at(41_000, { type: 'lost', serial: lastSerial }))).toContain('login');
   });
 
-  it('looks up a denied token once, however many requests were denied', () => {
+  it('sends one token lookup, however many requests with that token get a 403', () => {
     const run = new Run();
     run.open({});
     expect(kinds(run.at(1, { type: 'refused', serial: 1 }))).toEqual(['probe']);
@@ -498,7 +498,7 @@ describe('the renewal state machine', () => {
     expect(run.state.condition).toBe('fresh');
   });
 
-  it('discards a lookup if its token was replaced meanwhile', () => {
+  it('ignores the result of a token lookup if the token was replaced meanwhile', () => {
     const run = new Run();
     run.open({});
     run.at(1, { type: 'refused', serial: 1 });
@@ -511,7 +511,7 @@ describe('the renewal state machine', () => {
     expect(run.at(4, { type: 'probeDone', serial: 1, alive: true, grant: undefined })).toEqual([]);
   });
 
-  it('assumes that the token has aged when the clock jumped, and lets the lookup correct it', () => {
+  it("subtracts a clock jump from the token's TTL, and then corrects the TTL by a token lookup", () => {
     const run = new Run();
     run.open({});
     expect(kinds(run.at(1000, { type: 'jumped', byMs: 600_000 }))).toEqual(['probe']);
@@ -535,7 +535,7 @@ describe('the renewal state machine', () => {
     expect(run.at(10_050, { type: 'loginDone', work: 1, grant: granted(0) })).toEqual([{ type: 'discard' }]);
   });
 
-  it('revokes a token that arrives after the close', () => {
+  it('revokes a token whose login completes after the session has closed', () => {
     const run = new Run();
     run.at(0, { type: 'open' });
     expect(run.at(1, { type: 'close' })).toEqual([]);
@@ -550,7 +550,7 @@ describe('the renewal state machine', () => {
     expect(kinds(run.at(hour, { type: 'tick' }))).toEqual(['retire', 'expired', 'login']);
   });
 
-  it('does not treat a renewal as capped just because it grants less than the increment', () => {
+  it('does not assume that the maximum TTL is reached when a renewal grants less than the requested increment', () => {
     const run = new Run({ incrementMs: 10 * hour });
     run.open({});
     const at = run.state.wakeMs;
@@ -559,20 +559,20 @@ describe('the renewal state machine', () => {
     expect(run.state.token?.capped).toBe(false);
   });
 
-  it('lets a request spend a token that has only one use', () => {
+  it('lets a request use a token that has only one use', () => {
     const run = new Run();
     expect(kinds(run.open({ uses: 1 }))).toEqual(['adopt']);
     expect(usable(run.state.token, 0)).toBe(true);
   });
 
-  it('does not revoke a token whose uses are spent', () => {
+  it('does not revoke a limited-use token that has no uses left', () => {
     const run = new Run();
     run.open({ uses: 1 });
     run.at(1, { type: 'spent', serial: 1, uses: 0 });
     expect(run.at(2, { type: 'close' })).toEqual([{ type: 'retire', serial: 1, alive: false }]);
   });
 
-  it('does not skip the backoff of a failed login because another use was spent', () => {
+  it('keeps backing off after a failed login when a request consumes another use of a limited-use token', () => {
     const run = new Run();
     run.open({ uses: 50 });
     run.at(1, { type: 'spent', serial: 1, uses: 10 });
@@ -615,7 +615,7 @@ describe('the renewal state machine', () => {
     expect(run.state.wakeMs).toBe(hour);
   });
 
-  it('still retries the login with a new token when the renewal of the old one is rejected', () => {
+  it('retries the login with a changed external token when the renewal of the old token is rejected', () => {
     const run = new Run();
     run.open({ replaceable: false });
     run.at(0.7 * hour, { type: 'changed' });
@@ -628,7 +628,7 @@ describe('the renewal state machine', () => {
     ]);
   });
 
-  it('renews the next token after a renewal was rejected', () => {
+  it('still renews the new token after the renewal of the previous token was rejected', () => {
     const run = new Run();
     run.open({});
     const at = run.state.wakeMs;
@@ -676,7 +676,7 @@ describe('the renewal state machine', () => {
     expect(run.at(1, { type: 'jumped', byMs: 600_000 })).toEqual([]);
   });
 
-  it('adds up the suspends since the server last confirmed an externally issued token', () => {
+  it('adds up how long the machine was suspended since the server last confirmed an externally issued token', () => {
     const run = new Run();
     run.open({ replaceable: false });
     for (const atMs of [1, 2]) run.at(atMs, { type: 'jumped', byMs: 600_000 });
@@ -705,14 +705,14 @@ describe('the renewal state machine', () => {
     expect(run.state.wakeMs).toBeCloseTo(40_000);
   });
 
-  it('tells the requests that await a token lookup that the token is invalid once it expires', () => {
+  it('reports a token as invalid to waiting requests if it expires during its lookup', () => {
     const run = new Run();
     run.open({ ttlMs: 5000, renewable: false, replaceable: false });
     run.at(1, denial);
     expect(run.at(5000, { type: 'tick' })).toContainEqual({ type: 'verdict', serial: 1, alive: false });
   });
 
-  it('renews during the backoff after a denied login, also after a suspend, and keeps the login error', () => {
+  it('renews the token after a suspend even while it backs off from a denied login, and still reports the denial', () => {
     const run = new Run({ deniedMinMs: hour, deniedMaxMs: hour });
     run.open({ replaceable: false });
     run.at(0, { type: 'changed' });
@@ -735,7 +735,7 @@ describe('the renewal state machine', () => {
     expect(kinds(run.at(at + 120_000, { type: 'tick' }))).toContain('login');
   });
 
-  it('applies loginMs to a login, and operationMs to a renewal', () => {
+  it('times out a login after loginMs, and a renewal after operationMs', () => {
     const run = new Run({ loginMs: 120_000 });
     run.at(0, { type: 'open' });
     expect(run.state.wakeMs).toBe(120_000);
@@ -841,7 +841,9 @@ function must(holds: boolean, invariant: string): void {
 }
 
 describe(`the invariants of the renewal state machine, in ${trials} runs`, () => {
-  it('hold for any events in any order', { timeout: 600_000 }, () => {
+  it('hold for random events: no concurrent logins, no renewal after expiry, no timer after close', {
+    timeout: 600_000,
+  }, () => {
     console.log(`renewal invariants: ${trials} runs, seed ${seed}`);
     fc.assert(
       fc.property(

@@ -18,7 +18,7 @@ async function followed(openWithinMs?: number) {
   return { clock, server, session, binding: new TokenFollower(session, clock, () => {}).bind() };
 }
 
-it('a TokenBinding still works after a new login, until the last renewal of its old token expires', async () => {
+it('TokenBinding.works() stays true after a new login, until the token that it is bound to expires', async () => {
   const { clock, session, binding } = await followed();
   binding.requestFinished();
   await clock.advance(45 * minute);
@@ -28,13 +28,13 @@ it('a TokenBinding still works after a new login, until the last renewal of its 
   expect([binding.works(), session.health().ready]).toEqual([false, true]);
 });
 
-it('a TokenBinding stops working when its session closes', async () => {
+it('TokenBinding.works() is false after the session closes', async () => {
   const { session, binding } = await followed();
   await session.close();
   expect([binding.works(), binding.leftMs()]).toEqual([false, 0]);
 });
 
-it('a TokenBinding from before the first login belongs to the first token', async () => {
+it('a TokenBinding that is created before the first login is bound to the token of that login', async () => {
   const { clock, server, session, binding } = await followed(0);
   await clock.settle();
   expect(binding.works()).toBe(false);

@@ -59,7 +59,7 @@ it('a cache created with an aborted signal is already closed', async () => {
   await expect(cache.kv('kv').get('app')).rejects.toThrow('this cache is closed');
 });
 
-it('a cache does not request a second approval while the first is pending', async () => {
+it('a cache throws the same APPROVAL_PENDING error for a second read while control group approval is pending', async () => {
   const { cache, overrides } = await cached('2');
   const wrap_info = { token: 'wrapping', accessor: 'accessor', ttl: 600, creation_path: 'kv/data/app' };
   overrides.set('GET kv/data/app', [200, { wrap_info }]);
@@ -68,7 +68,7 @@ it('a cache does not request a second approval while the first is pending', asyn
   expect(await failure(cache.kv('kv').get('app'))).toBe(pending);
 });
 
-it('a cache keeps a secret whose read overlaps a write to another secret', async () => {
+it('a cache stores a secret even if another secret is written during its read', async () => {
   let arrive = (): void => {};
   const arrived = new Promise<void>(resolve => {
     arrive = resolve;
@@ -104,7 +104,7 @@ it.each([
   expect(cache.size).toBe(0);
 });
 
-it('knownMount remembers the KV versions of a bounded number of mounts', async () => {
+it('knownMount evicts old entries, so that its cache of KV versions per mount stays bounded', async () => {
   const { vault } = await kvOnFake('2');
   expect(knownMount(vault, 'kv')).toBe(knownMount(vault, 'kv'));
   const first = knownMount(vault, 'kv');

@@ -28,7 +28,7 @@ describe('a cached read with a fallback', () => {
     ['hangs', new Promise<never>(() => {})],
     ['has no leader', leaderless],
     ['is down behind its proxy', { status: 502 }],
-  ])('waits 5 s only the first time while the server %s', async (_, outage) => {
+  ])('waits 5 s on the first read, and not on later reads, while the server %s', async (_, outage) => {
     const { clock, cache, kv } = await inOutage(outage);
     const first = kv.get('app', grey).then(({ from }) => [from, clock.monotonicMs()]);
     await clock.advance(6000);
@@ -76,7 +76,7 @@ describe('a cached read with a fallback', () => {
     expect((await kv.get('app', grey)).from).toBe('fallback');
   });
 
-  it('gets other secrets from the server while one old request still hangs', async () => {
+  it('gets other secrets from the server while the request for one secret still hangs', async () => {
     const { clock, server, kv } = await inOutage(new Promise<never>(() => {}));
     await Promise.all([kv.get('app', grey), clock.advance(6000)]);
     server.response = secret;
@@ -97,7 +97,7 @@ describe('a cached read with a fallback', () => {
     expect([(await hanging).from, (await kv.get('third', grey)).from]).toEqual(['fallback', 'server']);
   });
 
-  it('keeps waiting for the server if the fallback fails', async () => {
+  it('keeps waiting for the server if the fallback function rejects', async () => {
     const { clock, server, kv } = await inOutage(refused);
     const read = kv.get('app', { fallback: () => Promise.reject(new Error('no file')) });
     await clock.advance(8000);
@@ -107,8 +107,8 @@ describe('a cached read with a fallback', () => {
   });
 });
 
-describe('a cached read with a fallback from a slow server', () => {
-  it.each([2000, 4900])('gets the secret over a link of %i ms, also after it has expired', async delayMs => {
+describe('a cached read from a slow server, with a fallback option,', () => {
+  it.each([2000, 4900])('gets the secret at a latency of %i ms, also after its ttlMs', async delayMs => {
     const { clock, vault } = slowFake(delayMs);
     const cache = secretCache(vault, { ttlMs: 500 });
     for (const kv of [cache.kv('secret'), cache.kv('secret'), cache.kv1('old')]) {
@@ -153,7 +153,7 @@ describe('a cached read with a fallback from a slow server', () => {
   });
 });
 
-it('a read that needs a login gets its fallback as soon as the login finds the server sealed', async () => {
+it("a cached read returns its fallback as soon as the session's login finds the server sealed", async () => {
   const { clock, seal, open } = slowFake(100);
   seal();
   const codes: CacheEvent['code'][] = [];
@@ -165,7 +165,7 @@ it('a read that needs a login gets its fallback as soon as the login finds the s
 });
 
 it.each(['close', 'dispose', 'signal'])(
-  'closing a cache by %s leaves no secret, request, timer or event iterator',
+  'a cache that is closed through "%s" leaves no secret, request, timer or event iterator',
   async how => {
     const controller = new AbortController();
     const { clock, cache, kv } = await inOutage(refused, controller.signal);

@@ -49,7 +49,7 @@ async function setUp(kind: string, { policy = `${read}\n${revoke}`, options = {}
 }
 
 describe.each(['batch', 'given'])('closing a session that does not revoke its %s token', kind => {
-  it('revokes the database user, and a replaced user that waits for revokeAfterMs', async () => {
+  it('revokes the current database user, and an old user whose revokeAfterMs has not passed yet', async () => {
     const { clock, events, session, users } = await setUp(kind);
     await session.login();
     await expect.poll(() => users.size).toBe(2);
@@ -68,7 +68,7 @@ describe.each(['batch', 'given'])('closing a session that does not revoke its %s
     expect(users.size).toBe(0);
   });
 
-  it('waits for a lease set that is already closing', async () => {
+  it('waits for the revocations of a LeaseSet that is already closing', async () => {
     const { leases, session, users } = await setUp(kind);
     await Promise.all(Array.from({ length: 20 }, () => leases.issue('database/creds/app')));
     void leases.close();
@@ -82,7 +82,7 @@ describe.each(['batch', 'given'])('closing a session that does not revoke its %s
     expect([users.size, events]).toEqual([1, []]);
   });
 
-  it('reports a policy that denies the revocation', async () => {
+  it('reports PERMISSION_DENIED in an event if a policy denies the revocation of the lease', async () => {
     const { events, session, users } = await setUp(kind, { policy: read });
     await session.close();
     expect([users.size, events]).toEqual([1, ['PERMISSION_DENIED']]);
@@ -98,7 +98,7 @@ describe.each(['batch', 'given'])('closing a session that does not revoke its %s
   });
 });
 
-it('closing a session that owns its service token revokes only that token', async () => {
+it('closing a session that logged in for a service token sends only revoke-self, which also revokes its leases', async () => {
   const { paths, session, users } = await setUp('service');
   paths.length = 0;
   await session.close();
@@ -116,7 +116,7 @@ it('closing a lease set waits for an in-flight revocation of replaced credential
   expect([await timed(leases.close()), [...users]]).toEqual([[undefined, 3000], []]);
 });
 
-it('lease.revoke() revokes credentials that closing their set could not revoke', async () => {
+it('lease.revoke() revokes credentials that LeaseSet.close() failed to revoke during an outage', async () => {
   const { server, users, leases, user, timed } = await leasedUser();
   server.isDown = true;
   await timed(leases.close());

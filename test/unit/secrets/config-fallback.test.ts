@@ -11,7 +11,7 @@ function setUp(delayMs = 0) {
   return { ...slowFake(delayMs, { attempts: 1 }), options };
 }
 
-it('loadConfig starts on the fallback in an outage, and switches to the secrets afterwards', async () => {
+it('loadConfig returns the fallback while the server is sealed, and switches to the secrets when it recovers', async () => {
   const { clock, fake, options, seal, open } = setUp();
   seal();
   const session = await open();
@@ -35,7 +35,7 @@ it('loadConfig starts on the fallback in an outage, and switches to the secrets 
 });
 
 it.each([900, 1900, 2500])(
-  'loadConfig with a fallback gets the secrets over a link of %i ms',
+  "loadConfig returns the secrets, not the fallback, when the server's latency is %i ms",
   async delayMs => {
     for (const watch of [false, true]) {
       const { clock, open, options } = setUp(delayMs);
@@ -46,7 +46,7 @@ it.each([900, 1900, 2500])(
   },
 );
 
-it('loadConfig uses the fallback after 5 s, and a late response replaces it, even without watch', async () => {
+it('loadConfig returns the fallback after 5 s, and switches to the secrets when they arrive, even without watch: true', async () => {
   const { clock, vault, options } = setUp(6000);
   const loading = loadConfig(vault, options);
   await clock.advance(5000);
@@ -56,7 +56,7 @@ it('loadConfig uses the fallback after 5 s, and a late response replaces it, eve
   expect([config.current.n, config.health().state]).toEqual([1, 'fresh']);
 });
 
-it('the fallback of loadConfig does not hide a missing or invalid secret, or a denial', async () => {
+it('loadConfig throws instead of using its fallback if a secret is missing or invalid, or access is denied', async () => {
   const { vault, options, seal, open } = setUp();
   expect((await loadConfig(await open(), options)).current.n).toBe(1);
   const codeOf = async (...args: Parameters<typeof loadConfig>) => (await failure(loadConfig(...args))).code;
@@ -80,7 +80,7 @@ it.each([
   expect(String(options.onError.mock.calls)).not.toContain('hunter2');
 });
 
-it('loadConfig reports the error of a fallback that reads from another server', async () => {
+it('loadConfig passes the VaultError of a failing fallback function to onError', async () => {
   const { clock, vault, options, seal } = setUp();
   seal();
   const denied = new VaultError('PERMISSION_DENIED', 'the other server denies it');
@@ -92,7 +92,7 @@ it('loadConfig reports the error of a fallback that reads from another server', 
   expect(options.onError.mock.calls[0]?.[0].message).toContain('the other server denies it');
 });
 
-it('a config that started on its fallback still finds a nested mount after config.check() was denied', async () => {
+it('config.check() finds a secret in a nested mount after loadConfig used the fallback and an earlier check was denied', async () => {
   const { clock, fake, vault, options, seal } = setUp();
   fake.seed({ mounts: { 'teams/shop': { type: 'kv' } }, kv: { 'teams/shop/a': { n: 1 } } });
   seal();

@@ -47,8 +47,8 @@ async function outcome(clock: VirtualClock, call: Promise<unknown>): Promise<unk
   return await Promise.race([ended, 'still waiting']);
 }
 
-describe.each(Object.entries(readers))('%s with a deadline', (_, read) => {
-  it.each([3000, 5000])('gets its fallback after %i ms if the server is silent', async afterMs => {
+describe.each(Object.entries(readers))('%s with a timeout signal', (_, read) => {
+  it.each([3000, 5000])('gets its fallback at a deadline of %i ms if the server hangs', async afterMs => {
     const { clock, vault } = slowFake(silentMs);
     const options = { fallback: slowFallback(clock, 10), signal: deadline(clock, afterMs) };
     expect(await outcome(clock, read(vault, options))).toEqual([fallback, afterMs + 10]);
@@ -71,14 +71,14 @@ describe.each(Object.entries(readers))('%s with a deadline', (_, read) => {
     expect(await outcome(clock, reading)).toEqual([fallback, 3000]);
   });
 
-  it('gets its fallback if an earlier call has used up the deadline', async () => {
+  it('gets its fallback if the deadline has already passed during an earlier call', async () => {
     const { clock, vault } = slowFake(silentMs);
     const signal = deadline(clock, 3000);
     await clock.advance(3000);
     expect(await outcome(clock, read(vault, { fallback, signal }))).toEqual([fallback, 3000]);
   });
 
-  it('gets its fallback from AbortSignal.timeout within AbortSignal.any', async () => {
+  it('gets its fallback if the signal is an AbortSignal.any that contains an AbortSignal.timeout', async () => {
     const timeout = AbortSignal.timeout(5);
     const signal = AbortSignal.any([new AbortController().signal, timeout]);
     expect(await read(slowFake(silentMs).vault, { fallback, signal })).toEqual(fallback);
@@ -110,8 +110,8 @@ describe.each(Object.entries(readers))('%s with a deadline', (_, read) => {
   });
 });
 
-describe('a cache whose reader has passed its deadline', () => {
-  it('returns the fallback of another secret at once after the first request has hung for 5 s', async () => {
+describe('a cache, after the signal of a read has timed out,', () => {
+  it('returns the fallback at once for another secret, after the first request has hung for 5 s', async () => {
     const { clock, vault } = slowFake(silentMs);
     const events: unknown[] = [];
     const onEvent = ({ type, code }: CacheEvent): unknown => events.push([type, code]);
@@ -121,7 +121,7 @@ describe('a cache whose reader has passed its deadline', () => {
     expect(await outcome(clock, kv.get('b', { fallback }))).toMatchObject([{ from: 'fallback' }, 5000]);
   });
 
-  it('still gets the secret from a slow server for a reader with a longer deadline', async () => {
+  it('still returns the secret from a slow server to a second read with a longer deadline', async () => {
     const { clock, vault } = slowFake(2000);
     const kv = secretCache(vault).kv('secret');
     const [hasty] = await Promise.all([
@@ -143,7 +143,7 @@ describe('a cache whose reader has passed its deadline', () => {
   });
 });
 
-describe('loadConfig past its deadline', () => {
+describe('loadConfig whose signal has timed out', () => {
   it('emits check-failed and then closed when it returns the fallback, and leaves no timer', async () => {
     const { clock, vault } = slowFake(4000);
     const events: unknown[] = [];

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { isBackground } from '../../../src/core/background.ts';
 import { hookedFake } from '../engines/hooked-fake.ts';
 
-it('the shared KV version lookup is background work, so only its callers keep the process alive', async () => {
+it('the shared KV version lookup is sent as a background request, which does not keep the process alive', async () => {
   const lookups: boolean[] = [];
   const { root, vault } = hookedFake((request, send) => {
     if (request.path.includes('/ui/mounts/')) lookups.push(isBackground(request.signal));

@@ -51,7 +51,7 @@ describe('the KV version lookup', () => {
     expect([counts, lookups[0]?.timeoutMs]).toEqual([[1, 1, 2], 1000]);
   });
 
-  it('is repeated after the request if it had failed, so that a delete on KV v1 is not reported as done', async () => {
+  it('is retried after a kv.delete if it failed before, so that the delete throws on a KV v1 mount', async () => {
     const { vault } = scripted([limited, v1], [done]);
     expect((await failure(vault.kv('kv').delete('app'))).code).toBe('UNSUPPORTED_BY_SERVER');
   });
@@ -85,7 +85,7 @@ describe('the KV version lookup', () => {
 });
 
 describe('vault.secrets', () => {
-  it('does not guess the version for a write while the lookup keeps timing out', async () => {
+  it('throws TIMEOUT and writes nothing while the KV version lookup keeps timing out', async () => {
     const { vault, paths } = scripted([timeout], [done]);
     const write = async () => (await failure(vault.secrets('kv').write('app', { a: 1 }))).code;
     expect([await write(), await write(), paths()]).toEqual(['TIMEOUT', 'TIMEOUT', []]);
@@ -101,7 +101,7 @@ describe('vault.secrets', () => {
     expect((await failure(vault.secrets('kv').get('app'))).code).toBe('RATE_LIMITED');
   });
 
-  it('does not read again after a server error while the version is unknown', async () => {
+  it('throws a server error without retrying the read as KV v1 while the KV version is unknown', async () => {
     const { vault, paths } = scripted([limited, v1], [{ status: 500, body: { errors: ['internal error'] } }]);
     const { code } = await failure(vault.secrets('kv').get('app'));
     expect([code, paths()]).toEqual(['SERVER_ERROR', ['kv/data/app']]);

@@ -63,7 +63,7 @@ it('a second lease.revoke() retries a revocation that failed', async () => {
   expect(sent.filter(({ path }) => path.includes('/revoke'))).toHaveLength(2);
 });
 
-it('issue() throws the denial if its lease expired in transit and a replacement is denied', async () => {
+it('LeaseSet.issue() throws the denial if the first lease arrives already expired and the second request is denied', async () => {
   const { leases, clock } = leasesOf(
     async () => {
       await new Promise<void>(resolve => clock.schedule(2000, resolve));

@@ -3,11 +3,11 @@ import { leasedUser } from '../../support/leased-user.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
-describe('a lease whose listener fails', () => {
+describe('a lease whose onChange listener fails', () => {
   const error = new Error('cannot connect with canary-password');
   const fail = () => Promise.reject(error);
 
-  it("reports the error, and is usable only until the listener's credentials expire", async () => {
+  it("reports the listener's error, and is usable only until the old credentials expire", async () => {
     const { clock, user, rotate } = await leasedUser({ ttl: '100s' });
     const onError = vi.fn();
     const listener = vi.fn<() => Promise<void>>(fail);
@@ -29,7 +29,7 @@ describe('a lease whose listener fails', () => {
     expect(warn.mock.calls).toEqual([[expect.not.stringContaining('canary')]]);
   });
 
-  it('recovers and revokes the old credentials when the listener is unsubscribed', async () => {
+  it('clears lease.problem and revokes the old credentials when the listener is unsubscribed', async () => {
     const { clock, user, users, rotate } = await leasedUser();
     const unsubscribe = user.onChange(fail, { onError() {} });
     await rotate();
@@ -39,7 +39,7 @@ describe('a lease whose listener fails', () => {
   });
 });
 
-it('a lease whose listener hangs becomes unusable after a second if the old credentials are invalid', async () => {
+it('lease.usable turns false 1 s after reissue() if an onChange listener hangs', async () => {
   const { clock, user } = await leasedUser();
   user.onChange(() => new Promise(() => {}));
   await clock.advance(30_000);

@@ -57,7 +57,7 @@ describe('credentials that lease.ready() returns', () => {
   });
 });
 
-it('lease.ready() returns credentials that stay valid if the process is frozen twice near the maximum TTL', async () => {
+it('lease.ready() returns credentials that stay valid for 10 s after two process freezes near the maximum TTL', async () => {
   const { clock, server, user, users, timed } = await leasedUser({ ttl: '4m', maxTtl: '4m', tokenTtl: '4m' });
   server.latencyMs = 50;
   const ready = async () => (await timed(user.ready().then(({ username }) => username)))[0];
@@ -103,7 +103,7 @@ describe('lease.ready() during a slow replacement', () => {
   });
 });
 
-it('lease.ready() returns as soon as the token renewal that it waits for completes', async () => {
+it('lease.ready() waits for an overdue token renewal after a process freeze, and returns as soon as it completes', async () => {
   const { fake, clock, server, user, rotate, timed } = await leasedUser();
   const role = { role_id: 'app', token_policies: ['app'], token_ttl: '100s', token_max_ttl: '1h' };
   fake.seed({ approle: { app: role } });

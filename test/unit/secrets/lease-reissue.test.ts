@@ -19,7 +19,7 @@ describe('lease.reissue()', () => {
     ]);
   });
 
-  it('keeps credentials that are less than 30 s old, and does not replace them later', async () => {
+  it('is ignored, not postponed, if the credentials are less than 30 s old', async () => {
     const { clock, user, server } = await leasedUser();
     await clock.advance(29_999);
     user.reissue();
@@ -27,7 +27,7 @@ describe('lease.reissue()', () => {
     expect([server.issued, user.usable]).toEqual([1, true]);
   });
 
-  it('allows ten replacements in quick succession, then one in five minutes, and ten again after a pause', async () => {
+  it('is rate limited to a burst of ten replacements, then one per five minutes, and allows a new burst after a pause', async () => {
     const { clock, user, server } = await leasedUser();
     async function replacementsIn(minutes: number): Promise<number> {
       const before = server.issued;
@@ -44,7 +44,7 @@ describe('lease.reissue()', () => {
     expect(await replacementsIn(5)).toBe(10);
   });
 
-  it('gets the new credentials within 30 s after an outage, without another call', async () => {
+  it('during an outage gets new credentials within 30 s of the recovery, without a second call', async () => {
     const { clock, user, server } = await leasedUser();
     await clock.advance(30_000);
     server.isDown = true;

@@ -76,7 +76,7 @@ describe('a lease renewal', () => {
     expect(JSON.parse(String(renewals[0]?.body))).toEqual({ lease_id: leaseId, ...fields });
   });
 
-  it('is sent within a minute after a suspend, without a session or a caller', async () => {
+  it('is sent within a minute after a machine suspend, even without a session or a call to the lease', async () => {
     const long = issued(1, {}, 3600);
     const { clock, leases, renewals } = scripted({ issue: [long], renew: [long] });
     await leases.issue(path);
@@ -112,7 +112,7 @@ describe('a lease renewal', () => {
     expect(lease.usable).toBe(false);
   });
 
-  it('that fails keeps the ApprovalPendingError, which has the token to unwrap', async () => {
+  it('that fails does not replace an ApprovalPendingError in lease.problem', async () => {
     const wrap_info = { token: 'wrapping', accessor: 'accessor', ttl: 600, creation_path: path };
     const { clock, leases, events } = scripted({
       issue: [issued(1), { body: { wrap_info } }],
@@ -143,14 +143,17 @@ it.each([
   [400, 'invalid lease', 2],
   [400, 'unknown field', 1],
   [500, 'storage: lease not found', 1],
-])('ready({ verify }) on lookup error %i "%s" returns user %i (2 is new)', async (status, text, serial) => {
-  const { leases } = scripted({ lookup: [{ status, body: { errors: [text] } }] });
-  const lease = await leases.issue(path);
-  expect(await lease.ready({ verify: true })).toEqual({ serial });
-});
+])(
+  'ready({ verify }) after lookup error %i "%s" returns credentials no. %i',
+  async (status, text, serial) => {
+    const { leases } = scripted({ lookup: [{ status, body: { errors: [text] } }] });
+    const lease = await leases.issue(path);
+    expect(await lease.ready({ verify: true })).toEqual({ serial });
+  },
+);
 
 describe('lease.ready()', () => {
-  it('sends no lookup without verify', async () => {
+  it('sends no lease lookup without verify: true', async () => {
     const { leases, lookups } = scripted();
     await (await leases.issue(path)).ready();
     expect(lookups).toEqual([]);
@@ -180,7 +183,7 @@ describe('lease.ready()', () => {
     ]);
   });
 
-  it('makes the lease retry a failed request more often, but only while the call is pending', async () => {
+  it('shortens the backoff between failed requests for credentials, but only while it waits', async () => {
     const { clock, issues, reissued } = scripted({ issue: [issued(1), sealed] });
     const lease = await reissued();
     await clock.advance(120_000);
@@ -195,7 +198,7 @@ describe('lease.ready()', () => {
     expect(await requestsIn20s()).toBeLessThan(5);
   });
 
-  it('awaits a request in flight instead of throwing an earlier denial', async () => {
+  it('waits for a pending request for credentials instead of throwing the denial of an earlier one', async () => {
     const slow = () => sleep(clock, 5000).then(() => issued(2));
     const world = scripted({ issue: [issued(1), denied, slow] });
     const clock: VirtualClock = world.clock;
@@ -212,7 +215,7 @@ describe('new credentials for a lease', () => {
     expect((await reissued()).leaseId).toBe(`${path}/2`);
   });
 
-  it('are accepted with other data under the same lease ID, as from a mock, also with 64-bit integers', async () => {
+  it('are accepted under an unchanged lease ID if their data differs, even only in a 64-bit integer', async () => {
     const withId = (id: string) => ({
       body: `{"lease_id":"mock","lease_duration":100,"renewable":true,"data":{"id":${id}}}`,
     });
@@ -220,7 +223,7 @@ describe('new credentials for a lease', () => {
     expect((await reissued()).data).toEqual({ id: 9007199254740995n });
   });
 
-  it('are not requested for an attempt that has timed out in the queue', async () => {
+  it('are not requested twice if the first attempt timed out while it waited for a concurrency slot', async () => {
     const { clock, leases, issues } = scripted({}, { concurrency: 1 });
     let calls = 0;
     const issue = async () => {
@@ -262,7 +265,7 @@ describe('new credentials for a lease', () => {
     ]);
   });
 
-  it('are not passed to a listener if they expired in transit', async () => {
+  it('are not passed to a listener if they have already expired when they arrive', async () => {
     const slow = () => sleep(clock, 2000).then(() => issued(2, { serial: 2 }, 1));
     const world = scripted({ issue: [issued(1), slow, issued(3)] });
     const clock: VirtualClock = world.clock;
@@ -272,7 +275,7 @@ describe('new credentials for a lease', () => {
     expect(listener.mock.calls).toEqual([[{ serial: 3 }]]);
   });
 
-  it('are not reported as stale while their request fails and the old ones are valid', async () => {
+  it('that cannot be issued cause no event with stale: true while the old credentials are valid', async () => {
     const { clock, events, leases } = scripted({ issue: [issued(1), sealed], renew: [sealed] });
     await leases.issue(path);
     await clock.advance(99_000);
@@ -285,7 +288,7 @@ describe('new credentials for a lease', () => {
     expect((await failure(leases.issue(path))).code).toBe('PROTOCOL');
   });
 
-  it('are rejected, and not revoked, if a caching proxy returns an old lease that hold() keeps in use', async () => {
+  it('are rejected, without a revocation, if a caching proxy replays an old lease that lease.hold() still holds', async () => {
     const { clock, leases, revocations } = scripted({ issue: [issued(1), issued(2), issued(1)] });
     const lease = await leases.issue(path);
     lease.hold();
@@ -310,21 +313,21 @@ describe('new credentials for a lease', () => {
     },
   );
 
-  it('are not requested by a set whose signal had already aborted', async () => {
+  it('are not requested if the signal of the LeaseSet was already aborted', async () => {
     const { leases, issues } = scripted({}, { signal: AbortSignal.abort() });
     expect([(await failure(leases.issue(path))).code, issues]).toEqual(['SESSION_CLOSED', []]);
   });
 });
 
 describe('closing a lease set', () => {
-  it('by disposal revokes its leases', async () => {
+  it('through Symbol.asyncDispose revokes its leases', async () => {
     const { leases, revocations } = scripted();
     await leases.issue(path);
     await leases[Symbol.asyncDispose]();
     expect(revocations).toHaveLength(1);
   });
 
-  it("with its session aborts a revocation that hangs at the session's timeoutMs", async () => {
+  it('through session.close() aborts a hanging revocation after timeoutMs, and emits revoke-failed', async () => {
     const clock = new VirtualClock();
     const server = new ScriptedServer(clock);
     server.role.type = 'batch';
@@ -343,7 +346,7 @@ describe('closing a lease set', () => {
     ]);
   });
 
-  it('continues beyond 10 s while revocations succeed', async () => {
+  it('does not time out after 10 s as long as its revocations keep succeeding', async () => {
     const { leases, server, users, timed } = await leasedUser({ concurrency: 1 });
     for (let count = 0; count < 2; count++) await leases.issue('database/creds/app');
     server.latencyMs = 4000;

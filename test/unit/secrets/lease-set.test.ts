@@ -194,7 +194,7 @@ describe('LeaseSet', () => {
     await set.close();
   });
 
-  it('keeps old credentials until all listeners have changed to the new ones', async () => {
+  it('does not revoke old credentials until every onChange listener has succeeded or is unsubscribed', async () => {
     engine.renewable = false;
     const set = open();
     const lease = await set.issue('database/creds/app');
@@ -268,7 +268,7 @@ describe('LeaseSet', () => {
     await expect(set.issue({ name: 'odd', issue })).rejects.toThrow(message);
   });
 
-  it('revokes a lease whose response is malformed, and releases the token', async () => {
+  it("revokes a lease whose response is malformed, and releases its hold on the session's token", async () => {
     let held = 0;
     const source = {
       vault: vault(),
@@ -307,7 +307,7 @@ describe('LeaseSet', () => {
     await set.close();
   });
 
-  it('replaces credentials instead of renewing them from the first renewal that needs approval', async () => {
+  it('reissues credentials instead of renewing them once a renewal has needed control group approval', async () => {
     const set = open();
     const lease = await set.issue('database/creds/app');
     let requests = 0;
@@ -468,7 +468,7 @@ describe('leases of a session', () => {
     };
   }
 
-  it('are issued again when the token is replaced, and keep the old token alive until then', async () => {
+  it('are issued again when the token is replaced, and hold the old token until their listeners have finished', async () => {
     const { source, emit, holds, token } = holder();
     const set = new LeaseSet(source);
     const lease = await set.issue('database/creds/app');

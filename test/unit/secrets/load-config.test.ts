@@ -119,7 +119,7 @@ it('loadConfig without watch reads its secrets concurrently, and merges them in 
   expect((await loading).current).toEqual({ n: 2 });
 });
 
-it('a watched config survives a bad update, an outage and a failing listener, until its session closes', async () => {
+it('loadConfig with watch: true keeps polling after an invalid update, an outage and a failing onChange', async () => {
   const clock = new VirtualClock();
   const { fake, root, vault } = hookedFake(undefined, { clock, retry: { attempts: 1 } });
   const write = (n: number | string) => root.kv('secret').write('0', { n });
@@ -164,7 +164,7 @@ it('a watched config survives a bad update, an outage and a failing listener, un
   expect(clock.timers).toBe(0);
 });
 
-it('a hundred concurrent config.check() calls send two reads', async () => {
+it('a hundred concurrent config.check() calls send only two read requests', async () => {
   const { root, fake } = hookedFake();
   fake.seed({ kv: { 'secret/0': { n: 1 } } });
   const config = await loadConfig(root, numbered);

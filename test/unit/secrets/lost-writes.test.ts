@@ -92,7 +92,7 @@ describe.each([0, 30, 400, 5000, 3_600_000, -150, -400, -950, -5000, -3_600_000]
   },
 );
 
-describe('the check by version age whether a KV write with a lost response was applied', () => {
+describe('a KV write that checks version timestamps after a lost response', () => {
   /** A gateway that sets its own `Date` header, or none, and may block the health of the node. */
   const gateway =
     (fake: Fake, aheadMs: number | undefined, blocksHealth: boolean): Transport =>
@@ -122,7 +122,7 @@ describe('the check by version age whether a KV write with a lost response was a
     [0, 2],
     [undefined, 'NETWORK'],
   ])(
-    'uses the Date header if sys/health is blocked, and throws NETWORK without one (skew: %s)',
+    'falls back to the Date header if sys/health is blocked, and throws NETWORK without that header (skew: %s)',
     async (aheadMs, result) => {
       const { fake, kv, client } = interrupted('before');
       await kv.write('app', {});
@@ -138,7 +138,7 @@ describe('the check by version age whether a KV write with a lost response was a
     },
   );
 
-  it("throws NETWORK if only the client's clock says that the version predates the call", async () => {
+  it("throws NETWORK if the server's time is unknown and an earlier version has equal data", async () => {
     const { fake, kv, client } = interrupted('before');
     await kv.write('app', {});
     fake.clock.advance('5s');
@@ -157,7 +157,7 @@ describe('the check by version age whether a KV write with a lost response was a
     });
   });
 
-  it("does not trust a gateway's Date header alone when a newer version hides the write", async () => {
+  it("recognizes the write after another client's newer write, although a gateway's Date header is 5 s ahead", async () => {
     for (const options of [{}, { cas: 0 }]) {
       const { fake, kv, client } = interrupted('after-commit', () => kv.write('app', { colour: 'green' }));
       const writing = client({}, gateway(fake, 5000, false)).write('app', { colour: 'red' }, options);
@@ -165,7 +165,7 @@ describe('the check by version age whether a KV write with a lost response was a
     }
   });
 
-  it('does not hang on a clock that a test has frozen', async () => {
+  it('recognizes the write without hanging when the client has a frozen test clock', async () => {
     const { fake, client } = interrupted('after-commit');
     const writing = client({ clock: fake.clock.forClient, random: () => 0 }).write('app', {});
     expect(await writing).toMatchObject({ version: 1 });
@@ -179,7 +179,7 @@ describe('the check by version age whether a KV write with a lost response was a
 });
 
 describe('a KV write whose response is lost', () => {
-  it("is recognized by the Date header if the request for the server's time fails", async () => {
+  it("is recognized as applied by the Date header if the request for the server's time fails", async () => {
     const { fake, client } = interrupted('after-commit');
     const kv = client({}, async request => {
       if (request.path.includes('health')) throw networkError('ECONNRESET');
@@ -188,7 +188,7 @@ describe('a KV write whose response is lost', () => {
     expect(await kv.write('app', {})).toMatchObject({ version: 1 });
   });
 
-  it('is recognized if it was applied, and creates one version', async () => {
+  it('succeeds without creating a second version if the server had applied it', async () => {
     const { kv, loseResponse } = setUp();
     loseResponse('POST');
     expect(
@@ -219,7 +219,7 @@ describe('a KV write whose response is lost', () => {
     });
   });
 
-  it('is recognized below newer versions from other clients, without overwriting them', async () => {
+  it('returns its own version, and overwrites nothing, if other clients have written newer versions since', async () => {
     for (const options of [{}, { cas: 0 }]) {
       const { kv, client } = interrupted('after-commit', async () => {
         for (const colour of ['green', 'grey']) await kv.write('app', { colour });
@@ -255,7 +255,7 @@ describe('a KV write whose response is lost', () => {
     expect((await kv.get('app')).data).toEqual(ours);
   });
 
-  it('is not confused with equal data in a version that its cas cannot have created', async () => {
+  it('throws CHECK_AND_SET_FAILED if the version with equal data is not the one right after its cas version', async () => {
     const { kv, client } = interrupted('before', async () => {
       for (const colour of ['green', 'red']) await kv.write('app', { colour });
     });
@@ -263,13 +263,13 @@ describe('a KV write whose response is lost', () => {
     await expect(writing).rejects.toMatchObject({ code: 'CHECK_AND_SET_FAILED' });
   });
 
-  it('is not confused with equal data in the version that it passed as cas', async () => {
+  it('is retried if it was not applied, even though its cas version has equal data', async () => {
     const { kv, client } = interrupted('before');
     await kv.write('app', { colour: 'red' });
     expect(await client().write('app', { colour: 'red' }, { cas: 1 })).toMatchObject({ version: 2 });
   });
 
-  it.each([0, -60_000])('is retried without a search of old versions (clock %i ms ahead)', async aheadMs => {
+  it.each([0, -60_000])('is retried without reading old versions (clock %i ms ahead)', async aheadMs => {
     const { fake, kv, client } = interrupted('before');
     for (const colour of ['green', 'grey']) await kv.write('app', { colour });
     fake.clock.advance('5s');
@@ -279,27 +279,27 @@ describe('a KV write whose response is lost', () => {
     expect(next.mock.calls.filter(([{ path }]) => path.includes('version='))).toEqual([]);
   });
 
-  it("is recognized as a patch below another client's patch of other fields", async () => {
+  it('returns its own version if it was a patch and another client has since patched other fields', async () => {
     const { kv, fake, client } = interrupted('after-commit', () => kv.patch('app', { size: 2 }));
     await kv.write('app', { colour: 'blue', shape: 'round' });
     fake.clock.advance('5s');
     expect(await client().patch('app', { colour: 'red', box: { a: 1 } })).toMatchObject({ version: 2 });
   });
 
-  it('is recognized below a later write of the same client', async () => {
+  it('returns its own version if the same client has since written a newer one', async () => {
     const { client } = interrupted('after-commit', () => kv.write('app', { colour: 'green' }));
     const kv: Kv2 = client();
     expect(await kv.write('app', { colour: 'red' })).toMatchObject({ version: 1 });
   });
 
-  it("is not confused with another client's patch that kept the same fields", async () => {
+  it("is retried if it was a patch that was not applied, even though another client's newer version has its values", async () => {
     const { kv, fake, client } = interrupted('before', () => kv.patch('app', { size: 2 }));
     await kv.write('app', { colour: 'red' });
     fake.clock.advance('5s');
     expect(await client().patch('app', { colour: 'red' })).toMatchObject({ version: 3 });
   });
 
-  it('is recognized although the server dropped a null from a list', async () => {
+  it('is recognized as applied although the server dropped a null from a list', async () => {
     const { kv, client } = interrupted('after-commit');
     await kv.write('app', {});
     expect(await client().patch('app', { users: [{ name: 'a', mail: null }] })).toMatchObject({ version: 2 });
@@ -314,7 +314,7 @@ describe('a KV write whose response is lost', () => {
     expect(await kv.write('app', { colour: 'blue' })).toMatchObject({ version: 3 });
   });
 
-  it("is recognized although it has the same timestamp as the client's previous write", async () => {
+  it("is recognized as applied although it has the same timestamp as the client's previous write", async () => {
     const { fake } = setUp();
     fake.clock.freeze();
     let writes = 0;
@@ -347,7 +347,7 @@ describe('a KV write whose response is lost', () => {
     expect(claims.map(({ status }) => status).sort()).toEqual(['fulfilled', 'rejected']);
   });
 
-  it('is recognized after the secret was deleted and its versions restarted at 1', async () => {
+  it("is recognized as applied after deleteMetadata has reset the secret's version numbers", async () => {
     const { fake, kv, loseResponse } = setUp();
     await kv.write('app', { colour: 'blue' });
     await kv.deleteMetadata('app');
@@ -356,13 +356,13 @@ describe('a KV write whose response is lost', () => {
     expect(await kv.write('app', { colour: 'blue' })).toMatchObject({ version: 1 });
   });
 
-  it('is recognized although the caller has since mutated its data', async () => {
+  it('is recognized as applied although the caller has since mutated the data object', async () => {
     const data = { count: 1 };
     const { client } = interrupted('after-commit', async () => data.count++);
     expect(await client().write('app', data)).toMatchObject({ version: 1 });
   });
 
-  it('is recognized by the fields that a patch changed', async () => {
+  it('is recognized as applied if it was a patch, by comparing only the patched fields', async () => {
     const { kv, loseResponse } = setUp();
     await kv.write('app', { colour: 'blue', size: { x: 1, y: 2 }, old: 'yes' });
     loseResponse('PATCH');
@@ -414,7 +414,7 @@ describe.each([
     return { kv: vault.kv('secret'), arrive, versions: async () => (await kv.get('app')).metadata.version };
   }
 
-  it('is stored once, even if it lands only after the client has checked for it', async () => {
+  it('is stored once, even if it reaches the server after the client has checked whether it was applied', async () => {
     const { kv, versions } = overtakenBy(1);
     expect([(await kv.write('app', {})).version, await versions()]).toEqual([1, 1]);
   });
@@ -486,13 +486,13 @@ describe.each([
     expect(await kv.write('app', { colour: 'red' })).toMatchObject({ version: 3 });
   });
 
-  it('fails without a retry if the lookup fails', async () => {
+  it('throws NO_ACTIVE_NODE without a retry if the check whether it was stored fails', async () => {
     const kv = await redirectedOnce({ forwarded: true, failedReads: 4 });
     await expect(kv.write('app', { colour: 'red' })).rejects.toMatchObject({ code: 'NO_ACTIVE_NODE' });
     expect((await kv.readMetadata('app')).current_version).toBe(2);
   });
 
-  it('is retried if the token may not read the secret', async () => {
+  it('is retried if the token lacks the read capability to check whether it was stored', async () => {
     const kv = await redirectedOnce({ policy: 'path "*" { capabilities = ["update"] }' });
     expect(await kv.write('app', { colour: 'red' })).toMatchObject({ version: 2 });
   });
@@ -544,7 +544,7 @@ describe('a KV write that a standby redirects to a live leader', () => {
     await expect(write).rejects.toMatchObject(unknown);
   });
 
-  it("does not mistake a competitor's equal data for its own write", async () => {
+  it("does not mistake another client's write of equal data for its own", async () => {
     await expect(claim(redirected({ rival: ours }).vault)).rejects.toMatchObject(unknown);
   });
 
@@ -554,7 +554,7 @@ describe('a KV write that a standby redirects to a live leader', () => {
   });
 });
 
-it('a KV write with a lost response reports no conflict if a stale standby serves the check for it', async () => {
+it('a KV write with a lost response throws NETWORK, not a cas conflict, if a stale standby reports no such secret', async () => {
   const { fake, loseResponse } = setUp();
   const stale = scriptedTransport({ status: 404, body: { errors: [] } });
   const transport: Transport = request =>
@@ -566,7 +566,7 @@ it('a KV write with a lost response reports no conflict if a stale standby serve
 });
 
 it.each(['no-store', 'no-cache, no-store'])(
-  'a first KV write with a lost response is recognized via a lagging standby (Cache-Control: %s)',
+  'the first write of a KV secret succeeds despite a lost response and a lagging standby (Cache-Control: %s)',
   async cacheControl => {
     const cluster = createFakeCluster({ seed: 7 });
     const { rootToken: token } = cluster.initAndUnseal();

@@ -26,7 +26,7 @@ describe.each(Object.entries(readers))('the fallback of %s', (_, read) => {
   it.each([
     ['a misspelt mount', misspelt],
     ['a misspelt mount in firstOf', () => firstOf(misspelt())],
-  ])('does not hide %s', async (_, method) => {
+  ])('is not used if the login has %s', async (_, method) => {
     await using session = await open(slowFake(0).vault, method());
     for (let count = 0; count < 2; count++)
       expect((await failure(read(session))).message).toContain('no auth method at this mount');
@@ -36,7 +36,7 @@ describe.each(Object.entries(readers))('the fallback of %s', (_, read) => {
     [400, 'role "ap" could not be found'],
     [400, 'invalid role name "ap"'],
     [403, 'service account name not authorized'],
-  ])('does not hide a login that is rejected with %i: %s', async (status, message) => {
+  ])('is not used if the login is rejected with %i: %s', async (status, message) => {
     const { fake, vault } = slowFake(0);
     fake.faults.on({ method: 'POST', path: 'auth/jwt/login' }).respond(status, { errors: [message] });
     fake.faults
@@ -50,7 +50,7 @@ describe.each(Object.entries(readers))('the fallback of %s', (_, read) => {
     [403, 'permission denied'],
     [400, 'error validating token: error verifying token signature: fetching keys oidc: get keys failed'],
     [400, 'ldap operation failed: failed to connect to LDAP server'],
-  ])('is used if the identity provider may be down, after %i: %s', async (status, message) => {
+  ])('is used if a login error may mean an identity provider outage (%i: %s)', async (status, message) => {
     const { fake, vault } = slowFake(0);
     fake.faults.on({ method: 'POST', path: 'auth/jwt/login' }).respond(status, { errors: [message] });
     fake.faults
@@ -60,7 +60,7 @@ describe.each(Object.entries(readers))('the fallback of %s', (_, read) => {
     expect(await read(session)).toEqual(fallback);
   });
 
-  it('does not hide a missing CA', async () => {
+  it("is not used if the server's TLS certificate is not trusted", async () => {
     const vault = failingWith('UNABLE_TO_VERIFY_LEAF_SIGNATURE');
     await using session = await open(vault, appRole(role));
     for (const source of [session, vault])

@@ -3,7 +3,7 @@ import { moveFolder } from '../../../src/secrets/index.ts';
 import { failureOf } from '../../support/failure.ts';
 import { openCluster } from '../seal/open-cluster.ts';
 
-it('moveFolder does not purge a version that is written just after the original was deleted', async () => {
+it('moveFolder with purge: true keeps a version that is written to the source just after the source was deleted', async () => {
   const { vault } = openCluster(send => async request => {
     const response = await send(request);
     if (request.path === '/v1/kv/delete/old/app') await vault.kv('kv').write('old/app', { a: 2 });

@@ -78,7 +78,7 @@ describe('a secret cache', () => {
     expect(reads()).toBe(1);
   });
 
-  it('aborts one reader without sending the shared request again', async () => {
+  it('completes a shared request for the other readers when one reader aborts', async () => {
     const transport: Transport = async request => {
       const response = await server.transport(request);
       await abortable<void>({ signal: request.signal }, resolve => clock.schedule(100, resolve));
@@ -104,7 +104,7 @@ describe('a secret cache', () => {
     await Promise.all(all);
   });
 
-  it('returns nothing stale without stale: true', async () => {
+  it('throws in an outage instead of returning an expired secret, unless the read has stale: true', async () => {
     const kv = (await cache({ ttlMs: 1000, maxAgeMs: 60_000 })).kv('secret');
     await kv.read('app');
     server.fault = () => sealed;
@@ -298,7 +298,7 @@ describe('a secret cache', () => {
       expect(requests).toBe(1);
     });
 
-    it('still expires other secrets on time', async () => {
+    it('still evicts other secrets when their ttlMs has passed', async () => {
       const secrets = await cache({ ttlMs: 1000 });
       server.secrets.set('other', { version: 1, data: {} });
       holdBack();
@@ -313,7 +313,7 @@ describe('a secret cache', () => {
     });
   });
 
-  it('reads a secret from the server again after writing or deleting it', async () => {
+  it('reads a secret from the server again after it was written or deleted through the cache', async () => {
     const kv = (await cache()).kv('secret');
     await kv.read('app');
     await kv.read('app', { version: 1 });
@@ -355,7 +355,7 @@ describe('a secret cache', () => {
     expect(await kv.read('app')).toMatchObject({ from: 'server' });
   });
 
-  it('returns a fallback only if one is set and the server is unavailable, with an event each time', async () => {
+  it('returns the fallback option only while the server is unavailable, and emits a fallback event each time', async () => {
     const kv = (await cache()).kv('secret');
     const fallback = { password: 'from-the-file' };
     expect(await kv.read('app', { fallback })).toMatchObject({ from: 'server' });
@@ -439,7 +439,7 @@ describe('a secret cache', () => {
     expect(clock.timers).toBe(0);
   });
 
-  it('with keep: bytes zeroes its secrets on clear()', async () => {
+  it('with keep: "bytes" overwrites its secrets with zeros on clear()', async () => {
     const seen: Uint8Array[] = [];
     const fill = Uint8Array.prototype.fill;
     Uint8Array.prototype.fill = function (this: Uint8Array, ...filling: Parameters<typeof fill>) {
@@ -475,13 +475,13 @@ describe('a secret cache', () => {
     expect(kept.size).toBe(4);
   });
 
-  it('keeps the namespace of its client apart from the root namespace', async () => {
+  it("does not serve a secret from its client's namespace to a read in the root namespace", async () => {
     const kept = secretCache((await client()).withNamespace('team'));
     await kept.kv('secret').read('app');
     expect(await kept.kv('secret', { namespace: '' }).read('app')).toMatchObject({ from: 'server' });
   });
 
-  it('of a session returns no secrets of another identity, and is cleared on close', async () => {
+  it('of a session does not share secrets between values of session.identity, and is cleared when the session closes', async () => {
     const session = await openSession(
       server.client(),
       appRole({ roleId: server.roleId, secretId: 'canary-secret-id-1' }),

@@ -9,7 +9,7 @@ import { createFakeCluster, createFakeVault } from '../../../src/testing/index.t
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { hookedFake } from '../engines/hooked-fake.ts';
 
-it('watchSecret survives an outage and a listener that throws, and closes with its session', async () => {
+it('watchSecret keeps polling after an outage and after its listener throws, and closes with its session', async () => {
   const clock = new VirtualClock();
   const { fake, root, vault } = hookedFake(undefined, { clock, retry: { attempts: 1 } });
   const session = await openSession(vault, tokenMethod(fake.keys.root));
@@ -93,7 +93,7 @@ it.each([{ intervalMs: Number.NaN }, { intervalMs: '5s' }, { timeoutMs: Number.N
   },
 );
 
-it('watchSecret behind a load balancer ignores an older version from an OpenBao 2.6 standby unless it persists', async () => {
+it('watchSecret ignores an older version from a lagging OpenBao 2.6 standby, unless polls keep returning it', async () => {
   const clock = new VirtualClock();
   const cluster = createFakeCluster({ flavor: 'openbao-2.6' });
   const { rootToken: token } = cluster.initAndUnseal();

@@ -98,14 +98,14 @@ it.each<[string, (vault: VaultClient) => Promise<unknown>]>([
   expect((await failure(call(vault))).code).toBe('PROTOCOL');
 });
 
-it('moveFolder detects a mistyped folder without permission to read a secret of that name', async () => {
+it('moveFolder reports a mistyped source folder as empty, even if the token may not read a secret at that path', async () => {
   const { vault, overrides } = await kvOnFake('2');
   overrides.set('GET kv/data/typo', [403, { errors: ['permission denied'] }]);
   const move = { from: { mount: 'kv', path: 'typo' }, to: { mount: 'kv', path: 'new' } };
   await expect(moveFolder(vault, move)).rejects.toThrow('holds no secret, and neither does the target');
 });
 
-it('validateLayers names an unknown field, and never a value', async () => {
+it('validateLayers names an unknown config field in its error, but never a secret value', async () => {
   const layers = [{ secret: 'kv/app', value: { pasword: 'canary' } }];
   const unknown = await failure(validateLayers(z.object({}).strict(), layers));
   expect(unknown.message).toContain('pasword');
@@ -114,7 +114,7 @@ it('validateLayers names an unknown field, and never a value', async () => {
   expect(unknown.message + refined.message).not.toContain('canary');
 });
 
-it('loadConfig rejects a path if the server reports a mount that is not its prefix', async () => {
+it("loadConfig rejects a secret's path if the mount that the server reports for it is not a prefix of that path", async () => {
   const { vault, overrides } = await kvOnFake('2');
   overrides.set('GET sys/internal/ui/mounts/kv/app', [200, { data: { type: 'kv', path: 'other/' } }]);
   await expect(loadConfig(vault, { from: 'kv/app', schema: z.object({}) })).rejects.toThrow(
@@ -134,7 +134,7 @@ it('a KV v2 write that lands on a KV v1 mount throws, and says where the data wa
   await expect(vault.kv('kv').write('app', { a: 2 })).rejects.toThrow('stored there below "data/"');
 });
 
-it("moveFolder throws the server's error if it cannot check whether an empty folder is a secret", async () => {
+it("moveFolder throws the server's error if the source folder is empty and reading its path as a secret fails", async () => {
   const { vault, overrides } = await kvOnFake('1');
   overrides.set('GET kv/typo', [400, { errors: ['out of order'] }]);
   const move = { from: { mount: 'kv', path: 'typo' }, to: { mount: 'kv', path: 'new' } };
@@ -147,7 +147,7 @@ it('readFolder throws PERMISSION_DENIED at a denied secret', async () => {
   expect((await failure(readFolder(vault, 'kv').next())).code).toBe('PERMISSION_DENIED');
 });
 
-it('walkFolders reports a folder without a name, and walks a duplicate folder once', async () => {
+it('walkFolders passes the list key "/" to onError, and walks a folder that is listed twice only once', async () => {
   const list = async (folder: string) => (folder === '' ? ['/', 'a/', 'a/'] : ['b']);
   const onError = vi.fn();
   const paths: string[] = [];
@@ -166,7 +166,7 @@ it.each([
   await expect(walkFolders('top/', { onError() {} }, list).next()).rejects.toBe(error);
 });
 
-it('walkFolders passes timeoutMs and the abort on to its requests, and obeys concurrency', async () => {
+it('walkFolders passes timeoutMs and its abort signal to each list request, and obeys the concurrency option', async () => {
   const controller = new AbortController();
   const pending: CallOptions[] = [];
   const options = { concurrency: 2, timeoutMs: 500, signal: controller.signal };

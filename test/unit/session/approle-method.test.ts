@@ -62,7 +62,7 @@ describe('appRole', () => {
     expect(server.log).toEqual([]);
   });
 
-  it('reads a source, calls its accepted() after the login, and stops watching it on close', async () => {
+  it('reads the secret_id from a credential source, calls accepted() after the login, and stops watching on close', async () => {
     const { server } = start();
     let accepted = 0;
     let watched = 0;
@@ -95,7 +95,7 @@ describe('appRole', () => {
     await session.close();
   });
 
-  it('retries a new secret_id from a function once, because a standby may lag', async () => {
+  it('retries the login once if a new secret_id from a function is rejected, because a standby may lag', async () => {
     const { clock, server } = start();
     let created = 0;
     const secretId = () => {
@@ -114,7 +114,7 @@ describe('appRole', () => {
     expect(server.count('POST auth/approle/login')).toBe(4);
   });
 
-  it('logs in as soon as a source reports another secret_id', async () => {
+  it('logs in as soon as its credential source reports a new secret_id', async () => {
     const { clock, server, events, onEvent } = start();
     let value = 'canary-secret-id-1';
     let changed = (): void => {};
@@ -198,7 +198,7 @@ describe('tokenMethod', () => {
     await session.close();
   });
 
-  it('spends every use of a token, including one for the lookup in openSession', async () => {
+  it('lets requests consume all uses of a limited-use token, except one for the lookup in openSession', async () => {
     const { server } = start();
     server.role.uses = 4;
     const session = await openSession(server.client(), tokenMethod(await token(server)));
@@ -214,7 +214,7 @@ describe('tokenMethod', () => {
     });
   });
 
-  it('throws PROTOCOL at once if another service responds', async () => {
+  it('makes openSession throw PROTOCOL at once if the lookup response is not from Vault', async () => {
     const { server } = start();
     server.fault = () => ({ status: 200, errors: [] });
     await expect(openSession(server.client(), tokenMethod('s.x'))).rejects.toMatchObject({
@@ -222,7 +222,7 @@ describe('tokenMethod', () => {
     });
   });
 
-  it('changes session.identity with the token, even if lookup-self is denied', async () => {
+  it('changes session.identity when the token changes, even if lookup-self is denied', async () => {
     const { clock, server } = start();
     let value = await token(server);
     let changed = (): void => {};

@@ -6,7 +6,7 @@ import { slowFake } from '../secrets/slow-fake.ts';
 
 const login = (secretId = 'right') => appRole({ roleId: 'app', secretId });
 
-it('currentToken waits for the login, follows a new login, and stays valid after revoke: false', async () => {
+it('currentToken() returns the token of the latest login, which stays valid after close({ revoke: false })', async () => {
   const { vault } = slowFake(0);
   const session = await openSession(vault, login(), { openWithinMs: 0 });
   const first = await session.currentToken();

@@ -79,7 +79,7 @@ describe('the okta login method', () => {
   });
 });
 
-it('userpass does not resend a rejected password, even if it is a word of the error', async () => {
+it("userpass does not resend a rejected password, even if the password occurs in the server's error message", async () => {
   const context = scripted({ status: 400, body: { errors: ['invalid username or password'] } });
   const method = userpass({ username: 'alice', password: 'username' });
   expect((await failure(method.login(context))).code).toBe('CREDENTIALS_REJECTED');
@@ -144,7 +144,7 @@ describe('the classification of a failed login', () => {
     ['jwt', token, true],
     ['firstOf(jwt)', firstOf(token), true],
     ['firstOf(userpass, jwt)', firstOf(userpass(user), token), undefined],
-  ])('says whether a denial of %s may be a lockout', async (_, method, noLockout) => {
+  ])('suspects a lockout after a 403 for %s only if it has user lockout', async (_, method, noLockout) => {
     const context = scripted(({ method }) => rejection(method === 'POST' ? 403 : 405, 'permission denied'));
     const found = classifyLogin(await failure(method.login(context)));
     expect([found.kind, found.noLockout]).toEqual(['denied', noLockout]);
@@ -159,7 +159,7 @@ describe('the classification of a failed login', () => {
     expect([classifyLogin(error).kind, error.message]).toEqual([kind, expect.stringContaining(message)]);
   });
 
-  it('classifies an empty JWT as "unchanged", which waits for a new credential', async () => {
+  it('treats an empty JWT as "unchanged", so that the session waits for a new credential', async () => {
     expect(classifyLogin(await failure(jwt({ jwt: () => '' }).login(scripted()))).kind).toBe('unchanged');
   });
 });
@@ -174,7 +174,7 @@ it('the cert method sends its role to a nested mount', async () => {
   expect(context.sent).toMatchObject([{ path: '/v1/auth/team/cert/login', body: '{"name":"web"}' }]);
 });
 
-it.each([true, false])('tokenMethod passes on renewable: %s from the lookup', async renewable => {
+it.each([true, false])('tokenMethod returns renewable: %s from the token lookup', async renewable => {
   const context = scripted({ body: { data: { ttl: 60, renewable } } });
   expect(await tokenMethod('canary').login(context)).toMatchObject({ renewable });
 });
@@ -187,7 +187,7 @@ it('loginClient lets a custom login method send typed requests', async () => {
 describe('firstOf', () => {
   const failing = (error: Error) => ({ name: 'failing', login: vi.fn(() => Promise.reject(error)) });
 
-  it('prompts a user who declined again only on an explicit login()', async () => {
+  it('does not retry an interactive method that the user declined, until login() is called', async () => {
     const person = { ...failing(new CredentialsError('declined', { remedy: 'none' })), loginMs: 1000 };
     const method = firstOf(person, failing(new ProviderUnavailable('TIMEOUT', 'no response')));
     expect(await failure(method.login(scripted()))).toMatchObject({ code: 'TIMEOUT', retryable: true });
@@ -197,7 +197,7 @@ describe('firstOf', () => {
     expect(person.login).toHaveBeenCalledTimes(2);
   });
 
-  it('tries a method without a prompt again after it has failed', async () => {
+  it('retries a non-interactive method on the next login after it has failed', async () => {
     const silent = failing(new CredentialsError('no credentials', { remedy: 'none' }));
     const method = firstOf(silent);
     await failure(method.login(scripted()));
@@ -206,7 +206,7 @@ describe('firstOf', () => {
   });
 
   it.each(['none', 'ask-again'] as const)(
-    'throws with the remedy %s if that is the most recoverable among its failed methods',
+    'throws an error with remedy: "%s" if no failed method has a more recoverable remedy',
     async remedy => {
       const method = firstOf(
         failing(new CredentialsError('first', { remedy })),
@@ -291,7 +291,7 @@ describe('wrappedSecretId', () => {
     expect(reveal(opened)).toBe('canary');
   });
 
-  it('looks up the wrapping token again after an election that may have consumed it', async () => {
+  it('retries the lookup and the unwrap after an unwrap failed during an election', async () => {
     const election = { status: 503, body: { errors: ['no active Vault instance found'] } };
     const context = scripted(lookup, election, lookup, { body: { data: { secret_id: 'canary' } } });
     const source = wrappedSecretId(options);
@@ -325,7 +325,7 @@ describe('wrappedSecretId', () => {
     });
   });
 
-  it('keeps a rejected secret_id until there is a new wrapping token', async () => {
+  it('returns the same secret_id after a rejected login, until there is a new wrapping token', async () => {
     const context = scripted(lookup, { body: { data: { secret_id: 'canary' } } });
     const source = wrappedSecretId(options);
     const first = await source.read(context);
@@ -333,7 +333,7 @@ describe('wrappedSecretId', () => {
     expect(context.sent).toHaveLength(2);
   });
 
-  it('throws the error of a failing source instead of returning a rejected secret_id', async () => {
+  it('throws the error of the wrappingToken callback instead of returning a secret_id that was already rejected', async () => {
     const context = scripted(lookup, { body: { data: { secret_id: 'canary' } } });
     const tokens = ['wrapping'];
     const wrappingToken = () => tokens.pop() ?? Promise.reject(new Error('no delivery'));
@@ -353,7 +353,7 @@ it('appRole stops waiting to retry a new secret_id when the login is aborted', a
   expect((await login).code).toBe('ABORTED');
 });
 
-it('login methods and openSession name an invalid argument', async () => {
+it('login methods and openSession throw an error that names the invalid argument', async () => {
   expect(() => userpass('alice' as never)).toThrow('takes an object of options');
   expect(() => userpass({ username: '', password: 'canary' })).toThrow(
     'username: must be a non-empty string',

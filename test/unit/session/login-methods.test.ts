@@ -43,7 +43,7 @@ it.each<[string, () => unknown]>([
 it.each([
   ['ldap operation failed: failed to connect', 2],
   ['ldap operation failed: failed to bind as user', 1],
-])('after the error "%s", two LDAP logins send the password %d times', async (message, times) => {
+])('after the error "%s", two LDAP login() calls send %d request(s)', async (message, times) => {
   const { vault, requests } = await serverResponding([400, { errors: [message] }]);
   const method = ldap({ username: 'ada', password: 'user' });
   await failure(method.login(loginContext(vault)));
@@ -53,7 +53,7 @@ it.each([
   expect(requests).toHaveLength(times + 1);
 });
 
-describe('on the fake', () => {
+describe('login methods on the fake server', () => {
   const fake = createFakeVault({ flavor: 'vault-1.21' });
   const vault = new VaultClient({ address: fake.url, transport: fake.transport });
   const root = vault.withToken(fake.keys.root);
@@ -72,7 +72,7 @@ describe('on the fake', () => {
     expect((await session.vault.auth.token.lookupSelf()).meta).toEqual({ username: 'ada' });
   });
 
-  it('ldap needs setDirectory, and a renewal checks the directory again', async () => {
+  it("an ldap login needs fake.setDirectory(), and a token renewal fails once the user's groups have changed", async () => {
     const mount = await mountLogin(root, 'ldap', {
       config: { userdn: 'ou=people' },
       'groups/ops': { policies: 'app' },
@@ -130,7 +130,7 @@ describe('oidc', () => {
 });
 
 it.each(['vault-1.21', 'openbao-2.7'] as const)(
-  'on %s, an invalid userpass username is a denial, not an outage',
+  'on %s, a login with an invalid userpass username counts as a denial, not as an outage',
   async flavor => {
     const fake = createFakeVault({ flavor });
     const vault = new VaultClient({ address: fake.url, transport: fake.transport, token: fake.keys.root });

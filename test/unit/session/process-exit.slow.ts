@@ -2,9 +2,9 @@ import { expect, it } from 'vitest';
 import { runFinishingScript } from './run-finishing-script.ts';
 
 it.concurrent.each([
-  ['the silence of two nodes', 'silent', { hasTwoNodes: true }],
+  ['an outage in which two nodes hang', 'silent', { hasTwoNodes: true }],
   ['an election', 'election', {}],
-  ['a silent server, through node:http', 'silent', { useNodeHttp: true }],
+  ['a request through node:http to a server that hangs', 'silent', { useNodeHttp: true }],
 ] as const)(
   'background work does not keep a finished process alive during %s',
   async (_, outage, options) => {

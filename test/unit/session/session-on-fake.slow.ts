@@ -117,7 +117,7 @@ describe.each(['openbao-2.7', 'openbao-2.6', 'vault-1.21'] as const)(
       return (await session.vault.auth.token.lookupSelf()).accessor;
     }
 
-    it('reads for three months over 540 maximum lifetimes without a failure, and has one token at a time', async () => {
+    it('reads without a failure for three months with a token_max_ttl of 4 h, and leaves no replaced token valid', async () => {
       role({ token_max_ttl: '4h' });
       const session = await open();
       for (let hours = 0; hours < 90 * 24; hours++) {
@@ -201,7 +201,7 @@ describe.each(['openbao-2.7', 'openbao-2.6', 'vault-1.21'] as const)(
       await session.close();
     });
 
-    it('reports a denied path at once, also for a token that may not look itself up', async () => {
+    it('throws PERMISSION_DENIED for a denied path without a new login, even if the token may not call lookup-self', async () => {
       role({ token_no_default_policy: true });
       const session = await open();
       await expect(session.vault.sys.mounts.list()).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
@@ -247,7 +247,7 @@ describe.each(['openbao-2.7', 'openbao-2.6', 'vault-1.21'] as const)(
       await session.close();
     });
 
-    it('does not lock out a user with the documented custom AuthMethod, and picks up the new password', async () => {
+    it("with the manual's custom AuthMethod sends an outdated password only once, and then picks up the new one", async () => {
       const user = async (password: string): Promise<void> => {
         const body = { password, token_ttl: '1m', token_max_ttl: '2m' };
         await root.send({ route: 'POST /auth/userpass/users/{name}', params: { name: 'app' }, body });
@@ -276,7 +276,7 @@ describe.each(['openbao-2.7', 'openbao-2.6', 'vault-1.21'] as const)(
       await session.close();
     });
 
-    it('replaces batch tokens, and counts the uses of limited-use tokens', async () => {
+    it('keeps reading without a lost token when its role issues batch tokens or limited-use tokens', async () => {
       role({ token_type: 'batch' });
       const batch = await open();
       for (let hours = 0; hours < 48; hours++) {
@@ -352,7 +352,7 @@ describe.each(['openbao-2.7', 'openbao-2.6', 'vault-1.21'] as const)(
       ['create', { path: 'auth/approle/role/app/secret-id', method: 'POST' }],
       ['login', { path: 'auth/approle/login' }],
       ['role-id', { path: 'auth/approle/role/app/role-id' }],
-    ])('keeps the old secret_id when a rotation fails at %s', async (_step, match) => {
+    ])('keeps the old secret_id when the "%s" request of rotateSecretId fails', async (_step, match) => {
       role();
       fake.faults.on(match).respond(500, { errors: ['internal error'] });
       const store = (): void => {
@@ -370,7 +370,7 @@ describe.each(['openbao-2.7', 'openbao-2.6', 'vault-1.21'] as const)(
       await (await open()).close();
     });
 
-    it('keeps the old secret_id when the new one could not be stored', async () => {
+    it('keeps the old secret_id valid when rotateSecretId cannot store the new one', async () => {
       role();
       const store = async (): Promise<void> => await Promise.reject(new Error('the disk is full'));
       const rotating = rotateSecretId(root, { role: 'app', old: { secretId: 'secret-1' }, store });
@@ -379,7 +379,7 @@ describe.each(['openbao-2.7', 'openbao-2.6', 'vault-1.21'] as const)(
       await (await open()).close();
     });
 
-    it('rotateSecretId into KV stores the secret_id, not the redacted form of a Secret', async () => {
+    it('lets rotateSecretId store the real secret_id in KV, not the redacted form of a Secret', async () => {
       role();
       const kv = root.kv('secret');
       await rotateSecretId(root, {
@@ -391,7 +391,7 @@ describe.each(['openbao-2.7', 'openbao-2.6', 'vault-1.21'] as const)(
       await (await open(appRole({ roleId: 'role-1', secretId: data?.secret_id ?? '' }))).close();
     });
 
-    it('rotateSecretId replaces the old secret_id, and verifies a single-use one by a lookup', async () => {
+    it('logs in with the secret_id from rotateSecretId, which verifies a single-use one by a lookup instead of a login', async () => {
       role();
       const stored: string[] = [];
       const store = (secretId: Parameters<Parameters<typeof rotateSecretId>[1]['store']>[0]): void => {

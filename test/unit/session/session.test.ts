@@ -87,7 +87,7 @@ describe('a session', () => {
     await session.close();
   });
 
-  it('reads every hour for half a year, across renewals and maximum lifetimes, without a failed read', async () => {
+  it('serves hourly reads for half a year without a failure, across token renewals and new logins', async () => {
     const session = await open();
     for (let hours = 0; hours < 180 * 24; hours++) {
       await clock.advance(hour);
@@ -125,7 +125,7 @@ describe('a session', () => {
     expect(clock.timers).toBe(0);
   });
 
-  it('renews with the increment option', async () => {
+  it('sends its increment option with each token renewal', async () => {
     const session = await open({ increment: '30m' });
     await clock.advance(0.75 * hour);
     const renewed = events.find(event => event.type === 'renewed');
@@ -145,7 +145,7 @@ describe('a session', () => {
     expect(routes).toEqual(new Set(['POST auth/approle/login', 'GET secret/data/app']));
   });
 
-  it('detects a revoked batch token from the error message alone, and reports a denied path at once', async () => {
+  it('logs in again without a lookup when its batch token is revoked, but not when a policy denies a path', async () => {
     Object.assign(server.role, { type: 'batch', renewable: false });
     const session = await open();
     await expect(read(session, 'denied')).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
@@ -157,7 +157,7 @@ describe('a session', () => {
     await session.close();
   });
 
-  it('keeps a batch token when a 403 has another reason, whatever its message', async () => {
+  it('keeps its batch token after a 403 that is about a denied path or about another token', async () => {
     Object.assign(server.role, { type: 'batch', renewable: false });
     const session = await open();
     // The denial starts with `1 error occurred`. The value that was sent is a word of it, so it is redacted.
@@ -171,7 +171,7 @@ describe('a session', () => {
     await session.close();
   });
 
-  it('counts the uses of limited tokens and logs in before the last', async () => {
+  it('logs in again before a limited-use token runs out of uses, so that no request gets a 403', async () => {
     server.role.uses = 10;
     const session = await open();
     for (let reads = 0; reads < 100; reads++) await read(session);
@@ -202,7 +202,7 @@ describe('a session', () => {
     await session.close();
   });
 
-  it('warns about a root token in its login event, and not about another', async () => {
+  it('adds a warning to its login event only if the token has the root policy', async () => {
     const policies = [['root'], ['app']];
     const login = async () => ({
       client_token: `s.${policies.length}`,
@@ -219,7 +219,7 @@ describe('a session', () => {
     await session.close();
   });
 
-  it('is ready while a renewal is in flight, and degraded after operationMs', async () => {
+  it('reports ready: true while a renewal is in flight, and "degraded" once the renewal exceeds operationMs', async () => {
     const session = await open({ operationMs: 2000 });
     server.fault = () => 'hang';
     await clock.advance((2 / 3) * hour + 1);
@@ -233,7 +233,7 @@ describe('a session', () => {
     await session.close();
   });
 
-  it('survives a server whose clock is hours off', async () => {
+  it("computes expiresAt from the token's TTL, so that a server clock that is hours off has no effect", async () => {
     const fake = createFakeVault({ now: () => clock.nowMs() - 7 * hour, seed: 7 });
     const vault = server.client({ transport: fake.transport });
     const { client_token } = await vault.withToken(fake.keys.root).auth.token.create({ ttl: '1h' });
@@ -258,7 +258,7 @@ describe('a 403 to a request of a session', () => {
     await session.close();
   });
 
-  it('is avoided for an expired token: 1000 requests wait for one login', async () => {
+  it('does not occur when the token has expired, because 1000 concurrent requests wait for one new login', async () => {
     server.role.renewable = false;
     const session = await open();
     server.fault = what => (what.includes('login') ? { code: 'ECONNREFUSED' } : undefined);
@@ -305,7 +305,7 @@ describe('a 403 to a request of a session', () => {
     await session.close();
   });
 
-  it('is not treated as a revoked token when a policy denies the lookup too', async () => {
+  it('causes no new login when a policy also denies lookup-self', async () => {
     const session = await open();
     const denial = '1 error occurred:\n\t* permission denied\n\n';
     server.fault = what => (what.includes('lookup-self') ? { status: 403, errors: [denial] } : undefined);
@@ -331,7 +331,7 @@ describe('a 403 to a request of a session', () => {
     await session.close();
   });
 
-  it('shares the token lookup of an earlier 403, and starts no second one when that times out', async () => {
+  it('waits for the token lookup of an earlier 403, and starts no second lookup when the first times out', async () => {
     const session = await open();
     server.fault = what => (what.includes('lookup-self') ? 'hang' : undefined);
     void outcome(read(session, 'denied'));
@@ -398,7 +398,7 @@ describe('a 403 to a request of a session', () => {
     await other.close();
   });
 
-  it('for a revoked token is retried even if a timed-out lookup reports the token as valid late', async () => {
+  it('for a revoked token is retried, even if an earlier lookup that timed out later reports the token as valid', async () => {
     const delaysMs = [15_000, 5000];
     const transport: Transport = async request => {
       const response = await server.transport(request);
@@ -413,7 +413,7 @@ describe('a 403 to a request of a session', () => {
   });
 
   it.each(['service', 'batch'] as const)(
-    'for one new %s token after another is explained by token_bound_cidrs',
+    'with several new %s tokens in a row causes an error that suggests checking token_bound_cidrs',
     async type => {
       server.role.type = type;
       const session = await open({ waitMs: 100 });
@@ -438,7 +438,7 @@ describe('a 403 to a request of a session', () => {
     },
   );
 
-  it('for two new tokens in a row does not keep health() from reporting a later seal', async () => {
+  it('with two new tokens in a row does not keep health() from reporting that the server is sealed later', async () => {
     const session = await open();
     server.fault = what =>
       what.includes('login') ? undefined : { status: 403, errors: ['permission denied'] };
@@ -505,7 +505,7 @@ describe('a session during an outage', () => {
     await session.close();
   });
 
-  it("reports a failed renewal or login at once, without the client's own backoff", async () => {
+  it('reports a failed renewal or login at once, without using the retry option of the VaultClient', async () => {
     const vault = server.client({ retry: { attempts: 3 } });
     const session = await openSession(vault, role(), { onEvent: event => events.push(event) });
     server.fault = () => ({ status: 429, errors: ['rate limit quota exceeded'] });
@@ -515,7 +515,7 @@ describe('a session during an outage', () => {
     await session.close({ revoke: false });
   });
 
-  it('keeps a request waiting when a later login gets a malformed response', async () => {
+  it('keeps a request waiting until the login is retried, when the first attempt gets a malformed response', async () => {
     const session = await open();
     server.killTokens();
     const faults = [{ status: 200, errors: [] }];
@@ -547,7 +547,7 @@ describe('a session during an outage', () => {
     await session.close();
   });
 
-  it('a request without a token waits for waitMs, then throws SESSION_EXPIRED with the cause', async () => {
+  it('makes a request wait up to waitMs for a token, then throws SESSION_EXPIRED with the cause', async () => {
     const session = await open({ waitMs: 5000 });
     server.fault = () => ({ status: 503, errors: ['Vault is sealed'] });
     await clock.advance(6 * hour);
@@ -559,7 +559,7 @@ describe('a session during an outage', () => {
     await session.close();
   });
 
-  it('a request without a token can be aborted', async () => {
+  it('lets the caller abort a request that waits for a token', async () => {
     const session = await open();
     server.fault = () => ({ code: 'ECONNREFUSED' });
     await clock.advance(6 * hour);
@@ -572,7 +572,7 @@ describe('a session during an outage', () => {
     await session.close();
   });
 
-  it('a login that hangs is aborted and retried', async () => {
+  it('aborts and retries a login that hangs', async () => {
     const session = await open();
     server.killTokens();
     server.fault = what => (what.includes('login') ? 'hang' : undefined);
@@ -585,7 +585,7 @@ describe('a session during an outage', () => {
     await session.close();
   });
 
-  it('processes with different identities renew at different times', async () => {
+  it('schedules its renewal by its identity option, so that different processes renew at different times', async () => {
     const moments = new Set<number>();
     for (let pod = 0; pod < 20; pod++) {
       const session = await open({ identity: `pod-${pod}` });
@@ -595,7 +595,7 @@ describe('a session during an outage', () => {
     expect(moments.size).toBeGreaterThan(17);
   });
 
-  it('a hundred processes spread their logins after the outage, with one login each', async () => {
+  it('logs in once after the recovery, with jitter that spreads the logins of a hundred processes', async () => {
     server.role.ttl = 60;
     server.role.maxTtl = 60;
     let state = 7;
@@ -667,7 +667,7 @@ describe('a session after a clock jump', () => {
     await session.close();
   });
 
-  it.each([{}, { ttl: null }, { ttl: -1 }])('keeps its estimate if the lookup returns %j', async data => {
+  it.each([{}, { ttl: null }, { ttl: -1 }])('keeps expiresAt if the lookup returns %j', async data => {
     const lookup = scriptedTransport({ body: { data } });
     const transport: Transport = request =>
       (request.path.endsWith('lookup-self') ? lookup : server.transport)(request);
@@ -680,7 +680,7 @@ describe('a session after a clock jump', () => {
     await session.close();
   });
 
-  it('ignores the TTL of a lookup during which the machine slept again', async () => {
+  it('ignores the TTL from a token lookup if the machine slept again during that lookup', async () => {
     const session = await open();
     server.fault = () => {
       server.fault = () => undefined;
@@ -714,7 +714,7 @@ describe('a failed login', () => {
     expect(clock.timers).toBe(0);
   });
 
-  it('is never retried with the same secret_id, and the source is polled for a new one', async () => {
+  it('is never retried with a rejected secret_id, and the credential source is polled for a new one', async () => {
     let polls = 0;
     let secretId = 'canary-secret-id-1';
     const method = role(({ refused }) => {
@@ -756,7 +756,7 @@ describe('a failed login', () => {
     await session.close();
   });
 
-  it('does not mention a lockout if there can be none', async () => {
+  it('does not mention user lockout in its error if the server says that the credential has expired', async () => {
     server.fault = () => ({ status: 400, errors: ['error validating token: token is expired'] });
     const error = await outcome(open());
     expect(error).toMatchObject({
@@ -765,7 +765,7 @@ describe('a failed login', () => {
     });
   });
 
-  it('that may be a lockout mentions it, and is retried until the lockout ends', async () => {
+  it('that may be a user lockout says so in its error, and is retried until the lockout ends', async () => {
     const session = await open();
     server.killTokens();
     let locked = true;
@@ -795,7 +795,7 @@ describe('a failed login', () => {
       server.fault = what => (what === route ? { held: ++requests } : undefined);
     }
 
-    it('is requested only once, even months after the token expired, and every request throws its error', async () => {
+    it('is not retried, even months after the token expired, and every request throws its ApprovalPendingError', async () => {
       server.role.renewable = false;
       const session = await open();
       holdBack();
@@ -832,7 +832,7 @@ describe('a failed login', () => {
       expect([requests, clock.timers]).toEqual([1, 0]);
     });
 
-    it("is still reported after the old token's renewals fail and succeed, and after its revocation", async () => {
+    it('stays the reported error while the old token is renewed, fails to renew, or is revoked', async () => {
       const session = await open();
       holdBack();
       await expect(session.login()).rejects.toBeInstanceOf(ApprovalPendingError);
@@ -882,7 +882,7 @@ describe('a failed login', () => {
       expect([requests, types()]).toEqual([1, ['login-failed', 'closed']]);
     });
 
-    it('a renewal that needs approval stops the renewal of later tokens', async () => {
+    it('once a renewal needs approval, later tokens are replaced by a login instead of being renewed', async () => {
       const session = await open();
       holdBack('POST auth/token/renew-self');
       await clock.advance(10 * hour);
@@ -906,7 +906,7 @@ describe('a failed login', () => {
     await session.close();
   });
 
-  it('openSession keeps retrying while the server is sealed', async () => {
+  it('is retried by openSession while the server is sealed', async () => {
     server.fault = () => ({ status: 503, errors: ['Vault is sealed'] });
     const opening = open();
     opening.catch(() => {});
@@ -926,12 +926,12 @@ describe('a failed login', () => {
     await clock.advance(500);
   });
 
-  it("openSession throws at once for a gateway's redirect to its login page", async () => {
+  it('makes openSession throw at once if a gateway redirects to its own login page', async () => {
     server.fault = () => ({ status: 302, errors: [], headers: { location: 'http://login.example/' } });
     expect(await outcome(open())).toMatchObject({ code: 'REDIRECT_REFUSED' });
   });
 
-  it('openSession throws LOGIN_FAILED with the cause after openWithinMs', async () => {
+  it('makes openSession throw LOGIN_FAILED with the cause after openWithinMs', async () => {
     server.fault = () => ({ status: 503, errors: ['Vault is sealed'] });
     const opening = open({ openWithinMs: 4000 });
     const error = await outcome(opening, 5000);
@@ -939,7 +939,7 @@ describe('a failed login', () => {
     expect(clock.timers).toBe(0);
   });
 
-  it('openSession throws ABORTED when its signal aborts', async () => {
+  it('openSession throws ABORTED if its signal aborts while the login hangs', async () => {
     server.fault = () => 'hang';
     const controller = new AbortController();
     const opening = open({ signal: controller.signal });
@@ -1082,7 +1082,7 @@ describe('session.login()', () => {
     await session.close();
   });
 
-  it("keeps the token if a custom method's login is denied like an invalid token", async () => {
+  it('keeps the current token if the login request of a custom method gets a 403', async () => {
     const good = role();
     const login: AuthMethod['login'] = async context => {
       if (context.reason === 'asked') await context.vault.send({ route: 'POST /auth/custom/login' });
@@ -1114,7 +1114,7 @@ describe('session.login()', () => {
   it.each([
     ['denied', { status: 403, errors: ['permission denied'] }],
     ['sent to a sealed server', { status: 503, errors: ['Vault is sealed'] }],
-  ])('does not say "no token yet" or promise a retry when it is %s', async (_how, fault) => {
+  ])('does not say "no token yet" or promise a retry in its error when it is %s', async (_how, fault) => {
     Object.assign(server.role, { ttl: 0, maxTtl: 0 });
     const session = await open();
     server.fault = what => (what.endsWith('login') ? fault : undefined);
@@ -1194,7 +1194,7 @@ describe('closing a session', () => {
     expect([await outcome(closing, 1), server.revoked]).toEqual(['done', ['accessor-1']]);
   });
 
-  it('a second time waits for the first, and does not revoke a token that the first keeps', async () => {
+  it('a second time waits for the first close(), and does not revoke the token if the first had revoke: false', async () => {
     const session = await open();
     server.fault = what => (what.includes('secret') ? 'hang' : undefined);
     void outcome(read(session));
@@ -1298,7 +1298,7 @@ describe('closing a session', () => {
     expect(request?.signal?.aborted).toBe(true);
   });
 
-  it('reports token-revoked for a token that was already revoked', async () => {
+  it('emits token-revoked, not revoke-failed, if the token was already revoked', async () => {
     const session = await open();
     server.killTokens();
     await session.close();
@@ -1339,7 +1339,7 @@ describe('closing a session with a lease', () => {
     return session;
   }
 
-  it('revokes the leases one by one if a replaced token stays valid', async () => {
+  it('revokes each lease individually if revokeReplaced: false has left an old token valid', async () => {
     const session = await openWithLease({ revokeReplaced: false });
     await session.login();
     await clock.settle();
@@ -1347,7 +1347,7 @@ describe('closing a session with a lease', () => {
     expect(server.count('POST sys/leases/revoke')).toBe(2);
   });
 
-  it('resolves if the token of session.hold() was revoked and no login has replaced it', async () => {
+  it('resolves even if the token that session.hold() holds was revoked and no new login has succeeded', async () => {
     const session = await openWithLease();
     session.hold();
     server.killTokens();
@@ -1396,7 +1396,7 @@ describe('a token that is replaced', () => {
     await session.close();
   });
 
-  it('stays valid for a second hold when the first is released twice', async () => {
+  it('stays valid for a second session.hold() when the first hold is released twice', async () => {
     const session = await open();
     const release = session.hold();
     session.hold();
@@ -1439,14 +1439,14 @@ describe('session events', () => {
       },
     ],
     ['rejects', async () => await Promise.reject(new Error('a bug in the listener'))],
-  ])('survive a listener that %s', async (_how, onEvent) => {
+  ])('do not break the session when a listener %s', async (_how, onEvent) => {
     const session = await open({ onEvent });
     await clock.advance(hour);
     await read(session);
     await session.close();
   });
 
-  it('contain no secret, nor do errors, health or the session itself', async () => {
+  it("contain no secret, and neither do the session's errors, its health() or the inspected session", async () => {
     const session = await open();
     server.killTokens();
     server.secretIds.clear();
@@ -1481,7 +1481,7 @@ describe('session.close()', () => {
     expect(server.count('POST auth/approle/login')).toBe(1);
   });
 
-  it('lets an in-flight request throw its denial, without a token lookup', async () => {
+  it('lets an in-flight request throw PERMISSION_DENIED for its 403, without a token lookup', async () => {
     const session = await open();
     let closing: Promise<void> | undefined;
     server.fault = () => {

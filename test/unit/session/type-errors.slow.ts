@@ -36,7 +36,7 @@ const errors = errorsOf([
 const errorsAt = (place: string): string[] => errors.filter(error => error.startsWith(place));
 
 it.each(['method', 'client', 'option', 'roleId'])(
-  'the compiler reports process.env.X as the %s once',
+  'the compiler reports one short error for a possibly undefined process.env.X as the %s',
   place => {
     const [error = '', ...others] = errorsAt(`${place}:`);
     expect(others).toEqual([]);
@@ -46,7 +46,7 @@ it.each(['method', 'client', 'option', 'roleId'])(
   },
 );
 
-it('the compiler names the type of a session', () => {
+it('the compiler names OpenedSession<VaultClient> in its error for an unknown method of a session', () => {
   expect(errorsAt('session:')).toEqual([
     "session: Property 'kv' does not exist on type 'OpenedSession<VaultClient>'.",
   ]);

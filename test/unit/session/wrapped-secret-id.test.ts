@@ -100,7 +100,7 @@ describe('a new wrapping token', () => {
     expect([count('unwrap'), count('login 400'), skipped()]).toEqual([2, 0, []]);
   });
 
-  it('is unwrapped for a method that firstOf has not needed yet', async () => {
+  it('is unwrapped on arrival even while firstOf still uses an earlier login method', async () => {
     const { clock, root, open, method, rotate, count } = await deployment();
     const { client_token } = await root.auth.token.create({ policies: ['default'], ttl: '1h' });
     const session = await open(firstOf(tokenMethod(client_token), method));
@@ -144,7 +144,7 @@ describe('a new wrapping token', () => {
     expect(skipped().at(-1)).toMatch(lastEvent);
   });
 
-  it('that is unusable is not polled until the source reports a change', async () => {
+  it('that is invalid is not read again until its source reports a change', async () => {
     const { clock, open, file, write } = await deployment();
     await open();
     write('s.unknown');
@@ -164,7 +164,7 @@ describe('a new wrapping token', () => {
     expect(count('unwrap 200')).toBe(2);
   });
 
-  it('is unwrapped after a half-written one, and after a source that failed', async () => {
+  it('is unwrapped even after its source has returned a partial token and then an empty one', async () => {
     const { clock, open, file, write, wrap, count } = await deployment();
     await open();
     const token = await wrap();
@@ -177,7 +177,7 @@ describe('a new wrapping token', () => {
     expect(count('unwrap 200')).toBe(2);
   });
 
-  it('that is unusable is reported, and the old secret_id is used while it works', async () => {
+  it('that is forged is reported in an event, and the old secret_id is used as long as it is valid', async () => {
     const { clock, root, open, write, rotate, count, skipped } = await deployment();
     const session = await open();
     const forged = (await root.sys.wrapping.wrap({ secret_id: 'forged' }, { ttl: '5m' })).token;
@@ -238,7 +238,7 @@ it.each([
   expect(count('login 200')).toBe(2);
 });
 
-it('a wrapping token source is read with isOptional once there is a secret_id, so that a pipe need not block', async () => {
+it('wrappedSecretId reads its source with isOptional: true once it has a secret_id, so that a pipe need not block', async () => {
   const { clock, open, file, wrap, notify } = await deployment();
   const session = await open();
   const token = await wrap();
@@ -249,7 +249,7 @@ it('a wrapping token source is read with isOptional once there is a secret_id, s
   expect(read.mock.calls).toMatchObject([[{ isOptional: true }], [{ isOptional: true }]]);
 });
 
-it('a wrapping token that a source returns after the login has stopped waiting is not lost', async () => {
+it('a wrapping token that its source returns too late for one login is still unwrapped for the next login', async () => {
   const { clock, open, file, rotate, count } = await deployment({ notifies: false });
   const session = await open();
   let deliver = (_token: string): void => {};
@@ -263,7 +263,7 @@ it('a wrapping token that a source returns after the login has stopped waiting i
   expect([count('unwrap 200'), count('login 200'), count('login')]).toEqual([2, 3, 3]);
 });
 
-it('an unusable wrapping token that a source returns after the login is reported', async () => {
+it('an invalid wrapping token is reported in an event even if its source returns it after the login has finished', async () => {
   const { clock, open, file, skipped } = await deployment({ notifies: false });
   const session = await open();
   file.read = () => new Promise<string>(resolve => clock.schedule(4000, () => resolve('s.unknown')));

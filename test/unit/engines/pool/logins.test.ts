@@ -48,7 +48,7 @@ describe('pgPool with a static role', () => {
     [10_000, 1000],
     [600, 300],
   ])(
-    'with connectionTimeoutMillis %s uses the last password after %i ms without a response',
+    'with connectionTimeoutMillis: %s uses the cached password after waiting %i ms for Vault',
     async (connectionTimeoutMillis, waitMs) => {
       const { pool, read } = staticPool({ connectionTimeoutMillis });
       await pool.connect();
@@ -58,7 +58,7 @@ describe('pgPool with a static role', () => {
     },
   );
 
-  it('waits for a slow server once the database has rejected the last password', async () => {
+  it('waits for a slow Vault to return the new password after the database has rejected the cached one', async () => {
     const { pool, database, read } = staticPool();
     await pool.connect();
     database.rejects = (_, password) => (password === 'second' ? undefined : '28P01');
@@ -68,7 +68,7 @@ describe('pgPool with a static role', () => {
     expect((await connecting(pool))?.[0]).toBe('connected');
   });
 
-  it('waits at most 30 s for the server after the database has rejected the last password', async () => {
+  it('waits at most 30 s for Vault after the database has rejected the cached password', async () => {
     const { pool, database, read } = staticPool();
     await pool.connect();
     database.rejects = () => '28P01';
@@ -76,19 +76,19 @@ describe('pgPool with a static role', () => {
     expect(await connecting(pool)).toEqual(['28P01', 30_050]);
   });
 
-  it("throws the server's error at once if it has no password yet", async () => {
+  it("throws Vault's error at once if the first read of the password fails", async () => {
     const { pool, read } = staticPool();
     read.mockRejectedValue(new VaultError('SEALED', 'sealed'));
     expect(await connecting(pool)).toEqual(['SEALED', 0]);
   });
 
-  it('limits its first request by connectionTimeoutMillis', async () => {
+  it('passes an abort signal to its first read of the password when connectionTimeoutMillis is set', async () => {
     const { pool, read } = staticPool({ connectionTimeoutMillis: 5000 });
     await pool.connect();
     expect(read.mock.lastCall?.[0].signal).toBeInstanceOf(AbortSignal);
   });
 
-  it("throws the server's error if the database rejects the last password", async () => {
+  it("throws Vault's error if Vault is sealed and the database rejects the cached password", async () => {
     const { pool, database, read } = staticPool({ connectionTimeoutMillis: 1000 });
     await pool.connect();
     database.rejects = () => '28P01';
@@ -96,7 +96,7 @@ describe('pgPool with a static role', () => {
     expect(await connecting(pool)).toEqual(['SEALED', 1000]);
   });
 
-  it("does not hide a bug in the caller's function behind the last password", async () => {
+  it('throws a TypeError of the credentials callback instead of using the cached password', async () => {
     const { pool, read } = staticPool();
     await pool.connect();
     read.mockRejectedValue(new TypeError('a bug'));
@@ -114,7 +114,7 @@ describe('a client from the Client class of a pgPool', () => {
     expect(database.connected).toEqual([user]);
   });
 
-  it('does not log in if it is ended while it waits for the credentials', async () => {
+  it('does not log in if end() is called while it waits for the credentials', async () => {
     const { PoolClient, database } = staticPool();
     const client = new PoolClient();
     const connected = client.connect();

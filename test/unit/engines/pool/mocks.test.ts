@@ -49,7 +49,7 @@ it('pgPool rejects the pg module in place of its Pool class', () => {
   expect(() => pgPool({ Pool: Bare } as never, lease)).toThrow('Pool: must be the class Pool');
 });
 
-it('addCleanup tolerates a mocked session that returns a function for every key', () => {
+it('addCleanup calls nothing on a mocked session whose every property is a function', () => {
   const member = vi.fn();
   const remove = addCleanup(new Proxy({}, { get: () => member }), async () => {});
   remove();

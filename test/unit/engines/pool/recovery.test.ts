@@ -10,7 +10,7 @@ async function afterOneMinute(...args: Parameters<typeof poolWorld>) {
 }
 
 describe('pgPool with a user that the database has lost while its lease is valid', () => {
-  it('gets a new user after a restore of the database, and the query that noticed succeeds', async () => {
+  it('gets a new user after a database restore, without failing the pending query', async () => {
     const { pool, database, users, events, timed, userOf } = await afterOneMinute();
     users.clear();
     database.restart();
@@ -22,14 +22,14 @@ describe('pgPool with a user that the database has lost while its lease is valid
     ]);
   });
 
-  it('gets a new user if it has never logged in', async () => {
+  it('gets a new user even if the pool never logged in as the lost one', async () => {
     const { clock, users, query } = await poolWorld();
     await clock.advance(60_000);
     users.clear();
     expect(await query()).toBe('user-2');
   });
 
-  it('requests a new user only once the lost one is 30 s old', async () => {
+  it('does not request a new user until the lost user is 30 s old', async () => {
     const { pool, clock, database, users, query, timed, userOf } = await poolWorld();
     await query();
     await clock.advance(10_000);
@@ -39,7 +39,7 @@ describe('pgPool with a user that the database has lost while its lease is valid
     expect([name, Math.floor(tookMs / 2000)]).toEqual(['user-2', 10]);
   });
 
-  it('stops reusing a connection of a dropped user that is released without an error', async () => {
+  it('stops reusing a connection of the lost user, even if the caller releases it without an error', async () => {
     const { users, transaction } = await afterOneMinute();
     users.clear();
     expect([await transaction(), await transaction()]).toEqual(['42501', 'user-2']);
@@ -52,7 +52,7 @@ describe('pgPool with a user that the database has lost while its lease is valid
     expect([await query(), await query()]).toEqual(['42501', 'user-2']);
   });
 
-  it('recovers within a minute from each of eight losses in a row', async () => {
+  it('gets a new user each time when eight users are lost in a row, 20 s apart', async () => {
     const { clock, database, users, query } = await afterOneMinute();
     for (let loss = 1; loss <= 8; loss++) {
       users.clear();
@@ -62,7 +62,7 @@ describe('pgPool with a user that the database has lost while its lease is valid
     }
   });
 
-  it('gets a new user without extra backoff after rotations during a database outage', async () => {
+  it('gets a new user without backoff, even after four credential rotations during a database outage', async () => {
     const { clock, database, users, rotate, query } = await afterOneMinute();
     database.rejects = () => 'ECONNREFUSED';
     database.restart();
@@ -76,7 +76,7 @@ describe('pgPool with a user that the database has lost while its lease is valid
     expect(await query()).toBe('user-6');
   });
 
-  it('gets a new user without extra backoff if a routine rotation replaced a rejected one', async () => {
+  it('gets a new user without backoff, even if the database also rejected the user before the last rotation', async () => {
     const { pool, clock, users, rotate, timed, userOf } = await poolWorld();
     users.clear();
     await timed(userOf(pool));
@@ -86,7 +86,7 @@ describe('pgPool with a user that the database has lost while its lease is valid
     expect((await timed(userOf(pool)))[0]).toBe('user-3');
   });
 
-  it('replaces a new user that never worked as soon as the old one fails too', async () => {
+  it('requests a third user when the database has rejected the new user and then drops the old one', async () => {
     const { clock, database, users, rotate, query } = await afterOneMinute();
     database.rejects = user => (user === 'user-2' ? '28P01' : undefined);
     await rotate();
@@ -98,7 +98,7 @@ describe('pgPool with a user that the database has lost while its lease is valid
   });
 });
 
-it('pgPool replaces a new user at once if the server confirms that its lease was revoked', async () => {
+it('pgPool gets a new user at once if Vault confirms that the lease of the current user was revoked', async () => {
   const { pool, session, user, database, query, timed, userOf } = await poolWorld();
   await query();
   await session.vault.write('sys/leases/revoke', { lease_id: user.leaseId });
@@ -107,7 +107,7 @@ it('pgPool replaces a new user at once if the server confirms that its lease was
   expect([name, tookMs < 1000]).toEqual(['user-2', true]);
 });
 
-it('pgPool stops using its connections if the login for a new user is denied', async () => {
+it('pgPool closes its connections and throws LOGIN_FAILED if it needs a new user and Vault rejects the login', async () => {
   const { database, user, query } = await poolWorld();
   const error = new VaultError('LOGIN_FAILED', 'login failed', {
     cause: new VaultError('CREDENTIALS_REJECTED', 'invalid secret id'),
@@ -150,7 +150,7 @@ describe('pgPool with a database that rejects one new user after another', () =>
     expect(halfMinutes).toEqual([1, 2, 4, 8, 16, 16]);
   });
 
-  it('eventually logs in to a replica that learns of each new user 45 s late', async () => {
+  it('eventually logs in to a replica that receives each new user 45 s late', async () => {
     const { clock, database, query } = await poolWorld();
     const knownMs = new Map<string, number>();
     database.rejects = user => {

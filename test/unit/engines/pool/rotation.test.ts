@@ -33,7 +33,7 @@ describe('pgPool during credential rotation', () => {
     expect([...users]).toEqual(['user-2']);
   });
 
-  it('does not log in as an old user that has no connection left, and was revoked', async () => {
+  it('does not fall back to an old user that was revoked after its last connection closed', async () => {
     const { pool, database, rotate, query } = await poolWorld();
     (await pool.connect()).release(true);
     await rotate();
@@ -42,7 +42,7 @@ describe('pgPool during credential rotation', () => {
     expect(database.logins.filter(({ user }) => user === 'user-1')).toHaveLength(1);
   });
 
-  it('tests the new user on one connection, however many queries start at once', async () => {
+  it('attempts only one login as the new user, however many queries start at once', async () => {
     const { pool, database, rotate, timed, userOf } = await poolWorld();
     for (const client of [await pool.connect(), await pool.connect()]) client.release();
     database.rejects = user => (user === 'user-1' ? undefined : '28P01');
@@ -90,7 +90,7 @@ describe('pgPool during credential rotation', () => {
     expect([await query(), database.connected]).toEqual(['user-2', ['user-2']]);
   });
 
-  it('opens further connections as the old user while the new one is rejected', async () => {
+  it('opens further connections as the old user while the database rejects the new user', async () => {
     const { pool, database, rotate, timed, userOf } = await poolWorld();
     await pool.connect();
     database.rejects = user => (user === 'user-1' ? undefined : '28P01');
@@ -98,7 +98,7 @@ describe('pgPool during credential rotation', () => {
     expect(await timed(userOf(pool))).toEqual(['user-1', 0]);
   });
 
-  it('backs off if the test of the new user fails for another reason', async () => {
+  it('keeps the old user and backs off if the login as the new user fails with ECONNRESET', async () => {
     const { database, rotate, query } = await poolWorld();
     await query();
     database.rejects = () => 'ECONNRESET';
@@ -107,7 +107,7 @@ describe('pgPool during credential rotation', () => {
     expect(database.logins).toHaveLength(2);
   });
 
-  it('switches to the new user if the database has no free slot to test it', async () => {
+  it('switches to the new user even if the database has no free connection slot for a trial login', async () => {
     const { database, rotate, query } = await poolWorld({ max: 1 });
     await query();
     database.rejects = () => (database.open.size > 0 ? '53300' : undefined);
@@ -125,7 +125,7 @@ describe('pgPool during credential rotation', () => {
     expect([database.open.size, pool.expiredCount]).toEqual([0, 0]);
   });
 
-  it('leaves no password on a client, which pg attaches to errors', async () => {
+  it('removes the password from each client, because pg attaches clients to errors', async () => {
     const { pool } = await poolWorld();
     expect(await pool.connect()).toMatchObject({ password: null, connectionParameters: { password: null } });
   });
@@ -140,7 +140,7 @@ describe('pgPool with a rejected login', () => {
     expect(database.logins.length).toBeLessThan(12);
   });
 
-  it('fails after 30 s if it has logged in before, with a retryable TIMEOUT while no new user arrives', async () => {
+  it('throws a retryable TIMEOUT after 30 s if earlier logins succeeded and Vault is down', async () => {
     const { pool, clock, server, database, users, query, timed, userOf } = await poolWorld();
     await query();
     await clock.advance(60_000);
@@ -152,7 +152,7 @@ describe('pgPool with a rejected login', () => {
     expect([error, tookMs]).toMatchObject([{ code: 'TIMEOUT', retryable: true }, 30_000]);
   });
 
-  it('fails after connectionTimeoutMillis if that is shorter', async () => {
+  it('stops retrying after connectionTimeoutMillis if that is shorter than 5 s', async () => {
     const { pool, database, timed, userOf } = await poolWorld({ connectionTimeoutMillis: 2000 });
     database.rejects = () => '28000';
     expect(await timed(userOf(pool))).toEqual(['28000', 2000]);
@@ -162,7 +162,7 @@ describe('pgPool with a rejected login', () => {
     ['08P01 SASL authentication failed', 'user-1'],
     ['08P01 no such user', 'user-1'],
     ['08P01 no more connections allowed', '08P01'],
-  ])('retries the error "%s" of PgBouncer only if it is about the user', async (error, result) => {
+  ])('retries PgBouncer\'s error "%s" only if it is an authentication failure', async (error, result) => {
     const { database, query } = await poolWorld();
     database.rejects = () => (database.logins.length === 0 ? error : undefined);
     expect(await query()).toBe(result);
@@ -189,14 +189,14 @@ describe('pgPool during a Vault outage', () => {
     return world;
   }
 
-  it('reuses one connection for all queries, past its lifetime and after a failed statement', async () => {
+  it('serves all queries on its open connection, even past maxLifetimeSeconds and after a failed statement', async () => {
     const { pool, database, query, timed, userOf } = await outage();
     expect(await query('FAIL 22012')).toBe('22012');
     const [names] = await timed(Promise.all([userOf(pool), userOf(pool), userOf(pool)]));
     expect([names, database.connected]).toEqual([['user-1', 'user-1', 'user-1'], ['user-1']]);
   });
 
-  it('checks a connection that it kept after a failed statement, which may have left a transaction open', async () => {
+  it('runs SELECT 1 on a connection after a failed statement, which may have left a transaction open', async () => {
     const { database, server, clock, query } = await poolWorld({ maxLifetimeSeconds: 0 }, { ttl: '1000s' });
     await query();
     server.isDown = true;
@@ -242,7 +242,7 @@ describe('pgPool during a Vault outage', () => {
     await ended;
   });
 
-  it('closes its idle connection once the lease set is closed, without waiting for a query', async () => {
+  it('closes its idle connection when the LeaseSet is closed, without waiting for a query', async () => {
     const { database, leases, clock } = await outage();
     await leases.close({ revoke: false });
     await clock.advance(2000);
@@ -257,7 +257,7 @@ describe('pgPool during a Vault outage', () => {
     expect(database.connected).toEqual([]);
   });
 
-  it('recovers once Vault stops denying a new user, and forgets that denial in the next outage', async () => {
+  it('recovers when Vault stops denying new credentials, and does not throw that old denial in the next outage', async () => {
     const { database, server, users, clock, query } = await outage();
     Object.assign(server, { isDown: false, denies: true });
     await clock.advance(5000);
@@ -272,7 +272,7 @@ describe('pgPool during a Vault outage', () => {
     expect([await query(), database.connected]).toEqual(['user-2', ['user-2']]);
   });
 
-  it('suspends idleTimeoutMillis, and switches to the new user afterwards', async () => {
+  it('keeps idle connections open despite idleTimeoutMillis, and switches to a new user when Vault recovers', async () => {
     const { pool, database, server, clock, query } = await outage();
     expect(pool.options.min).toBe(pool.options.max);
     server.isDown = false;
@@ -280,7 +280,7 @@ describe('pgPool during a Vault outage', () => {
     expect([await query(), database.connected, pool.options.min]).toEqual(['user-2', ['user-2'], 0]);
   });
 
-  it('closes its connections and fails with the denial if the server then denies a new user', async () => {
+  it('closes its connections and throws PERMISSION_DENIED if Vault recovers but denies new credentials', async () => {
     const { database, server, clock, query } = await outage(3600);
     Object.assign(server, { isDown: false, denies: true });
     await clock.advance(5000);
@@ -290,7 +290,7 @@ describe('pgPool during a Vault outage', () => {
   });
 });
 
-it('pgPool with a static role keeps its connections through a new password, and uses the last one in an outage', async () => {
+it('pgPool with a static role keeps its connections when the password rotates, and uses the cached one in an outage', async () => {
   const { clock, database } = await poolWorld();
   let read = async () => ({ username: 'user-1', password: 'first' });
   const pool = createPgPool(clock, pg.Pool, () => read(), { Client: database.Client });
