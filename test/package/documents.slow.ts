@@ -141,7 +141,7 @@ describe('the documents', () => {
     expect(dead.map(({ target }) => target)).toEqual([]);
   });
 
-  it.each(pages.filter(isPacked))('%s has no link that is dead in the package', page => {
+  it.each(pages.filter(isPacked))('%s links only to files that the npm package contains', page => {
     const dead = linksOf(page).filter(({ file }) => !isPacked(file));
     expect(dead.map(({ target }) => target)).toEqual([]);
   });

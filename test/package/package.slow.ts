@@ -76,7 +76,7 @@ describe('the packed package, installed into an empty project', () => {
       expect(manifest.scripts?.[hook]).toBeUndefined();
   });
 
-  it('exports only the conditions types and default, plus node for ./raft/archive', () => {
+  it('has only the export conditions "types" and "default", plus "node" for ./raft/archive', () => {
     for (const subpath of subpaths)
       expect(Object.keys(manifest.exports[subpath] as object)).toEqual(
         subpath === './raft/archive' ? ['types', 'node', 'default'] : ['types', 'default'],
@@ -99,7 +99,7 @@ describe('the packed package, installed into an empty project', () => {
     );
   });
 
-  it('hashes with node:crypto in ./raft/archive, and shares SnapshotInvalidError with the portable entry', async () => {
+  it('uses node:crypto in ./raft/archive, whose Node and browser builds share one SnapshotInvalidError class', async () => {
     const program = `
       import crypto from 'node:crypto';
       import { mock } from 'node:test';
@@ -225,7 +225,7 @@ describe('the packed package, installed into an empty project', () => {
     expect(sizes.reduce((sum, { size }) => sum + size, 0)).toBeLessThanOrEqual(installedBoundBytes);
   });
 
-  it('has a fake whose stack traces lead to readable lines', async () => {
+  it('has a fake whose stack traces point to readable source lines', async () => {
     const program = `
       import { createFakeVault } from '@org/vault-lifecycle/testing';
       try { createFakeVault({ flavor: 'none' }); } catch (error) { console.log(error.stack); }`;

@@ -104,11 +104,11 @@ function moduleOf(place: string): string {
 }
 
 describe('imports', () => {
-  test('have a list of allowed targets for every module in src/', () => {
+  test('are restricted by an allowlist for every module in src/', () => {
     expect([...new Set(files.map(moduleOf))].sort()).toEqual(Object.keys(allowedImports).sort());
   });
 
-  test('at run time go only to the lower-level modules that the importer is allowed to use', () => {
+  test("of values go only to the lower-level modules on the importer's allowlist", () => {
     const wrong = imports.filter(({ from, to, typeOnly }) => {
       const [module, target] = [moduleOf(from), moduleOf(to)];
       return !typeOnly && module !== target && !allowedImports[module]?.includes(target);

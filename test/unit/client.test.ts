@@ -16,7 +16,7 @@ function open(options: Partial<VaultClientOptions> = {}) {
 }
 
 describe('VaultClient', () => {
-  test('deduplicates its nodes and lists the address first', () => {
+  test('removes duplicates from vault.nodes, and lists the address option first', () => {
     expect(open().vault.nodes).toEqual([one, two]);
   });
 

@@ -35,7 +35,7 @@ test('each route has its own response type', () => {
   expectTypeOf<ReplyOf<'GET /sys/storage/raft/snapshot'>>().toEqualTypeOf<ReadableStream<Uint8Array>>();
 });
 
-test('no route, call or response type is any', () => {
+test('no route, request or response has the type "any"', () => {
   expectTypeOf<KnownRoute>().not.toBeAny();
   expectTypeOf<string>().not.toExtend<KnownRoute>();
   expectTypeOf<{ [R in KnownRoute]: 0 extends 1 & ReplyOf<R> ? R : never }[KnownRoute]>().toBeNever();

@@ -70,7 +70,7 @@ describe('NaN is rejected before any request', () => {
       .filter(({ name, type }) => name.endsWith('Ms') && !isFunction(type))
       .map(({ name, path }) => [path.slice(1).join('.'), one.name, one, name, path] as const),
   );
-  it.each(cases)('as %s of %s', async (_option, _of, one, name, path) => {
+  it.each(cases)('in the option %s of %s', async (_option, _of, one, name, path) => {
     expect(verdict(await tryCall(one, { untilSent: true, change: { path, value: Number.NaN } }), name)).toBe(
       'rejected',
     );
@@ -149,7 +149,7 @@ describe('a safety option is honoured or rejected, never ignored', () => {
     ({ parameters }) => parameters.length === 2 && parameters[1]?.optional === false,
   );
   it.each(named(withoutOptions))(
-    'planOnly or an aborted signal after the last argument of %s prevents any request',
+    '%s sends nothing if an extra last argument has planOnly or an aborted signal',
     async (_, one) => {
       const outcome = await tryCall(one, {
         untilSent: true,
@@ -232,7 +232,7 @@ describe('a safety option is honoured or rejected, never ignored', () => {
   });
 });
 
-it('no file has "export *"', () => {
+it('no source file has "export *"', () => {
   const isStar = (node: ts.Node): boolean =>
     ts.isExportDeclaration(node) && !(node.exportClause && ts.isNamedExports(node.exportClause));
   expect(sources.length).toBeGreaterThan(100);

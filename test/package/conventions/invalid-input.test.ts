@@ -39,7 +39,7 @@ it('watchCluster throws INVALID_INPUT for an invalid token, instead of reporting
   expect(await failure(events.next())).toMatchObject(aboutToken);
 });
 
-it('keepUnsealed reports an invalid token, instead of treating the node as unreachable', async () => {
+it('keepUnsealed emits a "failed" event for an invalid token, instead of treating the node as unreachable', async () => {
   let polls = 0;
   const stop = new AbortController();
   const vault = openCluster().vault.withAuthority({
@@ -58,7 +58,7 @@ it('readKeyGeneration rethrows INVALID_INPUT, instead of reporting no key genera
   expect(await failure(readKeyGeneration(await findLeader(vault)))).toBe(mistake);
 });
 
-it('generateRootToken does not warn of a lost token when its last share was never sent', async () => {
+it('generateRootToken rethrows INVALID_INPUT for the last share, without warning that a root token may be lost', async () => {
   const { vault, keys } = openCluster(rejecting(/\/update$/, 3));
   expect(await failure(generateRootToken(vault, keys))).toBe(mistake);
 });
@@ -72,7 +72,7 @@ it.each([
   expect(await failure(rekeyCluster(vault, plan))).toBe(mistake);
 });
 
-it('rekeyCluster emits not-cancelled if INVALID_INPUT prevents it from cancelling the rekey', async () => {
+it('rekeyCluster emits the step "not-cancelled" if INVALID_INPUT prevents it from cancelling the rekey', async () => {
   let isBroken = false;
   const { vault, keys } = openCluster(send => async request => {
     isBroken ||= request.path.endsWith('/update');
@@ -85,13 +85,13 @@ it('rekeyCluster emits not-cancelled if INVALID_INPUT prevents it from cancellin
   expect(events).toContainEqual(expect.objectContaining({ step: 'not-cancelled', detail: mistake.message }));
 });
 
-it('the lockout check of a dry run rethrows INVALID_INPUT, instead of passing', async () => {
+it('a planOnly bootstrap rethrows INVALID_INPUT from its check that a policy change does not lock the caller out', async () => {
   const changes = [{ action: 'update', kind: 'policy', name: 'admin', fields: { policy: { to: '' } } }];
   const run = { ledger: { planOnly: true, changes }, call: { timeoutMs: -1 } } as unknown as BootstrapRun;
   expect((await failure(findLockout(run, openCluster().vault))).code).toBe('INVALID_INPUT');
 });
 
-it('untilReplicated reports every node as missed for an invalid token, instead of throwing', async () => {
+it('untilReplicated lists every node in "missed" if the token is invalid, instead of throwing', async () => {
   const vault = openCluster().vault.withAuthority(untrimmed);
   expect(await untilReplicated(vault)).toEqual({ missed: vault.nodes, isComplete: false });
 });

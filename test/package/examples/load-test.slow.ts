@@ -6,7 +6,7 @@ import { VaultClient } from '../../../src/index.ts';
 import { createFakeVault } from '../../../src/testing/index.ts';
 import { failureOf } from '../../support/failure.ts';
 
-it('08-load-test keeps its rate, prints percentiles and errors, and deletes its secret', async () => {
+it('example 08-load-test sends requests at --rate, prints latency percentiles and errors, and deletes its secret', async () => {
   const { url, close } = await createFakeVault({ rootToken: 'root' }).listen();
   onTestFinished(close);
   const root = new VaultClient({ address: url, token: 'root' });

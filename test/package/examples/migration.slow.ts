@@ -28,7 +28,7 @@ test.each(migrationPages)(
   },
 );
 
-test('the import script of from-dotenv.md stores a UTF-16 .env file in KV, and nothing of a Latin-1 one', async () => {
+test('the import script of from-dotenv.md stores a UTF-16 .env file in KV, and rejects a Latin-1 file', async () => {
   await using own = createFakeVault({ rootToken: 'root' });
   const address = (await own.listen()).url;
   const kv = new VaultClient({ address, token: 'root' }).kv('secret');

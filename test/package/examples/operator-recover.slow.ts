@@ -6,7 +6,7 @@ import { fakeWithSecrets } from '../../unit/lifecycle/snapshot-reader/fake-with-
 import { snapshotOf } from '../../unit/lifecycle/snapshot-reader/random-tree.ts';
 import { operatorIn } from './run-operator.ts';
 
-it('07-operator recover shows a plan, writes only with --write, prints no secret and leaves no file', async () => {
+it('the recover command of example 07-operator writes only with --write, prints no secret and leaves no file', async () => {
   const { fake, vault, shares } = await fakeWithSecrets();
   await vault.kv('secret').delete('app/mail');
   const file = await snapshotOf(vault);

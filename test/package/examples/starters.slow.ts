@@ -11,7 +11,7 @@ test('the index of examples/ links to every example', () => {
   expect(all.filter(name => !textOf('README.md').includes(`](${name}`))).toEqual([]);
 });
 
-test.each(starters)('the program of %s has under 100 lines, and depends on the package', name => {
+test.each(starters)('the example project %s has under 100 lines, and depends on this package', name => {
   const program = readdirSync(join(examples, name), { recursive: true, encoding: 'utf8' })
     .filter(file => /\.[jt]sx?$/.test(file) && !/\.test\.|^node_modules|^\.next/.test(file))
     .map(file => textOf(name, file))

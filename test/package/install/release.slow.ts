@@ -21,7 +21,7 @@ function rowsOf(heading: string): string[][] {
 }
 
 describe('the manual', () => {
-  it('lists the servers that are tested, and when', () => {
+  it('lists each tested server version with the CI script that tests it', () => {
     const listed = (when: string) =>
       rowsOf('Tested servers')
         .filter(row => row[2] === when)
@@ -62,7 +62,7 @@ describe('the command name vault-fake, which is not our package on npm,', () => 
     /\b(?:p?npx|bunx|dlx|(?:npm|bun) (?:x|exec|i|install)|add)\s+(?:-\S+\s+)*vault-fake\b|npm:vault-fake\b/;
 
   it.each(['npx', 'npx -y', 'npm exec --', 'pnpm dlx', 'bun x', 'npm i -g'])(
-    'is detected by this check after %s',
+    'is detected by this test\'s pattern after "%s"',
     runner => {
       expect(`${runner} vault-fake server`).toMatch(fetches);
     },
@@ -100,7 +100,7 @@ describe('the release check', () => {
   });
 });
 
-it('dist-branch.sh commits a build only if it changed, keeps the history, and drops npm scripts', async context => {
+it('dist-branch.sh commits a build only if it changed, keeps earlier commits, and strips scripts from package.json', async context => {
   needsProgram(context, 'git', 'bash', 'tar');
   const folder = mkdtempSync(join(tmpdir(), 'dist-branch-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));

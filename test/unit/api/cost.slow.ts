@@ -32,7 +32,7 @@ function costOf(code: string): { readonly types: number; readonly files: readonl
 }
 
 // The compiler's memory grows with the size of the table: about 8 MB for these three calls.
-test('three api() calls add under 2000 compiler types, and only api() users load the type table', () => {
+test('three api() calls make tsc create under 2000 more types, and tsc loads api/engines.ts only if api() is used', () => {
   const without = costOf(client);
   const typed = costOf(client + typedCalls);
   const table = join(root, 'src/api/engines.ts');

@@ -9,14 +9,14 @@ test('src/api/engines.ts matches the output of `npm run api-types`', () => {
   expect(writeTypes(readServers(), readResponses()) === written).toBe(true);
 });
 
-test('the type table lists every recorded operation exactly once', () => {
+test('src/api/engines.ts lists every operation recorded from real servers exactly once', () => {
   const names = readTable().map(({ name }) => name);
   const recorded = new Set(readServers().flatMap(({ operations }) => Object.keys(operations)));
   expect(names.length).toBeGreaterThan(1200);
   expect([...names].sort()).toEqual([...recorded].sort());
 });
 
-test('no path parameter has the name of its engine, which is reserved for the mount', () => {
+test('no path parameter in src/api/engines.ts is named after its engine, because that name stands for the mount', () => {
   const wrong = readTable().filter(({ name }) => {
     const [engine = '', , path = ''] = name.split(' ');
     return path.includes(`{${engine.split('/').at(-1)}}`);
@@ -24,7 +24,7 @@ test('no path parameter has the name of its engine, which is reserved for the mo
   expect(wrong).toEqual([]);
 });
 
-test('recorded responses contain only placeholder values', () => {
+test('the recorded responses from which the api() types are generated contain only placeholder values', () => {
   const values = (sample: unknown): unknown[] =>
     typeof sample === 'object' && sample !== null ? Object.values(sample).flatMap(values) : [sample];
   const found = new Set(Object.values(readResponses()).flatMap(values));

@@ -20,7 +20,7 @@ test('an operation has typed request fields and typed response data', async () =
   void api(vault, 'transits');
 });
 
-test('api() accepts undefined only for optional request fields, and extra fields for a plugin', async () => {
+test('the types of api() allow undefined only in optional fields, and allow the extra fields of a database plugin', async () => {
   const aws = api(vault, 'aws');
   const { data } = await aws.write('sts/{name}', { name: 'app', role_arn: undefined });
   expectTypeOf(data.access_key).toEqualTypeOf<string>();
@@ -46,7 +46,7 @@ test('the type of an operation lists the servers that support it', () => {
   expectTypeOf<Servers>().toEqualTypeOf<'openbao-2.7.2' | 'openbao-2.6.2'>();
 });
 
-test('the mount option is rejected for sys, and required for KV', () => {
+test('the types of api() forbid the mount option for sys, and require it for KV', () => {
   // @ts-expect-error: sys is always sys
   void api(vault, 'sys', { mount: 'x' });
   // @ts-expect-error: KV has no default mount

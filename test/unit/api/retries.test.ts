@@ -28,7 +28,7 @@ it.each([
   expect(await timesSent(path, vault => vault.send({ route: `GET /${path}` }))).toBe(times);
 });
 
-it('api() decides on a retry by the engine type, not by the mount or secret name', async () => {
+it('api() does not retry a read of database credentials, but retries a KV read, whatever the mount or path is named', async () => {
   for (const mount of ['database', 'team/data']) {
     const read = (vault: VaultClient) =>
       api(vault, 'database', { mount }).read('creds/{name}', { name: 'app' });

@@ -12,7 +12,7 @@ it('findLeader returns the node that reports itself as the leader', async () => 
   expect((await findLeader(cluster.client())).nodes).toEqual(['http://10.0.0.3:8200']);
 });
 
-it('findLeader reports, but does not return, an unreachable leader that a standby names', async () => {
+it('findLeader throws NO_ACTIVE_NODE if the leader that a standby reports is unreachable, and names that leader', async () => {
   const cluster = new ScriptedCluster('standby', 'leader', 'sealed');
   const inner = cluster.transport;
   const vault = cluster.client({
@@ -31,7 +31,7 @@ it('findLeader reports, but does not return, an unreachable leader that a standb
   );
 });
 
-it("findLeader names a leader that is not among the client's nodes in its error", async () => {
+it("the error of findLeader names the leader if it is not among the client's nodes", async () => {
   const cluster = new ScriptedCluster('standby', 'standby', 'leader');
   const [first = '', second = ''] = cluster.nodes.map(node => node.address);
   const error = await findLeader(cluster.client().withNodes([first, second])).catch(
@@ -124,7 +124,7 @@ it('findLeader waits while two nodes claim leadership, until one steps down', as
   expect(found).toEqual(['http://10.0.0.2:8200']);
 });
 
-it('findLeader calls discover again for each poll', async () => {
+it('findLeader calls its discover callback again for each poll', async () => {
   const clock = new VirtualClock(0);
   const cluster = new ScriptedCluster('standby', 'standby', 'leader');
   const [first, second, third] = cluster.nodes.map(node => node.address) as [string, string, string];
@@ -145,7 +145,7 @@ it('findLeader calls discover again for each poll', async () => {
   expect(found).toEqual([third]);
 });
 
-it('findLeader omits the advice to pass all nodes if discover returns several', async () => {
+it('the error of findLeader does not advise listing all nodes if the discover callback returned several', async () => {
   const cluster = new ScriptedCluster('standby', 'standby');
   const [first, second] = cluster.nodes.map(node => node.address) as [string, string];
   const vault = cluster.client().withNode(first);
@@ -158,7 +158,7 @@ it('findLeader omits the advice to pass all nodes if discover returns several', 
   expect((known as Error).message).not.toContain('give the client all nodes');
 });
 
-it('findLeader rejects an empty discover result, and rethrows an error from discover', async () => {
+it("findLeader throws INVALID_INPUT if its discover callback returns no nodes, and rethrows the callback's error", async () => {
   const vault = new ScriptedCluster('leader').client();
   await expect(findLeader(vault, { discover: () => [] })).rejects.toMatchObject({ code: 'INVALID_INPUT' });
   const broken = new Error('the inventory is down');
@@ -206,7 +206,7 @@ it.each([
   expect(vi.getTimerCount()).toBe(0);
 });
 
-it('findLeader and leaderFor name a frozen node when there is no leader', async () => {
+it('the errors of findLeader and leaderFor name the node that timed out when there is no leader', async () => {
   vi.useFakeTimers();
   const options = { timeoutMs: 1000, nodeTimeoutMs: 20_000 };
   const failures = [
@@ -223,7 +223,7 @@ it('findLeader and leaderFor name a frozen node when there is no leader', async 
   ]);
 });
 
-it('findLeader queries the nodes in the time that a slow discover leaves', async () => {
+it('findLeader still finds the leader if its discover callback uses half of timeoutMs', async () => {
   vi.useFakeTimers();
   const vault = withPausedNode('leader');
   const { nodes } = vault;

@@ -4,8 +4,8 @@ import { VaultClient } from '../../../src/client.ts';
 import { activeNode } from '../../../src/cluster/active-node.ts';
 import { findLeader } from '../../../src/cluster/find-leader.ts';
 
-describe('a cluster behind a link with a round trip of 2 s', () => {
-  it('has its leader found by findLeader, with or without timeoutMs, and by activeNode', async () => {
+describe('over a network with a round-trip time of 2 s', () => {
+  it('findLeader, with or without timeoutMs, and activeNode still find the leader', async () => {
     const vault = new VaultClient({
       address: 'https://a',
       nodes: ['https://b'],

@@ -25,7 +25,7 @@ describe('parseJson', () => {
     expect(() => parseJson('')).toThrow(SyntaxError);
   });
 
-  test('does not mistake a string that looks like its internal marker for an integer', () => {
+  test("keeps a string unchanged even if it looks like the parser's internal placeholder for a big integer", () => {
     const values = [
       `${nul}i5`,
       `${nul}s`,
@@ -68,7 +68,7 @@ describe('stringifyJson', () => {
     );
   });
 
-  test('preserves strings that look like its internal markers', () => {
+  test('keeps a string unchanged even if it looks like the internal placeholder for a bigint', () => {
     const value = { [`${nul}i5`]: `${nul}i5`, b: [`x"${nul}i5`, `${nul}s`, nul] };
     expect(JSON.parse(stringifyJson(value))).toEqual(value);
     expect(stringifyJson({ ...value, big: 5n })).toBe(`${JSON.stringify(value).slice(0, -1)},"big":5}`);

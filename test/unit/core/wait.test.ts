@@ -81,7 +81,7 @@ test('waitFor rejects with ABORTED without cancelling the awaited promise', asyn
   expect(await work).toBe('done');
 });
 
-test('abortable cleans up once, even if the wait resolves synchronously', async () => {
+test('abortable runs its cleanup function once, even if the promise is resolved synchronously', async () => {
   const cleanUp = vi.fn();
   const wait = abortable<string>({}, resolve => {
     resolve('at once');

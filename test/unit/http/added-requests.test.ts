@@ -29,7 +29,7 @@ test.each([
   ['an empty object', { body: { data: {} } }],
   ['a redirect to a login page', { status: 302, headers: { location: 'http://login.example' } }],
   ...[401, 404, 418, 429, 500, 503].map(status => [`status ${status}`, { status }] as const),
-] as const)("calls work without backoff when the client's internal lookups get %s", async (_, response) => {
+] as const)("KV calls work without backoff when the client's sys/ lookups get %s", async (_, response) => {
   const { vault, clock } = mocked(() => response);
   const kv = vault.kv('secret');
   await expect(kv.get('none')).rejects.toMatchObject({ code: 'NOT_FOUND' });
@@ -39,13 +39,13 @@ test.each([
   expect([data, clock.delays]).toEqual([{ colour: 'blue' }, []]);
 });
 
-test('vault.secrets throws NOT_FOUND for a missing secret even if a mock throws on internal lookups', async () => {
+test("vault.secrets throws NOT_FOUND for a missing secret even if a mock throws on the client's own sys/ lookups", async () => {
   const { vault, clock } = mocked(() => new Error('no handler'));
   await expect(vault.secrets('secret').get('none')).rejects.toMatchObject({ code: 'NOT_FOUND' });
   expect(clock.delays).toEqual([]);
 });
 
-test('an internal lookup that has timed out does not block later calls', async () => {
+test("after one of the client's own sys/ lookups has timed out, later calls do not wait for that lookup", async () => {
   let hangs = false;
   const { vault, sent } = mocked(() => (hangs ? new Promise<never>(() => {}) : new TransportTimeout(1000)));
   const kv = vault.withReads('leader').kv('secret');
@@ -56,7 +56,7 @@ test('an internal lookup that has timed out does not block later calls', async (
   expect(new Set(limits)).toEqual(new Set([500, 1000, 2000]));
 });
 
-test('derived clients share one KV version lookup per mount and namespace', async () => {
+test('clients derived with withToken and the like share one KV version lookup per mount and namespace', async () => {
   const { vault, sent } = mocked(
     () => ({ body: { data: { type: 'kv', options: { version: '2' } } } }),
     'team',
@@ -120,14 +120,14 @@ describe.each([
   ['nock 13 and 14', networkError('ERR_NOCK_NO_MATCH')],
   ['nock 15', { status: 501 }],
   ['MSW', new Error('[MSW] Cannot bypass a request')],
-])('when %s has no handler for internal lookups', (_, unhandled) => {
+])('when %s has no handler for sys/ lookups', (_, unhandled) => {
   test('vault.secrets assumes KV v2 for a write, also in a namespace', async () => {
     const { vault, sent } = mocked(() => unhandled, 'team');
     await vault.secrets('secret').write('app', {});
     expect(sent.at(-1)).toMatchObject({ method: 'POST', path: '/v1/secret/data/app' });
   });
 
-  test('one mocked "Vault is sealed" response is enough for SEALED', async () => {
+  test('a read throws SEALED after a single mocked "Vault is sealed" response', async () => {
     const transport = scriptedTransport(
       { status: 204 },
       { status: 503, body: { errors: ['Vault is sealed'] } },
@@ -161,7 +161,7 @@ describe.each<[string, ScriptedResponse | Error]>([
   });
 });
 
-test('an empty list or a denial from a mock that expects the limit is still reported', async () => {
+test("vault.list reports a mock's 404 as an empty list and its 403 as an error, even if the mock matches only once", async () => {
   const list = (response: ScriptedResponse) => {
     const transport = scriptedTransport(response, networkError('ERR_NOCK_NO_MATCH'));
     return new VaultClient({ address, transport }).list('kv');

@@ -108,7 +108,7 @@ describe('a response that a control group holds for approval', () => {
         vault.request('GET /{+kv1}/{+path}', { params: { kv1: 'secret/data', path: 'app' }, wrapTtl: '60s' }),
     ],
     ['a rewrap', (vault: VaultClient) => vault.sys.wrapping.rewrap('s.old')],
-  ])('is not confused with the response to %s', async (_what, call) => {
+  ])('does not cause APPROVAL_PENDING for %s, which expects a wrapping token', async (_what, call) => {
     expect(JSON.stringify(await call(client(scriptedTransport({ body: held }))))).toContain('canary');
   });
 });

@@ -32,6 +32,6 @@ test.each([
   ['Thu, 01 Jan 1970 00:00:00 GMT', 0],
   ['soon', undefined],
   ['', undefined],
-])('Retry-After %j is %s ms one second after the epoch', (value, ms) => {
+])('parseRetryAfter converts %j to %s ms when the time is 1 s after the epoch', (value, ms) => {
   expect(parseRetryAfter(value, 1000)).toBe(ms);
 });

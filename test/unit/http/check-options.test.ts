@@ -43,7 +43,7 @@ it('the error for a misspelt option gives the correct spelling', async () => {
   await expect(writing).rejects.toThrow('CAS: has no effect; the option is called "cas"');
 });
 
-it('unrelated keys, disabled options and request fields are not rejected as misspelt options', async () => {
+it('a call accepts unrelated option keys, dry_run: false, and request fields named dry_run or wrap_ttl', async () => {
   const { vault, sent } = open();
   await vault
     .kv('secret')

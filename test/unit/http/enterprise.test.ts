@@ -40,14 +40,14 @@ function enterprise({ allowsForwarding = false } = {}) {
 const write = (vault: VaultClient) => vault.write('kv/app', {}, { repeat: 'never' });
 const count = async (vault: VaultClient) => (await vault.kv1('kv').read('app'))['count'];
 
-test("with one address, requests wait until a performance standby has the client's writes", async () => {
+test('a client with one address reads its own writes, by retrying until a performance standby has caught up', async () => {
   const vault = enterprise().client();
   await write(vault);
   await write(vault);
   expect([await count(vault.withReads('any')), await count(vault)]).toEqual([1, 2]);
 });
 
-test("with all nodes, the active node serves reads: 'leader' and reads after a write", async () => {
+test("a client that lists all nodes reads from the active node with reads: 'leader', and after a write", async () => {
   const { client, clock } = enterprise();
   const vault = client(active);
   await write(client());
@@ -56,7 +56,7 @@ test("with all nodes, the active node serves reads: 'leader' and reads after a w
   expect([await count(vault), clock.delays]).toEqual([2, []]);
 });
 
-test('with all nodes, the index of a write is enough to send the next read to the active node', async () => {
+test('a client that lists all nodes reads from the active node, without backoff, after its first write', async () => {
   const { client, clock } = enterprise();
   const vault = client(active);
   await write(vault);
@@ -71,13 +71,13 @@ test('a client that has run for an hour still reads its own writes', async () =>
   expect(await count(vault)).toBe(1);
 });
 
-test("with one address, reads: 'leader' requests forwarding to the active node", async () => {
+test("a client with one address and reads: 'leader' has a performance standby forward its reads", async () => {
   const { client } = enterprise({ allowsForwarding: true });
   await write(client());
   expect(await count(client().withReads('leader'))).toBe(1);
 });
 
-test('X-Vault-Forward is sent once if the server rejects it, and read-your-writes still holds', async () => {
+test('the client stops sending X-Vault-Forward once the server rejects it, and still reads its own writes', async () => {
   const { client, sent } = enterprise();
   const vault = client().withReads('leader');
   await write(vault);
@@ -85,7 +85,7 @@ test('X-Vault-Forward is sent once if the server rejects it, and read-your-write
   expect(sent.filter(({ headers }) => 'X-Vault-Forward' in headers)).toHaveLength(1);
 });
 
-test('an index that a restore has rolled back is dropped after a minute', async () => {
+test("if a restore rolls back the client's last write, reads throw STALE_INDEX for a minute and then succeed", async () => {
   const { client, writes, clock } = enterprise();
   const vault = client();
   await write(vault);

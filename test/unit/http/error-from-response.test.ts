@@ -86,7 +86,7 @@ test.each([
   [500, 'JSON input exceeds allowed nesting depth'],
   [400, 'refused JSON input due to high complexity: exceeded maximum number of strings'],
   [413, 'http: request body too large'],
-])('%i %s is PAYLOAD_TOO_LARGE and not retryable', (status, message) => {
+])('the response %i "%s" becomes a PAYLOAD_TOO_LARGE error that is not retryable', (status, message) => {
   expect(errorOf(status, message)).toMatchObject({
     name: 'InvalidRequestError',
     code: 'PAYLOAD_TOO_LARGE',
@@ -138,7 +138,7 @@ test('the JSON of a response error has exactly its public fields, and inspect sh
   expect(inspect(error)).toContain("code: 'PERMISSION_DENIED'");
 });
 
-test("redacting a secret that is a word of the server's error does not change the code", () => {
+test("errorFromResponse picks the right error code even if redaction removed a word of the server's message", () => {
   const fields = {
     route: 'POST /auth/{+approle}/login',
     node: 'http://127.0.0.1:8200',

@@ -30,7 +30,7 @@ it.each<[string, Step]>([
   ['a refused connection', refused],
   ['a page of a gateway', { status: 404, body: '<html>' }],
   ['a redirect to an unknown host', { status: 302, headers: { location: 'http://login.example' } }],
-])('the error for %s names the real path, and keeps the template in route and events', async (_, step) => {
+])('the error for %s has the real path in its message, but the route template in events', async (_, step) => {
   const { error, events } = await fail(vault => vault.kv('secret/').get('shop/mail'), step);
   expect(error.message).toMatch(/^GET \/secret\/data\/shop\/mail: /);
   expect(error.stack).toContain(error.message);
@@ -39,7 +39,7 @@ it.each<[string, Step]>([
   expect(JSON.stringify(events)).not.toContain('mail');
 });
 
-it('requests that wait for the same election each name their own path', async () => {
+it('if concurrent reads fail because there is no leader, each error names the path of its own read', async () => {
   const transport = scriptedTransport({ status: 204 }, { body: { ha_enabled: true, is_self: false } });
   const vault = new VaultClient({ address, nodes: [other], transport, retry: { attempts: 1 } });
   await vault.write('kv/first');
@@ -59,11 +59,11 @@ it.each<[string, (vault: VaultClient) => Promise<unknown>]>([
   ['"sudo" and "read"', vault => vault.sys.audit.list()],
   ['"sudo" and "delete"', vault => vault.sys.auth.disable('team/approle')],
   ['"sudo" and "list"', vault => vault.list('sys/leases/lookup')],
-])('a 403 says that the token needs %s (%#)', async (capability, call) => {
+])('the error for a 403 says that the token needs the capability %s (%#)', async (capability, call) => {
   expect((await fail(call, denied)).error.message).toContain(`the token needs ${capability} on this path`);
 });
 
-it('the error for a denied login names no capability, and does not suggest a token', async () => {
+it("the error for a denied login advises checking the auth mount and namespace, not a token's capabilities", async () => {
   const { error } = await fail(vault => vault.write('auth/kubernetes/login'), bare);
   expect(error.message).toBe(
     'POST /auth/kubernetes/login: 403 permission denied (check that an auth method is mounted at this path, and the namespace)',
@@ -75,12 +75,12 @@ describe('a 403 for a client without a token', () => {
     expect((await fail(vault => vault.read('kv/a'), bare)).error.message).toContain('(no token was sent; ');
   });
 
-  it('blames the policy if an agent has added a token that the server knows', async () => {
+  it('names the missing capability if the server saw a valid token, such as one that Vault Agent added', async () => {
     const { error } = await fail(vault => vault.sys.mounts.list(), denied);
     expect(error.message).toContain('(the token needs "read"');
   });
 
-  it('suspects an expired token if the Authorization header has one', async () => {
+  it('says that the token has probably expired if one was sent in the Authorization header', async () => {
     const vault = new VaultClient({
       address,
       headers: { authorization: 'Bearer x' },
@@ -118,7 +118,7 @@ describe.each<[string, Step]>([
       vault => vault.read('plugin/a', {}, { repeat: 'unsent' }),
     ],
     ['a write', true, vault => vault.write('kv/a')],
-  ])('the error of %s warns that it may have been applied: %s', async (_what, warns, call) => {
+  ])('whether the error of %s warns that it may have been applied is %s', async (_what, warns, call) => {
     const { error } = await fail(call, step);
     expect(/appl(?:y|ied)/.test(error.message), error.message).toBe(warns);
     expect(error.unsent).toBe(false);
@@ -185,7 +185,7 @@ describe('errors and events redact a credential in a path', () => {
     'secret/data/services.example.com-production-key',
     'transit/verify/orders',
     'sys/leases/revoke-prefix/database/creds/app',
-  ])('but show the harmless path %s', async path => {
+  ])('but the error message shows the path %s, which has no credential', async path => {
     expect((await fail(vault => vault.write(path), denied)).error.message).toContain(`POST /${path}: `);
   });
 });

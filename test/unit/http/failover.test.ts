@@ -33,7 +33,7 @@ function deadline({ clock }: Cluster, ms: number) {
 }
 
 describe('failover from a frozen node', () => {
-  test('a read fails over from a standby within a second, and later reads avoid it', async () => {
+  test('a read at a frozen standby fails over within a second, and later reads avoid that standby', async () => {
     const cluster = scriptedCluster();
     const vault = cluster.client({ address: two });
     cluster.states[two] = 'frozen';
@@ -42,14 +42,14 @@ describe('failover from a frozen node', () => {
     expect(await outcome(cluster, read(vault))).toEqual({ result: one, afterMs: 0 });
   });
 
-  test('a read fails over from the leader within half a second after the election', async () => {
+  test('a read at a frozen leader fails over within half a second after a new leader is elected', async () => {
     const cluster = scriptedCluster();
     cluster.states[one] = 'frozen';
     cluster.clock.schedule(7100, () => cluster.elect(two));
     expect(await outcome(cluster, read(cluster.client()))).toEqual({ result: two, afterMs: 7500 });
   });
 
-  test("the next read fails over if the caller's deadline is too short to detect a stall", async () => {
+  test("if a read's deadline expires before the freeze is detected, the next read goes to another node", async () => {
     const cluster = scriptedCluster();
     const vault = cluster.client();
     cluster.states[one] = 'frozen';
@@ -61,7 +61,7 @@ describe('failover from a frozen node', () => {
     });
   });
 
-  test('a caller with a short deadline fails over after an outage of all nodes', async () => {
+  test('after all nodes were frozen, a read with a 100 ms deadline reaches the new leader', async () => {
     const cluster = scriptedCluster();
     const vault = cluster.client();
     Object.assign(cluster.states, { [one]: 'frozen', [two]: 'frozen', [three]: 'frozen' });
@@ -71,7 +71,7 @@ describe('failover from a frozen node', () => {
     expect((await outcome(cluster, read(vault, deadline(cluster, 100)))).result).toBe(three);
   });
 
-  test('a caller that only polls the status with a short deadline fails over', async () => {
+  test('repeated sys.leader() calls with a 250 ms deadline eventually move to another node', async () => {
     const cluster = scriptedCluster();
     const vault = cluster.client();
     cluster.states[one] = 'frozen';
@@ -85,7 +85,7 @@ describe('failover from a frozen node', () => {
     ['that has written', { reads: 'own-writes' }],
     ["with reads: 'leader'", { reads: 'leader' }],
     ['with a namespace', { namespace: 'team', reads: 'any' }],
-  ] as const)('a client %s fails only one read, even if its probe hangs too', async (_, options) => {
+  ] as const)('only one read of a client %s fails, even if probes hang', async (_, options) => {
     const cluster = scriptedCluster('openbao');
     const vault = cluster.client({ address: two, ...options });
     if (options.reads === 'own-writes') await write(vault);
@@ -95,7 +95,7 @@ describe('failover from a frozen node', () => {
     expect(await outcome(cluster, read(vault, deadline(cluster, 1500)))).toEqual({ result: one, afterMs: 0 });
   });
 
-  test("reads: 'leader' does not fail over to a former leader, which may lag", async () => {
+  test("a client with reads: 'leader' follows a later election, instead of staying at the node that it failed over to", async () => {
     const cluster = scriptedCluster('openbao');
     cluster.override = ({ path }) =>
       path.endsWith('seal-status') ? { body: { storage_type: 'raft' } } : undefined;
@@ -110,7 +110,7 @@ describe('failover from a frozen node', () => {
     expect(cluster.requested()).toEqual([three]);
   });
 
-  test('the next attempt goes to another node even if no leader was found', async () => {
+  test('after a read has missed its deadline, the next read goes to a standby even if no leader is found', async () => {
     const cluster = scriptedCluster('openbao');
     cluster.states[one] = 'frozen';
     cluster.override = ({ origin, path }) =>
@@ -120,7 +120,7 @@ describe('failover from a frozen node', () => {
     expect(await outcome(cluster, read(vault))).toEqual({ result: two, afterMs: 2000 });
   });
 
-  test('the version probe delays only one read', async () => {
+  test('a hanging probe of the server version delays only the first read after a write', async () => {
     const cluster = scriptedCluster('openbao');
     const vault = cluster.client({ address: two });
     await write(vault);
@@ -143,7 +143,7 @@ describe('failover from a frozen node', () => {
   });
 
   test.each(['vault', 'openbao'] as const)(
-    'on %s, a new or idle client sends the node no write',
+    'on %s, a new or idle client writes to the new leader, never to the frozen one',
     async product => {
       const cluster = scriptedCluster(product);
       const idle = cluster.client();
@@ -159,7 +159,7 @@ describe('failover from a frozen node', () => {
   );
 
   test.each(['vault', 'openbao'] as const)(
-    "on %s, a write does not follow a standby's redirect to the node",
+    'on %s, a write waits for the election instead of following a redirect to the frozen leader',
     async product => {
       const cluster = scriptedCluster(product);
       cluster.states[one] = 'frozen';
@@ -180,14 +180,14 @@ describe('failover from a frozen node', () => {
     expect(ended).toMatchObject({ result: 'TIMEOUT', afterMs: 60_000, error: { unsent: false } });
   });
 
-  test("a write that waits for a probe ends at the caller's deadline, and is not sent", async () => {
+  test('a write throws ABORTED without being sent if its deadline expires while the leader probe hangs', async () => {
     const cluster = scriptedCluster();
     cluster.states[one] = 'frozen';
     const ended = await outcome(cluster, write(cluster.client(), deadline(cluster, 100)));
     expect([ended.result, ended.afterMs, cluster.requested()]).toEqual(['ABORTED', 100, []]);
   });
 
-  test('a status request avoids the leader after a write has found no active node', async () => {
+  test('sys.leader() avoids the frozen leader after a write has failed with NO_ACTIVE_NODE', async () => {
     const cluster = scriptedCluster();
     const vault = cluster.client({ retry: { attempts: 1 } });
     cluster.states[one] = 'frozen';
@@ -195,7 +195,7 @@ describe('failover from a frozen node', () => {
     expect(await outcome(cluster, vault.sys.leader())).toEqual({ result: 'ok', afterMs: 0 });
   });
 
-  test('a write avoids a leader at which a read has stalled since the last search', async () => {
+  test('a write goes straight to the new leader if a read has stalled at the old one since the last leader lookup', async () => {
     const cluster = scriptedCluster();
     const vault = cluster.client();
     cluster.servesAfterMs = 20_000;
@@ -211,7 +211,7 @@ describe('failover from a frozen node', () => {
     expect(await outcome(cluster, write(vault))).toEqual({ result: three, afterMs: 0 });
   });
 
-  test('a status request skips the node when it fails over from another', async () => {
+  test('when its node goes down, sys.leader() fails over past a node that is known to be frozen', async () => {
     const cluster = scriptedCluster();
     const vault = cluster.client();
     cluster.states[two] = 'frozen';
@@ -222,14 +222,14 @@ describe('failover from a frozen node', () => {
     expect(await outcome(cluster, vault.sys.leader())).toEqual({ result: 'ok', afterMs: 0 });
   });
 
-  test('a read with no retries left waits for its timeout', async () => {
+  test('a read with no retries left does not fail over, and throws TIMEOUT after the full timeout', async () => {
     const cluster = scriptedCluster();
     cluster.states[two] = 'frozen';
     const vault = cluster.client({ address: two, retry: { attempts: 1 } });
     expect(await outcome(cluster, read(vault))).toMatchObject({ result: 'TIMEOUT', afterMs: 60_000 });
   });
 
-  test('a hundred stalled reads cause no more probes than two', async () => {
+  test('100 stalled reads cause the same number of sys/leader probes as 2 stalled reads', async () => {
     const probesFor = async (reads: number) => {
       const cluster = scriptedCluster();
       const vault = cluster.client();
@@ -242,7 +242,7 @@ describe('failover from a frozen node', () => {
   });
 });
 
-describe('a Vault standby, which cannot take over while it forwards to a frozen leader', () => {
+describe('when a Vault standby forwards to a frozen leader', () => {
   function frozenLeader() {
     const cluster = scriptedCluster();
     cluster.holdsForwarded = true;
@@ -251,14 +251,14 @@ describe('a Vault standby, which cannot take over while it forwards to a frozen 
     return cluster;
   }
 
-  test('the client abandons its read there, and waits for the election', async () => {
+  test('the client abandons a read at the standby, and retries it at the new leader after the election', async () => {
     const cluster = frozenLeader();
     const { result, afterMs } = await outcome(cluster, read(cluster.client({ address: two })));
     expect([result, cluster.requested()]).toEqual([three, [two, three]]);
     expect(afterMs).toBeLessThanOrEqual(13_500);
   });
 
-  test('the client abandons its read there even if the probes hang too', async () => {
+  test('the client abandons a read at the standby even if no node responds to probes', async () => {
     const cluster = frozenLeader();
     const reading = outcome(cluster, read(cluster.client({ address: two })));
     Object.assign(cluster.states, { [two]: 'frozen', [three]: 'frozen' });
@@ -267,7 +267,7 @@ describe('a Vault standby, which cannot take over while it forwards to a frozen 
     await reading;
   });
 
-  test('the client abandons its read there if only the other standby responds to probes', async () => {
+  test('the client abandons a read at the standby if only another standby responds to probes', async () => {
     const cluster = frozenLeader();
     cluster.states[two] = 'frozen';
     const reading = outcome(cluster, read(cluster.client({ address: two })));
@@ -282,7 +282,7 @@ describe('a Vault standby, which cannot take over while it forwards to a frozen 
     expect(error).toMatchObject({ code: 'NO_ACTIVE_NODE', unsent: true, retryable: true });
   });
 
-  test('only the first search for the active node waits for the frozen leader', async () => {
+  test("only the first write waits for the frozen leader's probe; the next throws NO_ACTIVE_NODE after 500 ms", async () => {
     const cluster = frozenLeader();
     cluster.states[three] = 'down';
     const vault = cluster.client({ address: two, retry: { attempts: 1 } });
@@ -291,7 +291,7 @@ describe('a Vault standby, which cannot take over while it forwards to a frozen 
     expect(await outcome(cluster, write(vault))).toMatchObject({ result: 'NO_ACTIVE_NODE', afterMs: 500 });
   });
 
-  test('a later search waits for the leader to recover if all standbys are down', async () => {
+  test("a later write waits for the recovered leader's slow probe, and succeeds there, if all standbys are down", async () => {
     const cluster = frozenLeader();
     const vault = cluster.client({ address: two, retry: { attempts: 1 } });
     await outcome(cluster, write(vault));
@@ -307,7 +307,7 @@ describe('a Vault standby, which cannot take over while it forwards to a frozen 
     expect(await outcome(cluster, write(vault))).toEqual({ result: one, afterMs: 100 });
   });
 
-  test('the client sends it a write if the leader denies the probe that it forwards', async () => {
+  test('a write goes to the standby if a forwarded probe gets a 403, which shows that forwarding works', async () => {
     const cluster = scriptedCluster();
     cluster.states[one] = 'frozen';
     cluster.override = ({ origin, path }) => {
@@ -319,13 +319,13 @@ describe('a Vault standby, which cannot take over while it forwards to a frozen 
     expect((await outcome(cluster, write(cluster.client({ address: two })))).result).toBe(two);
   });
 
-  test('the client sends it no write', async () => {
+  test('a write waits for the new leader, and is never sent to the standby', async () => {
     const cluster = frozenLeader();
     await outcome(cluster, write(cluster.client({ address: two })));
     expect(cluster.requested()).toEqual([three]);
   });
 
-  test('the client sends it a write if only the client cannot reach the leader', async () => {
+  test('a write goes to the standby if the standby can reach the leader although the client cannot', async () => {
     const cluster = scriptedCluster();
     cluster.states[one] = 'frozen';
     cluster.override = ({ origin, path }) =>
@@ -339,7 +339,7 @@ describe('a Vault standby, which cannot take over while it forwards to a frozen 
   });
 });
 
-describe('a slow request is not abandoned', () => {
+describe('a slow read does not fail over', () => {
   test.each([one, two])('at %s, which responds to probes', async address => {
     const cluster = scriptedCluster();
     cluster.servesAfterMs = 20_000;
@@ -369,7 +369,7 @@ describe('a slow request is not abandoned', () => {
   });
 });
 
-test('an aborted unseal does not move the next share to another node', async () => {
+test('after an unseal request to a frozen node is aborted, the next unseal request goes to the same node', async () => {
   const cluster = scriptedCluster();
   const vault = cluster.client();
   const unseal = () => vault.send({ route: 'PUT /sys/unseal', body: {}, ...deadline(cluster, 5000) });
@@ -383,7 +383,7 @@ test('an aborted unseal does not move the next share to another node', async () 
 test.each([
   ['a read', read],
   ['a write', write],
-])('%s fails over from a node that rejects it as sealed but reports itself as active', async (_, call) => {
+])('%s fails over if a node that claims to be active responds "Vault is sealed"', async (_, call) => {
   const cluster = scriptedCluster();
   cluster.override = ({ origin, path }) =>
     origin === one && path === '/v1/kv/a'
@@ -392,7 +392,7 @@ test.each([
   expect((await call(cluster.client())).data.node).toBe(two);
 });
 
-test('a write fails over from a node that refuses its connection but reports itself as active', async () => {
+test("a write fails over on ECONNREFUSED even if the node's sys/leader has just said that it is active", async () => {
   const cluster = scriptedCluster();
   cluster.override = ({ origin, path }) => {
     if (origin === one && path === '/v1/kv/a') throw networkError('ECONNREFUSED', 'connect');
@@ -411,7 +411,7 @@ test.each(['sealed', 'frozen'] as const)(
   },
 );
 
-test('a read that got a 502 at the leader and then hit a sealed standby goes on to the third node', async () => {
+test('a read fails over to the third node after a 502 from the leader and a sealed standby', async () => {
   const cluster = scriptedCluster();
   cluster.states[two] = 'sealed';
   cluster.override = ({ origin, path }) =>
@@ -420,7 +420,7 @@ test('a read that got a 502 at the leader and then hit a sealed standby goes on 
   expect(cluster.requested()).toEqual([one, two, three]);
 });
 
-test('a read does not go to a former leader that may lack a write that a standby forwarded', async () => {
+test('a read after a forwarded write goes to the new leader, not to the former one, which may lack the write', async () => {
   const cluster = scriptedCluster('openbao');
   const vault = cluster.client({ address: two });
   // The missed deadline makes the write search for the active node.
@@ -438,7 +438,7 @@ test('a read does not go to a former leader that may lack a write that a standby
   expect(cluster.requested()).toEqual([two, three]);
 });
 
-test('a failed probe does not move a node-specific request to another node', async () => {
+test('an unseal request still goes to the configured address after a probe of that node has failed', async () => {
   const cluster = scriptedCluster();
   const vault = cluster.client({ address: two });
   cluster.states[two] = 'sealed';
@@ -453,7 +453,7 @@ test.each([
   ['a known', (origin: string) => origin],
   ['an unknown', podIp],
 ])(
-  'a redirect to %s address does not move a node-specific request to another node',
+  'sys.leader() still goes to the first node after a write was redirected to %s address',
   async (_, advertised) => {
     const cluster = scriptedCluster();
     cluster.advertised = advertised;
@@ -466,7 +466,7 @@ test.each([
   },
 );
 
-test('a missed deadline causes no health probe of a node that responds to other requests', async () => {
+test('a read that misses its deadline triggers no probe if the node responds to other requests meanwhile', async () => {
   const cluster = scriptedCluster();
   const vault = cluster.client();
   cluster.servesAfterMs = 300;
@@ -479,7 +479,7 @@ test('a missed deadline causes no health probe of a node that responds to other 
   expect(cluster.sent.map(({ path }) => path)).toEqual(['/v1/kv/a', '/v1/sys/leader', '/v1/kv/a']);
 });
 
-test('writes that wait for an election share their probes', async () => {
+test('100 writes that wait for an election share their sys/leader probes', async () => {
   const cluster = scriptedCluster();
   let draws = 0;
   const vault = cluster.client({ random: () => ((draws++ * 37) % 100) / 100 });
@@ -489,11 +489,11 @@ test('writes that wait for an election share their probes', async () => {
   expect(cluster.sent.filter(({ path }) => path === '/v1/sys/leader').length).toBeLessThan(80);
 });
 
-describe('a leader that gets sealed', () => {
+describe('when the leader gets sealed', () => {
   test.each([
     ['all nodes', [one, two, three]],
     ['two nodes', [one, two]],
-  ])('fails no request of a client that has %s, during the election', async (_, nodes) => {
+  ])('requests of a client that lists %s succeed after the election', async (_, nodes) => {
     for (const call of [read, write]) {
       const cluster = scriptedCluster();
       cluster.states[one] = 'sealed';
@@ -502,7 +502,7 @@ describe('a leader that gets sealed', () => {
     }
   });
 
-  test("fails no request that a standby redirects to it, even if the client's probes are blocked", async () => {
+  test('a read that standbys redirect to the sealed node succeeds after the election, even if probes are blocked', async () => {
     const cluster = scriptedCluster();
     cluster.states[one] = 'sealed';
     cluster.override = ({ path }) => (path.startsWith('/v1/sys/') ? { status: 403 } : undefined);
@@ -510,7 +510,7 @@ describe('a leader that gets sealed', () => {
     expect((await outcome(cluster, read(cluster.client()))).error).toBeUndefined();
   });
 
-  test('fails no request while standbys still relay its responses', async () => {
+  test('a read succeeds after the election even if standbys relay "Vault is sealed" until then', async () => {
     const cluster = scriptedCluster();
     cluster.states[one] = 'sealed';
     cluster.override = ({ path }) =>
@@ -521,7 +521,7 @@ describe('a leader that gets sealed', () => {
     expect((await outcome(cluster, read(cluster.client()))).error).toBeUndefined();
   });
 
-  test('gets one attempt, like each other node, if the whole cluster is sealed', async () => {
+  test('a read tries each node once and throws SEALED if all other nodes are sealed too', async () => {
     const cluster = scriptedCluster();
     const vault = cluster.client();
     await read(vault);
@@ -531,7 +531,7 @@ describe('a leader that gets sealed', () => {
     expect(cluster.requested()).toEqual([one, two, three]);
   });
 
-  test('fails no read that it cancels with status 400', async () => {
+  test('a read that fails with 400 "context canceled" is retried, and succeeds', async () => {
     const cluster = scriptedCluster();
     const canceled = [{ status: 400, body: { errors: ['failed to persist entry: context canceled'] } }];
     cluster.override = () => canceled.pop();
@@ -569,7 +569,7 @@ describe('a redirect to an address that is not among the configured nodes', () =
     }
   });
 
-  test('does not make a session discard its wrapped secret ID', async () => {
+  test('is retried during an unwrap, so that a session still logs in with its wrapped secret ID', async () => {
     const cluster = scriptedCluster();
     const redirects = [{ status: 307, headers: { location: `${podIp(one)}/v1/sys/wrapping/unwrap` } }];
     cluster.override = ({ path }) => {
@@ -587,7 +587,7 @@ describe('a redirect to an address that is not among the configured nodes', () =
     expect((await outcome(cluster, openSession(vault, method))).error).toBeUndefined();
   });
 
-  test('fails a request that disables forwarding at once, even after other requests succeeded', async () => {
+  test('throws REDIRECT_REFUSED at once for a request with X-Vault-No-Request-Forwarding', async () => {
     const cluster = scriptedCluster();
     cluster.advertised = podIp;
     const vault = cluster.client({ address: two, nodes: [] });
@@ -597,7 +597,7 @@ describe('a redirect to an address that is not among the configured nodes', () =
     expect(await outcome(cluster, call)).toMatchObject({ result: 'REDIRECT_REFUSED', afterMs: 0 });
   });
 
-  test('fails a write with unsent: false, whether the retries or the deadline run out', async () => {
+  test('leaves unsent: false on the error of a write, whether its retries run out or its deadline expires', async () => {
     for (const [deadlineMs, code] of [
       [60_000, 'REDIRECT_REFUSED'],
       [1100, 'ABORTED'],
@@ -609,7 +609,7 @@ describe('a redirect to an address that is not among the configured nodes', () =
     }
   });
 
-  test('fails a snapshot at once', async () => {
+  test('makes raft.snapshot() throw REDIRECT_REFUSED without a retry', async () => {
     const cluster = scriptedCluster();
     cluster.advertised = podIp;
     const ended = await outcome(cluster, cluster.client({ address: two }).raft.snapshot());
@@ -617,7 +617,7 @@ describe('a redirect to an address that is not among the configured nodes', () =
   });
 
   test.each([{}, { repeat: 'never' } as const])(
-    'after a step-down does not fail a write with %j',
+    'does not fail a write with the options %j after a step-down',
     async options => {
       const cluster = scriptedCluster();
       cluster.advertised = podIp;
@@ -649,14 +649,14 @@ describe('a request that is not idempotent', () => {
     expect(cluster.requested()).toEqual([two, two]);
   });
 
-  test('causes one probe of a standby of OpenBao while that keeps responding', async () => {
+  test('causes only one sys/leader probe, however often it is sent to an OpenBao standby that keeps responding', async () => {
     const cluster = scriptedCluster('openbao');
     const vault = cluster.client({ address: two });
     for (let count = 0; count < 3; count++) await write(vault);
     expect(cluster.sent.filter(({ path }) => path === '/v1/sys/leader')).toHaveLength(1);
   });
 
-  test('goes to the active node again within 5 s after one of the nodes has become the leader', async () => {
+  test('goes directly to a listed node within 5 s after that node takes over from an unlisted leader', async () => {
     const cluster = scriptedCluster();
     const vault = cluster.client({ address: two, nodes: [three] });
     await write(vault);
@@ -665,7 +665,7 @@ describe('a request that is not idempotent', () => {
     expect((await write(vault)).data.node).toBe(three);
   });
 
-  test('is redirected only once after a step-down', async () => {
+  test('goes directly to the new leader after one redirect has revealed a step-down', async () => {
     const cluster = scriptedCluster();
     const vault = cluster.client();
     await write(vault);
@@ -688,7 +688,7 @@ describe('a request that is not idempotent', () => {
     expect(cluster.requested()).toEqual([two, three]);
   });
 
-  test('causes no probe of the other nodes if the first is active', async () => {
+  test('causes no probe of the other nodes if the first node is active', async () => {
     const cluster = scriptedCluster();
     await write(cluster.client());
     expect(cluster.sent.map(({ origin }) => origin)).toEqual([one, one]);
@@ -697,7 +697,7 @@ describe('a request that is not idempotent', () => {
   test.each([
     [{ repeat: 'never' }, {}],
     [{}, { retry: { attempts: 1 } }],
-  ] as const)('with options %j %j avoids a leader that just died', async (options, clientOptions) => {
+  ] as const)('reaches the new leader with options %j %j', async (options, clientOptions) => {
     const cluster = scriptedCluster();
     const vault = cluster.client({ address: two, ...clientOptions });
     await write(vault);
@@ -725,7 +725,7 @@ describe('a request that is not idempotent', () => {
     for (const call of [write, write, read]) expect((await call(vault)).data.node).toBe(two);
   });
 
-  test('is forwarded behind a load balancer that once reported itself as active', async () => {
+  test('succeeds through a load balancer that routes the sys/leader probe to the leader, but the request to a standby', async () => {
     const cluster = scriptedCluster();
     cluster.advertised = podIp;
     cluster.override = ({ path }) =>

@@ -110,7 +110,7 @@ test('an AggregateError of connect failures counts as unsent', () => {
   expect(provablyUnsent(all)).toBe(true);
 });
 
-test('an aborted call is not unsent, even if the abort reason is a connect error', () => {
+test('failureFromTransport sets unsent: false for an aborted call, even if the abort reason is a connect error', () => {
   for (const reason of [networkError('ECONNREFUSED', 'connect'), new TransportTimeout(50, true)]) {
     const signal = AbortSignal.abort(reason);
     expect(failureFromTransport(reason, where, signal)).toMatchObject({

@@ -206,7 +206,7 @@ describe('the timeout of fetchTransport', () => {
 });
 
 describe('aborting fetchTransport', () => {
-  test('rejects before and during a request, and a finished request leaves no listener', async () => {
+  test('rejects with the abort reason before or during a request, and leaves no listener after a finished request', async () => {
     const { origin, sockets } = await loopback((request, response) =>
       request.url === '/v1/slow' ? controller.abort(new Error('enough')) : respondOk(request, response),
     );

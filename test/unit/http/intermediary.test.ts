@@ -20,7 +20,7 @@ function open(steps: readonly Step[], options: Partial<VaultClientOptions> = {})
   return { vault, clock, sent: transport.sent, get: () => vault.kv('secret').get('app') };
 }
 
-describe.each([401, 403, 404, 405])("a gateway's %i", status => {
+describe.each([401, 403, 404, 405])("a gateway's %i response", status => {
   test.each([
     '',
     '<html>',
@@ -83,7 +83,7 @@ describe.each([
 describe('a single address that may be a load balancer', () => {
   const sealed = { status: 503, body: { errors: ['Vault is sealed'] } };
 
-  test('a read is retried after a sealed node, or a redirect to a hidden node', async () => {
+  test('a read is retried at that address after "Vault is sealed", or after a redirect to an unlisted node', async () => {
     const redirect = { status: 307, headers: { location: `${two}/v1/secret/data/app` } };
     const { get, sent } = open([secret, sealed, sealed, redirect, secret]);
     await get();
@@ -91,14 +91,14 @@ describe('a single address that may be a load balancer', () => {
     expect(sent.map(({ origin }) => origin)).toEqual([one, one, one, one, one]);
   });
 
-  test('a read is still retried after a sealed node if the previous request was denied', async () => {
+  test('a read is retried after "Vault is sealed" even if the previous request got a 403', async () => {
     const { get } = open([secret, { status: 403, body: { errors: ['permission denied'] } }, sealed, secret]);
     await get();
     await expect(get()).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
     await expect(get()).resolves.toBeDefined();
   });
 
-  test('a KV write is retried after two sealed nodes, but not if a sealing node applied it', async () => {
+  test('a KV write is retried after two sealed responses, but not if the node applied it just before it was sealed', async () => {
     const mount = { body: { data: { options: { version: '2' } } } };
     const twice = open([mount, sealed, sealed, { body: { data: { version: 1 } } }]);
     expect(await twice.vault.kv('secret').write('app', {})).toEqual({ version: 1 });
@@ -107,7 +107,7 @@ describe('a single address that may be a load balancer', () => {
     expect(midway.sent.filter(({ method }) => method === 'POST')).toHaveLength(1);
   });
 
-  test('a lasting seal throws SEALED without backoff, and only the first call retries', async () => {
+  test('if the server stays sealed, the first read throws SEALED after 12 immediate attempts, and the next after one', async () => {
     const { get, clock } = open([secret, sealed]);
     await get();
     await expect(get()).rejects.toMatchObject({ code: 'SEALED', attempts: 12 });
@@ -163,7 +163,7 @@ describe('the headers option of a client', () => {
 });
 
 test.each([302, 307])(
-  "a gateway's %i to its login page gets neither the token nor the data",
+  "a gateway's %i redirect to its login page throws REDIRECT_REFUSED, and is not followed",
   async status => {
     const { vault, sent } = open([
       { status, headers: { location: '/login?next=/v1/kv/a' } },

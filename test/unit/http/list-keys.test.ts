@@ -98,7 +98,7 @@ describe('listPages', () => {
     await expect(listUnordered(requestPage)).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
   });
 
-  test('pages on the client if the server ignores paging parameters, and sends them only once', async () => {
+  test('applies "after" and "limit" itself if the server ignores them, and stops sending them', async () => {
     const sorted = ['a', 'ab', 'b', '\uff5e', '\u{1f511}'];
     const queries: PageQuery[] = [];
     const requestPage = async (query: PageQuery) => {
@@ -114,7 +114,7 @@ describe('listPages', () => {
     expect(queries).toEqual([{ after: 'a', limit: 2 }, {}, {}]);
   });
 
-  test('returns an unordered list complete, or throws PERMISSION_DENIED', async () => {
+  test('listUnordered returns every name, or throws PERMISSION_DENIED if a limited server ignores "after"', async () => {
     expect(await listUnordered(server(names).requestPage)).toEqual(names);
     expect(await listUnordered(server(names, 6).requestPage)).toEqual(names);
     for (const most of [5, 2]) {

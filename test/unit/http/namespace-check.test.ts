@@ -71,7 +71,7 @@ test.each([
   ["a proxy's rate limit", { status: 429, body: '<html>' }],
   ["a gateway's rate limit", { status: 429, body: { message: 'slow down' } }],
   ["Vault's rate limit", { status: 429, body: { errors: ['rate limit quota exceeded'] } }],
-])('if the namespace check gets %s, a write waits for the check, and a read does not', async (_, outage) => {
+])('if the namespace check gets %s, a write is held back, but a read is sent', async (_, outage) => {
   const without = inNamespace(outage, outage, { body: community });
   await expect(without.kv.write('a', {})).rejects.toMatchObject({ code: 'UNSUPPORTED_BY_SERVER' });
   expect(without.methods()).not.toContain('POST');
@@ -85,7 +85,7 @@ test.each([
   await expect(lasting.delete('a')).rejects.toMatchObject({ unsent: true, retryable: true });
 });
 
-test('the namespace check runs again after a gateway returned 404 for every route', async () => {
+test('the check for namespace support runs again after a gateway returned 404 for every route', async () => {
   const { kv } = inNamespace({ status: 404 }, { status: 404 }, { body: community });
   await expect(kv.read('a')).rejects.toMatchObject({ code: 'PROTOCOL' });
   await expect(kv.write('a', {})).rejects.toMatchObject({ code: 'UNSUPPORTED_BY_SERVER' });
@@ -99,7 +99,7 @@ test('a namespaced write to a sealed node throws SEALED after one attempt', asyn
   await expect(kv.write('a', {})).rejects.toMatchObject({ code: 'SEALED', attempts: 1 });
 });
 
-test('the namespace check fails over if the first node is unreachable', async () => {
+test('the check for namespace support fails over if the first node is unreachable', async () => {
   const [address, other] = ['http://node1:8200', 'http://node2:8200'];
   const transport = scriptedTransport(({ origin }) =>
     origin === other ? { body: community } : networkError('ECONNRESET'),

@@ -79,11 +79,11 @@ it.each<[Name, Attempt['applied'], Attempt['cause']]>([
   ['reset', 'maybe', 'interrupted'],
   ['internal', 'maybe', 'interrupted'],
   ['conflict', 'no', 'final'],
-])('the attempt %s is classified as applied: %s, cause: %s', (name, applied, cause) => {
+])('classifyAttempt maps the failure "%s" to applied: %s, cause: %s', (name, applied, cause) => {
   expect(attempts[name]).toMatchObject({ applied, cause });
 });
 
-it('a request that was never sent, or that no standby may forward, was not applied', () => {
+it("classifyAttempt returns applied: 'no' if a request was never sent, or was redirected with forwarding disabled", () => {
   expect(classifyAttempt(attempts.reset.error).applied).toBe('no');
   expect(classifyAttempt(attempts.deadLeader.error, { ...redirected, mayBeForwarded: false }).applied).toBe(
     'no',
@@ -122,7 +122,7 @@ function stepsAfter(names: string, policy: Partial<RetryPolicy>): string {
 
 describe.each<[string, Partial<RetryPolicy>, [string, string][]]>([
   [
-    'a once-only request',
+    "a request with repeat: 'never'",
     { repeat: 'never', nodes: 3 },
     [
       ['refused', '!refused'],
@@ -157,7 +157,7 @@ describe.each<[string, Partial<RetryPolicy>, [string, string][]]>([
     ],
   ],
   [
-    'a write with a lookup',
+    'a write whose outcome can be looked up',
     { canVerify: true, nodes: 3 },
     [
       ['refused election conflict', 'fail-over 250 !conflict'],
@@ -206,7 +206,7 @@ describe.each<[string, Partial<RetryPolicy>, [string, string][]]>([
     ],
   ],
   ['a write with cas', { canVerify: true, hasCas: true }, [['redirect conflict', 'follow !conflict?']]],
-  ['a once-only request with a lookup', { repeat: 'never', canVerify: true }, [['refused', '!refused']]],
+  ["repeat: 'never' with a lookup", { repeat: 'never', canVerify: true }, [['refused', '!refused']]],
   ['a write without backoff', { backsOff: false, nodes: 2 }, [['refused refused', 'fail-over !refused']]],
   [
     'a write with two attempts',
@@ -222,7 +222,7 @@ describe.each<[string, Partial<RetryPolicy>, [string, string][]]>([
     [['busy busy busy', '250 350 !busy']],
   ],
 ])('nextStep for %s', (_, policy, table) => {
-  it.each(table)('after the attempts "%s", the steps are "%s"', (names, steps) => {
+  it.each(table)('responds to the failures "%s" with the retry steps "%s"', (names, steps) => {
     expect(stepsAfter(names, policy)).toBe(steps);
   });
 });
@@ -230,15 +230,15 @@ describe.each<[string, Partial<RetryPolicy>, [string, string][]]>([
 it.each<[string, boolean, string, Partial<RetryPolicy>]>([
   ['a read', true, '', {}],
   ['a write', false, '', { repeat: 'unsent' }],
-  ['a once-only request', false, '', { repeat: 'never' }],
+  ["a request with repeat: 'never'", false, '', { repeat: 'never' }],
   ['the last attempt of a read', false, 'refused', { retry: { ...retry, attempts: 2 } }],
   ['a read that was abandoned at every node', false, 'abandoned abandoned', {}],
-])('mayAbandonAttempt for %s is %s', (_, expected, names, policy) => {
+])('whether a stalled attempt of %s may be abandoned is %s', (_, expected, names, policy) => {
   const history = (names ? named(names) : []).map(one => ({ ...one, step: 'fail-over', atMs: 0 }) as const);
   expect(mayAbandonAttempt(history, { ...write, repeat: 'safe', nodes: 2, ...policy })).toBe(expected);
 });
 
-describe('findLostResponse with a lookup that fails', () => {
+describe('findLostResponse, if it cannot look up whether a write was applied,', () => {
   const aborted = attempts.aborted.error;
 
   it.each<[string, PastAttempt['step'], AttemptError, Name | 'retry']>([
@@ -251,7 +251,7 @@ describe('findLostResponse with a lookup that fails', () => {
     ['reset redirect conflict', 'throw', aborted, 'redirect'],
     ['gateway reset refused conflict', 'throw', attempts.internal.error, 'reset'],
     ['reset denied', 'throw', attempts.internal.error, 'denied'],
-  ])('retries or throws after %s, at the step %s (%#)', async (names, step, error, expected) => {
+  ])('retries or throws after the failures %s, at step %s (%#)', async (names, step, error, expected) => {
     const call: Pick<Call, 'findLost'> = { findLost: () => Promise.reject(error) };
     const history = named(names).map(attempt => ({ ...attempt, step, atMs: 0 }));
     expect(await findLostResponse(call as Call, history).then(found => found ?? 'retry', nameOf)).toBe(
@@ -260,11 +260,11 @@ describe('findLostResponse with a lookup that fails', () => {
   });
 });
 
-describe('reportedError', () => {
+describe('reportedError, which picks the error that a failed call throws,', () => {
   const { error } = attempts.refused;
   const request = (writes: boolean) => ({ writes, call: { route: 'POST /a' } });
 
-  it('keeps unsent: true if no attempt can have been applied', () => {
+  it('keeps unsent: true if the server cannot have applied any attempt', () => {
     expect(reportedError(error, named('election refused'), request(true))).toBe(error);
   });
 
@@ -272,7 +272,7 @@ describe('reportedError', () => {
     expect(nameOf(reportedError(error, named('gateway reset refused'), request(true)))).toBe('reset');
   });
 
-  it.each(['redirect', 'unknownAddress', 'lostLeader', 'reset'])('prefers %s to a later conflict', name => {
+  it.each(['redirect', 'unknownAddress', 'lostLeader', 'reset'])('returns %s, not a cas conflict', name => {
     const reported = reportedError(attempts.conflict.error, named(`${name} conflict`), request(true));
     expect([nameOf(reported), reported.unsent]).toEqual([name, false]);
   });
@@ -282,14 +282,14 @@ describe('reportedError', () => {
     expect(nameOf(reportedError(attempts.conflict.error, history, request(true)))).toBe('conflict');
   });
 
-  it('returns the 403 that follows an interrupted attempt', () => {
+  it('returns PERMISSION_DENIED if a 403 follows a connection reset', () => {
     expect(nameOf(reportedError(attempts.denied.error, named('reset denied'), request(true)))).toBe('denied');
   });
 
   it.each([
     ['deadLeader refused', true, 'this attempt was not sent; the request may have been applied before that'],
     ['reset refused', false, 'this attempt was not sent'],
-  ])('sets unsent: false after %s', (names, writes, message) => {
+  ])('sets unsent: false after the failures "%s"', (names, writes, message) => {
     expect(reportedError(error, named(names), request(writes))).toMatchObject({ unsent: false, message });
   });
 });

@@ -27,7 +27,7 @@ it('paginate joins the pages of a sorted list, with their key_info', async () =>
   );
 });
 
-it('paginate returns all names or throws, if the listed names differ from the stored names', async () => {
+it('paginate never returns a partial list, even if the server lists names in another form than it stores them', async () => {
   const show = (name: string): string => name.replace('-', ':');
   const statuses = new Set<string>();
   await fc.assert(

@@ -135,7 +135,7 @@ describe('a response', () => {
     expect((await send()).body).toBeUndefined();
   });
 
-  test("to expect: 'stream' is a stream, or an error if the request is denied", async () => {
+  test("is a stream with expect: 'stream', but a 403 still throws PERMISSION_DENIED", async () => {
     const { send } = open([{ body: 'bytes' }, { status: 403, body: { errors: ['permission denied'] } }]);
     const reply = await send({ expect: 'stream' });
     expect(await new Response(reply.stream).text()).toBe('bytes');
@@ -220,7 +220,7 @@ describe('a response', () => {
     ['auth.client_token', 'INVALID_INPUT', 0],
     ['database', 'PROTOCOL', 1],
     ['wrap_info.token', 'PROTOCOL', 1],
-  ])('that needs %s despite wrapTtl fails with %s after %i requests', async (field, code, requests) => {
+  ])('that must have %s throws %s after %i requests if wrapTtl is set', async (field, code, requests) => {
     const { send, sent } = open([{ body: {} }]);
     await expect(send({ needs: [field], wrapTtl: '5m' })).rejects.toMatchObject({ code });
     expect(sent).toHaveLength(requests);
@@ -341,7 +341,7 @@ describe('retries', () => {
     ['never', reset, 1],
     ['never', refused, 1],
     ['never', new TransportTimeout(5, true), 1],
-  ] as const)('with repeat: %s, the failure %s leads to %i attempts', async (repeat, failure, times) => {
+  ] as const)("with repeat: '%s', the failure %s leads to %i attempts", async (repeat, failure, times) => {
     const { send, sent } = open([failure]);
     await expect(send({ repeat })).rejects.toMatchObject({ retryable: true });
     expect(sent).toHaveLength(times);
@@ -362,13 +362,13 @@ describe('retries', () => {
     ['unsent', { status: 429, body: { errors: ['rate limit quota exceeded'] } }, 4],
     ['never', noLeader, 1],
     ['never', { status: 429, body: { errors: ['rate limit quota exceeded'] } }, 1],
-  ] as const)('with repeat: %s, the response %j leads to %i attempts', async (repeat, response, times) => {
+  ] as const)("with repeat: '%s', a response %j causes %i attempts", async (repeat, response, times) => {
     const { send, sent } = open([response]);
     await expect(send({ repeat })).rejects.toThrow();
     expect(sent).toHaveLength(times);
   });
 
-  test('depend on the HTTP method if the call does not set repeat', async () => {
+  test('after a connection reset happen for GET and LIST, but not for POST, PUT or DELETE, unless "repeat" is set', async () => {
     for (const [route, times] of [
       ['GET /x', 4],
       ['LIST /x', 4],
@@ -444,7 +444,7 @@ describe('failover', () => {
     expect(sent).toHaveLength(1);
   });
 
-  test('is not undone by a late failure from an earlier node', async () => {
+  test('does not return to an earlier node when a slow request to that node fails late', async () => {
     let release = () => {};
     const gate = new Promise<void>(resolve => {
       release = resolve;
@@ -462,14 +462,14 @@ describe('failover', () => {
     expect(nodes()).toEqual([one, one, two, three, three]);
   });
 
-  test('follows a backoff if the first node has no leader', async () => {
+  test('happens only after a backoff delay if the first node reports that there is no leader', async () => {
     const { send, clock, nodes } = open([noLeader, ok], { origins: [one, two] });
     await send();
     expect(nodes()).toEqual([one, two]);
     expect(clock.delays).toEqual([125]);
   });
 
-  test('happens once for a hundred requests that fail together', async () => {
+  test('moves 100 requests that fail together to the same next node', async () => {
     let release = () => {};
     const gate = new Promise<void>(resolve => {
       release = resolve;
@@ -488,13 +488,13 @@ describe('failover', () => {
     expect(nodes()).not.toContain(three);
   });
 
-  test('does not happen if the call names its node', async () => {
+  test('does not happen if the call is pinned to one node with the origins option', async () => {
     const { send, nodes } = open([refused], { origins: [one, two] });
     await expect(send({ origins: [two] })).rejects.toMatchObject({ code: 'NETWORK', node: two });
     expect(new Set(nodes())).toEqual(new Set([two]));
   });
 
-  test('does not happen because the caller aborted', async () => {
+  test('is not triggered by a request that the caller aborts', async () => {
     const controller = new AbortController();
     const script = () => {
       controller.abort();
@@ -508,7 +508,7 @@ describe('failover', () => {
 });
 
 describe('aborting a request', () => {
-  test('before the request reports it as unsent', async () => {
+  test('before it is sent throws ABORTED with unsent: true', async () => {
     const { send, sent } = open([ok]);
     const reason = new Error('shutdown');
     await expect(send({ signal: AbortSignal.abort(reason) })).rejects.toMatchObject({
@@ -523,7 +523,7 @@ describe('aborting a request', () => {
   test.each([
     ['PUT /sys/step-down', 'aborted by the caller; the server may still apply it'],
     ['GET /sys/leader', 'aborted by the caller'],
-  ])('during %s says "%s"', async (route, message) => {
+  ])('while %s is in flight throws ABORTED with "%s"', async (route, message) => {
     const controller = new AbortController();
     const { send } = open([
       () => {

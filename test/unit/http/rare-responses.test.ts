@@ -32,7 +32,7 @@ it.each([
 it.each([
   ['announces', () => new Response('{}', { headers: { 'content-length': '2000' } })],
   ['has', () => new Response(' '.repeat(2000))],
-])('a fetch response that %s too many bytes is rejected without a retry', async (_, respond) => {
+])('a response that %s more than maxAnswerBytes throws without a retry', async (_, respond) => {
   const fetch = vi.fn(async () => respond());
   const vault = new VaultClient({ address, transport: fetchTransport(fetch) });
   await expect(vault.request('GET /sys/seal-status', { maxAnswerBytes: 1000 })).rejects.toThrow(
@@ -55,7 +55,7 @@ describe('a list under a pagination limit', () => {
   });
 });
 
-it('NodeProbes stops waiting for leader probes after one times out, until a probe succeeds again', async () => {
+it('after a sys/leader probe times out, NodeProbes reports "unanswered" at once until a background probe succeeds', async () => {
   const view = { is_self: true };
   const queryNode = vi
     .fn<QueryNode>()
@@ -73,7 +73,7 @@ it('NodeProbes stops waiting for leader probes after one times out, until a prob
   expect(await probes.leader(address)).toBe(view);
 });
 
-it('EnterpriseIndex keeps the highest valid index for a minute', async () => {
+it('EnterpriseIndex sends the highest valid X-Vault-Index of past writes, for one minute', async () => {
   const clock = new VirtualClock();
   const index = new EnterpriseIndex(clock);
   const highest = btoa('v1:cluster:10:0:');
@@ -83,7 +83,7 @@ it('EnterpriseIndex keeps the highest valid index for a minute', async () => {
   expect(index.headers([address])).toBeUndefined();
 });
 
-it('EnterpriseIndex prefers a higher replicated index, and sends it to no other cluster', () => {
+it('EnterpriseIndex breaks a tie between X-Vault-Index values by the replicated index, and sends none to other clusters', () => {
   const index = new EnterpriseIndex(manualClock());
   const replicated = btoa('v1:cluster:10:6:');
   for (const header of [btoa('v1:cluster:10:5:'), replicated, btoa('v1:cluster:10:4:')])
@@ -92,7 +92,7 @@ it('EnterpriseIndex prefers a higher replicated index, and sends it to no other 
   expect(index.headers(['http://other:8200'])).toBeUndefined();
 });
 
-it('paginate throws if consecutive pages do not overlap', async () => {
+it('paginate throws if a page does not overlap the previous one, because names may be missing between them', async () => {
   const list = paginate(async query => {
     if (query.limit === -1 || query.limit === 3) throw new VaultError('PERMISSION_DENIED', 'denied');
     return { data: { keys: 'after' in query ? ['c', 'd'] : ['a', 'b'] } } as unknown as ListResponse;
@@ -118,7 +118,7 @@ it('a response with both data and wrap_info is returned, not treated as APPROVAL
 it.each([
   ['a cluster ID', '{"value":"7"}'],
   ['a value', '{"cluster":"a"}'],
-])('an X-Vault-Index without %s is not sent back', async (_, index) => {
+])('the client does not send back an X-Vault-Index that lacks %s', async (_, index) => {
   const headers = { 'x-vault-index': btoa(index) };
   const transport = scriptedTransport({ body: { data: {}, version: '2.7.2' }, headers });
   const kv = new VaultClient({ address, transport, clock: manualClock() }).kv1('kv');
@@ -131,7 +131,7 @@ it.each([
 it.each([
   ['ERR_SSL_TLSV1_ALERT_UNKNOWN_CA', { message: expect.stringContaining('rejected the client certificate') }],
   ['ERR_SSL_WRONG_VERSION_NUMBER', { unsent: false }],
-])('after the handshake, %s gets a TLS hint or unsent: false', async (code, expected) => {
+])('%s after the TLS handshake yields a certificate hint or unsent: false', async (code, expected) => {
   const transport = scriptedTransport(Object.assign(networkError(code), { unsent: false }));
   const vault = new VaultClient({ address, transport, clock: manualClock() });
   expect(await failure(vault.send({ route: 'POST /sys/seal' }))).toMatchObject(expected);
@@ -145,7 +145,7 @@ it('wrapping.wrap rejects conflicting ttl and wrapTtl, and sends nothing', async
   expect(transport.sent).toEqual([]);
 });
 
-it('NodeProbes treats a probe that throws as having no response', async () => {
+it('NodeProbes returns "unanswered" instead of throwing if a probe throws', async () => {
   const probes = new NodeProbes(vi.fn<QueryNode>().mockRejectedValue(new RangeError('a bug')));
   expect(await probes.leader(address)).toBe('unanswered');
 });

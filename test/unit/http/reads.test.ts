@@ -51,7 +51,7 @@ const indexed = (value: number | string, cluster = 'a', body: object = {}): Scri
 const furthest = String(2n ** 64n - 1n);
 
 describe('read-your-writes with a server that returns X-Vault-Index', () => {
-  test('every request after a write carries its index, and none before', async () => {
+  test("every request after a write carries the write's index, and earlier requests carry none", async () => {
     const { vault, sent } = open(() => indexed(7));
     await vault.kv1('kv').read('a');
     await vault.kv1('kv').write('a', {});
@@ -78,14 +78,14 @@ describe('read-your-writes with a server that returns X-Vault-Index', () => {
     ]);
   });
 
-  test('a read that creates a lease counts as a write', async () => {
+  test('the index of a read that creates a lease is sent with later requests, like that of a write', async () => {
     const { vault, sent } = open(() => indexed(5, 'a', { lease_id: 'database/creds/app/1', data: {} }));
     await vault.send({ route: 'GET /database/creds/app' });
     await vault.kv1('kv').read('a');
     expect(sent().at(-1)).toEqual([one, 'GET /kv/a', 'a 5']);
   });
 
-  test('the new, lower index is sent after a restore', async () => {
+  test("the client adopts the server's lower index after a snapshot restore", async () => {
     let value = 900;
     const { vault, sent } = open(() => indexed(value));
     await vault.kv1('kv').write('a', {});
@@ -114,7 +114,7 @@ describe('read-your-writes with a server that returns X-Vault-Index', () => {
     expect(sent().at(-1)).toEqual([one, 'GET /kv/a', 'a 10']);
   });
 
-  test('a standby of OpenBao 2.7.0 is trusted to obey the index', async () => {
+  test('a read after a write stays at an OpenBao 2.7.0 standby, which honours the index', async () => {
     const leader = older({ active: two });
     const { vault, sent } = open(request =>
       request.path === '/v1/sys/leader' ? leader(request) : indexed(7, 'a', { version: '2.7.0' }),
@@ -124,7 +124,7 @@ describe('read-your-writes with a server that returns X-Vault-Index', () => {
     expect(sent().at(-1)).toEqual([one, 'GET /kv/a', 'a 7']);
   });
 
-  test('a replacement cluster gets the old index at most once', async () => {
+  test("if a new cluster replaces the old one, the client sends the old cluster's index only once", async () => {
     let cluster = 'old';
     const { vault, sent } = open(() => indexed(5, cluster));
     await vault.kv1('kv').write('a', {});
@@ -138,7 +138,7 @@ describe('read-your-writes with a server that returns X-Vault-Index', () => {
     ]);
   });
 
-  test('an unknown node is checked for its cluster ID, and another cluster gets no index', async () => {
+  test('the client looks up the cluster ID of a new node, and sends the index only to nodes of the same cluster', async () => {
     const { vault, sent } = open(({ origin, path }) => {
       const cluster = origin === one ? 'a' : 'b';
       return path === '/v1/sys/health'
@@ -159,7 +159,7 @@ describe('read-your-writes with a server that returns X-Vault-Index', () => {
     ]);
   });
 
-  test('the maximum index is sent after a write that may have been applied', async () => {
+  test('after a write whose response was lost, the next read sends the maximum index, so that standbys forward it', async () => {
     const { vault, sent } = open(request => (request.path.endsWith('/lost') ? lost : indexed(7)));
     await vault.kv1('kv').write('a', {});
     await expect(vault.send({ route: 'POST /kv/lost', body: {} })).rejects.toThrow();
@@ -188,7 +188,7 @@ describe('read-your-writes with a server that returns X-Vault-Index', () => {
     ]);
   });
 
-  test('withNode and node-specific requests carry no index', async () => {
+  test('requests through withNode, sys.sealStatus and sys.stepDown carry no index', async () => {
     const { vault, sent } = open(() => indexed(7, 'a', { sealed: false, initialized: true, data: {} }));
     await vault.withNode(two).kv1('kv').write('a', {});
     await vault.withNode(one).kv1('kv').read('a');
@@ -205,13 +205,13 @@ describe('read-your-writes with a server that returns X-Vault-Index', () => {
   });
 });
 
-describe('a server whose index is not a number', () => {
+describe('read-your-writes with a non-numeric X-Vault-Index', () => {
   const forwarded = 'a FFFFFFFF/FFFFFFFF';
   const ownRequests = (sent: () => unknown[][]) =>
     sent().filter(([, what]) => !String(what).includes('/sys/'));
 
   test.each(['0/1532D68', '1A/B8'])(
-    'on PostgreSQL at %s is told to forward every request that follows a write',
+    'with the PostgreSQL index %s, every request after a write demands forwarding to the leader',
     async position => {
       const { vault, sent } = open(() => indexed(position), { nodes: [] });
       await vault.kv1('kv').write('a', {});
@@ -221,7 +221,7 @@ describe('a server whose index is not a number', () => {
     },
   );
 
-  test("on PostgreSQL is told to forward a first read only with reads: 'leader'", async () => {
+  test("with PostgreSQL storage, a read before any write demands forwarding only with reads: 'leader'", async () => {
     const status = { cluster_id: 'a', storage_type: 'postgresql' };
     const { vault, sent } = open(() => indexed('0/1532D68', 'a', status), { nodes: [] });
     await vault.withReads('leader').kv1('kv').read('a');
@@ -232,7 +232,7 @@ describe('a server whose index is not a number', () => {
   test.each([
     ['the active node', [two, three], two],
     ['its only address', [], one],
-  ])('of an unknown format gets the index back unchanged, at %s', async (_, nodes, node) => {
+  ])('an index of unknown format is sent unchanged with the next read, to %s', async (_, nodes, node) => {
     const leader = older({ active: two });
     const { vault, sent } = open(
       request => (request.path === '/v1/sys/leader' ? leader(request) : indexed('x-7')),
@@ -265,7 +265,7 @@ function older(state: { active: string | undefined }): Responder {
 }
 const leaderProbes = [one, two, three].map(node => [node, 'GET /sys/leader']);
 
-describe('read-your-writes with a server that returns no index', () => {
+describe('read-your-writes with a server that returns no X-Vault-Index', () => {
   test('the active node is looked up once, and gets every request after a write', async () => {
     const { vault, sent } = open(older({ active: two }));
     await vault.kv1('kv').read('a');
@@ -328,7 +328,7 @@ describe('read-your-writes with a server that returns no index', () => {
     expect(clock.monotonicMs()).toBeGreaterThan(3000);
   });
 
-  test('a read does not go to a standby that names an unlisted leader while one node is down', async () => {
+  test('a read throws NO_ACTIVE_NODE if the standbys name an unlisted leader, which may be the listed node that is down', async () => {
     const respond = older({ active: 'http://10.0.0.2:8200' });
     const { vault } = open(request => (request.origin === two ? unreachable : respond(request)));
     await vault.kv1('kv').write('a', {});
@@ -354,8 +354,8 @@ describe('read-your-writes with a server that returns no index', () => {
   });
 });
 
-describe('in a cluster of mixed versions', () => {
-  test('an older standby serves no read, although it relays the index of a newer leader', async () => {
+describe('read-your-writes in a cluster of mixed OpenBao versions', () => {
+  test('reads go to the leader, not to an OpenBao 2.6 standby, which relays X-Vault-Index but does not honour it', async () => {
     const leader = older({ active: two });
     const { vault, sent } = open(request =>
       request.path === '/v1/sys/leader'
@@ -372,7 +372,7 @@ describe('in a cluster of mixed versions', () => {
     ).toEqual([two, two]);
   });
 
-  test('reads send the maximum index after a write that returned none, even once a read has returned one', async () => {
+  test('after a write that returned no index, every read demands forwarding, even once a read has returned an index', async () => {
     const { vault, sent } = open(({ method }) => (method === 'POST' ? { status: 204 } : indexed(7)), {
       nodes: [],
     });
@@ -382,7 +382,7 @@ describe('in a cluster of mixed versions', () => {
     expect(sent().at(-1)).toEqual([one, 'GET /kv/a', `a ${furthest}`]);
   });
 
-  test('a newer standby forwards the read after a write that went straight to an older leader', async () => {
+  test('a read at a 2.7 standby demands forwarding after a withNode write to an older leader, which returns no index', async () => {
     const status = { body: { version: '2.7.2', cluster_id: 'a', storage_type: 'raft' } };
     const { vault, sent } = open(({ path }) =>
       path.startsWith('/v1/sys/') ? status : { body: { data: {} } },
@@ -393,7 +393,7 @@ describe('in a cluster of mixed versions', () => {
     expect(sent().at(-1)).toEqual([one, 'GET /kv/a', `a ${furthest}`]);
   });
 
-  test('a newer standby forwards the read after a write that an older leader served', async () => {
+  test('a read demands forwarding if the latest write returned no index, although an earlier write returned one', async () => {
     const { vault, sent } = open(({ path }) => (path === '/v1/kv/b' ? { body: { data: {} } } : indexed(7)));
     await vault.kv1('kv').write('a', {});
     await vault.kv1('kv').write('b', {});
@@ -412,7 +412,7 @@ test('an active node whose gateway blocks sys/leader is found through the standb
   expect(sent().at(-1)).toEqual([two, 'GET /kv/a', 'stays']);
 });
 
-test('on Vault, whose standbys forward everything, one leader lookup changes no routing', async () => {
+test('on Vault, whose standbys forward everything, the client looks up the leader once and stays at its standby', async () => {
   const { vault, sent } = open(({ origin, path }) =>
     path === '/v1/sys/leader'
       ? { body: { ha_enabled: true, is_self: origin === two, performance_standby: false } }
@@ -432,7 +432,7 @@ test('on Vault, whose standbys forward everything, one leader lookup changes no 
 });
 
 describe('withReads', () => {
-  test("('any') sends no index", async () => {
+  test("('any') sends no X-Vault-Index after a write", async () => {
     const { vault, sent } = open(() => indexed(7));
     await vault.kv1('kv').write('a', {});
     await vault.withReads('any').kv1('kv').read('a');

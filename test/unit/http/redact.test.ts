@@ -32,7 +32,7 @@ test('redact removes a Secret in any field of the body', () => {
   expect(redact(['refused: hunter'], {}, body)).toEqual(['refused: [not shown]']);
 });
 
-test('redact removes a value that the server quotes, even over several lines', () => {
+test('redact removes the text after "value:" in a server error, even if it spans several lines', () => {
   expect(redact(["expected type 'string', got x, value: 'a\nb'"], {}, undefined)).toEqual([
     "expected type 'string', got x, value: [not shown]",
   ]);

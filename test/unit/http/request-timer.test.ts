@@ -6,8 +6,8 @@ const timersThatKeepAlive = (): number =>
   process.getActiveResourcesInfo().filter(kind => kind === 'Timeout').length;
 
 it.each([
-  ['keeps the process alive, as it may be queued behind background work', undefined, 1],
-  ['does not keep the process alive in the background', backgroundController().signal, 0],
+  ['keeps the process alive while it is pending', undefined, 1],
+  ['does not keep the process alive if it is a background request', backgroundController().signal, 0],
 ])('a request without a timeout %s', (_, signal, expected) => {
   const before = timersThatKeepAlive();
   const timer = new RequestTimer({ timeoutMs: Number.POSITIVE_INFINITY, signal, abort() {} });

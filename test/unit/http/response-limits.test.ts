@@ -54,7 +54,7 @@ describe.each<[string, Transport]>([
     });
   });
 
-  test('a stream has no limit', async () => {
+  test('maxTextBytes does not limit a response that is read as a stream', async () => {
     const { origin } = await loopback((_request, response) => response.end('x'.repeat(1000)));
     const response = await transport({ ...get, origin, streams: true, maxTextBytes: 10 });
     expect(await new Response(response.stream()).text()).toHaveLength(1000);

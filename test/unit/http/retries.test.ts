@@ -38,7 +38,7 @@ describe('the default retry policy', () => {
     expect(clock.monotonicMs()).toBeLessThanOrEqual(21_000);
   });
 
-  test('stops after a final attempt at 30 s', async () => {
+  test('makes its last attempt after 30 s without a leader, and then throws NO_ACTIVE_NODE', async () => {
     const { vault, clock, sent } = open([noLeader]);
     await expect(write(vault)).rejects.toMatchObject({ code: 'NO_ACTIVE_NODE' });
     expect(sent.length).toBeGreaterThan(10);
@@ -53,7 +53,7 @@ describe('the default retry policy', () => {
     await expect(write(vault)).rejects.toMatchObject({ code: 'NETWORK', attempts: 1 });
   });
 
-  test('retries three times at an address that never responded, and for 30 s at one that did', async () => {
+  test('retries a refused connection three times if the address never responded, and for 30 s if it once did', async () => {
     const { vault, clock } = open([refused]);
     await expect(read(vault)).rejects.toMatchObject({ code: 'NETWORK', attempts: 4 });
     expect(clock.monotonicMs()).toBeLessThan(2000);

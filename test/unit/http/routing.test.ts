@@ -30,7 +30,7 @@ describe('the target of a redirect', () => {
     expect(sent.map(({ origin, path }) => origin + path).slice(1)).toEqual([url]);
   });
 
-  test('is not requested again if it is an invalid URL', async () => {
+  test('throws REDIRECT_REFUSED without a retry if it is an invalid URL', async () => {
     const { vault, sent } = open([to('https://[')]);
     await expect(vault.kv1('kv').read('a')).rejects.toMatchObject({
       code: 'REDIRECT_REFUSED',
@@ -47,7 +47,7 @@ describe('a write to a namespace', () => {
   const write = (vault: VaultClient) => vault.withNamespace('team').kv1('kv').write('a', {});
   const rejected = { code: 'UNSUPPORTED_BY_SERVER', unsent: true, retryable: false };
 
-  test('is rejected if one node blocks sys/health, and a slower one is the community edition', async () => {
+  test("throws UNSUPPORTED_BY_SERVER if one node blocks sys/health and a slower node reports Vault's community edition", async () => {
     const slower = () => new Promise<typeof community>(resolve => setImmediate(resolve, community));
     const { vault } = open([reset, blocked, slower, ok], one, [two]);
     await expect(write(vault)).rejects.toMatchObject(rejected);
@@ -69,7 +69,7 @@ describe('a write to a namespace', () => {
     expect(sent.map(({ method }) => method)).toEqual(['GET', 'POST']);
   });
 
-  test('is checked again after a gateway redirected every route to its login page', async () => {
+  test('triggers a new check for namespace support if a gateway redirected the last check to its login page', async () => {
     const login = { status: 302, headers: { location: 'https://login.example/' } };
     const { vault } = open([login, login, community]);
     await expect(write(vault)).rejects.toMatchObject({ code: 'REDIRECT_REFUSED' });
@@ -86,14 +86,14 @@ describe('NodeProbes', () => {
   test.each([
     ['a broken connection', new VaultError('NETWORK', 'reset'), {}],
     ['the timeout of a quick probe', timeout, { timeoutMs: quickProbeMs }],
-  ])('keeps waiting for sys/leader probes after %s', async (_, error, options) => {
+  ])('still waits for the next sys/leader probe after %s', async (_, error, options) => {
     const probes = failingOnce(error);
     await probes.leader(one, options);
     probes.requestSucceeded();
     expect(await probes.leader(one)).toBe(view);
   });
 
-  test('keeps waiting for sys/leader probes if one node timed out while another responded', async () => {
+  test('still waits for the next sys/leader probe if one node timed out while another responded', async () => {
     const probes = new NodeProbes(async (_, origin) => {
       if (origin === two) return view;
       await new Promise(setImmediate);
@@ -104,7 +104,7 @@ describe('NodeProbes', () => {
     expect(await probes.leader(two)).toBe(view);
   });
 
-  test('keeps probing in the background until a gateway stops dropping the probe', async () => {
+  test('keeps probing sys/leader in the background after timeouts, and returns results again once a probe succeeds', async () => {
     const queryNode = vi.fn<QueryNode>().mockRejectedValue(timeout);
     const probes = new NodeProbes(queryNode);
     const poll = async () => {

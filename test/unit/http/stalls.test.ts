@@ -68,7 +68,7 @@ test("over the fake's transport, a read fails over from a paused standby before 
   expect((await vault.send({ route: 'GET /sys/mounts' })).node).toBe(active);
 });
 
-test('the probe of a frozen node is aborted once another node is found active, so that a job can exit', async () => {
+test('the probe of a frozen node is aborted once the active node is found, so that the process can exit', async () => {
   const cluster = scriptedCluster();
   cluster.states[three] = 'frozen';
   await cluster.client({ address: two }).write('kv/a');

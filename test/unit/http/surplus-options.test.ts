@@ -14,7 +14,7 @@ it.each<[string, object, unknown[]]>([
   ['read', vault.kv('secret'), ['app', {}]],
   ['read', vault.kv1('cubbyhole'), ['app', {}]],
   ['get', vault.secrets('secret'), ['app', {}]],
-])('%s rejects wrapTtl in a surplus argument, and ignores harmless keys (%#)', async (name, owner, given) => {
+])('%s() rejects wrapTtl in an extra argument, but not unknown keys (%#)', async (name, owner, given) => {
   await vault.kv('secret').write('app', { a: 1 });
   await vault.kv1('cubbyhole').write('app', { a: 1 });
   const call = async (surplus: object) => Reflect.get(owner, name).call(owner, ...given, surplus);

@@ -18,7 +18,7 @@ it('leastPolicy generates the policy shown in the manual', async () => {
   expect(leastPolicy(fake.requests.needs())).toBe(/```hcl\n(.*?)```/s.exec(manual)?.[1]);
 });
 
-it('requests.needs() of the fake omits seeding, unauthenticated paths and denied requests', async () => {
+it("the fake's requests.needs() lists no capability for fake.seed(), unauthenticated paths or denied requests", async () => {
   const { fake, root } = setUp();
   const client = await clientWith(root, policyOf('secret/data/a read'));
   fake.requests.clear();
@@ -29,7 +29,7 @@ it('requests.needs() of the fake omits seeding, unauthenticated paths and denied
   await root.sys.policies.write('nothing', leastPolicy([]));
 });
 
-it("requests.needs() of the fake lists paths relative to the token's namespace, and sudo only where used", async () => {
+it("the fake's requests.needs() lists paths relative to the token's namespace, and sudo only where it was needed", async () => {
   const { fake, root } = setUp();
   await root.send({ route: 'POST /sys/namespaces/team' });
   fake.requests.clear();
@@ -62,6 +62,6 @@ it.each([
   [{ a: [] }],
   [{ a: ['write'] }],
   [{ '/v1/a': ['read'] }],
-])('leastPolicy rejects the invalid needs %o', needs => {
+])('leastPolicy throws INVALID_INPUT for the argument %o', needs => {
   expect(() => leastPolicy(needs as never)).toThrow(expect.objectContaining({ code: 'INVALID_INPUT' }));
 });

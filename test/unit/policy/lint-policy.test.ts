@@ -75,7 +75,7 @@ it.each([
 });
 
 it.each([[Promise.resolve({})], [['secret']], [{ secret: 2 }], [null]])(
-  'lintPolicy rejects the invalid mounts %o',
+  'lintPolicy rejects %o as its mounts option',
   wrong => {
     expect(() => lintPolicy('', { mounts: wrong as never })).toThrow('mounts: must be');
   },
@@ -88,7 +88,7 @@ it.each([
   ['a scan; b subscribe', undefined, ['error', 'error']],
   ['a/* list; * deny', undefined, ['warning']],
   ['a/* list; * deny', 'vault', ['error']],
-] as const)('lintPolicy rates the findings in "%s" for the product %s', (blocks, product, severities) => {
+] as const)('lintPolicy sets the severities for "%s" by product: %s', (blocks, product, severities) => {
   expect(lintPolicy(policyOf(blocks), { product }).map(({ severity }) => severity)).toEqual(severities);
 });
 
@@ -101,7 +101,7 @@ it('lintPolicy reports which servers reject a policy, the line, and the fix', ()
   expect(() => lintPolicy(text, { product: 'bao' as never })).toThrow('product: must be');
 });
 
-it('lintPolicy throws only InvalidInputError for a corrupted policy', () => {
+it('lintPolicy throws no error other than InvalidInputError for a randomly corrupted policy', () => {
   const text = policyOf('secret/+/a* deny; secret/data/* read list');
   fc.assert(
     fc.property(fc.nat(text.length), fc.nat(9), fc.string({ maxLength: 4 }), (at, cut, added) => {

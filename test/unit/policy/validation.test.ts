@@ -8,7 +8,7 @@ const recorded = new URL('../testing/policy/vectors/parse-errors.json', import.m
 const { cases } = JSON.parse(readFileSync(recorded, 'utf8')) as { cases: [string, ParseError][] };
 
 it.each(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])(
-  'lintPolicy flags every policy that %s rejected in the recordings',
+  'lintPolicy flags every policy that a real %s server was recorded rejecting',
   server => {
     const rejected = cases.filter(([, error]) => typeof error === 'string' || error?.[server]);
     expect(rejected.length).toBeGreaterThan(100);

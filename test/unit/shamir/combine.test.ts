@@ -41,7 +41,7 @@ describe('combine', () => {
     expect(combine(byHand.slice(0, 2))).toEqual(Uint8Array.of(0x30, 0xed, 0x71, 0x74));
   });
 
-  it('matches the reference implementation for a wrong share if there is no surplus share', () => {
+  it('returns the same wrong secret as the reference implementation if one of exactly threshold shares is wrong', () => {
     const wrong = [changed(fives[0]!, 4, 0x20), fives[1]!, fives[2]!];
     expect(combine(wrong, { threshold: 3 })).toEqual(valueAt(wrong, 0));
   });

@@ -86,7 +86,7 @@ function work(shamir: Shamir, shape: Shape, material: Material, watch: (step: st
   watch('end');
 }
 
-describe('V8 block coverage, with execution counts', { timeout: 240_000 }, () => {
+describe('constant time: the count of executed code blocks', { timeout: 240_000 }, () => {
   // V8 does not count calls of an inlined function, and inlining happens unpredictably.
   beforeAll(() => {
     v8.setFlagsFromString('--no-opt');
@@ -164,7 +164,7 @@ describe('V8 block coverage, with execution counts', { timeout: 240_000 }, () =>
   });
 });
 
-describe('the sequence of array indices', { timeout: 240_000 }, () => {
+describe('constant time: the sequence of accessed array indices', { timeout: 240_000 }, () => {
   /** For each step how many indices there were, and a hash of them in order. */
   function tracesOf(
     code: string,

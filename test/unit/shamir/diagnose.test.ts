@@ -34,7 +34,7 @@ describe('diagnose and recover', () => {
   const byte = (share: Uint8Array, at: number, by = 1): Uint8Array =>
     share.map((value, index) => (index === at ? value ^ by : value));
 
-  it('report consistent shares as certain for as many wrong shares as there are beyond the threshold', () => {
+  it('report seven correct shares with threshold 3 as "consistent", a verdict that holds for up to 4 wrong shares', () => {
     expect(recover(shares, { threshold: 3 })).toEqual({
       status: 'consistent',
       secret,
@@ -45,7 +45,7 @@ describe('diagnose and recover', () => {
     });
   });
 
-  it('identify two wrong shares of seven as "unique", including the mistyped bytes', () => {
+  it('identify two wrong shares of seven with the status "unique", and list the positions of mistyped bytes', () => {
     const given = replace({ 1: byte(byte(shares[1]!, 4), 31), 5: older[5]! });
     expect(recover(given, { threshold: 3 })).toEqual({
       status: 'unique',
@@ -61,7 +61,7 @@ describe('diagnose and recover', () => {
     });
   });
 
-  it('are certain of only one wrong share among six with threshold 3, as half the surplus rounds down', () => {
+  it('identify one wrong share of six with threshold 3, and report that the verdict holds for at most 1 wrong share', () => {
     const given = replace({ 4: older[4]! }).slice(0, 6);
     expect(diagnose(given, { threshold: 3 })).toMatchObject({
       status: 'unique',
@@ -70,7 +70,7 @@ describe('diagnose and recover', () => {
     });
   });
 
-  it('report three wrong shares of seven as "probable", without blaming a holder', () => {
+  it('identify three wrong shares of seven only with the status "probable", and warn that this proves nothing', () => {
     const given = replace({
       0: dice.bytes(33).map((b, at) => (at === 32 ? shares[0]![32]! : b)),
       2: older[2]!,
@@ -114,7 +114,7 @@ describe('diagnose and recover', () => {
     ]);
   });
 
-  it('use the other shares to decide between two shares with the same x coordinate', () => {
+  it('identify the wrong one of two shares with the same x coordinate, by comparing both with the other shares', () => {
     const given = replace({ 3: byte(shares[3]!, 32, shares[3]![32]! ^ shares[5]![32]!) });
     const found = recover(given, { threshold: 3 });
     expect(found).toMatchObject({
@@ -170,7 +170,7 @@ describe('diagnose and recover', () => {
     });
   });
 
-  it('are undecided and return no secret with exactly the threshold of shares', () => {
+  it('return the status "undecided" and no secret if given exactly threshold shares', () => {
     const found = recover(shares.slice(0, 3), { threshold: 3 });
     expect(found).toEqual({
       status: 'undecided',
@@ -195,7 +195,7 @@ describe('diagnose and recover', () => {
     });
   });
 
-  it('are undecided when the given threshold is lower than the real one', () => {
+  it('return the status "undecided" if the given threshold is lower than the real one', () => {
     expect(diagnose(shares, { threshold: 2 })).toMatchObject({ status: 'undecided', why: 'too-many-wrong' });
   });
 
@@ -254,7 +254,7 @@ describe(`recover in ${trials} trials (seed ${seed})`, { timeout: 240_000 + tria
   ] as const;
 
   it.each(shapes)(
-    '%i shares, threshold %i: finds any wrong shares up to half of the surplus',
+    '%i shares, threshold %i: identifies up to (shares - threshold) / 2 wrong shares of any kind',
     (count, threshold) => {
       const dice = new Dice(seed + count * 100 + threshold);
       for (let trial = 0; trial < trials / 4; trial++) {
@@ -275,7 +275,7 @@ describe(`recover in ${trials} trials (seed ${seed})`, { timeout: 240_000 + tria
   );
 
   it.each(shapes)(
-    '%i shares, threshold %i: finds random and outdated shares up to one less than the surplus',
+    '%i shares, threshold %i: identifies up to shares - threshold - 1 random or outdated shares',
     (count, threshold) => {
       const dice = new Dice(seed + count * 100 + threshold + 1);
       const most = Math.min(count - threshold - 1, 32);
@@ -294,7 +294,7 @@ describe(`recover in ${trials} trials (seed ${seed})`, { timeout: 240_000 + tria
     },
   );
 
-  it('never returns a wrong secret with fewer accidental errors than surplus shares', () => {
+  it('never returns a wrong secret if fewer than (shares - threshold) shares are accidentally corrupted', () => {
     const dice = new Dice(seed + 7);
     const count = { right: 0, undecided: 0 };
     for (let trial = 0; trial < trials * 2; trial++) {
@@ -325,8 +325,8 @@ describe(`recover in ${trials} trials (seed ${seed})`, { timeout: 240_000 + tria
   });
 });
 
-describe('the verdict, compared with an exhaustive search,', { timeout: 240_000 }, () => {
-  it('names the smallest set of wrong shares if unique, and is certain up to half of the surplus', () => {
+describe('diagnose, on random wrong shares,', { timeout: 240_000 }, () => {
+  it('names the same smallest set of wrong shares as a brute-force search, whenever it reaches a verdict', () => {
     const dice = new Dice(seed + 8);
     let ambiguous = 0;
     for (let trial = 0; trial < 1_000; trial++) {
@@ -349,7 +349,7 @@ describe('the verdict, compared with an exhaustive search,', { timeout: 240_000 
     expect(ambiguous).toBeGreaterThan(4);
   });
 
-  it('is never "probable" when two of six shares are wrong in the same byte', () => {
+  it('never has the status "probable" when two of six shares are wrong in the same byte', () => {
     const dice = new Dice(seed + 15);
     for (let trial = 0; trial < 500; trial++) {
       const { shares } = pile(dice, 6, 3);
@@ -363,7 +363,7 @@ describe('the verdict, compared with an exhaustive search,', { timeout: 240_000 
     }
   });
 
-  it('locates errors exactly when the error locator equations have one solution', () => {
+  it('locates the same wrong shares as solving the error locator equations by elimination', () => {
     const dice = new Dice(seed + 9);
     let decided = 0;
     for (let trial = 0; trial < 1_000; trial++) {
@@ -418,7 +418,7 @@ describe('forged shares', () => {
   ] as const;
 
   it.each(shapes)(
-    '%i shares, threshold %i: forgeries up to half of the surplus are found, and frame nobody',
+    '%i shares, threshold %i: recover blames exactly the forgeries, up to (shares - threshold) / 2',
     (count, threshold) => {
       const dice = new Dice(seed + 10);
       for (let trial = 0; trial < 50; trial++) {
@@ -435,7 +435,7 @@ describe('forged shares', () => {
   );
 
   it.each(shapes)(
-    '%i shares, threshold %i: framing an honest share takes more forgeries than "bound"',
+    '%i shares, threshold %i: a "unique" verdict blames a genuine share only if forgeries exceed its bound',
     (count, threshold) => {
       const dice = new Dice(seed + 11);
       for (let size = 1; size <= count - threshold + 1; size++) {
@@ -451,7 +451,7 @@ describe('forged shares', () => {
     },
   );
 
-  it('two forgeries among six shares with threshold 3 cannot frame an honest share', () => {
+  it('two forgeries among six shares with threshold 3 yield "probable" or "undecided", never a certain verdict', () => {
     const dice = new Dice(seed + 12);
     for (let trial = 0; trial < 200; trial++) {
       const { shares } = pile(dice, 6, 3);
@@ -461,7 +461,7 @@ describe('forged shares', () => {
     }
   });
 
-  it('two forgeries among five shares with threshold 3 can frame a share, so the verdict states its bound', () => {
+  it('two forgeries among five with threshold 3 can get a genuine share blamed, so the verdict says it assumes at most one', () => {
     const dice = new Dice(seed + 13);
     const { shares } = pile(dice, 5, 3);
     const found = diagnose(collude(dice, shares, [0, 1], [2, 3]), { threshold: 3 });
@@ -469,7 +469,7 @@ describe('forged shares', () => {
     expect(found.summary).toMatch(/Certain with up to 1 wrong/);
   });
 
-  it('a forged surplus share with an x coordinate of 0 cannot choose the secret', () => {
+  it('an extra forged share with an x coordinate of 0 is ignored by recover and rejected by combine', () => {
     const dice = new Dice(seed + 14);
     const { secret, shares } = pile(dice, 5, 3);
     const chosen = Uint8Array.from([...dice.bytes(32), 0]);

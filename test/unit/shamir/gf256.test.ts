@@ -14,7 +14,7 @@ describe('GF(256)', () => {
     expect(invert(0)).toBe(0);
   });
 
-  it('doubles as multiplication by 2 does', () => {
+  it('double(a) equals a times 2 for every byte', () => {
     for (let a = 0; a < 256; a++) expect(double(a)).toBe(times(a, 2));
   });
 

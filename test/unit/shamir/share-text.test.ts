@@ -5,7 +5,7 @@ import { formatShare, parseShare } from '../../../src/shamir/index.ts';
 const bytes = fc.uint8Array({ minLength: 2, maxLength: 300 });
 
 describe('parseShare', () => {
-  it('reads back what formatShare wrote in hex, except 22 bytes, whose hex looks like a base64 share', () => {
+  it('parses the hex output of formatShare, except for a 22-byte share, whose hex is ambiguous with base64', () => {
     fc.assert(
       fc.property(bytes, share => {
         fc.pre(share.length !== 22);
@@ -14,7 +14,7 @@ describe('parseShare', () => {
     );
   });
 
-  it('reads back what formatShare wrote in base64, unless the text looks like hex', () => {
+  it('parses the base64 output of formatShare, unless that text looks like hex', () => {
     fc.assert(
       fc.property(bytes, share => {
         const text = formatShare(share, 'base64');

@@ -69,7 +69,7 @@ describe('all 65,536 random inputs of a split', () => {
 });
 
 describe('x coordinates', () => {
-  it('cover each ordered pair exactly once over all accepted pairs of random bytes', () => {
+  it('of two shares take each ordered pair of values exactly once over all random bytes that are not rejected', () => {
     const seen = new Uint8Array(65_536);
     for (let first = 0; first < 255; first++) {
       for (let second = 0; second < 254; second++) {
@@ -99,7 +99,7 @@ describe('x coordinates', () => {
     }
   });
 
-  it('are equally likely at every position (chi-square over 20,000 splits of the system source)', () => {
+  it("are uniformly distributed for each share (chi-square over 20,000 splits with the system's randomness)", () => {
     const counts = [0, 1, 2].map(() => new Uint32Array(256));
     const trials = 20_000;
     for (let trial = 0; trial < trials; trial++) {
@@ -156,7 +156,7 @@ describe('a holder in a 2-of-5 scheme who observes 6,000 splits of one secret', 
     );
   }
 
-  it('learns the secret from a scheme whose top coefficient is never 0 (control)', () => {
+  it('can deduce the secret if a flawed scheme never uses 0 as its top coefficient (control)', () => {
     const biased = (): Uint8Array =>
       shareAt(
         Array.from(secret, byte => [byte, 1 + dice.below(255)]),
@@ -165,7 +165,7 @@ describe('a holder in a 2-of-5 scheme who observes 6,000 splits of one secret', 
     expect(neverSeen(biased)).toEqual(Array.from(secret, byte => [byte]));
   });
 
-  it('learns nothing from split: no byte of the secret is excluded from the share', () => {
+  it('cannot learn the secret from the byte values that never occur in the shares from split', () => {
     const share = (): Uint8Array => split(secret, { shares: 5, threshold: 2 }, { random: dice.fill })[4]!;
     expect(neverSeen(share).filter((values, at) => values.includes(secret[at]!))).toEqual([]);
   });

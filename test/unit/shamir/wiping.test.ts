@@ -55,7 +55,7 @@ describe('internal buffers are zeroed', () => {
     }
   });
 
-  it('after split into so many shares that it uses tables', () => {
+  it('after split into 60 shares, for which it uses lookup tables', () => {
     expect(leftOver(shamir.split(secret, { shares: 60, threshold: 4 }))).toEqual([]);
   });
 
@@ -131,7 +131,7 @@ describe('internal buffers are zeroed', () => {
 });
 
 describe('the secret', () => {
-  it('is never formed by diagnose or reissue: no array holds it at any step', { timeout: 240_000 }, () => {
+  it('never appears in any array while diagnose or reissue runs', { timeout: 240_000 }, () => {
     const small = dice.bytes(16);
     const given = shamir.split(small, { shares: 7, threshold: 3 });
     const damaged = given.map((share, index) =>

@@ -59,7 +59,7 @@ describe('sys.health', () => {
     await expect(connect(response).vault.sys.health()).rejects.toThrow(message);
   });
 
-  test('rejects a redirect status as activecode, and sends nothing', async () => {
+  test('rejects a 3xx status in its activecode parameter, and sends nothing', async () => {
     const { vault, transport } = connect({ status: 200, body: state });
     await expect(vault.sys.health({ query: { activecode: 301 } })).rejects.toThrow(
       'query.activecode: must be a status from 200 to 299 or from 400 to 599',

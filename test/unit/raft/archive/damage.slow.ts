@@ -269,7 +269,7 @@ describe('an archive with invalid tar members', () => {
     ['x', Buffer.from('10 size=x\n'), 'its extended attributes cannot be read'],
     ['x', Buffer.alloc(9000), 'its extended attributes are too long'],
     ['L', Buffer.from('x'), 'it declares a long name, which no snapshot file has'],
-  ])('is rejected for unusable attributes of type %s (%#)', async (type, data, detail) => {
+  ])('is rejected for an invalid extended header of tar type %s (%#)', async (type, data, detail) => {
     const problems = await problemsOf(archiveOf([{ name: 'attributes', data, type }, ...files]));
     expect(problems).toMatchObject([{ code: 'tar-header', detail }]);
   });
@@ -306,7 +306,7 @@ describe('an archive with invalid checksums', () => {
     ]);
   });
 
-  it('is rejected with the unseal key when SHA256SUMS was forged to match', async () => {
+  it('is rejected if state.bin and SHA256SUMS were both forged, but only when unsealKey is given', async () => {
     const data = state.data.slice();
     data[1000] = (data[1000] as number) ^ 1;
     const text = right.replace(/[0-9a-f]{64}(?= {2}state)/, createHash('sha256').update(data).digest('hex'));

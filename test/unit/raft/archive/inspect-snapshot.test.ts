@@ -109,7 +109,7 @@ describe('state.bin', () => {
   });
 });
 
-it('inspectSnapshot groups the prefixes beyond maxPrefixes as "others"', async () => {
+it('inspectSnapshot lists at most maxPrefixes key prefixes, and counts the remaining keys under "others"', async () => {
   const expected = await inspectSnapshot(fixture('vault-1.21').bytes);
   const bounded = await inspectSnapshot(fixture('vault-1.21').bytes, { maxPrefixes: 3 });
   expect(bounded.prefixes).toHaveLength(3);

@@ -22,7 +22,7 @@ it.each<[string, (bytes: Uint8Array) => unknown]>([
     bytes =>
       new Blob([bytes.slice()]).stream().pipeThrough(archive.verifyThrough()).pipeTo(new WritableStream()),
   ],
-])("%s uses Node's checksums by default", async (_, read) => {
+])('on Node, %s computes checksums with node:crypto and node:zlib by default', async (_, read) => {
   const spies = [vi.spyOn(crypto, 'createHash'), vi.spyOn(zlib, 'crc32')];
   for (const spy of spies) spy.mockClear();
   await read(bytes);
@@ -62,7 +62,7 @@ it("the hasher and crc32 options of verifySnapshot replace Node's implementation
   expect(new Set(problems.map(({ code }) => code))).toEqual(new Set(['gzip-crc', 'sum-mismatch']));
 });
 
-it('the portable archive entry point imports nothing that a browser needs a bundler to resolve', async () => {
+it('the browser build of ./raft/archive has only relative imports, so it loads without a bundler', async () => {
   const { metafile } = await build({
     entryPoints: [portableEntry],
     bundle: true,

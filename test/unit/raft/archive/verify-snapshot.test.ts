@@ -210,7 +210,7 @@ describe('aborting verifySnapshot', () => {
     await expect(read).rejects.toThrow('verifySnapshot: aborted by the caller');
   });
 
-  it('works from a timer while the source is synchronous', async () => {
+  it('rejects with ABORTED when a timer aborts the signal, even if the source is an endless synchronous iterator', async () => {
     const controller = new AbortController();
     function* zeros(): Generator<Uint8Array> {
       yield vault.bytes.subarray(0, 10);
@@ -227,7 +227,7 @@ describe('aborting verifySnapshot', () => {
 });
 
 describe('verifySnapshot options', () => {
-  it('onProgress reports up to the last byte', async () => {
+  it('onProgress is called for each chunk, and its last call reports the full archive size', async () => {
     const seen: SnapshotReadProgress[] = [];
     const verdict = await verifySnapshot(inPieces(openbao.bytes, 10_000), {
       onProgress: one => seen.push(one),

@@ -83,7 +83,7 @@ describe('writeSnapshot', () => {
     );
   });
 
-  it('seals with a fresh nonce each time', async () => {
+  it('encrypts SHA256SUMS.sealed with a fresh nonce each time', async () => {
     const one = await bytesOf(writeSnapshot(plain));
     const two = await bytesOf(writeSnapshot(plain));
     expect(one.equals(two)).toBe(false);
@@ -101,7 +101,7 @@ describe('writeSnapshot', () => {
     );
   });
 
-  it('fails if the entries change between its two passes', async () => {
+  it('throws if "entries" yields different data on its second iteration', async () => {
     let walks = 0;
     const entries = {
       *[Symbol.iterator]() {
