@@ -78,7 +78,7 @@ describe('a cluster whose nodes are all sealed', () => {
       expect(error.message).toContain(node.address);
   });
 
-  it('is reported by watchCluster in one "no-leader" event that lists all sealed nodes', async () => {
+  it('is reported by watchCluster in a "no-leader" event that lists all sealed nodes', async () => {
     const events: ClusterEvent[] = [];
     for await (const event of watchCluster(cluster())) {
       events.push(event);

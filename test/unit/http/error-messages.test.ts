@@ -174,7 +174,7 @@ describe('errors and events redact a credential in a path', () => {
       'in an operation',
       vault => api(vault, 'sys').write('leases/renew/{+url_lease_id}', { url_lease_id: 'a/CANARY' }),
     ],
-  ] as [string, (vault: VaultClient) => Promise<unknown>][])('in request %#', async (name, call) => {
+  ] as [string, (vault: VaultClient) => Promise<unknown>][])('or query (case %#)', async (name, call) => {
     for (const step of [echo, refused]) expect((await fail(call, step)).logged, name).not.toContain('CANARY');
   });
 

@@ -882,7 +882,7 @@ describe('a failed login', () => {
       expect([requests, types()]).toEqual([1, ['login-failed', 'closed']]);
     });
 
-    it('once a renewal needs approval, later tokens are replaced by a login instead of being renewed', async () => {
+    it('for a renewal makes the session replace later tokens by a login instead of renewing them', async () => {
       const session = await open();
       holdBack('POST auth/token/renew-self');
       await clock.advance(10 * hour);
@@ -939,7 +939,7 @@ describe('a failed login', () => {
     expect(clock.timers).toBe(0);
   });
 
-  it('openSession throws ABORTED if its signal aborts while the login hangs', async () => {
+  it('makes openSession throw ABORTED if the login hangs and the signal aborts', async () => {
     server.fault = () => 'hang';
     const controller = new AbortController();
     const opening = open({ signal: controller.signal });

@@ -82,10 +82,12 @@ describe('pgPool with a static role', () => {
     expect(await connecting(pool)).toEqual(['SEALED', 0]);
   });
 
-  it('passes an abort signal to its first read of the password when connectionTimeoutMillis is set', async () => {
+  it('limits its first read of the password to connectionTimeoutMillis', async () => {
+    const timeout = vi.spyOn(AbortSignal, 'timeout');
     const { pool, read } = staticPool({ connectionTimeoutMillis: 5000 });
     await pool.connect();
-    expect(read.mock.lastCall?.[0].signal).toBeInstanceOf(AbortSignal);
+    expect(timeout).toHaveBeenCalledExactlyOnceWith(5000);
+    expect(read.mock.lastCall?.[0].signal).toBe(timeout.mock.results[0]?.value);
   });
 
   it("throws Vault's error if Vault is sealed and the database rejects the cached password", async () => {
