@@ -1,0 +1,74 @@
+import { describe, expect, it, vi } from 'vitest';
+import { poolWorld } from './pool-world.ts';
+
+const lookup = { path: '/v1/sys/leases/lookup' };
+
+describe('pgPool with an open connection of the rejected user', () => {
+  it('gets a new user if that user has lost its CONNECT privilege', async () => {
+    const { pool, clock, database, query } = await poolWorld();
+    await pool.connect();
+    await clock.advance(60_000);
+    database.rejects = user => (user === 'user-1' ? '42501' : undefined);
+    expect([await query(), await query()]).toEqual(['42501', 'user-2']);
+  });
+
+  it.each([
+    ['keeps a new user that the database accepts at the second attempt', 1, 'user-2'],
+    ['replaces a new user that the database keeps rejecting', Number.POSITIVE_INFINITY, 'user-3'],
+  ])('%s', async (_, rejections, expected) => {
+    const { pool, clock, database, rotate, query } = await poolWorld();
+    await pool.connect();
+    await rotate();
+    await clock.advance(60_000);
+    let left = rejections;
+    database.rejects = user => (user === 'user-1' || (user === 'user-2' && left-- > 0) ? '28P01' : undefined);
+    expect(await query()).toBe(expected);
+  });
+});
+
+describe('pgPool, after a query fails for a missing privilege,', () => {
+  it.each([
+    ['looks up the lease of the current user', false, 1],
+    ['sends no lookup if that user was already replaced', true, 0],
+  ])('%s', async (_, isReplaced, lookups) => {
+    const { fake, pool, rotate, timed, userOf } = await poolWorld();
+    const client = await pool.connect();
+    if (isReplaced) await rotate();
+    await timed(userOf(client, 'FAIL 42501'));
+    expect(fake.requests.match(lookup).length).toBe(lookups);
+  });
+
+  it('sends no lookup for a lease that has expired', async () => {
+    const { fake, pool, clock, timed, userOf } = await poolWorld({}, { ttl: '10s', maxTtl: '10s' });
+    const client = await pool.connect();
+    fake.faults.on({ path: '/v1/database/creds/app' }).respond(500);
+    await clock.advance(11_000);
+    expect([(await timed(userOf(client)))[0], fake.requests.match(lookup).length]).toEqual(['42501', 0]);
+  });
+});
+
+describe('the test login of pgPool with a new user', () => {
+  it.each([
+    ['delays a query by at most a second if it hangs', false, 1000],
+    ['delays no query once an earlier attempt has failed', true, 0],
+  ])('%s', async (_, hasFailed, delayMs) => {
+    const { pool, clock, database, rotate, query, timed, userOf } = await poolWorld();
+    await query();
+    database.rejects = () => '28P01';
+    await rotate();
+    if (hasFailed) await query();
+    await clock.advance(100);
+    const connect = vi.spyOn(database.Client.prototype, 'connect').mockImplementation(() => {});
+    expect([await timed(userOf(pool)), connect.mock.calls.length > 0]).toEqual([['user-1', delayMs], true]);
+  });
+
+  it('is not attempted after the lease set was closed', async () => {
+    const { pool, clock, database, leases, rotate } = await poolWorld();
+    const client = await pool.connect();
+    await rotate();
+    client.release();
+    await leases.close();
+    await clock.advance(2000);
+    expect(database.logins.map(({ user }) => user)).toEqual(['user-1']);
+  });
+});
