@@ -1,8 +1,10 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { bootstrapCluster } from '../../../src/lifecycle/bootstrap/bootstrap-cluster.ts';
+import { unsealKeyOf } from '../../../src/lifecycle/snapshots/unseal-key.ts';
 import { rekeyCluster } from '../../../src/seal/rekey/rekey-cluster.ts';
 import { askShares, type ShareQuestion } from '../../../src/seal/stores/ask-shares.ts';
 import { keyStores } from '../../../src/seal/stores/key-stores.ts';
-import { type InterceptedCluster, singleNode } from './intercepted-cluster.ts';
+import { type InterceptedCluster, interceptedCluster, singleNode } from './intercepted-cluster.ts';
 import { memoryStore } from './memory-store.ts';
 
 /**
@@ -55,6 +57,28 @@ it('a rerun of a finished rekey zeroes the bytes of the old shares that it compa
   const inMemory = watchAllocations(cluster);
   await rekeyCluster(cluster.vault, plan);
   expect(inMemory(cluster.keys)).toEqual([]);
+});
+
+it('bootstrapCluster zeroes the unseal key that it combines from the stored shares to test them', async () => {
+  const cluster = interceptedCluster({ nodes: 1 });
+  const keyStore = {
+    ...memoryStore(),
+    load: async () => ({ keys: cluster.keys }),
+    loadMark: async () => undefined,
+  };
+  const unsealKey = Buffer.from(unsealKeyOf(cluster.keys)).toString('hex');
+  const inMemory = watchAllocations(cluster);
+  const { nextSteps } = await bootstrapCluster(
+    [{ id: 'node1', vault: cluster.vault }],
+    {
+      init: { secret_shares: 5, secret_threshold: 3 },
+      keyStore,
+      revokeRootToken: false,
+    },
+    { token: (await cluster.direct.auth.token.lookupSelf()).id },
+  );
+  // Without a test of the shares, a next step would say that the store may be outdated.
+  expect([nextSteps, inMemory([unsealKey])]).toEqual([[], []]);
 });
 
 it("keyStores zeroes the bytes of the share that it compares with a store's check codes", async () => {
